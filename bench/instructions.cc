@@ -22,7 +22,7 @@
 #include "base/fork.h"
 #include "bench/bench.h"
 #include "drivers/driver.h"
-#include "run/worker_thread.h"
+#include "engine/worker_thread.h"
 #include "stub/stub_process.h"
 
 namespace raftperf::bench {

@@ -9,8 +9,8 @@
 
 #include "base/check.h"
 #include "bench/bench.h"
+#include "engine/worker_thread.h"
 #include "net/socket.h"
-#include "run/worker_thread.h"
 
 namespace raftperf::bench {
 namespace {

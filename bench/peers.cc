@@ -19,10 +19,10 @@
 #include "base/files.h"
 #include "bench/bench.h"
 #include "cluster/cluster.h"
-#include "cluster/process.h"
 #include "drivers/driver.h"
+#include "engine/run.h"
+#include "host/process.h"
 #include "net/socket.h"
-#include "run/run.h"
 #include "stub/logs.h"
 #include "stub/stub_process.h"
 

@@ -11,10 +11,10 @@
 
 #include "bench/bench.h"
 #include "cluster/cluster.h"
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
 #include "drivers/driver.h"
-#include "run/clients.h"
-#include "run/run.h"
+#include "engine/distributed/clients.h"
+#include "engine/run.h"
 #include "stub/stub_process.h"
 
 namespace raftperf::bench {

@@ -60,7 +60,7 @@ endmacro()
 macro(raftperf_sources sources tests)
   file(GLOB ${sources} CONFIGURE_DEPENDS *.cc)
   file(GLOB ${tests} CONFIGURE_DEPENDS *_test.cc)
-  list(FILTER ${sources} EXCLUDE REGEX "(_test|_fuzz|/main)\\.cc$")
+  list(FILTER ${sources} EXCLUDE REGEX "(_test|_fuzz|_plugin|/main)\\.cc$")
 endmacro()
 
 # raftperf_library(name SOURCES ... USES ... [FAST]): a static library raftperf_<name>.
@@ -113,6 +113,23 @@ function(raftperf_test name)
     TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT 300)
+endfunction()
+
+# raftperf_layer(name USES ... [TEST_USES ...] [FAST] [THREADED]): the library raftperf_<name> and
+# the program <name>_test, from all sources in the current directory.
+function(raftperf_layer name)
+  cmake_parse_arguments(ARG "FAST;THREADED" "" "USES;TEST_USES" ${ARGN})
+  raftperf_sources(sources tests)
+  if(ARG_FAST)
+    list(APPEND sources FAST)
+  endif()
+  raftperf_library(${name} SOURCES ${sources} USES ${ARG_USES})
+  if(ARG_THREADED)
+    list(APPEND ARG_TEST_USES THREADED)
+  endif()
+  if(tests)
+    raftperf_test(${name} SOURCES ${tests} USES raftperf_${name} ${ARG_TEST_USES})
+  endif()
 endfunction()
 
 set(RAFTPERF_FUZZ OFF CACHE BOOL "Build the fuzzers; needs clang (preset fuzz)")

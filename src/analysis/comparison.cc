@@ -10,7 +10,7 @@
 #include <tuple>
 #include <utility>
 
-#include "record/options.h"
+#include "config/options.h"
 
 namespace raftperf::analysis {
 namespace {

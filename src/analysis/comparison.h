@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
-#include "analysis/sweep_row.h"
 #include "base/result.h"
+#include "record/sweep_row.h"
 
 namespace raftperf::analysis {
 

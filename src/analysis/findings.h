@@ -13,7 +13,7 @@
 
 #include "analysis/capacity.h"
 #include "analysis/rates.h"
-#include "analysis/sweep_row.h"
+#include "record/sweep_row.h"
 
 namespace raftperf::analysis {
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "analysis/sweep_row.h"
+#include "record/sweep_row.h"
 
 namespace raftperf::analysis {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "analysis/sweep_row.h"
+#include "record/sweep_row.h"
 
 namespace raftperf::analysis {
 

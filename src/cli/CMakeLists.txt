@@ -1,8 +1,7 @@
 raftperf_sources(sources tests)
 raftperf_library(cli
   SOURCES ${sources}
-  USES raftperf_session raftperf_selftest raftperf_report raftperf_sweep raftperf_verify
-       raftperf_experiment raftperf_cluster raftperf_arguments raftperf_toml PkgConfig::HTTPLIB)
+  USES raftperf_experiment raftperf_arguments raftperf_toml PkgConfig::HTTPLIB)
 set_source_files_properties(live_numbers.cc PROPERTIES COMPILE_DEFINITIONS
   RAFTPERF_VERSION="${PROJECT_VERSION}")
 

@@ -9,7 +9,7 @@
 
 #include "base/units.h"
 #include "cli/search_runner.h"
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
 #include "report/report.h"
 
 namespace raftperf::cli {

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <cstdlib>
 
-#include "run/worker_thread.h"
+#include "engine/worker_thread.h"
 
 namespace raftperf::cli {
 namespace {

@@ -18,8 +18,8 @@
 
 #include "analysis/rates.h"
 #include "base/arguments.h"
+#include "experiment/sweep/progress.h"
 #include "report/terminal.h"
-#include "sweep/progress.h"
 
 namespace raftperf::run {
 class Signals;

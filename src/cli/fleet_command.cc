@@ -11,13 +11,13 @@
 #include "base/check.h"
 #include "cli/command.h"
 #include "cli/options.h"
-#include "cluster/client_run.h"
 #include "cluster/cluster.h"
-#include "cluster/fleet.h"
-#include "cluster/local_fleet.h"
-#include "cluster/push.h"
-#include "cluster/system_descriptor.h"
-#include "run/worker_thread.h"
+#include "config/system_descriptor.h"
+#include "engine/worker_thread.h"
+#include "host/client_run.h"
+#include "host/fleet.h"
+#include "host/local_fleet.h"
+#include "host/push.h"
 
 namespace raftperf::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "cluster/directories.h"
+#include "host/directories.h"
 
 namespace raftperf::cli {
 

@@ -8,9 +8,9 @@
 
 #include "base/files.h"
 #include "base/units.h"
-#include "cluster/directories.h"
-#include "cluster/process.h"
-#include "cluster/texts.h"
+#include "host/directories.h"
+#include "host/process.h"
+#include "host/texts.h"
 
 namespace raftperf::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cluster/proc.h"
+#include "host/proc.h"
 
 namespace raftperf::cli {
 

@@ -13,8 +13,8 @@
 
 #include "cli/command.h"
 #include "cli/options.h"
+#include "measure/session.h"
 #include "net/socket.h"
-#include "run/session.h"
 
 namespace raftperf::cli {
 

@@ -9,9 +9,9 @@
 #include "base/json_text.h"
 #include "base/table.h"
 #include "cli/command.h"
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
 #include "drivers/driver.h"
-#include "run/selftest.h"
+#include "experiment/selftest.h"
 
 namespace raftperf::cli {
 namespace {

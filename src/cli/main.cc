@@ -16,9 +16,9 @@
 #include "cli/manual.h"
 #include "cli/options.h"
 #include "cli/variables.h"
-#include "cluster/host.h"
+#include "engine/distributed/clients.h"
+#include "host/host.h"
 #include "net/socket.h"
-#include "run/clients.h"
 
 namespace raftperf::cli {
 namespace {

@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "cluster/system_descriptor.h"
-#include "record/options.h"
+#include "config/options.h"
+#include "config/system_descriptor.h"
 
 namespace raftperf::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "record/options.h"
+#include "config/options.h"
 
 namespace raftperf::cli {
 namespace {

@@ -6,12 +6,12 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "cluster/fleet.h"
-#include "cluster/job.h"
-#include "cluster/push.h"
+#include "config/secrets.h"
+#include "host/fleet.h"
+#include "host/job.h"
+#include "host/push.h"
 #include "load/steady_state.h"
 #include "record/results_folder.h"
-#include "record/secrets.h"
 
 namespace raftperf::cli {
 namespace {

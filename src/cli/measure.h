@@ -8,10 +8,10 @@
 
 #include "cli/command.h"
 #include "cli/options.h"
-#include "cluster/client_run.h"
 #include "cluster/cluster.h"
-#include "cluster/fleet.h"
-#include "run/session.h"
+#include "host/client_run.h"
+#include "host/fleet.h"
+#include "measure/session.h"
 
 namespace raftperf::cli {
 

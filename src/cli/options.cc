@@ -14,9 +14,9 @@
 #include "base/units.h"
 #include "cli/variables.h"
 #include "cluster/cluster.h"
-#include "cluster/knob_value.h"
-#include "cluster/system_descriptor.h"
-#include "record/secrets.h"
+#include "config/knob_value.h"
+#include "config/secrets.h"
+#include "config/system_descriptor.h"
 
 namespace raftperf::cli {
 

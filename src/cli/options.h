@@ -13,7 +13,7 @@
 #include "analysis/rates.h"
 #include "base/arguments.h"
 #include "base/result.h"
-#include "record/options.h"
+#include "config/options.h"
 #include "record/run_record.h"
 
 namespace raftperf::cluster {

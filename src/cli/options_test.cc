@@ -10,7 +10,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
 
 namespace raftperf::cli {
 namespace {

@@ -9,14 +9,14 @@
 #include "base/nearest.h"
 #include "base/units.h"
 #include "cli/measure.h"
-#include "cluster/status_probe.h"
-#include "cluster/system_descriptor.h"
+#include "config/secrets.h"
+#include "config/system_descriptor.h"
 #include "drivers/driver.h"
 #include "drivers/sim/sim_driver.h"
+#include "drivers/status_probe.h"
+#include "measure/run_keys.h"
 #include "net/socket.h"
 #include "record/environment.h"
-#include "record/secrets.h"
-#include "run/run_keys.h"
 
 namespace raftperf::cli {
 namespace {

@@ -8,7 +8,7 @@
 #include <fstream>
 
 #include "cli/measure.h"
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
 
 namespace raftperf::cli {
 namespace {

@@ -26,7 +26,7 @@
 #include "cli/command.h"
 #include "cli/options.h"
 #include "cli/violations.h"
-#include "cluster/texts.h"
+#include "host/texts.h"
 #include "report/report.h"
 
 namespace raftperf::cli {

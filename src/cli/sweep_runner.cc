@@ -13,7 +13,7 @@
 #include "base/nearest.h"
 #include "base/text_input.h"
 #include "base/units.h"
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
 
 namespace raftperf::cli {
 namespace {

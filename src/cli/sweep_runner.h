@@ -10,7 +10,7 @@
 
 #include "cli/live_numbers.h"
 #include "cli/measure.h"
-#include "run/worker_thread.h"
+#include "engine/worker_thread.h"
 
 namespace raftperf::cli {
 

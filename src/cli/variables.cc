@@ -9,7 +9,7 @@
 
 #include "base/nearest.h"
 #include "cli/command.h"
-#include "record/options.h"
+#include "config/options.h"
 
 namespace raftperf::cli {
 namespace {

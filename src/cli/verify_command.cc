@@ -10,7 +10,7 @@
 #include "base/table.h"
 #include "cli/live_numbers.h"
 #include "cli/measure.h"
-#include "verify/checks.h"
+#include "experiment/verify/checks.h"
 
 namespace raftperf::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <vector>
 
-#include "analysis/sweep_row.h"
+#include "record/sweep_row.h"
 
 namespace raftperf::cli {
 

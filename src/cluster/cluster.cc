@@ -8,9 +8,9 @@
 #include <atomic>
 #include <ctime>
 
-#include "cluster/directories.h"
-#include "cluster/job.h"
-#include "cluster/push.h"
+#include "host/directories.h"
+#include "host/job.h"
+#include "host/push.h"
 
 namespace raftperf::cluster {
 namespace {

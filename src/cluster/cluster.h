@@ -13,11 +13,11 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cluster/fleet.h"
-#include "cluster/host.h"
-#include "cluster/keeper.h"
 #include "cluster/monitor.h"
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
+#include "host/fleet.h"
+#include "host/host.h"
+#include "host/keeper.h"
 
 namespace raftperf::cluster {
 

@@ -10,8 +10,8 @@
 #include <fstream>
 #include <utility>
 
-#include "cluster/directories.h"
 #include "cluster/monitor.h"
+#include "host/directories.h"
 #include "tests/cluster/fixture.h"
 
 namespace raftperf::cluster {

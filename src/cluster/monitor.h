@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cluster/status_probe.h"
+#include "drivers/status_probe.h"
 #include "net/socket.h"
 
 namespace raftperf::cluster {

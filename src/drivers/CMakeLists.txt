@@ -39,3 +39,10 @@ if(RAFTPERF_TESTS)
   target_compile_definitions(registry_test PRIVATE RAFTPERF_TEST_PLUGINS="${plugin_dir}")
   add_dependencies(registry_test ${plugins})
 endif()
+
+raftperf_library(probes SOURCES status_probe.cc http/http_probe.cc zookeeper/zookeeper_probe.cc
+  USES raftperf_host raftperf_wire PkgConfig::HTTPLIB)
+raftperf_test(probes SOURCES status_probe_test.cc USES raftperf_cluster_fixture)
+if(TARGET probes_test)
+  add_dependencies(probes_test raftperf-fake-server raftperf-cluster-tool)
+endif()

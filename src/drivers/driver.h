@@ -68,7 +68,7 @@ class Driver {
   /// Connects to every node and returns once it is known which of them answer; blocks up
   /// to the configured time-out. Nodes that cannot be reached are reported by
   /// `sink.link_down`; an error if none can be. Whether fewer connections than asked will
-  /// do is the load generator's decision (run/run.cc). `sink` outlives the driver.
+  /// do is the load generator's decision (engine/run.cc). `sink` outlives the driver.
   virtual Result<void> connect(load::CompletionSink& sink) = 0;
 
   /// Hands over operations in order, without blocking. Returns how many were taken; the

@@ -1,3 +1,3 @@
-raftperf_sources(sources tests)
-raftperf_library(experiment SOURCES ${sources} USES raftperf_analysis)
-raftperf_test(experiment SOURCES ${tests} USES raftperf_experiment)
+add_subdirectory(sweep)
+add_subdirectory(verify)
+raftperf_layer(experiment USES raftperf_sweep raftperf_verify raftperf_stub)

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "load/arrival_schedule.h"
 #include "load/latency_recorder.h"
 #include "load/worker.h"
+#include "workload/arrival_schedule.h"
 
 namespace raftperf::load {
 

@@ -17,7 +17,7 @@ using TimePoint = std::chrono::time_point<std::chrono::steady_clock, Duration>;
 inline constexpr TimePoint kNever = TimePoint::max();
 
 /// Where the present comes from. Nothing in `load/` reads a clock: a run hands in
-/// the system's (run/worker_thread.h), a scenario test a simulated one.
+/// the system's (engine/worker_thread.h), a scenario test a simulated one.
 class TimeSource {
  public:
   virtual ~TimeSource() = default;

@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "base/check.h"
-#include "load/arrival_schedule.h"
 #include "load/latency_recorder.h"
 #include "load/leader_tracker.h"
 #include "load/operation.h"
 #include "load/time.h"
+#include "workload/arrival_schedule.h"
 
 namespace raftperf::load {
 

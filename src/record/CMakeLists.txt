@@ -1,9 +1,5 @@
-raftperf_library(record
-  SOURCES environment.cc options.cc results_folder.cc run_json.cc run_record.cc safety.cc
-          secrets.cc
-  USES raftperf_load nlohmann_json::nlohmann_json fmt::fmt)
-raftperf_test(record SOURCES output_files_test.cc run_record_test.cc safety_test.cc secrets_test.cc
-  USES raftperf_record)
+raftperf_layer(record USES raftperf_load raftperf_config)
+raftperf_fuzz(csv SECONDS 20 SOURCES csv_fuzz.cc USES raftperf_record CORPUS csv_corpus)
 
 # The commit is that of the configuration; a changed tree says so.
 execute_process(COMMAND git describe --always --dirty WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}

@@ -8,9 +8,9 @@
 #include <type_traits>
 #include <utility>
 
+#include "config/secrets.h"
 #include "record/run_record.h"
 #include "record/safety.h"
-#include "record/secrets.h"
 
 namespace raftperf::record {
 namespace {

@@ -20,12 +20,12 @@
 #include <string_view>
 #include <tuple>
 
-#include "analysis/csv_lines.h"
 #include "base/json_input.h"
 #include "base/json_text.h"
 #include "base/superseded.h"
 #include "base/text_input.h"
 #include "base/units.h"
+#include "record/csv_lines.h"
 #include "record/results_folder.h"
 #include "report/report.h"
 

@@ -18,10 +18,10 @@
 #include <vector>
 
 #include "analysis/findings.h"
-#include "analysis/sweep_row.h"
 #include "base/result.h"
 #include "base/table.h"
 #include "record/run_record.h"
+#include "record/sweep_row.h"
 #include "report/terminal.h"
 
 namespace raftperf::report {

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "base/table.h"
-#include "record/options.h"
+#include "config/options.h"
 #include "report/numbers.h"
 #include "report/report.h"
 

@@ -4,8 +4,8 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
-#include "cluster/proc.h"
-#include "cluster/status_probe.h"
+#include "drivers/status_probe.h"
+#include "host/proc.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {

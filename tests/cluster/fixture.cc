@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "base/check.h"
-#include "cluster/proc.h"
+#include "host/proc.h"
 
 namespace raftperf::cluster {
 namespace {

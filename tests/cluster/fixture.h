@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "cluster/cluster.h"
-#include "cluster/job.h"
 #include "cluster/monitor.h"
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
+#include "host/job.h"
 
 namespace raftperf::cluster {
 

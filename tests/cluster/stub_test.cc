@@ -5,7 +5,7 @@
 
 #include "cluster/cluster.h"
 #include "cluster/monitor.h"
-#include "cluster/system_descriptor.h"
+#include "config/system_descriptor.h"
 #include "tests/cluster/fixture.h"
 
 namespace raftperf::cluster {

@@ -14,7 +14,7 @@
 #include <string>
 
 #include "cluster/cluster.h"
-#include "cluster/host.h"
+#include "host/host.h"
 
 namespace {
 

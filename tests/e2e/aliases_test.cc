@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fstream>
 
-#include "cluster/process.h"
+#include "host/process.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {

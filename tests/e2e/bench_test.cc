@@ -4,7 +4,7 @@
 // simulated time.
 #include <fstream>
 
-#include "analysis/sweep_row.h"
+#include "record/sweep_row.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {

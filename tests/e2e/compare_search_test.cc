@@ -6,8 +6,8 @@
 #include <sstream>
 
 #include "analysis/rows_for_test.h"
-#include "analysis/sweep_row.h"
 #include "record/results_folder.h"
+#include "record/sweep_row.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {

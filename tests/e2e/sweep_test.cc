@@ -5,8 +5,8 @@
 #include <csignal>
 #include <fstream>
 
-#include "analysis/sweep_row.h"
 #include "record/results_folder.h"
+#include "record/sweep_row.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {

@@ -8,8 +8,8 @@
 #include <csignal>
 #include <fstream>
 
-#include "analysis/sweep_row.h"
 #include "record/results_folder.h"
+#include "record/sweep_row.h"
 #include "tests/fleet/fixture.h"
 
 namespace raftperf::e2e {

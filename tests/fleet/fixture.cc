@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "cluster/host.h"
+#include "host/host.h"
 
 namespace raftperf::e2e {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "cluster/host.h"
+#include "host/host.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {

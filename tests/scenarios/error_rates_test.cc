@@ -6,8 +6,8 @@
 #include <cmath>
 #include <random>
 
+#include "engine/simulation.h"
 #include "load/judgement.h"
-#include "run/simulation.h"
 
 namespace raftperf::tests {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "base/units.h"
 #include "drivers/sim/sim_driver.h"
+#include "engine/simulation.h"
 #include "load/judgement.h"
 #include "load/summary.h"
-#include "run/simulation.h"
 
 namespace raftperf::tests {
 namespace {

@@ -1,0 +1,1 @@
+raftperf_layer(check USES raftperf_cluster raftperf_record)

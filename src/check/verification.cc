@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "check/verification.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+namespace raftperf::run {
+namespace {
+
+using cluster::NodeView;
+using namespace std::chrono_literals;
+using Clock = std::chrono::steady_clock;
+using Contact = NodeView::Contact;
+
+constexpr std::chrono::milliseconds kAskTimeout = 1s;
+constexpr auto kRestWait = 3s;
+constexpr auto kRestStep = 50ms;
+constexpr auto kCatchUpStep = 10ms;
+constexpr auto kForeignStep = 200ms;  // in which others write, if they do
+
+/// The operations that a cluster has applied: its leader's word, once that has applied
+/// all it committed.
+std::optional<std::uint64_t> applied_by_leader(const std::vector<NodeView>& views) {
+  const cluster::LeaderView leader = cluster::decide_leader(views);
+  if (leader.leader < 0) {
+    return std::nullopt;
+  }
+  const NodeView& view = views[static_cast<std::size_t>(leader.leader)];
+  if (view.contact != Contact::kAnswers || !view.last ||
+      view.last->applied_index != view.last->commit_index) {
+    return std::nullopt;
+  }
+  return view.last->operation_count;
+}
+
+/// Two nodes that applied equally many operations must hold the same state.
+bool differ(const std::vector<NodeView>& views) {
+  for (const auto& a : views) {
+    for (const auto& b : views) {
+      if (a.last && b.last && a.last->operation_count && a.last->checksum && b.last->checksum &&
+          a.last->operation_count == b.last->operation_count &&
+          a.last->checksum != b.last->checksum) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+std::size_t agreeing_with(std::uint64_t applied, const std::vector<NodeView>& views) {
+  std::size_t count = 0;
+  for (const auto& view : views) {
+    count += view.last && view.last->operation_count == applied ? 1U : 0U;
+  }
+  return count;
+}
+
+/// The nodes whose state is the same in both looks. Reading a checksum can take several requests,
+/// so that of a node which is still applying writes proves nothing.
+std::vector<NodeView> unchanged(const std::vector<NodeView>& before,
+                                const std::vector<NodeView>& now) {
+  std::vector<NodeView> same;
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    const auto& first = before[i].last;
+    const auto& second = now[i].last;
+    if (first && second && first->operation_count == second->operation_count &&
+        first->checksum == second->checksum) {
+      same.push_back(now[i]);
+    }
+  }
+  return same;
+}
+
+bool reports_no_count(const NodeView& view) {
+  return view.last && view.last->role == cluster::NodeStatus::Role::kLeader &&
+         !view.last->operation_count;
+}
+
+}  // namespace
+
+std::string unconfirmed_replicas(const std::vector<NodeView>& views, std::uint64_t applied,
+                                 std::size_t members) {
+  for (std::size_t i = 0; i < views.size(); ++i) {
+    if (views[i].contact == Contact::kSilent) {
+      return fmt::format("node{} did not report its state in time", i);
+    }
+    if (views[i].last && views[i].last->operation_count != applied) {
+      return fmt::format("node{} is running but has not converged", i);
+    }
+  }
+  if (differ(views)) {
+    return "the replicas were still changing";
+  }
+  if (members > views.size()) {
+    return "members that --nodes does not name were not checked";
+  }
+  return agreeing_with(applied, views) * 2 > members ? "" : "no majority confirmed the writes";
+}
+
+Verification Verification::begin(std::string_view protocol,
+                                 const std::vector<net::Endpoint>& nodes) {
+  Verification verification;
+  if (protocol == cluster::kUntoldState) {
+    verification.problem_ = "the nodes do not tell what they applied";
+    return verification;
+  }
+  auto probe =
+      cluster::ClusterProbe::create(std::string(protocol).append(cluster::kWithCount), nodes);
+  if (!probe) {
+    verification.problem_ = probe.error();
+    return verification;
+  }
+  verification.probe_.emplace(*std::move(probe));
+  // A leader that was moved here a moment ago may not have applied all it committed.
+  const auto deadline = Clock::now() + kAskTimeout;
+  while (true) {
+    const std::vector<NodeView> views = verification.probe_->look(kAskTimeout);
+    verification.applied_before_ = applied_by_leader(views);
+    if (verification.applied_before_ || std::ranges::any_of(views, reports_no_count) ||
+        Clock::now() >= deadline) {
+      break;
+    }
+    std::this_thread::sleep_for(kCatchUpStep);
+  }
+  if (!verification.applied_before_) {
+    verification.problem_ = "no leader told its operation count before the run";
+  }
+  return verification;
+}
+
+Result<void> Verification::expect_rest() {
+  // What an earlier run left behind may still be applied.
+  const auto deadline = Clock::now() + kRestWait;
+  bool moved = false;
+  while (applied_before_ && Clock::now() < deadline) {
+    std::this_thread::sleep_for(kForeignStep);
+    const auto applied = applied_by_leader(probe_->look(kAskTimeout));
+    if (applied && std::exchange(applied_before_, applied) == applied) {
+      return {};
+    }
+    moved = moved || applied;
+  }
+  return moved ? Error{"another run writes to this cluster: wait until it has ended, or let clients "
+                       "share one load (--client-hosts)"}
+               : Result<void>();
+}
+
+Verification::FinalState Verification::await_convergence(std::uint64_t complete) {
+  FinalState state;
+  const auto deadline = Clock::now() + kRestWait;
+  while (true) {
+    const std::vector<NodeView> before = std::exchange(state.views, probe_->look(kAskTimeout));
+    state.replicas_differ = differ(unchanged(before, state.views));
+    const auto applied = applied_by_leader(state.views);
+    const auto running = std::ranges::count_if(
+        state.views, [](const NodeView& view) { return view.contact != Contact::kGone; });
+    const bool converged =
+        applied && (applied == complete || applied == applied_by_leader(before)) &&
+        agreeing_with(*applied, state.views) == static_cast<std::size_t>(running) &&
+        differ(state.views) == state.replicas_differ;
+    if (converged || (Clock::now() >= deadline && !before.empty())) {
+      return state;
+    }
+    std::this_thread::sleep_for(applied == complete ? kCatchUpStep : kRestStep);
+  }
+}
+
+record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
+                                            std::size_t members) {
+  record.status = "not_done";
+  record.detail = problem_;
+  if (!probe_ || !applied_before_) {
+    return {};
+  }
+  const std::uint64_t most = record.acknowledged + record.unknown;
+  const auto [views, replicas_differ] = await_convergence(*applied_before_ + most);
+  const auto applied = applied_by_leader(views);
+  if (!applied) {
+    record.detail = "no leader told its operation count after the run";
+    return {};
+  }
+  // A cluster that has lost more than this run wrote holds less than before it.
+  const std::uint64_t during = *applied - std::min(*applied, *applied_before_);
+  const std::uint64_t expected = *applied_before_ + record.acknowledged;
+  record.applied = during;
+  record.missing = expected - std::min(expected, *applied);
+  const std::string books = fmt::format("{} acknowledged, {} unknown, {} applied",
+                                        record.acknowledged, record.unknown, during);
+  const std::size_t agreeing = agreeing_with(*applied, views);
+  record.status = "failed";
+  if (*record.missing > 0) {
+    record.detail = fmt::format("{} missing: {}", *record.missing, books);
+  } else if (replicas_differ) {
+    record.detail = "replicas that applied equally many operations hold different states";
+  } else if (during > most) {
+    record.detail = fmt::format("{} more than were sent: {}", during - most, books);
+  } else {
+    record.status = "passed";
+    record.detail = fmt::format("{}; {}/{} nodes agree", books, agreeing, members);
+  }
+  return {.replicas_differ = replicas_differ,
+          .unconfirmed = unconfirmed_replicas(views, *applied, members)};
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,2 @@
+raftperf_layer(config USES raftperf_host raftperf_probes raftperf_toml
+  TEST_USES raftperf_cluster_fixture)

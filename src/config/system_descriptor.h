@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/operation_kind.h"
+#include "base/result.h"
+#include "base/units.h"
+#include "host/directories.h"
+#include "net/socket.h"
+
+namespace raftperf::cluster {
+
+/// What systems/<name>/system.toml says about a system under test: how it is built,
+/// started and spoken to. Immutable after loading; systems/README.md has the format.
+struct SystemDescriptor {
+  /// By whom something is done.
+  enum class LeaderControl : std::uint8_t {
+    kProtocol,  ///< By a request of the client protocol.
+    kEtcd,      ///< By etcd's maintenance API. Only for finding.
+    kNone,      ///< Not at all.
+  };
+
+  struct Durability {
+    DataMedium medium = DataMedium::kTmpfs;
+    std::vector<std::string> arguments;  ///< Added to the start command; may use placeholders.
+  };
+
+  /// A setting of the server that is part of what a run records. Always passed, with
+  /// its default where nobody chose a value, so that the record says what ran.
+  struct Knob {
+    std::string flag;  ///< "--x" and the value follow as two arguments; "--x=" as one.
+    std::string default_value;
+    std::string unit;       ///< "duration", "size", "on|off", ...; "" if it has none.
+    ValueType range{};      ///< Kind, least and most; `type()` completes it.
+    std::string less_than;  ///< Another knob of the same kind, or "other/2": half of it.
+    std::string description;
+    bool is_access = false;  ///< Only for a cluster that runs already: how clients get in.
+
+    /// What `--set` may say. Valid as long as this knob.
+    [[nodiscard]] ValueType type() const;
+  };
+
+  struct Profile {
+    OperationKind operation = OperationKind::kAppend;
+    /// Of the command, as it enters the log. Nothing: the value size that the user asks for.
+    std::optional<std::int64_t> request_bytes;
+    /// [profiles.NAME.http] or .grpc as it stands, with what [http] or [grpc] has for all
+    /// profiles: method, path, ... The driver reads it.
+    std::map<std::string, std::string> request;
+    bool has_reads = false;  ///< It writes keys, and says how to read them where that is needed.
+  };
+
+  std::filesystem::path folder;
+  std::string name;
+  std::string title;
+  std::string upstream;
+  std::string version;
+  std::string licence;
+  std::string protocol;               ///< Which client protocol it speaks: "wire", "http", ...
+  bool is_floor = false;              ///< No consensus: what others are held against.
+  std::string build;                  ///< The command that builds it, for a person.
+  std::string how_to_get;             ///< What to install first, for a person.
+  std::vector<std::string> packages;  ///< Debian packages that a machine needs to run it.
+  std::vector<std::string> files;     ///< Below {build} or {system}, needed beside the executable.
+  std::string executable;             ///< As written; `find_executable` resolves it.
+  std::optional<std::int64_t>
+      in_flight_max;  ///< Nothing, or 0 in the file: the load generator's default.
+  std::map<std::string, std::uint16_t> ports;  ///< Base ports; "client" is always there.
+  std::vector<std::string> command;
+  std::map<std::string, std::string> environment;
+  std::string default_durability;
+  std::map<std::string, Durability> durability;
+  std::map<std::string, Knob> knobs;
+  std::map<std::string, Profile> profiles;
+  LeaderControl leader_find = LeaderControl::kProtocol;
+  LeaderControl leader_move = LeaderControl::kProtocol;
+
+  /// By which a node is asked for its state: its client protocol, kEtcdState or kUntoldState.
+  [[nodiscard]] std::string status_protocol() const;
+
+  /// From a node's client port to the port on which it tells its state: 0 where that is
+  /// the same one, as it is without a port named "status".
+  [[nodiscard]] int status_port_offset() const;
+};
+
+/// `clients` with each port moved by `offset`.
+/// REQUIRES: every port stays between 1 and 65535.
+std::vector<net::Endpoint> status_endpoints(std::vector<net::Endpoint> clients, int offset);
+
+/// Reads `file`. The error is one line: file, line, key, what is allowed.
+Result<SystemDescriptor> load_system(const std::filesystem::path& file);
+
+/// The systems of a source tree: every folder of `<root>/systems` with a system.toml.
+struct SystemCatalogue {
+  std::vector<std::string> names;         ///< Of all, in alphabetical order.
+  std::vector<SystemDescriptor> systems;  ///< Those whose file has no mistake.
+  std::vector<Error> broken;              ///< The mistakes of the others.
+
+  /// An error if the folder itself cannot be read.
+  static Result<SystemCatalogue> scan(const std::filesystem::path& root);
+};
+
+/// Loads one system by name; an unknown one is named with the nearest that is known.
+Result<SystemDescriptor> find_system(const std::filesystem::path& root, std::string_view name);
+
+/// Whether a system can be started here.
+struct Availability {
+  bool built = false;
+  std::filesystem::path executable;  ///< Absolute; where it is, or was looked for.
+  std::string remedy;                ///< One line: how to get and build it; "" if built.
+};
+
+/// Looks for the executable: `{build}` and `{system}` are replaced; a relative path is
+/// meant from the system's folder; a bare name is looked for in `build` and then in PATH.
+Availability find_executable(const SystemDescriptor& system, const std::filesystem::path& build);
+
+/// What stands for each `{name}` in a text of system.toml.
+using Placeholders = std::map<std::string, std::string, std::less<>>;
+
+/// Replaces every placeholder of `text`; `{{` and `}}` stand for the braces themselves.
+Result<std::string> expand_placeholders(std::string_view text, const Placeholders& values);
+
+/// Which node listens where: for each port name one endpoint per node, node 0 first.
+class ClusterLayout {
+ public:
+  /// All nodes on 127.0.0.1, so that node i's port is the base port + i. `port_base`
+  /// moves the lowest base port there, and the others with it. An error if two ports
+  /// would fall together or leave the range.
+  static Result<ClusterLayout> on_loopback(const SystemDescriptor& system, int nodes,
+                                           std::optional<std::uint16_t> port_base);
+
+  /// Of one on loopback: moves all ports up by hundreds until each of them is free. Stays where it
+  /// is if there is no such place.
+  void avoid_taken_ports(const SystemDescriptor& system);
+
+  /// Each node on a machine of its own, so that all of them listen on the base ports.
+  static ClusterLayout on_hosts(const SystemDescriptor& system,
+                                const std::vector<std::string>& addresses);
+
+  /// For the name of each port.
+  [[nodiscard]] const std::map<std::string, std::vector<net::Endpoint>>& ports() const noexcept {
+    return ports_;
+  }
+  /// Where clients connect.
+  [[nodiscard]] const std::vector<net::Endpoint>& clients() const { return ports_.at("client"); }
+  [[nodiscard]] int nodes() const { return static_cast<int>(clients().size()); }
+  /// Node 0's lowest: the port base that gives this layout.
+  [[nodiscard]] std::uint16_t lowest_port() const;
+
+ private:
+  std::map<std::string, std::vector<net::Endpoint>> ports_;
+};
+
+/// Everything the placeholders of a start command stand for, but for the node.
+struct StartContext {
+  const SystemDescriptor& system;
+  const ClusterLayout& layout;
+  std::filesystem::path executable;
+  std::filesystem::path build;
+  std::string durability;                    ///< A class of the system.
+  std::map<std::string, std::string> knobs;  ///< Resolved: every knob with its value.
+  std::uint64_t run_token = 0;               ///< Written as a decimal number.
+};
+
+/// How one node is started.
+struct StartCommand {
+  std::vector<std::string> arguments;
+  std::map<std::string, std::string> environment;
+};
+
+/// The command, then the arguments of the durability class, then every knob.
+Result<StartCommand> start_command(const StartContext& context, int node,
+                                   const std::filesystem::path& data_directory);
+
+/// All knobs of the system, with the chosen values in place of the defaults. An unknown
+/// knob, or a value of another kind than the default's, is an error.
+Result<std::map<std::string, std::string>> resolve_knobs(
+    const SystemDescriptor& system, const std::map<std::string, std::string>& chosen);
+
+/// The durability class to use: `chosen`, or the system's default if that is "".
+Result<std::string> resolve_durability(const SystemDescriptor& system, const std::string& chosen);
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "host/texts.h"
+#include "net/socket.h"
+
+namespace raftperf::cluster {
+
+/// What a node says of itself, whatever its client protocol.
+struct NodeStatus {
+  enum class Role : std::uint8_t {
+    kFollower,
+    kCandidate,
+    kLeader,
+    kUnavailable,
+    kUntold,  ///< It accepts connections and does not tell its state. All else here is unknown.
+  };
+
+  int node = -1;
+  Role role = Role::kUnavailable;
+  int leader = -1;  ///< Whom it believes to lead; -1: nobody.
+  std::uint64_t term = 0;
+  std::uint64_t commit_index = 0;
+  std::uint64_t applied_index = 0;
+  std::optional<std::uint64_t> operation_count;  ///< Of clients' writes applied.
+  std::optional<std::uint64_t> checksum;         ///< Over those; equal on equal replicas.
+  std::optional<std::uint64_t> run_token;        ///< Given to it when it was started.
+  std::string version;                           ///< "etcd 3.4.23"; empty: not told.
+  std::uint64_t database_bytes = 0;              ///< 0: not told.
+};
+
+/// "follower", "candidate", "leader", "unavailable", "untold".
+std::string_view to_string(NodeStatus::Role role) noexcept;
+
+/// For a person: "leader, term 3, applied 12".
+std::string describe(const NodeStatus& status);
+
+/// The database of a node that refuses all writes once it reaches a quota.
+struct Storage {
+  std::uint64_t bytes = 0;
+  std::uint64_t quota_bytes = 0;
+  bool quota_assumed = false;  ///< The node does not report it: this is the system's default.
+  bool full = false;           ///< It refuses writes until an operator steps in.
+};
+
+/// Asks one node for its state, and for the two things that a cluster needs besides:
+/// a write, and another leader. Control traffic, never load.
+///
+/// One thread at a time. Every call connects where it has to, and is over within its
+/// time-out; an Error that comes earlier says that nobody serves there.
+class StatusProbe {
+ public:
+  using Timeout = std::chrono::milliseconds;
+
+  StatusProbe() = default;
+  StatusProbe(const StatusProbe&) = delete;
+  StatusProbe& operator=(const StatusProbe&) = delete;
+  virtual ~StatusProbe() = default;
+
+  virtual Result<NodeStatus> status(Timeout timeout) = 0;
+
+  /// One small write, sent to this node alone. Done means committed; an Error leaves
+  /// open whether it was.
+  virtual Result<void> write(Timeout timeout) = 0;
+
+  /// Asks this node, the leader, to hand over to `node`. Done means that it has begun.
+  virtual Result<void> transfer_leader(int node, Timeout timeout) = 0;
+
+  /// Creates what must exist before clients can write below the setting `prefix`.
+  virtual Result<void> prepare_keys(Timeout /*timeout*/) { return {}; }
+
+  /// Deletes the keys below the setting `prefix`, and what this probe's `prepare_keys` created.
+  virtual Result<void> remove_keys(Timeout /*timeout*/) { return {}; }
+
+  /// None for a system without a quota.
+  virtual Result<std::optional<Storage>> storage(Timeout /*timeout*/) {
+    return std::optional<Storage>();
+  }
+
+  /// One client address for each voting member of the cluster; empty if unknown.
+  virtual std::vector<std::string> members(Timeout /*timeout*/) { return {}; }
+};
+
+/// In place of a protocol: the nodes do not tell their state. The probe then only says whether
+/// a node accepts connections.
+inline constexpr std::string_view kUntoldState = "none";
+
+/// In place of a protocol: etcd's maintenance API, whatever its clients speak.
+inline constexpr std::string_view kEtcdState = "etcd";
+/// Added to a protocol: the nodes also tell operation count and checksum where that costs them more
+/// than a glance.
+inline constexpr std::string_view kWithCount = "\ncount=on";
+
+using Probes = std::vector<std::unique_ptr<StatusProbe>>;
+using Endpoints = std::vector<net::Endpoint>;
+
+/// The probes for a protocol, one for each node's status endpoint (SystemDescriptor has both).
+/// Settings may follow the protocol's name, each on a line `name=value`. An unknown protocol is an
+/// Error that lists the known. Does not connect. Servers of most protocols tell their state over
+/// HTTP: docs/ADDING_A_SYSTEM.md has the routes and the document.
+Result<Probes> make_probes(std::string_view protocol, const Endpoints& endpoints);
+
+/// Reads a status document. The error names the first field that is missing or wrong.
+Result<NodeStatus> parse_status_document(std::string_view text);
+/// Reads braft's page: role and term of the first group on it, and what that has applied.
+Result<NodeStatus> parse_braft_page(std::string_view text);
+/// Reads what a ZooKeeper at `address` answers to the word srvr.
+Result<NodeStatus> parse_zookeeper_state(std::string_view text, std::string_view address);
+
+/// One probe for each endpoint.
+template <typename Probe, typename... Options>
+Probes make_each(const Endpoints& endpoints, const Options&... options) {
+  Probes probes;
+  for (const net::Endpoint& endpoint : endpoints) {
+    probes.push_back(std::make_unique<Probe>(endpoint, options...));
+  }
+  return probes;
+}
+
+// What `make_probes` chooses from.
+
+/// For servers that tell their state over HTTP. braft's may do that on a page of its own.
+Probes make_http_probes(const Endpoints& endpoints, bool is_braft);
+/// With the setting `count` these two also tell operation count and checksum, of the keys below
+/// the setting `prefix` ("raftperf/" by default).
+Probes make_etcd_probes(const Endpoints& endpoints, const Settings& settings);
+Probes make_zookeeper_probes(const Endpoints& endpoints, const Settings& settings);
+
+/// How many values count for that checksum.
+inline constexpr std::size_t kValuesCompared = 64;
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "drivers/status_probe.h"
+
+#include <gtest/gtest.h>
+#include <httplib.h>
+
+#include <map>
+#include <thread>
+
+#include "host/texts.h"
+
+namespace raftperf::cluster {
+namespace {
+
+using Role = NodeStatus::Role;
+
+constexpr std::chrono::milliseconds kTimeout{100'000};
+
+/// A node's HTTP side, whose routes a test sets before `start`.
+class HttpServer {
+ public:
+  httplib::Server& routes() { return server_; }
+
+  net::Endpoint start() {
+    const int port = server_.bind_to_any_port("127.0.0.1");
+    thread_ = std::thread([this] { server_.listen_after_bind(); });
+    return {.host = "127.0.0.1", .port = static_cast<std::uint16_t>(port)};
+  }
+
+  ~HttpServer() {
+    server_.stop();
+    thread_.join();
+  }
+
+ private:
+  httplib::Server server_;
+  std::thread thread_;
+};
+
+Result<std::unique_ptr<StatusProbe>> make_probe(const char* protocol,
+                                                const net::Endpoint& endpoint) {
+  return std::move(make_probes(protocol, {endpoint})->front());
+}
+
+auto replies(int status, const std::string& body) {
+  return [=](const httplib::Request&, httplib::Response& response) {
+    response.status = status;
+    response.set_content(body, "application/json");
+  };
+}
+
+constexpr const char* kLeading =
+    R"({"node":1,"role":"leader","leader":1,"term":3,"commit_index":12,"applied_index":11,)"
+    R"("operation_count":7,"checksum":"18446744073709551615","run_token":"42"})";
+
+TEST(StatusDocument, IsReadWhole) {
+  const auto status = parse_status_document(kLeading);
+  ASSERT_TRUE(status.ok()) << status.error();
+  EXPECT_EQ(status->node, 1);
+  EXPECT_EQ(status->role, Role::kLeader);
+  EXPECT_EQ(status->leader, 1);
+  EXPECT_EQ(status->term, 3U);
+  EXPECT_EQ(status->commit_index, 12U);
+  EXPECT_EQ(status->applied_index, 11U);
+  EXPECT_EQ(status->operation_count, 7U);
+  EXPECT_EQ(status->checksum, 18446744073709551615U);
+  EXPECT_EQ(status->run_token, 42U);
+}
+
+TEST(StatusDocument, NullAndAbsentAreUnknown) {
+  const auto status = parse_status_document(
+      R"({"node":0,"role":"follower","leader":null,"term":2,"checksum":null})");
+  ASSERT_TRUE(status.ok()) << status.error();
+  EXPECT_EQ(status->leader, -1);
+  EXPECT_FALSE(status->operation_count);
+  EXPECT_FALSE(status->checksum);
+  EXPECT_FALSE(status->run_token);
+}
+
+TEST(StatusDocument, AMistakeIsNamed) {
+  const std::pair<const char*, const char*> mistakes[] = {
+      {"", "not a JSON object"},
+      {"[]", "not a JSON object"},
+      {R"({"node":0,"role":"boss","term":2})", "'role'"},
+      {R"({"node":0,"term":2})", "'role'"},
+      {R"({"node":0,"role":"leader"})", "'term'"},
+      {R"({"node":0,"role":"leader","term":-2})", "'term'"},
+      {R"({"node":0,"role":"leader","term":1.5})", "'term'"},
+      {R"({"node":"x","role":"leader","term":1})", "'node'"},
+      {R"({"node":0,"leader":4294967296,"role":"leader","term":1})", "'leader'"},
+      {R"({"node":0,"role":"leader","term":1,"checksum":"12x"})", "'checksum'"},
+      {R"({"node":0,"role":"leader","term":1,"checksum":"99999999999999999999"})", "'checksum'"},
+  };
+  for (const auto& [text, expected] : mistakes) {
+    const auto status = parse_status_document(text);
+    ASSERT_FALSE(status.ok()) << text;
+    EXPECT_NE(status.error().find(expected), std::string::npos) << status.error();
+  }
+}
+
+TEST(Printable, WhatAServerSaysMovesNoCursorAndIsUtf8) {
+  EXPECT_EQ(printable("database space exceeded"), "database space exceeded");
+  EXPECT_EQ(printable("a\x1b[2Jb\r\nc\x7f\t"), "a [2Jb  c  ");
+  EXPECT_EQ(printable("磁盘已满, höchstens €"), "磁盘已满, höchstens €");
+  EXPECT_EQ(printable("1\xc2\x9b 2\xe2\x80\xae 3\x9b"), "1   2    3 ");
+  EXPECT_EQ(printable("\xc0\x80 \xed\xa0\x80 \xf5 \xe7\xa3"), std::string(11, ' '));
+  EXPECT_EQ(printable(std::string_view("a\0b", 3)), "a b");
+}
+
+TEST(ZookeeperState, IsReadOrSaysWhatToDo) {
+  const auto state_of = [](const std::string& mode) {
+    return parse_zookeeper_state(
+        "Zookeeper version: 3.8.0-abc, built on 2024-12-29 17:54 UTC\n"
+        "Outstanding: 0\nZxid: 0x20000000f\nMode: " +
+            mode + "\nNode count: 5\n",
+        "a:1");
+  };
+  const auto leader = state_of("leader");
+  ASSERT_TRUE(leader.ok()) << leader.error();
+  EXPECT_EQ(leader->role, Role::kLeader);
+  EXPECT_EQ(leader->term, 2U);
+  EXPECT_EQ(leader->applied_index, 0x20000000FU);
+  EXPECT_EQ(leader->version, "zookeeper 3.8.0");
+  EXPECT_EQ(state_of("standalone")->role, Role::kLeader);
+  EXPECT_EQ(state_of("follower")->role, Role::kFollower);
+  EXPECT_EQ(state_of("read-only")->role, Role::kCandidate);
+  EXPECT_EQ(parse_zookeeper_state("This ZooKeeper instance is not currently serving requests\n", "")
+                ->role,
+            Role::kCandidate);
+  EXPECT_EQ(state_of("observer").error(), "a:1 is an observer, which has no vote: leave it out");
+  for (const auto& [answer, part] :
+       {std::pair("srvr is not executed because it is not in the whitelist.\n", "whitelist=srvr"),
+        std::pair("", "TLS"), std::pair("HTTP/1.1 400 Bad Request\r\n", "\"HTTP/1.1 400")}) {
+    const auto refused = parse_zookeeper_state(answer, "a:1");
+    ASSERT_FALSE(refused.ok());
+    EXPECT_NE(refused.error().find(part), std::string::npos) << refused.error();
+  }
+}
+
+TEST(HttpProbe, AsksWritesAndMoves) {
+  HttpServer server;
+  std::string moved;
+  server.routes().Get("/raftperf/status", replies(200, kLeading));
+  server.routes().Post("/raftperf/write", replies(200, R"({"ok":true})"));
+  server.routes().Post("/raftperf/transfer-leader",
+                       [&](const httplib::Request& request, httplib::Response& response) {
+                         moved = request.body;
+                         response.set_content(R"({"ok":true})", "application/json");
+                       });
+  const auto probe = *make_probe("http", server.start());
+  const auto status = probe->status(kTimeout);
+  ASSERT_TRUE(status.ok()) << status.error();
+  EXPECT_EQ(status->leader, 1);
+  EXPECT_TRUE(probe->write(kTimeout).ok());
+  EXPECT_TRUE(probe->transfer_leader(2, kTimeout).ok());
+  EXPECT_EQ(moved, R"({"node":2})");
+}
+
+TEST(HttpProbe, ReadsBraftsPageWhereThereIsNoDocument) {
+  HttpServer server;
+  // The beginning of what braft's example server answers.
+  server.routes().Get(
+      "/raft_stat",
+      replies(200,
+              "[Atomic]\r\npeer_id: 127.0.0.1:8300:0:0\r\nstate: LEADER\r\nreadonly: 0\r\n"
+              "term: 12\r\nconf_index: 1\r\nstorage: [1, 9]\r\nknown_applied_index: 9\r\n"));
+  const net::Endpoint endpoint = server.start();
+  EXPECT_FALSE((*make_probe("http", endpoint))->status(kTimeout).ok());
+  const auto probe = *make_probe("baidu", endpoint);
+  for (int i = 0; i < 2; ++i) {
+    const auto status = probe->status(kTimeout);
+    ASSERT_TRUE(status.ok()) << status.error();
+    EXPECT_EQ(status->role, Role::kLeader);
+    EXPECT_EQ(status->term, 12U);
+    EXPECT_EQ(status->applied_index, 9U);
+    EXPECT_EQ(status->node, -1);
+    EXPECT_FALSE(status->operation_count);
+  }
+  EXPECT_EQ(parse_braft_page("\nstate: FOLLOWER\nterm: 1\n")->role, Role::kFollower);
+  EXPECT_EQ(parse_braft_page("\nstate: ERROR\nterm: 1\n")->role, Role::kUnavailable);
+  EXPECT_FALSE(parse_braft_page("<html>").ok());
+}
+
+TEST(HttpProbe, ARefusalSaysWhy) {
+  HttpServer server;
+  server.routes().Get("/raftperf/status", replies(500, "out of order"));
+  server.routes().Post("/raftperf/write", replies(503, R"({"ok":false,"error":"no leader"})"));
+  const auto probe = *make_probe("http", server.start());
+  const auto status = probe->status(kTimeout);
+  ASSERT_FALSE(status.ok());
+  EXPECT_NE(status.error().find("500: out of order"), std::string::npos) << status.error();
+  const auto written = probe->write(kTimeout);
+  ASSERT_FALSE(written.ok());
+  EXPECT_NE(written.error().find("503: no leader"), std::string::npos) << written.error();
+  EXPECT_FALSE(probe->transfer_leader(0, kTimeout).ok());
+}
+
+TEST(HttpProbe, AnAnswerThatIsNotOursStaysOneLine) {
+  const std::map<std::string, std::string> answers{
+      {"<!DOCTYPE HTML>\n<html lang=\"en\">\n", "a web page"},
+      {"no such\npage\x1b[2J", "no such page [2J"},
+  };
+  for (const int code : {200, 404}) {
+    for (const auto& [body, told] : answers) {
+      HttpServer server;
+      server.routes().Get("/raftperf/status", replies(code, body));
+      const auto status = (*make_probe("http", server.start()))->status(kTimeout);
+      ASSERT_FALSE(status.ok());
+      EXPECT_EQ(status.error().substr(status.error().rfind(": ") + 2), told) << status.error();
+    }
+  }
+}
+
+TEST(HttpProbe, NobodyThereIsAnErrorAndLaterItIsNot) {
+  net::Endpoint gone;
+  {
+    HttpServer server;
+    server.routes().Get("/raftperf/status", replies(200, kLeading));
+    gone = server.start();
+    EXPECT_TRUE((*make_probe("http", gone))->status(kTimeout).ok());
+  }
+  const auto probe = *make_probe("http", gone);
+  EXPECT_EQ(probe->status(kTimeout).error(),
+            net::to_string(gone) + "/raftperf/status: cannot connect");
+}
+
+TEST(HttpProbe, ANodeThatNeverAnswersTakesTheWholeTimeout) {
+  HttpServer server;
+  std::atomic<bool> over{false};
+  server.routes().Get("/raftperf/status", [&](const httplib::Request&, httplib::Response&) {
+    while (!over) {
+      std::this_thread::yield();
+    }
+  });
+  const auto probe = *make_probe("http", server.start());
+  const auto asked = std::chrono::steady_clock::now();
+  const auto status = probe->status(std::chrono::milliseconds{50});
+  ASSERT_FALSE(status.ok());
+  EXPECT_NE(status.error().find("no whole HTTP answer came"), std::string::npos) << status.error();
+  EXPECT_GE(std::chrono::steady_clock::now() - asked, std::chrono::milliseconds{50});
+  over = true;
+}
+
+// As etcd 3.4.23, 3.5.30 and 3.6.4 answered.
+TEST(EtcdProbe, ReadsWhatEachVersionAnswers) {
+  const std::string header =
+      R"({"header":{"cluster_id":"17769243071511227268", "member_id":"6268179003171259945",)"
+      R"("revision":"1", "raft_term":"2"}, "version":)";
+  const std::string rest =
+      R"("leader":"6268179003171259945","raftIndex":"4","raftTerm":"2","raftAppliedIndex":"4",)";
+  for (const auto& [version, body] :
+       {std::pair("etcd 3.4.23",
+                  R"("3.4.23","dbSize":"20480",)" + rest + R"("dbSizeInUse":"16384"})"),
+        std::pair("etcd 3.5.30",
+                  R"("3.5.30", "dbSize":"20480",)" + rest + R"("dbSizeInUse":"16384"})"),
+        std::pair("etcd 3.6.4",
+                  R"("3.6.4","dbSize":"20480",)" + rest +
+                      R"("dbSizeInUse":"16384","storageVersion":"3.6.0","downgradeInfo":{}})")}) {
+    HttpServer server;
+    server.routes().Post("/v3/maintenance/status", replies(200, header + body));
+    const net::Endpoint endpoint = server.start();
+    const Probes probes = *make_probes("etcd", {endpoint, endpoint});
+    const auto status = probes[0]->status(kTimeout);
+    ASSERT_TRUE(status.ok()) << status.error();
+    EXPECT_EQ(status->role, Role::kLeader);
+    EXPECT_EQ(status->leader, 0);
+    EXPECT_EQ(status->term, 2U);
+    EXPECT_EQ(status->applied_index, 4U);
+    EXPECT_EQ(status->version, version);
+    EXPECT_EQ(status->database_bytes, 20480U);
+    // By another address, or through a proxy.
+    EXPECT_EQ(probes[1]->status(kTimeout).error(),
+              net::to_string(endpoint) + " is the same member as node0; name each once");
+  }
+}
+
+TEST(EtcdProbe, TwoClustersAreNotOne) {
+  HttpServer first;
+  HttpServer second;
+  const char* path = "/v3/maintenance/status";
+  first.routes().Post(path, replies(200, R"({"header":{"cluster_id":"1","member_id":"5"}})"));
+  second.routes().Post(path, replies(200, R"({"header":{"cluster_id":"2","member_id":"6"}})"));
+  const net::Endpoint other = second.start();
+  const Probes probes = *make_probes("etcd", {first.start(), other});
+  EXPECT_TRUE(probes[0]->status(kTimeout).ok());
+  EXPECT_EQ(probes[1]->status(kTimeout).error(),
+            net::to_string(other) + " belongs to another cluster than node0");
+}
+
+TEST(EtcdProbe, ARefusalSaysWhatToDo) {
+  for (const auto& [code, body, end] :
+       {std::tuple(400, R"({"error":"user name is empty","message":"","code":3})",
+                   "400: user name is empty; --set user=NAME,password_file=FILE"),
+        std::tuple(400, R"({"code":3, "message":"etcdserver: user name is empty"})",
+                   "400: etcdserver: user name is empty; --set user=NAME,password_file=FILE"),
+        std::tuple(400, R"({"code":9, "message":"etcdserver: bad leader transferee"})",
+                   "400: etcdserver: bad leader transferee"),
+        std::tuple(404, "Not Found\n", "systems/etcd/system.toml measures it without"),
+        std::tuple(200, R"({"version":"3.5.30","isLearner":true})",
+                   "is a learner, which serves no clients: leave it out")}) {
+    HttpServer server;
+    server.routes().Post("/v3/maintenance/status", replies(code, body));
+    const auto status = (*make_probe("etcd", server.start()))->status(kTimeout);
+    ASSERT_FALSE(status.ok());
+    EXPECT_TRUE(status.error().ends_with(end)) << status.error();
+  }
+}
+
+}  // namespace
+}  // namespace raftperf::cluster

@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// ZooKeeper tells its state in answer to words of four letters:
+// https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html#sc_4lw
+// What runs have written is asked for as a client does. The official library is no part of this
+// program, which must work without it; these are some of its requests (zookeeper.jute).
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+
+#include <algorithm>
+#include <cstring>
+#include <functional>
+
+#include "base/files.h"
+#include "drivers/status_probe.h"
+
+namespace raftperf::cluster {
+namespace {
+
+using Role = NodeStatus::Role;
+
+constexpr const char* kZookeeperParent = "/raftperf";
+
+std::string encoded(std::int32_t value) {
+  const auto bytes = htonl(static_cast<std::uint32_t>(value));
+  return {reinterpret_cast<const char*>(&bytes), sizeof bytes};
+}
+
+std::string encoded(std::string_view text) {
+  return encoded(static_cast<std::int32_t>(text.size())).append(text);
+}
+
+/// 0 beyond the end.
+std::int32_t number_at(std::string_view bytes, std::size_t at) {
+  std::uint32_t value = 0;
+  if (at + sizeof value <= bytes.size()) {
+    std::memcpy(&value, bytes.data() + at, sizeof value);
+  }
+  return static_cast<std::int32_t>(ntohl(value));
+}
+
+/// A connection to a ZooKeeper. Each wait takes up to the time-out.
+class ZookeeperConnection {
+ public:
+  static Result<ZookeeperConnection> open(const net::Endpoint& endpoint,
+                                          StatusProbe::Timeout timeout) {
+    TRY_ASSIGN(FileDescriptor fd, net::connect_to(endpoint, timeout));
+    const auto us = std::chrono::microseconds(timeout).count();
+    const timeval limit{.tv_sec = us / 1'000'000, .tv_usec = us % 1'000'000};
+    (void)::setsockopt(fd.get(), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+    (void)::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+    (void)::fcntl(fd.get(), F_SETFL, 0);  // it may block
+    return ZookeeperConnection(std::move(fd));
+  }
+
+  /// What does not leave is noticed when no answer comes.
+  void send(std::string_view bytes) const {
+    (void)::send(fd_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  }
+  /// Less than `size` bytes if the server ends or the time is over.
+  [[nodiscard]] std::string receive(std::size_t size) const {
+    std::string bytes(size, '\0');
+    const ssize_t got = ::recv(fd_.get(), bytes.data(), size, MSG_WAITALL);
+    bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+    return bytes;
+  }
+
+ private:
+  explicit ZookeeperConnection(FileDescriptor fd) : fd_(std::move(fd)) {}
+
+  FileDescriptor fd_;
+};
+
+class ZookeeperProbe final : public StatusProbe {
+ public:
+  ZookeeperProbe(net::Endpoint endpoint, bool counts, std::string parent)
+      : endpoint_(std::move(endpoint)),
+        address_(net::to_string(endpoint_)),
+        counts_(counts),
+        parent_(std::move(parent)) {}
+
+  Result<NodeStatus> status(Timeout timeout) override {
+    TRY_ASSIGN(const std::string state, say("srvr", timeout));
+    TRY_ASSIGN(NodeStatus status, parse_zookeeper_state(state, address_));
+    if (!database_bytes_) {  // once, since this costs the server more
+      TRY_ASSIGN(const std::string values, say("mntr", timeout));
+      database_bytes_ = number_after(values, "\nzk_approximate_data_size\t");
+    }
+    status.database_bytes = *database_bytes_;
+    if (counts_ && status.role != Role::kCandidate) {
+      TRY(count(status, timeout));
+    }
+    return status;
+  }
+
+  Result<void> write(Timeout timeout) override {
+    // That it exists already is committed as a write is.
+    TRY_ASSIGN(const auto answers, ask({creation_of(parent_)}, timeout));
+    return expect(answers, kNodeExists, "created");
+  }
+
+  Result<void> transfer_leader(int /*node*/, Timeout /*timeout*/) override {
+    return Error{"ZooKeeper has no way to move its leader"};
+  }
+
+  Result<void> prepare_keys(Timeout timeout) override {
+    std::vector<std::string> paths;
+    std::vector<Request> requests;
+    for (std::size_t end = 0; end != std::string::npos;) {
+      end = parent_.find('/', end + 1);
+      paths.push_back(parent_.substr(0, end));
+      requests.push_back(creation_of(paths.back()));
+    }
+    TRY_ASSIGN(const auto answers, ask(requests, timeout));
+    for (std::size_t i = 0; i + 1 < paths.size(); ++i) {
+      if (answers[i].error == kDone) {
+        created_ancestors_.insert(created_ancestors_.begin(), paths[i]);
+      }
+    }
+    return expect({answers.back()}, kNodeExists, "created");
+  }
+
+  Result<void> remove_keys(Timeout timeout) override {
+    TRY_ASSIGN(std::vector<std::string> names, written(timeout));
+    names.push_back(parent_);
+    names.insert(names.end(), created_ancestors_.begin(), created_ancestors_.end());
+    std::vector<Request> requests;
+    for (const std::string& name : names) {
+      requests.push_back({kDelete, encoded(name) + encoded(-1)});  // whatever its version
+    }
+    TRY_ASSIGN(auto answers, ask(requests, timeout));
+    // An ancestor that another client uses by now is not empty, and stays.
+    answers.resize(answers.size() - created_ancestors_.size());
+    return expect(answers, kNoNode, "removed");
+  }
+
+ private:
+  enum Operation : std::int32_t {
+    kCreate = 1,
+    kDelete = 2,
+    kExists = 3,
+    kGetData = 4,
+    kGetChildren = 8,
+    kSync = 9,
+    kClose = -11,
+  };
+  enum : std::int32_t { kDone = 0, kNoNode = -101, kNodeExists = -110 };
+  struct Request {
+    Operation operation;
+    std::string body;
+  };
+  struct Answer {
+    std::int32_t error;
+    std::string body;
+  };
+
+  static Request creation_of(const std::string& path) {
+    // Who may do everything: anyone.
+    const std::string everybody = encoded(1) + encoded(31) + encoded("world") + encoded("anyone");
+    return {kCreate, encoded(path) + encoded("") + everybody + encoded(0)};
+  }
+
+  /// What the server answers to one of its words.
+  [[nodiscard]] Result<std::string> say(std::string_view word, Timeout timeout) const {
+    TRY_ASSIGN(const ZookeeperConnection connection, ZookeeperConnection::open(endpoint_, timeout));
+    connection.send(word);
+    return connection.receive(kTextMax);
+  }
+
+  /// A client's session with these requests. The answers come in their order.
+  [[nodiscard]] Result<std::vector<Answer>> ask(const std::vector<Request>& requests,
+                                                Timeout timeout) const {
+    TRY_ASSIGN(const ZookeeperConnection connection, ZookeeperConnection::open(endpoint_, timeout));
+    const std::string nothing(8, '\0');  // the last transaction seen, and the session to resume
+    connection.send(encoded(encoded(0) + nothing + encoded(static_cast<int>(timeout.count())) +
+                            nothing + encoded(std::string(16, '\0')) + '\0'));
+    TRY(receive(connection));
+    std::vector<Answer> answers;
+    while (answers.size() < requests.size()) {
+      const std::size_t last = std::min(requests.size(), answers.size() + kAskedAtOnce);
+      std::string bytes;
+      for (std::size_t i = answers.size(); i < last; ++i) {
+        bytes += encoded(encoded(0) + encoded(requests[i].operation) + requests[i].body);
+      }
+      connection.send(bytes);
+      while (answers.size() < last) {
+        TRY_ASSIGN(const std::string answer, receive(connection));
+        constexpr std::size_t kHeader = 16;  // the request's id, the last transaction's, an error
+        answers.push_back({.error = number_at(answer, 12),
+                           .body = answer.substr(std::min(kHeader, answer.size()))});
+      }
+    }
+    connection.send(
+        encoded(encoded(0) + encoded(kClose)));  // else the session lives on for a while
+    return answers;
+  }
+
+  [[nodiscard]] Result<std::string> receive(const ZookeeperConnection& connection) const {
+    const std::string length = connection.receive(sizeof(std::int32_t));
+    const auto size = static_cast<std::size_t>(number_at(length, 0));
+    std::string bytes = size <= kAnswerMax ? connection.receive(size) : "";
+    if (length.empty() || bytes.size() != size) {
+      return Error{address_ + ": a client's request was not answered"};
+    }
+    return bytes;
+  }
+
+  /// All that was asked is done, or there was nothing to do.
+  [[nodiscard]] Result<void> expect(const std::vector<Answer>& answers, std::int32_t nothing_to_do,
+                                    const char* done) const {
+    for (const Answer& answer : answers) {
+      if (answer.error != kDone && answer.error != nothing_to_do) {
+        return Error{fmt::format("{}: nodes below {} cannot be {}: error {}", address_, parent_,
+                                 done, answer.error)};
+      }
+    }
+    return {};
+  }
+
+  /// The names of all nodes that runs have written, in order; none if there is no parent.
+  [[nodiscard]] Result<std::vector<std::string>> written(Timeout timeout) const {
+    const std::string parent = encoded(parent_);
+    TRY_ASSIGN(const auto answers, ask({{kSync, parent}, {kGetChildren, parent + '\0'}}, timeout));
+    const std::string& body = answers.back().body;
+    std::vector<std::string> names;
+    for (std::size_t at = 4; at + 4 < body.size();) {
+      const auto size = static_cast<std::size_t>(number_at(body, at));
+      names.push_back(fmt::format("{}/{}", parent_, body.substr(at + 4, size)));
+      at += 4 + size;
+    }
+    std::ranges::sort(names);
+    return names;
+  }
+
+  /// How often our nodes were written, as this server has it, whatever other clients do. The
+  /// checksum is over the states of all of them and over the first values.
+  Result<void> count(NodeStatus& status, Timeout timeout) const {
+    TRY_ASSIGN(const std::vector<std::string> names, written(timeout));
+    std::vector<Request> requests;
+    for (const std::string& name : names) {
+      requests.push_back(
+          {requests.size() < kValuesCompared ? kGetData : kExists, encoded(name) + '\0'});
+    }
+    TRY_ASSIGN(const auto answers, ask(requests, timeout));
+    std::uint64_t writes = 0;
+    std::string all;
+    for (const Answer& answer : answers) {
+      constexpr std::size_t kVersion = 36;  // from the end of both answers
+      if (answer.error == kDone && answer.body.size() >= kVersion) {
+        writes += static_cast<std::uint64_t>(number_at(answer.body, answer.body.size() - kVersion));
+      }
+      all += answer.body;
+    }
+    status.operation_count = writes;
+    status.checksum = std::hash<std::string>()(all);
+    return {};
+  }
+
+  static constexpr std::size_t kTextMax = 64 * 1024;
+  static constexpr std::size_t kAnswerMax = 64 * 1024 * 1024;
+  static constexpr std::size_t kAskedAtOnce = 500;  // half of what a server takes from all clients
+
+  net::Endpoint endpoint_;
+  std::string address_;
+  bool counts_;
+  std::string parent_;
+  std::vector<std::string> created_ancestors_;   ///< Deepest first.
+  std::optional<std::uint64_t> database_bytes_;  ///< 0: the server does not tell.
+};
+
+}  // namespace
+
+Result<NodeStatus> parse_zookeeper_state(std::string_view text, std::string_view address) {
+  if (text.find("not currently serving requests") != std::string_view::npos) {
+    return NodeStatus{.role = Role::kCandidate};
+  }
+  if (text.find("not in the whitelist") != std::string_view::npos) {
+    return Error{fmt::format(
+        "{} does not tell its state: its zoo.cfg needs 4lw.commands.whitelist=srvr,mntr", address)};
+  }
+  const std::string_view version = value_after(text, "Zookeeper version: ");
+  const std::string_view mode = value_after(text, "\nMode: ");
+  if (version.empty() || mode.empty()) {
+    return Error{
+        fmt::format("{} is no ZooKeeper's port for clients, or wants TLS: it answered srvr with {}",
+                    address, text.empty() ? "nothing" : '"' + beginning_of(text) + '"')};
+  }
+  if (mode == "observer") {
+    return Error{fmt::format("{} is an observer, which has no vote: leave it out", address)};
+  }
+  // The upper half counts the leaders, the lower half what each of them has written.
+  const std::uint64_t transaction = number_after(text, "\nZxid: 0x", 16);
+  return NodeStatus{
+      .role = mode == "leader" || mode == "standalone" ? Role::kLeader
+              : mode == "follower"                     ? Role::kFollower
+                                                       : Role::kCandidate,  // read-only
+      .term = transaction >> 32U,
+      .commit_index = transaction,
+      .applied_index = transaction,
+      .version = fmt::format("zookeeper {}", version.substr(0, version.find_first_of("-,")))};
+}
+
+Probes make_zookeeper_probes(const Endpoints& endpoints, const Settings& settings) {
+  const auto prefix = settings.find("prefix");
+  const std::string parent = prefix == settings.end()
+                                 ? kZookeeperParent
+                                 : prefix->second.substr(0, prefix->second.size() - 1);
+  return make_each<ZookeeperProbe>(endpoints, settings.contains("count"), parent);
+}
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,12 @@
+raftperf_layer(distributed USES raftperf_engine raftperf_check)
+
+# For --client-hosts.
+pkg_check_modules(MPI IMPORTED_TARGET ompi-c)
+if(MPI_FOUND)
+  add_library(raftperf-mpi MODULE mpi_plugin.cc)
+  target_link_libraries(raftperf-mpi PRIVATE PkgConfig::MPI)
+  target_include_directories(raftperf-mpi PRIVATE ${CMAKE_SOURCE_DIR}/src)
+  target_compile_definitions(raftperf-mpi PRIVATE OMPI_SKIP_MPICXX)  # Its old C++ interface.
+  set_target_properties(raftperf-mpi PROPERTIES
+    PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+endif()

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/sweep/folder.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/json_input.h"
+#include "base/superseded.h"
+#include "base/text_input.h"
+#include "record/csv_lines.h"
+
+namespace raftperf::sweep {
+namespace {
+
+namespace fs = std::filesystem;
+using analysis::SweepRow;
+using analysis::SweepTable;
+
+constexpr const char* kTable = "sweep.csv";
+
+std::string table_text(const SweepTable& table) {
+  std::string text = analysis::sweep_csv_header();
+  const auto columns = [&text] { return analysis::CsvLines(text).next()->cells.size(); };
+  const std::size_t own_columns = columns();
+  text.insert(text.size() - 1, table.extra_header);
+  const std::string empty_cells(columns() - own_columns, ',');
+  for (std::size_t i = 0; i < table.rows.size(); ++i) {
+    text += analysis::sweep_csv_line(table.rows[i]);
+    text.insert(text.size() - 1, i < table.extra_cells.size() ? table.extra_cells[i] : empty_cells);
+  }
+  return text;
+}
+
+/// Files, and no table that says whose. A table that never got its name is no file.
+bool holds_something_else(const fs::path& folder) {
+  std::error_code ignored;
+  if (fs::exists(folder / kTable, ignored)) {
+    return false;
+  }
+  const fs::directory_iterator entries(folder, ignored);
+  return std::any_of(begin(entries), end(entries), [](const fs::directory_entry& entry) {
+    const std::string name = entry.path().filename();
+    return !(name.starts_with(kTable) && name.ends_with(".part"));
+  });
+}
+
+/// Replaces the row of the same folder unless it is a violation; otherwise appends.
+void put(const SweepRow& row, SweepTable& table) {
+  const auto same = std::ranges::find(table.rows, row.folder, &SweepRow::folder);
+  if (same == table.rows.end() || same->is_violation()) {
+    table.rows.push_back(row);
+  } else {
+    *same = row;
+  }
+}
+
+bool has_violation(const SweepTable& table, const std::string& name) {
+  return std::ranges::any_of(table.rows, [&name](const SweepRow& row) {
+    return row.folder == name && row.is_violation();
+  });
+}
+
+/// The record in a run's folder as a row; an empty row if it is missing or damaged.
+Result<SweepRow> recorded_row(const fs::path& run) {
+  const fs::path file = run / "run.json";
+  const auto json = read_json_file(file);
+  if (!json) {
+    return SweepRow{};
+  }
+  const auto record = record::from_json(*json);
+  if (record) {
+    SweepRow row = analysis::sweep_row(*record);
+    row.folder = run.filename();
+    return row;
+  }
+  const auto version = json->find("record_version");
+  if (version != json->end() && version->is_number() &&
+      version->get<double>() > record::kRecordVersion) {
+    return Error{fmt::format("{}: {}; resume with the release that wrote it", file.string(),
+                             record.error())};
+  }
+  return SweepRow{};
+}
+
+Result<SweepTable> read_table(const fs::path& folder) {
+  const fs::path file = folder / kTable;
+  std::error_code ignored;
+  if (!fs::exists(file, ignored)) {
+    return SweepTable{};
+  }
+  TRY_ASSIGN(const std::string text, read_text_file(file, kTableLimits));
+  auto table = analysis::read_sweep_csv(text);
+  if (!table) {
+    return Error{fmt::format("{}: {}", file.string(), table.error())};
+  }
+  // An interruption can leave a record without a row.
+  for (const fs::path& run : entries_of(folder)) {
+    TRY_ASSIGN(const SweepRow row, recorded_row(run));
+    if (row.is_violation() && !has_violation(*table, row.folder)) {
+      put(row, *table);
+    }
+  }
+  return table;
+}
+
+}  // namespace
+
+Result<std::vector<SweepRow>> read_rows_of(const fs::path& folder) {
+  TRY_ASSIGN(SweepTable table, read_table(folder));
+  return std::move(table.rows);
+}
+
+Result<SweepFolder> SweepFolder::open(const fs::path& path) {
+  std::error_code code;
+  fs::create_directories(path, code);
+  if (code) {
+    return Error{fmt::format("{}: {}", path.string(), code.message())};
+  }
+  FileDescriptor lock(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!lock.valid()) {
+    return system_error(path.string());
+  }
+  if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
+    return Error{fmt::format("{}: another sweep is writing there", path.string())};
+  }
+  if (holds_something_else(path)) {
+    return Error{fmt::format("{}: holds files, but no {}", path.string(), kTable)};
+  }
+  TRY_ASSIGN(SweepTable table, read_table(path));
+  // Now rather than after the first point: this is where a full or read-only disk shows.
+  if (!fs::exists(path / kTable, code)) {
+    TRY(write_file(path / kTable, table_text(table)));
+  } else if (::access(path.c_str(), W_OK) != 0) {
+    return system_error(path);
+  }
+  return SweepFolder(path, std::move(lock), std::move(table));
+}
+
+Result<fs::path> SweepFolder::make_room(const std::string& name) const {
+  fs::path place = path_ / name;
+  TRY_ASSIGN(const SweepRow earlier, recorded_row(place));
+  if (earlier.is_violation() || has_violation(table_, name)) {
+    return Error{fmt::format("{}: holds a safety violation; repeat the run with another --out",
+                             place.string())};
+  }
+  TRY(supersede(place));
+  return place;
+}
+
+Result<void> SweepFolder::add(const SweepRow& row) {
+  SweepTable table = table_;
+  put(row, table);
+  std::string text = table_text(table);
+  const fs::path file = path_ / kTable;
+  // Rewriting loses titles, totals, replaced rows and edits made while the sweep runs.
+  if (const auto before = read_file(file);
+      before && *before != written_ && !text.starts_with(*before)) {
+    TRY_ASSIGN(const fs::path copy, superseded_path(file));
+    if (std::error_code code; !fs::copy_file(file, copy, code)) {
+      return system_error(copy, code.value());
+    }
+  }
+  TRY(write_file(file, text));
+  table_ = std::move(table);
+  written_ = std::move(text);
+  return {};
+}
+
+}  // namespace raftperf::sweep

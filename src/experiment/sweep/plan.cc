@@ -1,0 +1,430 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/sweep/plan.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+#include <optional>
+#include <random>
+#include <set>
+
+#include "base/nearest.h"
+#include "base/toml_reader.h"
+#include "base/units.h"
+#include "config/options.h"
+#include "config/secrets.h"
+
+namespace raftperf::sweep {
+namespace {
+
+using record::option_key;
+using record::OptionSpec;
+
+constexpr std::uint64_t kRepeatsMax = 1000;
+constexpr std::size_t kSystemsMax = 100;
+constexpr std::size_t kValuesMax = 1000;
+constexpr std::string_view kSystemsExample = "example: systems = [\"libraft\"], or \"built\"";
+
+const std::map<std::string, Order> kOrders{{"shuffled", Order::kShuffled},
+                                           {"up", Order::kUp},
+                                           {"down", Order::kDown},
+                                           {"up-down", Order::kUpDown}};
+
+class PlanReader {
+ public:
+  PlanReader(const std::string& file, const Vocabulary& vocabulary)
+      : file_(file), vocabulary_(vocabulary) {}
+
+  Result<Plan> read(const toml::table& table) {
+    Plan plan;
+    for (const auto& [key, node] : table) {
+      TRY(read_key(key.str(), node, plan));
+    }
+    if (!systems_) {
+      return Error{fmt::format("{}: systems: is missing; {}", file_, kSystemsExample)};
+    }
+    for (const std::string& system : *systems_) {
+      plan.systems.push_back({.system = system, .settings = settings_of(system)});
+    }
+    return plan;
+  }
+
+ private:
+  using Settings = std::vector<Setting>;
+
+  Result<void> read_key(std::string_view key, const toml::node& node, Plan& plan) {
+    if (key == "systems") {
+      return read_systems(node);
+    }
+    if (key == "repeats") {
+      const auto repeats = node.value_exact<std::int64_t>();
+      if (!repeats || *repeats < 1 || *repeats > static_cast<std::int64_t>(kRepeatsMax)) {
+        return mistake(node, key,
+                       fmt::format("a whole number from 1 to {}; example: 3", kRepeatsMax));
+      }
+      plan.repeats = static_cast<std::uint64_t>(*repeats);
+      return {};
+    }
+    if (key == "order") {
+      return read_order(node, plan);
+    }
+    if (const toml::table* table = node.as_table()) {
+      return read_system_table(key, *table);
+    }
+    return read_setting(key, node, common_);
+  }
+
+  Result<void> read_systems(const toml::node& node) {
+    systems_.emplace();
+    if (node.value_exact<std::string>() == "built") {
+      *systems_ = vocabulary_.built;
+      return systems_->empty() ? mistake(node, "systems", "none is built here; see: make build")
+                               : Result<void>();
+    }
+    const toml::array* names = node.as_array();
+    if (names == nullptr || names->empty() || names->size() > kSystemsMax) {
+      return mistake(node, "systems", fmt::format("a list of names; {}", kSystemsExample));
+    }
+    for (const toml::node& each : *names) {
+      const auto name = each.value_exact<std::string>();
+      if (!name) {
+        return mistake(each, "systems", fmt::format("names in quotes; {}", kSystemsExample));
+      }
+      if (!is_system(*name)) {
+        return mistake(each, "systems",
+                       fmt::format("{}: one of {}; {}", in_quotes(*name), systems_for(*name),
+                                   kSystemsExample));
+      }
+      if (std::ranges::find(*systems_, *name) != systems_->end()) {
+        return mistake(each, "systems", fmt::format("{} stands there twice", *name));
+      }
+      systems_->push_back(*name);
+    }
+    return {};
+  }
+
+  [[nodiscard]] bool is_system(std::string_view name) const {
+    return std::ranges::find(vocabulary_.systems, name) != vocabulary_.systems.end();
+  }
+
+  /// The systems that are known, and which of them may be meant.
+  [[nodiscard]] std::string systems_for(std::string_view name) const {
+    return fmt::format("{}{}", fmt::join(vocabulary_.systems, ", "),
+                       did_you_mean(name, vocabulary_.systems));
+  }
+
+  Result<void> read_order(const toml::node& node, Plan& plan) const {
+    const auto found = kOrders.find(node.value_exact<std::string>().value_or(""));
+    if (found == kOrders.end()) {
+      return mistake(node, "order", "one of shuffled, up, down, up-down; example: \"shuffled\"");
+    }
+    plan.order = found->second;
+    return {};
+  }
+
+  /// `[libraft]`: what holds for that system only.
+  Result<void> read_system_table(std::string_view name, const toml::table& table) {
+    if (!is_system(name)) {
+      return mistake(table, name, "a table is named after a system: " + systems_for(name));
+    }
+    auto& own = own_[std::string(name)];
+    for (const auto& [key, node] : table) {
+      TRY(read_setting(key.str(), node, own));
+    }
+    return {};
+  }
+
+  Result<void> read_setting(std::string_view key, const toml::node& node, Settings& settings) {
+    const OptionSpec* spec = find(key);
+    if (spec == nullptr) {
+      std::vector<std::string> known{"systems", "repeats", "order"};
+      for (const OptionSpec& each : record::all_options()) {
+        if (each.concerns_run()) {
+          known.push_back(option_key(each.name));
+        }
+      }
+      return mistake(node, key,
+                     fmt::format("is not known{}; a plan has systems, repeats, order, and the "
+                                 "options of `raftperf run`; example: rate = [1000, 2000]",
+                                 did_you_mean(key, known)));
+    }
+    Setting setting{.option = std::string(spec->name), .line = node.source().begin.line};
+    const toml::array* list = node.as_array();
+    if (list == nullptr) {
+      TRY(read_value(*spec, node, setting));
+      settings.push_back(std::move(setting));
+      return {};
+    }
+    setting.varies = true;
+    if (!spec->may_vary()) {
+      return mistake(node, key, "one value for the whole sweep, no list");
+    }
+    if (list->empty() || list->size() > kValuesMax) {
+      return mistake(node, key, fmt::format("a list has 1 to {} values", kValuesMax));
+    }
+    for (const toml::node& each : *list) {
+      TRY(read_value(*spec, each, setting));
+    }
+    settings.push_back(std::move(setting));
+    return {};
+  }
+
+  Result<void> read_value(const OptionSpec& spec, const toml::node& node, Setting& setting) const {
+    const std::string key = option_key(spec.name);
+    const auto text = toml_text(node);
+    if (!text) {
+      return mistake(node, key, "must be a string, a number or a boolean");
+    }
+    if (const auto checked = check_value(spec.type, *text); !checked) {
+      return mistake(node, key, checked.error());
+    }
+    if (const auto checked = record::check_one_load(spec, *text); !checked) {
+      return mistake(node, key, checked.error());
+    }
+    const std::string value = plain_value(spec.type, *text);
+    if (std::ranges::find(setting.values, value) != setting.values.end()) {
+      return mistake(
+          node, key,
+          fmt::format("{} stands there twice; to measure points again: repeats = 2",
+                      in_quotes(spec.name == "set" ? record::redact_settings(value) : value)));
+    }
+    setting.values.push_back(value);
+    return {};
+  }
+
+  /// The system's own where it has any, else what holds for all.
+  [[nodiscard]] Settings settings_of(const std::string& system) const {
+    Settings settings;
+    const auto own = own_.find(system);
+    for (const OptionSpec& spec : record::all_options()) {
+      const Setting* found = own == own_.end() ? nullptr : find(own->second, spec.name);
+      found = found == nullptr ? find(common_, spec.name) : found;
+      if (found != nullptr) {
+        settings.push_back(*found);
+      }
+    }
+    return settings;
+  }
+
+  static const Setting* find(const Settings& settings, std::string_view option) {
+    const auto found = std::ranges::find(settings, option, &Setting::option);
+    return found == settings.end() ? nullptr : &*found;
+  }
+
+  static const OptionSpec* find(std::string_view key) {
+    const OptionSpec* spec = record::find_option(key);
+    const bool known = spec != nullptr && option_key(spec->name) == key && spec->concerns_run();
+    return known ? spec : nullptr;
+  }
+
+  [[nodiscard]] Error mistake(const toml::node& node, std::string_view key,
+                              const std::string& what) const {
+    return toml_mistake(file_, node, key, what);
+  }
+
+  const std::string& file_;
+  const Vocabulary& vocabulary_;
+  std::optional<std::vector<std::string>> systems_;
+  Settings common_;
+  std::map<std::string, Settings, std::less<>> own_;
+};
+
+}  // namespace
+
+Result<Plan> parse_plan(std::string_view text, const std::string& file,
+                        const Vocabulary& vocabulary) {
+  TRY_ASSIGN(const toml::table table, parse_toml(text, file));
+  return PlanReader(file, vocabulary).read(table);
+}
+
+void override_option(Plan& plan, const std::string& option, const std::string& value) {
+  const OptionSpec* spec = record::find_option(option);
+  for (SystemPlan& system : plan.systems) {
+    std::erase_if(system.settings, [&](const Setting& each) { return each.option == option; });
+    const auto after = std::ranges::find_if(system.settings, [&](const Setting& each) {
+      return record::find_option(each.option) > spec;
+    });
+    system.settings.insert(after, {.option = option, .values = {plain_value(spec->type, value)}});
+  }
+}
+
+namespace {
+
+using record::is_load;
+
+constexpr std::size_t kNameMax = 200;  // a file system takes 255 bytes
+constexpr std::uint64_t kPointsMax = 10'000;
+
+/// Fisher and Yates: std::shuffle gives another order with every standard library.
+template <typename T>
+void shuffle(std::vector<T>& items, std::mt19937_64& random) {
+  for (std::size_t left = items.size(); left > 1; --left) {
+    std::swap(items[left - 1], items[random() % left]);
+  }
+}
+
+std::string in_a_file_name(std::string text) {
+  const auto is_strange = [](unsigned char c) {
+    return std::isalnum(c) == 0 && c != '.' && c != '=' && c != '-';
+  };
+  std::ranges::replace_if(text, is_strange, '_');
+  return text;
+}
+
+/// A value without its credentials. Its position in the list keeps redacted values distinct.
+std::string name_of(const Setting& setting, const std::string& value) {
+  std::string name = setting.option == "set" ? record::redact_settings(value) : value;
+  if (name != value) {
+    name += std::to_string(std::ranges::find(setting.values, value) - setting.values.begin() + 1);
+  }
+  return in_a_file_name(name);
+}
+
+/// The load first, as the folder of a single run has it.
+std::string conditions_of(const Point& point, const std::vector<Setting>& settings) {
+  std::string load;
+  std::string others;
+  for (std::size_t i = 0; i < settings.size(); ++i) {
+    const std::string text = name_of(settings[i], point.values[i].text);
+    if (is_load(settings[i].option)) {
+      load += (settings[i].option == "rate" ? "-open-" : "-closed-") + text;
+    } else if (settings[i].varies) {
+      others += fmt::format("-{}-{}", record::option_key(settings[i].option), text);
+    }
+  }
+  return point.system + load + others;
+}
+
+/// The load at the end, where it varies fastest, and its values rising.
+std::vector<Setting> with_load_last(std::vector<Setting> settings) {
+  std::stable_partition(settings.begin(), settings.end(),
+                        [](const Setting& each) { return !is_load(each.option); });
+  if (!settings.empty() && is_load(settings.back().option)) {
+    auto& values = settings.back().values;
+    std::ranges::sort(values, {}, [](const std::string& text) { return *parse_rate(text); });
+  }
+  return settings;
+}
+
+using Ramp = std::vector<Point>;
+
+/// One ramp of rising load for each combination of the other options' values.
+std::vector<Ramp> ramps_of(const SystemPlan& plan) {
+  const std::vector<Setting> settings = with_load_last(plan.settings);
+  std::vector<Point> points{Point{.system = plan.system}};
+  for (const Setting& setting : settings) {
+    std::vector<Point> product;
+    for (const Point& point : points) {
+      for (const std::string& value : setting.values) {
+        product.push_back(point);
+        product.back().values.push_back(
+            {.option = setting.option, .text = value, .line = setting.line});
+      }
+    }
+    points = std::move(product);
+  }
+  const bool climbs = !settings.empty() && is_load(settings.back().option);
+  const std::size_t length = climbs ? settings.back().values.size() : 1;
+  std::vector<Ramp> ramps(points.size() / length);
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    points[i].conditions = conditions_of(points[i], settings);
+    ramps[i / length].push_back(std::move(points[i]));
+  }
+  return ramps;
+}
+
+/// The points of one system and repeat, in order.
+std::vector<Point> block_of(const SystemPlan& plan, Order order, std::uint64_t repeat,
+                            std::mt19937_64& random) {
+  std::vector<Point> block;
+  const auto add = [&](const auto& begin, const auto& end, const char* direction) {
+    for (auto point = begin; point != end; ++point) {
+      block.push_back(*point);
+      block.back().repeat = repeat;
+      block.back().direction = direction;
+    }
+  };
+  for (const Ramp& ramp : ramps_of(plan)) {
+    if (order == Order::kShuffled) {
+      add(ramp.begin(), ramp.end(), "");
+    }
+    if (order == Order::kUp || order == Order::kUpDown) {
+      add(ramp.begin(), ramp.end(), "up");
+    }
+    if (order == Order::kDown || order == Order::kUpDown) {
+      add(ramp.rbegin(), ramp.rend(), "down");
+    }
+  }
+  if (order == Order::kShuffled) {
+    shuffle(block, random);
+  }
+  return block;
+}
+
+/// Before there are any: lists multiply.
+Result<void> check_count(const Plan& plan) {
+  std::uint64_t count = 0;
+  for (const SystemPlan& system : plan.systems) {
+    std::uint64_t combinations = plan.repeats;
+    for (const Setting& setting : system.settings) {
+      combinations = std::min(combinations * setting.values.size(), kPointsMax + 1);
+    }
+    count += combinations;
+  }
+  return count <= kPointsMax
+             ? Result<void>()
+             : Error{fmt::format("more than {} points; shorten its lists", kPointsMax)};
+}
+
+Result<void> check_names(const std::vector<Point>& points) {
+  std::set<std::string> names;
+  for (const Point& point : points) {
+    const std::string name = point.name();
+    if (name.size() > kNameMax) {
+      return Error{
+          fmt::format("{:.40}...: its folder's name would be too long; write what does "
+                      "not vary as one value instead of a list",
+                      name)};
+    }
+    if (!names.insert(name).second) {
+      return Error{
+          fmt::format("two points would be called {}: they differ only in characters "
+                      "that have no place in a file's name",
+                      name)};
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string Point::name() const {
+  return fmt::format("{}-r{}{}{}", conditions, repeat, direction.empty() ? "" : "-", direction);
+}
+
+Result<std::vector<Point>> points_in_order(const Plan& plan, std::uint64_t seed) {
+  TRY(check_count(plan));
+  std::mt19937_64 random(seed);
+  std::vector<Point> points;
+  for (std::uint64_t repeat = 1; repeat <= plan.repeats; ++repeat) {
+    std::vector<SystemPlan> systems = plan.systems;
+    shuffle(systems, random);
+    for (const SystemPlan& system : systems) {
+      std::vector<Point> block = block_of(system, plan.order, repeat, random);
+      std::move(block.begin(), block.end(), std::back_inserter(points));
+    }
+  }
+  if (points.size() > 1 && points.front().conditions != points.back().conditions) {
+    Point again = points.front();
+    again.repeat = plan.repeats + 1;
+    again.direction.clear();
+    points.push_back(std::move(again));
+  }
+  TRY(check_names(points));
+  return points;
+}
+
+}  // namespace raftperf::sweep

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/sweep/progress.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "config/options.h"
+#include "record/sweep_row.h"
+#include "report/numbers.h"
+
+namespace raftperf::sweep {
+namespace {
+
+/// Where a run's files and nodes are moves no number.
+bool may_differ(const std::string& option) {
+  const record::OptionSpec* spec = record::find_option(option);
+  return spec != nullptr && spec->role == record::OptionSpec::Role::kPlace;
+}
+
+/// "warmup was 2s and is 10s in the plan"; empty if the same would be measured.
+std::string difference(const record::RunRecord& record, const PlannedPoint& planned) {
+  if (record.measurement_version != record::kMeasurementVersion) {
+    return fmt::format("measured by version {} of the measurement, this program has {}",
+                       record.measurement_version, record::kMeasurementVersion);
+  }
+  for (const record::OptionRecord& now : planned.options) {
+    if (may_differ(now.name)) {
+      continue;
+    }
+    for (const record::OptionRecord& then : record.options) {
+      if (then.name == now.name && then.value != now.value) {
+        return fmt::format("{} was '{}' and is '{}' in the plan", now.name, then.value, now.value);
+      }
+    }
+  }
+  return {};
+}
+
+using Points = std::vector<PlannedPoint>;
+using PointsByName = std::map<std::string, Points::const_iterator>;
+
+/// The point of a row. One repeat more of a planned point is none of the plan's, but
+/// belongs to it: the check of drift is another one when the plan has grown.
+Points::const_iterator point_of(const analysis::SweepRow& row, const Points& points,
+                                const PointsByName& by_name) {
+  const auto exact = by_name.find(row.folder);
+  return exact != by_name.end() ? exact->second
+                                : std::ranges::find_if(points, [&](const PlannedPoint& each) {
+                                    return row.folder.starts_with(each.point.conditions + "-r");
+                                  });
+}
+
+bool has_system(const Points& points, const std::string& system) {
+  return std::ranges::any_of(points,
+                             [&](const PlannedPoint& each) { return each.point.system == system; });
+}
+
+}  // namespace
+
+Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
+                               const std::vector<analysis::SweepRow>& rows,
+                               const RecordReader& read_record) {
+  Progress progress;
+  std::vector<bool> done(points.size());
+  PointsByName by_name;
+  for (auto point = points.begin(); point != points.end(); ++point) {
+    by_name.emplace(point->point.name(), point);
+  }
+  for (const analysis::SweepRow& row : rows) {
+    if (!has_system(points, row.system)) {
+      progress.done.push_back(row);
+      continue;
+    }
+    const auto point = point_of(row, points, by_name);
+    if (point == points.end()) {
+      return Error{fmt::format("{} was measured, and the plan has no such point", row.folder)};
+    }
+    const auto record =
+        row.rig == "INVALID" && !row.is_violation() ? Error{} : read_record(row.folder);
+    if (!record && !row.is_violation()) {
+      continue;
+    }
+    if (const std::string what = record ? difference(*record, *point) : ""; !what.empty()) {
+      return Error{fmt::format("{}: {}", row.folder, what)};
+    }
+    if (point->point.name() == row.folder) {
+      done[static_cast<std::size_t>(point - points.begin())] = true;
+    }
+    progress.done.push_back(row);
+  }
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    if (!done[i]) {
+      progress.to_do.push_back(i);
+    }
+  }
+  return progress;
+}
+
+void Timetable::finished(const std::string& system, Duration planned, Duration took) {
+  OnTop& on_top = on_top_[system];
+  on_top.sum += std::max(took - planned, Duration{0});
+  ++on_top.points;
+}
+
+Timetable::Duration Timetable::expected(const std::string& system, Duration planned) const {
+  const auto found = on_top_.find(system);
+  return planned + (found == on_top_.end() ? kOnTop : found->second.sum / found->second.points);
+}
+
+std::string rough_text(Timetable::Duration duration) {
+  using std::chrono::duration_cast;
+  const auto seconds = duration_cast<std::chrono::seconds>(duration).count();
+  if (seconds < 100) {
+    return fmt::format("{} s", seconds);
+  }
+  const auto minutes = (seconds + 30) / 60;
+  return minutes < 100 ? fmt::format("{} min", minutes)
+                       : fmt::format("{} h {:02} min", minutes / 60, minutes % 60);
+}
+
+namespace {
+
+std::optional<std::int64_t> p50_of(const Point& point,
+                                   const std::vector<analysis::SweepRow>& rows) {
+  const auto row = std::ranges::find_if(
+      rows, [&](const analysis::SweepRow& each) { return each.folder == point.name(); });
+  return row == rows.end() || row->p50_ns == 0 ? std::nullopt : row->p50_ns;
+}
+
+}  // namespace
+
+double Drift::change() const noexcept {
+  return static_cast<double>(p50_last_ns - p50_first_ns) / static_cast<double>(p50_first_ns);
+}
+
+std::optional<Drift> find_drift(const std::vector<Point>& points,
+                                const std::vector<analysis::SweepRow>& rows) {
+  if (points.size() < 2 || points.front().conditions != points.back().conditions) {
+    return std::nullopt;
+  }
+  const auto first = p50_of(points.front(), rows);
+  const auto last = p50_of(points.back(), rows);
+  if (!first || !last) {
+    return std::nullopt;
+  }
+  return Drift{
+      .conditions = points.front().conditions, .p50_first_ns = *first, .p50_last_ns = *last};
+}
+
+std::string to_text(const Drift& drift) {
+  return fmt::format("drift: {} had a p50 of {} us at first and of {} us at last ({:+.1f} %)",
+                     drift.conditions, report::micros_text(drift.p50_first_ns),
+                     report::micros_text(drift.p50_last_ns), drift.change() * 100);
+}
+
+}  // namespace raftperf::sweep

@@ -1,0 +1,1 @@
+raftperf_layer(verify USES raftperf_measure raftperf_report)

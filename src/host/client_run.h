@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "host/host.h"
+
+namespace raftperf::cluster {
+
+/// One measurement by the client's machine.
+struct ClientRunOptions {
+  std::vector<std::string> arguments;  ///< After `raftperf run`; --out and --hdr-out are below.
+  std::map<std::string, std::string> environment;
+  std::chrono::seconds limit{0};                 ///< Hard time limit for all of it.
+  std::string owner;                             ///< JobSpec::owner.
+  std::filesystem::path results;                 ///< Gets a folder for the record.
+  std::optional<std::filesystem::path> out;      ///< Is that folder, instead.
+  std::optional<std::filesystem::path> hdr_out;  ///< The percentile distribution.
+  /// What the record has from here: pointers into it ("/environment/fleet") with their values.
+  nlohmann::ordered_json known;
+  Notice notice;                       ///< Also gets each line that the run says, as it comes.
+  std::function<int()> interruptions;  ///< How often Ctrl-C was pressed so far.
+};
+
+struct ClientRunResult {
+  int exit_status = 0;           ///< Of `raftperf run`; README.md has what it means.
+  std::string error;             ///< Its last words, where nothing was measured.
+  std::filesystem::path folder;  ///< Of the record, here; "" if nothing was measured.
+};
+
+/// Lets the first of several clients start processes on the others: gives its user a key, and them
+/// its public half.
+Result<void> let_start(Host& first, const std::vector<Host*>& others);
+
+/// Runs `raftperf run` on the client's machine apart from any ssh session and brings the record
+/// home. A lost connection is taken up again; an interruption is passed on, and the run still ends
+/// with a record. If we are killed the run goes on to its end, and `collect` finds its record.
+Result<ClientRunResult> run_client(Host& client, const ClientRunOptions& options);
+
+/// Brings home the records of runs that nobody waited for. Leaves alone what still runs.
+Result<std::vector<std::filesystem::path>> collect(Host& client,
+                                                   const std::filesystem::path& results,
+                                                   const Notice& notice);
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,354 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/fleet.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <sstream>
+
+#include "base/table.h"
+#include "base/units.h"
+#include "host/directories.h"
+#include "host/process.h"
+#include "host/push.h"
+#include "host/texts.h"
+
+namespace raftperf::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The reader that Make has as well, so that a line means the same to both.
+fs::path reader(const fs::path& root) { return root / "tools" / "dotenv"; }
+
+Machine machine(Settings& variables, const std::string& prefix, std::string name) {
+  Machine machine{.name = std::move(name),
+                  .address = variables[prefix],
+                  .inside = variables[prefix + "_PRIVATE"],
+                  .instance = variables[prefix + "_INSTANCE"],
+                  .zone = variables[prefix + "_ZONE"]};
+  if (machine.inside.empty()) {
+    machine.inside = machine.address;
+  }
+  return machine;
+}
+
+std::string setting(const std::string& name, const std::string& value) {
+  const bool is_plain = shell_word(value) == value || value.empty();
+  const char* quote = is_plain ? "" : value.find('\'') == std::string::npos ? "'" : "\"";
+  return fmt::format("{}={}{}{}\n", name, quote, value, quote);
+}
+
+std::string setting_if_any(const std::string& name, const std::string& value) {
+  return value.empty() ? "" : setting(name, value);
+}
+
+std::string describe(const Machine& machine, const std::string& prefix) {
+  return setting(prefix, machine.address) + setting(prefix + "_PRIVATE", machine.inside) +
+         setting_if_any(prefix + "_INSTANCE", machine.instance) +
+         setting_if_any(prefix + "_ZONE", machine.zone);
+}
+
+}  // namespace
+
+std::vector<Machine> Inventory::machines() const {
+  std::vector<Machine> all = nodes;
+  all.insert(all.end(), more_clients.begin(), more_clients.end());
+  all.push_back(client);
+  return all;
+}
+
+fs::path fleet_directory(const fs::path& env_file) {
+  return fs::absolute(env_file).parent_path() / ".fleet";
+}
+
+Result<Inventory> read_inventory(const fs::path& env_file, const fs::path& root) {
+  TRY_ASSIGN(const auto text, output_of({reader(root), env_file}));
+  Settings variables = read_settings(text);
+  Inventory inventory;
+  // The reader refuses a gap in their numbers.
+  for (int number = 1; !variables[fmt::format("NODE{}", number)].empty(); ++number) {
+    Machine node =
+        machine(variables, fmt::format("NODE{}", number), fmt::format("node{}", number - 1));
+    const auto same = std::ranges::find(inventory.nodes, node.inside, &Machine::inside);
+    if (same != inventory.nodes.end()) {
+      return Error{fmt::format("{}: NODE{} and NODE{} are one machine, {}; each node has its own",
+                               env_file.string(), same - inventory.nodes.begin() + 1, number,
+                               node.inside)};
+    }
+    inventory.nodes.push_back(std::move(node));
+  }
+  inventory.client =
+      machine(variables, variables["CLIENT"].empty() ? "CLIENT1" : "CLIENT", "client");
+  for (int number = 2; !variables[fmt::format("CLIENT{}", number)].empty(); ++number) {
+    inventory.more_clients.push_back(
+        machine(variables, fmt::format("CLIENT{}", number), fmt::format("client{}", number)));
+  }
+  if (inventory.nodes.empty() || inventory.client.address.empty()) {
+    return Error{fmt::format(
+        "{} has no {}: `make env` writes it after `make deploy`, `raftperf fleet local up` "
+        "starts a fleet on this machine",
+        env_file.string(), inventory.nodes.empty() ? "fleet (NODE1)" : "client (CLIENT)")};
+  }
+  inventory.topology = variables["FLEET"];
+  inventory.ssh_user = variables["SSH_USER"];
+  inventory.ssh_key = variables["SSH_KEY"];
+  auto options = split_words(variables["SSH_OPTS"]);
+  if (!options) {
+    return Error{fmt::format("{}: SSH_OPTS {}", env_file.string(), options.error())};
+  }
+  inventory.ssh_options = *std::move(options);
+  inventory.directory = fleet_directory(env_file);
+  return inventory;
+}
+
+std::string to_text(const Inventory& inventory) {
+  std::string text = setting("FLEET", inventory.topology);
+  for (std::size_t i = 0; i < inventory.nodes.size(); ++i) {
+    text += describe(inventory.nodes[i], fmt::format("NODE{}", i + 1));
+  }
+  text += describe(inventory.client, "CLIENT");
+  for (std::size_t i = 0; i < inventory.more_clients.size(); ++i) {
+    text += describe(inventory.more_clients[i], fmt::format("CLIENT{}", i + 2));
+  }
+  return text + setting("SSH_USER", inventory.ssh_user) +
+         setting_if_any("SSH_KEY", inventory.ssh_key) +
+         setting_if_any("SSH_OPTS", command_line(inventory.ssh_options));
+}
+
+Result<void> write_fleet_part(const fs::path& env_file, const fs::path& root,
+                              const std::string& text) {
+  TRY(output_of({reader(root), env_file, "fleet"}, {.input = text}));
+  return {};
+}
+
+namespace {
+
+using Weight = Difference::Weight;
+
+// A thousand connections and as much again for logs, libraries and what comes later.
+constexpr std::uint64_t kFilesMin = 4096;
+
+/// A function that notes what is not as it should be for one machine. Both must outlive it.
+auto notes_of(const Machine& machine, std::vector<Difference>& differences) {
+  return [&](const std::string& what, const std::string& expected, const std::string& found,
+             Weight weight = Weight::kError) {
+    differences.push_back({.machine = machine.name,
+                           .what = what,
+                           .expected = expected,
+                           .found = found.empty() ? "unknown" : found,
+                           .weight = weight});
+  };
+}
+
+}  // namespace
+
+std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts) {
+  std::vector<Difference> differences;
+  const std::vector<Machine> machines = inventory.machines();
+  for (std::size_t i = 0; i < machines.size(); ++i) {
+    const Machine& machine = machines[i];
+    const Facts& found = facts[i];
+    const auto note = notes_of(machine, differences);
+    if (!found.problem.empty()) {
+      note("machine", "answers", "left out", Weight::kNote);
+      continue;
+    }
+    if (!machine.instance.empty() && found.instance != machine.instance) {
+      note("instance", machine.instance, found.instance);
+    }
+    if (!machine.zone.empty() && found.zone != machine.zone) {
+      note("zone", machine.zone, found.zone);
+    }
+    // A node listens on what its address means to itself.
+    const bool is_node = i < inventory.nodes.size();
+    if (is_node && (found.inside.starts_with("127.") || found.inside == "::1")) {
+      note("name " + machine.inside, "its address", found.inside + " (by its /etc/hosts)");
+    }
+    if (is_node && disk_problem(found)) {
+      note("/data", "a disk", "none is mounted: no fsync", Weight::kNote);
+    }
+    // The others cost a system call, or a trip to a device, for each reading.
+    if (found.clock_source != "tsc" && found.clock_source != "kvm-clock") {
+      note("clock source", "tsc", found.clock_source, Weight::kNote);
+    }
+    if (found.files_max > 0 && found.files_max < kFilesMin) {
+      note("open files", fmt::format(">= {}", kFilesMin), std::to_string(found.files_max));
+    }
+    if (found.ends_sessions) {
+      note("logind", "KillUserProcesses=no", "yes: ends our nodes with the login");
+    }
+    const std::uint64_t free_min = kFreeBytesMin >> 20U;
+    if (found.home_free_mib < free_min) {
+      note("free disk", fmt::format(">= {} MiB", free_min),
+           fmt::format("{} MiB", found.home_free_mib));
+    }
+  }
+  return differences;
+}
+
+std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts,
+                                const SystemDescriptor& system, const Bundle& bundle, bool runs) {
+  std::vector<Difference> differences = compare(inventory, facts);
+  const std::vector<Machine> machines = inventory.machines();
+  for (std::size_t i = 0; i < machines.size(); ++i) {
+    const Facts& found = facts[i];
+    if (!found.problem.empty()) {
+      continue;
+    }
+    const auto note = notes_of(machines[i], differences);
+    if (is_older(found.c_library, bundle.c_library)) {
+      note("GLIBC", bundle.c_library, found.c_library + "; `push` sends ours", Weight::kNote);
+    }
+    const auto build = found.builds.find(system.name);
+    if (build == found.builds.end() || build->second != bundle.id) {
+      note(system.name, "this build", build == found.builds.end() ? "not pushed" : "another build");
+    }
+    const bool is_node = i < inventory.nodes.size();
+    for (const auto& [name, port] : system.ports) {
+      const bool taken = std::ranges::find(found.ports, port) != found.ports.end();
+      if (is_node && !runs && taken) {
+        note(fmt::format("port {} ({})", port, name), "free", "taken");
+      }
+    }
+  }
+  return differences;
+}
+
+std::optional<std::string> disk_problem(const Facts& facts) {
+  if (!facts.lacks_data_disk) {
+    return std::nullopt;
+  }
+  return fmt::format(
+      "no disk is mounted at /data, and the data would go to the disk of the system{}: mount the "
+      "instance store there, or remove the folder /data if that disk is what you want to measure",
+      facts.disk.empty() ? "" : fmt::format(" ({})", facts.disk));
+}
+
+std::optional<std::string> first_error(const std::vector<Difference>& differences) {
+  for (const Difference& each : differences) {
+    if (each.weight == Weight::kError) {
+      return fmt::format("{}: {} is {}, not {}", each.machine, each.what, each.found,
+                         each.expected);
+    }
+  }
+  return std::nullopt;
+}
+
+std::string to_text(const std::vector<Difference>& differences) {
+  Table table{.columns = {{"machine", Align::kText},
+                          {"what", Align::kText},
+                          {"expected", Align::kText},
+                          {"found", Align::kText},
+                          {"", Align::kText}},
+              .rows = {}};
+  for (const Difference& each : differences) {
+    table.rows.push_back({each.machine, each.what, each.expected, each.found,
+                          each.weight == Weight::kNote ? "(note)" : ""});
+  }
+  return raftperf::to_text(table);
+}
+
+namespace {
+
+// cloud-init writes instance and zone where every user can read them; that spares a request
+// to the metadata service, which wants a token. A folder /data, or an instance store, where nothing
+// is mounted at /data, is what a machine has whose type was changed.
+constexpr const char* kQuestions = R"sh(
+echo "home=$HOME"
+echo "architecture=$(uname -m)"
+echo "kernel=$(uname -r)"
+echo "c_library=$(getconf GNU_LIBC_VERSION 2>/dev/null | cut -d' ' -f2)"
+echo "clock_source=$(cat /sys/devices/system/clocksource/clocksource0/current_clocksource)"
+echo "processor=$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1)"
+echo "processors=$(getconf _NPROCESSORS_ONLN)"
+echo "files_max=$(ulimit -H -n)"
+echo "home_free_mib=$(df -Pm "$HOME" | awk 'NR == 2 {print $4}')"
+cd "$HOME/raftperf/systems" 2>/dev/null && echo "builds=$(grep . */build-id /dev/null | tr '\n' ' ')"
+if grep -qs '^KillUserProcesses=yes' /etc/systemd/logind.conf /etc/systemd/logind.conf.d/*; then echo ends_sessions=yes; fi
+data=$HOME
+if grep -q '^[^ ]* /data ' /proc/mounts && [ -w /data ]; then echo has_data_disk=yes; data=/data
+elif [ -d /data ] || ls /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_* >/dev/null 2>&1; then echo lacks_data_disk=yes; fi
+echo "disk=$(lsblk -nso MODEL "$(df -P "$data" | awk 'NR == 2 {print $1}')" 2>/dev/null | grep . | tail -n 1)"
+echo "ports=$(awk '$4 == "0A" || $4 == "07" {sub(".*:", "", $2); printf "%s ", $2}' /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6)"
+echo "cloud=$(tr -d '\n' </run/cloud-init/instance-data.json 2>/dev/null)"
+)sh";
+
+std::uint64_t number(const std::string& text, int base = 10) {
+  return parse_digits<std::uint64_t>(text, base).value_or(0);
+}
+
+void read_cloud(const std::string& text, Facts& facts) {
+  const auto json = nlohmann::json::parse(text, nullptr, false);
+  if (!json.is_object() || !json.contains("v1") || !json["v1"].is_object()) {
+    return;
+  }
+  const auto text_of = [&](const char* key) {
+    const auto found = json["v1"].find(key);
+    return found != json["v1"].end() && found->is_string() ? found->get<std::string>() : "";
+  };
+  facts.instance = text_of("instance_id");
+  facts.zone = text_of("availability_zone");
+}
+
+}  // namespace
+
+std::string questions(const Machine& machine) {
+  return fmt::format("{}echo \"inside=$(getent ahosts {} | cut -d' ' -f1 | head -n 1)\"\n",
+                     kQuestions, shell_word(machine.inside));
+}
+
+Facts read_facts(const std::string& text) {
+  Settings answers = read_settings(text);
+  Facts facts{.home = answers["home"],
+              .architecture = answers["architecture"],
+              .kernel = answers["kernel"],
+              .c_library = answers["c_library"],
+              .clock_source = answers["clock_source"],
+              .inside = answers["inside"],
+              .processor = answers["processor"],
+              .has_data_disk = answers["has_data_disk"] == "yes",
+              .lacks_data_disk = answers["lacks_data_disk"] == "yes",
+              .disk = answers["disk"],
+              .home_free_mib = number(answers["home_free_mib"]),
+              .files_max = number(answers["files_max"]),
+              .processors = number(answers["processors"]),
+              .ends_sessions = answers["ends_sessions"] == "yes"};
+  read_cloud(answers["cloud"], facts);
+  // "libraft/build-id:0123456789abcdef ..."
+  std::istringstream builds(answers["builds"]);
+  for (std::string build; builds >> build;) {
+    facts.builds[build.substr(0, build.find('/'))] = build.substr(build.find(':') + 1);
+  }
+  std::istringstream ports(answers["ports"]);
+  for (std::string port; ports >> port;) {
+    facts.ports.push_back(static_cast<std::uint16_t>(number(port, 16)));
+  }
+  return facts;
+}
+
+Result<Facts> ask_facts(Host& host, const Interrupted& interrupted) {
+  TRY_ASSIGN(const auto text,
+             host.output_of(questions(host.machine()), {.interrupted = interrupted}));
+  Facts facts = read_facts(text);
+  return facts.home.empty() ? host.error("its shell does not answer as a POSIX shell does")
+                            : Result<Facts>(std::move(facts));
+}
+
+Result<std::vector<Facts>> ask_facts(const Hosts& hosts, const Interrupted& interrupted) {
+  auto answers = at_once(hosts.size(), [&](std::size_t i) {
+    const std::string& problem = hosts[i]->problem();
+    return problem.empty() ? ask_facts(*hosts[i], interrupted) : Facts{.problem = problem};
+  });
+  std::vector<Facts> facts;
+  for (Result<Facts>& answer : answers) {
+    TRY_ASSIGN(facts.emplace_back(), std::move(answer));
+  }
+  return facts;
+}
+
+std::string remote_folder(const Facts& facts) { return facts.home + "/raftperf"; }
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The machines of a fleet: as .env describes them, and as they are.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "host/process.h"
+
+namespace raftperf::cluster {
+
+class Host;
+using Hosts = std::vector<std::unique_ptr<Host>>;
+struct Bundle;
+struct SystemDescriptor;
+
+/// One machine as .env describes it. What is "" was not told, and is not checked.
+struct Machine {
+  std::string name;     ///< "node0", ... or "client".
+  std::string address;  ///< Where ssh reaches it from here.
+  std::string inside;   ///< Its address among the fleet's machines.
+  std::string instance;
+  std::string zone;
+};
+
+/// The machines of a fleet and how to reach them: the part of .env between two marks,
+/// which is written by `make env` or `fleet local up`. docs/FLEET.md has the variables.
+struct Inventory {
+  std::string topology;  ///< "multi_az", "single_az" or "local".
+  std::vector<Machine> nodes;
+  Machine client;
+  std::vector<Machine> more_clients;  ///< Share the load with it: "client2", ...
+  std::string ssh_user;
+  std::string ssh_key;                   ///< "": ssh's own choice.
+  std::vector<std::string> ssh_options;  ///< More arguments for ssh.
+  std::filesystem::path directory;       ///< Of what is kept about this fleet: .fleet/.
+
+  /// Nodes first, then the clients; the one that runs the measurement is the last.
+  [[nodiscard]] std::vector<Machine> machines() const;
+};
+
+/// Reads .env by tools/dotenv of the source tree `root`. An error names the line that cannot be
+/// read, or says that there is no fleet in it, or half of one.
+Result<Inventory> read_inventory(const std::filesystem::path& env_file,
+                                 const std::filesystem::path& root);
+
+/// The lines that `read_inventory` reads.
+std::string to_text(const Inventory& inventory);
+
+/// Replaces the fleet's part of .env, or adds it; with "" removes it. Everything else in the
+/// file stays. Forgets the host keys and round trips of the fleet that was there.
+Result<void> write_fleet_part(const std::filesystem::path& env_file,
+                              const std::filesystem::path& root, const std::string& text);
+
+/// Where things about the fleet of an .env are kept: the folder .fleet beside it.
+std::filesystem::path fleet_directory(const std::filesystem::path& env_file);
+
+/// What a machine says of itself before anything of ours is on it. "" or 0: it cannot say.
+struct Facts {
+  std::string problem;       ///< Why it cannot be asked: all else is unknown then.
+  std::string home;          ///< Of the user that we log in as.
+  std::string architecture;  ///< As of `uname -m`.
+  std::string kernel;
+  std::string c_library;  ///< "2.36"
+  std::string clock_source;
+  std::string instance;
+  std::string zone;
+  std::string inside;  ///< What its address among the machines means to itself.
+  std::string processor;
+  std::map<std::string, std::string> builds;  ///< System -> id of the bundle that it has.
+  bool has_data_disk = false;                 ///< A disk is mounted at /data, and can be written.
+  bool lacks_data_disk = false;  ///< None is, though there is a folder /data or an instance store.
+  std::string disk;              ///< Model of the disk that the data of a node would be on.
+  std::uint64_t home_free_mib = 0;  ///< Of the home's file system.
+  std::uint64_t files_max = 0;      ///< The hard limit of open files.
+  std::uint64_t processors = 0;
+  bool ends_sessions = false;        ///< logind kills what a session leaves behind.
+  std::vector<std::uint16_t> ports;  ///< TCP and UDP, that somebody listens on.
+};
+
+/// What a machine is asked, in plain shell, and how its answers are read. Without a home they are
+/// those of something else.
+std::string questions(const Machine& machine);
+Facts read_facts(const std::string& answers);
+
+/// Asks with one command. Blocks; one thread per host.
+Result<Facts> ask_facts(Host& host, const Interrupted& interrupted);
+
+/// Of several machines at once; the first error, if there is one. Of one that was left out
+/// there is its problem.
+Result<std::vector<Facts>> ask_facts(const Hosts& hosts, const Interrupted& interrupted);
+
+/// The folder of everything that we put on a machine.
+std::string remote_folder(const Facts& facts);
+
+/// One thing in which a machine is not as it was described, or not as a measurement wants it.
+struct Difference {
+  enum class Weight : std::uint8_t {
+    kNote,   ///< Taken care of, or worth knowing.
+    kError,  ///< Nothing should be measured like that.
+  };
+
+  std::string machine;
+  std::string what;
+  std::string expected;
+  std::string found;
+  Weight weight = Weight::kError;
+};
+
+/// Compares .env with the machines. With a system and its bundle also its ports and libraries;
+/// `runs` says that the system runs there now, so that its ports are taken by itself.
+std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts);
+std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts,
+                                const SystemDescriptor& system, const Bundle& bundle, bool runs);
+
+/// Why a class that keeps its data on a disk cannot be measured on a machine; nothing if it can.
+std::optional<std::string> disk_problem(const Facts& facts);
+
+/// The first that is an error, as a line; nothing if none is.
+std::optional<std::string> first_error(const std::vector<Difference>& differences);
+
+/// A table, one line for each.
+std::string to_text(const std::vector<Difference>& differences);
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,427 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/host.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+#include <system_error>
+#include <thread>
+
+#include "base/files.h"
+#include "base/fork.h"
+#include "base/json_text.h"
+#include "base/units.h"
+#include "cluster/monitor.h"
+#include "host/keeper.h"
+#include "host/local_fleet.h"
+#include "host/texts.h"
+
+namespace raftperf::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+using Clock = std::chrono::steady_clock;
+using std::chrono::milliseconds;
+
+constexpr std::chrono::seconds kConnectTimeout{8};  // A machine that is not there.
+constexpr std::chrono::seconds kLoginTimeout{60};   // One that is, and is busy.
+constexpr milliseconds kLookInterval{100};
+constexpr milliseconds kAskTimeout{1000};    // Of one node.
+constexpr milliseconds kCommitTimeout{500};  // The same, while it starts.
+constexpr std::string_view kGreeting = "raftperf-connected";
+constexpr int kConnectionLost = 255;
+constexpr int kNotFound = 127;
+constexpr const char* kTool = "\"$HOME\"/raftperf/bin/raftperf";
+
+/// Removes the sockets of processes that were killed; their names begin with the pid.
+void sweep(const fs::path& folder) {
+  for (const fs::path& entry : entries_of(folder)) {
+    const int pid = std::atoi(entry.filename().c_str());
+    if (pid > 0 && ::kill(pid, 0) != 0 && errno == ESRCH) {
+      (void)::unlink(entry.c_str());
+    }
+  }
+}
+
+/// A place for sockets: their paths may have about 90 characters, so it is not in the tree.
+Result<fs::path> socket_folder() {
+  const fs::path folder = fmt::format("/tmp/raftperf-ssh-{}", ::getuid());
+  (void)::mkdir(folder.c_str(), 0700);
+  struct stat info {};
+  if (::lstat(folder.c_str(), &info) != 0 || !S_ISDIR(info.st_mode) || info.st_uid != ::getuid() ||
+      (info.st_mode & 077U) != 0) {
+    return Error{
+        fmt::format("{} must be a folder that only you can enter; remove it", folder.string())};
+  }
+  sweep(folder);
+  return folder;
+}
+
+/// ssh's time-out is for connection and greeting together. Where the connection stood, the
+/// machine is there and has no time: a kernel takes connections for an sshd that does not run.
+bool is_busy(const std::string& ssh_said) {
+  return ssh_said.find("timed out") != std::string::npos &&
+         ssh_said.find("connect to host") == std::string::npos;
+}
+
+/// As ssh's configuration wants a file name: quoted, and with its own tokens escaped.
+std::string file_option(std::string_view name, const fs::path& file) {
+  std::string path;
+  for (const char c : file.string()) {
+    path += c == '%' ? "%%" : std::string(1, c);
+  }
+  return fmt::format("{}=\"{}\"", name, path);
+}
+
+}  // namespace
+
+Host::Host(const Inventory& inventory, Machine machine, fs::path socket)
+    : machine_(std::move(machine)),
+      target_(inventory.ssh_user.empty() ? machine_.address
+                                         : inventory.ssh_user + "@" + machine_.address),
+      socket_(std::move(socket)) {
+  // The first value of an option counts for ssh, but the last -F: so may SSH_OPTS overrule.
+  ssh_ = {"ssh", "-F", "none"};
+  ssh_.insert(ssh_.end(), inventory.ssh_options.begin(), inventory.ssh_options.end());
+  const std::vector<std::string> options{
+      "BatchMode=yes",
+      "StrictHostKeyChecking=accept-new",
+      file_option("UserKnownHostsFile", inventory.directory / "known_hosts"),
+      "GlobalKnownHostsFile=/dev/null",
+      "HashKnownHosts=no",
+      "UpdateHostKeys=no",
+      "ServerAliveInterval=5",
+      "ServerAliveCountMax=6",  // Half a minute of silence, as for every answer.
+      "LogLevel=ERROR",
+      "ForwardX11=no",
+      "ForwardAgent=no"};
+  for (const std::string& option : options) {
+    ssh_.insert(ssh_.end(), {"-o", option});
+  }
+  if (!inventory.ssh_key.empty()) {
+    ssh_.insert(ssh_.end(), {"-o", "IdentitiesOnly=yes", "-i", inventory.ssh_key});
+  }
+  ssh_.insert(ssh_.end(), {"-S", socket_.string()});
+}
+
+Host::~Host() { disconnect(); }
+
+void Host::disconnect() noexcept {
+  if (master_) {
+    master_->kill();
+    master_.reset();
+  }
+  (void)::unlink(socket_.c_str());
+}
+
+std::unique_ptr<Host> Host::here(Jobs jobs) {
+  std::unique_ptr<Host> host(new Host());
+  host->jobs_.emplace(std::move(jobs));
+  return host;
+}
+
+Result<std::unique_ptr<Host>> Host::begin(const Inventory& inventory, const Machine& machine) {
+  TRY_ASSIGN(auto folder, socket_folder());
+  std::error_code code;
+  fs::create_directories(inventory.directory, code);
+  std::unique_ptr<Host> host(
+      new Host(inventory, machine, folder / fmt::format("{}-{}", ::getpid(), machine.name)));
+  TRY(host->start(kConnectTimeout));
+  return host;
+}
+
+Result<void> Host::start(std::chrono::seconds connect_timeout) {
+  disconnect();
+  std::vector<std::string> arguments = ssh_;
+  // `cat` ends with our end of its standard input, whatever happens to us.
+  arguments.insert(arguments.end(),
+                   {"-o", fmt::format("ConnectTimeout={}", connect_timeout.count()), "-M", target_,
+                    fmt::format("echo {}; exec cat >/dev/null", kGreeting)});
+  TRY_ASSIGN(Pipe input, make_pipe());
+  TRY_ASSIGN(Pipe output, make_pipe());
+  const int said = output.write_end.get();
+  TRY_ASSIGN(master_, Process::start({.arguments = std::move(arguments),
+                                      .streams = {input.read_end.get(), said, said},
+                                      .ends_with_us = true}));
+  master_input_ = std::move(input.write_end);
+  master_output_ = std::move(output.read_end);
+  return {};
+}
+
+std::string Host::await_greeting(Clock::time_point deadline, const Interrupted& interrupted) {
+  std::string said;
+  while (Clock::now() < deadline) {
+    if (interrupted && interrupted()) {
+      return "interrupted";
+    }
+    pollfd waiting{.fd = master_output_.get(), .events = POLLIN, .revents = 0};
+    if (::poll(&waiting, 1, static_cast<int>(kLookInterval.count())) <= 0) {
+      continue;
+    }
+    char buffer[4096];
+    const ssize_t got = ::read(master_output_.get(), buffer, sizeof buffer);
+    if (got <= 0) {
+      return said.empty() ? "ssh ended without a word" : said;
+    }
+    said.append(buffer, static_cast<std::size_t>(got));
+    if (said.find(kGreeting) != std::string::npos) {
+      return "";
+    }
+  }
+  return "timed out";
+}
+
+Result<void> Host::await(const Interrupted& interrupted) {
+  const auto deadline = Clock::now() + kLoginTimeout;
+  std::string said = await_greeting(deadline, interrupted);
+  while (is_busy(said) && Clock::now() < deadline) {
+    TRY(start(kLoginTimeout));
+    said = await_greeting(deadline, interrupted);
+  }
+  if (said.empty()) {
+    return {};
+  }
+  if (interrupted && interrupted()) {
+    return Error{"interrupted"};
+  }
+  return error(is_busy(said) ? fmt::format("it takes connections, but did not greet within {} s",
+                                           kLoginTimeout.count())
+                             : explain(said));
+}
+
+Result<void> Host::reconnect() {
+  TRY(start(kConnectTimeout));
+  return await(nullptr);
+}
+
+std::string Host::explain(const std::string& ssh_said) const {
+  const auto says = [&](std::string_view text) { return ssh_said.find(text) != std::string::npos; };
+  if (says("Host key verification failed") || says("IDENTIFICATION HAS CHANGED")) {
+    return "its host key is not the one seen before, so another machine may answer there; if the "
+           "fleet was deployed anew, `make env` forgets the old keys";
+  }
+  if (says("Permission denied")) {
+    return "it does not let us in: check SSH_USER and SSH_KEY in .env";
+  }
+  if (says("timed out") || says("No route to host")) {
+    return "no answer: is it running, and may this machine's address reach its ssh port?";
+  }
+  return last_line(ssh_said);
+}
+
+Result<std::string> Host::output_of(const std::string& line, const CommandOptions& options) {
+  if (!problem_.empty()) {
+    return Error{problem_};
+  }
+  std::vector<std::string> arguments = ssh_;
+  arguments.insert(arguments.end(), {target_, line});
+  auto result = run_command(arguments, options);
+  if (!result) {
+    return options.interrupted && options.interrupted() ? Error{result.error()}
+                                                        : error(result.error());
+  }
+  if (result->status == kConnectionLost) {
+    return error("the connection was lost: " + explain(result->error));
+  }
+  if (result->status != 0) {
+    const std::string said = last_line(result->error);
+    return error(said.empty() ? fmt::format("exit status {}", result->status) : said);
+  }
+  return std::move(result->output);
+}
+
+Error Host::error(const std::string& message) const {
+  return Error{jobs_ ? message
+                     : fmt::format("{} ({}): {}", machine_.name, machine_.address, message)};
+}
+
+Result<Hosts> connect(const Inventory& inventory, const std::vector<Machine>& machines,
+                      const Interrupted& interrupted, Unreached unreached) {
+  Hosts hosts;
+  for (const Machine& machine : machines) {
+    TRY_ASSIGN(auto host, Host::begin(inventory, machine));
+    hosts.push_back(std::move(host));
+  }
+  for (const auto& host : hosts) {
+    if (auto ready = host->await(interrupted); !ready) {
+      if (unreached == Unreached::kIsAnError || (interrupted && interrupted())) {
+        return Error{ready.error()};
+      }
+      host->leave_out(ready.error());
+    }
+  }
+  return hosts;
+}
+
+namespace {
+
+Json view_json(const NodeView& view, const std::string& problem) {
+  if (view.contact != NodeView::Contact::kAnswers || !view.last) {
+    return {{"answers", false}, {"problem", problem}};
+  }
+  Json json{{"answers", true},
+            {"state", describe(*view.last)},
+            {"role", std::string(to_string(view.last->role))},
+            {"term", view.last->term},
+            {"applied_index", view.last->applied_index}};
+  for (const auto& [name, value] :
+       {std::pair("operation_count", view.last->operation_count),
+        std::pair("checksum", view.last->checksum), std::pair("run_token", view.last->run_token)}) {
+    if (value) {
+      json[name] = *value;
+    }
+  }
+  return json;
+}
+
+Json look(ClusterProbe& probe) {
+  const auto views = probe.look(kAskTimeout);
+  Json nodes = Json::array();
+  for (std::size_t i = 0; i < views.size(); ++i) {
+    nodes.push_back(view_json(views[i], probe.problem(static_cast<int>(i))));
+  }
+  return {{"in_service", is_in_service(views)}, {"nodes", std::move(nodes)}};
+}
+
+Result<Json> await_commit(ClusterProbe& probe, std::uint64_t run_token, milliseconds timeout,
+                          const Interrupted& interrupted) {
+  const auto deadline = Clock::now() + timeout;
+  while (true) {
+    const std::vector<NodeView> views = probe.look(kCommitTimeout);
+    std::string problem;
+    for (std::size_t node = 0; node < views.size(); ++node) {
+      const auto& last = views[node].last;
+      if (last && last->run_token && *last->run_token != run_token) {
+        return Error{fmt::format("another server answers at the port of node{}", node)};
+      }
+      problem = last ? problem : probe.problem(static_cast<int>(node));
+    }
+    if (problem.empty()) {
+      const auto written = probe.write(kCommitTimeout);
+      if (written) {
+        return Json{{"committed", true}};
+      }
+      problem = written.error();
+    }
+    if (Clock::now() >= deadline || (interrupted && interrupted())) {
+      return Json{{"committed", false}, {"problem", problem}};
+    }
+    // An election has no event to wait for: the nodes are asked again until one leads.
+    std::this_thread::sleep_for(milliseconds(20));
+  }
+}
+
+/// Questions to a cluster: {protocol, nodes: "host:port,...", timeout_ms, ...}.
+Result<Json> ask_cluster(const std::string& verb, const Json& request,
+                         const Interrupted& interrupted) {
+  TRY_ASSIGN(const auto nodes, net::parse_endpoints(request.value("nodes", "")));
+  TRY_ASSIGN(auto probe, ClusterProbe::create(request.value("protocol", ""), nodes));
+  const milliseconds timeout(request.value("timeout_ms", 1000));
+  if (verb == "look") {
+    return look(probe);
+  }
+  if (verb == "await") {
+    return await_commit(probe, request.at("run_token"), timeout, interrupted);
+  }
+  TRY(probe.transfer_leader(request.value("to", 0), timeout));
+  return Json::object();
+}
+
+/// Does what another raftperf, or this one, asks of this machine.
+Result<Json> answer(const Jobs& jobs, const std::string& verb, const Json& request,
+                    const Interrupted& interrupted) {
+  try {
+    if (verb == "look" || verb == "await" || verb == "transfer") {
+      return ask_cluster(verb, request, interrupted);
+    }
+    if (verb == "jobs") {
+      return jobs.list();
+    }
+    if (verb == "tidy") {
+      Json removed = jobs.tidy();
+      return Json{{"removed", std::move(removed)}, {"jobs", jobs.list()}};
+    }
+    if (verb == "start") {
+      const auto spec = job_from_json(request);
+      return spec ? jobs.start(*spec, interrupted) : Error{"the job was sent by another version"};
+    }
+    const std::string name = request.at("name");
+    if (verb == "stop") {
+      return jobs.stop(name);
+    }
+    if (verb == "order") {
+      return jobs.order(name, request.at("order"), interrupted);
+    }
+    if (verb == "signal") {
+      return jobs.signal(name, request.at("signal"));
+    }
+    if (verb == "follow") {
+      return jobs.follow(name, request.at("offset"));
+    }
+    if (verb == "tail") {
+      return jobs.tail(name, request.at("lines"));
+    }
+    return Error{fmt::format("'{}' is nothing that a machine does", verb)};
+  } catch (const Json::exception& error) {
+    return Error{fmt::format("the request was sent by another version: {}", error.what())};
+  }
+}
+
+}  // namespace
+
+Result<Json> ask(Host& host, const std::string& verb, const Json& request,
+                 const Interrupted& interrupted, std::chrono::milliseconds timeout) {
+  if (host.jobs()) {
+    return answer(*host.jobs(), verb, request, interrupted);
+  }
+  const std::string line =
+      fmt::format("test -x {0} || exit {1}; exec {0} host {2}", kTool, kNotFound, verb);
+  auto output = host.output_of(
+      line,
+      {.input = json_text(request, -1) + "\n", .timeout = timeout, .interrupted = interrupted});
+  if (!output) {
+    return output.error().ends_with(fmt::format("exit status {}", kNotFound))
+               ? host.error("raftperf is not there yet: push a system first")
+               : Error{output.error()};
+  }
+  Json given = Json::parse(*output, nullptr, false);
+  if (given.is_discarded()) {
+    return host.error("an answer that is no JSON");
+  }
+  const bool is_error = given.is_object() && given.contains("error");
+  return is_error ? host.error(given.at("error")) : Result<Json>(std::move(given));
+}
+
+int host_main(int argc, char** argv, const fs::path& program) {
+  const std::vector<std::string> words(argv, argv + argc);
+  const std::string verb = words.empty() ? "" : words[0];
+  if (verb == "keep" && argc == 2) {
+    return keep_job(words[1]);
+  }
+  Result<int> status = 2;
+  if (verb == "connect" && argc == 4) {
+    const auto port = parse_digits<std::uint16_t>(words[3]);
+    status = local_fleet_connect(words[1], {.host = words[2], .port = port.value_or(0)});
+  } else if ((verb == "network" || verb == "machine") && argc == 2) {
+    status = local_fleet_process(verb, words[1]);
+  } else {
+    const auto text = read_all(0, "standard input");
+    const Json request = Json::parse(text ? *text : "", nullptr, false);
+    const Jobs jobs(program.parent_path().parent_path() / "jobs", program);
+    const Result<Json> given = answer(jobs, verb, request, nullptr);
+    fmt::print("{}\n", json_text(given ? *given : Json{{"error", given.error()}}, -1));
+    status = 0;
+  }
+  if (!status) {
+    fmt::print(stderr, "{}\n", status.error());
+  }
+  return status ? *status : 1;
+}
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,493 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/keeper.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <sstream>
+#include <utility>
+
+#include "host/job.h"
+
+namespace raftperf::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+using Clock = std::chrono::steady_clock;
+using namespace std::chrono_literals;
+using std::chrono::milliseconds;
+
+constexpr milliseconds kWaitMax = 1h;
+constexpr std::size_t kRequestMax = 128;
+constexpr std::size_t kCallersMax = 64;  // With an incomplete request; the oldest is dropped.
+constexpr std::size_t kWatchersMax = 256;
+constexpr std::array<std::string_view, 6> kCommands{" release",  " start", " stop",
+                                                    " continue", " kill",  " end"};
+constexpr milliseconds kOrphanGrace = 2s;
+constexpr milliseconds kConnectTimeout = 1s;
+constexpr milliseconds kLookForMembers = 10s;
+constexpr std::size_t kAnswerMax = 64U << 10U;
+// Longer than a keeper waits for a killed process to free its memory.
+constexpr milliseconds kActTimeout = 12s;
+
+const std::string kFarewell = "leaving";  // The last line to who watches.
+
+int fail(const std::string& message) {
+  fmt::print(stderr, "{}\n", message);
+  return 1;
+}
+
+/// Whatever asks a process to end, as a descriptor.
+FileDescriptor signals_of_interest() {
+  sigset_t set;
+  ::sigemptyset(&set);
+  for (const int number : {SIGTERM, SIGINT, SIGHUP}) {
+    ::sigaddset(&set, number);
+  }
+  ::sigprocmask(SIG_BLOCK, &set, nullptr);
+  return FileDescriptor(::signalfd(-1, &set, SFD_CLOEXEC));
+}
+
+class Keeper {
+ public:
+  Keeper(JobFolder folder, JobSpec spec)
+      : folder_(std::move(folder)), spec_(std::move(spec)), signals_(signals_of_interest()) {}
+
+  int run() {
+    if (const auto owner = find_owner(spec_.owner); owner && spec_.is_server()) {
+      if (auto process = Process::open(*owner)) {
+        owner_.emplace(*std::move(process));
+      } else {
+        return leave("owner");
+      }
+    }
+    const auto started = prepare();
+    if (!started) {
+      (void)leave("stopped");
+      return fail(started.error());
+    }
+    const auto deadline =
+        spec_.limit.count() > 0 ? Clock::now() + spec_.limit : Clock::time_point::max();
+    while (true) {
+      if (const std::string cause = wait(deadline); !cause.empty()) {
+        return leave(cause);
+      }
+    }
+  }
+
+ private:
+  struct Caller {
+    FileDescriptor connection;
+    std::string request;  ///< What has arrived so far.
+  };
+
+  Result<void> prepare() {
+    if (std::error_code code; !spec_.data.empty() && !fs::exists(spec_.data, code)) {
+      TRY(create_data_directory(spec_.data, spec_.medium));
+    }
+    if (!spec_.address.empty()) {
+      TRY_ASSIGN(listener_, net::listen_on(spec_.address, 0));
+    }
+    return start();
+  }
+
+  Result<void> start() {
+    std::error_code ignored;
+    fs::remove(folder_.path() / "end.json", ignored);
+    look_at_ = {};
+    TRY_ASSIGN(process_, Process::start({.arguments = spec_.command,
+                                         .environment = spec_.environment,
+                                         .working_directory = folder_.path(),
+                                         .log = folder_.log(),
+                                         .run_token = spec_.run_token,
+                                         .ends_with_us = true,
+                                         .before_exec = [&](const ProcessIdentity& identity) {
+                                           Json program = to_json(identity);
+                                           program["keeper"] = endpoint();
+                                           return folder_.write("program", program);
+                                         }}));
+    return {};
+  }
+
+  [[nodiscard]] std::string endpoint() const {
+    return listener_.valid()
+               ? net::to_string({.host = spec_.address, .port = net::bound_port(listener_.get())})
+               : "";
+  }
+
+  /// Waits for one thing to happen, and does what it asks for. Why the job is over; "" if it is
+  /// not.
+  std::string wait(Clock::time_point deadline) {
+    std::vector<pollfd> waiting;
+    for (const int fd : {process_ ? process_->pidfd() : -1, signals_.get(), listener_.get(),
+                         owner_ ? owner_->pidfd() : -1}) {
+      waiting.push_back({.fd = fd, .events = POLLIN, .revents = 0});
+    }
+    for (const FileDescriptor& watcher : watchers_) {
+      waiting.push_back({.fd = watcher.get(), .events = POLLIN, .revents = 0});
+    }
+    for (const Caller& caller : callers_) {
+      waiting.push_back({.fd = caller.connection.get(), .events = POLLIN, .revents = 0});
+    }
+    const auto now = Clock::now();
+    const auto left = deadline - std::min(now, deadline);
+    const auto bounded = std::chrono::ceil<milliseconds>(std::min<Clock::duration>(left, kWaitMax));
+    (void)::poll(waiting.data(), waiting.size(), static_cast<int>(bounded.count()));
+    std::erase_if(watchers_, [&](const FileDescriptor& watcher) {
+      return std::any_of(waiting.begin() + 4, waiting.end(), [&](const pollfd& entry) {
+        return entry.fd == watcher.get() && entry.revents != 0;  // It has gone.
+      });
+    });
+    if (waiting[3].revents != 0) {
+      return "owner";
+    }
+    serve();  // First: who began to watch before the program ended is told of that.
+    if (process_ && process_->ended()) {
+      end_program("itself", EventOrigin::kUnplanned);
+      if (!spec_.is_server()) {
+        return "itself";
+      }
+    }
+    if (waiting[1].revents != 0) {
+      return "stopped";
+    }
+    return Clock::now() >= deadline ? "limit" : "";
+  }
+
+  /// Responds to every complete request, without waiting for any caller.
+  void serve() {
+    for (Caller& caller : callers_) {
+      receive(caller);
+    }
+    std::erase_if(callers_, [](const Caller& caller) { return !caller.connection.valid(); });
+    for (std::size_t i = 0; i < kCallersMax && listener_.valid(); ++i) {
+      Caller caller{FileDescriptor(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC)), ""};
+      if (!caller.connection.valid()) {
+        break;
+      }
+      receive(caller);
+      if (caller.connection.valid()) {
+        callers_.push_back(std::move(caller));
+      }
+      if (callers_.size() > kCallersMax) {
+        callers_.erase(callers_.begin());
+      }
+    }
+  }
+
+  /// Reads what has arrived. Leaves the connection with the caller only if more is expected.
+  void receive(Caller& caller) {
+    char buffer[kRequestMax];
+    const ssize_t got = ::recv(caller.connection.get(), buffer, sizeof buffer, MSG_DONTWAIT);
+    if (got < 0 && (errno == EAGAIN || errno == EINTR)) {
+      return;
+    }
+    caller.request.append(buffer, static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+    const std::size_t end = caller.request.find('\n');
+    if (end == std::string::npos) {
+      if (got <= 0 || caller.request.size() >= kRequestMax) {
+        caller.connection.reset();
+      }
+      return;
+    }
+    FileDescriptor connection = std::move(caller.connection);
+    caller.request.resize(end);
+    if (caller.request != "watch") {
+      tell(connection, answer_to(caller.request));
+    } else if (watchers_.size() < kWatchersMax) {
+      watchers_.push_back(std::move(connection));
+    } else {
+      tell(connection, kFarewell);  // A bare close would be reported as the node's exit.
+    }
+  }
+
+  static void tell(const FileDescriptor& caller, const std::string& line) {
+    const std::string text = line + "\n";
+    (void)::send(caller.get(), text.data(), text.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+  }
+
+  std::string answer_to(std::string_view request) {
+    if (request == "usage") {
+      auto usage = process_ ? read_usage(members()) : std::nullopt;
+      if (usage && spec_.address.starts_with("127.")) {
+        usage->network.reset();  // What the machine sends is not from this node.
+      }
+      return usage ? to_text(*usage) : "it does not run";
+    }
+    const std::string_view order = request.substr(std::min(request.size(), spec_.word.size()));
+    if (spec_.word.empty() || !request.starts_with(spec_.word)) {
+      return "invalid token for this node's supervisor";
+    }
+    if (std::find(kCommands.begin(), kCommands.end(), order) == kCommands.end()) {
+      return "unknown supervisor command";
+    }
+    if (order == " release") {
+      owner_.reset();
+      spec_.owner.clear();
+      const auto written = folder_.write("job", to_json(spec_));
+      return written ? std::string(kKeeperDone) : written.error();
+    }
+    if (process_.has_value() == (order == " start")) {
+      return process_ ? "it runs already" : "it does not run";
+    }
+    if (order == " start") {
+      const auto started = start();
+      return started ? std::string(kKeeperDone) : started.error();
+    }
+    if (order == " stop" || order == " continue") {
+      process_->signal(order == " stop" ? SIGSTOP : SIGCONT);
+      return std::string(kKeeperDone);
+    }
+    if (order == " kill") {
+      process_->signal(SIGKILL);
+    }
+    end_program("told", EventOrigin::kPlanned);
+    return std::string(kKeeperDone);
+  }
+
+  /// The program and what it has started. Looks for new ones only now and then: on a large machine
+  /// that takes longer than all else that is read each second.
+  const std::vector<pid_t>& members() {
+    const bool looks = Clock::now() >= look_at_;
+    members_ =
+        looks ? find_members(process_->identity()) : find_members(process_->identity(), members_);
+    look_at_ = looks ? Clock::now() + kLookForMembers : look_at_;
+    return members_;
+  }
+
+  /// Stops what still runs of the program, and writes down how it ended.
+  void end_program(const std::string& cause, EventOrigin origin) {
+    if (!process_) {
+      return;
+    }
+    const bool has_ended = process_->ended();
+    if (has_ended) {
+      tell_watchers(origin);
+    }
+    const milliseconds grace = cause == "owner" ? std::min(spec_.grace, kOrphanGrace) : spec_.grace;
+    const StopOutcome outcome = stop_group(*process_, grace);
+    if (!has_ended) {
+      tell_watchers(origin);
+    }
+    const ExitStatus status = process_->exit_status().value_or(ExitStatus{});
+    Json end{
+        {"cause", cause}, {"how", to_string(status)}, {"outcome", std::string(to_string(outcome))}};
+    if (status.code) {
+      end["exit_status"] = *status.code;
+    }
+    if (const auto written = folder_.write("end", end); !written) {
+      (void)fail(written.error());
+    }
+    process_->reap();
+    process_.reset();
+  }
+
+  void tell_watchers(EventOrigin origin) const {
+    for (const FileDescriptor& watcher : watchers_) {
+      tell(watcher, fmt::format("{} pid {} {}", to_string(origin), process_->identity().pid,
+                                to_string(process_->exit_status().value_or(ExitStatus{}))));
+    }
+  }
+
+  int leave(const std::string& cause) {
+    end_program(cause, EventOrigin::kPlanned);
+    for (const FileDescriptor& watcher : watchers_) {
+      tell(watcher, kFarewell);  // Without it we were killed.
+    }
+    if (!spec_.data.empty()) {
+      (void)remove_tree(spec_.data);
+    }
+    if (cause == "owner") {
+      (void)remove_tree(folder_.path());  // Nobody is left who could ask for it.
+    }
+    return 0;
+  }
+
+  const JobFolder folder_;
+  JobSpec spec_;
+  const FileDescriptor signals_;
+  FileDescriptor listener_;
+  std::optional<Process> owner_;
+  std::optional<Process> process_;  ///< None while the program has ended.
+  std::vector<pid_t> members_;      ///< As `members` last saw them.
+  Clock::time_point look_at_;       ///< When it looks for new ones.
+  std::vector<FileDescriptor> watchers_;
+  std::vector<Caller> callers_;
+};
+
+NodeUsages ask_for_usage(const Keepers& keepers) {
+  NodeUsages usages;
+  for (const auto& keeper : keepers.nodes) {
+    const auto text = keeper ? ask_keeper(*keeper, "usage", kConnectTimeout) : Error{};
+    usages.push_back(text ? parse_usage(*text) : std::nullopt);
+  }
+  return usages;
+}
+
+}  // namespace
+
+int keep_job(const fs::path& path) {
+  JobFolder folder(path);
+  auto spec = folder.spec();
+  if (!spec) {
+    return fail("the job's description cannot be read");
+  }
+  net::raise_descriptor_limit();  // A login by ssh has 1,024, for its programs too.
+  return Keeper(std::move(folder), *std::move(spec)).run();
+}
+
+Result<std::string> ask_keeper(const net::Endpoint& keeper, const std::string& request,
+                               milliseconds timeout) {
+  const auto deadline = Clock::now() + timeout;
+  TRY_ASSIGN(const FileDescriptor connection, net::connect_to(keeper, timeout));
+  const std::string line = request + "\n";
+  (void)::send(connection.get(), line.data(), line.size(), MSG_NOSIGNAL);
+  std::string text;
+  char buffer[4096];
+  pollfd waiting{.fd = connection.get(), .events = POLLIN, .revents = 0};
+  while (text.find('\n') == std::string::npos) {
+    const auto left = std::chrono::ceil<milliseconds>(deadline - Clock::now());
+    const int ready = left.count() > 0 ? ::poll(&waiting, 1, static_cast<int>(left.count())) : 0;
+    if (ready < 0 && errno == EINTR) {
+      continue;
+    }
+    if (ready <= 0) {
+      return Error{fmt::format("{} did not answer in time", net::to_string(keeper))};
+    }
+    const ssize_t got = ::read(connection.get(), buffer, sizeof buffer);
+    if (got <= 0 || text.size() > kAnswerMax) {
+      return Error{fmt::format("{} gave no answer", net::to_string(keeper))};
+    }
+    text.append(buffer, static_cast<std::size_t>(got));
+  }
+  return text.substr(0, text.find('\n'));
+}
+
+std::string Keepers::to_text() const {
+  std::string text = word;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    text += (i == 0 ? " " : ",") + (nodes[i] ? net::to_string(*nodes[i]) : "-");
+  }
+  return text;
+}
+
+Keepers Keepers::parse(const std::string& text) {
+  Keepers keepers;
+  std::istringstream words(text);
+  words >> keepers.word >> std::ws;
+  for (std::string one; std::getline(words, one, ',');) {
+    const auto endpoint = net::parse_endpoint(one);
+    keepers.nodes.push_back(endpoint ? std::optional(*endpoint) : std::nullopt);
+  }
+  return keepers;
+}
+
+bool Keepers::any() const {
+  return std::ranges::any_of(nodes, [](const auto& node) { return node.has_value(); });
+}
+
+std::future<NodeUsages> read_usage(const Keepers& keepers) {
+  return std::async(std::launch::async, ask_for_usage, keepers);
+}
+
+NodeControl::NodeControl(Keepers keepers, EventLog& log)
+    : keepers_(std::move(keepers)), log_(log), ending_(::eventfd(0, EFD_CLOEXEC)) {
+  for (const auto& keeper : keepers_.nodes) {
+    auto connection = keeper ? net::connect_to(*keeper, kConnectTimeout) : Error{};
+    nodes_.push_back({.watched = connection ? *std::move(connection) : FileDescriptor(),
+                      .program = keeper ? find_program_here(*keeper) : std::nullopt});
+    (void)::send(nodes_.back().watched.get(), "watch\n", 6, MSG_NOSIGNAL);
+  }
+  if (keepers_.any()) {
+    thread_ = std::thread([this] { watch(); });
+  }
+}
+
+NodeControl::~NodeControl() {
+  if (thread_.joinable()) {
+    (void)::eventfd_write(ending_.get(), 1);
+    thread_.join();
+  }
+}
+
+void NodeControl::watch() {
+  std::vector<pollfd> waiting;
+  for (const Node& node : nodes_) {
+    waiting.push_back({.fd = node.watched.get(), .events = POLLIN, .revents = 0});
+  }
+  waiting.push_back({.fd = ending_.get(), .events = POLLIN, .revents = 0});
+  while (waiting.back().revents == 0) {
+    if (::poll(waiting.data(), waiting.size(), -1) < 0) {
+      continue;  // Interrupted by a signal.
+    }
+    for (std::size_t node = 0; node < nodes_.size(); ++node) {
+      char buffer[256];
+      if (waiting[node].revents == 0) {
+        continue;
+      }
+      const ssize_t got = ::read(waiting[node].fd, buffer, sizeof buffer);
+      if (got <= 0) {
+        waiting[node].fd = -1;  // The keeper has gone, and its node with it.
+      }
+      const std::string line = got <= 0 ? "unplanned with its keeper"
+                                        : std::string(buffer, static_cast<std::size_t>(got));
+      if (line.ends_with(kFarewell + "\n")) {
+        waiting[node].fd = -1;
+      }
+      if (line.starts_with(kFarewell)) {
+        continue;
+      }
+      const std::size_t blank = line.find(' ');
+      const std::scoped_lock lock(mutex_);
+      const bool planned =
+          std::exchange(nodes_[node].is_killed, false) || line.starts_with("planned");
+      log_.record(EventCode::kNodeExited, static_cast<int>(node),
+                  line.substr(blank + 1, line.find('\n') - blank - 1),
+                  planned ? EventOrigin::kPlanned : EventOrigin::kUnplanned);
+    }
+  }
+}
+
+Result<void> NodeControl::act(int node, Action action) {
+  struct Order {
+    std::string_view name;
+    EventCode event;
+    int signal;
+  };
+  static constexpr std::array<Order, 4> kOrders{{{"stop", EventCode::kFaultStop, SIGSTOP},
+                                                 {"continue", EventCode::kFaultContinue, SIGCONT},
+                                                 {"kill", EventCode::kFaultKill, SIGKILL},
+                                                 {"start", EventCode::kNodeStarted, 0}}};
+  const auto& keeper = keepers_.nodes.at(static_cast<std::size_t>(node));
+  if (!keeper) {
+    return Error{fmt::format("nobody on node{}'s machine can do that to it", node)};
+  }
+  Node& own = nodes_[static_cast<std::size_t>(node)];
+  const Order& order = kOrders.at(static_cast<std::size_t>(action));
+  // Noted before it is done, so that no consequence can stand above its cause.
+  log_.record(order.event, node, "", EventOrigin::kPlanned);
+  bool is_done = false;
+  if (const std::scoped_lock lock(mutex_); own.program && action != Action::kStart) {
+    is_done = !own.program->ended() && own.program->signal(order.signal);
+    own.is_killed = is_done && action == Action::kKill;
+    if (!own.is_killed) {
+      return is_done ? Result<void>() : Error{fmt::format("node{} does not run", node)};
+    }
+  }
+  // Also of one that was killed just now: its keeper then has done with it.
+  TRY_ASSIGN(const std::string answer,
+             ask_keeper(*keeper, fmt::format("{} {}", keepers_.word, order.name), kActTimeout));
+  const std::scoped_lock lock(mutex_);
+  own.program = action == Action::kStart ? find_program_here(*keeper) : std::nullopt;
+  return answer == kKeeperDone || is_done ? Result<void>() : Error{answer};
+}
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,366 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/push.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+#include <fstream>
+#include <functional>
+#include <set>
+#include <sstream>
+#include <system_error>
+
+#include "base/files.h"
+#include "config/system_descriptor.h"
+#include "host/texts.h"
+
+namespace raftperf::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::chrono::milliseconds kPackTimeout{120'000};
+constexpr std::string_view kElf = "\x7f\x45LF";
+
+/// The parts of the GNU C library: they work only together and with its loader.
+constexpr std::array kCLibrary{"ld-linux",    "libc.",   "libm.",  "libmvec.",
+                               "libpthread.", "libdl.",  "librt.", "libresolv.",
+                               "libutil.",    "libanl.", "libnsl."};
+
+bool is_c_library(const std::string& name) {
+  return std::ranges::any_of(kCLibrary, [&](const char* part) { return name.starts_with(part); });
+}
+
+/// Whether it is a program or library, and no script.
+bool is_elf(const fs::path& file) {
+  char beginning[kElf.size()] = {};
+  std::ifstream(file, std::ios::binary).read(beginning, sizeof beginning);
+  return std::string_view(beginning, sizeof beginning) == kElf;
+}
+
+/// Collects files without repeating one, and what they say of themselves.
+class Collector {
+ public:
+  explicit Collector(Bundle& bundle) : bundle_(bundle) {}
+
+  void add(const fs::path& source, const fs::path& target) {
+    if (!targets_.insert(target.string()).second) {
+      return;
+    }
+    const auto read = read_file(source);
+    const std::string content = read ? *read : "";
+    bundle_.files.push_back({.source = source, .target = target});
+    bundle_.bytes += content.size();
+    mix(target.string());
+    mix(content);
+    if (target.begin()->string() == "libc" || !content.starts_with(kElf)) {
+      return;
+    }
+    raise(bundle_.c_library, highest_version(content, "GLIBC_"));
+    if (!target.filename().string().starts_with("libstdc++")) {
+      raise(bundle_.cxx_library, highest_version(content, "GLIBCXX_"));
+    }
+  }
+
+  /// A program or library with every library that it needs.
+  Result<void> add_program(const fs::path& source, const fs::path& target) {
+    add(source, target);
+    if (!is_elf(source)) {
+      return {};
+    }
+    const auto listed = output_of({"ldd", source.string()});
+    if (!listed) {
+      return listed.error().find("not a dynamic executable") != std::string::npos
+                 ? Result<void>()
+                 : Error{"ldd: " + listed.error()};
+    }
+    // "libfmt.so.9 => /lib/libfmt.so.9 (0x...)", "/lib64/ld-linux-x86-64.so.2 (0x...)"
+    std::istringstream lines(*listed);
+    for (std::string line; std::getline(lines, line);) {
+      std::istringstream words(line);
+      std::string name;
+      std::string arrow;
+      std::string path;
+      words >> name >> arrow >> path;
+      if (path == "not") {
+        return Error{fmt::format("{} needs {}, which is not on this machine",
+                                 source.filename().string(), name)};
+      }
+      const fs::path library = arrow == "=>" ? path : name;
+      if (library.is_absolute()) {
+        add_library(library);
+      }
+    }
+    return {};
+  }
+
+  void finish() { bundle_.id = fmt::format("{:016x}", hash_); }
+
+ private:
+  void add_library(const fs::path& library) {
+    const std::string name = library.filename();
+    if (name.starts_with("ld-linux")) {
+      bundle_.loader = name;
+    }
+    add(library, fs::path(is_c_library(name) ? "libc" : "lib") / name);
+  }
+
+  static void raise(std::string& highest, const std::string& version) {
+    if (is_older(highest, version)) {
+      highest = version;
+    }
+  }
+
+  void mix(const std::string& text) {  // To notice a change, not an attack.
+    hash_ = (hash_ * 0x100000001b3U) ^ std::hash<std::string>()(text);
+  }
+
+  Bundle& bundle_;
+  std::set<std::string> targets_;
+  std::uint64_t hash_ = 0;
+};
+
+bool is_below(const fs::path& path, const fs::path& folder) {
+  const std::string relative = path.lexically_relative(folder).string();
+  return !relative.empty() && !relative.starts_with("..");
+}
+
+/// Programs come with a launcher in bin/; a script is one itself, and looks for its files
+/// beside it.
+fs::path place_of(const fs::path& program) {
+  return (is_elf(program) ? "programs" : "bin") / program.filename();
+}
+
+/// What the descriptor names besides: files, or folders with all that is in them.
+Result<void> add_files(const SystemDescriptor& system, const fs::path& build,
+                       Collector& collector) {
+  for (const std::string& name : system.files) {
+    const bool own = name.starts_with("{system}/");
+    const fs::path base = own ? system.folder : build;
+    const fs::path target = own ? fs::path("systems") / system.name : fs::path("bin");
+    const fs::path path = base / name.substr(name.find('/') + 1);
+    std::error_code code;
+    std::vector<fs::path> found;
+    if (fs::is_regular_file(path, code)) {
+      found.push_back(path);
+    } else {
+      for (fs::recursive_directory_iterator entry(path, code), end; !code && entry != end;
+           entry.increment(code)) {
+        if (entry->is_regular_file()) {
+          found.push_back(entry->path());
+        }
+      }
+    }
+    if (code) {
+      return system_error(path, code.value());
+    }
+    std::ranges::sort(found);  // For an id that stays the same.
+    for (const fs::path& file : found) {
+      collector.add(file, target / file.lexically_relative(base));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string remote_executable(const SystemDescriptor& system, const fs::path& build,
+                              const std::string& folder) {
+  const fs::path local = find_executable(system, build).executable;
+  if (is_below(local, system.folder)) {
+    return fmt::format("{}/systems/{}/{}", folder, system.name,
+                       local.lexically_relative(system.folder).string());
+  }
+  return is_below(local, build) ? fmt::format("{}/bin/{}", folder, local.filename().string())
+                                : local.string();
+}
+
+Result<Bundle> make_bundle(const SystemDescriptor& system, const fs::path& build) {
+  const auto found = find_executable(system, build);
+  if (!found.built) {
+    return Error{fmt::format("{} is not built: {}", system.name, found.remedy)};
+  }
+  Bundle bundle;
+  Collector collector(bundle);
+  std::vector<fs::path> programs{build / "raftperf"};
+  if (is_below(found.executable, build)) {
+    programs.push_back(found.executable);
+  }
+  std::error_code code;
+  if (const fs::path stub = build / "raftperf-stub"; fs::exists(stub, code)) {
+    programs.push_back(stub);
+  }
+  for (const fs::path& program : programs) {
+    TRY(collector.add_program(program, place_of(program)));
+  }
+  const fs::path plugin = build / fmt::format("raftperf-driver-{}.so", system.protocol);
+  if (fs::exists(plugin, code)) {
+    TRY(collector.add_program(plugin, "bin" / plugin.filename()));
+  }
+  // Without its libraries: Open MPI has many more, and is installed on machines that need it.
+  if (const fs::path ranks = build / "raftperf-mpi.so"; fs::exists(ranks, code)) {
+    collector.add(ranks, "bin" / ranks.filename());
+  }
+  const fs::path folder = fs::path("systems") / system.name;
+  collector.add(system.folder / "system.toml", folder / "system.toml");
+  TRY(add_files(system, build, collector));
+  collector.finish();
+  return bundle;
+}
+
+Result<void> pack(const Bundle& bundle, const fs::path& archive, const Interrupted& interrupted) {
+  const fs::path stage = fs::path(archive).replace_extension(".d");
+  std::error_code code;
+  fs::remove_all(stage, code);
+  for (const Bundle::File& file : bundle.files) {
+    const fs::path target = stage / file.target;
+    fs::create_directories(target.parent_path(), code);
+    fs::copy_file(file.source, target, code);
+    if (code) {
+      return system_error(target, code.value());
+    }
+  }
+  const auto packed =
+      output_of({"tar", "-C", stage.string(), "-I", "gzip -1", "-cf", archive.string(), "."},
+                {.timeout = kPackTimeout, .interrupted = interrupted});
+  fs::remove_all(stage, code);
+  return packed ? Result<void>() : Error{"tar: " + packed.error()};
+}
+
+bool is_older(const std::string& a, const std::string& b) {
+  return ::strverscmp(a.c_str(), b.c_str()) < 0;
+}
+
+std::string highest_version(const std::string& content, std::string_view group) {
+  // The names of the versions stand as text in the table of dynamic strings.
+  std::string highest;
+  for (std::size_t at = 0; (at = content.find(group, at)) != std::string::npos;) {
+    at += group.size();
+    const std::size_t end = content.find_first_not_of("0123456789.", at);
+    const std::string version = content.substr(at, end - at);
+    if (is_older(highest, version)) {
+      highest = version;
+    }
+  }
+  return highest;
+}
+
+namespace {
+
+constexpr std::chrono::milliseconds kUploadTimeout{600'000};
+constexpr std::uint64_t kMebi = 1ULL << 20U;
+
+/// How every program is started: the launchers in bin/ all read this one file.
+std::string launcher(const Bundle& bundle, const std::string& folder, bool own_c_library) {
+  const std::string program = fmt::format("{}/programs/\"${{0##*/}}\" \"$@\"", shell_word(folder));
+  const std::string start =
+      own_c_library ? fmt::format("exec {0}/libc/{1} --library-path {0}/libc:{0}/lib {2}",
+                                  shell_word(folder), bundle.loader, program)
+                    : fmt::format("LD_LIBRARY_PATH={}/lib exec {}", shell_word(folder), program);
+  // /proc/self/exe may be the loader, so the program is told what it is.
+  return fmt::format("export RAFTPERF_PROGRAM=\"$0\" RAFTPERF_ROOT={}\n{}\n", shell_word(folder),
+                     start);
+}
+
+/// Unpacks standard input. The build-id comes last: a push that broke off leaves none.
+std::string unpack_command(const Bundle& bundle, const std::string& folder,
+                           const std::string& system, const std::string& launch) {
+  return fmt::format(
+      "set -e; mkdir -p {0}/systems/{1}; cd {0}; rm -f systems/{1}/build-id; tar -xzf -; "
+      "printf %s {2} >launch; for program in programs/*; do name=bin/${{program##*/}}; "
+      "mkdir -p bin; printf '#!/bin/sh\\n. %s\\n' {3}/launch >$name.new; chmod 755 $name.new; "
+      "mv $name.new $name; done; "
+      "echo {4} >systems/{1}/build-id",
+      shell_word(folder), system, shell_word(launch), shell_word(shell_word(folder)), bundle.id);
+}
+
+Result<void> push_to(Host& host, const Facts& facts, const Bundle& bundle,
+                     const PushOptions& options) {
+  if (facts.architecture != "x86_64" && bundle.loader.find("x86-64") != std::string::npos) {
+    return host.error(
+        fmt::format("is a {} machine, the programs are for x86_64", facts.architecture));
+  }
+  // The archive is unpacked beside what may be there already.
+  const std::uint64_t needed = bundle.bytes / kMebi + 1;
+  if (facts.home_free_mib < needed) {
+    return host.error(fmt::format("its disk is full: {} MiB free in {}, {} MiB needed",
+                                  facts.home_free_mib, facts.home, needed));
+  }
+  const bool own =
+      options.c_library == CLibrary::kOurs || is_older(facts.c_library, bundle.c_library);
+  const std::string folder = remote_folder(facts);
+  TRY(host.output_of(unpack_command(bundle, folder, options.system, launcher(bundle, folder, own)),
+                     {.input_file = options.archive,
+                      .timeout = kUploadTimeout,
+                      .interrupted = options.interrupted}));
+  if (own) {
+    options.notice(fmt::format("{}: its C library is {}, {} is needed: runs with the one sent",
+                               host.machine().name, facts.c_library, bundle.c_library));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> push(const Hosts& hosts, const std::vector<Facts>& facts, const Bundle& bundle,
+                  const PushOptions& options) {
+  TRY(pack(bundle, options.archive, options.interrupted));
+  const auto results = at_once(
+      hosts.size(), [&](std::size_t i) { return push_to(*hosts[i], facts[i], bundle, options); });
+  std::error_code code;
+  fs::remove(options.archive, code);
+  return first_error(results);
+}
+
+Result<void> check_pushed(const Hosts& hosts, const std::vector<Facts>& facts,
+                          const std::string& system, const Bundle& bundle) {
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    const auto found = facts[i].builds.find(system);
+    if (found == facts[i].builds.end() || found->second != bundle.id) {
+      return hosts[i]->error(fmt::format("has {} {}; push it first: raftperf fleet push {}",
+                                         found == facts[i].builds.end() ? "no" : "another build of",
+                                         system, system));
+    }
+  }
+  return {};
+}
+
+namespace {
+
+constexpr std::chrono::milliseconds kInstallTimeout{600'000};
+
+/// Prints what it installs. A fresh instance still runs its own apt: that lock is awaited.
+std::string install_command(const std::vector<std::string>& packages) {
+  return fmt::format(
+      "missing=; for p in {}; do dpkg-query -W -f '${{Status}}' \"$p\" 2>/dev/null | "
+      "grep -q 'ok installed' || missing=\"$missing $p\"; done; [ -n \"$missing\" ] || exit 0; "
+      "echo $missing; sudo=; [ \"$(id -u)\" = 0 ] || sudo='sudo -n'; "
+      "$sudo apt-get -q update >/dev/null && DEBIAN_FRONTEND=noninteractive $sudo apt-get "
+      "-o DPkg::Lock::Timeout=120 install -y -q --no-install-recommends $missing >/dev/null",
+      command_line(packages));
+}
+
+}  // namespace
+
+Result<void> provision(const Hosts& hosts, const std::vector<std::string>& packages,
+                       const Notice& notice, const Interrupted& interrupted) {
+  if (packages.empty()) {
+    notice("nothing to install: it brings all that it needs");
+    return {};
+  }
+  const auto results = at_once(hosts.size(), [&](std::size_t i) {
+    return hosts[i]->output_of(install_command(packages),
+                               {.timeout = kInstallTimeout, .interrupted = interrupted});
+  });
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    TRY(results[i]);
+    const std::string installed = last_line(*results[i]);
+    notice(fmt::format("{}: {}", hosts[i]->machine().name,
+                       installed.empty() ? "has all packages" : "installed " + installed));
+  }
+  return {};
+}
+
+}  // namespace raftperf::cluster

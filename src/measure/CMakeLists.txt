@@ -1,0 +1,2 @@
+raftperf_layer(measure USES raftperf_distributed raftperf_analysis raftperf_stub_process)
+target_compile_definitions(raftperf_measure PRIVATE RAFTPERF_VERSION="${PROJECT_VERSION}")

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/footprint.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace raftperf::run {
+namespace {
+
+constexpr std::uint32_t kWarmupClients = 100;  // At most, in `warm_up` before an open loop.
+
+}  // namespace
+
+Footprint::Footprint(const SessionOptions& options, RunPlan& plan, Signals& user,
+                     const SessionCallbacks& callbacks)
+    : options_(options),
+      plan_(plan),
+      user_(user),
+      callbacks_(callbacks),
+      prefix_(assign_key_prefix(options.status_protocol, options.key_root, plan.driver)) {}
+
+std::string Footprint::status_protocol() const {
+  return options_.status_protocol + (has_prefix() ? "\nprefix=" + prefix_ : "");
+}
+
+Result<void> Footprint::prepare(const cluster::Monitor& monitor) {
+  const auto nodes = cluster::status_endpoints(plan_.driver.nodes, options_.status_port_offset);
+  if (!options_.start_nodes) {
+    GrowthEstimate growth = estimate_growth(plan_, prefix_.size());
+    if (options_.auto_warmup) {
+      growth.in_flight = std::max(growth.in_flight,
+                                  growth.per_write * std::min(plan_.outstanding, kWarmupClients));
+    }
+    if (!options_.is_external) {
+      growth.planned = 0;  // Our own clusters compact their history while they run.
+    }
+    TRY_ASSIGN(guard_, QuotaGuard::start(options_.status_protocol, nodes, growth, monitor, user_));
+  }
+  if (has_prefix()) {
+    TRY_ASSIGN(auto probes, cluster::make_probes(status_protocol(), nodes));
+    RunKeys keys(std::move(probes));
+    if (auto prepared = keys.prepare(); !prepared) {
+      guard_.reset();
+      return prepared;
+    }
+    keys_.emplace(std::move(keys));
+    if (options_.is_external) {  // Said now: a process that is killed cannot name it later.
+      callbacks_.step("writing keys below " + prefix_);
+    }
+  }
+  return {};
+}
+
+std::optional<load::Finding> Footprint::quota_reached() const {
+  return guard_ && guard_->tripped() ? std::optional(guard_->finding()) : std::nullopt;
+}
+
+void Footprint::clean_up(record::RunRecord& record) {
+  if (options_.start_nodes && !options_.reuses_nodes) {
+    return;
+  }
+  auto& events = record.cluster.events;
+  const double at_s = std::max(record.window.measure_s, events.empty() ? 0 : events.back().at_s);
+  if (const std::string left = remove_keys(record.verification); !left.empty()) {
+    events.push_back({.at_s = at_s, .node = std::nullopt, .code = "left_behind", .detail = left});
+  }
+  if (guard_) {
+    const std::string growth = guard_->describe_growth();
+    events.push_back(
+        {.at_s = at_s, .node = std::nullopt, .code = "database_growth", .detail = growth});
+    const bool has_summary =
+        !record.rig.status.empty() && !options_.idle_p50 && !options_.reuses_nodes;
+    if (options_.is_external && !has_summary) {
+      callbacks_.notice(growth);
+    }
+    guard_.reset();
+  }
+}
+
+std::string Footprint::remove_keys(const record::VerificationRecord& writes) {
+  if (!keys_) {
+    const bool wrote = writes.acknowledged + writes.unknown > 0 &&
+                       plan_.workload.kind != load::OperationKind::kEcho;
+    return options_.is_external && wrote
+               ? fmt::format("the data written by profile {}: raftperf cannot delete it from {}",
+                             options_.profile, options_.system)
+               : "";
+  }
+  if (const auto removed = keys_->remove(); !removed) {
+    std::string left =
+        fmt::format("the keys below {} could not be deleted: {}", prefix_, removed.error());
+    callbacks_.notice(left);
+    return left;
+  }
+  return options_.is_external && writes.unknown > 0
+             ? fmt::format("possibly keys below {}, if writes of unknown outcome are applied late",
+                           prefix_)
+             : "";
+}
+
+}  // namespace raftperf::run

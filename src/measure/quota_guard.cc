@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/quota_guard.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace raftperf::run {
+namespace {
+
+using namespace std::chrono_literals;
+using cluster::NodeView;
+using cluster::Storage;
+
+constexpr double kLimitPercent = 75;
+constexpr double kMiB = 1024.0 * 1024.0;
+// A revision holds key, value and metadata, in B+ tree pages that are partly empty.
+constexpr double kRevisionOverhead = 48;
+constexpr double kPageFactor = 1.5;
+// A cluster that compacts, as Kubernetes does every five minutes, can take a longer run.
+constexpr double kPlannedMaxS = 600;
+// etcd commits its backend every 100 ms, so the reported size lacks the latest entries.
+constexpr double kSizeLagS = 0.3;
+// With room for fewer writes, one interval of the regular monitor could use up the margin.
+constexpr double kFewWrites = 20'000;
+constexpr auto kTick = 10ms;
+constexpr auto kAskTimeout = 2s;
+
+constexpr std::string_view kRemedy =
+    "free space with `etcdctl compact REVISION` and `etcdctl defrag --cluster`, or lower the load, "
+    "--value-size or --measure";
+constexpr std::string_view kAlarm =
+    "etcd has the NOSPACE alarm and refuses all writes (database space exceeded); repair it with "
+    "`etcdctl compact REVISION`, `etcdctl defrag --cluster` and `etcdctl alarm disarm`";
+
+double limit_of(const Storage& storage) {
+  return static_cast<double>(storage.quota_bytes) * kLimitPercent / 100;
+}
+
+double room_in(const Storage& storage) {
+  return limit_of(storage) - static_cast<double>(storage.bytes);
+}
+
+std::string usage_of(const Storage& storage) {
+  return fmt::format(
+      "{:.1f} MiB of its {}{:.1f} MiB quota", static_cast<double>(storage.bytes) / kMiB,
+      storage.quota_assumed ? "assumed " : "", static_cast<double>(storage.quota_bytes) / kMiB);
+}
+
+double planned_operations(const load::ScheduleOptions& schedule) {
+  const double warmup_s = std::chrono::duration<double>(schedule.warmup).count();
+  const double measure_s = std::chrono::duration<double>(schedule.measure).count();
+  double mean_per_s = schedule.changes.empty() ? schedule.rate.per_second() : 0;
+  for (const load::RateChange& change : schedule.changes) {
+    mean_per_s += (change.from.per_second() + change.to.per_second()) / 2 /
+                  static_cast<double>(schedule.changes.size());
+  }
+  double all = schedule.rate.per_second() * warmup_s + mean_per_s * measure_s;
+  if (schedule.recorded) {
+    const auto end =
+        std::ranges::lower_bound(*schedule.recorded, schedule.warmup + schedule.measure);
+    all = static_cast<double>(end - schedule.recorded->begin());
+  }
+  return all * kPlannedMaxS / std::max(kPlannedMaxS, warmup_s + measure_s);
+}
+
+/// None if no node responds.
+std::optional<SizeForecast::Sample> sample_of(const std::vector<NodeView>& nodes, double now_s) {
+  SizeForecast::Sample sample{.at_s = now_s};
+  bool responds = false;
+  for (const NodeView& node : nodes) {
+    if (node.last) {
+      responds = responds || node.contact == NodeView::Contact::kAnswers;
+      sample.bytes = std::max(sample.bytes, node.last->database_bytes);
+      sample.commit_index = std::max(sample.commit_index, node.last->commit_index);
+      sample.applied_index = std::max(sample.applied_index, node.last->applied_index);
+    }
+  }
+  return responds ? std::optional(sample) : std::nullopt;
+}
+
+}  // namespace
+
+GrowthEstimate estimate_growth(const RunPlan& plan, std::size_t prefix_bytes) {
+  const double per_write =
+      kPageFactor *
+      (static_cast<double>(plan.workload.value_size + prefix_bytes) + kRevisionOverhead);
+  GrowthEstimate growth{.per_write = per_write, .in_flight = per_write * plan.outstanding};
+  if (plan.mode == load::LoadMode::kOpen) {
+    const double one_second = std::max(plan.schedule.highest_rate().per_second(),
+                                       static_cast<double>(plan.schedule.burst));
+    const double write_share = 1 - plan.workload.read_percent / 100.0;
+    growth.in_flight = std::min(growth.in_flight, per_write * write_share * one_second);
+    growth.planned = per_write * write_share * planned_operations(plan.schedule);
+  }
+  return growth;
+}
+
+Result<void> check_room(const Storage& storage, const GrowthEstimate& growth) {
+  if (storage.full) {
+    return Error{std::string(kAlarm)};
+  }
+  const double needed = growth.planned + growth.in_flight;
+  if (needed >= room_in(storage)) {
+    return Error{
+        fmt::format("this run needs about {:.1f} MiB, but the database uses {} and raftperf stays "
+                    "below {} %; {}",
+                    needed / kMiB, usage_of(storage), kLimitPercent, kRemedy)};
+  }
+  return {};
+}
+
+void SizeForecast::add(const Sample& sample) {
+  recent_.push_back(sample);
+  while (recent_.size() > 1 && recent_[1].at_s <= sample.at_s - kSizeLagS) {
+    recent_.pop_front();
+  }
+  const Sample& oldest = recent_.front();
+  const auto entries =
+      static_cast<double>(sample.commit_index - std::min(sample.commit_index, oldest.commit_index));
+  peak_bytes_per_s_ =
+      std::max(peak_bytes_per_s_,
+               entries * growth_.per_write / std::max(kSizeLagS, sample.at_s - oldest.at_s));
+}
+
+double SizeForecast::bytes_at(double now_s) const {
+  if (recent_.empty()) {
+    return 0;
+  }
+  const Sample& last = recent_.back();
+  const auto unreported = static_cast<double>(
+      last.commit_index - std::min(last.commit_index, recent_.front().applied_index));
+  return static_cast<double>(last.bytes) + unreported * growth_.per_write + growth_.in_flight +
+         peak_bytes_per_s_ * (now_s - last.at_s);
+}
+
+Result<std::unique_ptr<QuotaGuard>> QuotaGuard::start(const std::string& protocol,
+                                                      const cluster::Endpoints& nodes,
+                                                      const GrowthEstimate& growth,
+                                                      const cluster::Monitor& monitor,
+                                                      const Signals& user) {
+  TRY_ASSIGN(auto probes, cluster::make_probes(protocol, nodes));
+  std::unique_ptr<QuotaGuard> guard(new QuotaGuard(std::move(probes), monitor));
+  TRY_ASSIGN(const auto storage, guard->read_storage());
+  if (!storage) {
+    return std::unique_ptr<QuotaGuard>();
+  }
+  TRY(check_room(*storage, growth));
+  guard->before_ = *storage;
+  const double margin = static_cast<double>(storage->quota_bytes) - limit_of(*storage);
+  if (margin < std::min(kFewWrites * growth.per_write, 256 * kMiB)) {
+    TRY_ASSIGN(guard->fast_monitor_, cluster::Monitor::start(protocol, nodes, guard->unused_events_,
+                                                             {.interval = kTick}));
+  }
+  guard->thread_ = std::jthread([self = guard.get(), growth, &user](const std::stop_token& stop) {
+    self->watch(stop, growth, user);
+  });
+  return guard;
+}
+
+Result<std::optional<Storage>> QuotaGuard::read_storage() {
+  const std::vector<NodeView> views = monitor_.nodes();
+  const bool all_silent = std::ranges::all_of(
+      views, [](const NodeView& view) { return view.contact == NodeView::Contact::kSilent; });
+  std::optional<Storage> worst;
+  std::string problem;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    if (views[i].contact == NodeView::Contact::kSilent && !all_silent) {
+      continue;
+    }
+    const auto read = probes_[i]->storage(kAskTimeout);
+    if (!read) {
+      problem = read.error();
+    } else if (const std::optional<Storage>& node = *read) {
+      const Storage others = worst.value_or(*node);
+      worst = node->quota_bytes < others.quota_bytes ? *node : others;
+      worst->bytes = std::max(node->bytes, others.bytes);
+      worst->full = node->full || others.full;
+    }
+  }
+  if (!worst && !problem.empty()) {
+    return Error{"cannot read the database size: " + problem};
+  }
+  return worst;
+}
+
+void QuotaGuard::watch(const std::stop_token& stop, const GrowthEstimate& growth,
+                       const Signals& user) {
+  const cluster::Monitor& monitor = fast_monitor_ ? *fast_monitor_ : monitor_;
+  SizeForecast forecast(growth);
+  const auto began = std::chrono::steady_clock::now();
+  while (!stop.stop_requested()) {
+    const double now_s =
+        std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+    if (const auto sample = sample_of(monitor.nodes(), now_s)) {
+      forecast.add(*sample);
+    }
+    if (const double bytes = forecast.bytes_at(now_s); !tripped() && bytes >= limit_of(before_)) {
+      tripped_at_bytes_ = bytes;
+    }
+    if (user.abandoning()) {
+      signals_.abandon();
+    } else if (user.stopping() || tripped()) {
+      signals_.stop();
+    }
+    std::this_thread::sleep_for(kTick);
+  }
+}
+
+load::Finding QuotaGuard::finding() const {
+  return {.code = "quota",
+          .measured = 100 * tripped_at_bytes_ / static_cast<double>(before_.quota_bytes),
+          .limit = kLimitPercent,
+          .unit = "%",
+          .remedy = kRemedy};
+}
+
+std::string QuotaGuard::describe_growth() {
+  const auto read = read_storage();
+  if (!read) {
+    return "the database grew by an unknown amount; " + read.error();
+  }
+  const Storage after = read->value_or(before_);
+  return fmt::format("the database grew by {:.1f} MiB to {}; {}",
+                     static_cast<double>(after.bytes - std::min(after.bytes, before_.bytes)) / kMiB,
+                     usage_of(after),
+                     after.full ? kAlarm : "the history stays until the cluster is compacted");
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Keeps a run from filling the database of a running etcd, which would then refuse the writes of
+// all its clients. systems/etcd/README.md describes the method.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <deque>
+#include <memory>
+#include <string>
+#include <thread>
+
+#include "cluster/monitor.h"
+#include "engine/run.h"
+#include "load/judgement.h"
+
+namespace raftperf::run {
+
+/// How much a plan adds to the database, in bytes.
+struct GrowthEstimate {
+  double per_write = 0;
+  double in_flight = 0;  ///< Can still be applied after the load stops.
+  double planned = 0;    ///< By the first ten minutes of an open loop; 0 in a closed loop.
+};
+GrowthEstimate estimate_growth(const RunPlan& plan, std::size_t prefix_bytes);
+
+/// An Error if the database has no room for that growth below the limit.
+Result<void> check_room(const cluster::Storage& storage, const GrowthEstimate& growth);
+
+/// Predicts the size that the database reaches if the load stops now. Reads no clock.
+class SizeForecast {
+ public:
+  struct Sample {
+    double at_s = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t commit_index = 0;
+    std::uint64_t applied_index = 0;
+  };
+
+  explicit SizeForecast(const GrowthEstimate& growth) : growth_(growth) {}
+
+  void add(const Sample& sample);
+  /// Assumes the fastest growth seen so far for the time since the last sample.
+  [[nodiscard]] double bytes_at(double now_s) const;
+
+ private:
+  GrowthEstimate growth_;
+  std::deque<Sample> recent_;
+  double peak_bytes_per_s_ = 0;
+};
+
+/// Watches the database size on its own thread and stops the load before the limit.
+class QuotaGuard {
+ public:
+  /// Reads size and quota from the nodes. Null for a system without a quota; an Error if
+  /// `check_room` fails. `monitor` and `user` must outlive the guard.
+  static Result<std::unique_ptr<QuotaGuard>> start(const std::string& protocol,
+                                                   const cluster::Endpoints& nodes,
+                                                   const GrowthEstimate& growth,
+                                                   const cluster::Monitor& monitor,
+                                                   const Signals& user);
+
+  /// For all load on the cluster. They follow the user's signals; the guard never sets those.
+  Signals& signals() noexcept { return signals_; }
+  [[nodiscard]] bool tripped() const noexcept { return tripped_at_bytes_ > 0; }
+  /// The rig reason `quota`. REQUIRES: tripped().
+  [[nodiscard]] load::Finding finding() const;
+
+  /// Asks the nodes again and says how much the database has grown.
+  std::string describe_growth();
+
+ private:
+  QuotaGuard(cluster::Probes probes, const cluster::Monitor& monitor)
+      : probes_(std::move(probes)), monitor_(monitor) {}
+
+  /// The largest size and the smallest quota among the nodes that respond.
+  Result<std::optional<cluster::Storage>> read_storage();
+  void watch(const std::stop_token& stop, const GrowthEstimate& growth, const Signals& user);
+
+  cluster::Probes probes_;
+  const cluster::Monitor& monitor_;
+  cluster::EventLog unused_events_;
+  std::unique_ptr<cluster::Monitor> fast_monitor_;  ///< Only where little room is left.
+  cluster::Storage before_;
+  Signals signals_;
+  std::atomic<double> tripped_at_bytes_{0};
+  std::jthread thread_;
+};
+
+}  // namespace raftperf::run

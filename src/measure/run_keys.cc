@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/run_keys.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <random>
+
+namespace raftperf::run {
+namespace {
+
+constexpr std::size_t kRootMax = 128;
+constexpr std::chrono::milliseconds kTimeout{5000};
+/// How a key starts in a request of systems/etcd/system.toml.
+constexpr std::string_view kTemplateKey = "\"raftperf/";
+
+}  // namespace
+
+Result<void> check_key_root(std::string_view root) {
+  const bool is_plain = std::ranges::all_of(root, [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '/' || c == '-' || c == '_' || c == '.';
+  });
+  const bool has_names = root.find_first_not_of('/') != std::string_view::npos &&
+                         !root.starts_with('.') && root.find("//") == std::string_view::npos &&
+                         root.find("/.") == std::string_view::npos;
+  if (!is_plain || !has_names || root.size() > kRootMax) {
+    return Error{fmt::format(
+        "not a key path; use up to {} letters, digits and . _ - with / between names (example: "
+        "team/bench)",
+        kRootMax)};
+  }
+  return {};
+}
+
+std::string assign_key_prefix(std::string_view status_protocol, std::string_view root,
+                              drivers::DriverConfig& driver) {
+  root.remove_suffix(root.ends_with('/') ? 1 : 0);
+  // Independent of --seed: two runs with the same options must not share keys.
+  std::string prefix = fmt::format("{}/{:08x}/", root, std::random_device()());
+  if (status_protocol.starts_with("zookeeper")) {
+    prefix = fmt::format("{}{}", root.starts_with('/') ? "" : "/", prefix);
+    driver.settings["parent"] = prefix.substr(0, prefix.size() - 1);
+    return prefix;
+  }
+  const auto write = driver.settings.find("request");
+  if (!status_protocol.starts_with(cluster::kEtcdState) || write == driver.settings.end() ||
+      write->second.find(kTemplateKey) == std::string::npos) {
+    return "";
+  }
+  for (auto& [name, text] : driver.settings) {
+    for (std::size_t at = text.find(kTemplateKey); at != std::string::npos;
+         at = text.find(kTemplateKey, at + prefix.size())) {
+      text.replace(at + 1, kTemplateKey.size() - 1, prefix);
+    }
+  }
+  return prefix;
+}
+
+Result<void> RunKeys::prepare() { return ask_any_node(&cluster::StatusProbe::prepare_keys); }
+
+Result<void> RunKeys::remove() { return ask_any_node(&cluster::StatusProbe::remove_keys); }
+
+Result<void> RunKeys::ask_any_node(Request request) {
+  std::string problem;
+  for (std::size_t left = probes_.size(); left > 0; --left) {
+    const auto done = (*probes_[node_].*request)(kTimeout);
+    if (done) {
+      return {};
+    }
+    problem = done.error();
+    node_ = (node_ + 1) % probes_.size();
+  }
+  return Error{problem};
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "drivers/driver.h"
+#include "drivers/status_probe.h"
+
+namespace raftperf::run {
+
+/// Validates `--key-root`: names separated by slashes.
+Result<void> check_key_root(std::string_view root);
+
+/// Moves the driver's keys below a new random prefix under `root`, and returns that prefix with
+/// its final slash. Returns "" and changes nothing if raftperf cannot count and delete the keys of
+/// this system. REQUIRES: `root` passes `check_key_root`.
+std::string assign_key_prefix(std::string_view status_protocol, std::string_view root,
+                              drivers::DriverConfig& driver);
+
+/// Creates and deletes one run's prefix, through the first node that responds. Blocks.
+class RunKeys {
+ public:
+  /// REQUIRES: `probes` were made with the setting `prefix`.
+  explicit RunKeys(cluster::Probes probes) : probes_(std::move(probes)) {}
+
+  Result<void> prepare();
+  Result<void> remove();
+
+ private:
+  using Request = Result<void> (cluster::StatusProbe::*)(cluster::StatusProbe::Timeout);
+  Result<void> ask_any_node(Request request);
+
+  cluster::Probes probes_;
+  std::size_t node_ = 0;  ///< The last that responded.
+};
+
+}  // namespace raftperf::run

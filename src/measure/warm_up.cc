@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/warm_up.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "load/steady_state.h"
+
+namespace raftperf::run {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::uint32_t kClients = 100;
+constexpr std::size_t kReportEvery = 10;
+
+/// CPU seconds of all nodes so far.
+struct CpuUsed {
+  double total = 0;
+  double compiler = 0;  ///< By HotSpot's "C1 CompilerThread" and "C2 CompilerThread".
+};
+
+CpuUsed cpu_used(const cluster::Keepers& keepers) {
+  CpuUsed used;
+  for (const auto& node : cluster::read_usage(keepers).get()) {
+    if (!node) {
+      continue;
+    }
+    used.total += std::chrono::duration<double>(node->cpu).count();
+    for (const cluster::ThreadUsage& thread : node->threads) {
+      if (thread.name.find("CompilerThre") != std::string::npos) {
+        used.compiler += std::chrono::duration<double>(thread.ran).count();
+      }
+    }
+  }
+  return used;
+}
+
+}  // namespace
+
+record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& factory,
+                                 const cluster::Keepers& keepers, const Signals& signals,
+                                 const cluster::Notice& step) {
+  if (plan.mode == load::LoadMode::kOpen) {
+    plan.outstanding = std::max(std::min(plan.outstanding, kClients), plan.workers);
+  }
+  plan.mode = load::LoadMode::kClosed;
+  plan.clients = 1;
+  plan.schedule.warmup = 0s;
+  plan.schedule.measure = 1s;
+  record::AutoWarmupRecord record{.status = "unsettled"};
+  std::vector<load::WarmupSample> samples;
+  const auto start = std::chrono::steady_clock::now();
+  step("warming up until throughput and CPU time per operation level off");
+  while (record.length_s < load::warmup_limit_s(samples) && !signals.stopping()) {
+    const CpuUsed before = cpu_used(keepers);
+    const auto result = execute(plan, factory, signals, {});
+    const CpuUsed after = cpu_used(keepers);
+    record.length_s =
+        std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
+    if (!result || result->summary.books.ok == 0) {
+      break;  // The run that follows reports the cause.
+    }
+    load::WarmupSample sample{.achieved_per_s = result->summary.achieved_per_s()};
+    if (const double cpu = after.total - before.total; cpu > 0) {
+      sample.cpu_us = cpu * 1e6 / static_cast<double>(result->summary.books.ok);
+      sample.compiler_share = std::max(0.0, after.compiler - before.compiler) / cpu;
+    }
+    samples.push_back(sample);
+    record.operations += result->summary.books.ok;
+    record.achieved_per_s.push_back(sample.achieved_per_s);
+    record.cpu_us_per_operation.push_back(sample.cpu_us);
+    if (load::is_steady(samples)) {
+      record.status = "settled";
+      break;
+    }
+    if (samples.size() % kReportEvery == 0) {
+      step(fmt::format("warming up: {:.0f}/s after {:.0f} s of at most {:.0f} s",
+                       sample.achieved_per_s, record.length_s, load::warmup_limit_s(samples)));
+    }
+  }
+  return record;
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+
+#include "cluster/cluster.h"
+#include "engine/run.h"
+#include "record/run_record.h"
+
+namespace raftperf::run {
+
+/// Unmeasured load at a run's own rate on a warm cluster: it fills connections and queues.
+inline constexpr load::Duration kLeadIn = std::chrono::milliseconds{300};
+
+/// Loads the cluster in a closed loop with the plan's workload until throughput and CPU time per
+/// operation level off, or a time limit is reached. Blocks; `signals` end it.
+record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& factory,
+                                 const cluster::Keepers& keepers, const Signals& signals,
+                                 const cluster::Notice& step);
+
+}  // namespace raftperf::run

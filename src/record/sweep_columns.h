@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Maps each column of a sweep table to its member of SweepRow and its place in run.json.
+#pragma once
+
+#include <array>
+#include <variant>
+
+#include "record/sweep_row.h"
+
+namespace raftperf::analysis::sweep_columns {
+
+struct Micros {  ///< A latency: ns in the row, us in the file.
+  std::optional<std::int64_t> SweepRow::*member;
+};
+using Member = std::variant<std::string SweepRow::*, std::optional<double> SweepRow::*,
+                            std::optional<std::uint64_t> SweepRow::*, Micros>;
+
+struct Column {
+  std::string_view name;
+  Member member;
+  const char* place = nullptr;  ///< Of the value in run.json; null: `sweep_row` works it out.
+};
+
+// The first eight are those of the published sweep and have to be there.
+inline constexpr std::size_t kRequired = 8;
+inline constexpr std::array kColumns{
+    Column{"system", &SweepRow::system, "/system"},
+    Column{"offered_per_s", &SweepRow::offered_per_s, "/window/offered_per_s"},
+    Column{"achieved_per_s", &SweepRow::achieved_per_s, "/window/achieved_per_s"},
+    Column{"p50_us", Micros{&SweepRow::p50_ns}, "/response_ns/p50"},
+    Column{"p99_us", Micros{&SweepRow::p99_ns}, "/response_ns/p99"},
+    Column{"dropped", &SweepRow::dropped},
+    Column{"measure_s", &SweepRow::measure_s, "/window/measure_s"},
+    Column{"burst", &SweepRow::burst},
+    Column{"rates", &SweepRow::rates},
+    Column{"mode", &SweepRow::mode, "/mode"},
+    Column{"outstanding", &SweepRow::outstanding},
+    Column{"repeat", &SweepRow::repeat},
+    Column{"direction", &SweepRow::direction},
+    Column{"profile", &SweepRow::profile, "/profile"},
+    Column{"durability", &SweepRow::durability, "/durability"},
+    Column{"variant", &SweepRow::variant},
+    Column{"max_inflight", &SweepRow::max_inflight},
+    Column{"request_bytes", &SweepRow::request_bytes, "/request_bytes"},
+    Column{"payload_bytes", &SweepRow::payload_bytes},
+    Column{"nodes", &SweepRow::nodes},
+    Column{"cluster", &SweepRow::cluster},
+    Column{"version", &SweepRow::version, "/cluster/version"},
+    Column{"machine", &SweepRow::machine},
+    Column{"build", &SweepRow::build},
+    Column{"scheduled", &SweepRow::scheduled, "/books/scheduled"},
+    Column{"ok", &SweepRow::ok, "/books/ok"},
+    Column{"rejected", &SweepRow::rejected, "/books/rejected"},
+    Column{"unknown", &SweepRow::unknown},
+    Column{"dropped_inflight_cap", &SweepRow::dropped_inflight_cap, "/books/dropped/inflight_cap"},
+    Column{"dropped_rig_late", &SweepRow::dropped_rig_late, "/books/dropped/rig_late"},
+    Column{"dropped_no_leader", &SweepRow::dropped_no_leader, "/books/dropped/no_leader"},
+    Column{"dropped_not_accepted", &SweepRow::dropped_not_accepted, "/books/dropped/not_accepted"},
+    Column{"p90_us", Micros{&SweepRow::p90_ns}, "/response_ns/p90"},
+    Column{"p95_us", Micros{&SweepRow::p95_ns}, "/response_ns/p95"},
+    Column{"p99_9_us", Micros{&SweepRow::p99_9_ns}, "/response_ns/p99_9"},
+    Column{"p99_99_us", Micros{&SweepRow::p99_99_ns}, "/response_ns/p99_99"},
+    Column{"max_us", Micros{&SweepRow::max_ns}, "/response_ns/max"},
+    Column{"thin", &SweepRow::thin},
+    Column{"service_p50_us", Micros{&SweepRow::service_p50_ns}, "/service_ns/p50"},
+    Column{"service_p99_us", Micros{&SweepRow::service_p99_ns}, "/service_ns/p99"},
+    Column{"lag_p50_us", Micros{&SweepRow::lag_p50_ns}, "/lag_ns/p50"},
+    Column{"lag_p99_us", Micros{&SweepRow::lag_p99_ns}, "/lag_ns/p99"},
+    Column{"lag_max_us", Micros{&SweepRow::lag_max_ns}, "/lag_ns/max"},
+    Column{"read_delay_p50_us", Micros{&SweepRow::read_delay_p50_ns}, "/read_delay_ns/p50"},
+    Column{"read_delay_p99_us", Micros{&SweepRow::read_delay_p99_ns}, "/read_delay_ns/p99"},
+    Column{"floor_p50_us", Micros{&SweepRow::floor_p50_ns}, "/floor/service_p50_ns"},
+    Column{"floor_p95_us", Micros{&SweepRow::floor_p95_ns}, "/floor/response_ns/p95"},
+    Column{"floor_p99_us", Micros{&SweepRow::floor_p99_ns}, "/floor/response_ns/p99"},
+    Column{"floor_p99_9_us", Micros{&SweepRow::floor_p99_9_ns}, "/floor/response_ns/p99_9"},
+    Column{"reads_scheduled", &SweepRow::reads_scheduled, "/reads/books/scheduled"},
+    Column{"reads_ok", &SweepRow::reads_ok, "/reads/books/ok"},
+    Column{"reads_p50_us", Micros{&SweepRow::reads_p50_ns}, "/reads/response_ns/p50"},
+    Column{"reads_p99_us", Micros{&SweepRow::reads_p99_ns}, "/reads/response_ns/p99"},
+    Column{"writes_scheduled", &SweepRow::writes_scheduled, "/writes/books/scheduled"},
+    Column{"writes_ok", &SweepRow::writes_ok, "/writes/books/ok"},
+    Column{"writes_p50_us", Micros{&SweepRow::writes_p50_ns}, "/writes/response_ns/p50"},
+    Column{"writes_p99_us", Micros{&SweepRow::writes_p99_ns}, "/writes/response_ns/p99"},
+    Column{"leader_cpu_us", &SweepRow::leader_cpu_us},
+    Column{"follower_cpu_us", &SweepRow::follower_cpu_us},
+    Column{"client_cpu_us", &SweepRow::client_cpu_us},
+    Column{"in_flight_mean", &SweepRow::in_flight_mean, "/in_flight_mean"},
+    Column{"little_ratio", &SweepRow::little_ratio, "/little_ratio"},
+    Column{"rig", &SweepRow::rig, "/rig/status"},
+    Column{"rig_reasons", &SweepRow::rig_reasons},
+    Column{"load", &SweepRow::load, "/load/status"},
+    Column{"load_reasons", &SweepRow::load_reasons},
+    Column{"bottleneck", &SweepRow::bottleneck, "/bottleneck/detail"},
+    Column{"leader_changes", &SweepRow::leader_changes, "/cluster/leader_changes"},
+    Column{"idle_p50_us", Micros{&SweepRow::idle_p50_ns}, "/cluster/idle_p50_ns"},
+    Column{"fault", &SweepRow::fault},
+    Column{"outage_s", &SweepRow::outage_s, "/window/outage/length_s"},
+    Column{"missing", &SweepRow::missing, "/verification/missing"},
+    Column{"placement", &SweepRow::placement, "/cluster/placement"},
+    Column{"start_utc", &SweepRow::start_utc, "/window/start_utc"},
+    Column{"measurement_version", &SweepRow::measurement_version, "/measurement_version"},
+    Column{"folder", &SweepRow::folder},
+    Column{"safety", &SweepRow::safety, "/safety/status"},
+    Column{"safety_detail", &SweepRow::safety_detail, "/safety/detail"},
+    Column{"bottleneck_code", &SweepRow::bottleneck_code, "/bottleneck/code"},
+    Column{"auto_warmup", &SweepRow::auto_warmup, "/auto_warmup/status"},
+    Column{"trial", &SweepRow::trial},
+};
+
+/// Recognises a violation in a row that predates the `safety` column.
+void derive_safety(SweepRow& row);
+
+}  // namespace raftperf::analysis::sweep_columns

@@ -1,0 +1,333 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+
+#include "base/escape.h"
+#include "base/text_input.h"
+#include "base/units.h"
+#include "config/secrets.h"
+#include "record/csv_lines.h"
+#include "record/number_style.h"
+#include "record/sweep_columns.h"
+
+namespace raftperf::analysis {
+namespace {
+
+using namespace sweep_columns;
+using Words = std::initializer_list<std::string_view>;
+
+constexpr std::size_t kRowsMax = 50'000;
+constexpr std::size_t kTitleLinesMax = 20;
+
+/// Lower case, with underscores for spaces and hyphens.
+std::string folded(std::string_view text) {
+  std::string word(strip_blanks(text));
+  for (char& c : word) {
+    c = c == ' ' || c == '-' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  }
+  return word;
+}
+
+bool is_one_of(std::string_view word, Words words) {
+  return std::find(words.begin(), words.end(), word) != words.end();
+}
+
+/// How R, databases and spreadsheets write a missing value.
+bool is_absent(std::string_view cell) {
+  return cell.empty() || is_one_of(cell, {"NA", "N/A", "n/a", "#N/A", "NULL", "null", "-"});
+}
+
+/// The range keeps every product and ratio of the analysis finite. NaN fails both comparisons.
+std::optional<double> parse_number(std::string_view text) {
+  const auto value = parse_digits<double>(text);
+  return value && !std::signbit(*value) && (*value == 0 || (*value >= 1e-15 && *value <= 1e15))
+             ? value
+             : std::nullopt;
+}
+
+/// False if the text is not a number that this column can hold.
+bool take_number(std::string_view text, const Member& member, SweepRow& row) {
+  const auto number = parse_number(text);
+  if (const auto* count = std::get_if<std::optional<std::uint64_t> SweepRow::*>(&member)) {
+    std::optional<std::uint64_t>& value = row.*(*count);
+    value = parse_digits<std::uint64_t>(text);
+    if (!value && number && *number == std::floor(*number)) {  // 7.0 is a count, too
+      value = static_cast<std::uint64_t>(*number);
+    }
+    return value.has_value();
+  }
+  if (!number) {
+    return false;
+  }
+  if (const auto* micros = std::get_if<Micros>(&member)) {
+    row.*(micros->member) = std::llround(*number * 1000);
+  } else {
+    row.*std::get<std::optional<double> SweepRow::*>(member) = number;
+  }
+  return true;
+}
+
+/// Replaces `value` with its standard spelling.
+Result<void> take_word(std::string_view column, Words words, std::string& value) {
+  if (value.empty()) {
+    return {};
+  }
+  for (const std::string_view word : words) {
+    if (value == word || folded(value) == folded(word)) {
+      value = word;
+      return {};
+    }
+  }
+  return Error{fmt::format("{}: {} is unknown; use one of {}", column, in_quotes(value),
+                           fmt::join(words, ", "))};
+}
+
+/// For each cell of a line, the column that it belongs to; null for one that is not ours.
+Result<std::vector<const Column*>> columns_of(const CsvLine& header) {
+  if (header.cells.size() > kCsvColumnsMax) {
+    return Error{fmt::format("line {}: more than the limit of {} columns; remove unused ones",
+                             header.number, kCsvColumnsMax)};
+  }
+  std::vector<const Column*> columns;
+  for (const std::string& cell : header.cells) {
+    const auto found =
+        std::find_if(kColumns.begin(), kColumns.end(),
+                     [name = folded(cell)](const Column& column) { return column.name == name; });
+    columns.push_back(found == kColumns.end() ? nullptr : &*found);
+    if (columns.back() != nullptr &&
+        std::count(columns.begin(), columns.end(), columns.back()) > 1) {
+      return Error{fmt::format("column {} stands twice", columns.back()->name)};
+    }
+  }
+  for (std::size_t i = 0; i < kRequired; ++i) {
+    if (std::find(columns.begin(), columns.end(), &kColumns[i]) == columns.end()) {
+      return Error{fmt::format("column {} is missing in line {}, which starts with {}",
+                               kColumns[i].name, header.number, in_quotes(header.cells.front()))};
+    }
+  }
+  return columns;
+}
+
+/// What a file is that is none of ours but may well lie beside one, and what to do; empty: a table.
+std::string_view other_kind(std::string_view text) {
+  struct Kind {
+    std::string_view begin;
+    std::string_view message;
+  };
+  constexpr std::array kKinds{
+      Kind{"#[", "an HdrHistogram log (.hlog) and no table; name the folder of the run instead"},
+      Kind{"Value",
+           "a percentile table of HdrHistogram (.hgrm), which does not say what was "
+           "measured; name the folder of the run instead"},
+      Kind{"second,phase,",
+           "the seconds of one run and no table of runs; name their folder instead"},
+      Kind{"PK", "a workbook (.xlsx, .ods) or an archive; save the sheet as CSV"},
+      Kind{"{", "JSON and no table; a record has to be named run.json"},
+      Kind{"<", "a web page and no table; name the results that it was made from"}};
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+  const auto kind = std::find_if(kKinds.begin(), kKinds.end(),
+                                 [text](const Kind& each) { return text.starts_with(each.begin); });
+  return kind == kKinds.end() ? "" : kind->message;
+}
+
+/// The lines from the header on. Without a header below a title, it is the first line.
+Result<CsvLines> find_header(std::string_view text) {
+  std::optional<char> separator;
+  std::optional<CsvLines> incomplete;
+  std::string_view rest = text;
+  for (std::size_t number = 1; number <= kTitleLinesMax + 1 && !rest.empty(); ++number) {
+    if (rest.starts_with("sep=") && rest.size() > 4) {  // a spreadsheet's hint for itself
+      separator = rest[4];
+    }
+    const std::size_t end = std::min(rest.find('\n'), rest.size() - 1);
+    const std::string line = folded(rest.substr(0, end));
+    const auto names = std::count_if(
+        kColumns.begin(), kColumns.begin() + kRequired,
+        [&line](const Column& column) { return line.find(column.name) != std::string::npos; });
+    CsvLines lines(rest, number);
+    lines.set_separator(separator.value_or(lines.separator()));
+    if (static_cast<std::size_t>(names) == kRequired) {
+      return lines;
+    }
+    if (names > 2) {
+      incomplete = lines;
+    }
+    rest.remove_prefix(end + 1);
+  }
+  if (const std::string_view other = other_kind(text); !other.empty()) {
+    return Error{std::string(other)};
+  }
+  return incomplete.value_or(CsvLines(text));
+}
+
+/// An upper bound on the rows that is much faster than splitting them into cells.
+std::size_t count_filled_lines(const CsvLines& lines) {
+  const std::string blank{lines.separator(), '\r', '\n'};
+  const std::string_view text = lines.rest();
+  std::size_t count = 0;
+  for (std::size_t at = text.find_first_not_of(blank); at != std::string_view::npos;
+       at = text.find_first_not_of(blank, text.find('\n', at))) {
+    ++count;
+  }
+  return count;
+}
+
+/// Reads the lines below the header in two passes, so that only one is in memory at a time.
+class BodyReader {
+ public:
+  BodyReader(const CsvLines& body, CsvLine header, std::vector<const Column*> columns)
+      : body_(body),
+        header_(std::move(header)),
+        columns_(std::move(columns)),
+        style_(body.separator()) {}
+
+  Result<SweepTable> read(std::string_view text, bool had_final_newline) {
+    const std::size_t count = count_filled_lines(body_);
+    if (count > kRowsMax) {
+      return Error{fmt::format("more than the limit of {} rows; split the table", kRowsMax)};
+    }
+    survey();
+    SweepTable table{.extra_header = extra_cells(header_)};
+    table.rows.reserve(count);
+    while (const auto line = body_.next()) {
+      if (!had_final_newline && body_.rest().empty() && line->cells.size() < columns_.size()) {
+        table.torn = true;
+      } else if (is_annotation(*line)) {
+        table.skipped.push_back(
+            fmt::format("line {}: {} is a total, a comment or a header, not a run", line->number,
+                        in_quotes(line->cells.front())));
+      } else if (auto row = row_of(*line)) {
+        table.rows.push_back(*std::move(row));
+        table.extra_cells.push_back(extra_cells(*line));
+      } else {
+        return Error{fmt::format("line {}: {}", line->number, row.error())};
+      }
+    }
+    const std::string_view rest = body_.rest();
+    if (!rest.empty() && (had_final_newline || rest.find('\n') + 1 < rest.size())) {
+      return Error{fmt::format("line {}: a quote that is opened there is never closed",
+                               line_number_at(text, text.size() - rest.size()))};
+    }
+    table.torn |= !rest.empty();
+    return table;
+  }
+
+ private:
+  /// Learns the number style.
+  void survey() {
+    CsvLines lines = body_;
+    while (const auto line = lines.next()) {
+      if (line->cells.size() < columns_.size() || is_annotation(*line)) {
+        continue;
+      }
+      for (std::size_t i = 0; i < columns_.size(); ++i) {
+        if (columns_[i] != nullptr && !line->cells[i].empty() &&
+            !std::holds_alternative<std::string SweepRow::*>(columns_[i]->member)) {
+          style_.observe(strip_blanks(line->cells[i]));
+        }
+      }
+    }
+  }
+
+  [[nodiscard]] std::string_view cell_of(const CsvLine& line, std::string_view name) const {
+    for (std::size_t i = 0; i < std::min(columns_.size(), line.cells.size()); ++i) {
+      if (columns_[i] != nullptr && columns_[i]->name == name) {
+        return strip_blanks(line.cells[i]);
+      }
+    }
+    return {};
+  }
+
+  [[nodiscard]] bool is_annotation(const CsvLine& line) const {
+    if (line.cells.size() == 1 || line.cells == header_.cells) {
+      return true;
+    }
+    const std::string_view system = cell_of(line, "system");
+    std::string label = folded(system.empty() ? std::string_view(line.cells.front()) : system);
+    std::erase(label, ':');
+    // A measured run has a start time, whatever its system is called.
+    return (label.starts_with('#') ||
+            is_one_of(label, {"total", "totals", "subtotal", "grand_total", "sum", "average",
+                              "mean", "median", "summe", "gesamt"})) &&
+           is_absent(cell_of(line, "start_utc"));
+  }
+
+  [[nodiscard]] std::string extra_cells(const CsvLine& line) const {
+    std::string cells;
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      if (columns_[i] == nullptr) {
+        cells += ',' + csv_field(line.cells[i]);
+      }
+    }
+    return cells;
+  }
+
+  Result<void> take(std::string_view cell, const Column& column, SweepRow& row) const {
+    if (is_absent(cell) && column.name != "system") {
+      return {};
+    }
+    if (const auto* text = std::get_if<std::string SweepRow::*>(&column.member)) {
+      row.*(*text) = unguard_formula(cell);
+      return {};
+    }
+    const auto number = style_.normalize(cell);
+    if (number && take_number(*number, column.member, row)) {
+      return {};
+    }
+    return Error{fmt::format("{}: {} {}", column.name, in_quotes(cell),
+                             number ? "is not a number that can stand there"
+                                    : "can be read in two ways; write it like 1234.5")};
+  }
+
+  [[nodiscard]] Result<SweepRow> row_of(const CsvLine& line) const {
+    // Even an empty surplus cell may mean that an unquoted separator shifted the row.
+    if (line.cells.size() != columns_.size()) {
+      return Error{
+          fmt::format("{} cells, but the header has {}", line.cells.size(), columns_.size())};
+    }
+    SweepRow row;
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      if (columns_[i] != nullptr) {
+        TRY(take(strip_blanks(line.cells[i]), *columns_[i], row));
+      }
+    }
+    if (row.system.empty()) {
+      return Error{"system is empty"};
+    }
+    TRY(take_word("rig", {"VALID", "SUSPECT", "INVALID"}, row.rig));
+    TRY(take_word("load", {"CARRIED", "OVERLOADED", "FAULTED"}, row.load));
+    TRY(take_word("safety", {"ok", "violated", "undecided"}, row.safety));
+    TRY(take_word("mode", {"open", "closed"}, row.mode));
+    TRY(take_word("direction", {"up", "down"}, row.direction));
+    row.variant = record::redact_variant(row.variant);
+    derive_safety(row);
+    return row;
+  }
+
+  CsvLines body_;
+  CsvLine header_;
+  std::vector<const Column*> columns_;
+  NumberStyle style_;
+};
+
+}  // namespace
+
+Result<SweepTable> read_sweep_csv(std::string_view file) {
+  TRY_ASSIGN(std::string text, decode_text(std::string(file), kTableLimits));
+  const bool had_final_newline = text.ends_with('\n');
+  text += had_final_newline ? "" : "\n";
+  TRY_ASSIGN(CsvLines lines, find_header(text));
+  TRY(check_utf8(text));
+  auto header = lines.next();
+  if (!header) {
+    return Error{"no whole line in it, not even a header"};
+  }
+  TRY_ASSIGN(auto columns, columns_of(*header));
+  return BodyReader(lines, *std::move(header), std::move(columns)).read(text, had_final_newline);
+}
+
+}  // namespace raftperf::analysis

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+
+#include <cmath>
+
+#include "base/escape.h"
+#include "record/sweep_columns.h"
+
+namespace raftperf::analysis {
+namespace {
+
+using namespace sweep_columns;
+
+/// Whole us where it is one, else as many decimals as it takes.
+std::string micros_cell(std::int64_t ns) {
+  std::string cell = fmt::format("{}.{:03}", ns / 1000, ns % 1000);
+  cell.erase(cell.find_last_not_of('0') + 1);
+  if (cell.ends_with('.')) {
+    cell.pop_back();
+  }
+  return cell;
+}
+
+std::string cell_of(const SweepRow& row, const Member& member) {
+  return std::visit(
+      [&row](const auto& at) -> std::string {
+        if constexpr (std::is_same_v<decltype(at), const Micros&>) {
+          const auto& ns = row.*at.member;
+          return ns ? micros_cell(*ns) : "";
+        } else if constexpr (std::is_same_v<decltype(at), std::string SweepRow::*const&>) {
+          return csv_field(guard_formula(row.*at));
+        } else {
+          const auto& value = row.*at;
+          return value && std::isfinite(*value) ? fmt::format("{}", *value) : "";
+        }
+      },
+      member);
+}
+
+}  // namespace
+
+std::string sweep_csv_header() {
+  std::string line;
+  for (const Column& column : kColumns) {
+    line += fmt::format("{}{}", line.empty() ? "" : ",", column.name);
+  }
+  return line + '\n';
+}
+
+std::string sweep_csv_line(const SweepRow& row) {
+  std::string line = cell_of(row, kColumns.front().member);
+  for (std::size_t i = 1; i < kColumns.size(); ++i) {
+    line += ',' + cell_of(row, kColumns[i].member);
+  }
+  return line + '\n';
+}
+
+}  // namespace raftperf::analysis

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "record/sweep_row.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <sstream>
+#include <string_view>
+#include <variant>
+
+#include "base/units.h"
+#include "config/options.h"
+#include "load/judgement.h"
+#include "record/sweep_columns.h"
+
+namespace raftperf::analysis {
+namespace {
+
+using namespace sweep_columns;
+
+void store(const record::Json& value, std::string& to) { to = value.get<std::string>(); }
+
+template <typename T>
+void store(const record::Json& value, std::optional<T>& to) {
+  to = value.get<T>();
+}
+
+/// Fills a member with a value of a record. Null is absent.
+void take_value(const record::Json& value, const Member& member, SweepRow& row) {
+  if (value.is_null()) {
+    return;
+  }
+  std::visit(
+      [&](const auto& at) {
+        if constexpr (std::is_same_v<decltype(at), const Micros&>) {
+          store(value, row.*at.member);
+        } else {
+          store(value, row.*at);
+        }
+      },
+      member);
+}
+
+std::optional<std::uint64_t> number(const record::RunRecord& record, std::string_view name) {
+  const auto value = parse_count(record.option(name));
+  return value ? std::optional(*value) : std::nullopt;
+}
+
+std::string variant(const record::RunRecord& record) {
+  std::string text;
+  for (const record::OptionRecord& option : record.options) {
+    const bool chosen = option.source != "default" && option.source != "system";
+    const record::OptionSpec* spec = record::find_option(option.name);
+    if (chosen && (spec == nullptr || spec->role == record::OptionSpec::Role::kSeries)) {
+      text += fmt::format("{}{}={}", text.empty() ? "" : " ", option.name, option.value);
+    }
+  }
+  return text;
+}
+
+std::string codes(const record::JudgementRecord& judgement) {
+  std::string text;
+  for (const record::FindingRecord& reason : judgement.reasons) {
+    text += (text.empty() ? "" : " ") + reason.code;
+  }
+  return text;
+}
+
+/// Where a cluster is that the run did not start itself.
+std::string running_cluster(const record::RunRecord& record) {
+  if (record.option("nodes").empty()) {
+    return "";
+  }
+  std::vector<std::string> nodes = record.cluster.nodes;
+  std::sort(nodes.begin(), nodes.end());
+  return fmt::format("{}", fmt::join(nodes, " "));
+}
+
+/// What an operation cost the nodes. Who led is known only where the leader stayed the same.
+void take_costs(const record::RunRecord& record, SweepRow& row) {
+  const record::ClusterRecord& cluster = record.cluster;
+  const double rate = record.window.achieved_per_s;
+  if (rate <= 0) {
+    return;
+  }
+  if (record.client.cpu_us_per_operation > 0 && !record.client.pace.starts_with("spin")) {
+    row.client_cpu_us = record.client.cpu_us_per_operation;
+  }
+  if (!cluster.leader_at_start || cluster.leader_changes > 0) {
+    return;
+  }
+  double followers = 0;
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < cluster.server_cpu_share.size(); ++i) {
+    const auto& share = cluster.server_cpu_share[i];
+    if (share && i == static_cast<std::size_t>(*cluster.leader_at_start)) {
+      row.leader_cpu_us = *share * 1e6 / rate;
+    } else if (share) {
+      followers += *share * 1e6 / rate;
+      ++count;
+    }
+  }
+  if (count > 0) {
+    row.follower_cpu_us = followers / static_cast<double>(count);
+  }
+}
+
+std::string leaf(const record::Json& object, const char* key) {
+  const auto found = object.find(key);
+  return found == object.end() || found->is_null() ? ""
+         : found->is_string()                      ? found->get<std::string>()
+                                                   : found->dump();
+}
+
+std::string machine_of(const record::Json& environment) {
+  const record::Json cpu = environment.value("cpu", record::Json::object());
+  const std::string model = leaf(cpu, "model");
+  return fmt::format("{}, {} cores, {}", model.empty() ? "unknown processor" : model,
+                     leaf(cpu, "online"), leaf(environment, "kernel"));
+}
+
+std::string build_of(const record::Json& environment) {
+  const record::Json build = environment.value("build", record::Json::object());
+  const std::string sanitizers = leaf(build, "sanitizers");
+  return fmt::format("{} {}{}", leaf(build, "compiler"), leaf(build, "type"),
+                     sanitizers.empty() ? "" : " with sanitizers " + sanitizers);
+}
+
+}  // namespace
+
+void sweep_columns::derive_safety(SweepRow& row) {
+  // A record without a verdict reads as undecided, with no reason.
+  if (!row.safety.empty() && (row.safety != "undecided" || !row.safety_detail.empty())) {
+    return;
+  }
+  if (row.missing.value_or(0) > 0) {
+    row.safety_detail = fmt::format("acknowledged writes missing: {}", *row.missing);
+  } else if (row.rig_reasons.find("acknowledged_missing") != std::string::npos) {
+    row.safety_detail = "acknowledged writes are missing";
+  } else if (row.rig_reasons.find("replicas_differ") != std::string::npos) {
+    row.safety_detail = "replicas hold different states";
+  } else {
+    return;
+  }
+  row.safety = "violated";
+}
+
+std::string disturbance(const SweepRow& row) {
+  if (row.rig == "INVALID") {
+    return kInvalidRig;
+  }
+  if (row.is_violation()) {
+    return "a safety violation";
+  }
+  return row.load == "FAULTED" ? "a planned fault" : "";
+}
+
+std::set<std::string> reasons_of(const SweepRow& row) {
+  std::set<std::string> reasons;
+  std::istringstream codes(row.rig_reasons);
+  for (std::string code; codes >> code;) {
+    reasons.emplace(load::words_of(code));
+  }
+  return reasons;
+}
+
+SweepRow sweep_row(const record::RunRecord& record) {
+  SweepRow row;
+  const record::Json json = to_json(record);
+  for (const Column& column : kColumns) {
+    if (column.place != nullptr) {
+      const record::Json::json_pointer place(column.place);
+      take_value(json.contains(place) ? json.at(place) : record::Json(), column.member, row);
+    }
+  }
+  if (record.mode == "open") {
+    row.burst = number(record, "burst");
+    row.max_inflight = number(record, "max_inflight");
+    if (!record.steps.empty()) {
+      const auto rates = parse_rates(record.option("rate"));
+      row.rates = rates ? format_rates(*rates) : "recorded";
+    }
+  } else {
+    row.outstanding = number(record, "threads");
+  }
+  row.dropped = record.books.dropped_total();
+  row.unknown = record.books.unknown_total();
+  row.variant = variant(record);
+  if (const auto size = parse_size(record.option("value_size")); size && row.profile == "uniform") {
+    row.payload_bytes = *size;
+  }
+  row.fault = record.option("fault");
+  row.thin = fmt::format("{}", fmt::join(record.response.thin, " "));
+  row.rig_reasons = codes(record.rig);
+  row.load_reasons = codes(record.load);
+  if (!record.cluster.nodes.empty()) {
+    row.nodes = record.cluster.nodes.size();
+  }
+  row.cluster = running_cluster(record);
+  take_costs(record, row);
+  derive_safety(row);
+  if (record.environment && record.environment->contains("build")) {
+    row.machine = machine_of(*record.environment);
+    row.build = build_of(*record.environment);
+  }
+  return row;
+}
+
+}  // namespace raftperf::analysis
