@@ -17,7 +17,7 @@ SweepRow measured(double rate, std::int64_t p99_ms, std::int64_t floor_p99_ms = 
   SweepRow row = comfortable(rate);
   row.p99_ns = p99_ms * 1'000'000;
   row.floor_p99_ns = floor_p99_ms * 1'000'000;
-  row.rig = "VALID";
+  row.rig = RigStatus::kValid;
   row.leader_cpu_us = 12.5;
   row.request_bytes = 64;
   return row;
@@ -97,7 +97,7 @@ TEST(Answer, ALowerRateThatMissesIsNamed) {
 
 TEST(Answer, DoubtIsThatOfMostRuns) {
   SweepRow suspect = measured(1000, 2);
-  suspect.rig = "SUSPECT";
+  suspect.rig = RigStatus::kSuspect;
   suspect.rig_reasons = "steal drift";
   EXPECT_EQ(only_system({suspect, measured(1000, 2)}).doubt, "");
   EXPECT_EQ(only_system({suspect, suspect, measured(1000, 2)}).doubt,
@@ -108,7 +108,7 @@ TEST(Answer, DoubtIsThatOfMostRuns) {
 TEST(Answer, ASystemWithoutAUsableRunIsInItAllTheSame) {
   SweepRow invalid = measured(1000, 2);
   invalid.system = "y";
-  invalid.rig = "INVALID";
+  invalid.rig = RigStatus::kInvalid;
   invalid.rig_reasons = "lag_p99";
   const Answer found = answer({invalid, measured(1000, 2)});
   ASSERT_EQ(found.systems.size(), 2U);

@@ -58,8 +58,9 @@ Bound bound_of(const Trials& failed) {
   }
   const auto is_client = [](const Trial& each) {
     // A busy client that kept its schedule did not cause the latency.
-    return each.row->rig == "INVALID" ||
-           (each.row->bottleneck_code == "client" && each.saturated() && each.row->rig != "VALID");
+    return each.row->rig == RigStatus::kInvalid ||
+           (each.row->bottleneck_code == "client" && each.saturated() &&
+            each.row->rig != RigStatus::kValid);
   };
   return most(is_client) ? Bound::kClient : Bound::kSystem;
 }

@@ -320,8 +320,8 @@ std::vector<Difference> unlike(const Runs& a, const Runs& b,
 }
 
 void note_suspects(const Runs& runs, std::string_view name, std::vector<std::string>& notes) {
-  const auto suspects = std::count_if(runs.begin(), runs.end(),
-                                      [](const Run& run) { return run.row->rig == "SUSPECT"; });
+  const auto suspects = std::count_if(
+      runs.begin(), runs.end(), [](const Run& run) { return run.row->rig == RigStatus::kSuspect; });
   if (suspects > 0) {
     notes.push_back(fmt::format("measurement SUSPECT in {} of {} runs of {}, which count", suspects,
                                 runs.size(), name));

@@ -89,7 +89,7 @@ TEST(Comparison, BetterHereAndWorseThereIsMixed) {
 TEST(Comparison, InvalidRigsNeverCount) {
   auto b = repeats(5, 1000, 500);
   for (SweepRow row : repeats(20, 1000, 5)) {
-    row.rig = "INVALID";
+    row.rig = RigStatus::kInvalid;
     b.push_back(row);
   }
   const auto found = compare({.rows = repeats(5, 1000, 500)}, {.rows = b});
@@ -269,7 +269,7 @@ TEST(Comparison, RefusesWhatIsNone) {
   auto known = rows;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     newer[i].measurement_version = 2;
-    invalid[i].rig = "INVALID";
+    invalid[i].rig = RigStatus::kInvalid;
     known[i].start_utc = "2026-12-01T10:0" + std::to_string(i) + ":00.000Z";
   }
   EXPECT_EQ(refusal({.rows = rows}, {.rows = newer}),

@@ -121,10 +121,10 @@ TEST(Findings, LowRateSlowerThanTheMiddleMovesNoKnee) {  // C95
 
 TEST(Findings, RowsThatSayNothingAreLeftOutAndNamed) {
   std::vector<SweepRow> rows(6, failing(2000));
-  rows[0].rig = "INVALID";
+  rows[0].rig = RigStatus::kInvalid;
   rows[0].rig_reasons = "steal";
   rows[1].mode = "closed";
-  rows[2].load = "FAULTED";
+  rows[2].load = LoadStatus::kFaulted;
   rows[3].p99_ns.reset();
   rows[4].measure_s.reset();
   rows[5].p99_ns = 1;

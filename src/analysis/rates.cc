@@ -42,8 +42,8 @@ Point point_of(const SweepRow& row) {
               .own_share_p50 = own_share(row.service_p50_ns, row.p50_ns),
               .own_share_p99 = own_share(row.service_p99_ns, row.p99_ns),
               .runs = 1,
-              .judged = !row.rig.empty()};
-  if (row.rig == "SUSPECT") {
+              .judged = row.rig != RigStatus::kNone};
+  if (row.rig == RigStatus::kSuspect) {
     point.suspect = 1;
     point.doubts = reasons_of(row);
   }

@@ -23,7 +23,8 @@ std::string doubt_of(const std::vector<Trial>& trials, const Capacity& capacity)
   std::set<std::string> reasons;
   for (const Trial& trial : trials) {
     if (trial.is(Purpose::kConfirm)) {
-      balance += trial.row->rig == "SUSPECT" || trial.row->rig == "INVALID" ? 1 : -1;
+      balance +=
+          trial.row->rig == RigStatus::kSuspect || trial.row->rig == RigStatus::kInvalid ? 1 : -1;
       reasons.merge(reasons_of(*trial.row));
     }
   }

@@ -170,7 +170,7 @@ Verification::FinalState Verification::await_convergence(std::uint64_t complete)
 
 record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
                                             std::size_t members) {
-  record.status = "not_done";
+  record.status = VerificationStatus::kNotDone;
   record.detail = problem_;
   if (!probe_ || !applied_before_) {
     return {};
@@ -190,7 +190,7 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
   const std::string books = fmt::format("{} acknowledged, {} unknown, {} applied",
                                         record.acknowledged, record.unknown, during);
   const std::size_t agreeing = agreeing_with(*applied, views);
-  record.status = "failed";
+  record.status = VerificationStatus::kFailed;
   if (*record.missing > 0) {
     record.detail = fmt::format("{} missing: {}", *record.missing, books);
   } else if (replicas_differ) {
@@ -198,7 +198,7 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
   } else if (during > most) {
     record.detail = fmt::format("{} more than were sent: {}", during - most, books);
   } else {
-    record.status = "passed";
+    record.status = VerificationStatus::kPassed;
     record.detail = fmt::format("{}; {}/{} nodes agree", books, agreeing, members);
   }
   return {.replicas_differ = replicas_differ,

@@ -22,20 +22,20 @@ bool met(const record::RunRecord& record, const analysis::Target& target) {
   const auto is_within = [&target](const record::StepRecord& step) {
     return analysis::tail_of(step).beyond(target).empty();
   };
-  if (!record.steps.empty() && record.load.status != "FAULTED") {
+  if (!record.steps.empty() && record.load.status != LoadStatus::kFaulted) {
     return std::all_of(record.steps.begin(), record.steps.end(), is_within);
   }
-  return record.load.status == "FAULTED" ||
+  return record.load.status == LoadStatus::kFaulted ||
          analysis::tail_of(analysis::sweep_row(record)).beyond(target).empty();
 }
 
 /// Whether some steps could not be measured and no measured step was overloaded.
 bool has_only_invalid_failures(const std::vector<record::StepRecord>& steps) {
   const auto is_invalid = [](const record::StepRecord& step) {
-    return step.rig && step.rig->status == "INVALID";
+    return step.rig && step.rig->status == RigStatus::kInvalid;
   };
   const auto is_overloaded = [&](const record::StepRecord& step) {
-    return !is_invalid(step) && step.load.status == "OVERLOADED";
+    return !is_invalid(step) && step.load.status == LoadStatus::kOverloaded;
   };
   return std::ranges::any_of(steps, is_invalid) && std::ranges::none_of(steps, is_overloaded);
 }
@@ -43,16 +43,16 @@ bool has_only_invalid_failures(const std::vector<record::StepRecord>& steps) {
 /// Nobody is failed by a target that he did not choose.
 int status_of(const record::RunRecord& record, const Options& options,
               const analysis::Target& target) {
-  if (record.safety.status == "violated") {
+  if (record.safety.status == SafetyStatus::kViolated) {
     return kInvalid;
   }
   if (record.window.interrupted) {
     return kInterrupted;
   }
-  if (record.rig.status == "INVALID" || has_only_invalid_failures(record.steps)) {
+  if (record.rig.status == RigStatus::kInvalid || has_only_invalid_failures(record.steps)) {
     return kInvalid;
   }
-  if (record.load.status == "OVERLOADED") {
+  if (record.load.status == LoadStatus::kOverloaded) {
     return kOverloaded;
   }
   return options.first_given(is_target) != nullptr && !met(record, target) ? kSlow : kDone;

@@ -34,7 +34,7 @@ Json run_json(const analysis::Trial& trial) {
           {"failures", analysis::to_json(trial.failures)},
           {"p50_us", micros_json(row.p50_ns)},
           {"p99_us", micros_json(row.p99_ns)},
-          {"rig", row.rig},
+          {"rig", to_string(row.rig)},
           {"folder", row.folder}};
 }
 

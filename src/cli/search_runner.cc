@@ -37,7 +37,7 @@ Table trial_table() {
 
 std::string outcome_text(const Trial& trial) {
   if (trial.outcome == Trial::Outcome::kInvalid) {
-    return trial.row->rig == "INVALID" ? "INVALID" : "-";
+    return trial.row->rig == RigStatus::kInvalid ? "INVALID" : "-";
   }
   return trial.passed() ? "passes"
                         : "fails: " + report::criterion_text(trial.failures.front().criterion);
@@ -112,7 +112,7 @@ Result<void> SearchRunner::attempt(const experiment::TrialRequest& trial) {
   Plan& session = run->session;
   session.out = *out;
   const bool is_cold = state_ == ClusterState::kCold;
-  if (is_cold || rows_.back().load != "CARRIED") {
+  if (is_cold || rows_.back().load != LoadStatus::kCarried) {
     session.idle_p50 = idle_p50_;  // The session waits until the cluster has drained.
   }
   auto callbacks = progress_.callbacks(session, ProgressLine::Runs::kMany);
@@ -125,7 +125,7 @@ Result<void> SearchRunner::attempt(const experiment::TrialRequest& trial) {
   const run::SessionResult result = measurer_.measure(session, callbacks);
   progress_.close();
   overhead_ = is_cold ? overhead_ : Clock::now() - start - seconds(trial.measure_s);
-  if (signals_.stopping() && result.record.safety.status != "violated") {
+  if (signals_.stopping() && result.record.safety.status != SafetyStatus::kViolated) {
     status_ = kInterrupted;
   } else if (!result.error) {
     keep(*run, trial, result);
@@ -157,7 +157,8 @@ void SearchRunner::keep(const SweepRun& run, const experiment::TrialRequest& tri
   }
   rows_.push_back(*row);
   // The first overload takes a JVM down new paths, and it discards compiled code.
-  const bool is_disturbed = row->load == "OVERLOADED" && std::exchange(warms_again_, false);
+  const bool is_disturbed =
+      row->load == LoadStatus::kOverloaded && std::exchange(warms_again_, false);
   state_ = is_disturbed ? ClusterState::kCold : ClusterState::kWarm;
   print_last_row();
   refusal_.clear();

@@ -55,7 +55,7 @@ std::vector<sweep::Point> points_of(const std::vector<SweepRun>& runs) {
 }
 
 bool is_repeated(const analysis::SweepRow& row) {
-  return row.rig == "INVALID" && !row.is_violation();
+  return row.rig == RigStatus::kInvalid && !row.is_violation();
 }
 
 void announce_repeats(std::FILE* stream, const fs::path& folder, const std::vector<SweepRun>& runs,

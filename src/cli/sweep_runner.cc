@@ -273,7 +273,7 @@ void SweepRunner::measure_point(const SweepRun& run) {
   const run::SessionResult result =
       measurer_.measure(session, progress_.callbacks(session, ProgressLine::Runs::kMany));
   progress_.close();
-  if (signals_.stopping() && result.record.safety.status != "violated") {
+  if (signals_.stopping() && result.record.safety.status != SafetyStatus::kViolated) {
     return;  // What it measured is in its folder, but it is no point of the sweep.
   }
   if (result.error) {
@@ -326,7 +326,7 @@ void SweepRunner::keep(const SweepRun& run, const run::SessionResult& result) {
   ++outcome_.measured;
   say(stream_, "{}", rows_text(report::run_table({result.record})));
   std::fflush(stream_);
-  if (row.rig == "INVALID") {
+  if (row.rig == RigStatus::kInvalid) {
     ++outcome_.invalid;
     say(stderr, "raftperf: {}: INVALID: {}; {}\n", point.name(),
         fmt::join(analysis::reasons_of(row), ", "), result.record.rig.reasons.front().remedy);

@@ -62,7 +62,7 @@ class Runs {
     callbacks.notice = cluster::kNobody;  // a cluster's start and end is no news the tenth time
     run::SessionResult result = measurer_.measure(*plan, callbacks);
     progress_.close();
-    if (result.record.safety.status == "violated") {
+    if (result.record.safety.status == SafetyStatus::kViolated) {
       violations_.push_back({.name = "safety",
                              .expected = "ok",
                              .measured = "violated",

@@ -141,7 +141,8 @@ class Phases {
 };
 
 bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
-  return rows.front().achieved_per_s.value_or(0) <= 0 || rows.back().safety == "violated" ||
+  return rows.front().achieved_per_s.value_or(0) <= 0 ||
+         rows.back().safety == SafetyStatus::kViolated ||
          (rows.size() > kUndecidedMax &&
           analysis::decided_trials(rows.last(kUndecidedMax), options.target).empty());
 }

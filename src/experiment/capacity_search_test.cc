@@ -185,7 +185,7 @@ TEST(CapacitySearch, LatencyNearTheTargetWidensTheRange) {
 
 TEST(CapacitySearch, ALateClientPassesWithinTheTargetAndIsNamedBeyondIt) {
   const Capacity found = search({.distort = [](SweepRow& row) {
-    row.rig = "INVALID";
+    row.rig = RigStatus::kInvalid;
     row.rig_reasons = "rig_share_p99";
   }});
   EXPECT_NEAR(found.within_target.value().estimate_per_s, 10'000, 500);
@@ -201,7 +201,7 @@ TEST(CapacitySearch, TheMachineIsNamedWhereTheBaselineMissesToo) {
 
 TEST(CapacitySearch, SaturatedCoresExplainALateClientAndASlowBaseline) {
   const Capacity found = search({.distort = [](SweepRow& row) {
-    row.rig = "INVALID";
+    row.rig = RigStatus::kInvalid;
     row.rig_reasons = "rig_late";
     row.bottleneck_code = "cores";
     row.placement = "sharing this machine with the client";
@@ -222,7 +222,7 @@ TEST(CapacitySearch, AMissFarBelowSaturationIsTheSystems) {
 
 TEST(CapacitySearch, ABusyClientThatKeepsItsScheduleIsNotTheLimit) {
   const Capacity found = search({.distort = [](SweepRow& row) {
-    row.rig = "VALID";
+    row.rig = RigStatus::kValid;
     row.bottleneck_code = "client";
   }});
   EXPECT_EQ(found.throughput_bound, Bound::kSystem);
@@ -230,12 +230,12 @@ TEST(CapacitySearch, ABusyClientThatKeepsItsScheduleIsNotTheLimit) {
 
 TEST(CapacitySearch, BrokenMeasurementsAndViolationsEndItWithoutAFigure) {
   Model broken{.distort = [](SweepRow& row) {
-    row.rig = "INVALID";
+    row.rig = RigStatus::kInvalid;
     row.rig_reasons = "books rig_late";
   }};
   EXPECT_FALSE(search(broken).throughput);
   EXPECT_EQ(trials_of(broken).size(), 4U);
-  Model unsafe{.distort = [](SweepRow& row) { row.safety = "violated"; }};
+  Model unsafe{.distort = [](SweepRow& row) { row.safety = SafetyStatus::kViolated; }};
   EXPECT_EQ(trials_of(unsafe).size(), 2U);
 }
 

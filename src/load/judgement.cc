@@ -18,14 +18,6 @@ double share(std::uint64_t part, std::uint64_t whole) noexcept {
 
 }  // namespace
 
-std::string_view to_string(RigStatus status) noexcept {
-  return enum_name(status, {"VALID", "SUSPECT", "INVALID"});
-}
-
-std::string_view to_string(LoadStatus status) noexcept {
-  return enum_name(status, {"CARRIED", "OVERLOADED", "FAULTED"});
-}
-
 std::string_view words_of(std::string_view code) noexcept {
   using Words = std::pair<std::string_view, std::string_view>;
   constexpr std::array kWords{Words{"books", "the counts do not add up"},

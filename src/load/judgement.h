@@ -7,21 +7,13 @@
 #include <string_view>
 #include <vector>
 
+#include "base/verdicts.h"
 #include "load/summary.h"
 
 namespace raftperf::load {
 
-/// Did the generator do what it claims?
-enum class RigStatus : std::uint8_t { kValid, kSuspect, kInvalid };
-/// Did the cluster carry what was asked of it?
-enum class LoadStatus : std::uint8_t {
-  kCarried,
-  kOverloaded,  ///< A result, not a mistake.
-  kFaulted,     ///< A planned fault ran: drops, unknowns and leader changes are results.
-};
-
-std::string_view to_string(RigStatus status) noexcept;
-std::string_view to_string(LoadStatus status) noexcept;
+using raftperf::LoadStatus;
+using raftperf::RigStatus;
 
 /// One criterion that was not met: what was measured, against which limit, and what to
 /// do about it. `unit` is empty for plain numbers.

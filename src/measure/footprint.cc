@@ -70,7 +70,7 @@ void Footprint::clean_up(record::RunRecord& record) {
     events.push_back(
         {.at_s = at_s, .node = std::nullopt, .code = "database_growth", .detail = growth});
     const bool has_summary =
-        !record.rig.status.empty() && !options_.idle_p50 && !options_.reuses_nodes;
+        record.rig.status != RigStatus::kNone && !options_.idle_p50 && !options_.reuses_nodes;
     if (options_.is_external && !has_summary) {
       callbacks_.notice(growth);
     }

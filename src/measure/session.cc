@@ -235,7 +235,7 @@ class Session {
       evidence = verification->finish(record_.verification,
                                       std::max(members_.size(), plan_.driver.nodes.size()));
     } else {
-      record_.verification.status = "not_done";
+      record_.verification.status = VerificationStatus::kNotDone;
       record_.verification.detail = why_not_verified();
     }
     // A write of earlier load that timed out can be applied at any later time.
@@ -365,7 +365,7 @@ class Session {
       record_.client.machines.push_back(
           {.name = client.machine,
            .start_error_us = std::chrono::duration<double, std::micro>(client.start_error).count(),
-           .rig = std::string(to_string(client.status)),
+           .rig = client.status,
            .reasons = client.reasons});
       if (client.status > rig.status) {
         rig.status = client.status;

@@ -168,7 +168,7 @@ std::filesystem::path SessionOutputs::finish(const record::RunRecord& record) {
     // Said whatever was said before: what is left of the run has no verdict.
     say_trouble("the record could not be written: " + written.error());
   }
-  if (record.rig.status == "INVALID") {
+  if (record.rig.status == RigStatus::kInvalid) {
     note(folder_.mark_invalid());
   }
   return folder_.path();

@@ -264,7 +264,8 @@ void list(const Fields& fields, FindingRecord& finding) {
   fields("remedy", finding.remedy);
 }
 
-void list(const Fields& fields, JudgementRecord& judgement) {
+template <typename Status>
+void list(const Fields& fields, JudgementRecord<Status>& judgement) {
   fields("status", judgement.status);
   fields("reasons", judgement.reasons);
   if (!judgement.notes.empty() || fields.has("notes")) {
@@ -418,6 +419,14 @@ void Fields::convert(Json& json, const std::string& name, T& value) const {
       json.get_to(value);
     } else {
       fail(name, "of the wrong type");
+    }
+  } else if constexpr (VerdictEnum<T>) {
+    std::string text(to_string(value));
+    convert(json, name, text);
+    if (const auto verdict = parse_verdict<T>(text)) {
+      value = *verdict;
+    } else {
+      fail(name, "not a known verdict");
     }
   } else if (writes() || json.is_object()) {
     const Fields fields = inside(json, name + ".");

@@ -19,13 +19,12 @@ std::vector<FindingRecord> record_of(const std::vector<load::Finding>& findings)
   return records;
 }
 
-JudgementRecord record_of(const load::LoadJudgement& judgement) {
-  return {.status = std::string(load::to_string(judgement.status)),
-          .reasons = record_of(judgement.reasons)};
+JudgementRecord<LoadStatus> record_of(const load::LoadJudgement& judgement) {
+  return {.status = judgement.status, .reasons = record_of(judgement.reasons)};
 }
 
-JudgementRecord record_of(const load::RigJudgement& judgement) {
-  return {.status = std::string(load::to_string(judgement.status)),
+JudgementRecord<RigStatus> record_of(const load::RigJudgement& judgement) {
+  return {.status = judgement.status,
           .reasons = record_of(judgement.reasons),
           .notes = record_of(judgement.notes)};
 }

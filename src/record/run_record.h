@@ -63,8 +63,9 @@ struct FindingRecord {
   std::string remedy;
 };
 
+template <typename Status>
 struct JudgementRecord {
-  std::string status;
+  Status status = Status::kNone;
   std::vector<FindingRecord> reasons;
   std::vector<FindingRecord> notes{};  ///< Findings too small to change the status.
 };
@@ -96,8 +97,8 @@ struct WindowRecord {
 /// One of several clients that offered the load together.
 struct ClientMachineRecord {
   std::string name;
-  double start_error_us = 0;  ///< It began no further from the common start than this.
-  std::string rig;            ///< Its own judgement, as `RunRecord::rig`.
+  double start_error_us = 0;         ///< It began no further from the common start than this.
+  RigStatus rig = RigStatus::kNone;  ///< Its own judgement, as `RunRecord::rig`.
   std::vector<std::string> reasons;
 };
 
@@ -157,7 +158,7 @@ struct BottleneckRecord {
 
 /// After the run: does the cluster hold what it acknowledged?
 struct VerificationRecord {
-  std::string status;  ///< passed, failed or not_done.
+  VerificationStatus status = VerificationStatus::kNone;
   std::string detail;
   std::optional<std::uint64_t> applied;  ///< Operations the leader applied during the run.
   std::uint64_t acknowledged = 0;        ///< Writes of the whole run, warm-up included.
@@ -167,7 +168,7 @@ struct VerificationRecord {
 
 /// Whether the cluster kept its acknowledged writes, independent of the measurement's validity.
 struct SafetyRecord {
-  std::string status = "undecided";  ///< ok, violated or undecided.
+  SafetyStatus status = SafetyStatus::kUndecided;
   std::string detail;
 };
 
@@ -189,8 +190,9 @@ struct StepRecord {
   double achieved_per_s = 0;
   load::Books books;
   LatencyRecord response;
-  JudgementRecord load;
-  std::optional<JudgementRecord> rig{};  ///< None in records that did not judge each step.
+  JudgementRecord<LoadStatus> load;
+  std::optional<JudgementRecord<RigStatus>>
+      rig{};  ///< None in records that did not judge each step.
 
   [[nodiscard]] double highest_per_s() const noexcept { return std::max(from_per_s, to_per_s); }
 };
@@ -227,8 +229,8 @@ struct RunRecord {
   std::optional<double> in_flight_mean;
   FloorRecord floor;
   ClientRecord client;
-  JudgementRecord rig;
-  JudgementRecord load;
+  JudgementRecord<RigStatus> rig;
+  JudgementRecord<LoadStatus> load;
   std::optional<BottleneckRecord> bottleneck;  ///< None where it is not known.
   ClusterRecord cluster;
   VerificationRecord verification;

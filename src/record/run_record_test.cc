@@ -66,7 +66,7 @@ StepRecord full_step() {
           .achieved_per_s = 68,
           .books = part(1).books,
           .response = latency(13000),
-          .load = {"OVERLOADED", {{"failed", 69, 70, "%", "look at it"}}}};
+          .load = {LoadStatus::kOverloaded, {{"failed", 69, 70, "%", "look at it"}}}};
 }
 
 /// Every field differs from its default and from its neighbours.
@@ -121,15 +121,16 @@ RunRecord full() {
   record.in_flight_mean = 2.5;
   record.floor = {.service_p50_ns = 35, .rate_max_per_s = 48.5, .response = latency(8000)};
   record.client = full_client();
-  record.rig = {"SUSPECT", {{"steal", 1.1, 1.0, "%", "another host"}, {"drift", 2, 3, "us", "x"}}};
-  record.load = {"OVERLOADED", {{"dropped", 4, 5, "%", "lower it"}}};
+  record.rig = {RigStatus::kSuspect,
+                {{"steal", 1.1, 1.0, "%", "another host"}, {"drift", 2, 3, "us", "x"}}};
+  record.load = {LoadStatus::kOverloaded, {{"dropped", 4, 5, "%", "lower it"}}};
   record.bottleneck = {.code = "disk", .detail = "it waited"};
   record.steps.front().rig = record.rig;
   record.rig.notes = {{"lag_p99", 6, 7, "us", "y"}};
-  record.safety = {.status = "violated", .detail = "one is lost"};
+  record.safety = {.status = SafetyStatus::kViolated, .detail = "one is lost"};
   record.auto_warmup = {"settled", 3.5, 52, {53.5}, {54.5}};
   record.cluster = full_cluster();
-  record.verification = {.status = "failed",
+  record.verification = {.status = VerificationStatus::kFailed,
                          .detail = "one is missing",
                          .applied = 44,
                          .acknowledged = 45,
@@ -378,7 +379,7 @@ TEST(RunRecord, TakesWhatTheRigKnows) {
   EXPECT_EQ(record.response.max, 2'000'000);
   EXPECT_EQ(record.response.thin.size(), 5U) << "all but p50";
   EXPECT_EQ(record.lag.count, 0U) << "does not apply";
-  EXPECT_EQ(record.rig.status, "INVALID");
+  EXPECT_EQ(record.rig.status, RigStatus::kInvalid);
   EXPECT_EQ(record.rig.reasons.at(0).code, "few_scheduled");
   EXPECT_EQ(record.verification.acknowledged, 5U);
 }

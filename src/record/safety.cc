@@ -9,19 +9,19 @@ namespace raftperf::record {
 
 SafetyRecord judge_safety(const VerificationRecord& counts, const SafetyEvidence& evidence) {
   if (counts.missing.value_or(0) > 0 || evidence.replicas_differ) {
-    return {.status = "violated", .detail = counts.detail};
+    return {.status = SafetyStatus::kViolated, .detail = counts.detail};
   }
   if (!counts.applied) {
-    return {.status = "undecided", .detail = "not checked: " + counts.detail};
+    return {.status = SafetyStatus::kUndecided, .detail = "not checked: " + counts.detail};
   }
   const auto undecided = [&counts](std::string_view reason) {
-    return SafetyRecord{.status = "undecided",
+    return SafetyRecord{.status = SafetyStatus::kUndecided,
                         .detail = fmt::format("{} ({})", reason, counts.detail)};
   };
   const std::uint64_t sent = counts.acknowledged + counts.unknown;
   if (*counts.applied > sent) {
     return evidence.sole_writer
-               ? SafetyRecord{.status = "violated", .detail = counts.detail}
+               ? SafetyRecord{.status = SafetyStatus::kViolated, .detail = counts.detail}
                : undecided("the count may include writes of another client or of earlier load");
   }
   if (counts.acknowledged == 0) {
@@ -33,8 +33,9 @@ SafetyRecord judge_safety(const VerificationRecord& counts, const SafetyEvidence
                     "acknowledged writes",
                     std::min(sent - *counts.applied, counts.acknowledged)));
   }
-  return evidence.unconfirmed.empty() ? SafetyRecord{.status = "ok", .detail = counts.detail}
-                                      : undecided(evidence.unconfirmed);
+  return evidence.unconfirmed.empty()
+             ? SafetyRecord{.status = SafetyStatus::kOk, .detail = counts.detail}
+             : undecided(evidence.unconfirmed);
 }
 
 SafetyRecord derive_safety(const RunRecord& record) {

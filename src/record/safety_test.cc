@@ -10,7 +10,7 @@ namespace {
 
 /// Of 100 acknowledged writes and 10 of unknown outcome.
 VerificationRecord applied(std::uint64_t count, const std::string& detail = "") {
-  return {.status = "",
+  return {.status = VerificationStatus::kNone,
           .detail = detail,
           .applied = count,
           .acknowledged = 100,
@@ -19,21 +19,22 @@ VerificationRecord applied(std::uint64_t count, const std::string& detail = "") 
 }
 
 TEST(Safety, IsOkOnlyIfNoLossCanHide) {
-  EXPECT_EQ(judge_safety(applied(99), {}).status, "violated");
-  EXPECT_EQ(judge_safety(applied(100), {}).status, "undecided");
-  EXPECT_EQ(judge_safety(applied(109), {}).status, "undecided");
-  EXPECT_EQ(judge_safety(applied(110), {}).status, "ok");
-  EXPECT_EQ(judge_safety(applied(110), {.replicas_differ = true}).status, "violated");
-  EXPECT_EQ(judge_safety(applied(110), {.unconfirmed = "node1 lags"}).status, "undecided");
-  EXPECT_EQ(judge_safety({}, {}).status, "undecided");
+  EXPECT_EQ(judge_safety(applied(99), {}).status, SafetyStatus::kViolated);
+  EXPECT_EQ(judge_safety(applied(100), {}).status, SafetyStatus::kUndecided);
+  EXPECT_EQ(judge_safety(applied(109), {}).status, SafetyStatus::kUndecided);
+  EXPECT_EQ(judge_safety(applied(110), {}).status, SafetyStatus::kOk);
+  EXPECT_EQ(judge_safety(applied(110), {.replicas_differ = true}).status, SafetyStatus::kViolated);
+  EXPECT_EQ(judge_safety(applied(110), {.unconfirmed = "node1 lags"}).status,
+            SafetyStatus::kUndecided);
+  EXPECT_EQ(judge_safety({}, {}).status, SafetyStatus::kUndecided);
 }
 
 TEST(Safety, ExtraWritesAreAViolationOnlyForASoleWriter) {
-  EXPECT_EQ(judge_safety(applied(111), {.sole_writer = true}).status, "violated");
-  EXPECT_EQ(judge_safety(applied(111), {.sole_writer = false}).status, "undecided");
+  EXPECT_EQ(judge_safety(applied(111), {.sole_writer = true}).status, SafetyStatus::kViolated);
+  EXPECT_EQ(judge_safety(applied(111), {.sole_writer = false}).status, SafetyStatus::kUndecided);
 }
 
-std::string derived(const VerificationRecord& counts, const std::string& nodes = "") {
+SafetyStatus derived(const VerificationRecord& counts, const std::string& nodes = "") {
   RunRecord record;
   record.options = {{"nodes", nodes, "flag"}};
   record.cluster.nodes = {"a", "b", "c"};
@@ -44,13 +45,14 @@ std::string derived(const VerificationRecord& counts, const std::string& nodes =
 }
 
 TEST(Safety, IsDerivedForOlderRecords) {
-  EXPECT_EQ(derived(applied(110, "110 applied; 3/3 nodes agree")), "ok");
-  EXPECT_EQ(derived(applied(110, "110 applied; 1/3 nodes agree")), "undecided");
-  EXPECT_EQ(derived(applied(104, "104 applied; 3/3 nodes agree")), "undecided");
-  EXPECT_EQ(derived(applied(110, "equally many operations hold different states")), "violated");
-  EXPECT_EQ(derived(applied(99)), "violated");
-  EXPECT_EQ(derived(applied(111)), "violated");
-  EXPECT_EQ(derived(applied(111), "a,b,c"), "undecided");
+  EXPECT_EQ(derived(applied(110, "110 applied; 3/3 nodes agree")), SafetyStatus::kOk);
+  EXPECT_EQ(derived(applied(110, "110 applied; 1/3 nodes agree")), SafetyStatus::kUndecided);
+  EXPECT_EQ(derived(applied(104, "104 applied; 3/3 nodes agree")), SafetyStatus::kUndecided);
+  EXPECT_EQ(derived(applied(110, "equally many operations hold different states")),
+            SafetyStatus::kViolated);
+  EXPECT_EQ(derived(applied(99)), SafetyStatus::kViolated);
+  EXPECT_EQ(derived(applied(111)), SafetyStatus::kViolated);
+  EXPECT_EQ(derived(applied(111), "a,b,c"), SafetyStatus::kUndecided);
 }
 
 }  // namespace

@@ -13,8 +13,20 @@ namespace raftperf::analysis::sweep_columns {
 struct Micros {  ///< A latency: ns in the row, us in the file.
   std::optional<std::int64_t> SweepRow::*member;
 };
+struct Word {  ///< A verdict: an enum in the row, its spelling in the file.
+  Spellings words;
+  std::string_view (*get)(const SweepRow& row);
+  void (*set)(SweepRow& row, std::string_view word);
+};
+template <typename Status, Status SweepRow::*member>
+inline constexpr Word kWord{spellings(Status{}),
+                            [](const SweepRow& row) { return to_string(row.*member); },
+                            [](SweepRow& row, std::string_view word) {
+                              row.*member = parse_verdict<Status>(word).value_or(Status::kNone);
+                            }};
+
 using Member = std::variant<std::string SweepRow::*, std::optional<double> SweepRow::*,
-                            std::optional<std::uint64_t> SweepRow::*, Micros>;
+                            std::optional<std::uint64_t> SweepRow::*, Micros, Word>;
 
 struct Column {
   std::string_view name;
@@ -87,9 +99,9 @@ inline constexpr std::array kColumns{
     Column{"client_cpu_us", &SweepRow::client_cpu_us},
     Column{"in_flight_mean", &SweepRow::in_flight_mean, "/in_flight_mean"},
     Column{"little_ratio", &SweepRow::little_ratio, "/little_ratio"},
-    Column{"rig", &SweepRow::rig, "/rig/status"},
+    Column{"rig", kWord<RigStatus, &SweepRow::rig>, "/rig/status"},
     Column{"rig_reasons", &SweepRow::rig_reasons},
-    Column{"load", &SweepRow::load, "/load/status"},
+    Column{"load", kWord<LoadStatus, &SweepRow::load>, "/load/status"},
     Column{"load_reasons", &SweepRow::load_reasons},
     Column{"bottleneck", &SweepRow::bottleneck, "/bottleneck/detail"},
     Column{"leader_changes", &SweepRow::leader_changes, "/cluster/leader_changes"},
@@ -101,7 +113,7 @@ inline constexpr std::array kColumns{
     Column{"start_utc", &SweepRow::start_utc, "/window/start_utc"},
     Column{"measurement_version", &SweepRow::measurement_version, "/measurement_version"},
     Column{"folder", &SweepRow::folder},
-    Column{"safety", &SweepRow::safety, "/safety/status"},
+    Column{"safety", kWord<SafetyStatus, &SweepRow::safety>, "/safety/status"},
     Column{"safety_detail", &SweepRow::safety_detail, "/safety/detail"},
     Column{"bottleneck_code", &SweepRow::bottleneck_code, "/bottleneck/code"},
     Column{"auto_warmup", &SweepRow::auto_warmup, "/auto_warmup/status"},

@@ -226,6 +226,7 @@ class BodyReader {
       }
       for (std::size_t i = 0; i < columns_.size(); ++i) {
         if (columns_[i] != nullptr && !line->cells[i].empty() &&
+            !std::holds_alternative<Word>(columns_[i]->member) &&
             !std::holds_alternative<std::string SweepRow::*>(columns_[i]->member)) {
           style_.observe(strip_blanks(line->cells[i]));
         }
@@ -274,6 +275,12 @@ class BodyReader {
       row.*(*text) = unguard_formula(cell);
       return {};
     }
+    if (const auto* verdict = std::get_if<Word>(&column.member)) {
+      std::string word(cell);
+      TRY(take_word(column.name, {verdict->words[1], verdict->words[2], verdict->words[3]}, word));
+      verdict->set(row, word);
+      return {};
+    }
     const auto number = style_.normalize(cell);
     if (number && take_number(*number, column.member, row)) {
       return {};
@@ -298,9 +305,6 @@ class BodyReader {
     if (row.system.empty()) {
       return Error{"system is empty"};
     }
-    TRY(take_word("rig", {"VALID", "SUSPECT", "INVALID"}, row.rig));
-    TRY(take_word("load", {"CARRIED", "OVERLOADED", "FAULTED"}, row.load));
-    TRY(take_word("safety", {"ok", "violated", "undecided"}, row.safety));
     TRY(take_word("mode", {"open", "closed"}, row.mode));
     TRY(take_word("direction", {"up", "down"}, row.direction));
     row.variant = record::redact_variant(row.variant);

@@ -35,6 +35,8 @@ void take_value(const record::Json& value, const Member& member, SweepRow& row) 
       [&](const auto& at) {
         if constexpr (std::is_same_v<decltype(at), const Micros&>) {
           store(value, row.*at.member);
+        } else if constexpr (std::is_same_v<decltype(at), const Word&>) {
+          at.set(row, value.get<std::string>());
         } else {
           store(value, row.*at);
         }
@@ -59,7 +61,8 @@ std::string variant(const record::RunRecord& record) {
   return text;
 }
 
-std::string codes(const record::JudgementRecord& judgement) {
+template <typename Status>
+std::string codes(const record::JudgementRecord<Status>& judgement) {
   std::string text;
   for (const record::FindingRecord& reason : judgement.reasons) {
     text += (text.empty() ? "" : " ") + reason.code;
@@ -131,7 +134,8 @@ std::string build_of(const record::Json& environment) {
 
 void sweep_columns::derive_safety(SweepRow& row) {
   // A record without a verdict reads as undecided, with no reason.
-  if (!row.safety.empty() && (row.safety != "undecided" || !row.safety_detail.empty())) {
+  if (row.safety != SafetyStatus::kNone &&
+      (row.safety != SafetyStatus::kUndecided || !row.safety_detail.empty())) {
     return;
   }
   if (row.missing.value_or(0) > 0) {
@@ -143,17 +147,17 @@ void sweep_columns::derive_safety(SweepRow& row) {
   } else {
     return;
   }
-  row.safety = "violated";
+  row.safety = SafetyStatus::kViolated;
 }
 
 std::string disturbance(const SweepRow& row) {
-  if (row.rig == "INVALID") {
+  if (row.rig == RigStatus::kInvalid) {
     return kInvalidRig;
   }
   if (row.is_violation()) {
     return "a safety violation";
   }
-  return row.load == "FAULTED" ? "a planned fault" : "";
+  return row.load == LoadStatus::kFaulted ? "a planned fault" : "";
 }
 
 std::set<std::string> reasons_of(const SweepRow& row) {

@@ -104,9 +104,9 @@ struct SweepRow : Conditions {
   std::optional<double> in_flight_mean;
   std::optional<double> little_ratio;
 
-  std::string rig;           ///< VALID, SUSPECT or INVALID; empty: not judged.
-  std::string rig_reasons;   ///< Codes, a blank between them.
-  std::string load;          ///< CARRIED, OVERLOADED or FAULTED; empty: not judged.
+  RigStatus rig = RigStatus::kNone;
+  std::string rig_reasons;  ///< Codes, a blank between them.
+  LoadStatus load = LoadStatus::kNone;
   std::string load_reasons;  ///< As `rig_reasons`.
   std::string bottleneck;    ///< In words: what kept the cluster from doing more.
   std::optional<std::uint64_t> leader_changes;
@@ -117,14 +117,14 @@ struct SweepRow : Conditions {
   std::string start_utc;                 ///< Of the measured window.
   std::string folder;                    ///< Of the run's record; set by whoever knows it.
 
-  std::string safety;           ///< ok, violated or undecided; empty: not judged.
+  SafetyStatus safety = SafetyStatus::kNone;
   std::string safety_detail;    ///< The reason for `safety`.
   std::string bottleneck_code;  ///< As `load::Bottleneck::code`.
   std::string auto_warmup;      ///< settled or unsettled; empty with a fixed warm-up.
   std::string trial;            ///< The run's purpose in a capacity search; empty outside one.
 
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
-  [[nodiscard]] bool is_violation() const noexcept { return safety == "violated"; }
+  [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
 
   friend bool operator==(const SweepRow&, const SweepRow&) = default;
 };

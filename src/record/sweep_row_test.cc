@@ -22,7 +22,7 @@ record::RunRecord open_run() {
   record.books.unknown = {5, 6, 7, 8};
   record.response = {.quantiles = {1, 2, 6, 3, 4, 5}, .count = 9, .thin = {"p99_9", "p99_99"}};
   record.service = {.quantiles = {10, 20, 25, 30, 40, 50}, .count = 9};
-  record.rig = {.status = "SUSPECT", .reasons = {{.code = "steal"}, {.code = "little"}}};
+  record.rig = {.status = RigStatus::kSuspect, .reasons = {{.code = "steal"}, {.code = "little"}}};
   return record;
 }
 
@@ -131,7 +131,7 @@ TEST(SweepCsv, WhatIsWrittenIsReadBack) {
   full.p99_ns = std::numeric_limits<std::int32_t>::max();
   full.dropped = std::numeric_limits<std::uint64_t>::max();
   full.variant = "set=a=1,b=2";
-  full.rig = "SUSPECT";
+  full.rig = RigStatus::kSuspect;
   full.rig_reasons = "steal turn_gap";
   full.lag_p50_ns = 0;
   full.folder = "results/ä";

@@ -40,9 +40,10 @@ std::vector<Group> groups_of(const std::vector<SweepRow>& rows) {
 }
 
 /// "12 CARRIED, 4 OVERLOADED"; the tone is that of the worst.
-Cell judgement_cell(const Group& group, std::string SweepRow::*judgement,
-                    const std::map<std::string, Tone>& tones) {
-  std::map<std::string, std::size_t> counts;
+template <typename Status>
+Cell judgement_cell(const Group& group, Status SweepRow::*judgement,
+                    const std::map<Status, Tone>& tones) {
+  std::map<Status, std::size_t> counts;
   for (const SweepRow* row : group) {
     ++counts[row->*judgement];
   }
@@ -50,7 +51,7 @@ Cell judgement_cell(const Group& group, std::string SweepRow::*judgement,
   for (const auto& [status, tone] : tones) {
     if (const auto count = counts.find(status); count != counts.end()) {
       cell.text += fmt::format("{}{} {}", cell.text.empty() ? "" : ", ", count->second,
-                               status.empty() ? "not judged" : status);
+                               status == Status::kNone ? "not judged" : to_string(status));
       cell.tone = std::max(cell.tone, tone);
     }
   }
@@ -80,14 +81,14 @@ std::string loads_text(const Group& group) {
 }
 
 Table runs_table(const std::vector<Group>& groups) {
-  const std::map<std::string, Tone> rig{{"VALID", Tone::kGood},
-                                        {"SUSPECT", Tone::kDoubt},
-                                        {"INVALID", Tone::kBad},
-                                        {"", Tone::kPlain}};
-  const std::map<std::string, Tone> load{{"CARRIED", Tone::kPlain},
-                                         {"OVERLOADED", Tone::kPlain},
-                                         {"FAULTED", Tone::kPlain},
-                                         {"", Tone::kPlain}};
+  const std::map<RigStatus, Tone> rig{{RigStatus::kValid, Tone::kGood},
+                                      {RigStatus::kSuspect, Tone::kDoubt},
+                                      {RigStatus::kInvalid, Tone::kBad},
+                                      {RigStatus::kNone, Tone::kPlain}};
+  const std::map<LoadStatus, Tone> load{{LoadStatus::kCarried, Tone::kPlain},
+                                        {LoadStatus::kOverloaded, Tone::kPlain},
+                                        {LoadStatus::kFaulted, Tone::kPlain},
+                                        {LoadStatus::kNone, Tone::kPlain}};
   Table table{.columns = {{"system", Align::kText},
                           {"offered", Align::kText},
                           {"durability", Align::kText},
@@ -155,7 +156,8 @@ Section measured_section(const Subject& subject) {
   const auto count_if = [&](const auto& holds) {
     return static_cast<std::size_t>(std::count_if(rows.begin(), rows.end(), holds));
   };
-  if (const auto unjudged = count_if([](const SweepRow& row) { return row.rig.empty(); });
+  if (const auto unjudged =
+          count_if([](const SweepRow& row) { return row.rig == RigStatus::kNone; });
       unjudged > 0) {
     notes.lines.push_back(fmt::format(
         "{} without a judgement of the load generator: nothing in this report vouches for {}.",

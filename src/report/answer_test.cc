@@ -24,7 +24,7 @@ SweepRow measured(const char* system, double rate, std::int64_t p99_ms,
   row.leader_cpu_us = 11.2;
   row.request_bytes = 40;
   row.durability = "memory";
-  row.rig = "VALID";
+  row.rig = RigStatus::kValid;
   return row;
 }
 

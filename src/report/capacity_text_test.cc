@@ -72,7 +72,7 @@ TEST(CapacityText, EveryFormHasTheSameFigures) {
 
 TEST(CapacityText, AViolationOnAnyMachineLeadsTheReport) {
   Inputs inputs{.rows = searched({{"a", 50'000}})};
-  inputs.rows.back().safety = "violated";
+  inputs.rows.back().safety = SafetyStatus::kViolated;
   inputs.rows.back().machine = "another";
   EXPECT_TRUE(make_report(inputs).standfirst.starts_with("SAFETY VIOLATED: a."));
 }

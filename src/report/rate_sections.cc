@@ -41,7 +41,7 @@ Json chart_point(const Point& point) {
 }
 
 bool invalid(const SweepRow& row) {
-  return row.rig == "INVALID" && row.mode != "closed" && analysis::unfit(row).empty();
+  return row.rig == RigStatus::kInvalid && row.mode != "closed" && analysis::unfit(row).empty();
 }
 
 /// Analysis leaves out the runs of an INVALID measurement; a chart shows them for what they are.
@@ -262,7 +262,8 @@ Json range_row(const Subject& subject, const SweepRow& row, const std::string& l
   return {
       {"series", row.system},
       {"colour", subject.colour_of(row.system)},
-      {"doubt", row.rig == "SUSPECT" ? fmt::format("{}", fmt::join(reasons_of(row), ", ")) : ""},
+      {"doubt",
+       row.rig == RigStatus::kSuspect ? fmt::format("{}", fmt::join(reasons_of(row), ", ")) : ""},
       {"label", label},
       {"note", row.achieved_per_s ? rate_text(*row.achieved_per_s) + " achieved" : ""},
       {"values",
@@ -295,7 +296,7 @@ std::vector<Rows> varied_groups(const std::vector<SweepRow>& rows, const char* n
   std::map<std::tuple<std::string, double, analysis::Asked, analysis::Conditions>, Rows> groups;
   for (const SweepRow& row : rows) {
     if (row.mode != "closed" && row.offered_per_s && row.*varied && (row.p50_ns || row.p99_ns) &&
-        row.rig != "INVALID") {
+        row.rig != RigStatus::kInvalid) {
       analysis::Asked asked = analysis::asked_of(row);
       asked.erase(name);
       analysis::Conditions conditions = row.conditions();
@@ -365,7 +366,7 @@ Section closed_section(const Subject& subject) {
   Section section{.title = "In a closed loop", .id = "closed"};
   Rows rows;
   for (const SweepRow& row : subject.inputs.rows) {
-    if (row.mode == "closed" && row.p50_ns && row.rig != "INVALID") {
+    if (row.mode == "closed" && row.p50_ns && row.rig != RigStatus::kInvalid) {
       rows.push_back(&row);
     }
   }

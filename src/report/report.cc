@@ -395,10 +395,11 @@ Section rows_section(const Subject& subject) {
                           row.dropped ? count_text(*row.dropped) : "-",
                           row.burst ? count_text(*row.burst) : "-",
                           row.durability.empty() ? "-" : row.durability,
-                          {row.rig.empty() ? "-" : row.rig, row.rig == "INVALID"   ? Tone::kBad
-                                                            : row.rig == "SUSPECT" ? Tone::kDoubt
-                                                                                   : Tone::kPlain},
-                          row.load.empty() ? "-" : row.load});
+                          {row.rig == RigStatus::kNone ? "-" : fmt::to_string(row.rig),
+                           row.rig == RigStatus::kInvalid   ? Tone::kBad
+                           : row.rig == RigStatus::kSuspect ? Tone::kDoubt
+                                                            : Tone::kPlain},
+                          row.load == LoadStatus::kNone ? "-" : fmt::to_string(row.load)});
   }
   const std::size_t count = subject.inputs.rows.size();
   const std::string title =

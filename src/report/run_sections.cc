@@ -90,14 +90,16 @@ Json events_json(const RunRecord& record) {
 /// With the reasons where there are some: "INVALID (the load generator delayed p99)".
 std::string judgement_text(const SweepRow& row) {
   const std::set<std::string> reasons = reasons_of(row);
-  return reasons.empty() ? row.rig : fmt::format("{} ({})", row.rig, fmt::join(reasons, ", "));
+  return reasons.empty() ? fmt::to_string(row.rig)
+                         : fmt::format("{} ({})", row.rig, fmt::join(reasons, ", "));
 }
 
 /// Nothing for a measurement that is VALID.
-Cell mark_of(const record::JudgementRecord& rig) {
-  return rig.status == "VALID"
+Cell mark_of(const record::JudgementRecord<RigStatus>& rig) {
+  return rig.status == RigStatus::kValid
              ? Cell("")
-             : Cell(rig.status, rig.status == "INVALID" ? Tone::kBad : Tone::kDoubt);
+             : Cell(fmt::to_string(rig.status),
+                    rig.status == RigStatus::kInvalid ? Tone::kBad : Tone::kDoubt);
 }
 
 Figure timeline_figure(const Subject& subject, const RunInput& run, const SecondRows& seconds) {
@@ -134,7 +136,7 @@ Figure timeline_figure(const Subject& subject, const RunInput& run, const Second
           .kind = "timeline",
           .data = {{"colour", subject.colour_of(record.system)},
                    {"target", subject.target_json()},
-                   {"invalid", record.rig.status == "INVALID"},
+                   {"invalid", record.rig.status == RigStatus::kInvalid},
                    {"step", seconds.step_s},
                    {"rows", rows},
                    {"events", events_json(record)}},
@@ -147,8 +149,9 @@ std::vector<const RunInput*> by_interest(const std::vector<RunInput>& all) {
   std::vector<std::pair<int, const RunInput*>> runs;
   for (const RunInput& run : all) {
     const RunRecord& record = run.record;
-    const bool eventful = record.cluster.leader_changes > 0 || record.load.status == "FAULTED" ||
-                          record.rig.status == "INVALID";
+    const bool eventful = record.cluster.leader_changes > 0 ||
+                          record.load.status == LoadStatus::kFaulted ||
+                          record.rig.status == RigStatus::kInvalid;
     runs.emplace_back(eventful ? -1 : before[record.system]++, &run);
   }
   std::stable_sort(runs.begin(), runs.end(),
@@ -165,7 +168,7 @@ std::vector<const RunInput*> by_interest(const std::vector<RunInput>& all) {
 std::vector<const RunInput*> curve_runs(const Subject& subject, const std::string& system) {
   std::map<std::string, std::vector<const RunInput*>> repeats;
   for (const RunInput& run : subject.inputs.runs) {
-    if (run.record.system == system && run.record.rig.status != "INVALID") {
+    if (run.record.system == system && run.record.rig.status != RigStatus::kInvalid) {
       repeats[load_text(subject, run.row)].push_back(&run);
     }
   }
@@ -200,7 +203,7 @@ Section percentiles_section(const Subject& subject) {
     for (const RunInput* run : curve_runs(subject, system)) {
       if (Json points = curve_json(*run); !points.empty()) {
         series.push_back({{"label", load_text(subject, run->row)},
-                          {"suspect", run->record.rig.status == "SUSPECT"},
+                          {"suspect", run->record.rig.status == RigStatus::kSuspect},
                           {"points", std::move(points)}});
       }
     }

@@ -73,11 +73,12 @@ std::string findings(const std::vector<FindingRecord>& found) {
   return text;
 }
 
-std::string judgement(std::string_view name, const JudgementRecord& judged) {
+template <typename Status>
+std::string judgement(std::string_view name, const JudgementRecord<Status>& judged) {
   return fmt::format("{:<{}}{}\n", name, kIndent, judged.status) + findings(judged.reasons);
 }
 
-std::string notes(const JudgementRecord& judged) {
+std::string notes(const JudgementRecord<RigStatus>& judged) {
   return judged.notes.empty()
              ? ""
              : line("notes", {"too small to change the verdict:"}) + findings(judged.notes);
@@ -99,14 +100,14 @@ std::string result_sentence(const RunRecord& record, const SweepRow& row,
       record.window.offered_per_s ? offered_text(*record.window.offered_per_s)
       : !record.steps.empty()     ? changing_load_text(record)
                                   : fmt::format("the load of {} clients", record.option("threads"));
-  if (record.load.status == "FAULTED") {
+  if (record.load.status == LoadStatus::kFaulted) {
     return fmt::format("{} had {} and a planned fault, {}: {} failed", record.system, offered,
                        record.option("fault"), percent_text(failed_share(record.books)));
   }
   if (!record.steps.empty()) {
     return steps_sentence(record, target);
   }
-  if (record.load.status == "OVERLOADED") {
+  if (record.load.status == LoadStatus::kOverloaded) {
     return fmt::format("{} did not carry {}: {} were answered and {} failed{}", record.system,
                        offered, offered_text(std::round(record.window.achieved_per_s)),
                        percent_text(failed_share(record.books)),
@@ -129,17 +130,17 @@ std::string result_sentence(const RunRecord& record, const SweepRow& row,
 
 /// The first thing that is read: result, whether to believe it, and what to do if not.
 std::string sentence(const RunRecord& record, const SweepRow& row, const analysis::Target& target) {
-  if (record.safety.status == "violated") {
+  if (record.safety.status == SafetyStatus::kViolated) {
     return wrapped(fmt::format("SAFETY VIOLATED by {}: {}.", record.system, record.safety.detail),
                    0) +
            "\n\n";
   }
-  const std::string& status = record.rig.status;
-  std::string text =
-      fmt::format("{}. The measurement is {}",
-                  status == "INVALID" ? fmt::format("This run says nothing about {}", record.system)
-                                      : result_sentence(record, row, target),
-                  status);
+  const RigStatus status = record.rig.status;
+  std::string text = fmt::format("{}. The measurement is {}",
+                                 status == RigStatus::kInvalid
+                                     ? fmt::format("This run says nothing about {}", record.system)
+                                     : result_sentence(record, row, target),
+                                 status);
   if (!record.rig.reasons.empty()) {
     const FindingRecord& reason = record.rig.reasons.front();
     text += fmt::format(", because {}: {}", load::words_of(reason.code), reason.remedy);
@@ -340,8 +341,8 @@ std::string outage(const RunRecord& record) {
 /// Why it was no more, or no quicker. A person asks that only of a run that missed something.
 std::string bottleneck(const RunRecord& record, const SweepRow& row, const analysis::Target& target,
                        Detail detail) {
-  const bool is_missed =
-      record.load.status == "OVERLOADED" || !analysis::tail_of(row).beyond(target).empty();
+  const bool is_missed = record.load.status == LoadStatus::kOverloaded ||
+                         !analysis::tail_of(row).beyond(target).empty();
   return record.bottleneck && (is_missed || detail == Detail::kFull)
              ? line("bottleneck", {record.bottleneck->detail})
              : "";
@@ -440,7 +441,7 @@ std::string floor(const RunRecord& record) {
 }
 
 std::string safety(const RunRecord& record) {
-  return line("safety", {record.safety.status + ": " + record.safety.detail});
+  return line("safety", {fmt::format("{}: {}", record.safety.status, record.safety.detail)});
 }
 
 }  // namespace
@@ -459,8 +460,8 @@ std::string wrapped(std::string_view text, std::size_t indent) {
 
 std::string run_summary(const RunRecord& record, const analysis::Target& target, Detail detail) {
   const bool is_full = detail == Detail::kFull;
-  const bool is_valid = record.rig.status == "VALID";
-  const bool is_carried = record.load.status == "CARRIED";
+  const bool is_valid = record.rig.status == RigStatus::kValid;
+  const bool is_carried = record.load.status == LoadStatus::kCarried;
   const SweepRow row = analysis::sweep_row(record);
   std::string text = sentence(record, row, target) + steps(record, target) + responses(record) +
                      rates(record) + auto_warmup(record) + failures(record, row) +
@@ -502,7 +503,7 @@ Table run_table(const std::vector<record::RunRecord>& records) {
                           offered_text(std::round(record.window.achieved_per_s)),
                           millis_text(latency.at(load::kP50)), millis_text(latency.at(load::kP99)),
                           percent_text(failed_share(record.books)),
-                          record.safety.status == "violated"
+                          record.safety.status == SafetyStatus::kViolated
                               ? "SAFETY VIOLATED"
                               : fmt::format("{}, {}", record.rig.status, record.load.status)});
   }

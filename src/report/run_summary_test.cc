@@ -45,15 +45,16 @@ record::RunRecord good() {
                    .connections_asked = 12,
                    .connections_at_end = 12,
                    .frames_per_send = 1.04};
-  record.rig.status = "VALID";
-  record.load.status = "CARRIED";
+  record.rig.status = RigStatus::kValid;
+  record.load.status = LoadStatus::kCarried;
   record.cluster = {.nodes = {"a", "b", "c"},
                     .leader_at_start = 0,
                     .leader_at_end = 0,
                     .term_at_start = 2,
                     .term_at_end = 2,
                     .placement = "sharing this machine with the client"};
-  record.safety = {.status = "ok", .detail = "200,000 acknowledged, all of them applied"};
+  record.safety = {.status = SafetyStatus::kOk,
+                   .detail = "200,000 acknowledged, all of them applied"};
   return record;
 }
 
@@ -106,7 +107,7 @@ TEST(RunSummary, ShowsReadsAndWritesApart) {
 TEST(RunSummary, OfAnInvalidRunSaysWhyAndWhatToDo) {
   record::RunRecord record = good();
   record.rig = {
-      "INVALID",
+      RigStatus::kInvalid,
       {{"rig_share_p99", 61.25, 50, "%", "try --pace spin, more --workers, or a lower rate"},
        {"turn_gap_p99", 1234.5, 200, "us", "give the client a core of its own"}}};
   const std::string text = summary(record);
@@ -128,13 +129,13 @@ lag            1.0      2.0      3.0      5.0     20.0     50.0      60.0
 
 TEST(RunSummary, AQuestionEndsTheSentence) {
   record::RunRecord record = good();
-  record.rig = {"SUSPECT", {{"client_paused", 10, 1, "%", "was it stopped?"}}};
+  record.rig = {RigStatus::kSuspect, {{"client_paused", 10, 1, "%", "was it stopped?"}}};
   EXPECT_NE(summary(record).find("was it stopped?\n"), std::string::npos) << summary(record);
 }
 
 TEST(RunSummary, OfAnOverloadedRunShowsTheDropped) {
   record::RunRecord record = good();
-  record.load = {"OVERLOADED",
+  record.load = {LoadStatus::kOverloaded,
                  {{"dropped", 20, 0.1, "%", "lower the rate"},
                   {"achieved", 4000, 4950, "/s", "lower the rate"}}};
   record.window.achieved_per_s = 3999.2;
@@ -184,12 +185,12 @@ TEST(RunSummary, NamesTheBottleneckOfWhatWasMissed) {
       "            needs a line more\n";
   EXPECT_EQ(summary(record).find(line), std::string::npos);
   EXPECT_NE(summary(record, Detail::kFull).find(line), std::string::npos);
-  record.load.status = "OVERLOADED";
+  record.load.status = LoadStatus::kOverloaded;
   EXPECT_NE(summary(record).find(line), std::string::npos) << summary(record);
-  record.load.status = "CARRIED";
+  record.load.status = LoadStatus::kCarried;
   record.response = latency(10'000, 150'000);  // slower than the target
   EXPECT_NE(summary(record).find(line), std::string::npos);
-  record.load.status = "FAULTED";
+  record.load.status = LoadStatus::kFaulted;
   record.bottleneck.reset();
   EXPECT_EQ(summary(record).find("bottleneck"), std::string::npos);
 }
@@ -228,7 +229,7 @@ record::StepRecord step(double at_s, double from, double to, std::int64_t us) {
           .achieved_per_s = (from + to) / 2,
           .books = {.scheduled = count, .sent = count, .ok = count},
           .response = latency(us, count),
-          .load = {"CARRIED", {}}};
+          .load = {LoadStatus::kCarried, {}}};
 }
 
 TEST(RunSummary, OfALoadThatChangesNamesTheFirstStepThatFailed) {
@@ -250,7 +251,7 @@ TEST(RunSummary, OfALoadThatChangesNamesTheFirstStepThatFailed) {
             "\n10,000/s: p50 4 ms, p99 20 ms. The measurement is VALID.");
   record.steps[2].books.ok = 78'000;
   record.steps[2].achieved_per_s = 7800;
-  record.steps[2].load.status = record.load.status = "OVERLOADED";
+  record.steps[2].load.status = record.load.status = LoadStatus::kOverloaded;
   const std::string text = summary(record);
   EXPECT_EQ(text.substr(0, text.find("ms             p50")),
             R"(libraft carried 5,000/s and failed at 10,000/s: 7,800/s were answered and 22.0 %

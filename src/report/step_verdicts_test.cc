@@ -29,10 +29,10 @@ TEST(StepVerdicts, SoundStepsStandAndTheClusterIsNotBlamedForTheRest) {
   record::RunRecord record;
   record.system = "etcd";
   record.take(summary, judge_rig(summary, {.steal_share = 0.02}), judge_load(summary, {}));
-  EXPECT_EQ(record.rig.status, "SUSPECT");
+  EXPECT_EQ(record.rig.status, RigStatus::kSuspect);
   EXPECT_EQ(record.rig.notes.at(0).code, "steal");
-  EXPECT_EQ(record.steps.at(0).rig.value().status, "VALID");
-  EXPECT_EQ(record.steps.at(1).rig.value().status, "INVALID");
+  EXPECT_EQ(record.steps.at(0).rig.value().status, RigStatus::kValid);
+  EXPECT_EQ(record.steps.at(1).rig.value().status, RigStatus::kInvalid);
   EXPECT_EQ(steps_sentence(record, {}), "etcd carried 100/s and could not be measured at 900/s");
 }
 
@@ -42,7 +42,7 @@ TEST(StepVerdicts, NoStepOfAnInvalidRunStands) {
   rig.status = load::RigStatus::kInvalid;
   record::RunRecord record;
   record.take(summary, rig, judge_load(summary, {}));
-  EXPECT_EQ(record.steps.at(0).rig.value().status, "INVALID");
+  EXPECT_EQ(record.steps.at(0).rig.value().status, RigStatus::kInvalid);
 }
 
 }  // namespace

@@ -29,14 +29,16 @@ bool is_slow(const StepRecord& step, const analysis::Target& target) {
   return !analysis::tail_of(step).beyond(target).empty();
 }
 
-bool is_invalid(const StepRecord& step) { return step.rig && step.rig->status == "INVALID"; }
+bool is_invalid(const StepRecord& step) {
+  return step.rig && step.rig->status == RigStatus::kInvalid;
+}
 
 Cell verdict_cell(const StepRecord& step, const analysis::Target& target) {
   if (is_invalid(step)) {
     return {"INVALID", Tone::kBad};
   }
-  const std::string doubt = step.rig && step.rig->status == "SUSPECT" ? ", SUSPECT" : "";
-  if (step.load.status == "OVERLOADED") {
+  const std::string doubt = step.rig && step.rig->status == RigStatus::kSuspect ? ", SUSPECT" : "";
+  if (step.load.status == LoadStatus::kOverloaded) {
     return {"failed" + doubt, Tone::kBad};
   }
   return is_slow(step, target)
@@ -79,7 +81,8 @@ std::string changing_load_text(const RunRecord& record) {
 std::string steps_sentence(const RunRecord& record, const analysis::Target& target) {
   const auto& steps = record.steps;
   auto missed = std::find_if(steps.begin(), steps.end(), [&](const StepRecord& step) {
-    return !is_invalid(step) && (step.load.status == "OVERLOADED" || is_slow(step, target));
+    return !is_invalid(step) &&
+           (step.load.status == LoadStatus::kOverloaded || is_slow(step, target));
   });
   double carried = 0;
   for (auto step = steps.begin(); step != missed; ++step) {
@@ -98,7 +101,7 @@ std::string steps_sentence(const RunRecord& record, const analysis::Target& targ
   if (is_invalid(*missed)) {
     return fmt::format("{} could not be measured {}", before, place_of(*missed));
   }
-  if (missed->load.status != "OVERLOADED") {
+  if (missed->load.status != LoadStatus::kOverloaded) {
     // The server that does nothing had the highest rate, and says nothing about a lower one.
     const auto highest =
         std::max_element(steps.begin(), steps.end(), [](const StepRecord& a, const StepRecord& b) {
@@ -146,10 +149,10 @@ Table steps_table(const RunRecord& record, const analysis::Target& target) {
 Section steps_section(const Subject& subject) {
   Section section{.title = "Loads that changed", .id = "steps"};
   for (const RunInput& run : subject.inputs.runs) {
-    if (run.record.steps.empty() || run.record.load.status == "FAULTED") {
+    if (run.record.steps.empty() || run.record.load.status == LoadStatus::kFaulted) {
       continue;
     }
-    section.add(Paragraph(run.record.rig.status == "INVALID"
+    section.add(Paragraph(run.record.rig.status == RigStatus::kInvalid
                               ? fmt::format("{}: the measurement is INVALID.", run.record.system)
                               : steps_sentence(run.record, subject.answer.target) + "."));
     section.add(steps_table(run.record, subject.answer.target));
@@ -180,7 +183,7 @@ std::vector<Rows> repeats_of(const std::vector<SweepRow>& rows) {
 }
 
 /// Whether the fault that was planned happened. Else the run says nothing about it.
-bool is_trial(const SweepRow* row) { return row->load == "FAULTED"; }
+bool is_trial(const SweepRow* row) { return row->load == LoadStatus::kFaulted; }
 
 /// "3", or "2 (1 without the fault)".
 Cell count_cell(const Rows& trials, const Rows& repeats) {
@@ -194,7 +197,7 @@ Cell count_cell(const Rows& trials, const Rows& repeats) {
 std::string outage_text(const Rows& repeats) {
   std::vector<double> outages;
   for (const SweepRow* row : repeats) {
-    if (row->rig != "INVALID") {
+    if (row->rig != RigStatus::kInvalid) {
       outages.push_back(row->outage_s.value_or(0));
     }
   }
@@ -227,13 +230,13 @@ Cell missing_cell(const Rows& repeats) {
     return {count_text(missing), Tone::kBad};
   }
   // Writes of unknown outcome can hide a loss. Older rows have no `safety`.
-  const auto any_is = [&](std::string_view safety) {
+  const auto any_is = [&](SafetyStatus safety) {
     return std::ranges::any_of(repeats, [&](const SweepRow* row) { return row->safety == safety; });
   };
-  if (any_is("violated")) {
+  if (any_is(SafetyStatus::kViolated)) {
     return {"violated", Tone::kBad};
   }
-  if (verified && any_is("undecided")) {
+  if (verified && any_is(SafetyStatus::kUndecided)) {
     return {"undecided", Tone::kDoubt};
   }
   return verified ? Cell("0", Tone::kGood) : Cell("-", Tone::kQuiet);

@@ -61,7 +61,7 @@ void expect_nothing_lost(const record::RunRecord& record) {
   EXPECT_GT(record.books.ok, 0U);
   EXPECT_EQ(record.books.unknown_total(), 0U);
   EXPECT_EQ(record.client.protocol_errors, 0U);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   EXPECT_EQ(record.verification.applied, record.verification.acknowledged);
 }
 
@@ -115,7 +115,7 @@ TEST_F(Aeron, LeaderThatIsKilledIsReplaced) {
   EXPECT_EQ(record.books.scheduled, 3600U);
   EXPECT_GE(record.cluster.leader_changes, 1U);
   EXPECT_NE(record.cluster.leader_at_end, killed);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   const auto rows = measured(read_timeline(out() / "timeline.csv"));
   // The official client waits for its new connection inside of a poll: up to five seconds where
   // nobody runs the media driver meanwhile.

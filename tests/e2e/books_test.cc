@@ -61,7 +61,8 @@ class Books : public ToolTest {
   }
 
   static void expect_passed(const record::RunRecord& record, const nlohmann::json& counters) {
-    EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+    EXPECT_EQ(record.verification.status, VerificationStatus::kPassed)
+        << record.verification.detail;
     EXPECT_EQ(record.verification.applied, counter(counters, "applied"));
   }
 };
@@ -189,7 +190,8 @@ TEST_F(Books, DroppedByTheServerIsUnknown) {
   EXPECT_EQ(both.record.books.unknown_total(), kOperations / 10);
   EXPECT_EQ(both.record.books.rejected, 0U);
   EXPECT_EQ(both.record.books.ok, counter(both.counters, "applied"));
-  EXPECT_EQ(both.record.verification.status, "passed") << both.record.verification.detail;
+  EXPECT_EQ(both.record.verification.status, VerificationStatus::kPassed)
+      << both.record.verification.detail;
 }
 
 TEST_F(Books, HeldAndAppliedIsUnknownToo) {
@@ -235,18 +237,18 @@ TEST_F(Books, ManyOnAClosedConnectionAreUnknownTogether) {
   EXPECT_LE(counter(counters, "received"), record.counts.attempts);
   EXPECT_EQ(record.books.ok + record.late_replies,
             answered(counters, "ok") + answered(counters, "mismatch"));
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
 }
 
 // C109: a positive answer, and nothing applied.
 TEST_F(Books, AcknowledgedAndNotAppliedIsFoundToTheLast) {
   const Both both = compare({"--ack-without-apply-every", "1000"}, open_loop({}));
   EXPECT_EQ(both.record.books.ok, kOperations);
-  EXPECT_EQ(both.record.verification.status, "failed");
+  EXPECT_EQ(both.record.verification.status, VerificationStatus::kFailed);
   EXPECT_EQ(both.record.verification.missing, 3U);
   EXPECT_NE(both.record.verification.detail.find("3 missing"), std::string::npos)
       << both.record.verification.detail;
-  EXPECT_EQ(both.record.rig.status, "INVALID");
+  EXPECT_EQ(both.record.rig.status, RigStatus::kInvalid);
   EXPECT_EQ(both.ended.status, 1);
   EXPECT_NE(both.ended.out.find("3 missing"), std::string::npos) << both.ended.out;
   EXPECT_TRUE(std::filesystem::exists(out() / "INVALID"));
@@ -286,7 +288,7 @@ TEST_F(Books, ASecondRunOnTheSameClusterIsRefused) {
   EXPECT_NE(second.err.find("another run writes to this cluster"), std::string::npos) << second.err;
   first.send_signal(SIGINT);
   EXPECT_EQ(first.wait(kLong).status, 130);
-  EXPECT_EQ(read_record().verification.status, "passed");
+  EXPECT_EQ(read_record().verification.status, VerificationStatus::kPassed);
 }
 
 }  // namespace

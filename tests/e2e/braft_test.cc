@@ -15,7 +15,8 @@ class Braft : public ToolTest {
   static void expect_passed(const record::RunRecord& record) {
     expect_books_close(record);
     EXPECT_GT(record.books.ok, 0U);
-    EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+    EXPECT_EQ(record.verification.status, VerificationStatus::kPassed)
+        << record.verification.detail;
   }
 };
 

@@ -57,7 +57,7 @@ TEST_F(Clients, OfferTogetherWhatOneWould) {
   const record::RunRecord record = read_record();
   EXPECT_EQ(record.books.scheduled, 2002U);
   expect_books_close(record);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   EXPECT_EQ(record.client.workers, 6U);
   ASSERT_EQ(record.client.machines.size(), 3U);
   EXPECT_TRUE(std::any_of(record.client.machines.begin(), record.client.machines.end(),
@@ -71,7 +71,7 @@ TEST_F(Clients, OneThatDiesEndsTheRunWithItsName) {
   EXPECT_EQ(ended.status, 1) << ended.err;
   EXPECT_NE(ended.err.find("a client was lost: process rank"), std::string::npos) << ended.err;
   const record::RunRecord record = read_record();
-  EXPECT_EQ(record.rig.status, "INVALID");
+  EXPECT_EQ(record.rig.status, RigStatus::kInvalid);
   EXPECT_EQ(record.books.scheduled % 500, 0U) << "whole seconds of both";
   EXPECT_GT(record.books.scheduled, 0U);
   EXPECT_TRUE(clients().empty());
@@ -84,7 +84,7 @@ TEST_F(Clients, OneThatHangsIsNotWaitedForForEver) {
   const Ended ended = tool.wait(kLong);
   EXPECT_EQ(ended.status, 1) << ended.err;
   EXPECT_NE(ended.err.find("says nothing"), std::string::npos) << ended.err;
-  EXPECT_EQ(read_record().rig.status, "INVALID");
+  EXPECT_EQ(read_record().rig.status, RigStatus::kInvalid);
   EXPECT_TRUE(eventually([&] { return clients().empty(); }, 30s));
 }
 

@@ -80,7 +80,7 @@ TEST_F(ClusterCommand, OutlivesTheToolUntilDown) {
   cluster({"client", "libraft", "--set", "heartbeat=50ms", "--threads", "4", "--warmup", "0s",
            "--measure", "1s", "--out", out()});
   const auto record = read_record();
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   EXPECT_EQ(record.cluster.placement, "sharing this machine with the client");
   EXPECT_EQ(servers().size(), 3U) << "a run stops only what it started";
   const Ended logs = cluster({"logs", "libraft"});
@@ -327,7 +327,8 @@ TEST_F(Make, CompletesAChainWhoseLoadIsTooHigh) {
                            {});
   EXPECT_EQ(ended.status, 0) << ended.out << ended.err;
   const record::RunRecord record = read_record();
-  EXPECT_TRUE(record.load.status == "OVERLOADED" || record.rig.status == "INVALID");
+  EXPECT_TRUE(record.load.status == LoadStatus::kOverloaded ||
+              record.rig.status == RigStatus::kInvalid);
   EXPECT_NE(ended.out.find("OVERLOADED"), std::string::npos) << ended.out;
   expect_no_servers(6s);
 }

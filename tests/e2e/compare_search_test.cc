@@ -23,7 +23,7 @@ class Compare : public ToolTest {
       for (std::int64_t repeat = 0; repeat < 5; ++repeat) {
         analysis::SweepRow row = analysis::comfortable(rate, p50_us + repeat);
         row.variant = variant;
-        row.rig = "VALID";
+        row.rig = RigStatus::kValid;
         row.measurement_version = 1;
         file << analysis::sweep_csv_line(row);
       }

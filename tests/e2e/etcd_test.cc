@@ -101,7 +101,8 @@ TEST_F(Etcd, AFullDatabaseIsQuoted) {
   ASSERT_NE(refusal, events.end());
   EXPECT_EQ(refusal->detail, "RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded");
   EXPECT_EQ(ended.out.find("lower it"), std::string::npos);
-  EXPECT_EQ(record.verification.status, "passed") << "etcd applies some of what it refuses";
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed)
+      << "etcd applies some of what it refuses";
 }
 
 TEST_F(Etcd, ARunningClusterKeepsOtherClientsKeys) {
@@ -217,7 +218,8 @@ class SecuredEtcd : public Etcd {
     SCOPED_TRACE(ended.out + ended.err);
     expect_books_close(record);
     EXPECT_GT(record.books.ok, 0U);
-    EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+    EXPECT_EQ(record.verification.status, VerificationStatus::kPassed)
+        << record.verification.detail;
   }
 
   void expect_refused(const std::string& access, const std::string& part) {

@@ -98,12 +98,12 @@ TEST_F(ExternalEtcd, KeepsItsLeaderAndKeys) {
   const Ended all = measure(url(1 - leader) + "," + url(leader), brief_);
   EXPECT_EQ(ask("maintenance/status", "{}")["leader"], before["leader"]);
   EXPECT_EQ(read_record().durability, "unknown");
-  EXPECT_EQ(read_record().safety.status, "ok") << all.out << all.err;
+  EXPECT_EQ(read_record().safety.status, SafetyStatus::kOk) << all.out << all.err;
   EXPECT_TRUE(has(all.out, "the database grew by")) << all.out;
 
   const Ended one = measure(url(leader), brief_ + Words{"--durability", "page-cache"});
   EXPECT_TRUE(has(one.out, "names 1 of 2 voting members")) << one.out;
-  EXPECT_EQ(read_record().safety.status, "undecided");
+  EXPECT_EQ(read_record().safety.status, SafetyStatus::kUndecided);
   EXPECT_EQ(read_record().durability, "page-cache");
 
   const Ended follower = measure(url(1 - leader), brief_);
@@ -123,7 +123,7 @@ TEST_F(ExternalEtcd, ASecondRunKeepsTheFirstOnesKeys) {
   EXPECT_TRUE(has(second.out, "switched off")) << second.out << second.err;
   first.send_signal(SIGINT);
   EXPECT_EQ(first.wait(kLong).status, 130);
-  EXPECT_EQ(read_record().safety.status, "ok") << first.out();
+  EXPECT_EQ(read_record().safety.status, SafetyStatus::kOk) << first.out();
   expect_unharmed();
 }
 

@@ -100,7 +100,7 @@ void ToolTest::expect_leader_is_replaced(const Words& run, std::uint64_t rate) {
   EXPECT_EQ(record.books.scheduled, 8 * rate);
   EXPECT_GE(record.cluster.leader_changes, 1U);
   EXPECT_NE(record.cluster.leader_at_end, 0);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   EXPECT_GE(record.verification.applied.value_or(0), record.verification.acknowledged);
   const auto rows = measured(read_timeline(out() / "timeline.csv"));
   ASSERT_EQ(rows.size(), 8U);

@@ -24,7 +24,7 @@ class Http : public ToolTest {
     const auto record = read_record();
     expect_books_close(record);
     EXPECT_EQ(record.driver, "http");
-    EXPECT_EQ(record.verification.status, "not_done");
+    EXPECT_EQ(record.verification.status, VerificationStatus::kNotDone);
     EXPECT_EQ(counter(stub.counters(), "received"),
               record.verification.acknowledged + record.verification.unknown);
     return record;

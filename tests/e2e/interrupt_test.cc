@@ -62,7 +62,7 @@ TEST_F(Interrupt, CtrlCMidWindowKeepsWhatWasMeasured) {
   Running running = start_long_run();
   running.tool.send_signal_to_group(SIGINT);  // a terminal sends it to all of us
   expect_interrupted_record(running.tool.wait(kLong));
-  EXPECT_EQ(read_record().verification.status, "passed");
+  EXPECT_EQ(read_record().verification.status, VerificationStatus::kPassed);
   expect_nothing_left(running, 1s);
   EXPECT_TRUE(!fs::exists(state() / "jobs") || fs::is_empty(state() / "jobs"));
 }

@@ -58,7 +58,7 @@ TEST_F(Libraft, OpenLoopFillsTheRecord) {
   EXPECT_EQ(record.cluster.placement, "sharing this machine with the client");
   EXPECT_EQ(record.durability, "memory");
   EXPECT_GT(record.request_bytes.value_or(0), 0U);
-  EXPECT_EQ(std::filesystem::exists(out() / "INVALID"), record.rig.status == "INVALID");
+  EXPECT_EQ(std::filesystem::exists(out() / "INVALID"), record.rig.status == RigStatus::kInvalid);
   expect_no_servers(2s);
   // A second whose reading was late is missing, the last one never is.
   const auto nodes = read_timeline(out() / "nodes.csv");

@@ -41,7 +41,7 @@ TEST_F(NoLeader, DueOperationsAreHeldForASecond) {
   EXPECT_GT(record.counts.redirects, 0U);
   EXPECT_EQ(record.counts.attempts, counter(stub.counters(), "received"));
   EXPECT_EQ(record.counts.redirects, answered(stub.counters(), "not_leader"));
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
 }
 
 TEST_F(NoLeader, BeyondTheCapTheyAreDroppedForThatReason) {
@@ -104,7 +104,7 @@ TEST_F(NoLeader, TwoThatRedirectToEachOtherAreBounded) {
   // Two seconds, a few hundred waiting: a loop without a brake would send millions.
   EXPECT_LT(received, 500U * 200U);
   // That nothing was answered is a result about the cluster, and no fault of the measurement.
-  EXPECT_EQ(record.load.status, "OVERLOADED");
+  EXPECT_EQ(record.load.status, LoadStatus::kOverloaded);
   for (const auto& reason : record.rig.reasons) {
     EXPECT_NE(reason.code, "few_scheduled");
   }
@@ -148,7 +148,7 @@ TEST_F(NoLeader, ASystemThatDoesNotTellItsStateIsMeasured) {
     EXPECT_EQ(record.books.ok, 500U);
     EXPECT_EQ(counter(stub.counters(), "applied"), 500U);
     EXPECT_EQ(record.cluster.leader_at_start, std::nullopt);
-    EXPECT_EQ(record.verification.status, "not_done");
+    EXPECT_EQ(record.verification.status, VerificationStatus::kNotDone);
     EXPECT_EQ(record.verification.detail, "the nodes do not tell what they applied");
     EXPECT_NE(ended.out.find("leader unknown"), std::string::npos) << ended.out;
     EXPECT_EQ(counter(stub.counters(), "status_requests"), 0U);

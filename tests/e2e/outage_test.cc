@@ -51,7 +51,7 @@ TEST_F(Outage, OfTheLeaderIsSurvived) {
   // What was on its way may have been applied: unknown, and nothing was refused for good.
   EXPECT_GT(record.books.unknown_total(), 0U);
   EXPECT_EQ(record.books.rejected, 0U);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   EXPECT_GE(record.verification.applied.value_or(0), record.verification.acknowledged);
   const auto rows = measured(read_timeline(out() / "timeline.csv"));
   ASSERT_EQ(rows.size(), 12U);
@@ -71,8 +71,8 @@ TEST_F(Outage, ThatWasPlannedIsTimed) {
   const auto record = read_record();
   SCOPED_TRACE(ended.out + ended.err);
   expect_books_close(record);
-  EXPECT_EQ(record.load.status, "FAULTED");
-  EXPECT_EQ(ended.status, record.rig.status == "INVALID" ? 1 : 0);
+  EXPECT_EQ(record.load.status, LoadStatus::kFaulted);
+  EXPECT_EQ(ended.status, record.rig.status == RigStatus::kInvalid ? 1 : 0);
   EXPECT_EQ(events_of(record, "fault_kill").size(), 1U);
   for (const auto& event : record.cluster.events) {
     EXPECT_TRUE(event.planned || event.at_s < 1 || event.code == "note") << event.code;
@@ -81,7 +81,7 @@ TEST_F(Outage, ThatWasPlannedIsTimed) {
   ASSERT_TRUE(record.window.outage.has_value());
   EXPECT_GE(record.window.outage->length_s, 0.3);
   EXPECT_GE(record.window.outage->at_s + record.window.outage->length_s, 1.0);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
 }
 
 // Neither may pass for a fault that was survived.
@@ -102,8 +102,8 @@ TEST_F(Outage, ThatAnInterruptionPreventedIsNoTrial) {
   tool.send_signal(SIGINT);
   const Ended ended = tool.wait(kLong);
   const auto record = read_record();
-  EXPECT_EQ(record.load.status, "CARRIED") << ended.out;
-  EXPECT_EQ(record.rig.status, "INVALID") << ended.out;
+  EXPECT_EQ(record.load.status, LoadStatus::kCarried) << ended.out;
+  EXPECT_EQ(record.rig.status, RigStatus::kInvalid) << ended.out;
   EXPECT_NE(ended.out.find("the planned fault did not happen"), std::string::npos) << ended.out;
   EXPECT_EQ(record.cluster.events.back().detail,
             "the planned fault did not happen: the run ended first");
@@ -120,8 +120,8 @@ TEST_F(Outage, OfAFollowerLosesNothing) {
   expect_books_close(record);
   EXPECT_EQ(record.books.scheduled, 4000U);
   EXPECT_EQ(events_of(record, "node_exited").size(), 1U);
-  EXPECT_NE(record.rig.status, "VALID");  // one node fewer was measured than it says
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_NE(record.rig.status, RigStatus::kValid);  // one node fewer was measured than it says
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
 }
 
 TEST_F(Outage, OfEveryNodeStillGivesARecord) {
@@ -139,7 +139,7 @@ TEST_F(Outage, OfEveryNodeStillGivesARecord) {
   EXPECT_EQ(record.books.scheduled, 1500U);
   EXPECT_LT(record.books.ok, 1500U);
   EXPECT_EQ(events_of(record, "node_exited").size(), 3U);
-  EXPECT_EQ(record.verification.status, "not_done");
+  EXPECT_EQ(record.verification.status, VerificationStatus::kNotDone);
   EXPECT_FALSE(record.window.interrupted);
   EXPECT_EQ(measured(read_timeline(out() / "timeline.csv")).size(), 3U);
 }

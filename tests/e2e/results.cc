@@ -125,7 +125,7 @@ void expect_books_close(const record::RunRecord& record) {
 /// Each write was acknowledged and applied, and nothing else was.
 void expect_writes(const record::RunRecord& record) {
   const record::VerificationRecord& verification = record.verification;
-  EXPECT_EQ(verification.status, "passed") << verification.detail;
+  EXPECT_EQ(verification.status, VerificationStatus::kPassed) << verification.detail;
   // ZooKeeper 3.8.0 may keep its last answers back until another write comes (ZOOKEEPER-4537).
   const std::uint64_t kept_back = record.system == "zookeeper" ? verification.unknown : 0;
   EXPECT_EQ(verification.applied, verification.acknowledged + kept_back);

@@ -46,7 +46,7 @@ TEST_F(RunSafeguards, LossesHiddenByUnknownWritesAreUndecided) {
   const Ended ended = run(run_against(
       to_string(stub.endpoint()),
       brief_ + Words{"--profile", "uniform", "--threads", "100", "--timeout", "500ms"}));
-  EXPECT_EQ(read_record().safety.status, "undecided");
+  EXPECT_EQ(read_record().safety.status, SafetyStatus::kUndecided);
   EXPECT_TRUE(has(ended.out, "undecided: writes of unknown outcome")) << ended.out;
   EXPECT_FALSE(has(ended.out, "passed")) << ended.out;
   EXPECT_TRUE(has(ended.out, "left behind")) << ended.out;
@@ -67,7 +67,7 @@ TEST_F(RunSafeguards, ExtraWritesOnAClusterStartedForTheRunExitOne) {
   run(Words{"run", "libraft", "--nodes", "127.0.0.1:" + port(), "--verify", "off"} + brief_);
   tool.send_signal(SIGINT);
   EXPECT_EQ(tool.wait(kLong).status, 1);
-  EXPECT_EQ(read_record().safety.status, "violated");
+  EXPECT_EQ(read_record().safety.status, SafetyStatus::kViolated);
   EXPECT_TRUE(has(read_record().safety.detail, "more than were sent")) << tool.out();
 }
 

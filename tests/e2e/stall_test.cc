@@ -83,7 +83,7 @@ TEST_P(ClientStall, BooksEveryScheduledOperationOnce) {
   EXPECT_EQ(record.books.sent + record.books.dropped_total(), 3000U);
   EXPECT_GE(record.lag.max.value_or(0), 600 * kMillisecond);
   EXPECT_GE(record.response.max.value_or(0), 600 * kMillisecond);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   EXPECT_EQ(measured(read_timeline(out() / "timeline.csv")).size(), 3U);
 }
 
@@ -96,7 +96,7 @@ TEST_F(Stall, OfTheClientInClosedLoopKeepsTheBooks) {
   EXPECT_GE(tool.wait(kLong).status, 0);
   const auto record = read_record();
   expect_books_close(record);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   EXPECT_GE(record.turn_gap.max.value_or(0), 600 * kMillisecond);
 }
 

@@ -112,9 +112,9 @@ TEST_F(Surroundings, AClusterThatLostEverythingIsFound) {
   EXPECT_EQ(tool.wait(kLong).status, 1);
   const auto record = read_record();
   expect_books_close(record);
-  EXPECT_EQ(record.verification.status, "failed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kFailed) << record.verification.detail;
   EXPECT_GT(record.verification.missing.value_or(0), record.verification.acknowledged);
-  EXPECT_EQ(record.rig.status, "INVALID");
+  EXPECT_EQ(record.rig.status, RigStatus::kInvalid);
 }
 
 }  // namespace

@@ -48,8 +48,8 @@ TEST_F(Sweep, KilledInTheMiddleGoesOnWhereItEnded) {  // C75, C85
   ASSERT_EQ(before.size(), 2U);
 
   // A row is valid or not as this machine is busy; here both shall stand.
-  const auto invalid = std::count_if(before.begin(), before.end(),
-                                     [](const auto& row) { return row.rig == "INVALID"; });
+  const auto invalid = std::count_if(
+      before.begin(), before.end(), [](const auto& row) { return row.rig == RigStatus::kInvalid; });
   const Ended ended = run(sweep(kFive));
   if (invalid == 0) {
     EXPECT_NE(ended.out.find("2 of 6 points are done"), std::string::npos) << ended.out;
@@ -207,7 +207,8 @@ TEST_F(Sweep, OfLibraftStartsEachPointAnew) {
     ASSERT_TRUE(record.ok()) << record.error();
     EXPECT_EQ(record->cluster.leader_at_start, row.folder.find("node0") == row.folder.npos ? 1 : 0);
     EXPECT_EQ(record->counts.redirects, 0U) << row.folder;
-    EXPECT_EQ(record->verification.status, "passed") << record->verification.detail;
+    EXPECT_EQ(record->verification.status, VerificationStatus::kPassed)
+        << record->verification.detail;
   }
   expect_no_servers(1s);
 }

@@ -22,7 +22,7 @@ TEST_F(Verify, StopsTheLeaderAsAPlannedFault) {
 
   const auto record = record::read_record(out() / "stall-open" / "run.json");
   ASSERT_TRUE(record) << record.error();
-  EXPECT_EQ(record->load.status, "FAULTED");
+  EXPECT_EQ(record->load.status, LoadStatus::kFaulted);
   EXPECT_EQ(record->books.scheduled, 2500U);
   EXPECT_GE(record->response.max.value_or(0), 500 * kMillisecond);
   for (const char* code : {"fault_stop", "fault_continue"}) {

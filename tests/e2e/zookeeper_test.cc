@@ -82,7 +82,7 @@ TEST_F(Zookeeper, LeaderThatDiesIsReplaced) {
   EXPECT_EQ(record.books.scheduled, 2000U);
   EXPECT_GE(record.cluster.leader_changes, 1U);
   EXPECT_NE(record.cluster.leader_at_end, record.cluster.leader_at_start);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   EXPECT_GE(record.verification.applied.value_or(0), record.verification.acknowledged);
   const auto rows = measured(read_timeline(out() / "timeline.csv"));
   ASSERT_EQ(rows.size(), 10U);

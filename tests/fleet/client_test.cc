@@ -64,7 +64,7 @@ TEST_F(FleetClientTest, TheWholeWayInBothModesWithALostLeaderBetween) {
   const record::RunRecord record = read_record();
   EXPECT_EQ(record.cluster.placement, "on other machines than the client");
   EXPECT_EQ(record.cluster.leader_at_start, 0);
-  EXPECT_EQ(record.verification.status, "passed") << record.verification.detail;
+  EXPECT_EQ(record.verification.status, VerificationStatus::kPassed) << record.verification.detail;
   expect_books_close(record);
   const auto& fleet_json = record.environment->at("fleet");
   EXPECT_EQ(fleet_json.at("machines").size(), 4U);

@@ -77,7 +77,7 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
       return Error{fmt::format("{} was measured, and the plan has no such point", row.folder)};
     }
     const auto record =
-        row.rig == "INVALID" && !row.is_violation() ? Error{} : read_record(row.folder);
+        row.rig == RigStatus::kInvalid && !row.is_violation() ? Error{} : read_record(row.folder);
     if (!record && !row.is_violation()) {
       continue;
     }

@@ -33,7 +33,7 @@ class SweepFolderTest : public ::testing::Test {
   static analysis::SweepRow row(const std::string& folder, std::int64_t p50_ns) {
     analysis::SweepRow row{{.system = "libraft"}};
     row.p50_ns = p50_ns;
-    row.rig = "VALID";
+    row.rig = RigStatus::kValid;
     row.folder = folder;
     return row;
   }
@@ -119,7 +119,7 @@ TEST_F(SweepFolderTest, KeepsTheUsersColumnsAndACopyOfAnEditedTable) {
 TEST_F(SweepFolderTest, NeverReplacesAViolation) {
   auto folder = SweepFolder::open(place());
   analysis::SweepRow lost = row("x", 1000);
-  lost.safety = "violated";
+  lost.safety = SafetyStatus::kViolated;
   ASSERT_TRUE(folder->add(lost).ok());
   EXPECT_FALSE(folder->make_room("x").ok());
   ASSERT_TRUE(folder->add(row("x", 2000)).ok());
@@ -159,13 +159,13 @@ class ProgressTest : public ::testing::Test {
   }
 
   void add_row(const std::string& system, const std::string& folder,
-               const std::string& rig = "VALID") {
+               RigStatus rig = RigStatus::kValid) {
     analysis::SweepRow row{{.system = system}};
     row.rig = rig;
     row.folder = folder;
     rows_.push_back(std::move(row));
   }
-  void measure(std::size_t i, const std::string& rig = "VALID") {
+  void measure(std::size_t i, RigStatus rig = RigStatus::kValid) {
     const std::string name = points_[i].point.name();
     add_row("libraft", name, rig);
     records_[name].options = points_[i].options;
@@ -189,8 +189,8 @@ using Indices = std::vector<std::size_t>;
 TEST_F(ProgressTest, OnlyWhatIsMissingOrInvalidIsMeasuredAgain) {  // C85
   EXPECT_EQ(find()->to_do, (Indices{0, 1, 2, 3, 4, 5}));
   measure(0);
-  measure(1, "SUSPECT");
-  measure(2, "INVALID");
+  measure(1, RigStatus::kSuspect);
+  measure(2, RigStatus::kInvalid);
   measure(4);
   const auto progress = find();
   EXPECT_EQ(progress->to_do, (Indices{2, 3, 5}));

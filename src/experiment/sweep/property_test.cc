@@ -67,7 +67,7 @@ SweepRow any_row() {
   row.p50_ns = between<std::int64_t>(0, 1'000'000'000'000);
   row.dropped = between(0, UINT64_MAX - 1);
   row.measure_s = 0.5;
-  row.safety = one_of({"", "ok", "violated", "undecided"});
+  row.safety = static_cast<SafetyStatus>(between(0, 3));
   return row;
 }
 

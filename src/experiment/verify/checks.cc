@@ -118,12 +118,12 @@ constexpr double kStalledShareMax = 0.75;
 /// Why a run with a stopped leader says nothing; empty if it does.
 std::string unusable(const Measured& measured) {
   const record::RunRecord& record = measured.record;
-  if (record.load.status != "FAULTED") {
+  if (record.load.status != LoadStatus::kFaulted) {
     return "no leader could be stopped";
   }
   for (const record::FindingRecord& reason : record.rig.reasons) {
     // Microseconds of the client's own lateness say nothing about half a second.
-    if (record.rig.status == "INVALID" && !reason.code.starts_with("rig_share")) {
+    if (record.rig.status == RigStatus::kInvalid && !reason.code.starts_with("rig_share")) {
       return fmt::format("measurement INVALID: {}", load::words_of(reason.code));
     }
   }
@@ -266,7 +266,7 @@ Check judge_agreement(const std::string& system, const Published& published, con
   const bool agree = difference && std::abs(*difference) <= kApartMax;
   std::string undecided = difference ? "" : "nothing was answered";
   for (const Measured* measured : {&closed, &open}) {
-    if (measured->record.rig.status == "INVALID") {
+    if (measured->record.rig.status == RigStatus::kInvalid) {
       undecided = fmt::format("{} loop: measurement INVALID: {}", measured->record.mode,
                               load::words_of(measured->record.rig.reasons.front().code));
     }

@@ -31,8 +31,8 @@ Measured good_run(const std::string& mode) {
   Measured measured{.core_of_its_own = true};
   measured.record.mode = mode;
   measured.record.driver = "wire";
-  measured.record.rig.status = "VALID";
-  measured.record.load.status = "CARRIED";
+  measured.record.rig.status = RigStatus::kValid;
+  measured.record.load.status = LoadStatus::kCarried;
   measured.record.little_ratio = 1.0;
   return measured;
 }
@@ -94,7 +94,7 @@ TEST(Published, NothingWhereNothingIs) {
 Measured honest(const Step& step) {
   const std::string mode = option(step, "--mode");
   Measured measured = good_run(mode);
-  measured.record.load.status = "FAULTED";
+  measured.record.load.status = LoadStatus::kFaulted;
   measured.record.response.max = 511'000'000;
   measured.seconds.assign(5, {.scheduled = 500, .sent = 500, .ok_by_completion = 500});
   measured.seconds[2].slow = mode == "open" ? 130 : 10;
@@ -148,9 +148,9 @@ TEST(Stall, WithoutAStopOrAValidRigNothingIsDecided) {
   const auto checks = stall([](const Step& step) -> Result<Measured> {
     Measured measured = honest(step);
     if (measured.record.mode == "open") {
-      measured.record.load.status = "CARRIED";
+      measured.record.load.status = LoadStatus::kCarried;
     } else {
-      measured.record.rig = {.status = "INVALID", .reasons = {{.code = "rig_late"}}};
+      measured.record.rig = {.status = RigStatus::kInvalid, .reasons = {{.code = "rig_late"}}};
     }
     return measured;
   });
@@ -169,7 +169,7 @@ TEST(Stall, AnErrorEndsIt) {
 TEST(Stall, AClientThatIsLateByMicrosecondsStillDecides) {
   const auto checks = stall([](const Step& step) -> Result<Measured> {
     Measured measured = honest(step);
-    measured.record.rig = {.status = "INVALID", .reasons = {{.code = "rig_share_p50"}}};
+    measured.record.rig = {.status = RigStatus::kInvalid, .reasons = {{.code = "rig_share_p50"}}};
     return measured;
   });
   ASSERT_TRUE(checks);
