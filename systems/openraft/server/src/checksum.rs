@@ -19,6 +19,7 @@ pub fn mix(command: &Command, applied: &Applied) -> u64 {
             hash(COMPARE_AND_SET, &bytes)
         }
         Command::Set { key, value } => hash(hash(SET, key.as_bytes()), value.as_bytes()),
+        Command::Group(_) => unreachable!("a group is applied command by command"),
     }
 }
 
@@ -66,7 +67,7 @@ mod tests {
         for vector in vectors {
             let value = vector.find("value_after").map(|_| vector.number("value_after"));
             let compared = value.map(|value| Compared { value, is_equal: true });
-            let applied = Applied { compared, value: None };
+            let applied = Applied { compared, ..Applied::default() };
             assert_eq!(mix(&command(&vector), &applied), vector.number("mix"), "{vector:?}");
         }
     }

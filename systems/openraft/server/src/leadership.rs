@@ -68,7 +68,7 @@ impl Node {
         if status.leader != Some(self.id) {
             return Err(match status.leader {
                 Some(leader) => format!("node {} does not lead; node {leader} does", self.id),
-                None => "nobody is known to lead".to_owned(),
+                None => "no leader is known".to_owned(),
             });
         }
         if target == self.id {
@@ -76,12 +76,12 @@ impl Node {
         }
         let membership = self.metrics.borrow().membership_config.clone();
         if !membership.voter_ids().any(|id| id == target) {
-            return Err(format!("node {target} is no voter of this cluster"));
+            return Err(format!("node {target} is not a voter in this cluster"));
         }
         let address =
             membership.membership().get_node(&target).expect("voters are nodes").addr.clone();
         if self.is_handing_over.swap(true, Ordering::AcqRel) {
-            return Err("leadership is being handed over already".to_owned());
+            return Err("a leadership transfer is already in progress".to_owned());
         }
         let node = self.clone();
         tokio::spawn(async move {

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-//! The log in memory: what is appended counts as stored at once.
+//! The log in memory, written through to a write-ahead log if the node has one.
 
 use std::collections::VecDeque;
 use std::fmt::Debug;
+use std::io;
 use std::ops::{Bound, RangeBounds};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use openraft::storage::{LogFlushed, RaftLogStorage};
-use openraft::{LogState, OptionalSend, RaftLogReader, Vote};
+use openraft::{EntryPayload, LogState, OptionalSend, RaftLogReader, StorageIOError, Vote};
 
+use crate::disk::Wal;
 use crate::types::{Entry, LogId, NodeId, StorageError, TypeConfig};
+
+const MESSAGE_BYTES: usize = 1 << 20;
 
 /// A handle; its clones are the same log.
 #[derive(Clone, Default)]
@@ -19,6 +23,7 @@ pub struct LogStore(Arc<Shared>);
 #[derive(Default)]
 struct Shared {
     log: Mutex<Log>,
+    wal: Option<Wal>,
     committed: AtomicU64,
     truncations: AtomicU64,
 }
@@ -32,6 +37,17 @@ struct Log {
 }
 
 impl LogStore {
+    pub fn recover(wal: Wal, node: NodeId) -> io::Result<Self> {
+        // A former leader must win a new election. openraft would let it resume its term with
+        // the commit index of its snapshot, from which it could serve stale reads.
+        let vote = wal.vote().map(|vote| Vote {
+            committed: vote.committed && vote.leader_id.node_id != node,
+            ..vote
+        });
+        let log = Mutex::new(Log { vote, purged: wal.purged(), entries: wal.entries()?.into() });
+        Ok(Self(Arc::new(Shared { log, wal: Some(wal), ..Shared::default() })))
+    }
+
     /// Index of the last entry known to be committed; 0 if none is.
     pub fn committed(&self) -> u64 {
         self.0.committed.load(Ordering::Acquire)
@@ -78,6 +94,26 @@ impl RaftLogReader<TypeConfig> for LogStore {
         };
         Ok(log.entries.range(start..end.max(start)).cloned().collect())
     }
+
+    /// Groups make entries large, and a follower must store a message within one heartbeat.
+    async fn limited_get_log_entries(
+        &mut self,
+        start: u64,
+        end: u64,
+    ) -> Result<Vec<Entry>, StorageError> {
+        let mut entries = self.try_get_log_entries(start..end).await?;
+        if self.0.wal.is_some() {
+            let mut bytes = 0;
+            let last = entries.iter().position(|entry| {
+                if let EntryPayload::Normal(command) = &entry.payload {
+                    bytes += command.size();
+                }
+                bytes >= MESSAGE_BYTES
+            });
+            entries.truncate(last.map_or(entries.len(), |last| last + 1));
+        }
+        Ok(entries)
+    }
 }
 
 impl RaftLogStorage<TypeConfig> for LogStore {
@@ -96,6 +132,9 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn save_vote(&mut self, vote: &Vote<NodeId>) -> Result<(), StorageError> {
+        if let Some(wal) = &self.0.wal {
+            wal.save_vote(*vote).await.map_err(|error| StorageIOError::write_vote(&error))?;
+        }
         self.log().vote = Some(*vote);
         Ok(())
     }
@@ -118,12 +157,21 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        self.log().entries.extend(entries);
+        if let Some(wal) = &self.0.wal {
+            let entries: Vec<Entry> = entries.into_iter().collect();
+            wal.append(&entries).await.map_err(|error| StorageIOError::write_logs(&error))?;
+            self.log().entries.extend(entries);
+        } else {
+            self.log().entries.extend(entries);
+        }
         callback.log_io_completed(Ok(()));
         Ok(())
     }
 
     async fn truncate(&mut self, since: LogId) -> Result<(), StorageError> {
+        if let Some(wal) = &self.0.wal {
+            wal.truncate(since).await.map_err(|error| StorageIOError::write_logs(&error))?;
+        }
         let mut log = self.log();
         let position = log.position(since.index);
         log.entries.truncate(position);
@@ -132,6 +180,9 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn purge(&mut self, upto: LogId) -> Result<(), StorageError> {
+        if let Some(wal) = &self.0.wal {
+            wal.purge(upto).await.map_err(|error| StorageIOError::write_logs(&error))?;
+        }
         let mut log = self.log();
         let position = log.position(upto.index + 1);
         log.entries.drain(..position);

@@ -2,6 +2,8 @@
 //! raftperf-openraft-server: openraft as a system under test. README.md says how to run it.
 
 mod checksum;
+mod disk;
+mod group_commit;
 mod http;
 mod leadership;
 mod log_store;
@@ -65,7 +67,7 @@ async fn run(options: Options) -> Result<(), String> {
         json!({
             "event": "ready", "system": "openraft", "node": options.node, "client": address,
             "raft": options.raft_listen, "pid": std::process::id(),
-            "run_token": options.run_token, "durability": "memory",
+            "run_token": options.run_token, "durability": options.durability,
         })
     );
 
@@ -80,6 +82,7 @@ async fn run(options: Options) -> Result<(), String> {
     let accept = accept_clients(&clients, options.protocol, &node, &connections, &stop);
     tokio::select! {
         () = accept => {}
+        reason = node.failure() => return Err(reason),
         _ = terminate.recv() => {}
         _ = interrupt.recv() => {}
     }

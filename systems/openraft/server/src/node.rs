@@ -9,8 +9,10 @@ use openraft::error::ForwardToLeader;
 use openraft::{BasicNode, Config, RaftMetrics, ServerState, SnapshotPolicy};
 use tokio::sync::{oneshot, watch};
 
+use crate::disk;
+use crate::group_commit::GroupCommit;
 use crate::log_store::LogStore;
-use crate::options::{Options, Pin};
+use crate::options::{Durability, Options, Pin};
 use crate::peers::Peers;
 use crate::state_machine::StateMachine;
 use crate::types::{Command, NodeId, Raft, WriteError, WriteResponse};
@@ -31,6 +33,7 @@ pub struct Node {
     /// From SIGTERM on likewise.
     is_closed: AtomicBool,
     log: LogStore,
+    group_commit: Option<GroupCommit>,
     run_token: u64,
 }
 
@@ -73,9 +76,13 @@ pub struct Proposal {
 
 impl Node {
     pub async fn start(options: &Options, peers: Peers) -> Result<Self, String> {
-        let log = LogStore::default();
-        let state = StateMachine::default();
         let config = Arc::new(config(options)?);
+        let (log, state) = match (options.durability, &options.dir) {
+            (Durability::Memory, _) => Default::default(),
+            (_, None) => return Err("--durability needs a data directory; add --dir PATH".into()),
+            (_, Some(directory)) => disk::open(directory, options)
+                .map_err(|error| format!("cannot open {}: {error}", directory.display()))?,
+        };
         let raft = Raft::new(options.node, config, peers.clone(), log.clone(), state.clone())
             .await
             .map_err(|error| error.to_string())?;
@@ -83,6 +90,8 @@ impl Node {
             id: options.node,
             address: options.nodes[options.node as usize].clone(),
             metrics: raft.metrics(),
+            group_commit: (options.durability != Durability::Memory)
+                .then(|| GroupCommit::start(raft.clone(), options.group_max.into())),
             raft,
             state,
             peers,
@@ -140,9 +149,13 @@ impl Node {
             return Err(WriteError::ForwardToLeader(refusal));
         }
         let truncations = self.log.truncations();
-        match self.raft.client_write_ff(command).await {
-            Ok(answer) => Ok(Proposal { answer, truncations }),
-            Err(_stopped) => Err(WriteError::ForwardToLeader(ForwardToLeader::empty())),
+        let answer = match &self.group_commit {
+            Some(group_commit) => group_commit.propose(command),
+            None => self.raft.client_write_ff(command).await.ok(),
+        };
+        match answer {
+            Some(answer) => Ok(Proposal { answer, truncations }),
+            None => Err(WriteError::ForwardToLeader(ForwardToLeader::empty())),
         }
     }
 
@@ -150,6 +163,16 @@ impl Node {
         match self.propose(command).await {
             Ok(mut proposal) => proposal.wait(self).await,
             Err(refused) => Written::Refused(refused),
+        }
+    }
+
+    /// Waits until openraft stops, as it does after a storage error, and returns the reason.
+    pub async fn failure(&self) -> String {
+        // These metrics change rarely, and their channel closes when openraft's task ends.
+        let _ = self.raft.server_metrics().wait_for(|_| false).await;
+        match &self.metrics.borrow().running_state {
+            Err(error) => error.to_string(),
+            Ok(()) => "openraft stopped".to_owned(),
         }
     }
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Parser, ValueEnum};
+use serde::Serialize;
 
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
 pub enum Protocol {
@@ -17,7 +19,18 @@ pub enum Pin {
     Off,
 }
 
-/// One node of an openraft cluster that keeps its log and its state in memory.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, ValueEnum)]
+#[serde(rename_all = "kebab-case")]
+pub enum Durability {
+    /// Nothing is written; a restarted node has lost its log and vote
+    Memory,
+    /// Entries are written to --dir without a sync
+    PageCache,
+    /// Entries are written to --dir and synced
+    Fsync,
+}
+
+/// One node of an openraft cluster.
 #[derive(Clone, Debug, Parser)]
 #[command(name = "raftperf-openraft-server", version, args_override_self = true)]
 pub struct Options {
@@ -33,16 +46,25 @@ pub struct Options {
     /// Where the other nodes connect; on every node at the same distance from its client port
     #[arg(long, default_value = "127.0.0.1:22001")]
     pub raft_listen: String,
-    /// What clients speak
+    /// How an entry is stored before it is acknowledged
+    #[arg(long, value_enum, default_value = "memory")]
+    pub durability: Durability,
+    /// Data directory, for page-cache and fsync
+    #[arg(long)]
+    pub dir: Option<PathBuf>,
+    /// Writes that share one log entry and one flush, for page-cache and fsync
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..), default_value = "1024")]
+    pub group_max: u16,
+    /// Client protocol
     #[arg(long, value_enum, default_value = "http")]
     pub protocol: Protocol,
-    /// Node 0 makes a cluster of --nodes once all of them answer, and leads it
+    /// Node 0 initializes and leads the cluster once all of --nodes respond
     #[arg(long)]
     pub bootstrap: bool,
     /// Only node 0 stands for election by itself: no fail-over
     #[arg(long, value_enum, default_value = "off")]
     pub pin_leader: Pin,
-    /// Heartbeat interval, and the time the leader waits for a follower's answer
+    /// Heartbeat interval, and the time the leader waits for a follower's response
     #[arg(long, value_parser = humantime::parse_duration, default_value = "100ms")]
     pub heartbeat: Duration,
     /// How long followers wait for a silent leader
@@ -57,7 +79,7 @@ pub struct Options {
     /// Entries kept for followers that lag
     #[arg(long, default_value_t = 10_000)]
     pub snapshot_trailing: u64,
-    /// Threads; with one, nothing is handed from thread to thread
+    /// Tokio worker threads
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=64), default_value = "1")]
     pub threads: u64,
     /// How long SIGTERM waits for the open requests

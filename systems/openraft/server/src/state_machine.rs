@@ -6,11 +6,13 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use openraft::storage::{RaftStateMachine, Snapshot};
 use openraft::{
-    BasicNode, EntryPayload, OptionalSend, RaftSnapshotBuilder, SnapshotMeta, StoredMembership,
+    BasicNode, EntryPayload, OptionalSend, RaftSnapshotBuilder, SnapshotMeta, StorageIOError,
+    StoredMembership,
 };
 use serde::{Deserialize, Serialize};
 
 use crate::checksum;
+use crate::disk::SnapshotFile;
 use crate::types::{Applied, Command, Compared, Entry, LogId, NodeId, StorageError, TypeConfig};
 
 type Meta = SnapshotMeta<NodeId, BasicNode>;
@@ -38,6 +40,10 @@ pub struct Progress {
 }
 
 impl State {
+    pub fn last_applied(&self) -> Option<LogId> {
+        self.last_applied
+    }
+
     fn apply(&mut self, entry: Entry) -> Applied {
         self.last_applied = Some(entry.log_id);
         match entry.payload {
@@ -46,21 +52,20 @@ impl State {
                 self.membership = StoredMembership::new(Some(entry.log_id), membership);
                 Applied::default()
             }
-            EntryPayload::Normal(command) => {
-                let applied = self.execute(&command);
-                self.operation_count += 1;
-                self.checksum = self.checksum.wrapping_add(checksum::mix(&command, &applied));
-                applied
-            }
+            EntryPayload::Normal(command) => self.execute(&command),
         }
     }
 
     fn execute(&mut self, command: &Command) -> Applied {
-        match command {
+        let applied = match command {
+            Command::Group(commands) => {
+                let group = commands.iter().map(|command| self.execute(command)).collect();
+                return Applied { group, ..Applied::default() };
+            }
             Command::Append { .. } => Applied::default(),
             Command::Set { key, value } => {
                 self.texts.insert(key.clone(), value.clone());
-                Applied { value: Some(value.clone()), compared: None }
+                Applied { value: Some(value.clone()), ..Applied::default() }
             }
             Command::CompareAndSet { key, expected, desired } => {
                 let number = self.numbers.entry(*key).or_default();
@@ -68,9 +73,13 @@ impl State {
                 if is_equal {
                     *number = *desired;
                 }
-                Applied { value: None, compared: Some(Compared { value: *number, is_equal }) }
+                let compared = Some(Compared { value: *number, is_equal });
+                Applied { compared, ..Applied::default() }
             }
-        }
+        };
+        self.operation_count += 1;
+        self.checksum = self.checksum.wrapping_add(checksum::mix(command, &applied));
+        applied
     }
 
     fn meta(&self) -> Meta {
@@ -84,9 +93,16 @@ impl State {
 
 /// A handle; its clones are the same replica.
 #[derive(Clone, Default)]
-pub struct StateMachine(Arc<Mutex<State>>);
+pub struct StateMachine {
+    state: Arc<Mutex<State>>,
+    file: Option<SnapshotFile>,
+}
 
 impl StateMachine {
+    pub fn recover(state: State, file: SnapshotFile) -> Self {
+        Self { state: Arc::new(Mutex::new(state)), file: Some(file) }
+    }
+
     pub fn progress(&self) -> Progress {
         let state = self.state();
         Progress {
@@ -107,16 +123,20 @@ impl StateMachine {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("nobody panics with the state in hand")
+        self.state.lock().expect("nobody panics with the state in hand")
     }
 }
 
 impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
-    /// Only marks how far the log may be purged. There is no disk from which a node would
-    /// read a snapshot back, and a follower that needs one gets the state as it is by then
-    /// (`get_current_snapshot`): so nothing is copied at a fixed number of entries.
+    /// Without a file this only marks how far the log may be purged: a follower that needs a
+    /// snapshot gets the state as it is by then (`get_current_snapshot`).
     async fn build_snapshot(&mut self) -> Result<Snapshot<TypeConfig>, StorageError> {
-        Ok(Snapshot { meta: self.state().meta(), snapshot: Box::default() })
+        let meta = self.state().meta();
+        if let Some(file) = &self.file {
+            let state = self.state().clone();
+            file.save(state).await.map_err(|error| StorageIOError::write_snapshot(None, &error))?;
+        }
+        Ok(Snapshot { meta, snapshot: Box::default() })
     }
 }
 
@@ -150,6 +170,10 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         _meta: &Meta,
         snapshot: Box<State>,
     ) -> Result<(), StorageError> {
+        if let Some(file) = &self.file {
+            let state = State::clone(&snapshot);
+            file.save(state).await.map_err(|error| StorageIOError::write_snapshot(None, &error))?;
+        }
         *self.state() = *snapshot;
         Ok(())
     }

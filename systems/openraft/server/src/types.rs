@@ -35,6 +35,20 @@ pub enum Command {
     Set { key: Arc<str>, value: Arc<str> },
     Append { payload: Bytes },
     CompareAndSet { key: u64, expected: u64, desired: u64 },
+    Group(Arc<[Command]>),
+}
+
+impl Command {
+    /// Approximate bytes in memory.
+    pub fn size(&self) -> usize {
+        let payload = match self {
+            Self::Set { key, value } => key.len() + value.len(),
+            Self::Append { payload } => payload.len(),
+            Self::CompareAndSet { .. } => 0,
+            Self::Group(commands) => commands.iter().map(Self::size).sum(),
+        };
+        size_of::<Self>() + payload
+    }
 }
 
 /// What applying an entry gave. Its JSON is that of upstream's example: `{"value":"bar"}`.
@@ -45,6 +59,9 @@ pub struct Applied {
     /// How a compare-and-set went.
     #[serde(skip)]
     pub compared: Option<Compared>,
+    /// The result of each command of a group.
+    #[serde(skip)]
+    pub group: Vec<Applied>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]

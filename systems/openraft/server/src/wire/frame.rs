@@ -218,7 +218,7 @@ mod tests {
             Request::Get(key) => assert_eq!(key, vector.number("key")),
             Request::TransferLeader(node) => assert_eq!(node, vector.number("node") as i32),
             Request::Status => assert_eq!(vector.text("kind"), "status"),
-            Request::Write(Command::Set { .. }) => panic!("wire has no set"),
+            Request::Write(Command::Set { .. } | Command::Group(_)) => panic!("not in wire"),
         }
     }
 

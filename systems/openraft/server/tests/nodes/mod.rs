@@ -4,16 +4,23 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
+use tempfile::TempDir;
 
-pub const PROGRAM: &str = env!("CARGO_BIN_EXE_raftperf-openraft-server");
+/// CMake names the release build, so that the tests themselves need no optimisation.
+pub const PROGRAM: &str = match option_env!("RAFTPERF_OPENRAFT_SERVER") {
+    Some(program) => program,
+    None => env!("CARGO_BIN_EXE_raftperf-openraft-server"),
+};
 const PATIENCE: Duration = Duration::from_secs(30);
 
 pub struct Cluster {
     nodes: Vec<Node>,
+    data: TempDir,
 }
 
 struct Node {
@@ -76,13 +83,26 @@ impl Cluster {
         let first = free_ports(nodes);
         let address = |i: u16| format!("127.0.0.1:{}", first + i);
         let all = (0..nodes).map(address).collect::<Vec<_>>().join(",");
+        let data = tempfile::tempdir().unwrap();
         let start = |i: u16| {
             let (node, raft) = (i.to_string(), address(nodes + i));
-            let own = ["--node", &node, "--nodes", &all, "--raft-listen", &raft];
+            let dir = data.path().join(&node).display().to_string();
+            let own = ["--node", &node, "--nodes", &all, "--raft-listen", &raft, "--dir", &dir];
             let command = own.iter().chain(arguments).map(|word| (*word).to_owned()).collect();
             Node::start(command, address(i))
         };
-        Self { nodes: (0..nodes).map(start).collect() }
+        Self { nodes: (0..nodes).map(start).collect(), data }
+    }
+
+    pub fn directory(&self, node: usize) -> PathBuf {
+        self.data.path().join(node.to_string())
+    }
+
+    /// The error message of a node that must refuse to start.
+    pub fn failed_restart(&self, node: usize) -> String {
+        let output = Command::new(PROGRAM).args(&self.nodes[node].command).output().unwrap();
+        assert_eq!(output.status.code(), Some(1));
+        String::from_utf8(output.stderr).unwrap()
     }
 
     pub fn address(&self, node: usize) -> &str {
@@ -98,7 +118,7 @@ impl Cluster {
         self.nodes[node].process.wait().unwrap();
     }
 
-    /// With its command, and with nothing of what it knew.
+    /// With the same command and data directory.
     pub fn restart(&mut self, node: usize) {
         let Node { command, address, .. } = &self.nodes[node];
         self.nodes[node] = Node::start(command.clone(), address.clone());
