@@ -5,7 +5,7 @@ include common.mk
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench test test-deep deps deps-test build results reference lint package plan deploy destroy env node-rtt microbench pictures tidy-all format clean
+.PHONY: help bench test test-all test-root test-stress test-deep deps-package deps deps-test build results reference lint package plan deploy destroy env node-rtt microbench pictures tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -18,27 +18,42 @@ bench: build
 results: build
 	node bench/capacity.mjs $(BUILD)/raftperf $(systems)
 
-## make test         unit, scenario and end-to-end tests; ends with "N passed, N failed, N skipped"
-## make test-deep    the same with sanitizers; fuzzers, a count of instructions, clang-format, linters
-test test-deep:
-	tools/install-packages build test $(if $(findstring deep,$@),deep,$(every_system))
-	cmake -DBUILD=$(BUILD) -DDEEP=$(findstring deep,$@) -P tests/run_suites.cmake; \
-	  status=$$?; cat $(BUILD)/summary.txt; exit $$status
+## make test         unit, scenario and end-to-end tests of the tool and of SYSTEMS
+## make test-all     also every other system, the fleet and the report in a browser
+## make test-root    with sudo, the tests that the last run skipped
+## make test-stress  the end-to-end tests of make test, five times beside a CPU hog
+## make test-deep    sanitizers, fuzzers, instruction counts, clang-format, linters
+suites = node tests/runner/main.mjs --build $(BUILD) --jobs $(JOBS) --systems '$(SYSTEMS)' \
+  --tests $(TESTS) $1; status=$$?; cat $(BUILD)/summary.txt; exit $$status
+test test-stress:
+	@tools/install-packages build test-core $(systems)
+	@$(call suites,$(if $(findstring stress,$@),stress,core))
+test-all:
+	@tools/install-packages build test $(every_system)
+	@$(call suites,all)
+test-root: TESTS := skipped
+test-root:
+	@$(call suites,root)
+test-deep:
+	@tools/install-packages build test-core deep
+	@$(call suites,$(SUITES))
 
 ## make build        build/raftperf, the stub and the servers of SYSTEMS
 build: deps
 	@tools/stage Configuring $(BUILD)/configure.log cmake --preset release -B $(BUILD)
 	@tools/stage "Building raftperf and $(SYSTEMS)" $(BUILD)/build.log \
-	  cmake --build $(BUILD) -j $(JOBS) --target all $(systems:%=system-%)
+	  env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 \
+	  cmake --build $(BUILD) -j $(JOBS) --target all $(systems:%=system-%) -- -k 0
 
 ## make package      build/raftperf_*.deb: the tool with the servers of SYSTEMS, for apt install
-package: build
-	tools/install-packages package
+package: deps-package build
 	cmake --build $(BUILD) --target package
 
 ## make deps         install the Debian packages that SYSTEMS need (sudo only where you are not root)
 deps:
 	@tools/install-packages build $(systems)
+deps-package:
+	@tools/install-packages package
 deps-test:
 	@tools/install-packages build test
 
@@ -61,7 +76,7 @@ destroy:
 	@$(terraform) apply -refresh-only -auto-approve -var-file=$(TOPOLOGY).tfvars $(place) \
 	  -var=look_for_leftovers=true >/dev/null && \
 	  echo "Machines of any fleet that AWS still has there: $$($(terraform) output -raw machines_left)"
-## make env          its machines into .env; node-rtt measures between them (docs/FLEET.md)
+## make env          write the fleet's addresses to .env; node-rtt measures its round trips (docs/FLEET.md)
 env:
 	@fleet=$$($(terraform) output -raw env); case $$fleet in FLEET=*) ;; \
 	  *) echo "Terraform knows of no fleet; make deploy makes one" >&2; exit 1 ;; esac; \
@@ -71,7 +86,7 @@ node-rtt:
 deploy/.terraform:
 	$(terraform) init -input=false
 
-## make microbench   what the load generator costs an operation, as ratios in one run
+## make microbench   the load generator's cost per operation, as ratios in one run
 microbench: build
 	cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench && $(BUILD)/raftperf-microbench
 
@@ -92,7 +107,7 @@ lint: build
 
 ## make tidy-all     clang-tidy on every file
 tidy-all: build
-	cmake -DBUILD=$(BUILD) -P tests/clang_tidy.cmake
+	node tools/lint/lint.mjs --build $(BUILD) $$(git ls-files '*.h' '*.cc' ':!tests' ':!*_test.*' ':!*_bench.cc')
 
 ## make format       clang-format on every file
 format:

@@ -11,9 +11,11 @@ set_by = $(foreach v,$(.VARIABLES),$(if $(filter $1,$(firstword $(origin $v))),$
 BUILD := build
 JOBS := $(shell nproc)
 SYSTEMS := $(or $(SYSTEMS),libraft)
+TESTS := all
+SUITES := build-asan build-tsan asan tsan fuzz instructions lint
 NODE1 :=
 own := $(foreach i,1 2 3 4 5 6 7 8 9,NODE$i%) CLIENT% SSH_% FLEET # of a fleet
-own := $(own) BUILD JOBS SYSTEMS TOPOLOGY RAFTPERF_ENV $(call set_by,file override)
+own := $(own) BUILD JOBS SYSTEMS TESTS SUITES TOPOLOGY RAFTPERF_ENV $(call set_by,file override)
 # tools/dotenv reads .env for Make and for the tool.
 define newline
 
@@ -48,7 +50,7 @@ help:
 run:
 	@$(RAFTPERF) run $(SYSTEM) $(OPTIONS)
 ## start, stop       a cluster on this machine, or on the fleet that .env describes
-## status, logs      what runs and who leads; the last lines of every node
+## status, logs      node states and the leader; the end of each node's log
 ## transfer-leader   move the leader: make transfer-leader LEADER=node1
 start init-cluster status logs transfer-leader stop:
 	@$(RAFTPERF) cluster $@ $(SYSTEM) $(PLACE) $(OPTIONS)
@@ -56,7 +58,7 @@ start init-cluster status logs transfer-leader stop:
 # OVERLOADED (4) and INVALID (1) are results: what follows, such as `stop`, is still done.
 client:
 	@$(RAFTPERF) cluster client $(SYSTEM) $(PLACE) $(OPTIONS) || case $$? in 1|4) ;; *) exit $$?; esac
-## provision, push   on a fleet: install the packages that it needs; bring its programs
+## provision, push   on a fleet: install packages; upload the programs
 provision push:
 	@$(RAFTPERF) fleet $@ $(SYSTEM) $(OPTIONS)
 endif

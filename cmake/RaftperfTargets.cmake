@@ -8,7 +8,7 @@ target_compile_options(raftperf_options INTERFACE
   -Woverloaded-virtual -Wold-style-cast -Wcast-align -Wimplicit-fallthrough -Werror
   -Wno-missing-field-initializers  # designated initialisers name what differs from the default
   -fno-omit-frame-pointer)
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^12\\.")
   # gcc 12 warns about std::string's own memcpy (GCC bugs 105329 and 105651).
   target_compile_options(raftperf_options INTERFACE
     -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds)
@@ -33,6 +33,9 @@ if(RAFTPERF_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   endif()
 endif()
 
+include(Unity)
+find_program(RAFTPERF_MOLD mold)
+
 # Headers that nearly every file reads, compiled once: they were half of a build's time. Sources
 # still include what they use, and the preset fuzz, which has none of this, holds them to it.
 # One kind of position-independent code, so that libraries and programs can share them.
@@ -43,11 +46,17 @@ function(raftperf_headers name option)
   target_link_libraries(${name} PRIVATE raftperf_options)
   target_compile_options(${name} PRIVATE ${option})
   target_precompile_headers(${name} PRIVATE <algorithm> <chrono> <filesystem> <functional> <map>
-    <memory> <optional> <string> <vector> <fmt/format.h> ${ARGN})
+    <memory> <optional> <string> <vector> <fmt/format.h> <atomic> <condition_variable> <deque>
+    <fstream> <mutex> <set> <span> <thread> <variant> ${ARGN})
+  if(name STREQUAL raftperf_fast_headers)
+    target_compile_options(${name} PRIVATE ${raftperf_fast})
+  endif()
 endfunction()
 
-# What is on the path of an operation is optimised. All else compiles in two thirds of the time.
-set(raftperf_light $<$<CONFIG:Release>:-Og>)
+# Sanitizer builds optimise only the path of an operation, which scenarios and fuzzers spend their time in.
+if(RAFTPERF_SANITIZE MATCHES address)
+  set(raftperf_fast -O1)
+endif()
 
 # An argument of the calling function that was not given.
 macro(raftperf_default name)
@@ -63,25 +72,35 @@ macro(raftperf_sources sources tests)
   list(FILTER ${sources} EXCLUDE REGEX "(_test|_fuzz|_plugin|/main)\\.cc$")
 endmacro()
 
-# raftperf_library(name SOURCES ... USES ... [FAST]): a static library raftperf_<name>.
+# raftperf_library(name SOURCES ... USES ... [FAST | FOR_TESTS]): a static library raftperf_<name>.
 # USES lists the only libraries its sources may include from. FAST: it is on the path of an operation.
 function(raftperf_library name)
-  cmake_parse_arguments(ARG "FAST" "" "SOURCES;USES" ${ARGN})
+  cmake_parse_arguments(ARG "FAST;FOR_TESTS" "" "SOURCES;USES" ${ARGN})
   add_library(raftperf_${name} STATIC ${ARG_SOURCES})
   target_link_libraries(raftperf_${name} PUBLIC raftperf_options ${ARG_USES})
   if(ARG_FAST)
     target_precompile_headers(raftperf_${name} REUSE_FROM raftperf_fast_headers)
+    target_compile_options(raftperf_${name} PRIVATE ${raftperf_fast})
+  elseif(ARG_FOR_TESTS)
+    target_link_libraries(raftperf_${name} PUBLIC GTest::gtest)
+    target_compile_options(raftperf_${name} PRIVATE -O0)
+    target_precompile_headers(raftperf_${name} REUSE_FROM raftperf_test_headers)
+    set_target_properties(raftperf_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
   else()
-    target_compile_options(raftperf_${name} PRIVATE ${raftperf_light})
     target_precompile_headers(raftperf_${name} REUSE_FROM raftperf_headers)
+  endif()
+  # Batches affect inlining, and the cost of an operation must not depend on them.
+  if(RAFTPERF_SANITIZE OR NOT ARG_FAST)
+    raftperf_unity(raftperf_${name} ${ARG_SOURCES})
   endif()
 endfunction()
 
 # Test programs are no part of `all`: who wants to measure need not wait for them. Every unit
-# and scenario test; those of them with threads; the end-to-end tests.
+# and scenario test; those of them with threads; the end-to-end tests; those of `make test`.
 add_custom_target(unit-tests)
 add_custom_target(threaded-tests)
 add_custom_target(e2e-tests)
+add_custom_target(core-tests)
 
 # raftperf_test(name SOURCES ... USES ... [LABELS ...] [THREADED]): a GoogleTest program
 # <name>_test, each of its cases a test of its own. Labels: unit (the default), scenario,
@@ -97,12 +116,19 @@ function(raftperf_test name)
   else()
     add_dependencies(unit-tests ${name}_test)
   endif()
+  if(NOT name STREQUAL fleet_e2e)
+    add_dependencies(core-tests ${name}_test)
+  endif()
   if(ARG_THREADED)
     set(ARG_LABELS threaded)  # one label: gtest_discover_tests cannot pass on a list
     add_dependencies(threaded-tests ${name}_test)
   endif()
   add_executable(${name}_test EXCLUDE_FROM_ALL ${ARG_SOURCES})
   target_link_libraries(${name}_test PRIVATE raftperf_options ${ARG_USES} GTest::gtest_main)
+  raftperf_unity(${name}_test ${ARG_SOURCES})
+  if(RAFTPERF_MOLD AND NOT RAFTPERF_SANITIZE AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER 12)
+    target_link_options(${name}_test PRIVATE -fuse-ld=mold)
+  endif()
   # What is tested is optimised; a test itself then costs half as much to compile, and a third
   # with sanitizers.
   target_compile_options(${name}_test PRIVATE -O0)
@@ -110,7 +136,7 @@ function(raftperf_test name)
   set_target_properties(${name}_test PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   gtest_discover_tests(${name}_test
-    TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60
+    TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 300 NO_PRETTY_VALUES
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT 300)
 endfunction()
@@ -132,17 +158,13 @@ function(raftperf_layer name)
   endif()
 endfunction()
 
-set(RAFTPERF_FUZZ OFF CACHE BOOL "Build the fuzzers; needs clang (preset fuzz)")
-if(RAFTPERF_FUZZ)
-  # Coverage of everything that is compiled; who fuzzes links the rest of libFuzzer.
-  target_compile_options(raftperf_options INTERFACE -fsanitize=fuzzer-no-link)
-endif()
+set(RAFTPERF_FUZZ OFF CACHE BOOL "Build the fuzzers; needs clang (presets asan and fuzz)")
 add_custom_target(fuzzers)
 
 # raftperf_fuzz(name SOURCES ... USES ... CORPUS folder [SECONDS 60]): a libFuzzer program
 # fuzz_<name>, which defines LLVMFuzzerTestOneInput, and a test fuzz.<name> that runs it that
 # long. CORPUS is small, committed, and what it starts from; what it finds stays in the build
-# folder, an input that crashes it as fuzz/<name>/crash-*. Nothing outside the preset fuzz.
+# folder, an input that crashes it as fuzz/<name>/crash-*. Needs RAFTPERF_FUZZ.
 function(raftperf_fuzz name)
   if(NOT RAFTPERF_FUZZ)
     return()
@@ -151,6 +173,11 @@ function(raftperf_fuzz name)
   raftperf_default(SECONDS 60)
   add_executable(fuzz_${name} ${ARG_SOURCES})
   target_link_libraries(fuzz_${name} PRIVATE raftperf_options ${ARG_USES} -fsanitize=fuzzer)
+  # Coverage for the parsers only: elsewhere it would slow the tests that share this build.
+  foreach(target fuzz_${name} raftperf_base raftperf_net ${ARG_USES})
+    target_compile_options(${target} PRIVATE
+      -fsanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table)
+  endforeach()
   set(found ${CMAKE_BINARY_DIR}/fuzz/${name})
   file(MAKE_DIRECTORY ${found}/corpus)
   add_test(NAME fuzz.${name} WORKING_DIRECTORY ${found}
@@ -191,8 +218,10 @@ add_custom_target(systems)
 
 # raftperf_system(name TARGETS ...): the target system-<name> builds all that
 # `raftperf run <name>` needs. With NEEDS "what is missing" instead it says so and fails,
-# and the system's tests count as skipped.
+# and the system's tests count as skipped. system-<name>-tests adds its own test programs.
 function(raftperf_system name)
+  add_custom_target(system-${name}-tests)
+  add_dependencies(system-${name}-tests system-${name})
   cmake_parse_arguments(ARG "" "NEEDS" "TARGETS" ${ARGN})
   if(ARG_NEEDS)
     message(STATUS "skipped: ${name} (needs ${ARG_NEEDS})")
@@ -203,5 +232,6 @@ function(raftperf_system name)
   else()
     add_custom_target(system-${name} DEPENDS ${ARG_TARGETS})
     add_dependencies(systems system-${name})
+    add_dependencies(e2e-tests system-${name}-tests)
   endif()
 endfunction()

@@ -1,8 +1,6 @@
 raftperf_sources(sources tests)
 list(FILTER sources EXCLUDE REGEX "/(arguments|toml_reader).cc$")
-add_library(raftperf_base STATIC ${sources})
-target_link_libraries(raftperf_base PUBLIC raftperf_options)
-target_precompile_headers(raftperf_base REUSE_FROM raftperf_fast_headers)
+raftperf_library(base FAST SOURCES ${sources})
 # The only place that includes CLI11.
 raftperf_library(arguments SOURCES arguments.cc USES CLI11::CLI11)
 raftperf_test(base SOURCES ${tests} USES raftperf_base)

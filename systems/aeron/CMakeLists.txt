@@ -27,10 +27,12 @@ function(aeron_test name)
   cmake_parse_arguments(ARG "" "" "SOURCES;USES" ${ARGN})
   add_executable(aeron_${name}_test EXCLUDE_FROM_ALL ${ARG_SOURCES})
   target_link_libraries(aeron_${name}_test PRIVATE ${ARG_USES} GTest::gtest_main)
+  target_compile_options(aeron_${name}_test PRIVATE -O0)
+  target_precompile_headers(aeron_${name}_test REUSE_FROM raftperf_test_headers)
   set_target_properties(aeron_${name}_test PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   raftperf_tool_test(aeron.${name} COMMAND aeron_${name}_test)
-  add_dependencies(e2e-tests aeron_${name}_test)
+  add_dependencies(system-aeron-tests aeron_${name}_test)
 endfunction()
 
 aeron_test(driver
@@ -38,17 +40,6 @@ aeron_test(driver
   USES raftperf_driver_aeron raftperf_conformance raftperf_stub_process)
 target_compile_definitions(aeron_driver_test PRIVATE RAFTPERF_BUILD="${CMAKE_BINARY_DIR}")
 
-set(e2e ${CMAKE_SOURCE_DIR}/tests/e2e)
-aeron_test(cluster
-  SOURCES cluster_test.cc ${e2e}/fixture.cc ${e2e}/port_block.cc ${e2e}/process.cc
-          ${e2e}/results.cc
-  USES raftperf_cluster raftperf_record raftperf_stub_process)
-target_compile_definitions(aeron_cluster_test PRIVATE
-  RAFTPERF_PROGRAM="${CMAKE_BINARY_DIR}/raftperf" RAFTPERF_HAS_LIBRAFT=0)
+aeron_test(cluster SOURCES cluster_test.cc USES raftperf_e2e_fixture)
 
 raftperf_tool_test(aeron.java COMMAND ${maven} test)
-raftperf_tool_test(aeron.build TIMEOUT 900
-  COMMAND ${CMAKE_COMMAND} --build ${CMAKE_BINARY_DIR}
-    --target raftperf system-aeron aeron_driver_test aeron_cluster_test)
-set_tests_properties(aeron.build PROPERTIES FIXTURES_SETUP aeron)
-set_tests_properties(aeron.java aeron.driver aeron.cluster PROPERTIES FIXTURES_REQUIRED aeron)

@@ -13,7 +13,8 @@ endif()
 
 set(built ${CMAKE_BINARY_DIR}/cargo-openraft)
 # One lost download must not end a long build.
-set(cargo ${CMAKE_COMMAND} -E env CARGO_TARGET_DIR=${built} CARGO_NET_RETRY=10 ${RAFTPERF_CARGO})
+set(cargo ${CMAKE_COMMAND} -E env CARGO_TARGET_DIR=${built} CARGO_NET_RETRY=10
+  RAFTPERF_OPENRAFT_SERVER=${CMAKE_BINARY_DIR}/raftperf-openraft-server ${RAFTPERF_CARGO})
 # Always asked: cargo knows best what has changed.
 add_custom_target(raftperf-openraft-server
   COMMAND ${cargo} build --release --locked
@@ -23,5 +24,7 @@ add_custom_target(raftperf-openraft-server
 raftperf_system(openraft TARGETS raftperf-openraft-server)
 raftperf_system(openraft-wire TARGETS raftperf-openraft-server)
 
-raftperf_tool_test(openraft.cargo TIMEOUT 600
-  COMMAND ${cargo} test --release --locked --quiet --manifest-path server/Cargo.toml)
+set(cargo_test ${cargo} test --locked --quiet --manifest-path ${CMAKE_CURRENT_SOURCE_DIR}/server/Cargo.toml)
+add_custom_target(openraft-cargo-tests COMMAND ${cargo_test} --no-run USES_TERMINAL VERBATIM)
+add_dependencies(system-openraft-tests openraft-cargo-tests)
+raftperf_tool_test(openraft.cargo TIMEOUT 600 COMMAND ${cargo_test})

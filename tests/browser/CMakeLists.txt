@@ -12,10 +12,10 @@ elseif(RAFTPERF_SANITIZE)
   return()  # nothing of it is ours to sanitize
 endif()
 
-include(NpmPackage)
 set(playwright ${CMAKE_BINARY_DIR}/_deps/playwright)
-npm_package(${playwright} NAME playwright-core VERSION 1.61.1 FILES *
-  SHA256 3740bba3a3e93b4c7bd7c0f6e3c0e5f8cdce498bef13511e4d534cc99a8ce198)
+add_custom_target(playwright
+  COMMAND ${CMAKE_COMMAND} -DDIR=${playwright} -P ${CMAKE_CURRENT_SOURCE_DIR}/playwright.cmake)
+add_dependencies(e2e-tests playwright)
 raftperf_tool_test(browser
   COMMAND ${CMAKE_COMMAND} -E env RAFTPERF=$<TARGET_FILE:raftperf> CHROMIUM=${CHROMIUM}
     PLAYWRIGHT=${playwright}/package ${NODE} --test report_test.mjs)

@@ -1,10 +1,10 @@
 # What the tests of src/cluster share, with a server and a tool that they start.
-raftperf_library(cluster_fixture SOURCES fixture.cc USES raftperf_cluster GTest::gtest)
+raftperf_library(cluster_fixture FOR_TESTS SOURCES fixture.cc USES raftperf_cluster)
 add_executable(raftperf-fake-server fake_server.cc)
 target_link_libraries(raftperf-fake-server PRIVATE raftperf_wire)
 add_executable(raftperf-cluster-tool tool.cc)
 target_link_libraries(raftperf-cluster-tool PRIVATE raftperf_cluster)
-set_target_properties(raftperf_cluster_fixture raftperf-fake-server raftperf-cluster-tool PROPERTIES
+set_target_properties(raftperf-fake-server raftperf-cluster-tool PROPERTIES
   EXCLUDE_FROM_ALL ON RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 raftperf_test(cluster_e2e

@@ -1,0 +1,38 @@
+# Unity builds. Most of a file's compile time goes to templates that its neighbours instantiate too,
+# so the presets compile sources in batches. tools/unity chooses them.
+option(RAFTPERF_UNITY "Compile sources in batches" OFF)
+
+# raftperf_unity(target source...): these sources of the target may be batched.
+function(raftperf_unity target)
+  set(entry ${target})
+  foreach(source IN LISTS ARGN)
+    cmake_path(ABSOLUTE_PATH source NORMALIZE)
+    string(APPEND entry "|${source}")
+  endforeach()
+  set_property(GLOBAL APPEND PROPERTY raftperf_unity ${entry})
+endfunction()
+
+function(raftperf_assign_batches)
+  get_property(entries GLOBAL PROPERTY raftperf_unity)
+  execute_process(COMMAND node tools/unity/plan.mjs ${entries} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
+    OUTPUT_VARIABLE batches COMMAND_ERROR_IS_FATAL ANY)
+  foreach(batch IN LISTS batches)
+    string(REPLACE "|" ";" batch ${batch})
+    list(POP_FRONT batch target)
+    list(GET batch 0 first)
+    file(RELATIVE_PATH first ${CMAKE_SOURCE_DIR} ${first})
+    string(MAKE_C_IDENTIFIER ${first} group)
+    set_source_files_properties(${batch} TARGET_DIRECTORY ${target} PROPERTIES UNITY_GROUP ${group})
+    # A batch has the order in which its files first appear among the target's sources.
+    get_target_property(sources ${target} SOURCES)
+    set_target_properties(${target} PROPERTIES
+      SOURCES "${batch};${sources}" UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+  endforeach()
+endfunction()
+
+if(RAFTPERF_UNITY)
+  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/tools/unity/compile)
+  # gcc takes every included file for a header, in which an anonymous namespace would be a mistake.
+  target_compile_options(raftperf_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+  cmake_language(DEFER CALL raftperf_assign_batches)
+endif()

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The suites behind the test targets of the Makefile. Writes the totals to BUILD/summary.txt.
+//   node tests/runner/main.mjs [--build DIR] [--jobs N] [--systems A,B] [--tests FILTER] SUITE...
+import fs from "node:fs";
+import { parseArgs } from "node:util";
+import { Worker } from "node:worker_threads";
+
+import { Results } from "./results.mjs";
+import { CORES, FILTERS, Runner } from "./runner.mjs";
+import { isCore } from "./selection.mjs";
+
+/** @typedef {import("./selection.mjs").Test} Test */
+
+const STRESS_ROUNDS = 5;
+const STRING = /** @type {const} */ ({ type: "string" });
+const { values, positionals } = parseArgs({
+  options: { build: STRING, jobs: STRING, systems: STRING, tests: STRING }, allowPositionals: true,
+});
+const { build = "build", jobs = `${CORES}`, tests: filter = "all" } = values;
+const systems = values.systems?.match(/[^, ]+/g) ?? [];
+const known = fs.readdirSync("systems").filter((name) => fs.existsSync(`systems/${name}/system.toml`));
+
+const results = new Results(`${build}/test-results.json`, { keep: filter !== "all" });
+const runner = new Runner(results, filter);
+
+/** @type {(...labels: string[]) => (test: Test) => boolean} */
+const labelled = (...labels) => (test) => test.labels.some((label) => labels.includes(label));
+const inRelease = labelled("unit", "scenario", "threaded", "e2e");
+/** @type {(test: Test) => boolean} */
+const inCore = (test) => inRelease(test) && isCore(test, systems, known);
+const coreTargets = ["all", "core-tests", ...systems.map((system) => `system-${system}-tests`)];
+
+/** @type {Record<string, () => void>} */
+const SUITES = {
+  core() {
+    runner.build("release", build, coreTargets, jobs);
+    runner.test(build, inCore);
+  },
+  all() {
+    runner.build("release", build, ["all", "systems", "unit-tests", "e2e-tests"], jobs);
+    runner.test(build, inRelease);
+  },
+  root() {
+    if (results.having("passed").length === 0) {
+      refuse("no earlier results to take the skipped tests from; run make test-all first");
+    }
+    runner.test(build, inRelease, { sudo: process.getuid?.() !== 0 });
+  },
+  stress() {
+    runner.build("release", build, coreTargets, jobs);
+    new Worker("for (;;);", { eval: true }).unref();
+    for (let round = 1; round <= STRESS_ROUNDS; round++) {
+      runner.test(build, (test) => inCore(test) && labelled("e2e")(test), { prefix: `round ${round}: ` });
+    }
+  },
+  "build-asan": () => runner.build("asan", "build-asan", ["unit-tests", "fuzzers"], jobs),
+  "build-tsan": () => runner.build("tsan", "build-tsan", ["threaded-tests"], jobs),
+  asan: () => runner.test("build-asan", labelled("unit", "scenario", "threaded", "deep"), { prefix: "ASan: ", jobs: CORES + 1 }),
+  tsan: () => runner.test("build-tsan", labelled("threaded"), { prefix: "TSan: ", jobs: CORES + 1 }),
+  fuzz: () => runner.test("build-asan", labelled("fuzz"), { jobs: CORES }),
+  instructions() {
+    runner.build("release", build, ["raftperf-microbench", "raftperf-stub"], jobs);
+    runner.check("instructions per operation", [`${build}/raftperf-microbench`, "instructions"]);
+  },
+  lint() {
+    runner.check("clang-format", ["cmake", "-P", "tests/clang_format.cmake"]);
+    runner.check("linters", ["node", "tools/lint/lint.mjs", "--build", "build-asan"]);
+  },
+};
+
+/** @param {string} message */
+function refuse(message) {
+  console.error(message);
+  process.exit(2);
+}
+
+fs.mkdirSync(build, { recursive: true });
+fs.writeFileSync(`${build}/summary.txt`, "");
+if (!(filter in FILTERS)) {
+  refuse(`TESTS=${filter}: unknown filter; use one of ${Object.keys(FILTERS).join(", ")}`);
+}
+if (positionals.length === 0 || !positionals.every((suite) => suite in SUITES)) {
+  refuse(`SUITES=${positionals.join(" ")}: unknown suite; choose from ${Object.keys(SUITES).join(", ")}`);
+}
+positionals.forEach((suite) => SUITES[suite]());
+process.stdout.write(results.details());
+fs.writeFileSync(`${build}/summary.txt`, results.summary());
+process.exitCode = results.having("failed").length > 0 ? 1 : 0;

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Groups C++ sources that can share a translation unit: none mentions a name that is private to an
+// earlier one, so none can pick up its overloads. The scan relies on clang-format, which starts
+// declarations at namespace scope in the first column.
+import fs from "node:fs";
+
+const BATCH_MAX = 12;
+const LITERAL_OR_COMMENT = /R"(\w*)\([^]*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\.\w*|[^'\\\n])'|\/\/.*|\/\*[^]*?\*\//g;
+const ANONYMOUS_NAMESPACE = /^namespace \{$[^]*?^\} {2}\/\/ namespace$/gm;
+const AFFECTS_LATER_FILES = /^#(define|undef|pragma)|^using namespace (?!\S*literals;)/m;
+
+/**
+ * @typedef {object} Source
+ * @property {string[]} declared Names at namespace scope.
+ * @property {string[]} hidden Those that other files must not see.
+ * @property {Set<string>} mentioned Unqualified identifiers.
+ * @property {string[]} imports Its using-declarations and namespace aliases.
+ * @property {string[]} includes
+ * @property {boolean} mustBeLast
+ */
+
+/** @type {(text: string, pattern: RegExp) => string[]} */
+const captures = (text, pattern) => [...text.matchAll(pattern)].map((match) => match[1]);
+
+/** @type {(code: string) => string[]} */
+function declarations(code) {
+  const names = captures(code, /^((?!namespace|static_assert|[A-Z_]+\()[\w[][^;{]*[;{])/gm).flatMap((head) => {
+    let text = head.replace(/\[\[.*?\]\]/g, "");
+    while (/<[^<>]*>/.test(text)) {
+      text = text.replace(/<[^<>]*>/g, " ");
+    }
+    const name = text.match(/\b(?:struct|class|union|enum) (?!class)([\w:]+)|(operator|[\w:~]+(?=\s*[(={[;]))/);
+    return name ? [name[1] ?? name[2]] : [];
+  });
+  const enumerators = captures(code, /^enum (?!class)[^{;]*\{([^}]*)/gm).flatMap((body) => captures(body, /\b(k\w+)/g));
+  return [...names, ...enumerators].filter((name) => !name.includes("::"));
+}
+
+/** @type {Map<string, Source>} */
+const scanned = new Map();
+
+/** @type {(file: string) => Source} */
+function scan(file) {
+  let source = scanned.get(file);
+  if (!source) {
+    const text = fs.readFileSync(file, "utf8");
+    const code = text.replace(LITERAL_OR_COMMENT, (match) => (match === "// namespace" ? match : " "));
+    const internal = [...(code.match(ANONYMOUS_NAMESPACE) ?? []), ...(code.match(/^(static|const|using)[^;{]*./gm) ?? [])];
+    const hidden = internal.flatMap(declarations).filter((name) => name !== "operator");
+    source = {
+      declared: declarations(code),
+      hidden,
+      mentioned: new Set(captures(code.replace(/^#include.*/gm, ""), /(?<!\.|->|::)\b(\w+)/g)),
+      imports: code.match(/^(using [\w:]+|namespace \w+ = .*);/gm) ?? [],
+      includes: captures(text, /^#include "(.*)"/gm).flatMap((name) => [`src/${name}`, name]).filter(fs.existsSync),
+      mustBeLast: AFFECTS_LATER_FILES.test(code) || internal.flatMap(declarations).includes("operator"),
+    };
+    scanned.set(file, source);
+  }
+  return source;
+}
+
+/** @type {(file: string) => Set<string>} */
+function headersOf(file) {
+  const headers = new Set(scan(file).includes);
+  headers.forEach((header) => scan(header).includes.forEach((next) => headers.add(next)));
+  return headers;
+}
+
+/** @type {(earlier: string, later: string) => boolean} */
+function conflict(earlier, later) {
+  const [first, second] = [scan(earlier), scan(later)];
+  /** @type {(file: string, other: string) => boolean} A header that only `other` reads has a name of `file`. */
+  const redeclared = (file, other) => {
+    const own = headersOf(file);
+    return [...headersOf(other)].some(
+      (header) => !own.has(header) && scan(header).declared.some((name) => scan(file).hidden.includes(name)),
+    );
+  };
+  const imported = captures(first.imports.filter((line) => !second.imports.includes(line)).join(), /(\w+)(?: = .*?)?;/g);
+  return first.mustBeLast || [...first.hidden, ...imported].some((name) => second.mentioned.has(name)) ||
+    redeclared(earlier, later) || redeclared(later, earlier);
+}
+
+/**
+ * Includes are resolved from the current directory, the repository's root.
+ * @param {string[]} files
+ * @returns {string[][]} Each batch must be compiled in its order.
+ */
+export function batches(files) {
+  /** @type {string[][]} */
+  const result = [];
+  /** @type {(batch: string[], file: string) => boolean} */
+  const insert = (batch, file) => {
+    const at = batch.findLastIndex((other) => conflict(file, other)) + 1;
+    const fits = batch.length < BATCH_MAX && batch.slice(0, at).every((other) => !conflict(other, file));
+    if (fits) {
+      batch.splice(at, 0, file);
+    }
+    return fits;
+  };
+  for (const file of files) {
+    if (!result.some((batch) => insert(batch, file))) {
+      result.push([file]);
+    }
+  }
+  return result;
+}
