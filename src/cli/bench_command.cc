@@ -1,53 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <fmt/format.h>
 
-#include <algorithm>
-#include <limits>
-#include <map>
-#include <string>
-#include <vector>
-
-#include "base/units.h"
-#include "cli/search_runner.h"
-#include "config/system_descriptor.h"
-#include "report/report.h"
+#include "base/say.h"
+#include "cli/console.h"
+#include "cli/print_answer.h"
+#include "cli/search_budget.h"
+#include "cli/selftest_command.h"
+#include "experiment/bench.h"
 
 namespace raftperf::cli {
 namespace {
 
 constexpr const char* kWithin = "2m";
-
-/// Measures the rates that may turn out to be common to all systems, while the cluster is warm:
-/// none above `common_per_s`, which it lowers, and for the last system only the highest.
-void measure_references(const SearchPlan& plan, bool is_last, SearchRunner& runner,
-                        double& common_per_s) {
-  auto trials = experiment::reference_trials(runner.rows(), plan.search);
-  std::erase_if(trials, [&](const auto& trial) { return trial.rate_per_s > common_per_s; });
-  if (trials.empty() || runner.status() != kDone) {
-    return;
-  }
-  common_per_s = trials.front().rate_per_s;
-  trials.resize(is_last ? 1 : trials.size());
-  for (const experiment::TrialRequest& trial : trials) {
-    runner.measure(trial);
-  }
-}
-
-/// Systems whose programs are not on this machine, each with what to do about it.
-std::map<std::string, std::string> missing_of(const std::vector<std::string>& systems,
-                                              const Place& place) {
-  std::map<std::string, std::string> missing;
-  for (const std::string& name : systems) {
-    const auto system = cluster::find_system(place.root, name);
-    if (!system) {
-      continue;  // `sim`, or a mistake that the plan names
-    }
-    if (const auto available = cluster::find_executable(*system, place.build); !available.built) {
-      missing[name] = available.remedy;
-    }
-  }
-  return missing;
-}
 
 /// `raftperf bench [SYSTEM...]`: from nothing to the answer: how much load does each system carry
 /// within the target on this machine?
@@ -67,22 +30,23 @@ class BenchCommand final : public Command {
   }
 
   Result<int> execute(const Place& place) override {
-    TRY_ASSIGN(const auto target, read_target(options_));
-    std::map<std::string, std::string> problems;
-    if (!options_.has_value("nodes")) {
-      problems = missing_of(systems_, place);
+    TRY(options_.resolve());
+    TRY_ASSIGN(auto goal, budget_.goal(options_));
+    if (budget_.within == kWithin) {
+      goal.within = experiment::default_bench_time(options_);
+      TRY(options_.set("measure", std::string(options_.text("measure"))));
     }
+    experiment::Problems problems = experiment::remove_missing(systems_, options_, place);
     for (const auto& [system, why] : problems) {
       say(stderr, "raftperf: {} cannot be started: {}\n", system, why);
-      std::erase(systems_, system);
     }
     if (systems_.empty()) {
       return kUsage;
     }
-    TRY_ASSIGN(const auto plans, plan_searches(place));
+    TRY_ASSIGN(const auto plans, experiment::plan_bench(systems_, options_, goal, place));
     const Output output = markdown_ ? Output::kMarkdown : Output::kText;
-    ProgressLine progress(output);
-    TRY(progress.set_up(options_));
+    Console console(place, output, Console::Shows::kLongSteps);
+    TRY(console.set_up(options_));
     TRY_ASSIGN(auto folder, new_folder(options_, "bench"));
     std::FILE* stream = news_of(output);
     say(stream, "checking the load generator\nrecords go to {}\n", folder.path().string());
@@ -91,63 +55,15 @@ class BenchCommand final : public Command {
         tested != kDone) {
       return tested;
     }
-    run::Signals signals;
-    const Interrupts interrupts(signals);
-    int status = problems.empty() ? kDone : kNoCluster;
-    double common_per_s = std::numeric_limits<double>::infinity();
-    for (std::size_t i = 0; i < plans.size() && !signals.stopping(); ++i) {
-      say(stream, "\n[{}/{}] {}\n", i + 1, plans.size(), plans[i].system);
-      std::fflush(stream);
-      SearchRunner runner(plans[i], place, folder, signals, progress, output);
-      runner.search();
-      measure_references(plans[i], i + 1 == plans.size(), runner, common_per_s);
-      if (!runner.problem().empty()) {
-        problems[plans[i].system] = runner.problem();
-        status = status == kInvalid ? kInvalid : runner.status();
-      }
-    }
-    if (signals.stopping() && analysis::violations_in(folder.rows()).empty()) {
-      status = kInterrupted;
-    }
+    const int status = experiment::run_bench(plans, console.start(), folder, problems);
     if (folder.rows().empty()) {
       return status;
     }
-    const int told = print_answer(place, folder, target, output, problems);
+    const int told = print_answer(place, folder, goal.target, output, problems);
     return status == kDone ? told : status;
   }
 
  private:
-  Result<std::vector<SearchPlan>> plan_searches(const Place& place) {
-    if (const std::string durability = common_durability(systems_, place);
-        systems_.size() > 1 && !options_.given("durability") && !options_.has_value("nodes") &&
-        !durability.empty()) {
-      options_.replace("durability", durability);
-    }
-    if (budget_.within == kWithin) {
-      // The default budget makes room for longer trials, a fixed warm-up, and a fleet's transfers.
-      using namespace std::chrono_literals;
-      const load::Duration extra =
-          (options_.text("warmup") == "auto" ? 0s : options_.duration("warmup")) +
-          (options_.text("on") == "fleet" ? 4s : 0s);
-      budget_.within = format_duration(
-          120 * std::max<load::Duration>(options_.duration("measure"), 1s) + 25 * extra);
-      TRY(options_.set("measure", std::string(options_.text("measure"))));
-    }
-    std::vector<SearchPlan> plans;
-    for (const std::string& system : systems_) {
-      Options options = options_;
-      if (system == "sim" && !options.given("profile")) {
-        options.replace("profile", "native");  // Only a cluster has profiles.
-      }
-      if (std::ranges::count(plans, system, &SearchPlan::system) == 0) {
-        TRY_ASSIGN(auto plan, plan_search(system, options, budget_, place));
-        plan.is_bench = true;
-        plans.push_back(std::move(plan));
-      }
-    }
-    return plans;
-  }
-
   std::vector<std::string> systems_{"libraft"};
   SearchBudget budget_{.within = kWithin, .precision_percent = 10};
   Options options_;

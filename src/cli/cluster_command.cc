@@ -11,7 +11,9 @@
 #include "base/json_text.h"
 #include "base/units.h"
 #include "cli/legacy_cluster.h"
-#include "cli/measure.h"
+#include "cli/run_command.h"
+#include "measure/plan_placement.h"
+#include "measure/settings.h"
 
 namespace raftperf::cli {
 namespace {
@@ -183,7 +185,7 @@ class ClusterCommand final : public Command {
     }
     TRY(measure_started(*options_, system_, *started));
     cluster_.reset();  // Its connections end before the run makes its own.
-    return run_once(*options_, system_.name, place_, json_ ? Output::kJson : Output::kText);
+    return run_once(*options_, system_name_, place_, json_ ? Output::kJson : Output::kText);
   }
 
   Result<int> transfer_leader() {
@@ -248,7 +250,7 @@ class ClusterCommand final : public Command {
   Place place_;
   Options* options_ = nullptr;  ///< Of the verb that was typed.
   cluster::SystemDescriptor system_;
-  Settings knobs_;
+  run::Settings knobs_;
   std::chrono::seconds lifetime_{0};
   std::optional<cluster::Cluster> cluster_;
 };

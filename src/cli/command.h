@@ -10,16 +10,16 @@
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "analysis/rates.h"
 #include "base/arguments.h"
-#include "experiment/sweep/progress.h"
-#include "report/terminal.h"
+#include "base/exit_status.h"
+#include "base/result.h"
+#include "base/say.h"
+#include "measure/place.h"
 
 namespace raftperf::run {
 class Signals;
@@ -27,28 +27,7 @@ class Signals;
 
 namespace raftperf::cli {
 
-/// Where this program lives: its build folder and the source tree around it, or one folder with all
-/// of it where it is installed; and where the machines of a fleet are described.
-struct Place {
-  std::filesystem::path executable;
-  std::filesystem::path build;  ///< Holds the servers, the stub and the driver plug-ins.
-  std::filesystem::path root;   ///< Holds systems/; RAFTPERF_ROOT overrides it.
-  /// .env in the source tree, or in the current folder if installed; RAFTPERF_ENV overrides it.
-  std::filesystem::path env{};
-
-  static Place find();
-};
-
-/// Of the tool; `kExitMeanings` says what each one means.
-enum ExitStatus : int {
-  kDone = 0,
-  kInvalid = 1,
-  kUsage = 2,
-  kNoCluster = 3,
-  kOverloaded = 4,
-  kSlow = 5,
-  kInterrupted = 130,
-};
+using run::Place;
 
 struct ExitMeaning {
   ExitStatus status;
@@ -75,14 +54,6 @@ enum class Output { kText, kJson, kMarkdown };
 
 /// Where everything else goes: what is not for a person stands alone on standard output.
 inline std::FILE* news_of(Output output) { return output == Output::kText ? stdout : stderr; }
-
-/// As fmt::print, which throws where the disk is full or the reader has gone: that must
-/// not end a run. The stream keeps its error, and `main` makes no success of it.
-template <typename... Args>
-void say(std::FILE* stream, fmt::format_string<Args...> format, Args&&... args) {
-  const std::string text = fmt::format(format, std::forward<Args>(args)...);
-  (void)std::fwrite(text.data(), 1, text.size(), stream);
-}
 
 /// Says why a command ends here; the exit status for that. After an interruption it is
 /// kInterrupted, whatever came of it.
@@ -130,19 +101,7 @@ class Command {
   Arguments arguments_;
 };
 
-/// Runs the selftest; kDone or kInvalid. A summary is silent where every check passes.
-int run_selftest(const Place& place, Output output, report::Detail detail = report::Detail::kFull);
-
-/// Ends a command that has measured several rates: prints how much load each system of the folder
-/// carries, writes the page on it there, and says what to type next. `problems` has the systems
-/// that could not be measured, and why. The exit status.
-/// REQUIRES: no JSON.
-int print_answer(const Place& place, const sweep::SweepFolder& folder,
-                 const analysis::Target& target, Output output,
-                 const std::map<std::string, std::string>& problems);
-
-// Those that read results are in results_commands.cc, `systems` and `selftest` in
-// machine_commands.cc, and `chaos` is a sweep. Each of the others is in the file of its name.
+// Each is in the file of its name.
 std::unique_ptr<Command> make_analyze_command(const Arguments& root);
 std::unique_ptr<Command> make_bench_command(const Arguments& root);
 std::unique_ptr<Command> make_chaos_command(const Arguments& root);

@@ -16,8 +16,8 @@
 #include "cli/manual.h"
 #include "cli/options.h"
 #include "cli/variables.h"
+#include "cluster/host_main.h"
 #include "engine/distributed/clients.h"
-#include "host/host.h"
 #include "net/socket.h"
 
 namespace raftperf::cli {

@@ -11,11 +11,14 @@
 #include <iterator>
 
 #include "config/system_descriptor.h"
+#include "measure/settings.h"
 
 namespace raftperf::cli {
 namespace {
 
 using record::all_options;
+using run::parse_settings;
+using run::Settings;
 
 /// Options of `raftperf run` from flags and a file.
 struct Resolved {
@@ -92,8 +95,13 @@ TEST(OptionSources, ACommandOffersAPartOfTheTable) {
             std::string::npos);
   ASSERT_FALSE(arguments.parse({"--threads", "5", "--warmup", "10s"}));
   ASSERT_TRUE(options.resolve().ok());
-  EXPECT_EQ(options.words([](const OptionSpec&) { return true; }),
-            (std::vector<std::string>{"--threads", "5", "--warmup", "10s", "--measure", "10s"}));
+  std::vector<std::string> selected;
+  for (const auto& option : options.select([](const OptionSpec&) { return true; }).records()) {
+    if (option.source == "flag") {
+      selected.push_back(option.name + "=" + option.value);
+    }
+  }
+  EXPECT_EQ(selected, (std::vector<std::string>{"threads=5", "warmup=10s", "measure=10s"}));
   EXPECT_NE(options.resolve(config("rate = 5\n")).error().find("rate: unknown option"),
             std::string::npos);
 }
@@ -229,8 +237,8 @@ TEST(OptionValues, WhatWasTypedDoesNotReachTheTerminal) {
 
 TEST(Settings, ValuesAreKeptAsTyped) {
   const Settings settings{{"label", "-XX:+UseZGC"}, {"password_file", "c++/p;w"}};
-  EXPECT_EQ(to_text(settings), "label=-XX:+UseZGC,password_file=c++/p;w");
-  EXPECT_EQ(*parse_settings(to_text(settings)), settings);
+  EXPECT_EQ(run::to_text(settings), "label=-XX:+UseZGC,password_file=c++/p;w");
+  EXPECT_EQ(*parse_settings(run::to_text(settings)), settings);
 }
 
 TEST(Settings, AnErrorDoesNotQuotePartOfASecret) {

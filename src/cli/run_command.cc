@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "cli/run_command.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,8 +12,9 @@
 
 #include "analysis/findings.h"
 #include "base/json_text.h"
-#include "cli/live_numbers.h"
-#include "cli/measure.h"
+#include "cli/progress_line.h"
+#include "measure/make_plan.h"
+#include "measure/measurer.h"
 #include "report/numbers.h"
 
 namespace raftperf::cli {
@@ -123,13 +126,13 @@ class RunCommand final : public Command {
 Result<int> run_once(Options& options, const std::string& system, const Place& place, Output output,
                      report::Detail detail) {
   TRY_ASSIGN(const auto target, target_of(options));
-  TRY_ASSIGN(const auto session, plan_session(options, system, place));
+  TRY_ASSIGN(const auto session, make_plan(options, system, place));
   ProgressLine progress(output);
   TRY(progress.set_up(options));
   run::Signals signals;
   const Interrupts interrupts(signals);
   const run::SessionResult result =
-      Measurer(place, signals).measure(session, progress.callbacks(session));
+      run::make_measurer(place, signals)->measure(session, progress.callbacks(session));
   progress.close();
   if (result.error) {
     say(stderr, "raftperf: {}\n", result.error->message);

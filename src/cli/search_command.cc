@@ -6,13 +6,16 @@
 
 #include "base/enum_name.h"
 #include "base/json_text.h"
-#include "cli/search_runner.h"
+#include "cli/console.h"
+#include "cli/search_budget.h"
+#include "experiment/search_runner.h"
 #include "report/numbers.h"
 #include "report/report.h"
 
 namespace raftperf::cli {
 namespace {
 
+using experiment::SearchRunner;
 using record::Json;
 
 int status_of(const SearchRunner& runner, const analysis::Capacity& capacity) {
@@ -92,7 +95,9 @@ class SearchCommand final : public Command {
 
   Result<int> execute(const Place& place) override {
     TRY(options_.resolve());
-    TRY_ASSIGN(SearchPlan plan, plan_search(system_, options_, budget_, place));
+    TRY_ASSIGN(const auto goal, budget_.goal(options_));
+    TRY_ASSIGN(auto plan, experiment::plan_search(system_, options_, goal, place));
+    system_ = plan.system;
     analysis::Target& target = plan.search.target;
     if (bound_ != 0) {
       // Written so that a NaN is refused.
@@ -102,17 +107,15 @@ class SearchCommand final : public Command {
       target.p99_over_p50_max = bound_;
     }
     const Output output = json_ ? Output::kJson : Output::kText;
-    ProgressLine line(output);
-    TRY(line.set_up(options_));
+    Console console(place, output, Console::Shows::kLongSteps);
+    TRY(console.set_up(options_));
     TRY_ASSIGN(auto folder, new_folder(options_, system_ + "-search"));
     const std::string out = folder.path();
     std::FILE* stream = news_of(output);
     say(stream, "{}: the highest rate with {}, within {}\nresults go to {}\n", system_,
         report::target_text(target), sweep::rough_text(plan.within), out);
     std::fflush(stream);
-    run::Signals signals;
-    const Interrupts interrupts(signals);
-    SearchRunner runner(plan, place, folder, signals, line, output);
+    SearchRunner runner(plan, console.start(), folder);
     runner.search();
     const analysis::Capacity capacity = analysis::capacity_of(runner.rows(), target);
     analysis::Answer answer = analysis::answer(runner.rows(), target);

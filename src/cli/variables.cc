@@ -10,26 +10,18 @@
 #include "base/nearest.h"
 #include "cli/command.h"
 #include "config/options.h"
+#include "measure/option_values.h"
 
 namespace raftperf::cli {
 namespace {
 
-constexpr std::string_view kPrefix = "RAFTPERF_";
+using run::upper_case_name;
+
+constexpr std::string_view kPrefix = run::kVariablePrefix;
 /// Shorter names are one keystroke from ordinary words: DATE and RATE, MODEL and MODE.
 constexpr std::size_t kDistinctiveLength = 6;
 
-std::string upper_case_name(std::string_view option) {
-  std::string name = record::option_key(option);
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  return name;
-}
-
 }  // namespace
-
-std::string environment_variable(std::string_view option) {
-  return std::string(kPrefix) + upper_case_name(option);
-}
 
 void warn_of_unknown_variables() {
   std::vector<std::string> known{"ENV", "ROOT", "STATE_DIR", "PROGRAM", "KEEPERS", "RUN_TOKEN"};

@@ -11,9 +11,6 @@
 
 namespace raftperf::cli {
 
-/// RAFTPERF_MAX_INFLIGHT for "max-inflight".
-std::string environment_variable(std::string_view option);
-
 /// Prints a warning for each RAFTPERF_* variable that nothing reads.
 void warn_of_unknown_variables();
 

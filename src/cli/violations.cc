@@ -14,6 +14,10 @@ std::size_t count_violations(const std::vector<analysis::SweepRow>& rows) {
   return static_cast<std::size_t>(std::ranges::count_if(rows, &analysis::SweepRow::is_violation));
 }
 
+int status_of(const std::vector<analysis::SweepRow>& rows) {
+  return count_violations(rows) > 0 ? kInvalid : kDone;
+}
+
 std::vector<std::string> violation_lines(const std::vector<analysis::SweepRow>& rows) {
   std::vector<std::string> lines;
   for (const analysis::SweepRow& row : rows) {

@@ -10,6 +10,9 @@ namespace raftperf::cli {
 
 std::size_t count_violations(const std::vector<analysis::SweepRow>& rows);
 
+/// kInvalid if any run violated safety, else kDone.
+int status_of(const std::vector<analysis::SweepRow>& rows);
+
 /// One line per run with a safety violation, as plain text; none if there is none.
 std::vector<std::string> violation_lines(const std::vector<analysis::SweepRow>& rows);
 

@@ -4,13 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
 #include <thread>
 
 #include "engine/run.h"
 #include "engine/simulation.h"
+#include "experiment/stopped_client.h"
 #include "stub/logs.h"
 #include "stub/stub_process.h"
 
@@ -219,8 +219,6 @@ class StoppedClient final : public drivers::Driver {
   load::TimePoint next_stop_;
 };
 
-enum class Client : std::uint8_t { kRuns, kIsStopped };
-
 /// One run against a stub that was started with `arguments`.
 Result<StubRun> run_against(const std::filesystem::path& program,
                             const std::vector<std::string>& arguments, load::Duration measure,
@@ -308,37 +306,15 @@ Result<void> delayed(const std::filesystem::path& program, std::vector<Check>& c
 /// Who dated answers when they are read would have a p99 of 14 ms, and a p95 of 10 ms.
 Result<void> stopped(const std::filesystem::path& program, std::vector<Check>& checks) {
   constexpr const load::Quantile& kP95 = load::kQuantiles[2];
-  const auto alike = [](const std::array<double, 2>& ms) {
-    return std::abs(ms[1] - ms[0]) <= 0.5 * ms[0];
+  const auto measure = [&](Client client) -> Result<std::optional<ServiceTail>> {
+    TRY_ASSIGN(const auto run,
+               run_against(program, {"--delay", "5ms"}, 1s, load::LoadMode::kOpen, client));
+    const load::Histograms& histograms = run.result.summary.histograms;
+    const ServiceTail tail{.p95_ms = micros(histograms.service.at(kP95)) / 1e3,
+                           .p99_ms = micros(histograms.service.at(load::kP99)) / 1e3};
+    return histograms.read_delay.empty() ? std::nullopt : std::optional(tail);
   };
-  Check result;
-  // The lowest of some attempts: another program may have the core meanwhile, and a wrong date is
-  // wrong every time.
-  std::array<double, 2> p99_ms{1e9, 1e9};
-  std::array<double, 2> p95_ms = p99_ms;
-  for (int attempt = 0; attempt < 6 && result.outcome != Check::Outcome::kPassed; ++attempt) {
-    for (const Client client : {Client::kRuns, Client::kIsStopped}) {
-      TRY_ASSIGN(const auto run,
-                 run_against(program, {"--delay", "5ms"}, 1s, load::LoadMode::kOpen, client));
-      const load::Histograms& histograms = run.result.summary.histograms;
-      if (histograms.read_delay.empty()) {
-        checks.push_back(note("client that is stopped: service p99", "as without the stops",
-                              "unknown: this kernel does not say when answers came"));
-        return {};
-      }
-      for (const auto& [quantile, ms] : {std::pair(&load::kP99, &p99_ms), {&kP95, &p95_ms}}) {
-        double& lowest = (*ms)[client == Client::kRuns ? 0 : 1];
-        lowest = std::min(lowest, micros(histograms.service.at(*quantile)) / 1e3);
-      }
-    }
-    result = check("client stopped for 10 ms ten times a second: service p99",
-                   fmt::format("{:.2f} ms, as without the stops, within 50 %", p99_ms[0]),
-                   fmt::format("{:.2f} ms", p99_ms[1]), alike(p99_ms));
-  }
-  if (result.outcome == Check::Outcome::kFailed && alike(p95_ms)) {
-    result.measured += ": this machine is too busy to tell, but p95 is right";
-    result.outcome = Check::Outcome::kNoted;
-  }
+  TRY_ASSIGN(const Check result, check_stopped_client(measure));
   checks.push_back(result);
   return {};
 }

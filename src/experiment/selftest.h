@@ -19,6 +19,7 @@ struct Check {
   std::string expected;
   std::string measured;
   Outcome outcome = Outcome::kFailed;
+  int attempts = 1;  ///< Measurements that it took to decide.
 };
 
 /// The load generator on simulated time against closed-form answers. Some seconds of computation.

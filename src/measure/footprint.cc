@@ -12,7 +12,7 @@ constexpr std::uint32_t kWarmupClients = 100;  // At most, in `warm_up` before a
 
 }  // namespace
 
-Footprint::Footprint(const SessionOptions& options, RunPlan& plan, Signals& user,
+Footprint::Footprint(const Plan& options, RunPlan& plan, Signals& user,
                      const SessionCallbacks& callbacks)
     : options_(options),
       plan_(plan),
@@ -24,9 +24,9 @@ std::string Footprint::status_protocol() const {
   return options_.status_protocol + (has_prefix() ? "\nprefix=" + prefix_ : "");
 }
 
-Result<void> Footprint::prepare(const cluster::Monitor& monitor) {
+Result<void> Footprint::prepare(const cluster::Monitor* monitor) {
   const auto nodes = cluster::status_endpoints(plan_.driver.nodes, options_.status_port_offset);
-  if (!options_.start_nodes) {
+  if (!options_.starts_nodes && monitor != nullptr) {
     GrowthEstimate growth = estimate_growth(plan_, prefix_.size());
     if (options_.auto_warmup) {
       growth.in_flight = std::max(growth.in_flight,
@@ -35,7 +35,7 @@ Result<void> Footprint::prepare(const cluster::Monitor& monitor) {
     if (!options_.is_external) {
       growth.planned = 0;  // Our own clusters compact their history while they run.
     }
-    TRY_ASSIGN(guard_, QuotaGuard::start(options_.status_protocol, nodes, growth, monitor, user_));
+    TRY_ASSIGN(guard_, QuotaGuard::start(options_.status_protocol, nodes, growth, *monitor, user_));
   }
   if (has_prefix()) {
     TRY_ASSIGN(auto probes, cluster::make_probes(status_protocol(), nodes));
@@ -57,7 +57,7 @@ std::optional<load::Finding> Footprint::quota_reached() const {
 }
 
 void Footprint::clean_up(record::RunRecord& record) {
-  if (options_.start_nodes && !options_.reuses_nodes) {
+  if (options_.starts_nodes && !options_.reuses_nodes) {
     return;
   }
   auto& events = record.cluster.events;

@@ -17,8 +17,7 @@ namespace raftperf::run {
 class Footprint {
  public:
   /// Assigns the key prefix to `plan`. All arguments must outlive this object.
-  Footprint(const SessionOptions& options, RunPlan& plan, Signals& user,
-            const SessionCallbacks& callbacks);
+  Footprint(const Plan& options, RunPlan& plan, Signals& user, const SessionCallbacks& callbacks);
 
   /// Whether the nodes' write counts cover this session's keys only.
   [[nodiscard]] bool has_prefix() const noexcept { return !prefix_.empty(); }
@@ -27,7 +26,7 @@ class Footprint {
 
   /// Before the first write, once the plan has its nodes. An Error refuses the run. `monitor` must
   /// live until `clean_up`.
-  Result<void> prepare(const cluster::Monitor& monitor);
+  Result<void> prepare(const cluster::Monitor* monitor);
 
   /// Every load on the cluster must obey these.
   Signals& signals() noexcept { return guard_ ? guard_->signals() : user_; }
@@ -42,7 +41,7 @@ class Footprint {
   /// Returns what stays in the cluster; empty if nothing does.
   std::string remove_keys(const record::VerificationRecord& writes);
 
-  const SessionOptions& options_;
+  const Plan& options_;
   const RunPlan& plan_;
   Signals& user_;
   const SessionCallbacks& callbacks_;

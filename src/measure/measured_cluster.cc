@@ -37,8 +37,8 @@ bool waits_in_vain(const std::vector<NodeView>& nodes) {
 
 class Search {
  public:
-  Search(const SessionOptions& options, const std::vector<net::Endpoint>& nodes,
-         cluster::EventLog& events, const Signals& signals, const cluster::Notice& notice)
+  Search(const Plan& options, const std::vector<net::Endpoint>& nodes, cluster::EventLog& events,
+         const Signals& signals, const cluster::Notice& notice)
       : options_(options),
         nodes_(nodes),
         status_nodes_(cluster::status_endpoints(nodes, options.status_port_offset)),
@@ -68,11 +68,11 @@ class Search {
         found_.monitor->current_leader().leader != *options_.leader_wanted) {
       move_leader(*options_.leader_wanted);
     }
-    if (!options_.start_nodes) {
+    if (!options_.starts_nodes) {
       count_nodes_down();
     }
     found_.leader = found_.monitor->current_leader();
-    if (!options_.start_nodes) {
+    if (!options_.starts_nodes) {
       found_.members = members_known_to(std::max(0, found_.leader.leader));
     }
     return std::move(found_);
@@ -172,7 +172,7 @@ class Search {
     }
   }
 
-  const SessionOptions& options_;
+  const Plan& options_;
   const std::vector<net::Endpoint>& nodes_;
   const std::vector<net::Endpoint> status_nodes_;
   cluster::EventLog& events_;
@@ -184,8 +184,7 @@ class Search {
 
 }  // namespace
 
-Result<FoundCluster> find_cluster(const SessionOptions& options,
-                                  const std::vector<net::Endpoint>& nodes,
+Result<FoundCluster> find_cluster(const Plan& options, const std::vector<net::Endpoint>& nodes,
                                   cluster::EventLog& events, const Signals& signals,
                                   const cluster::Notice& notice, const Admission& admit) {
   return Search(options, nodes, events, signals, notice).run(admit);

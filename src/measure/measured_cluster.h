@@ -24,7 +24,7 @@
 
 namespace raftperf::run {
 
-struct SessionOptions;
+struct Plan;
 
 /// A cluster that runs, as it is found just before a run.
 struct FoundCluster {
@@ -41,8 +41,7 @@ using Admission = std::function<Result<void>(const std::shared_ptr<cluster::Moni
 /// which nodes are missing. Nodes that do not tell their state only have to accept connections.
 /// Blocks for seconds; `signals` shorten it. What a person should know goes to `notice`. The
 /// error says why each node is not known to lead. `events` must outlive the result.
-Result<FoundCluster> find_cluster(const SessionOptions& options,
-                                  const std::vector<net::Endpoint>& nodes,
+Result<FoundCluster> find_cluster(const Plan& options, const std::vector<net::Endpoint>& nodes,
                                   cluster::EventLog& events, const Signals& signals,
                                   const cluster::Notice& notice, const Admission& admit);
 

@@ -47,9 +47,8 @@ bool is_writable(const std::filesystem::path& file) {
 
 }  // namespace
 
-Result<SessionOutputs> SessionOutputs::create(const SessionOptions& options,
-                                              cluster::Notice notice) {
-  auto folder = record::ResultsFolder::create(options.out, options.system, name_of(options.plan),
+Result<SessionOutputs> SessionOutputs::create(const Plan& options, cluster::Notice notice) {
+  auto folder = record::ResultsFolder::create(options.out, options.system, name_of(options.load),
                                               std::chrono::system_clock::now());
   if (!folder) {
     return Error{"--out: " + folder.error()};
@@ -69,13 +68,13 @@ Result<SessionOutputs> SessionOutputs::create(const SessionOptions& options,
 void SessionOutputs::discard() noexcept { folder_.discard(); }
 
 SessionOutputs::SessionOutputs(record::ResultsFolder folder, record::Timeline timeline,
-                               const SessionOptions& options, cluster::Notice notice)
+                               const Plan& options, cluster::Notice notice)
     : folder_(std::move(folder)),
       timeline_(std::move(timeline)),
       hdr_out_(options.hdr_out),
       notice_(std::move(notice)),
-      closed_loop_(options.plan.mode == load::LoadMode::kClosed),
-      measure_(options.plan.schedule.measure) {}
+      closed_loop_(options.load.mode == load::LoadMode::kClosed),
+      measure_(options.load.schedule.measure) {}
 
 void SessionOutputs::on_second(const SecondReport& second) {
   const load::Interval& interval = second.interval;

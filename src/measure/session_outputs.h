@@ -20,7 +20,9 @@ namespace raftperf::run {
 class SessionOutputs {
  public:
   /// A place that cannot be written is an error that names the option.
-  static Result<SessionOutputs> create(const SessionOptions& options, cluster::Notice notice);
+  static Result<SessionOutputs> create(const Plan& options, cluster::Notice notice);
+
+  [[nodiscard]] std::filesystem::path folder() const { return folder_.path(); }
 
   // On the observer's thread.
   void on_window_start() { window_start_utc_ = std::chrono::system_clock::now(); }
@@ -38,8 +40,8 @@ class SessionOutputs {
   void discard() noexcept;
 
  private:
-  SessionOutputs(record::ResultsFolder folder, record::Timeline timeline,
-                 const SessionOptions& options, cluster::Notice notice);
+  SessionOutputs(record::ResultsFolder folder, record::Timeline timeline, const Plan& options,
+                 cluster::Notice notice);
   void log_histograms(const load::Interval& interval);
   void note(const Result<void>& written);
   void say_trouble(std::string trouble);

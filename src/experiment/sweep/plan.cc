@@ -40,6 +40,9 @@ class PlanReader {
 
   Result<Plan> read(const toml::table& table) {
     Plan plan;
+    if (const toml::node* systems = table.get("systems")) {
+      TRY(read_systems(*systems));  // First: tables are named after them.
+    }
     for (const auto& [key, node] : table) {
       TRY(read_key(key.str(), node, plan));
     }
@@ -47,7 +50,9 @@ class PlanReader {
       return Error{fmt::format("{}: systems: is missing; {}", file_, kSystemsExample)};
     }
     for (const std::string& system : *systems_) {
-      plan.systems.push_back({.system = system, .settings = settings_of(system)});
+      plan.systems.push_back({.system = system,
+                              .settings = settings_of(system),
+                              .description = descriptions_[system]});
     }
     return plan;
   }
@@ -57,7 +62,7 @@ class PlanReader {
 
   Result<void> read_key(std::string_view key, const toml::node& node, Plan& plan) {
     if (key == "systems") {
-      return read_systems(node);
+      return {};
     }
     if (key == "repeats") {
       const auto repeats = node.value_exact<std::int64_t>();
@@ -89,9 +94,17 @@ class PlanReader {
       return mistake(node, "systems", fmt::format("a list of names; {}", kSystemsExample));
     }
     for (const toml::node& each : *names) {
-      const auto name = each.value_exact<std::string>();
+      auto name = each.value_exact<std::string>();
       if (!name) {
         return mistake(each, "systems", fmt::format("names in quotes; {}", kSystemsExample));
+      }
+      if (is_path(*name) && vocabulary_.describe) {
+        const auto described = vocabulary_.describe(*name);
+        if (!described) {
+          return mistake(each, "systems", described.error());
+        }
+        name = described->system;
+        descriptions_[*name] = described->description;
       }
       if (!is_system(*name)) {
         return mistake(each, "systems",
@@ -107,7 +120,8 @@ class PlanReader {
   }
 
   [[nodiscard]] bool is_system(std::string_view name) const {
-    return std::ranges::find(vocabulary_.systems, name) != vocabulary_.systems.end();
+    return descriptions_.contains(name) ||
+           std::ranges::find(vocabulary_.systems, name) != vocabulary_.systems.end();
   }
 
   /// The systems that are known, and which of them may be meant.
@@ -228,11 +242,16 @@ class PlanReader {
   const std::string& file_;
   const Vocabulary& vocabulary_;
   std::optional<std::vector<std::string>> systems_;
+  std::map<std::string, std::string, std::less<>> descriptions_;
   Settings common_;
   std::map<std::string, Settings, std::less<>> own_;
 };
 
 }  // namespace
+
+bool is_path(std::string_view system) {
+  return system.ends_with(".toml") || system.find('/') != std::string_view::npos;
+}
 
 Result<Plan> parse_plan(std::string_view text, const std::string& file,
                         const Vocabulary& vocabulary) {

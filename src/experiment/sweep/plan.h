@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,12 @@ struct Setting {
 struct SystemPlan {
   std::string system;
   std::vector<Setting> settings;  ///< In the order of the table of options; each option once.
+  std::string description{};      ///< The path of its description; empty for a shipped system.
+
+  /// What `find_system` takes.
+  [[nodiscard]] const std::string& argument() const {
+    return description.empty() ? system : description;
+  }
 };
 
 /// A plan as written: which systems, with which options, how often.
@@ -34,11 +41,22 @@ struct Plan {
   Order order = Order::kShuffled;
 };
 
+/// A system that is named by the path of its description.
+struct Described {
+  std::string system;
+  std::string description;
+};
+
 /// What the reader of a plan has to know about the rest of the tool.
 struct Vocabulary {
   std::vector<std::string> systems;
   std::vector<std::string> built;  ///< What "built" means: what can be started here, no floor.
+  /// Resolves an entry of `systems` that is a path. None: paths are not allowed.
+  std::function<Result<Described>(const std::string&)> describe{};
 };
+
+/// Whether this names a description by its path instead of a shipped system.
+bool is_path(std::string_view system);
 
 /// Reads a plan (sweep/README.md has the format). Every value is checked as the flag of the
 /// same name would be. The error is one line: file, line, key, what is allowed, an example.

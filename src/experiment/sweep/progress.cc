@@ -4,10 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "config/options.h"
 #include "record/sweep_row.h"
-#include "report/numbers.h"
 
 namespace raftperf::sweep {
 namespace {
@@ -95,63 +95,6 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
     }
   }
   return progress;
-}
-
-void Timetable::finished(const std::string& system, Duration planned, Duration took) {
-  OnTop& on_top = on_top_[system];
-  on_top.sum += std::max(took - planned, Duration{0});
-  ++on_top.points;
-}
-
-Timetable::Duration Timetable::expected(const std::string& system, Duration planned) const {
-  const auto found = on_top_.find(system);
-  return planned + (found == on_top_.end() ? kOnTop : found->second.sum / found->second.points);
-}
-
-std::string rough_text(Timetable::Duration duration) {
-  using std::chrono::duration_cast;
-  const auto seconds = duration_cast<std::chrono::seconds>(duration).count();
-  if (seconds < 100) {
-    return fmt::format("{} s", seconds);
-  }
-  const auto minutes = (seconds + 30) / 60;
-  return minutes < 100 ? fmt::format("{} min", minutes)
-                       : fmt::format("{} h {:02} min", minutes / 60, minutes % 60);
-}
-
-namespace {
-
-std::optional<std::int64_t> p50_of(const Point& point,
-                                   const std::vector<analysis::SweepRow>& rows) {
-  const auto row = std::ranges::find_if(
-      rows, [&](const analysis::SweepRow& each) { return each.folder == point.name(); });
-  return row == rows.end() || row->p50_ns == 0 ? std::nullopt : row->p50_ns;
-}
-
-}  // namespace
-
-double Drift::change() const noexcept {
-  return static_cast<double>(p50_last_ns - p50_first_ns) / static_cast<double>(p50_first_ns);
-}
-
-std::optional<Drift> find_drift(const std::vector<Point>& points,
-                                const std::vector<analysis::SweepRow>& rows) {
-  if (points.size() < 2 || points.front().conditions != points.back().conditions) {
-    return std::nullopt;
-  }
-  const auto first = p50_of(points.front(), rows);
-  const auto last = p50_of(points.back(), rows);
-  if (!first || !last) {
-    return std::nullopt;
-  }
-  return Drift{
-      .conditions = points.front().conditions, .p50_first_ns = *first, .p50_last_ns = *last};
-}
-
-std::string to_text(const Drift& drift) {
-  return fmt::format("drift: {} had a p50 of {} us at first and of {} us at last ({:+.1f} %)",
-                     drift.conditions, report::micros_text(drift.p50_first_ns),
-                     report::micros_text(drift.p50_last_ns), drift.change() * 100);
 }
 
 }  // namespace raftperf::sweep

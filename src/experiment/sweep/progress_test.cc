@@ -10,6 +10,8 @@
 #include <iterator>
 #include <map>
 
+#include "experiment/sweep/drift.h"
+#include "experiment/sweep/timetable.h"
 #include "experiment/sweep/words_for_test.h"
 #include "record/sweep_row.h"
 

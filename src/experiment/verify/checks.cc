@@ -198,13 +198,12 @@ Result<std::vector<Check>> check_stall(const std::string& system, const Publishe
                                        const Runner& run) {
   const std::string fault = fmt::format(
       "stop-leader@{}+{}", format_duration(kStalledSecond * 1s + 200ms), format_duration(kStop));
-  const std::vector<std::string> common{"--warmup", "1s", "--measure", "5s", "--fault", fault};
-  Step open{.name = "stall-open", .words = {"--mode", "open", "--rate", std::to_string(kRate)}};
-  Step closed{.name = "stall-closed",
-              .words = {"--mode", "closed", "--threads", std::to_string(kChains)}};
-  for (Step* step : {&open, &closed}) {
-    step->words.insert(step->words.end(), common.begin(), common.end());
-  }
+  const Step open{
+      .name = "stall-open",
+      .request = {
+          .rate_per_s = static_cast<double>(kRate), .warmup = 1s, .measure = 5s, .fault = fault}};
+  const Step closed{.name = "stall-closed",
+                    .request = {.clients = kChains, .warmup = 1s, .measure = 5s, .fault = fault}};
   TRY_ASSIGN(const auto in_open_loop, run(open));
   TRY_ASSIGN(const auto in_closed_loop, run(closed));
   std::vector<Check> checks = judge_open_stall(system, published, in_open_loop);
@@ -220,10 +219,9 @@ constexpr std::uint64_t kChainsOfMaximum = 100;
 constexpr double kApartMax = 0.15;
 constexpr double kLittleOffMax = 0.1;
 
-Step closed_step(std::uint64_t chains, const std::string& warmup, const std::string& measure) {
+Step closed_step(std::uint64_t chains, load::Duration warmup, load::Duration measure) {
   return {.name = fmt::format("closed-{}", chains),
-          .words = {"--mode", "closed", "--threads", std::to_string(chains), "--warmup", warmup,
-                    "--measure", measure}};
+          .request = {.clients = chains, .warmup = warmup, .measure = measure}};
 }
 
 /// The largest number of chains up to 28 that carries less than half of `maximum`, by
@@ -232,7 +230,7 @@ Result<std::uint64_t> chains_below_half(double maximum, const Runner& run) {
   std::uint64_t below = 0;
   std::uint64_t above = kChainsMax + 1;
   for (std::uint64_t chains = kChainsMax; above - below > 1; chains = (below + above) / 2) {
-    Step step = closed_step(chains, "500ms", "1s");
+    Step step = closed_step(chains, 500ms, 1s);
     step.name = "search-" + step.name;
     TRY_ASSIGN(const auto measured, run(step));
     (measured.record.window.achieved_per_s < maximum / 2 ? below : above) = chains;
@@ -318,18 +316,16 @@ std::vector<Check> judge_floor(const Measured& maximum, const Measured& closed) 
 
 Result<ModesChecked> check_modes(const std::string& system, const Published& published,
                                  const Runner& run) {
-  TRY_ASSIGN(const auto maximum, run(closed_step(kChainsOfMaximum, "1s", "2s")));
+  TRY_ASSIGN(const auto maximum, run(closed_step(kChainsOfMaximum, 1s, 2s)));
   TRY_ASSIGN(const auto chains, chains_below_half(maximum.record.window.achieved_per_s, run));
   // Where one chain alone is above half, it is the lightest load that there is.
-  TRY_ASSIGN(const auto closed, run(closed_step(std::max<std::uint64_t>(1, chains), "1s", "5s")));
+  TRY_ASSIGN(const auto closed, run(closed_step(std::max<std::uint64_t>(1, chains), 1s, 5s)));
   if (closed.record.window.achieved_per_s <= 0) {
     return Error{system + " answered nothing in a closed loop"};
   }
-  const std::string rate = fmt::format("{:.3f}", closed.record.window.achieved_per_s);
-  TRY_ASSIGN(
-      const auto open,
-      run({.name = "open-at-the-same-rate",
-           .words = {"--mode", "open", "--rate", rate, "--warmup", "1s", "--measure", "5s"}}));
+  const double rate = std::round(closed.record.window.achieved_per_s * 1000) / 1000;
+  TRY_ASSIGN(const auto open, run({.name = "open-at-the-same-rate",
+                                   .request = {.rate_per_s = rate, .warmup = 1s, .measure = 5s}}));
   ModesChecked checked{.checks = {judge_agreement(system, published, closed, open),
                                   judge_little(closed), judge_little(open)},
                        .open = open};

@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "engine/run.h"
+#include "measure/load_request.h"
 #include "record/run_record.h"
 
 namespace raftperf::verify {
@@ -55,8 +56,8 @@ class Published {
 
 /// A run that a check needs.
 struct Step {
-  std::string name;                ///< Of its folder.
-  std::vector<std::string> words;  ///< Options of `raftperf run`.
+  std::string name;  ///< Of its folder.
+  run::LoadRequest request;
 };
 
 /// One second of a run's window.

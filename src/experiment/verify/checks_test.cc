@@ -17,15 +17,7 @@ constexpr auto kPassed = Check::Outcome::kPassed;
 constexpr auto kFailed = Check::Outcome::kFailed;
 constexpr auto kUndecided = Check::Outcome::kUndecided;
 
-/// The value behind a flag of a step; "" if it has none.
-std::string option(const Step& step, const std::string& flag) {
-  for (std::size_t i = 0; i + 1 < step.words.size(); ++i) {
-    if (step.words[i] == flag) {
-      return step.words[i + 1];
-    }
-  }
-  return "";
-}
+std::string mode_of(const Step& step) { return step.request.rate_per_s ? "open" : "closed"; }
 
 Measured good_run(const std::string& mode) {
   Measured measured{.core_of_its_own = true};
@@ -92,7 +84,7 @@ TEST(Published, NothingWhereNothingIs) {
 
 /// What an honest load generator reports of a leader that is stopped for half a second in second 2.
 Measured honest(const Step& step) {
-  const std::string mode = option(step, "--mode");
+  const std::string mode = mode_of(step);
   Measured measured = good_run(mode);
   measured.record.load.status = LoadStatus::kFaulted;
   measured.record.response.max = 511'000'000;
@@ -188,17 +180,17 @@ struct System {
     if (steps != nullptr) {
       steps->push_back(step);
     }
-    Measured measured = good_run(option(step, "--mode"));
+    Measured measured = good_run(mode_of(step));
     measured.core_of_its_own = core_of_its_own;
     record::RunRecord& record = measured.record;
     record.floor = {.service_p50_ns = 20'000, .rate_max_per_s = 400'000};
     if (record.mode == "closed") {
-      const double chains = std::stod(option(step, "--threads"));
+      const double chains = static_cast<double>(step.request.clients.value());
       record.window.achieved_per_s = std::min(capacity, 1000 * chains);
       record.service.quantiles[0] = 1'000'000;
       record.response = record.service;
     } else {
-      record.window.achieved_per_s = std::stod(option(step, "--rate"));
+      record.window.achieved_per_s = step.request.rate_per_s.value();
       record.response.quantiles[0] = std::llround(open_over_closed * 1'000'000);
       record.service.quantiles[0] = *record.response.quantiles[0] - lag_p50_ns;
       record.lag.quantiles[0] = lag_p50_ns;
@@ -221,21 +213,21 @@ TEST(Modes, FindsTheLargestNumberOfChainsBelowHalf) {
   std::vector<Step> steps;
   ASSERT_TRUE(modes(System{.capacity = 50'000, .steps = &steps}));
   ASSERT_GE(steps.size(), 2U);
-  EXPECT_EQ(option(steps[steps.size() - 2], "--threads"), "24") << "25 carry half of 50,000/s";
-  EXPECT_EQ(option(steps.back(), "--rate"), "24000.000");
+  EXPECT_EQ(steps[steps.size() - 2].request.clients, 24U) << "25 carry half of 50,000/s";
+  EXPECT_EQ(steps.back().request.rate_per_s, 24000.0);
 }
 
 TEST(Modes, TwentyEightChainsAreEnoughWhereTheyCarryLittle) {
   std::vector<Step> steps;
   ASSERT_TRUE(modes(System{.capacity = 90'000, .steps = &steps}));
   EXPECT_EQ(steps.size(), 4U);
-  EXPECT_EQ(option(steps[2], "--threads"), "28");
+  EXPECT_EQ(steps[2].request.clients, 28U);
 }
 
 TEST(Modes, OneChainIsTheLightestLoad) {
   std::vector<Step> steps;
   ASSERT_TRUE(modes(System{.capacity = 1'000, .steps = &steps}));
-  EXPECT_EQ(option(steps[steps.size() - 2], "--threads"), "1");
+  EXPECT_EQ(steps[steps.size() - 2].request.clients, 1U);
 }
 
 TEST(Modes, AgreementPasses) {

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
+#include "base/escape.h"
+#include "base/json_text.h"
+#include "base/say.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/violations.h"
+#include "report/report.h"
+#include "report/scorecard.h"
+#include "report/terminal.h"
+
+namespace raftperf::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// `raftperf analyze PATH...`: comfort zone, knee and cost of load, from records or a CSV.
+class AnalyzeCommand final : public Command {
+ public:
+  explicit AnalyzeCommand(const Arguments& root)
+      : Command(root, "analyze", "Find comfort zone and knee in a sweep's table or in records") {
+    arguments()
+        .add_option("paths", paths_, "a CSV, a run's folder, or a folder of runs")
+        .type_name("PATH")
+        .required();
+    arguments()
+        .add_option("--bound", p99_over_p50_max_, "highest allowed ratio p99 / p50")
+        .type_name("RATIO")
+        .capture_default_str();
+    target_.add_to(arguments());
+    arguments().add_flag("--json", json_, "print JSON");
+    arguments().add_flag("--markdown", markdown_, "print the answer for a pull request");
+  }
+
+  Result<int> execute(const Place& /*place*/) override {
+    // Written so that a NaN is refused.
+    if (!(p99_over_p50_max_ >= 1 && p99_over_p50_max_ <= 1000)) {
+      return Error{fmt::format("--bound {}: from 1 to 1000; example: 3", p99_over_p50_max_)};
+    }
+    TRY_ASSIGN(const auto target, read_target(target_));
+    TRY_ASSIGN(const auto inputs, report::read_inputs(paths_));
+    const report::Subject subject(inputs, target, p99_over_p50_max_);
+    const analysis::Findings& findings = subject.findings;
+    const analysis::Scorecard card = analysis::scorecard(inputs.rows);
+    if (json_) {
+      say(stdout, "{}\n",
+          json_text(record::Json{{"answer", to_json(subject.answer)},
+                                 {"series", to_json(findings)},
+                                 {"scorecard", analysis::to_json(card)},
+                                 {"safety_violations", violation_lines(inputs.rows)}}));
+    } else if (markdown_) {
+      if (card.empty() || !subject.answer.systems.empty()) {
+        say(stdout, "{}", report::answer_markdown(subject.answer));
+      }
+      if (!card.empty()) {
+        say(stdout, "\n{}", report::scorecard_markdown(card));
+      }
+      for (const std::string& note : findings.notes) {
+        say(stdout, "\n{}\n", markdown_text(note));
+      }
+      for (const std::string& left_out : inputs.left_out) {
+        say(stdout, "\nLeft out: {}\n", markdown_text(left_out));
+      }
+    } else {
+      say(stdout, "{}", text_page(make_analysis(subject), report::Detail::kFull));
+    }
+    for (const std::string& left_out : inputs.left_out) {
+      say(stderr, "raftperf: left out: {}\n", left_out);
+    }
+    // Otherwise they stand below the comfort zones.
+    if (json_ || findings.series.empty()) {
+      for (const std::string& note : findings.notes) {
+        say(stderr, "raftperf: {}\n", printable_text(note));
+      }
+    }
+    if (count_violations(inputs.rows) > 0) {
+      return kInvalid;
+    }
+    if (findings.series.empty() && card.empty()) {
+      return Error{
+          "no open-loop run in it that can be analysed; example: raftperf analyze "
+          "sweep/published/sweep.csv"};
+    }
+    return kDone;
+  }
+
+ private:
+  std::vector<fs::path> paths_;
+  Options target_{is_target};
+  double p99_over_p50_max_ = analysis::kP99OverP50Max;
+  bool json_ = false;
+  bool markdown_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_analyze_command(const Arguments& root) {
+  return std::make_unique<AnalyzeCommand>(root);
+}
+
+}  // namespace raftperf::cli

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+#include "cli/sweep_front_end.h"
+#include "experiment/chaos.h"
+
+namespace raftperf::cli {
+namespace {
+
+/// `raftperf chaos SYSTEM...`: a sweep over faults that ends with a scorecard.
+class ChaosCommand final : public Command {
+ public:
+  explicit ChaosCommand(const Arguments& root)
+      : Command(root, "chaos", "Inject faults under load; report outage, recovery and safety") {
+    front_.add_to(arguments());
+    arguments().add_option("system", systems_, "system names or description files").required();
+    arguments().add_examples(
+        {"raftperf chaos libraft etcd           # at most 5 minutes each",
+         "raftperf chaos libraft --dry-run      # which faults, and for how long?",
+         "raftperf chaos etcd --fault isolate-leader@2s+4s"});
+  }
+
+  Result<int> execute(const Place& place) override {
+    TRY(read_target(front_.options()));
+    TRY_ASSIGN(const auto plan, experiment::plan_chaos(systems_, front_.options(), place));
+    return front_.execute(plan, "faults", place);
+  }
+
+ private:
+  SweepFrontEnd front_;
+  std::vector<std::string> systems_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_chaos_command(const Arguments& root) {
+  return std::make_unique<ChaosCommand>(root);
+}
+
+}  // namespace raftperf::cli

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <nlohmann/json.hpp>
+
+#include "analysis/comparison.h"
+#include "base/escape.h"
+#include "base/json_text.h"
+#include "base/nearest.h"
+#include "base/say.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/violations.h"
+#include "report/report.h"
+#include "report/terminal.h"
+
+namespace raftperf::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kExample = "--between set=pipeline=1 set=pipeline=4";
+
+Result<analysis::Side> read_side(const fs::path& path, const std::string& only) {
+  TRY_ASSIGN(auto inputs, report::read_inputs({path}));
+  for (const std::string& left_out : inputs.left_out) {
+    say(stderr, "raftperf: left out: {}\n", left_out);
+  }
+  return analysis::Side{.rows = std::move(inputs.rows), .only = only};
+}
+
+/// Refuses words that choose nothing, or not two values of one thing.
+Result<void> check_between(const std::vector<std::string>& between, const analysis::Side& a,
+                           const analysis::Side& b) {
+  const auto key = [](const std::string& word) { return word.substr(0, word.find('=')); };
+  if (key(between[0]) != key(between[1]) || between[0] == between[1] ||
+      between[0].find('=') == std::string::npos) {
+    return Error{fmt::format("--between {} {}: two values of one option; example: {}",
+                             in_quotes(between[0]), in_quotes(between[1]), kExample)};
+  }
+  for (const auto* side : {&a, &b}) {
+    if (analysis::chosen_of(*side).empty()) {
+      return Error{fmt::format("--between {}: no run was asked for that{}", in_quotes(side->only),
+                               did_you_mean(side->only, analysis::choices_in(side->rows)))};
+    }
+  }
+  return {};
+}
+
+/// How much load each side carries, as systems named A and B. A side with several series has none
+/// of its own answer.
+analysis::Answer answer_of(const analysis::Side& a, const analysis::Side& b,
+                           const analysis::Target& target) {
+  analysis::Answer both{.target = target};
+  for (const auto& [name, side] : {std::pair{"A", &a}, std::pair{"B", &b}}) {
+    analysis::Answer own = analysis::answer(analysis::chosen_of(*side), target);
+    if (own.systems.size() != 1) {
+      return {.target = target};
+    }
+    own.systems.front().label = name;
+    both.systems.push_back(std::move(own.systems.front()));
+  }
+  return both;
+}
+
+/// `raftperf compare A B`: did the change from A to B help, and could one have seen it?
+class CompareCommand final : public Command {
+ public:
+  explicit CompareCommand(const Arguments& root)
+      : Command(root, "compare", "Did a change help? Runs under A against runs under B") {
+    arguments()
+        .add_option("paths", paths_, "A and B, each a CSV, a run's folder, or a folder of runs")
+        .type_name("PATH")
+        .required();
+    arguments()
+        .add_option("--between", between_, "options that choose the runs of A and those of B")
+        .type_name("KEY=VALUE")
+        .expected(2);
+    target_.add_to(arguments());
+    arguments().add_flag("--json", json_, "print JSON");
+    arguments().add_flag("--markdown", markdown_, "print the comparison for a pull request");
+  }
+
+  Result<int> execute(const Place& /*place*/) override {
+    if (paths_.size() > 2) {
+      return Error{fmt::format("{}: two places are compared, A and B, and this is a third",
+                               paths_[2].string())};
+    }
+    const bool choose = !between_.empty();
+    TRY_ASSIGN(const auto a, read_side(paths_.front(), choose ? between_.front() : ""));
+    if (paths_.size() == 1 && !choose) {
+      const auto choices = analysis::choices_in(a.rows);
+      return Error{fmt::format(
+          "{}: {}", paths_.front().string(),
+          choices.empty()
+              ? "all its runs were asked for the same; name a second place to compare them with"
+              : fmt::format("one place needs --between, with two of: {}",
+                            fmt::join(choices, " ")))};
+    }
+    TRY_ASSIGN(const auto b, read_side(paths_.back(), choose ? between_.back() : ""));
+    if (choose) {
+      TRY(check_between(between_, a, b));
+    }
+    TRY_ASSIGN(const auto target, read_target(target_));
+    std::vector<std::string> violations;
+    for (const auto& [name, side] : {std::pair{"A", &a}, std::pair{"B", &b}}) {
+      for (const std::string& line : violation_lines(analysis::chosen_of(*side))) {
+        violations.push_back(fmt::format("{} (side {})", line, name));
+        say(json_ ? stderr : stdout, "{}\n\n",
+            markdown_ ? markdown_text(violations.back()) : violations.back());
+      }
+    }
+    const int status = violations.empty() ? kDone : kInvalid;
+    const auto compared = analysis::compare(a, b);
+    if (!compared && !violations.empty()) {
+      return refused(compared.error(), kInvalid);
+    }
+    TRY(compared);
+    const auto& comparison = *compared;
+    if (json_) {
+      record::Json json = analysis::to_json(comparison);
+      json["safety_violations"] = violations;
+      say(stdout, "{}\n", json_text(json));
+      return status;
+    }
+    const analysis::Answer answer = answer_of(a, b, target);
+    const std::string text =
+        fmt::format("A         {}{}\nB         {}{}\n{}", paths_.front().string(),
+                    choose ? " " + between_.front() : "", paths_.back().string(),
+                    choose ? " " + between_.back() : "", report::comparison_text(comparison));
+    if (markdown_) {
+      say(stdout, "{}\n{}", answer.systems.empty() ? "" : report::answer_markdown(answer),
+          markdown_code_block(text));
+    } else {
+      say(stdout, "{}{}", answer.systems.empty() ? "" : report::answer_sentence(answer) + "\n\n",
+          text);
+    }
+    return status;
+  }
+
+ private:
+  std::vector<fs::path> paths_;
+  std::vector<std::string> between_;
+  Options target_{is_target};
+  bool json_ = false;
+  bool markdown_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_compare_command(const Arguments& root) {
+  return std::make_unique<CompareCommand>(root);
+}
+
+}  // namespace raftperf::cli

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "cli/progress_line.h"
+#include "experiment/context.h"
+
+namespace raftperf::cli {
+
+/// Connects an experiment to the terminal: prints its progress and passes interruptions on.
+class Console final : public experiment::Listener {
+ public:
+  /// What is printed during a run, beside the live line on a terminal.
+  enum class Shows : std::uint8_t { kProblems, kLongSteps, kEverySecond };
+
+  /// `place` is borrowed.
+  Console(const Place& place, Output output, Shows shows);
+
+  /// See ProgressLine::set_up.
+  Result<void> set_up(const Options& options) { return progress_.set_up(options); }
+  /// The context for real measurements. From now on Ctrl-C ends the experiment, not the process.
+  const experiment::Context& start();
+
+  void notice(const std::string& text) override { progress_.notice(text); }
+  run::SessionCallbacks run_started(const run::Plan& plan) override;
+  void run_ended() override { progress_.close(); }
+  void system_started(const std::string& system, std::size_t position, std::size_t count) override;
+  void warmed_up(const record::AutoWarmupRecord& warmup) override;
+  void trial_ended(std::span<const analysis::SweepRow> rows, const analysis::Target& target,
+                   load::Duration left) override;
+  void point_started(const std::string& name, std::size_t position, std::size_t count,
+                     load::Duration left) override;
+  void point_ended(const record::RunRecord& record) override;
+
+ private:
+  std::FILE* stream_;
+  Shows shows_;
+  ProgressLine progress_;
+  run::Signals signals_;
+  std::optional<Interrupts> interrupts_;
+  std::unique_ptr<run::Measurer> measurer_;
+  experiment::Context context_;
+};
+
+}  // namespace raftperf::cli

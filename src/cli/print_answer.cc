@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/print_answer.h"
+
+#include <cerrno>
+#include <nlohmann/json.hpp>
+
+#include "base/escape.h"
+#include "base/files.h"
+#include "base/json_text.h"
+#include "base/say.h"
+#include "base/superseded.h"
+#include "base/text_input.h"
+#include "cli/report_page.h"
+#include "cli/violations.h"
+#include "host/texts.h"
+#include "report/report.h"
+
+namespace raftperf::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// So that every report on a sweep names the systems that it could not measure.
+Result<void> note_unmeasured(const fs::path& folder,
+                             const std::map<std::string, std::string>& problems) {
+  const fs::path file = folder / report::kUnmeasuredFile;
+  const std::string text = json_text(nlohmann::json(problems)) + "\n";
+  if (const auto before = read_text_file(file); before && *before == text) {
+    return {};
+  }
+  TRY(supersede(file));
+  return problems.empty() ? Result<void>() : write_file(file, text);
+}
+
+}  // namespace
+
+int print_answer(const Place& place, const sweep::SweepFolder& folder,
+                 const analysis::Target& target, Output output,
+                 const std::map<std::string, std::string>& problems) {
+  analysis::Answer answer = analysis::answer(folder.rows(), target);
+  for (const auto& [system, why] : problems) {
+    answer.add_unmeasured(system, why);
+  }
+  if (!answer.systems.empty()) {
+    say(stdout, "\n{}",
+        output == Output::kText ? report::answer_text(answer) : report::answer_markdown(answer));
+  } else if (output == Output::kMarkdown) {
+    for (const std::string& line : violation_lines(folder.rows())) {
+      say(stdout, "{}\n\n", markdown_text(line));
+    }
+  }
+  const fs::path page = folder.path() / "report.html";
+  if (const auto noted = note_unmeasured(folder.path(), problems); !noted) {
+    return refused(noted.error(), kInvalid);
+  }
+  if (const auto kept = holds_other_file(page) ? supersede(page) : Result<void>(); !kept) {
+    return refused(kept.error(), kInvalid);
+  }
+  if (const auto written = write_report(place, {folder.path()}, page, target); !written) {
+    return refused(written.error(), kInvalid);
+  }
+  std::FILE* stream = news_of(output);
+  say(stream, "\ncharts      {}\n", page.string());
+  if (const std::string next =
+          report::next_command(answer, cluster::shell_word(folder.path().string()));
+      !next.empty()) {
+    // As this command was typed: that works from here.
+    say(stream, "next        {} {}\n", cluster::shell_word(program_invocation_name), next);
+  }
+  return status_of(folder.rows());
+}
+
+}  // namespace raftperf::cli

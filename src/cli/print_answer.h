@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "analysis/rates.h"
+#include "cli/command.h"
+#include "experiment/sweep/folder.h"
+
+namespace raftperf::cli {
+
+/// Ends a command that has measured several rates: prints how much load each system of the folder
+/// carries, writes the page on it there, and says what to type next. `problems` has the systems
+/// that could not be measured, and why. The exit status.
+/// REQUIRES: no JSON.
+int print_answer(const Place& place, const sweep::SweepFolder& folder,
+                 const analysis::Target& target, Output output,
+                 const std::map<std::string, std::string>& problems);
+
+}  // namespace raftperf::cli

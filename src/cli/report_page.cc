@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/report_page.h"
+
+#include <fmt/format.h>
+
+#include <fstream>
+
+#include "base/files.h"
+#include "base/text_input.h"
+#include "base/units.h"
+#include "cli/violations.h"
+#include "host/texts.h"
+#include "report/report.h"
+
+namespace raftperf::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The command line that makes the same page.
+std::string command_of(const std::vector<fs::path>& paths, const fs::path& output,
+                       const analysis::Target& target) {
+  std::vector<std::string> words{"raftperf", "report"};
+  for (const fs::path& path : paths) {
+    words.push_back(path.string());
+  }
+  for (const auto& [name, limit] : analysis::kTargetPercentiles) {
+    if (target.*limit) {
+      words.insert(words.end(), {fmt::format("--{}", name),
+                                 format_duration(std::chrono::nanoseconds{*(target.*limit)})});
+    }
+  }
+  words.insert(words.end(), {"-o", output.string()});
+  return cluster::command_line(words);
+}
+
+}  // namespace
+
+fs::path page_folder(const Place& place) { return place.build / "report-page"; }
+
+bool holds_other_file(const fs::path& path) {
+  std::error_code ignored;
+  const bool is_descriptor =
+      path.parent_path() == "/dev" || fs::equivalent(path.parent_path(), "/dev/fd", ignored);
+  if (is_descriptor || !fs::is_regular_file(path, ignored) || fs::is_empty(path, ignored)) {
+    return false;
+  }
+  std::string head(kMebibyte, '\0');
+  std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head));
+  // Every release starts its page with this embedded font.
+  return !head.starts_with("<!doctype html>") ||
+         head.find("<style>\n@font-face{font-family:\"Source Sans 3\"") == std::string::npos;
+}
+
+Result<WrittenReport> write_report(const Place& place, const std::vector<fs::path>& paths,
+                                   const fs::path& output, const analysis::Target& target) {
+  TRY_ASSIGN(const auto inputs, report::read_inputs(paths));
+  report::Document document = report::make_report(inputs, target);
+  document.command = command_of(paths, output, target);
+  TRY_ASSIGN(const auto page, report::html_page(document, page_folder(place)));
+  TRY(write_file(output, page));
+  return WrittenReport{.text = report::text_page(document), .status = status_of(inputs.rows)};
+}
+
+}  // namespace raftperf::cli

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "analysis/rates.h"
+#include "cli/command.h"
+
+namespace raftperf::cli {
+
+/// Holds the scripts and fonts that a page embeds.
+std::filesystem::path page_folder(const Place& place);
+
+/// Whether writing a page there would destroy anything but an earlier report.
+bool holds_other_file(const std::filesystem::path& path);
+
+struct WrittenReport {
+  std::string text;
+  int status = kDone;
+};
+
+/// Writes the page on everything under `paths` and returns what the terminal shows of it.
+Result<WrittenReport> write_report(const Place& place,
+                                   const std::vector<std::filesystem::path>& paths,
+                                   const std::filesystem::path& output,
+                                   const analysis::Target& target);
+
+}  // namespace raftperf::cli

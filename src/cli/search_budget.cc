@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/search_budget.h"
+
+#include <fmt/format.h>
+
+#include "base/prefixed.h"
+#include "base/units.h"
+
+namespace raftperf::cli {
+
+void SearchBudget::add_to(const Arguments& arguments, Options& options) {
+  arguments.add_option("--precision", precision_percent, "width of the range at which to stop")
+      .type_name("PERCENT")
+      .capture_default_str();
+  arguments.add_option("--within", within, "time per system; scales the default --measure")
+      .type_name("TIME")
+      .capture_default_str();
+  options.replace("warmup", "auto");
+  options.replace("measure", format_duration(parse_duration(within).value() /
+                                             experiment::kShortTrialsPerBudget));
+  options.add_to(arguments);
+}
+
+Result<experiment::SearchGoal> SearchBudget::goal(const Options& options) const {
+  // Written so that a NaN is refused.
+  if (!(precision_percent >= 1 && precision_percent <= 50)) {
+    return Error{
+        fmt::format("--precision {}: from 1 to 50 per cent; example: 5", precision_percent)};
+  }
+  experiment::SearchGoal read{.precision = precision_percent / 100};
+  TRY_ASSIGN(read.within, prefixed("--within ", parse_duration(within)));
+  TRY_ASSIGN(read.target, target_of(options));
+  return read;
+}
+
+Result<sweep::SweepFolder> new_folder(const Options& options, const std::string& what) {
+  TRY_ASSIGN(auto folder, prefixed("--out ", sweep::SweepFolder::open(out_of(options, what))));
+  if (!folder.rows().empty()) {
+    return Error{
+        fmt::format("--out {}: holds runs already; name a new folder", folder.path().string())};
+  }
+  return folder;
+}
+
+}  // namespace raftperf::cli

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/sweep_front_end.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/escape.h"
+#include "base/json_text.h"
+#include "base/prefixed.h"
+#include "base/say.h"
+#include "base/superseded.h"
+#include "base/table.h"
+#include "cli/console.h"
+#include "cli/print_answer.h"
+#include "cli/violations.h"
+#include "experiment/sweep/drift.h"
+#include "experiment/sweep_runner.h"
+#include "record/results_folder.h"
+#include "report/scorecard.h"
+#include "report/terminal.h"
+
+namespace raftperf::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+using experiment::Omission;
+using experiment::SweepOutcome;
+using experiment::SweepRun;
+using Json = nlohmann::ordered_json;
+using Seconds = std::chrono::duration<double>;
+
+/// What of the plan the folder already holds.
+Result<sweep::Progress> progress_in(const fs::path& folder, const std::vector<SweepRun>& runs,
+                                    const std::vector<analysis::SweepRow>& rows) {
+  std::vector<sweep::PlannedPoint> points;
+  points.reserve(runs.size());
+  for (const SweepRun& run : runs) {
+    points.push_back(run.planned);
+  }
+  const auto read = [&](const std::string& name) {
+    auto found = record::read_record(folder / name / "run.json");
+    if (!found) {
+      say(stderr, "raftperf: warning: {}\n", found.error());
+    }
+    return found;
+  };
+  auto progress = sweep::find_progress(points, rows, read);
+  if (!progress) {
+    return Error{fmt::format("{}: {}; for a new sweep name another folder: --out results/mine",
+                             folder.string(), progress.error())};
+  }
+  return progress;
+}
+
+std::vector<sweep::Point> points_of(const std::vector<SweepRun>& runs) {
+  std::vector<sweep::Point> points;
+  points.reserve(runs.size());
+  for (const SweepRun& run : runs) {
+    points.push_back(run.planned.point);
+  }
+  return points;
+}
+
+bool is_repeated(const analysis::SweepRow& row) {
+  return row.rig == RigStatus::kInvalid && !row.is_violation();
+}
+
+void announce_repeats(std::FILE* stream, const fs::path& folder, const std::vector<SweepRun>& runs,
+                      const sweep::Progress& progress) {
+  for (const std::size_t i : progress.to_do) {
+    if (std::error_code ignored; fs::exists(folder / runs[i].planned.point.name(), ignored)) {
+      say(stream, "earlier attempts at repeated points are kept in {}\n",
+          (folder / kSupersededFolder).string());
+      return;
+    }
+  }
+}
+
+void print_end(std::FILE* stream, const SweepOutcome& outcome, std::size_t to_do,
+               const fs::path& folder, const std::optional<sweep::Drift>& drift) {
+  if (drift) {
+    say(stream, "\n{}", to_text(*drift));
+  }
+  if (to_do == 0) {
+    say(stream, "\n");
+    return;
+  }
+  const std::size_t valid = outcome.measured - outcome.invalid;
+  say(stream, "\n{} of {} points measured", valid, to_do);
+  if (outcome.invalid > 0) {
+    say(stream, ", {} more measured, but INVALID", outcome.invalid);
+  }
+  if (outcome.failed > 0) {
+    say(stream, ", {} without a cluster", outcome.failed);
+  }
+  say(stream, "; the table is {}\n", (folder / "sweep.csv").string());
+}
+
+Json omissions_json(const std::vector<Omission>& left_out) {
+  Json list = Json::array();
+  for (const Omission& each : left_out) {
+    list.push_back({{"system", each.system}, {"what", each.what}, {"reason", each.reason}});
+  }
+  return list;
+}
+
+void print_omissions(std::FILE* stream, const std::vector<Omission>& left_out) {
+  for (const Omission& each : left_out) {
+    const bool is_named = each.reason.find(each.what) != std::string::npos;
+    const std::string line = fmt::format("left out for {}: {}{}", each.system,
+                                         is_named ? "" : each.what + ": ", each.reason);
+    say(stream, "{}\n", report::wrapped(line, 2));
+  }
+}
+
+void print_scorecard(const std::vector<analysis::SweepRow>& rows,
+                     const std::vector<Omission>& left_out, Output output) {
+  const analysis::Scorecard card = analysis::scorecard(rows);
+  if (card.empty()) {
+    return;
+  }
+  for (const Omission& each : left_out) {
+    const std::string line = fmt::format("left out    {}: {}", each.system, each.what);
+    say(stdout, "{}\n", output == Output::kText ? line : "- " + markdown_text(line));
+  }
+  say(stdout, "\n{}",
+      output == Output::kText ? report::scorecard_text(card) : report::scorecard_markdown(card));
+}
+
+void print_json(const SweepOutcome& outcome, std::size_t to_do, const fs::path& folder,
+                const std::optional<sweep::Drift>& drift,
+                const std::vector<analysis::SweepRow>& rows,
+                const std::vector<Omission>& left_out) {
+  Json json{{"folder", folder.string()},
+            {"to_do", to_do},
+            {"measured", outcome.measured},
+            {"invalid", outcome.invalid},
+            {"failed", outcome.failed},
+            {"interrupted", outcome.interrupted},
+            {"drift", nullptr},
+            {"scorecard", analysis::to_json(analysis::scorecard(rows))},
+            {"left_out", omissions_json(left_out)},
+            {"safety_violations", violation_lines(rows)}};
+  if (drift) {
+    json["drift"] = {{"conditions", drift->conditions},
+                     {"p50_first_ns", drift->p50_first_ns},
+                     {"p50_last_ns", drift->p50_last_ns}};
+  }
+  say(stdout, "{}\n", json_text(json));
+}
+
+}  // namespace
+
+void SweepFrontEnd::add_to(const Arguments& arguments) {
+  arguments.add_flag("--dry-run", dry_run_,
+                     "say what would be measured, and how long it would take");
+  arguments.add_flag("--json", json_, "print the outcome as JSON");
+  arguments.add_flag("--markdown", markdown_, "print the comparison for a pull request");
+  options_.add_to(arguments);
+}
+
+Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const std::string& name,
+                                   const Place& place) const {
+  TRY_ASSIGN(const auto target, target_of(options_));
+  const fs::path folder =
+      options_.has_value("out") ? fs::path(options_.text("out")) : fs::path("results") / name;
+  print_omissions(json_ || markdown_ ? stderr : stdout, plan.left_out);
+  if (!dry_run_) {
+    return measure(plan, folder, target, place);
+  }
+  TRY_ASSIGN(const auto rows, sweep::read_rows_of(folder));
+  TRY_ASSIGN(const auto progress, progress_in(folder, plan.runs, rows));
+  print_violations(stderr, rows);
+  print_schedule(plan, progress, folder);
+  return kDone;
+}
+
+void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
+                                   const sweep::Progress& progress, const fs::path& folder) const {
+  const std::vector<SweepRun>& runs = plan.runs;
+  const sweep::Timetable timetable;
+  const auto total = expected_time(runs, progress.to_do, timetable);
+  Json points = Json::array();
+  Table table{.columns = {{"", Align::kText}, {""}}, .rows = {}};
+  for (const std::size_t i : progress.to_do) {
+    const auto time = expected_time(runs, {i}, timetable);
+    const std::string name = runs[i].planned.point.name();
+    points.push_back({{"name", name}, {"expected_s", Seconds(time).count()}});
+    table.rows.push_back({name, sweep::rough_text(time)});
+  }
+  if (json_) {
+    const Json json{{"folder", folder.string()},
+                    {"done", runs.size() - progress.to_do.size()},
+                    {"expected_s", Seconds(total).count()},
+                    {"to_do", points},
+                    {"left_out", omissions_json(plan.left_out)}};
+    say(stdout, "{}\n", json_text(json));
+    return;
+  }
+  say(stdout, "{}{} of {} points to measure, about {}; results go to {}\n", to_text(table),
+      progress.to_do.size(), runs.size(), sweep::rough_text(total), folder.string());
+}
+
+Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const fs::path& out,
+                                   const analysis::Target& target, const Place& place) const {
+  const std::vector<SweepRun>& runs = plan.runs;
+  const Output output = json_ ? Output::kJson : markdown_ ? Output::kMarkdown : Output::kText;
+  Console console(place, output, Console::Shows::kProblems);
+  TRY(console.set_up(options_));
+  TRY_ASSIGN(auto folder, prefixed("--out: ", sweep::SweepFolder::open(out)));
+  TRY_ASSIGN(const auto progress, progress_in(folder.path(), runs, folder.rows()));
+  std::FILE* stream = news_of(output);
+  const std::size_t done = runs.size() - progress.to_do.size();
+  if (done > 0) {
+    say(stream, "{} of {} points are done{}\n", done, runs.size(),
+        progress.to_do.empty() ? "; for a new sweep name another folder: --out results/mine" : "");
+  }
+  announce_repeats(stream, folder.path(), runs, progress);
+  experiment::SweepRunner runner(console.start(), folder, plan.time_per_system);
+  const SweepOutcome outcome = runner.measure(runs, progress.to_do);
+  if (!outcome.cannot_go_on.empty()) {
+    say(stderr, "raftperf: {}; the same command goes on from here\n", outcome.cannot_go_on);
+  }
+  const auto drift = sweep::find_drift(points_of(runs), folder.rows());
+  const std::size_t violations = count_violations(folder.rows());
+  say(stream, "{}", violations > 0 ? "\n" : "");
+  print_violations(stream, folder.rows());
+  if (json_) {
+    print_json(outcome, progress.to_do.size(), folder.path(), drift, folder.rows(), plan.left_out);
+    return status_of(outcome, violations);
+  }
+  print_end(stream, outcome, progress.to_do.size(), folder.path(), drift);
+  if (outcome.measured < progress.to_do.size() ||
+      (outcome.invalid > 0 && std::ranges::any_of(folder.rows(), is_repeated))) {
+    say(stream, "the same command measures what is missing\n");
+  }
+  if (!folder.rows().empty()) {
+    print_answer(place, folder, target, output, outcome.problems);
+    print_scorecard(folder.rows(), plan.left_out, output);
+  }
+  return status_of(outcome, violations);
+}
+
+}  // namespace raftperf::cli

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "cli/command.h"
+#include "cli/options.h"
+#include "experiment/sweep_run.h"
+
+namespace raftperf::cli {
+
+/// What `sweep` and `chaos` share: their options, and how they resume, measure and print a plan.
+class SweepFrontEnd {
+ public:
+  /// Adds the options. This object must outlive the parsing.
+  void add_to(const Arguments& arguments);
+  Options& options() noexcept { return options_; }
+
+  /// Measures what results/`name`, or --out, does not hold yet. REQUIRES: resolved options.
+  [[nodiscard]] Result<int> execute(const experiment::SweepSchedule& plan, const std::string& name,
+                                    const Place& place) const;
+
+ private:
+  void print_schedule(const experiment::SweepSchedule& plan, const sweep::Progress& progress,
+                      const std::filesystem::path& folder) const;
+  [[nodiscard]] Result<int> measure(const experiment::SweepSchedule& plan,
+                                    const std::filesystem::path& out,
+                                    const analysis::Target& target, const Place& place) const;
+
+  Options options_{[](const OptionSpec& spec) { return spec.is_of_many_runs(); }};
+  bool dry_run_ = false;
+  bool json_ = false;
+  bool markdown_ = false;
+};
+
+}  // namespace raftperf::cli

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <nlohmann/json.hpp>
+
+#include "base/json_text.h"
+#include "base/say.h"
+#include "base/table.h"
+#include "cli/command.h"
+#include "config/system_descriptor.h"
+#include "drivers/driver.h"
+#include "report/terminal.h"
+
+namespace raftperf::cli {
+namespace {
+
+record::Json to_json(const cluster::SystemDescriptor& system,
+                     const cluster::Availability& available) {
+  record::Json durability = record::Json::array();
+  for (const auto& each : system.durability) {
+    durability.push_back(each.first);
+  }
+  record::Json profiles = record::Json::array();
+  for (const auto& each : system.profiles) {
+    profiles.push_back(each.first);
+  }
+  return {{"name", system.name},
+          {"title", system.title},
+          {"version", system.version},
+          {"licence", system.licence},
+          {"upstream", system.upstream},
+          {"protocol", system.protocol},
+          {"durability", durability},
+          {"profiles", profiles},
+          {"packages", system.packages},
+          {"built", available.built},
+          {"executable", available.executable.string()},
+          {"remedy", available.remedy}};
+}
+
+/// `raftperf systems`: what can be measured here, what is missing, how to get it.
+class SystemsCommand final : public Command {
+ public:
+  explicit SystemsCommand(const Arguments& root)
+      : Command(root, "systems", "What can be measured here, and how to get the rest") {
+    arguments().add_flag("--json", json_, "print JSON");
+  }
+
+  Result<int> execute(const Place& place) override {
+    TRY_ASSIGN(const auto catalogue, cluster::SystemCatalogue::scan(place.root));
+    record::Json json = record::Json::array();
+    Table table{.columns = {{"system", Align::kText},
+                            {"state", Align::kText},
+                            {"what it is", Align::kText}}};
+    std::string remedies;
+    for (const auto& system : catalogue.systems) {
+      const auto available = cluster::find_executable(system, place.build);
+      json.push_back(to_json(system, available));
+      table.rows.push_back({system.name, available.built ? "built" : "missing",
+                            fmt::format("{} {}", system.title, system.version)});
+      if (!available.built) {
+        remedies +=
+            report::wrapped(fmt::format("- {}: {}", system.name, available.remedy), 2) + "\n";
+      }
+    }
+    if (json_) {
+      say(stdout, "{}\n", json_text(json));
+    } else {
+      table.rows.push_back({"sim", "built", "a simulated server in this process"});
+      say(stdout, "{}{}\ndrivers: {}\n", to_text(table), remedies.empty() ? "" : "\n" + remedies,
+          fmt::join(drivers::known_protocols(place.build), ", "));
+    }
+    for (const Error& broken : catalogue.broken) {
+      say(stderr, "raftperf: {}\n", broken.message);
+    }
+    return catalogue.broken.empty() ? kDone : kInvalid;
+  }
+
+ private:
+  bool json_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_systems_command(const Arguments& root) {
+  return std::make_unique<SystemsCommand>(root);
+}
+
+}  // namespace raftperf::cli

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/bench.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "analysis/findings.h"
+#include "experiment/search_runner.h"
+#include "measure/plan_system.h"
+
+namespace raftperf::experiment {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Measures the rates that may turn out to be common to all systems, while the cluster is warm:
+/// none above `common_per_s`, which it lowers, and for the last system only the highest.
+void measure_references(const SearchPlan& plan, bool is_last, SearchRunner& runner,
+                        double& common_per_s) {
+  auto trials = reference_trials(runner.rows(), plan.search);
+  std::erase_if(trials, [&](const auto& trial) { return trial.rate_per_s > common_per_s; });
+  if (trials.empty() || runner.status() != kDone) {
+    return;
+  }
+  common_per_s = trials.front().rate_per_s;
+  trials.resize(is_last ? 1 : trials.size());
+  for (const TrialRequest& trial : trials) {
+    runner.measure(trial);
+  }
+}
+
+}  // namespace
+
+Problems remove_missing(std::vector<std::string>& systems, const Options& options,
+                        const Place& place) {
+  Problems missing;
+  const std::vector<std::string> all = systems;
+  for (const std::string& name : all) {
+    const auto system = cluster::find_system(place.root, name);
+    // Not found: `sim`, or a mistake that the plan names.
+    if (!system || is_service(*system) ||
+        options_for(name, all, options, place).has_value("nodes")) {
+      continue;
+    }
+    if (const auto available = cluster::find_executable(*system, place.build); !available.built) {
+      missing[system->name] = available.remedy;
+      std::erase(systems, name);
+    }
+  }
+  return missing;
+}
+
+load::Duration default_bench_time(const Options& options) {
+  // It makes room for longer trials, a fixed warm-up, and a fleet's transfers.
+  const load::Duration extra =
+      (options.text("warmup") == "auto" ? 0s : options.duration("warmup")) +
+      (options.text("on") == "fleet" ? 4s : 0s);
+  return kShortTrialsPerBudget * std::max<load::Duration>(options.duration("measure"), 1s) +
+         25 * extra;
+}
+
+Result<std::vector<SearchPlan>> plan_bench(const std::vector<std::string>& systems,
+                                           const Options& options, const SearchGoal& goal,
+                                           const Place& place) {
+  TRY_ASSIGN(const auto distinct, distinct_systems(systems, place));
+  const std::string durability = distinct.size() > 1 ? common_durability(distinct, place) : "";
+  std::vector<SearchPlan> plans;
+  for (const std::string& system : distinct) {
+    Options own = options_for(system, distinct, options, place);
+    const auto found = cluster::find_system(place.root, system);
+    if (found && !is_service(*found) && !own.given("durability") && !own.has_value("nodes")) {
+      own.replace("durability", durability);
+    }
+    if (system == run::kSim && !own.given("profile")) {
+      own.reset("profile");  // Only a cluster has profiles.
+    }
+    TRY_ASSIGN(auto plan, plan_search(system, own, goal, place));
+    plan.is_bench = true;
+    plans.push_back(std::move(plan));
+  }
+  return plans;
+}
+
+ExitStatus run_bench(const std::vector<SearchPlan>& plans, const Context& context,
+                     sweep::SweepFolder& folder, Problems& problems) {
+  ExitStatus status = problems.empty() ? kDone : kNoCluster;
+  double common_per_s = std::numeric_limits<double>::infinity();
+  for (std::size_t i = 0; i < plans.size() && !context.signals.stopping(); ++i) {
+    context.listener.system_started(plans[i].system, i, plans.size());
+    SearchRunner runner(plans[i], context, folder);
+    runner.search();
+    measure_references(plans[i], i + 1 == plans.size(), runner, common_per_s);
+    if (!runner.problem().empty()) {
+      problems[plans[i].system] = runner.problem();
+      status = status == kInvalid ? kInvalid : runner.status();
+    }
+  }
+  if (context.signals.stopping() && analysis::violations_in(folder.rows()).empty()) {
+    status = kInterrupted;
+  }
+  return status;
+}
+
+}  // namespace raftperf::experiment

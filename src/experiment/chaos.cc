@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/chaos.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "measure/make_plan.h"
+#include "measure/plan_faults.h"
+
+namespace raftperf::experiment {
+namespace {
+
+/// The options of one of the system's runs.
+Result<Options> options_with(const std::string& fault, const sweep::SystemPlan& system,
+                             Options options) {
+  for (const sweep::Setting& setting : system.settings) {
+    TRY(options.set(setting.option, setting.option == "fault" ? fault : setting.values.front()));
+  }
+  return options;
+}
+
+Result<void> try_plan(const std::string& fault, const sweep::SystemPlan& system,
+                      const Options& flags, const Place& place) {
+  TRY_ASSIGN(Options options, options_with(fault, system, flags));
+  TRY(run::make_plan(options, system.argument(), place));
+  return {};
+}
+
+/// Null if the plan has no faults for the system.
+std::vector<std::string>* faults_of(sweep::SystemPlan& system) {
+  const auto found = std::ranges::find(system.settings, "fault", &sweep::Setting::option);
+  return found == system.settings.end() ? nullptr : &found->values;
+}
+
+/// Keeps the faults that can be planned, and adds the linearizability check if it can.
+Result<void> keep_supported(sweep::SystemPlan& system, const Options& flags, const Place& place,
+                            std::vector<Omission>& left_out) {
+  const std::size_t first_omission = left_out.size();
+  std::vector<std::string> supported;
+  for (const std::string& fault : *faults_of(system)) {
+    if (const auto planned = try_plan(fault, system, flags, place)) {
+      supported.push_back(fault);
+    } else {
+      left_out.push_back({.system = system.system, .what = fault, .reason = planned.error()});
+    }
+  }
+  if (supported.empty()) {
+    return Error{fmt::format("{}: {}", system.system, left_out[first_omission].reason)};
+  }
+  *faults_of(system) = supported;
+  if (!flags.given("check")) {
+    system.settings.push_back({.option = "check", .values = {"linearizable"}});
+    if (const auto planned = try_plan(supported.front(), system, flags, place); !planned) {
+      system.settings.pop_back();
+      left_out.push_back(
+          {.system = system.system, .what = "linearizability check", .reason = planned.error()});
+    }
+  }
+  return {};
+}
+
+/// Keeps as many whole rounds of each system's faults as fit into its time, and at least one.
+void fit_into_time(SweepSchedule& plan, std::uint64_t repeats) {
+  std::map<std::string, load::Duration> round_time;
+  for (const SweepRun& each : plan.runs) {
+    if (const sweep::Point& point = each.planned.point; point.repeat == 1) {
+      round_time[point.system] += sweep::Timetable().expected(point.system, each.length());
+    }
+  }
+  std::erase_if(plan.runs, [&](const SweepRun& each) {
+    const sweep::Point& point = each.planned.point;
+    const auto rounds =
+        static_cast<std::uint64_t>(plan.time_per_system / round_time.at(point.system));
+    return point.repeat > std::clamp<std::uint64_t>(rounds, 1, repeats);
+  });
+  for (SweepRun& each : plan.runs) {
+    each.session.stub_program
+        .clear();  // The no-op baseline takes 3 s and says nothing about an outage.
+  }
+}
+
+}  // namespace
+
+Result<SweepSchedule> plan_chaos(const std::vector<std::string>& systems, const Options& flags,
+                                 const Place& place) {
+  const std::string file = place.root / "sweep" / "chaos.toml";
+  TRY_ASSIGN(sweep::Plan written, read_sweep(file, systems, flags, place));
+  for (sweep::SystemPlan& system : written.systems) {
+    if (faults_of(system) == nullptr) {
+      return Error{
+          fmt::format("{}: missing key `fault` (example: fault = [\"kill-leader@2s\"])", file)};
+    }
+    for (const std::string& fault : *faults_of(system)) {
+      TRY_ASSIGN(const Options options, options_with(fault, system, flags));
+      run::reserve_namespaces(options);  // Before any plan: a driver may start threads.
+    }
+  }
+  SweepSchedule plan;
+  for (sweep::SystemPlan& system : written.systems) {
+    TRY(keep_supported(system, flags, place, plan.left_out));
+  }
+  TRY_ASSIGN(plan.runs, plan_runs(written, file, flags, place));
+  if (flags.source("fault") != "flag" && flags.source("measure") != "flag" &&
+      flags.source("warmup") != "flag") {
+    plan.time_per_system = kChaosTimePerSystem;
+    fit_into_time(plan, written.repeats);
+  }
+  return plan;
+}
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <span>
+#include <string>
+
+#include "analysis/rates.h"
+#include "base/exit_status.h"
+#include "measure/measurer.h"
+#include "record/sweep_row.h"
+
+namespace raftperf::experiment {
+
+/// Receives the progress of an experiment, on the experiment's thread. By default it shows nothing.
+class Listener {
+ public:
+  Listener() = default;
+  virtual ~Listener() = default;
+  Listener(const Listener&) = delete;
+  Listener& operator=(const Listener&) = delete;
+
+  /// A problem or a change of course, as one line.
+  virtual void notice(const std::string& /*text*/) {}
+
+  /// Returns the callbacks for this run.
+  virtual run::SessionCallbacks run_started(const run::Plan& /*plan*/) { return {}; }
+  virtual void run_ended() {}
+
+  // Searches. Positions count from 0.
+  virtual void system_started(const std::string& /*system*/, std::size_t /*position*/,
+                              std::size_t /*count*/) {}
+  virtual void warmed_up(const record::AutoWarmupRecord& /*warmup*/) {}
+  /// The last of the system's `rows` is new.
+  virtual void trial_ended(std::span<const analysis::SweepRow> /*rows*/,
+                           const analysis::Target& /*target*/, load::Duration /*left*/) {}
+
+  // Sweeps.
+  virtual void point_started(const std::string& /*name*/, std::size_t /*position*/,
+                             std::size_t /*count*/, load::Duration /*left*/) {}
+  virtual void point_ended(const record::RunRecord& /*record*/) {}
+};
+
+/// Everything that an experiment needs from its caller; all of it is borrowed.
+struct Context {
+  const run::Place& place;
+  run::Measurer& measurer;
+  const run::Signals& signals;
+  Listener& listener;
+  std::function<std::chrono::steady_clock::time_point()> now = [] {
+    return std::chrono::steady_clock::now();
+  };
+
+  /// Blocks for one run, and reports its start and end to the listener.
+  [[nodiscard]] run::SessionResult measure(const run::Plan& plan) const {
+    run::SessionResult result = measurer.measure(plan, listener.run_started(plan));
+    listener.run_ended();
+    return result;
+  }
+};
+
+}  // namespace raftperf::experiment

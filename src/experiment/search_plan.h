@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The options of a capacity search, and the run that each of its trials becomes.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+
+#include "experiment/capacity_search.h"
+#include "experiment/sweep_run.h"
+#include "experiment/systems.h"
+
+namespace raftperf::experiment {
+
+inline constexpr int kShortTrialsPerBudget = 120;
+
+/// What a search looks for, and how long it may take.
+struct SearchGoal {
+  analysis::Target target;
+  load::Duration within{0};
+  double precision = 0;  ///< See SearchOptions.
+};
+
+enum class ClusterState : std::uint8_t { kCold, kWarm };
+
+struct SearchPlan {
+  std::string system;    ///< Its name in records.
+  std::string argument;  ///< Its name or the path of its description, as given.
+  Options options;
+  SearchOptions search;
+  load::Duration within{0};  ///< No trial begins that is expected to end later.
+  /// `bench` names the closed loop's directory without the number of clients, and gives a long
+  /// warm-up time on top of `within`.
+  bool is_bench = false;
+
+  /// `earlier` are the system's rows so far. The error is a usage mistake.
+  [[nodiscard]] Result<SweepRun> run_of(const TrialRequest& trial, ClusterState state,
+                                        std::span<const analysis::SweepRow> earlier,
+                                        const Place& place) const;
+};
+
+/// Refuses options that a trial would not take, and a budget that is too small. Starts nothing.
+/// REQUIRES: resolved options.
+Result<SearchPlan> plan_search(const std::string& system, const Options& options,
+                               const SearchGoal& goal, const Place& place);
+
+}  // namespace raftperf::experiment

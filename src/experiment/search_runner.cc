@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/search_runner.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "analysis/capacity.h"
+#include "analysis/findings.h"
+#include "load/steady_state.h"
+
+namespace raftperf::experiment {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr int kAttemptsMax = 3;
+constexpr auto kLongWarmup = 15s;
+constexpr double kReferenceShare = 0.1;  // Of the budget of `bench`, kept for the common rate.
+
+load::Duration seconds(double count) {
+  return std::chrono::round<load::Duration>(std::chrono::duration<double>(count));
+}
+
+const record::FindingRecord* finding(const record::RunRecord& record, const char* code) {
+  const auto found = std::ranges::find(record.rig.reasons, code, &record::FindingRecord::code);
+  return found == record.rig.reasons.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+SearchRunner::SearchRunner(const SearchPlan& plan, const Context& context,
+                           sweep::SweepFolder& folder)
+    : plan_(plan),
+      context_(context),
+      folder_(folder),
+      deadline_(context_.now() + std::chrono::round<Clock::duration>(
+                                     plan.within * (plan.is_bench ? 1 - kReferenceShare : 1))) {}
+
+void SearchRunner::search() {
+  bool is_time_over = false;
+  while (status_ == kDone) {
+    const auto trial = next_trial(rows_, plan_.search);
+    is_time_over = trial && context_.now() + seconds(trial->measure_s) + overhead_ > deadline_;
+    if (!trial || is_time_over) {
+      break;
+    }
+    measure(*trial);
+  }
+  const analysis::Capacity capacity = analysis::capacity_of(rows_, plan_.search.target);
+  if (status_ != kDone || (capacity.confirmed && capacity.throughput)) {
+    return;
+  }
+  if (is_time_over) {
+    fail(kInvalid, "the time was over before a result was confirmed; raise --within");
+  } else if (rows_.back().achieved_per_s.value_or(0) <= 0) {
+    fail(kInvalid, "no operation succeeded" + (refusal_.empty() ? "" : ": " + refusal_));
+  } else {
+    fail(kInvalid, fmt::format("the measurements are INVALID: {}",
+                               fmt::join(analysis::reasons_of(rows_.back()), ", ")));
+  }
+}
+
+void SearchRunner::measure(const TrialRequest& trial) {
+  for (int i = 1; status_ == kDone; ++i) {
+    const auto measured = attempt(trial);
+    if (measured) {
+      return;
+    }
+    if (i == kAttemptsMax) {
+      fail(kNoCluster, measured.error());
+    } else {
+      context_.listener.notice(fmt::format("{}: {}; trying again", plan_.system, measured.error()));
+      state_ = ClusterState::kCold;
+    }
+  }
+}
+
+Result<void> SearchRunner::attempt(const TrialRequest& trial) {
+  auto run = plan_.run_of(trial, state_, rows_, context_.place);
+  const auto out = run ? folder_.make_room(run->planned.point.name()) : Error{run.error()};
+  if (!out) {
+    fail(kInvalid, out.error());
+    return {};
+  }
+  run::Plan& session = run->session;
+  session.out = *out;
+  const bool is_cold = state_ == ClusterState::kCold;
+  if (is_cold || rows_.back().load != LoadStatus::kCarried) {
+    session.idle_p50 = idle_p50_;  // The session waits until the cluster has drained.
+  }
+  const auto start = context_.now();
+  const run::SessionResult result = context_.measure(session);
+  overhead_ = is_cold ? overhead_ : context_.now() - start - seconds(trial.measure_s);
+  if (context_.signals.stopping() && result.record.safety.status != SafetyStatus::kViolated) {
+    status_ = kInterrupted;
+  } else if (!result.error) {
+    keep(*run, trial, result);
+  } else if (result.error->kind == run::SessionFailure::kUsage) {
+    fail(kInvalid, result.error->message);
+  } else if (result.error->kind == run::SessionFailure::kRefused || !session.starts_nodes) {
+    // Only a cluster of our own can be replaced, and a new one would refuse the same requests.
+    fail(kNoCluster, result.error->message);
+  } else {
+    return Error{result.error->message};
+  }
+  return {};
+}
+
+void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
+                        const run::SessionResult& result) {
+  const auto row = store_row(run.planned.point, result, folder_, to_string(trial.purpose));
+  if (!row) {
+    return fail(kInvalid, row.error());
+  }
+  const record::RunRecord& record = result.record;
+  if (const auto& warmup = record.auto_warmup) {
+    context_.listener.warmed_up(*warmup);
+    if (rows_.empty() && seconds(warmup->length_s) > kLongWarmup) {
+      warms_again_ = true;
+      deadline_ += plan_.is_bench ? load::kWarmupMax : 0s;
+    }
+  }
+  if (rows_.empty()) {
+    idle_p50_ = load::Duration{record.cluster.idle_p50_ns.value_or(0)};
+  }
+  rows_.push_back(*row);
+  // The first overload takes a JVM down new paths, and it discards compiled code.
+  const bool is_disturbed =
+      row->load == LoadStatus::kOverloaded && std::exchange(warms_again_, false);
+  state_ = is_disturbed ? ClusterState::kCold : ClusterState::kWarm;
+  report_last_row();
+  refusal_.clear();
+  for (const record::EventRecord& event : record.cluster.events) {
+    refusal_ = event.code.starts_with("refuse") ? event.detail : refusal_;
+  }
+  if (row->is_violation()) {
+    fail(kInvalid, "safety violated: " + row->safety_detail);
+  } else if (const auto* quota = finding(record, "quota")) {
+    fail(kInvalid, fmt::format("{}; {}", load::words_of(quota->code), quota->remedy));
+  } else if (const std::string why = wear(run.session, record); !why.empty()) {
+    context_.listener.notice(fmt::format("{}: {}; continuing on a new cluster", plan_.system, why));
+    context_.measurer.release();
+    headroom_ = Headroom::read();
+    state_ = ClusterState::kCold;
+  }
+}
+
+std::string SearchRunner::wear(const run::Plan& session, const record::RunRecord& record) const {
+  if (!session.starts_nodes) {
+    return "";
+  }
+  if (finding(record, "node_exited") != nullptr || finding(record, "node_down") != nullptr) {
+    return "a node is down";
+  }
+  if (const auto& idle = record.cluster.idle_p50_ns;
+      idle && !record::is_idle(*idle, idle_p50_.count())) {
+    return "the cluster did not drain after an overload";
+  }
+  const std::string resource = session.fleet ? "" : Headroom::read().depleted_since(headroom_);
+  return resource.empty() ? "" : fmt::format("half of the free {} is used up", resource);
+}
+
+void SearchRunner::report_last_row() const {
+  const analysis::SweepRow& row = rows_.back();
+  constexpr double kWithOverhead = 1.4;
+  const load::Duration left =
+      next_trial(rows_, plan_.search) && row.trial != "reference"
+          ? std::min(seconds(kWithOverhead * seconds_left(rows_, plan_.search)),
+                     deadline_ - context_.now())
+          : 0s;
+  context_.listener.trial_ended(rows_, plan_.search.target, left);
+}
+
+void SearchRunner::fail(ExitStatus status, const std::string& why) {
+  status_ = status;
+  problem_ = why;
+  context_.listener.notice(plan_.system + ": " + why);
+}
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "base/result.h"
+#include "experiment/selftest.h"
+
+namespace raftperf::run {
+
+enum class Client : std::uint8_t { kRuns, kIsStopped };
+
+struct ServiceTail {
+  double p95_ms = 0;
+  double p99_ms = 0;
+};
+
+/// One run against the stub. None if the kernel provides no receive timestamps.
+using MeasureTail = std::function<Result<std::optional<ServiceTail>>(Client)>;
+
+/// Checks that pauses of the client do not count as service time. It compares the lowest values of
+/// up to six attempts: another program can delay one run, but a wrong timestamp is wrong every
+/// time.
+Result<Check> check_stopped_client(const MeasureTail& measure);
+
+}  // namespace raftperf::run

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/sweep_run.h"
+
+#include <fmt/format.h>
+
+namespace raftperf::experiment {
+
+using Duration = sweep::Timetable::Duration;
+
+SweepRun at_point(const sweep::Point& point, run::Plan session) {
+  sweep::PlannedPoint planned{.point = point, .options = session.options};
+  return {.planned = std::move(planned), .session = std::move(session)};
+}
+
+Duration expected_time(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& to_do,
+                       const sweep::Timetable& timetable) {
+  Duration sum{0};
+  for (const std::size_t i : to_do) {
+    sum += timetable.expected(runs[i].planned.point.system, runs[i].length());
+  }
+  return sum;
+}
+
+Result<analysis::SweepRow> store_row(const sweep::Point& point, const run::SessionResult& result,
+                                     sweep::SweepFolder& folder, std::string_view trial) {
+  if (!result.trouble.empty()) {
+    return Error{fmt::format("{}: {}", point.name(), result.trouble)};
+  }
+  analysis::SweepRow row = analysis::sweep_row(result.record);
+  row.repeat = point.repeat;
+  row.direction = point.direction;
+  row.folder = point.name();
+  row.trial = trial;
+  TRY(folder.add(row));
+  return row;
+}
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "experiment/sweep/folder.h"
+#include "experiment/sweep/progress.h"
+#include "experiment/sweep/timetable.h"
+#include "measure/session.h"
+
+namespace raftperf::experiment {
+
+/// One point of a sweep, resolved: nothing about it is left to be refused later.
+struct SweepRun {
+  sweep::PlannedPoint planned;
+  run::Plan session;
+
+  /// Warm-up and window.
+  [[nodiscard]] load::Duration length() const {
+    return session.load.schedule.warmup + session.load.schedule.measure;
+  }
+};
+
+/// A fault or a check that a system or this machine does not support.
+struct Omission {
+  std::string system;
+  std::string what;  ///< A fault schedule, or "linearizability check".
+  std::string reason;
+};
+
+/// All that a sweep measures, in order.
+struct SweepSchedule {
+  std::vector<SweepRun> runs;
+  std::vector<Omission> left_out{};
+  load::Duration time_per_system = load::Duration::max();
+};
+
+SweepRun at_point(const sweep::Point& point, run::Plan session);
+
+/// Adds a run's row to the table, with its `trial` column. An error means that no result can be
+/// stored there.
+Result<analysis::SweepRow> store_row(const sweep::Point& point, const run::SessionResult& result,
+                                     sweep::SweepFolder& folder, std::string_view trial = "");
+
+/// How long these points will take.
+sweep::Timetable::Duration expected_time(const std::vector<SweepRun>& runs,
+                                         const std::vector<std::size_t>& to_do,
+                                         const sweep::Timetable& timetable);
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/sweep_runner.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "analysis/findings.h"
+
+namespace raftperf::experiment {
+namespace {
+
+/// So often in a row a system may fail to start before the sweep goes on without it.
+constexpr int kFailuresMax = 3;
+
+}  // namespace
+
+ExitStatus status_of(const SweepOutcome& outcome, std::size_t violations) {
+  if (outcome.interrupted) {
+    return kInterrupted;
+  }
+  if (violations > 0) {
+    return kInvalid;
+  }
+  if (outcome.failed > 0) {
+    return kNoCluster;
+  }
+  return outcome.invalid > 0 || !outcome.cannot_go_on.empty() ? kInvalid : kDone;
+}
+
+SweepOutcome SweepRunner::measure(const std::vector<SweepRun>& runs,
+                                  const std::vector<std::size_t>& to_do) {
+  for (std::size_t position = 0; position < to_do.size(); ++position) {
+    const SweepRun& run = runs[to_do[position]];
+    if (failures_[run.planned.point.system] >= kFailuresMax) {
+      ++outcome_.failed;
+      continue;
+    }
+    if (const sweep::Point& point = run.planned.point;
+        point.repeat > 1 &&
+        time_used_[point.system] + timetable_.expected(point.system, run.length()) >
+            time_per_system_) {
+      context_.listener.notice(fmt::format("{}: skipped to stay within {} per system", point.name(),
+                                           sweep::rough_text(time_per_system_)));
+      continue;
+    }
+    announce(runs, to_do, position);
+    measure_point(run);
+    outcome_.interrupted = context_.signals.stopping();
+    if (outcome_.interrupted || !outcome_.cannot_go_on.empty()) {
+      break;
+    }
+  }
+  return outcome_;
+}
+
+void SweepRunner::announce(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& to_do,
+                           std::size_t position) const {
+  const std::vector<std::size_t> rest(to_do.begin() + static_cast<std::ptrdiff_t>(position),
+                                      to_do.end());
+  context_.listener.point_started(runs[to_do[position]].planned.point.name(), position,
+                                  to_do.size(), expected_time(runs, rest, timetable_));
+}
+
+void SweepRunner::measure_point(const SweepRun& run) {
+  const auto place = folder_.make_room(run.planned.point.name());
+  if (!place) {
+    outcome_.cannot_go_on = place.error();
+    return;
+  }
+  run::Plan session = run.session;
+  session.out = *place;
+  session.idle_p50 = idle_p50(run.planned.point.system);
+  const auto start = context_.now();
+  const run::SessionResult result = context_.measure(session);
+  time_used_[run.planned.point.system] += context_.now() - start;
+  if (context_.signals.stopping() && result.record.safety.status != SafetyStatus::kViolated) {
+    return;  // What it measured is in its folder, but it is no point of the sweep.
+  }
+  if (result.error) {
+    note_failure(run, *result.error);
+    return;
+  }
+  timetable_.finished(run.planned.point.system, run.length(), context_.now() - start);
+  keep(run, result);
+}
+
+/// The fastest that a lone client was before any of the system's runs, those of an earlier session
+/// included; 0: there was none.
+load::Duration SweepRunner::idle_p50(const std::string& system) const {
+  load::Duration least{0};
+  for (const analysis::SweepRow& row : folder_.rows()) {
+    if (row.system == system && row.idle_p50_ns) {
+      const load::Duration p50{*row.idle_p50_ns};
+      least = least.count() == 0 ? p50 : std::min(least, p50);
+    }
+  }
+  return least;
+}
+
+void SweepRunner::note_failure(const SweepRun& run, const run::SessionError& error) {
+  if (error.kind == run::SessionFailure::kUsage) {
+    // The options were checked: this is the place for the results, and so for all of them.
+    outcome_.cannot_go_on = error.message;
+    return;
+  }
+  ++outcome_.failed;
+  const std::string& system = run.planned.point.system;
+  outcome_.problems[system] = error.message;
+  std::string text = fmt::format("{}: {}", run.planned.point.name(), error.message);
+  if (error.kind == run::SessionFailure::kRefused) {
+    failures_[system] = kFailuresMax;
+    text += fmt::format("; skipping the remaining points of {}", system);
+  } else if (++failures_[system] >= kFailuresMax) {
+    text += fmt::format("; {} failed {} times in a row and is given up", system, kFailuresMax);
+  }
+  context_.listener.notice(text);
+}
+
+void SweepRunner::keep(const SweepRun& run, const run::SessionResult& result) {
+  const sweep::Point& point = run.planned.point;
+  failures_[point.system] = 0;
+  outcome_.problems.erase(point.system);
+  const auto stored = store_row(point, result, folder_);
+  if (!stored) {
+    outcome_.cannot_go_on = stored.error();
+    return;
+  }
+  const analysis::SweepRow& row = *stored;
+  ++outcome_.measured;
+  context_.listener.point_ended(result.record);
+  if (row.rig == RigStatus::kInvalid) {
+    ++outcome_.invalid;
+    context_.listener.notice(fmt::format("{}: INVALID: {}; {}", point.name(),
+                                         fmt::join(analysis::reasons_of(row), ", "),
+                                         result.record.rig.reasons.front().remedy));
+    if (result.record.rig.reasons.front().code == "quota") {
+      outcome_.cannot_go_on = "the cluster's database has no room for further points";
+    }
+  }
+}
+
+}  // namespace raftperf::experiment

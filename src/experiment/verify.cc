@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/verify.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace raftperf::experiment {
+namespace {
+
+using verify::Check;
+using verify::Measured;
+using verify::Step;
+
+/// Does the runs of one verification.
+class Runs {
+ public:
+  Runs(const VerifyPlan& common, const Context& context) : common_(common), context_(context) {}
+
+  [[nodiscard]] Result<run::Plan> plan(const run::LoadRequest& request) const {
+    return run::plan_request(request, common_.options, common_.system, context_.place);
+  }
+
+  Result<Measured> run(const Step& step) {
+    auto plan = this->plan(step.request);
+    if (!plan) {
+      status_ = kUsage;
+      return Error{plan.error()};
+    }
+    plan->out = common_.out / step.name;
+    plan->idle_p50 = idle_p50_;
+    context_.listener.notice(fmt::format("{}: {}", step.name, to_text(step.request)));
+    run::SessionResult result = context_.measure(*plan);
+    if (result.record.safety.status == SafetyStatus::kViolated) {
+      violations_.push_back({.name = "safety",
+                             .expected = "ok",
+                             .measured = "violated",
+                             .published = "",
+                             .outcome = Check::Outcome::kFailed,
+                             .remark = fmt::format("{}; see {}", result.record.safety.detail,
+                                                   result.folder.string())});
+    }
+    if (context_.signals.stopping()) {
+      status_ = kInterrupted;
+      return Error{"interrupted"};
+    }
+    if (result.error) {
+      status_ = result.error->kind == run::SessionFailure::kUsage ? kUsage : kNoCluster;
+      return Error{result.error->message};
+    }
+    auto seconds = verify::read_seconds(result.folder);
+    if (!result.trouble.empty() || !seconds) {
+      status_ = kInvalid;
+      return Error{result.trouble.empty() ? seconds.error() : result.trouble};
+    }
+    if (idle_p50_.count() == 0) {
+      idle_p50_ = load::Duration{result.record.cluster.idle_p50_ns.value_or(0)};
+    }
+    return Measured{.record = std::move(result.record),
+                    .folder = std::move(result.folder),
+                    .seconds = *std::move(seconds),
+                    .core_of_its_own = plan->load.core_of_its_own};
+  }
+
+  /// A failed check for each run that violated safety.
+  [[nodiscard]] const std::vector<Check>& violations() const noexcept { return violations_; }
+
+  /// Why a run could not be done.
+  [[nodiscard]] ExitStatus status() const noexcept { return status_; }
+
+ private:
+  const VerifyPlan& common_;
+  const Context& context_;
+  load::Duration idle_p50_{0};  ///< Of a cluster that runs already, before the first run.
+  ExitStatus status_ = kDone;
+  std::vector<Check> violations_;
+};
+
+/// The stopped leader; undecided where nobody can stop it.
+Result<std::vector<Check>> check_stall(const std::string& system,
+                                       const verify::Published& published, const Runs& runs,
+                                       const verify::Runner& runner) {
+  const auto plan = runs.plan({.fault = "stop-leader@1s+1s"});
+  return plan || !runs.plan({})
+             ? verify::check_stall(system, published, runner)
+             : std::vector{verify::decided(
+                   {.name = "stall", .expected = "a stopped leader", .measured = "-"}, false,
+                   "no leader could be stopped: " + plan.error())};
+}
+
+/// The checks of one group, or of both.
+Result<std::vector<Check>> check(const std::string& system, VerifyGroups only, const Place& place,
+                                 Runs& runs) {
+  const verify::Published published(place.root / "sweep" / "published");
+  const verify::Runner runner = [&runs](const Step& step) { return runs.run(step); };
+  std::vector<Check> checks;
+  if (only != VerifyGroups::kModes) {
+    TRY_ASSIGN(checks, check_stall(system, published, runs, runner));
+  }
+  if (only != VerifyGroups::kStall) {
+    const auto modes = verify::check_modes(system, published, runner);
+    if (!modes && (checks.empty() || runs.status() == kInterrupted)) {
+      return Error{modes.error()};
+    }
+    if (!modes) {  // what the other group has found stands
+      checks.push_back(
+          verify::decided({.name = "all the other checks", .expected = "runs", .measured = "-"},
+                          false, modes.error()));
+      return checks;
+    }
+    checks.insert(checks.end(), modes->checks.begin(), modes->checks.end());
+    checks.push_back(verify::check_percentiles(modes->open, place.build / "java"));
+  }
+  return checks;
+}
+
+}  // namespace
+
+VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context) {
+  Runs runs(plan, context);
+  const auto checked = check(name_of(plan.system, context.place), plan.groups, context.place, runs);
+  VerifyOutcome outcome{.checks = runs.violations()};
+  if (!checked) {
+    outcome.problem = checked.error();
+    outcome.status = outcome.checks.empty() && runs.status() != kDone ? runs.status() : kInvalid;
+    return outcome;
+  }
+  outcome.checks.insert(outcome.checks.end(), checked->begin(), checked->end());
+  const auto passed = std::ranges::count(outcome.checks, Check::Outcome::kPassed, &Check::outcome);
+  outcome.status = passed == std::ssize(outcome.checks) ? kDone : kInvalid;
+  return outcome;
+}
+
+}  // namespace raftperf::experiment

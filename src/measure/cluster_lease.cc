@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/cluster_lease.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/say.h"
+#include "load/steady_state.h"
+
+namespace raftperf::run {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::chrono::seconds kAroundTheRun = 120s;  // Floor, leader, verification, record.
+
+}  // namespace
+
+std::chrono::seconds limit_of(const Plan& plan) {
+  const RunPlan& run = plan.load;
+  return std::chrono::ceil<std::chrono::seconds>(run.schedule.warmup + run.schedule.measure +
+                                                 run.drain + run.timeout) +
+         kAroundTheRun + (plan.auto_warmup ? load::kWarmupMax : 0s);
+}
+
+Result<void> ClusterLease::open(const Plan& plan) {
+  if (!cluster_ || cluster_->system().name != plan.system) {
+    release();
+    cluster_.reset();  // First: both would have the same names for their connections.
+    TRY_ASSIGN(
+        auto opened,
+        cluster::Cluster::open(
+            *plan.servers,
+            {.program = place_.executable, .build = place_.build, .fleet = plan.fleet},
+            plan.starts_nodes ? cluster::Cluster::Purpose::kStart : cluster::Cluster::Purpose::kUse,
+            interrupted()));
+    cluster_.emplace(std::move(opened));
+  }
+  return {};
+}
+
+Result<cluster::RunningNodes> ClusterLease::start_nodes(const Plan& plan,
+                                                        const SessionCallbacks& callbacks,
+                                                        cluster::EventLog* events) {
+  TRY(open(plan));
+  if (started_) {
+    return *started_;
+  }
+  callbacks.step(fmt::format("starting {} node{} of {} on {}", plan.nodes(),
+                             plan.nodes() == 1 ? "" : "s", plan.system,
+                             plan.fleet ? "the fleet" : "this machine"));
+  cluster::StartOptions start = plan.start;
+  if (plan.fleet) {  // Here the nodes end with this process.
+    start.limit += limit_of(plan) + kAroundTheRun;
+  }
+  start.is_for_one_run = true;
+  start.notice = callbacks.notice;
+  start.step = callbacks.step;
+  start.events = events;
+  TRY_ASSIGN(started_, cluster_->start(start));
+  return *started_;
+}
+
+void ClusterLease::release() {
+  if (!std::exchange(started_, std::nullopt)) {
+    return;
+  }
+  for (const Result<std::string>& line : cluster_->stop()) {
+    if (!line) {
+      say(stderr, "raftperf: clean-up: {}\n", line.error());
+    }
+  }
+}
+
+}  // namespace raftperf::run

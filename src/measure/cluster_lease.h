@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <optional>
+
+#include "cluster/cluster.h"
+#include "measure/place.h"
+#include "measure/session.h"
+
+namespace raftperf::run {
+
+/// The longest that one run of the plan may take on a fleet.
+std::chrono::seconds limit_of(const Plan& plan);
+
+/// Owns the nodes that measurements start and the connections to their machines. The nodes stop
+/// with this object at the latest. One thread.
+class ClusterLease {
+ public:
+  /// Both are borrowed.
+  ClusterLease(const Place& place, const Signals& signals) : place_(place), signals_(signals) {}
+  ClusterLease(const ClusterLease&) = delete;
+  ClusterLease& operator=(const ClusterLease&) = delete;
+  ~ClusterLease() { release(); }
+
+  /// Connects to the machines. The connections stay open as long as the system stays the same.
+  Result<void> open(const Plan& plan);
+  /// Opens, and starts the plan's nodes unless this object holds some. `events` may be null.
+  Result<cluster::RunningNodes> start_nodes(const Plan& plan, const SessionCallbacks& callbacks,
+                                            cluster::EventLog* events);
+  /// Stops the nodes, if there are any.
+  void release();
+  /// Also drops the connections.
+  void close() {
+    release();
+    cluster_.reset();
+  }
+
+  [[nodiscard]] bool has_nodes() const noexcept { return started_.has_value(); }
+  /// REQUIRES: `open` has succeeded.
+  cluster::Cluster& opened() { return *cluster_; }
+  [[nodiscard]] const Place& place() const noexcept { return place_; }
+  [[nodiscard]] cluster::Interrupted interrupted() const {
+    return [this] { return signals_.stopping(); };
+  }
+
+ private:
+  const Place& place_;
+  const Signals& signals_;
+  std::optional<cluster::Cluster> cluster_;
+  std::optional<cluster::RunningNodes> started_;
+};
+
+}  // namespace raftperf::run

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+
+#include "measure/fault_hook.h"
+
+namespace raftperf::run {
+
+void add_fault_hooks(SessionState& state, SessionHooks& hooks) {
+  hooks.push_back(make_fault_hook(state));
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/measure_on_fleet.h"
+
+#include <fstream>
+#include <nlohmann/json.hpp>
+
+#include "base/exit_status.h"
+#include "config/secrets.h"
+#include "host/client_run.h"
+#include "host/fleet.h"
+#include "host/job.h"
+#include "host/push.h"
+#include "record/results_folder.h"
+
+namespace raftperf::run {
+namespace {
+
+using namespace std::chrono_literals;
+
+using record::Json;
+
+constexpr const char* kPings = "200";  // Where nobody has measured at length.
+constexpr std::chrono::seconds kPingTimeout = 120s;
+
+Json machine_json(const cluster::Machine& machine, const cluster::Facts& facts) {
+  if (!facts.problem.empty()) {
+    return {{"name", machine.name}, {"address", machine.inside}, {"problem", facts.problem}};
+  }
+  return {{"name", machine.name},         {"address", machine.inside},
+          {"instance", facts.instance},   {"zone", facts.zone},
+          {"processor", facts.processor}, {"processors", facts.processors},
+          {"kernel", facts.kernel},       {"clock_source", facts.clock_source},
+          {"c_library", facts.c_library}, {"disk", facts.disk}};
+}
+
+/// The last round trips between the nodes; null where they cannot ping.
+Json round_trips(const cluster::Inventory& inventory, const Place& place,
+                 const cluster::Interrupted& interrupted) {
+  const std::filesystem::path file = inventory.directory / "node-rtt.json";
+  if (!std::filesystem::exists(file)) {
+    (void)cluster::output_of({place.root / "tools" / "node-rtt", place.env, kPings},
+                             {.timeout = kPingTimeout, .interrupted = interrupted});
+  }
+  std::ifstream input(file);
+  return input ? Json::parse(input, nullptr, false) : Json();
+}
+
+Result<cluster::ClientRunOptions> describe_run(const Plan& plan, ClusterLease& lease,
+                                               Signals& signals,
+                                               const cluster::RunningNodes& running,
+                                               const cluster::Notice& notice) {
+  for (const std::string& problem : running.missing) {
+    notice(problem + "; the others are measured");
+  }
+  TRY_ASSIGN(const auto facts, lease.opened().facts());
+  if (!plan.starts_nodes) {  // Else this was checked at their start.
+    TRY_ASSIGN(const auto bundle, cluster::make_bundle(*plan.servers, lease.place().build));
+    if (const auto error = cluster::first_error(
+            cluster::compare(*plan.fleet, facts, *plan.servers, bundle, true))) {
+      return Error{*error + "; `raftperf fleet check` has it all"};
+    }
+  }
+  Json started = running.started;
+  if (started.contains("knobs")) {
+    record::redact_knobs(started["knobs"]);
+  }
+  Json fleet{{"topology", plan.fleet->topology},
+             {"machines", Json::array()},
+             {"started", started},
+             {"missing", running.missing},
+             {"node_rtt", round_trips(*plan.fleet, lease.place(), lease.interrupted())}};
+  const std::vector<cluster::Machine> machines = plan.fleet->machines();
+  for (std::size_t i = 0; i < machines.size(); ++i) {
+    fleet["machines"].push_back(machine_json(machines[i], facts[i]));
+  }
+  record::RunRecord chosen;
+  chosen.options = plan.options;
+  return cluster::ClientRunOptions{
+      .environment = {{"RAFTPERF_KEEPERS", running.keepers.to_text()}},
+      .limit = limit_of(plan),
+      .owner = plan.starts_nodes ? cluster::this_owner() : "",
+      .results = "results",
+      .out = plan.out,
+      .hdr_out = plan.hdr_out,
+      .known = {{"/environment/fleet", fleet},
+                {"/environment/settings/cluster", started.value("knobs", Json::object())},
+                {"/cluster/version", plan.servers->version},
+                {"/options", record::to_json(chosen)["options"]}},
+      .notice = notice,
+      .interruptions = [&signals] {
+        return signals.abandoning() ? 2 : signals.stopping() ? 1 : 0;
+      }};
+}
+
+Result<cluster::ClientRunResult> run_on_fleet(const Plan& plan, ClusterLease& lease,
+                                              Signals& signals, const SessionCallbacks& callbacks) {
+  TRY(lease.open(plan));
+  TRY_ASSIGN(const auto running, plan.starts_nodes ? lease.start_nodes(plan, callbacks, nullptr)
+                                                   : lease.opened().running());
+  const cluster::Hosts& hosts = lease.opened().hosts();
+  std::vector<cluster::Host*> others;
+  for (std::size_t i = plan.fleet->nodes.size(); i + 1 < hosts.size(); ++i) {
+    others.push_back(hosts[i].get());
+  }
+  if (!others.empty()) {
+    TRY(cluster::let_start(lease.opened().client(), others));
+  }
+  TRY_ASSIGN(const auto run, describe_run(plan, lease, signals, running, callbacks.notice));
+  return cluster::run_client(lease.opened().client(), run);
+}
+
+}  // namespace
+
+SessionResult measure_on_fleet(const Plan& plan, ClusterLease& lease, Signals& signals,
+                               const SessionCallbacks& callbacks) {
+  SessionResult result;
+  std::optional<record::ResultsFolder> place;
+  if (plan.out) {  // Which must be new or empty, as for any run.
+    auto made =
+        record::ResultsFolder::create(plan.out, plan.system, "", std::chrono::system_clock::now());
+    if (!made) {
+      result.error = {SessionFailure::kUsage, "--out: " + made.error()};
+      return result;
+    }
+    place = *std::move(made);
+  }
+  const auto done = run_on_fleet(plan, lease, signals, callbacks);
+  const auto record = done && !done->folder.empty()
+                          ? record::read_record(done->folder / "run.json")
+                          : Result<record::RunRecord>(Error{done ? done->error : done.error()});
+  if (!done) {
+    lease.close();  // The connection may be what was lost.
+  }
+  if (!record) {
+    if (place) {
+      place->discard();
+    }
+    result.error = {
+        done && done->exit_status == kUsage ? SessionFailure::kUsage : SessionFailure::kCluster,
+        record.error()};
+    return result;
+  }
+  result.record = *record;
+  result.folder = done->folder;
+  return result;
+}
+
+}  // namespace raftperf::run

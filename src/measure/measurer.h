@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <memory>
+
+#include "measure/place.h"
+#include "measure/session.h"
+
+namespace raftperf::run {
+
+/// Turns a plan into a record. Experiments depend on this interface only, so that their tests can
+/// simulate it. Nodes that it started stop with it at the latest. One thread.
+class Measurer {
+ public:
+  Measurer() = default;
+  virtual ~Measurer() = default;
+  Measurer(const Measurer&) = delete;
+  Measurer& operator=(const Measurer&) = delete;
+
+  /// Brings the cluster up unless it runs, measures it, has the record here, and stops what was
+  /// started, on whichever machines. Blocks; the signals shorten it, and what was measured until
+  /// then is recorded.
+  virtual SessionResult measure(const Plan& plan, const SessionCallbacks& callbacks) = 0;
+
+  /// Stops the nodes that a plan with `reuses_nodes` left running, if there are any.
+  virtual void release() = 0;
+};
+
+/// The measurer of real clusters. Both arguments must outlive it.
+std::unique_ptr<Measurer> make_measurer(const Place& place, Signals& signals);
+
+}  // namespace raftperf::run

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <future>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/machine_cpu.h"
+#include "host/keeper.h"
+#include "load/judgement.h"
+
+namespace raftperf::run {
+
+/// Nothing where a reading is missing, or the node was started again in between.
+std::optional<load::NodeActivity> activity_between(const std::optional<cluster::NodeUsage>& from,
+                                                   const std::optional<cluster::NodeUsage>& to);
+
+/// For each node; nothing where it is not known.
+using NodeActivities = std::vector<std::optional<load::NodeActivity>>;
+
+NodeActivities activities_between(const cluster::NodeUsages& from, const cluster::NodeUsages& to);
+
+/// The share of the allowed CPUs that neither this process nor the nodes used between two readings.
+/// Unknown if no node runs here, if the CPU time of any node is unknown (it may run here, in a
+/// container), or if the readings are too close for the kernel's 10 ms ticks.
+std::optional<double> neighbour_share_between(const AllowedCpu& from, const AllowedCpu& to,
+                                              const cluster::NodeUsages& nodes_from,
+                                              const cluster::NodeUsages& nodes_to);
+
+/// Watches what the nodes do in each second of the window. Everything but `whole` is called on the
+/// observer's thread, which never waits for an answer.
+class NodeWatch {
+ public:
+  /// Called with each second of the window, from 0 on. One whose answer took longer than that is
+  /// missing: the next has its time as well.
+  using Second = std::function<void(std::int64_t second, const NodeActivities& nodes)>;
+
+  NodeWatch(const cluster::Keepers& keepers, Second report)
+      : keepers_(keepers), report_(std::move(report)) {}
+
+  void window_started();
+  void sampled();  ///< Many times a second.
+  void window_ended();
+
+  /// Of the whole window. Waits for the last answer. REQUIRES: the observer has ended.
+  [[nodiscard]] NodeActivities whole();
+  /// REQUIRES: `whole` was called.
+  [[nodiscard]] std::optional<double> neighbour_share() const {
+    return neighbour_share_between(cpu_at_start_, cpu_at_end_, first_, last_);
+  }
+
+ private:
+  struct Reading {
+    std::int64_t second = 0;  ///< That ends with it.
+    std::future<cluster::NodeUsages> usages;
+  };
+
+  void ask();
+  void take_first();
+
+  const cluster::Keepers& keepers_;
+  const Second report_;
+  std::optional<std::chrono::steady_clock::time_point> next_;  ///< None outside of the window.
+  std::int64_t second_ = -1;
+  std::deque<Reading> under_way_;
+  cluster::NodeUsages first_;
+  cluster::NodeUsages last_;
+  AllowedCpu cpu_at_start_;
+  AllowedCpu cpu_at_end_;
+};
+
+}  // namespace raftperf::run

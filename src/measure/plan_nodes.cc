@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/plan_nodes.h"
+
+#include <fmt/format.h>
+
+#include <limits>
+
+#include "base/prefixed.h"
+#include "drivers/status_probe.h"
+#include "net/socket.h"
+
+namespace raftperf::run {
+namespace {
+
+/// A port given by hand may leave no room for the status port that lies beside it.
+Result<void> check_status_ports(const Plan& plan) {
+  for (const net::Endpoint& node : plan.load.driver.nodes) {
+    const int port = node.port + plan.status_port_offset;
+    if (port < 1 || port > std::numeric_limits<std::uint16_t>::max()) {
+      return Error{fmt::format("--nodes '{}': {} tells its state at port {}, which does not exist",
+                               net::to_string(node), plan.system, port)};
+    }
+  }
+  return {};
+}
+
+/// Reads `--nodes`, which may list URLs as etcdctl takes them. https:// selects TLS.
+Result<void> plan_addresses(std::string_view list, Plan& plan) {
+  if (list.find('@') != std::string_view::npos) {
+    return Error{
+        "an address cannot contain credentials; use --set user=NAME,password_file=FILE "
+        "or --set headers_file=FILE"};
+  }
+  std::string addresses(list);
+  if (plan.protocol == "http" || plan.protocol == "grpc") {
+    const bool is_secure = list.find("https://") != std::string_view::npos;
+    if (is_secure && list.find("http://") != std::string_view::npos) {
+      return Error{"http:// and https:// are mixed; use one scheme for all nodes"};
+    }
+    const std::string_view scheme = is_secure ? "https://" : "http://";
+    for (auto at = addresses.find(scheme); at != std::string::npos;
+         at = addresses.find(scheme, at)) {
+      addresses.erase(at, scheme.size());
+    }
+    if (is_secure && plan.load.driver.settings.emplace("tls_ca", "system").second &&
+        plan.status_protocol != cluster::kUntoldState) {
+      plan.status_protocol += "\ntls_ca=system";
+    }
+  }
+  TRY_ASSIGN(plan.load.driver.nodes, net::parse_endpoints(addresses));
+  return {};
+}
+
+}  // namespace
+
+Result<void> plan_nodes(Options& options, Plan& plan) {
+  if (const OptionSpec* local = options.first_given(
+          [](const OptionSpec& spec) { return spec.scope == OptionSpec::Scope::kLocalCluster; })) {
+    return Error{
+        fmt::format("--{} belongs to a local cluster; --nodes names one that runs", local->name)};
+  }
+  TRY(prefixed("--nodes: ", plan_addresses(options.text("nodes"), plan)));
+  TRY(prefixed("--nodes: ", net::check_distinct(plan.load.driver.nodes)));
+  plan.running = cluster::find_cluster_here(plan.load.driver.nodes);
+  plan.is_external = !plan.running.keepers.any();
+  if (plan.is_external) {
+    options.set_default("leader", "any", "system");
+  }
+  if (!options.given("durability")) {
+    const auto& started = plan.running.started;
+    plan.durability = started.is_object() ? started.value("durability", "unknown") : "unknown";
+    options.replace("durability", plan.durability == "unknown" ? "" : plan.durability);
+  }
+  return check_status_ports(plan);
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "measure/option_values.h"
+#include "measure/place.h"
+#include "measure/plan.h"
+
+namespace raftperf::run {
+
+/// The part of the workload that depends on the system. REQUIRES: `plan_system` has succeeded.
+Result<void> plan_workload(Options& options, Plan& plan);
+
+}  // namespace raftperf::run

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "measure/session_state.h"
+
+namespace raftperf::run {
+
+/// A feature that takes part in a session. The functions are called in the order in which they are
+/// declared; an Error ends the session.
+class SessionHook {
+ public:
+  SessionHook() = default;
+  virtual ~SessionHook() = default;
+  SessionHook(const SessionHook&) = delete;
+  SessionHook& operator=(const SessionHook&) = delete;
+
+  /// The nodes run; their leader is not known yet.
+  virtual Result<void> nodes_known() { return {}; }
+  /// The leader is placed and the key prefix exists. Writes are not counted yet.
+  virtual Result<void> cluster_ready() { return {}; }
+  virtual Result<void> before_load() { return {}; }
+
+  // On the observer's thread; see ObserverCallbacks.
+  virtual void window_started() {}
+  virtual void sampled() {}
+  virtual void second(const SecondReport& /*report*/) {}
+  virtual void window_ended() {}
+
+  /// Before the events are copied to the record and the writes are verified.
+  virtual void after_load(const RunResult& /*result*/, load::Surroundings& /*surroundings*/) {}
+  /// The record has its safety verdict, and the run's keys still exist.
+  virtual void judge(const RunResult& /*result*/, load::RigJudgement& /*rig*/,
+                     load::LoadJudgement& /*sustained*/) {}
+  /// The rest of the record is complete.
+  virtual void describe(const RunResult& /*result*/) {}
+};
+
+/// In the order in which each stage calls them. Null entries are ignored.
+using SessionHooks = std::vector<std::unique_ptr<SessionHook>>;
+
+// Each adds the hooks of its topic that the plan needs, and is defined in the file of its name.
+void add_fault_hooks(SessionState& state, SessionHooks& hooks);
+void add_access_hooks(SessionState& state, SessionHooks& hooks);
+void add_workload_hooks(SessionState& state, SessionHooks& hooks);
+
+}  // namespace raftperf::run

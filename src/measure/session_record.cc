@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/session_record.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "config/secrets.h"
+#include "measure/client_record.h"
+#include "record/environment.h"
+
+namespace raftperf::run {
+namespace {
+
+std::string placement(const SessionState& state) {
+  if (!state.has_cluster) {
+    return "in this process";
+  }
+  if (state.plan.servers_here == 0) {
+    return "on other machines than the client";
+  }
+  if (state.plan.servers_here == state.load.driver.nodes.size()) {
+    return "sharing this machine with the client";
+  }
+  return fmt::format("{} of them sharing this machine with the client", state.plan.servers_here);
+}
+
+}  // namespace
+
+void describe_leader(SessionState& state, load::Surroundings& surroundings) {
+  if (!state.monitor) {
+    return;
+  }
+  const cluster::LeaderView leader = state.monitor->current_leader();
+  if (leader.leader >= 0) {
+    state.record.cluster.leader_at_end = leader.leader;
+  }
+  state.record.cluster.term_at_end = leader.term;
+  state.record.cluster.leader_changes = state.monitor->leader_changes() - state.changes_before;
+  surroundings.leader_changes_unplanned = state.record.cluster.leader_changes;
+  if (state.record.cluster.leader_changes == 0) {
+    surroundings.leader = state.record.cluster.leader_at_start;
+  }
+  surroundings.leader_elsewhere =
+      state.plan.leader_wanted && state.record.cluster.leader_at_start != state.plan.leader_wanted;
+}
+
+void describe_events(SessionState& state, const RunResult& result,
+                     load::Surroundings& surroundings) {
+  // By the clock of the measurement: that of the wall may be set while a run lasts.
+  const load::TimePoint window_start = result.start + result.summary.window.start;
+  for (const cluster::Event& event : state.events.events()) {
+    const bool planned = event.origin == cluster::EventOrigin::kPlanned;
+    state.record.cluster.events.push_back(
+        {.at_s = std::chrono::duration<double>(event.time - window_start).count(),
+         .node = event.node,
+         .code = std::string(to_string(event.code)),
+         .detail = event.detail,
+         .planned = planned});
+    if (event.code == cluster::EventCode::kNodeExited && !planned) {
+      ++surroundings.nodes_exited_unplanned;
+    }
+  }
+}
+
+void describe_run(SessionState& state, const RunResult& result) {
+  state.record.raftperf_version = RAFTPERF_VERSION;
+  state.record.system = state.plan.system;
+  state.record.driver = state.plan.protocol;
+  state.record.profile = state.plan.profile;
+  state.record.durability = state.plan.durability;
+  state.record.options = state.plan.options;
+  if (result.request_bytes > 0) {
+    state.record.request_bytes = result.request_bytes;
+  }
+  state.record.window.start_utc = record::utc_text(result.window_start_utc);
+  state.record.window.drain_s =
+      std::chrono::duration<double>(std::max(state.load.drain, state.load.timeout)).count();
+  run::describe(result, state.record.client);
+  if (state.has_cluster) {
+    for (const net::Endpoint& node : state.load.driver.nodes) {
+      state.record.cluster.nodes.push_back(to_string(node));
+    }
+  }
+  state.record.cluster.placement = placement(state);
+  if (state.members.size() > state.load.driver.nodes.size()) {
+    state.record.cluster.events.push_back(
+        {.at_s = 0,
+         .node = std::nullopt,
+         .code = "members",
+         .detail = fmt::format("--nodes names {} of {} voting members: {}",
+                               state.load.driver.nodes.size(), state.members.size(),
+                               fmt::join(state.members, ", "))});
+  }
+  state.record.cluster.version = state.plan.version;
+  for (const cluster::NodeView& node :
+       state.monitor ? state.monitor->nodes() : std::vector<cluster::NodeView>()) {
+    if (node.last && !node.last->version.empty()) {
+      state.record.cluster.version = node.last->version;
+    }
+  }
+  record::Json environment = record::capture_environment();
+  if (state.running.started.is_object()) {
+    environment["settings"]["cluster"] = state.running.started.at("knobs");
+  }
+  environment["settings"]["driver"] = state.plan.load.driver.settings;
+  for (record::Json& settings : environment["settings"]) {
+    record::redact_knobs(settings);
+  }
+  environment["client_runtime"] = result.transport.runtime;
+  if (!state.plan.fleet_facts.is_null()) {
+    environment["fleet"] = state.plan.fleet_facts;
+  }
+  state.record.environment = std::make_shared<const record::Json>(std::move(environment));
+}
+
+void judge_clients(SessionState& state, const std::vector<ClientReport>& clients,
+                   load::RigJudgement& rig) {
+  for (const ClientReport& client : clients) {
+    state.record.client.machines.push_back(
+        {.name = client.machine,
+         .start_error_us = std::chrono::duration<double, std::micro>(client.start_error).count(),
+         .rig = client.status,
+         .reasons = client.reasons});
+    if (client.status > rig.status) {
+      rig.status = client.status;
+      rig.reasons.push_back({"client", 1, 0, "", "`--verbose` and run.json say which and why"});
+    }
+  }
+  if (state.client_lost) {
+    rig.status = load::RigStatus::kInvalid;
+    rig.reasons.push_back({"client_lost", 1, 0, "", "the record's events say which"});
+  }
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Copies what a session knows into its record.
+#pragma once
+
+#include <vector>
+
+#include "measure/session_state.h"
+
+namespace raftperf::run {
+
+/// The leader at the end of the load, and its changes.
+void describe_leader(SessionState& state, load::Surroundings& surroundings);
+
+/// The event log, on the clock of the window.
+void describe_events(SessionState& state, const RunResult& result,
+                     load::Surroundings& surroundings);
+
+/// Several clients measure as well as the worst of them.
+void judge_clients(SessionState& state, const std::vector<ClientReport>& clients,
+                   load::RigJudgement& rig);
+
+/// What was measured, where, and with which settings.
+void describe_run(SessionState& state, const RunResult& result);
+
+}  // namespace raftperf::run

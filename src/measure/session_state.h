@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cluster/monitor.h"
+#include "host/keeper.h"
+#include "measure/session.h"
+
+namespace raftperf::run {
+
+/// What the stages and hooks of one session share. It outlives all of them.
+struct SessionState {
+  const Plan& plan;
+  Signals& signals;  ///< The user's.
+  const SessionCallbacks& callbacks;
+  RunPlan load;  ///< What is executed: the plan's load with its nodes, leader and key prefix.
+  const drivers::DriverFactory* factory = nullptr;
+  Signals* load_signals = nullptr;  ///< Every load on the cluster must obey these.
+  std::filesystem::path folder{};   ///< Of the results; renamed at the end of an INVALID run.
+  cluster::EventLog events{};
+  cluster::RunningNodes running{};
+  std::optional<cluster::NodeControl> nodes{};
+  std::shared_ptr<cluster::Monitor> monitor{};  ///< Null if the nodes do not report their state.
+  std::vector<std::string> members{};
+  bool has_cluster = true;     ///< False for the simulated server.
+  bool nodes_are_new = false;  ///< They were started for this session and hold no data.
+  bool client_lost = false;
+  bool wrote_before =
+      false;             ///< An earlier write of unknown outcome may be applied during the run.
+  bool refused = false;  ///< Makes an error a SessionFailure::kRefused.
+  std::uint64_t changes_before = 0;  ///< Leader changes before the load.
+  record::RunRecord record{};
+
+  /// Whether the nodes serve this session only.
+  [[nodiscard]] bool is_fresh_cluster() const { return plan.starts_nodes && !plan.reuses_nodes; }
+};
+
+}  // namespace raftperf::run

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/write_check.h"
+
+#include <algorithm>
+
+namespace raftperf::run {
+
+/// Whether the cluster may still be applying the writes of this command's previous run.
+bool WriteCheck::follows_own_load() const {
+  return state_.plan.idle_p50 ? state_.plan.idle_p50->count() != 0 : state_.plan.reuses_nodes;
+}
+
+/// Whether another client's writes would be counted as this run's.
+bool WriteCheck::needs_sole_use() const {
+  return !state_.plan.starts_nodes && !footprint_.has_prefix() && why_not_verified().empty();
+}
+
+std::string_view WriteCheck::why_not_verified() const {
+  const bool has_other_keys =
+      state_.plan.status_protocol.starts_with(cluster::kEtcdState) && !footprint_.has_prefix();
+  return state_.client_lost    ? "a client was lost, and its counts"
+         : !state_.plan.verify ? "switched off"
+         : !state_.has_cluster ? "no cluster to ask"
+         : has_other_keys      ? "the profile's keys do not start with raftperf/"
+                               : "";
+}
+
+Verification WriteCheck::begin_verification() const {
+  return Verification::begin(
+      footprint_.status_protocol(),
+      cluster::status_endpoints(state_.load.driver.nodes, state_.plan.status_port_offset));
+}
+
+Result<void> WriteCheck::admit() const {
+  return needs_sole_use() && !follows_own_load() ? begin_verification().expect_rest()
+                                                 : Result<void>();
+}
+
+Result<void> WriteCheck::begin() {
+  if (why_not_verified().empty()) {
+    verification_ = begin_verification();
+    if (needs_sole_use() && follows_own_load() && !state_.plan.reuses_nodes) {
+      TRY(verification_->expect_rest());
+    }
+  }
+  return {};
+}
+
+void WriteCheck::finish(const load::Summary& summary, load::Surroundings& surroundings) {
+  state_.record.verification.acknowledged = summary.acknowledged;
+  state_.record.verification.unknown = summary.unknown;
+  record::SafetyEvidence evidence;
+  if (verification_ && !state_.client_lost) {
+    evidence =
+        verification_->finish(state_.record.verification,
+                              std::max(state_.members.size(), state_.load.driver.nodes.size()));
+  } else {
+    state_.record.verification.status = VerificationStatus::kNotDone;
+    state_.record.verification.detail = why_not_verified();
+  }
+  // A write of earlier load that timed out can be applied at any later time.
+  evidence.sole_writer = (state_.is_fresh_cluster() || footprint_.has_prefix()) &&
+                         !state_.wrote_before && !state_.record.auto_warmup &&
+                         !state_.record.cluster.idle_p50_ns;
+  state_.record.safety = record::judge_safety(state_.record.verification, evidence);
+  surroundings.replicas_differ = evidence.replicas_differ;
+  surroundings.acknowledged_missing = state_.record.verification.missing.value_or(0);
+}
+
+}  // namespace raftperf::run
