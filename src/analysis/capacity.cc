@@ -81,10 +81,14 @@ void find_throughput(const Trials& trials, Capacity& capacity) {
   for (const Trial& trial : peaks.empty() ? saturated : peaks) {
     achieved.push_back(trial.achieved_per_s());
   }
-  // A system may complete less under overload than just below it.
   double estimate = achieved.empty() ? 0 : median(achieved);
+  // A system may complete less under overload than just below it. A trial shows that only if it
+  // exceeds the peaks by more than they scatter; otherwise the machine was fast for a moment.
+  const double best = peaks.empty() ? 0 : std::ranges::max(achieved);
+  const double by_chance = estimate > 0 ? best * best / estimate : 0;
   for (const Trial& trial : trials) {
-    if (!trial.saturated() && (peaks.empty() || trial.is_long() || trial.is(Purpose::kPeak))) {
+    if (!trial.saturated() && (peaks.empty() || trial.is_long() || trial.is(Purpose::kPeak)) &&
+        trial.achieved_per_s() > by_chance) {
       estimate = std::max(estimate, trial.achieved_per_s());
     }
   }
@@ -117,6 +121,10 @@ RateRange range_of(const Trials& trials, const Target& target, const RateRange& 
   for (auto each = below; each != trials.rend() && is_near(*each, target); ++each) {
     low = each->rate_per_s;
   }
+  // Outcomes can line up by chance; the edge is known no better than the system's speed.
+  const double scatter = throughput.high_per_s / throughput.estimate_per_s;
+  low = std::min(low, estimate / scatter);
+  high = std::max(high, estimate * scatter);
   return {.estimate_per_s = rounded_rate(estimate),
           .low_per_s = rounded_rate(low),
           .high_per_s = rounded_rate(high)};

@@ -23,6 +23,8 @@ constexpr double kLongLength = 3;
 constexpr int kBracketTypical = 6;
 constexpr int kNarrow = 3;
 constexpr int kPeaks = 5;
+constexpr int kPeaksIfScattered = 9;
+constexpr double kScattered = 1.15;  // The ratio of the highest peak to the lowest.
 constexpr int kConfirmMin = 4;
 constexpr std::size_t kUndecidedMax = 3;
 
@@ -110,6 +112,18 @@ class Phases {
     return fit.rate_failing(done % 2 == 0 ? 0.25 : 0.7);
   }
 
+  [[nodiscard]] int peaks_planned() const {
+    double low = kHighestPerS;
+    double high = 0;
+    for (const Trial& trial : trials_) {
+      if (trial.is(Purpose::kPeak) && trial.saturated()) {
+        low = std::min(low, trial.achieved_per_s());
+        high = std::max(high, trial.achieved_per_s());
+      }
+    }
+    return high > kScattered * low ? kPeaksIfScattered : kPeaks;
+  }
+
   /// Until `wanted` peak trials have saturated the system.
   [[nodiscard]] std::optional<double> peak(int wanted) const {
     const int done = count_if([](const Trial& t) { return t.is(Purpose::kPeak) && t.saturated(); });
@@ -166,8 +180,9 @@ std::optional<TrialRequest> next_trial(std::span<const SweepRow> rows,
     return request(Purpose::kBracket, *rate, options);
   }
   // Peak trials are spread over the search, so that they show a system that slows down.
-  const int due = 1 + (kPeaks - 1) * phases.count(Purpose::kConfirm) / confirm_max(options);
-  if (const auto rate = phases.peak(std::min(due, kPeaks))) {
+  const int peaks = phases.peaks_planned();
+  const int due = 1 + (peaks - 1) * phases.count(Purpose::kConfirm) / confirm_max(options);
+  if (const auto rate = phases.peak(std::min(due, peaks))) {
     return request(Purpose::kPeak, *rate, options);
   }
   if (const auto rate = phases.descend()) {
@@ -181,7 +196,7 @@ std::optional<TrialRequest> next_trial(std::span<const SweepRow> rows,
     trial.with_baseline = phases.needs_baseline();
     return trial;
   }
-  const auto rate = phases.peak(kPeaks);
+  const auto rate = phases.peak(peaks);
   return rate ? std::optional(request(Purpose::kPeak, *rate, options)) : std::nullopt;
 }
 
@@ -192,7 +207,7 @@ double seconds_left(std::span<const SweepRow> rows, const SearchOptions& options
   };
   const int locating = left(Purpose::kBracket, kBracketTypical) + left(Purpose::kNarrow, kNarrow);
   return options.short_s * ((phases.count(Purpose::kConfirm) == 0 ? locating : 0) +
-                            kPeakLength * left(Purpose::kPeak, kPeaks) +
+                            kPeakLength * left(Purpose::kPeak, phases.peaks_planned()) +
                             kLongLength * left(Purpose::kConfirm, confirm_max(options)));
 }
 

@@ -152,6 +152,26 @@ TEST(CapacitySearch, TheRangeHoldsTheTruthWithAllThree) {
   expect_coverage({.noise = 0.06, .warmup_s = 5, .pause_s = 0.018, .pause_every_s = 2.7});
 }
 
+TEST(CapacitySearch, ScatteredSpeedNeitherInflatesThroughputNorGivesANarrowRange) {
+  constexpr std::uint64_t kCases = 20;
+  double mean = 0;
+  for (std::uint64_t i = 0; i < kCases; ++i) {
+    const Capacity found = search({.queueing_s = 0.02, .noise = 0.15, .seed = 1000 * i});
+    mean += found.throughput.value().estimate_per_s / kCases;
+    EXPECT_NEAR(found.throughput.value().estimate_per_s, 10'000, 1500) << i;
+    EXPECT_GT(found.within_target.value().high_per_s / found.within_target.value().low_per_s, 1.1)
+        << i;
+  }
+  EXPECT_NEAR(mean, 10'000, 300);
+}
+
+TEST(CapacitySearch, ThroughputThatCollapsesUnderOverloadIsTakenBelowIt) {
+  const Capacity found = search({.distort = [](SweepRow& row) {
+    row.achieved_per_s = row.offered_per_s > 10'000 ? 7000 : row.achieved_per_s;
+  }});
+  EXPECT_NEAR(found.throughput.value().estimate_per_s, 10'000, 500);
+}
+
 TEST(CapacitySearch, PausesThatShortTrialsMissAreFoundByLongOnes) {
   const Capacity found = search({.pause_s = 0.1, .pause_every_s = 2.9});
   EXPECT_FALSE(found.within_target);
