@@ -22,7 +22,8 @@
 #include "base/fork.h"
 #include "bench/bench.h"
 #include "drivers/driver.h"
-#include "engine/worker_thread.h"
+#include "engine/clock.h"
+#include "engine/turn.h"
 #include "stub/stub_process.h"
 
 namespace raftperf::bench {

@@ -9,7 +9,9 @@
 
 #include "base/check.h"
 #include "bench/bench.h"
-#include "engine/worker_thread.h"
+#include "engine/clock.h"
+#include "engine/pacer.h"
+#include "engine/turn.h"
 #include "net/socket.h"
 
 namespace raftperf::bench {

@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <memory>
 
-#include "engine/run.h"
+#include "engine/run_plan.h"
+#include "engine/turn.h"
 #include "load/latency_recorder.h"
 
 namespace raftperf::run {

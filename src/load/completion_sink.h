@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "load/time.h"
 #include "load/worker.h"
+#include "workload/time.h"
 
 namespace raftperf::load {
 

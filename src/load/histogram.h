@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "load/time.h"
+#include "workload/time.h"
 
 namespace raftperf::load {
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "load/in_flight_table.h"
+
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <random>
-
-#include "load/worker.h"
 
 namespace raftperf::load {
 namespace {

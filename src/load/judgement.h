@@ -72,12 +72,6 @@ struct Surroundings {
   std::optional<double> neighbour_share{};
 };
 
-/// What kept a cluster from doing more, or more quickly.
-struct Bottleneck {
-  std::string_view code;  ///< client, thread, cores, disk, or none: the cluster waited.
-  std::string detail;     ///< For a person: a sentence without its full stop.
-};
-
 /// A worker that works for more of the time may be the limit.
 inline constexpr double kBusyShareMax = 0.9;
 
@@ -89,16 +83,9 @@ inline constexpr std::uint64_t kAchievedJudgedFrom = 1000;  ///< Scheduled opera
 /// this program does not know, of a newer one, stands for itself.
 std::string_view words_of(std::string_view code) noexcept;
 
-/// Every limit is docs/MEASUREMENT.md's, section "Judgements".
-RigJudgement judge_rig(const Summary& summary, const Surroundings& surroundings);
 /// Of a load that changes: OVERLOADED if one of its steps is, for the reasons of the first that is.
 LoadJudgement judge_load(const Summary& summary, const Surroundings& surroundings);
 /// One part of a load that changes.
 LoadJudgement judge_step(const StepSummary& step, const Surroundings& surroundings);
-
-/// Looks at the client and the leader; where no node led all the time, at the node with the busiest
-/// thread. Nothing where no node can be seen, or where what happened to the cluster explains more
-/// than any load. It says something about a load that was not carried, or not fast enough.
-std::optional<Bottleneck> find_bottleneck(const Summary& summary, const Surroundings& surroundings);
 
 }  // namespace raftperf::load

@@ -12,9 +12,9 @@
 #include <span>
 #include <vector>
 
+#include "load/counters.h"
 #include "load/histogram.h"
-#include "load/operation.h"
-#include "load/time.h"
+#include "workload/time.h"
 
 namespace raftperf::load {
 
@@ -115,8 +115,6 @@ struct Interval : Tally {
   void join(const Interval& other) noexcept;
   void reset(std::int64_t new_index) noexcept;
 };
-
-inline constexpr Duration kIntervalLength = std::chrono::seconds{1};
 
 /// The interval that an instant of the schedule falls into.
 [[nodiscard]] constexpr std::int64_t interval_index(Duration offset, Window window) noexcept {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "load/operation.h"
-#include "load/time.h"
+#include "load/completion.h"
+#include "workload/time.h"
 
 namespace raftperf::load {
 

@@ -9,7 +9,6 @@
 #include <span>
 
 #include "base/random.h"
-#include "load/latency_recorder.h"
 
 namespace raftperf::load {
 namespace {

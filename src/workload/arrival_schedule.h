@@ -7,7 +7,7 @@
 
 #include "base/result.h"
 #include "base/units.h"
-#include "load/time.h"
+#include "workload/time.h"
 
 namespace raftperf::load {
 

@@ -6,8 +6,8 @@
 #include <cmath>
 #include <random>
 
+#include "check/validity.h"
 #include "engine/simulation.h"
-#include "load/judgement.h"
 
 namespace raftperf::tests {
 namespace {

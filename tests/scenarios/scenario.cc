@@ -8,9 +8,9 @@
 #include <sstream>
 
 #include "base/units.h"
+#include "check/validity.h"
 #include "drivers/sim/sim_driver.h"
 #include "engine/simulation.h"
-#include "load/judgement.h"
 #include "load/summary.h"
 
 namespace raftperf::tests {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Whether a measurement can be trusted: VALID, SUSPECT or INVALID.
+#include "check/validity.h"
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
-#include "load/judgement.h"
-#include "load/noise.h"
+#include "check/noise.h"
 
 namespace raftperf::load {
 namespace {

@@ -2,12 +2,14 @@
 //
 // Books, summary and the criteria that no scenario can bring about; the others, each with
 // both sides of its limit, are tests/scenarios/judgement_*.scenario.
-#include "load/judgement.h"
+#include "check/validity.h"
 
 #include <gtest/gtest.h>
 
 #include <cmath>
 #include <fstream>
+
+#include "check/bottleneck.h"
 
 namespace raftperf::load {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "load/noise.h"
+#include "check/noise.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "drivers/driver.h"
+#include "engine/pacer.h"
+#include "load/worker_options.h"
+
+namespace raftperf::run {
+
+/// One run, every option resolved.
+struct RunPlan {
+  load::LoadMode mode = load::LoadMode::kClosed;
+  load::ScheduleOptions schedule;   ///< In a closed loop only warm-up and measurement count.
+  std::uint32_t outstanding = 100;  ///< Chains of a closed loop, or the in-flight cap.
+  std::uint32_t workers = 1;
+  /// Processes that share the load, of which this is one: each has so many workers.
+  std::uint32_t clients = 1;
+  std::uint32_t client = 0;
+  load::WorkloadOptions workload;
+  load::Duration timeout = std::chrono::seconds{5};
+  load::Duration drain = std::chrono::seconds{5};
+  load::NoLeaderPolicy no_leader = load::NoLeaderPolicy::kHold;
+  load::SendStamp send_stamp = load::SendStamp::kOperation;
+  int leader = load::kNoNode;
+  std::uint32_t nodes_down = 0;  ///< Known not to answer: the run does without them.
+  Pace pace = Pace::kAuto;
+  bool core_of_its_own = false;  ///< This and the next two are what `share_cores` finds.
+  double realtime_share = 0;     ///< See PaceOptions.
+  std::vector<int> cpus;         ///< Workers are pinned to them in turn; none: not pinned.
+  drivers::DriverConfig driver;  ///< Without the slots, which the run fills in.
+
+  [[nodiscard]] std::uint32_t all_workers() const noexcept { return workers * clients; }
+};
+
+/// Shares the cores that this process may use among the plan's workers and `servers_here`, the
+/// servers on this machine. `quota` is how many cores its control groups leave it, if they limit
+/// it.
+void share_cores(RunPlan& plan, std::uint64_t servers_here, std::optional<double> quota);
+
+/// What is wrong with a plan, without starting anything.
+Result<void> check(const RunPlan& plan);
+/// With what the workload says of its operations.
+drivers::DriverConfig driver_config(const RunPlan& plan);
+/// The plan's driver, not connected: it says what is wrong with settings and sizes, or which
+/// library is missing, and how long its requests are.
+Result<drivers::DriverPtr> make_driver(const RunPlan& plan, const drivers::DriverFactory& factory);
+
+/// When a plan's operations are due.
+struct Timing {
+  std::optional<load::ArrivalSchedule> schedule;  ///< None in a closed loop.
+  load::Window window;
+};
+Result<Timing> timing_of(load::LoadMode mode, const load::ScheduleOptions& schedule);
+
+}  // namespace raftperf::run

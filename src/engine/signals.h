@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+namespace raftperf::run {
+
+/// Word from the outside to all workers; written by anyone, read once a turn.
+class Signals {
+ public:
+  /// Nothing more is scheduled; answers are still awaited.
+  void stop() noexcept { stop_.store(1, std::memory_order_relaxed); }
+  /// Nothing is awaited any more.
+  void abandon() noexcept { stop_.store(2, std::memory_order_relaxed); }
+  [[nodiscard]] bool stopping() const noexcept { return level() >= 1; }
+  [[nodiscard]] bool abandoning() const noexcept { return level() >= 2; }
+
+  void tell_leader(int node, std::uint64_t term) noexcept {
+    leader_.store((term << 16U) | static_cast<std::uint16_t>(node + 1), std::memory_order_relaxed);
+  }
+  /// Term and node in one word, so that they belong together; 0 if nothing was told.
+  [[nodiscard]] std::uint64_t leader_word() const noexcept {
+    return leader_.load(std::memory_order_relaxed);
+  }
+  static int leader_node(std::uint64_t word) noexcept {
+    return static_cast<int>(word & 0xFFFFU) - 1;
+  }
+  static std::uint64_t leader_term(std::uint64_t word) noexcept { return word >> 16U; }
+
+ private:
+  [[nodiscard]] int level() const noexcept { return stop_.load(std::memory_order_relaxed); }
+
+  std::atomic<int> stop_{0};
+  std::atomic<std::uint64_t> leader_{0};
+};
+
+}  // namespace raftperf::run

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+
+#include "load/completion.h"
+#include "workload/arrival_schedule.h"
+#include "workload/time.h"
+#include "workload/workload.h"
+
+namespace raftperf::load {
+
+enum class LoadMode : std::uint8_t {
+  kClosed,  ///< A reply triggers the next operation of its chain.
+  kOpen,    ///< The schedule does; replies change nothing about it.
+};
+
+enum class NoLeaderPolicy : std::uint8_t {
+  kHold,  ///< A due operation takes a slot and waits, its clock running.
+  kDrop,  ///< It is dropped at once, which hides the outage from the latencies.
+};
+
+enum class SendStamp : std::uint8_t {
+  kOperation,  ///< One clock read for the first attempt of each operation.
+  kBatch,      ///< One for all that are handed to the driver together.
+};
+
+struct WorkerOptions {
+  LoadMode mode = LoadMode::kOpen;
+  Stripe stripe;
+  std::uint32_t slots = 1;  ///< This worker's share of MAX_INFLIGHT, or of the chains.
+  Window window;
+  WorkloadOptions workload;
+  Duration timeout = std::chrono::seconds{5};  ///< From the first actual send.
+  Duration drain = std::chrono::seconds{5};    ///< Never below `timeout`.
+  NoLeaderPolicy no_leader = NoLeaderPolicy::kHold;
+  SendStamp send_stamp = SendStamp::kOperation;
+  std::uint32_t nodes = 1;
+  int leader = kNoNode;  ///< Who leads at the start, if it is known.
+
+  /// The longest latency that can occur when nothing goes wrong, doubled, since a client
+  /// that is stopped for a while must still find its values recorded.
+  [[nodiscard]] Duration range_max() const noexcept;
+};
+
+}  // namespace raftperf::load

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "workload/operation.h"
+
+#include <cstring>
+
+namespace raftperf::load {
+
+void write_payload(const Operation& operation, std::span<std::byte> out) noexcept {
+  std::uint64_t word = operation.value;
+  std::size_t at = 0;
+  for (; at + sizeof word <= out.size(); at += sizeof word) {
+    std::memcpy(out.data() + at, &word, sizeof word);
+    word = word * 0x9E3779B97F4A7C15U + 0x632BE59BD9B4E019U;
+  }
+  if (at < out.size()) {
+    std::memcpy(out.data() + at, &word, out.size() - at);
+  }
+}
+
+}  // namespace raftperf::load
