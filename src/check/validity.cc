@@ -45,6 +45,7 @@ constexpr double kLittleOffMax = 0.1;
 // within so many standard errors of the sampled mean says nothing about the load generator.
 constexpr double kLittleStandardErrors = 4;
 constexpr double kAtCapShareMax = 0.01;
+constexpr double kMissShareInvalid = 0.5;
 constexpr double kServersBusyShare = 0.8;
 
 double share(std::uint64_t part, std::uint64_t whole) noexcept {
@@ -81,6 +82,7 @@ class RigJudge {
     if (summary_.steps.empty()) {
       timing({summary_.books, summary_.histograms, summary_.by_second});
     }
+    misses();
     pauses();
     reading();
     saturation();
@@ -180,6 +182,22 @@ class RigJudge {
     }
     find_any(RigStatus::kInvalid, "histogram_overflow", summary_.histograms.overflow(),
              "was the client stopped meanwhile?");
+  }
+
+  /// A read that finds no key transfers no value, so it is cheaper than the one asked for.
+  void misses() {
+    if (!summary_.parts || surroundings_.misses_expected) {
+      return;
+    }
+    const double missed = share(summary_.counts.misses, summary_.parts->reads.books.ok);
+    constexpr std::string_view kRemedy =
+        "check that the profile reads the keys it writes, and that nothing deletes them";
+    if (missed > kMissShareInvalid) {
+      find(RigStatus::kInvalid,
+           {"read_misses", 100 * missed, 100 * kMissShareInvalid, "%", kRemedy});
+    } else {
+      weigh({"read_misses", 100 * missed, 0, "%", kRemedy}, 100 * kThroughputMargin);
+    }
   }
 
   void timing(const Part& part) {
@@ -400,8 +418,8 @@ class RigJudge {
     const double at_cap = share(books.count(Drop::kInflightCap), books.scheduled);
     if (at_cap > kAtCapShareMax && surroundings_.servers_cpu_share &&
         *surroundings_.servers_cpu_share < kServersBusyShare) {
-      find(RigStatus::kSuspect, {"cap_bound", 100 * at_cap, 100 * kAtCapShareMax, "%",
-                                 "raise it, since the servers were not busy"});
+      weigh_if(!surroundings_.fault_planned, {"cap_bound", 100 * at_cap, 100 * kAtCapShareMax, "%",
+                                              "raise it, since the servers were not busy"});
     }
   }
 
@@ -411,8 +429,10 @@ class RigJudge {
     find_any(RigStatus::kInvalid, "replicas_differ", surroundings_.replicas_differ ? 1 : 0,
              "the numbers of such a cluster mean nothing");
     // Each attempt has one answer, and what was given up may still get its own.
+    const std::uint64_t given_up = std::max(
+        summary_.unknown, summary_.books.unknown_total() + summary_.warmup_books.unknown_total());
     find_any(RigStatus::kSuspect, "replies_unasked",
-             summary_.late_replies - std::min(summary_.late_replies, summary_.unknown),
+             summary_.late_replies - std::min(summary_.late_replies, given_up),
              "do the servers answer twice? Then nobody knows which answer is true");
     find_any(RigStatus::kSuspect, "node_exited", surroundings_.nodes_exited_unplanned,
              "look at the events and the node's log, and repeat the run");

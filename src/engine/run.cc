@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "engine/worker_thread.h"
+#include "load/history.h"
+#include "load/last_values.h"
 
 namespace raftperf::run {
 namespace {
@@ -35,7 +37,15 @@ WorkerThreadOptions options_of(const RunPlan& plan, load::Window window, std::ui
                     .no_leader = plan.no_leader,
                     .send_stamp = plan.send_stamp,
                     .nodes = static_cast<std::uint32_t>(plan.driver.nodes.size()),
-                    .leader = plan.leader};
+                    .leader = plan.leader,
+                    .send_to = plan.send_to};
+  if (plan.history != nullptr) {
+    options.worker.reads_on_every_node = true;
+    options.worker.hook =
+        plan.history->add_worker(slots, load::History::kEntriesMax / plan.workers);
+  } else if (plan.last_values != nullptr) {
+    options.worker.hook = load::track_last_values(plan.last_values, slots);
+  }
   options.pace = {.pace = plan.pace,
                   .mode = plan.mode,
                   .core_of_its_own = plan.core_of_its_own,
@@ -81,8 +91,12 @@ Result<void> require_all_connections(const Threads& threads, const RunPlan& plan
 
 /// Workers that have all their connections. A server that has only just started may drop some, so
 /// there is a second attempt.
-Result<Threads> connect_workers(const RunPlan& plan, const Timing& timing,
+Result<Threads> connect_workers(RunPlan plan, const Timing& timing,
                                 const drivers::DriverFactory& factory, const Signals& signals) {
+  if (plan.workload.kind == OperationKind::kCompareAndSet && plan.workload.keys > 0 &&
+      plan.workload.read_percent < 100 && plan.last_values == nullptr) {
+    plan.last_values = std::make_shared<load::LastValues>(plan.workload.keys);
+  }
   for (bool is_last = false;; is_last = true) {
     Threads threads;
     for (std::uint32_t worker = 0; worker < plan.workers; ++worker) {

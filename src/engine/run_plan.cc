@@ -20,6 +20,9 @@ drivers::DriverConfig driver_config(const RunPlan& plan) {
   config.operation = plan.workload.kind;
   config.reads = plan.workload.read_percent > 0;
   config.value_size = plan.workload.value_size;
+  config.key_size = plan.workload.key_size;
+  config.key_max = plan.workload.key_first + plan.key_count() - 1;
+  config.read_values = plan.check == HistoryCheck::kLinearizable;
   return config;
 }
 

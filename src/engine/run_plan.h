@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -9,7 +10,18 @@
 #include "engine/pacer.h"
 #include "load/worker_options.h"
 
+namespace raftperf::load {
+class History;
+struct LastValues;
+}  // namespace raftperf::load
+
 namespace raftperf::run {
+
+enum class HistoryCheck : std::uint8_t {
+  kOff,
+  kLinearizable,
+  kNoReads,  ///< Requested for a profile without reads: only the write count is checked.
+};
 
 /// One run, every option resolved.
 struct RunPlan {
@@ -32,7 +44,17 @@ struct RunPlan {
   double realtime_share = 0;     ///< See PaceOptions.
   std::vector<int> cpus;         ///< Workers are pinned to them in turn; none: not pinned.
   drivers::DriverConfig driver;  ///< Without the slots, which the run fills in.
+  load::SendTo send_to = load::SendTo::kLeader;
+  HistoryCheck check = HistoryCheck::kOff;
+  load::Duration check_timeout = std::chrono::seconds{60};
+  // State of this process, which is not sent to other clients. Either may be null.
+  std::shared_ptr<load::LastValues> last_values{};  ///< Left by the preload.
+  std::shared_ptr<load::History> history{};         ///< Records the next execution.
 
+  /// How many keys the workload can touch.
+  [[nodiscard]] std::uint64_t key_count() const noexcept {
+    return workload.keys > 0 ? workload.keys : outstanding;
+  }
   [[nodiscard]] std::uint32_t all_workers() const noexcept { return workers * clients; }
 };
 

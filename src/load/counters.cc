@@ -64,6 +64,7 @@ void Counts::add(const Counts& other) noexcept {
   attempts += other.attempts;
   redirects += other.redirects;
   mismatches += other.mismatches;
+  misses += other.misses;
   at_cap += other.at_cap;
   add_each(rejected_by, other.rejected_by);
 }

@@ -67,6 +67,7 @@ struct Counts {
   std::uint64_t mismatches = 0;
   std::uint64_t at_cap = 0;  ///< Due instants that found the in-flight cap reached.
   std::array<std::uint64_t, kReasonCount> rejected_by{};  ///< Final rejections by reason.
+  std::uint64_t misses = 0;                               ///< Successful reads that found no key.
 
   void add(const Counts& other) noexcept;
   friend bool operator==(const Counts&, const Counts&) = default;

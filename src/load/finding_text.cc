@@ -42,6 +42,10 @@ std::string_view words_of(std::string_view code) noexcept {
                               Words{"node_down", "a node was down"},
                               Words{"leader_changed", "the leader changed"},
                               Words{"leader_elsewhere", "another node led than was asked for"},
+                              Words{"read_misses", "reads found no key"},
+                              Words{"relay_overloaded", "the packet relay was overloaded"},
+                              Words{"relay_late", "the packet relay delivered late"},
+                              Words{"rtt_off_target", "the emulated round trip missed its target"},
                               Words{"failed", "operations failed"},
                               Words{"dropped", "operations were never sent"},
                               Words{"achieved", "the offered rate was not achieved"}};

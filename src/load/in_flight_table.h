@@ -34,6 +34,8 @@ struct Slot {
   std::uint32_t node = 0;        ///< Where the present attempt went.
   State state = State::kFree;
   bool sent_once = false;
+  bool is_read = false;
+  bool balanced = false;  ///< The Balancer chose `node`, whoever leads.
 };
 
 struct SlotLink {
@@ -50,6 +52,7 @@ class SlotList {
 
   [[nodiscard]] bool empty() const noexcept { return head_ == kNoSlot; }
   [[nodiscard]] std::uint32_t front() const noexcept { return head_; }
+  [[nodiscard]] std::uint32_t back() const noexcept { return tail_; }
   [[nodiscard]] std::uint32_t next(std::uint32_t slot) const noexcept { return links_[slot].next; }
 
   void push_back(std::uint32_t slot) noexcept {
@@ -76,33 +79,45 @@ class SlotList {
 /// The path of every operation is inline: it is a large part of what the load generator costs.
 class InFlightTable {
  public:
-  /// REQUIRES: 1 <= slots <= OperationId::kSlotsMax.
-  explicit InFlightTable(std::uint32_t slots)
-      : slots_(slots), links_(slots), unsent_(links_), sent_(links_) {
+  /// The first `rotating` slots are used in turn, and the others only while these are taken.
+  /// REQUIRES: 1 <= slots <= OperationId::kSlotsMax, rotating <= slots.
+  explicit InFlightTable(std::uint32_t slots, std::uint32_t rotating = 0)
+      : slots_(slots),
+        links_(slots),
+        unsent_(links_),
+        sent_(links_),
+        rotation_(links_),
+        capacity_(slots),
+        rotating_(rotating) {
     CHECK(slots >= 1);
     CHECK(slots <= OperationId::kSlotsMax);
     free_.reserve(slots);
-    for (std::uint32_t slot = slots; slot > 0; --slot) {
+    for (std::uint32_t slot = 0; slot < rotating; ++slot) {
+      rotation_.push_back(slot);
+    }
+    for (std::uint32_t slot = slots; slot > rotating; --slot) {
       free_.push_back(slot - 1);
     }
   }
   InFlightTable(const InFlightTable&) = delete;
   InFlightTable& operator=(const InFlightTable&) = delete;
 
-  [[nodiscard]] bool full() const noexcept { return free_.empty(); }
-  [[nodiscard]] std::uint32_t size() const noexcept {
-    return capacity() - static_cast<std::uint32_t>(free_.size());
-  }
-  [[nodiscard]] std::uint32_t capacity() const noexcept {
-    return static_cast<std::uint32_t>(slots_.size());
-  }
+  [[nodiscard]] bool full() const noexcept { return size_ == capacity_; }
+  [[nodiscard]] std::uint32_t size() const noexcept { return size_; }
+  [[nodiscard]] std::uint32_t capacity() const noexcept { return capacity_; }
 
-  /// Takes the free slot that was freed last and puts it among the unsent. In a closed
+  /// Takes a free slot and puts it among the unsent. In a closed
   /// loop a free slot is a chain whose last answer has come, so any of them will do.
   /// REQUIRES: !full().
   std::uint32_t take() noexcept {
-    const std::uint32_t slot = free_.back();
-    free_.pop_back();
+    std::uint32_t slot = rotation_.front();
+    if (slot != kNoSlot) {
+      rotation_.remove(slot);
+    } else {
+      slot = free_.back();
+      free_.pop_back();
+    }
+    ++size_;
     slots_[slot].state = Slot::State::kWaiting;
     slots_[slot].sent_once = false;
     unsent_.push_back(slot);
@@ -122,13 +137,18 @@ class InFlightTable {
     (released.sent_once ? sent_ : unsent_).remove(slot);
     released.state = Slot::State::kFree;
     ++released.generation;
-    free_.push_back(slot);
+    --size_;
+    if (slot < rotating_) {
+      rotation_.push_back(slot);
+    } else {
+      free_.push_back(slot);
+    }
   }
 
   /// The slot of a sent attempt, or kNoSlot if that attempt is over.
   [[nodiscard]] std::uint32_t find_sent(OperationId id) const noexcept {
     const std::uint32_t slot = id.slot();
-    const bool sent = slot < slots_.size() && slots_[slot].state == Slot::State::kSent &&
+    const bool sent = slot < capacity_ && slots_[slot].state == Slot::State::kSent &&
                       OperationId(slot, slots_[slot].generation) == id;
     return sent ? slot : kNoSlot;
   }
@@ -146,6 +166,10 @@ class InFlightTable {
   std::vector<SlotLink> links_;
   SlotList unsent_;
   SlotList sent_;
+  SlotList rotation_;  ///< The free ones among the rotating slots.
+  std::uint32_t capacity_;
+  std::uint32_t rotating_;
+  std::uint32_t size_ = 0;
 };
 
 }  // namespace raftperf::load

@@ -70,6 +70,7 @@ struct Surroundings {
   std::optional<int> leader;                       ///< Where one node led all the time.
   /// Share of the CPU time available to client and local nodes that other programs used.
   std::optional<double> neighbour_share{};
+  bool misses_expected = false;  ///< The run reads keys that it has not written yet, by design.
 };
 
 /// A worker that works for more of the time may be the limit.

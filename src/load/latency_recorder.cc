@@ -203,20 +203,25 @@ std::vector<Window> AnswerPauses::inside(Window window) const {
   return common(all, {window});
 }
 
-std::optional<Window> longest_common_pause(std::span<const std::vector<Window>> workers,
-                                           Duration least) {
+std::vector<Window> common_pauses(std::span<const std::vector<Window>> workers, Duration least) {
   if (workers.empty()) {
-    return std::nullopt;
+    return {};
   }
   std::vector<Window> pauses = workers.front();
   for (const std::vector<Window>& worker : workers.subspan(1)) {
     pauses = common(pauses, worker);
   }
+  std::erase_if(pauses, [least](const Window& pause) { return length(pause) < least; });
+  return pauses;
+}
+
+std::optional<Window> longest_common_pause(std::span<const std::vector<Window>> workers,
+                                           Duration least) {
+  const std::vector<Window> pauses = common_pauses(workers, least);
   const auto longest =
       std::max_element(pauses.begin(), pauses.end(),
                        [](const Window& a, const Window& b) { return length(a) < length(b); });
-  return longest != pauses.end() && length(*longest) >= least ? std::optional(*longest)
-                                                              : std::nullopt;
+  return longest != pauses.end() ? std::optional(*longest) : std::nullopt;
 }
 
 IntervalMerger::IntervalMerger(std::vector<LatencyRecorder*> recorders, Emit emit)

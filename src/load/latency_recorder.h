@@ -39,6 +39,10 @@ class AnswerPauses {
   Duration last_{0};
 };
 
+/// The times of at least `least` that are in a pause of every worker, in order.
+[[nodiscard]] std::vector<Window> common_pauses(std::span<const std::vector<Window>> workers,
+                                                Duration least);
+
 /// The longest time that is in a pause of every worker, if it reaches `least`. Each entry is
 /// one worker's, in order.
 [[nodiscard]] std::optional<Window> longest_common_pause(
@@ -174,6 +178,11 @@ class LatencyRecorder {
   /// Books an ok completion on the axis of completion times.
   void completed_at(Duration offset) {
     pauses_.answered(offset);
+    count_completion(offset);
+  }
+
+  /// The same for a response that does not show that the cluster is in service.
+  void count_completion(Duration offset) noexcept {
     if (window_.contains(offset)) {
       ++completed_in_window_;
       completed_in_second_half_ += offset >= middle_ ? 1U : 0U;

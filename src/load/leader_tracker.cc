@@ -69,6 +69,7 @@ void LeaderTracker::timed_out(std::uint32_t node, TimePoint sent, TimePoint now)
 
 void LeaderTracker::link_up(std::uint32_t node, TimePoint now) noexcept {
   nodes_[node] = Node{};
+  update_next_reconnect();
   if (leader_ == kNoNode) {
     probe_at_ = std::min(probe_at_, now);
   }
@@ -77,6 +78,9 @@ void LeaderTracker::link_up(std::uint32_t node, TimePoint now) noexcept {
 void LeaderTracker::link_down(std::uint32_t node, TimePoint now) noexcept {
   Node& lost = nodes_[node];
   lost.up = false;
+  if (std::ranges::none_of(nodes_, &Node::up)) {
+    told_term_ = 0;  // After a power loss the cluster may return with a lower term.
+  }
   schedule_reconnect(lost, now);
   if (leader_ == static_cast<int>(node)) {
     lose_leader(now);
@@ -98,6 +102,7 @@ void LeaderTracker::schedule_reconnect(Node& node, TimePoint now) noexcept {
   node.reconnect_backoff =
       std::clamp(2 * node.reconnect_backoff, kReconnectBackoffMin, kReconnectBackoffMax);
   node.reconnect_at = now + node.reconnect_backoff;
+  update_next_reconnect();
 }
 
 void LeaderTracker::told(int node, std::uint64_t term, TimePoint now) noexcept {
@@ -139,26 +144,20 @@ int LeaderTracker::take_probe(TimePoint now) noexcept {
   return kNoNode;
 }
 
-int LeaderTracker::take_reconnect(TimePoint now) noexcept {
+int LeaderTracker::find_reconnect(TimePoint now) noexcept {
   for (std::size_t node = 0; node < nodes_.size(); ++node) {
     Node& lost = nodes_[node];
     if (lost.reconnect_at <= now) {
       lost.reconnect_at = kNever;  // until the driver reports what became of it
+      update_next_reconnect();
       return static_cast<int>(node);
     }
   }
   return kNoNode;
 }
 
-TimePoint LeaderTracker::next_event(bool something_waits) const noexcept {
-  TimePoint next = kNever;
-  if (leader_ == kNoNode && something_waits) {
-    next = probe_at_;
-  }
-  for (const Node& node : nodes_) {
-    next = std::min(next, node.reconnect_at);
-  }
-  return next;
+void LeaderTracker::update_next_reconnect() noexcept {
+  next_reconnect_ = std::ranges::min_element(nodes_, {}, &Node::reconnect_at)->reconnect_at;
 }
 
 }  // namespace raftperf::load

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -20,6 +21,8 @@ class LeaderTracker {
 
   /// The node that everything goes to, or kNoNode.
   [[nodiscard]] int leader() const noexcept { return leader_; }
+  /// Whether `node` exists and is connected.
+  [[nodiscard]] bool usable(int node) const noexcept;
 
   /// `node` answered as only a leader can.
   void answered(std::uint32_t node, TimePoint now) noexcept {
@@ -49,9 +52,14 @@ class LeaderTracker {
   /// The node to probe now, or kNoNode. The caller sends one operation there.
   int take_probe(TimePoint now) noexcept;
   /// A node whose lost connection should be tried again now, or kNoNode.
-  int take_reconnect(TimePoint now) noexcept;
+  int take_reconnect(TimePoint now) noexcept {
+    return now < next_reconnect_ ? kNoNode : find_reconnect(now);
+  }
   /// When `take_probe` (if something waits) or `take_reconnect` may next have an answer.
-  [[nodiscard]] TimePoint next_event(bool something_waits) const noexcept;
+  [[nodiscard]] TimePoint next_event(bool something_waits) const noexcept {
+    return leader_ == kNoNode && something_waits ? std::min(probe_at_, next_reconnect_)
+                                                 : next_reconnect_;
+  }
 
  private:
   // An election takes tens of milliseconds at the least: asking more often than every
@@ -69,13 +77,15 @@ class LeaderTracker {
   void lose_leader(TimePoint probe_at) noexcept;
   void schedule_reconnect(Node& node, TimePoint now) noexcept;
   void adopt(int node, TimePoint now) noexcept;
-  [[nodiscard]] bool usable(int node) const noexcept;
+  int find_reconnect(TimePoint now) noexcept;
+  void update_next_reconnect() noexcept;
 
   std::vector<Node> nodes_;
   int leader_;
   std::uint64_t told_term_ = 0;
   std::uint32_t probe_next_ = 0;
   TimePoint probe_at_;
+  TimePoint next_reconnect_ = kNever;  ///< The earliest of all nodes.
   Duration probe_backoff_ = kProbeBackoffMin;
   TimePoint answered_at_ = TimePoint::min();  ///< When the leader last gave a sign of life.
   std::uint32_t redirects_in_a_row_ = 0;

@@ -35,6 +35,32 @@ double answered_before(std::int64_t second, const std::vector<const WorkerTotals
   return static_cast<double>(total);
 }
 
+bool is_outage(const Summary& summary, Window pause) noexcept {
+  const Duration length = pause.end - pause.start;
+  double rate =
+      summary.offered ? summary.offered->per_second() : std::numeric_limits<double>::infinity();
+  for (const StepSummary& each : summary.steps) {
+    const Window part{.start = summary.window.start + each.step.first * kIntervalLength,
+                      .end = summary.window.start + each.step.end * kIntervalLength};
+    if (part.start < pause.end && pause.start < part.end) {
+      rate = std::min({rate, each.step.rate.from.per_second(), each.step.rate.to.per_second()});
+    }
+  }
+  if (seconds(length) < kInstantsMissed * static_cast<double>(summary.burst) / rate) {
+    return false;
+  }
+  if (summary.completed_in_window == 0) {
+    return true;  // then no latency is the usual one
+  }
+  // The lowest of these, since the outage itself raises the others.
+  std::optional<Duration> usual;
+  for (const auto& p50 : {summary.histograms.response.at(kP50), summary.p50_warmup,
+                          summary.p50_first_third, summary.p50_last_third}) {
+    usual = p50 && (!usual || *p50 < *usual) ? p50 : usual;
+  }
+  return !usual || length > kUsualLatencies * *usual;
+}
+
 }  // namespace
 
 Duration sample_offset(std::uint64_t i) noexcept {
@@ -120,31 +146,13 @@ double Summary::achieved_per_s() const noexcept {
 }
 
 std::optional<Window> Summary::outage() const noexcept {
-  if (!longest_pause) {
-    return std::nullopt;
-  }
-  const Duration length = longest_pause->end - longest_pause->start;
-  double rate = offered ? offered->per_second() : std::numeric_limits<double>::infinity();
-  for (const StepSummary& each : steps) {
-    const Window part{.start = window.start + each.step.first * kIntervalLength,
-                      .end = window.start + each.step.end * kIntervalLength};
-    if (part.start < longest_pause->end && longest_pause->start < part.end) {
-      rate = std::min({rate, each.step.rate.from.per_second(), each.step.rate.to.per_second()});
-    }
-  }
-  if (seconds(length) < kInstantsMissed * static_cast<double>(burst) / rate) {
-    return std::nullopt;
-  }
-  if (completed_in_window == 0) {
-    return longest_pause;  // then no latency is the usual one
-  }
-  // The lowest of these, since the outage itself raises the others.
-  std::optional<Duration> usual;
-  for (const auto& p50 :
-       {histograms.response.at(kP50), p50_warmup, p50_first_third, p50_last_third}) {
-    usual = p50 && (!usual || *p50 < *usual) ? p50 : usual;
-  }
-  return usual && length <= kUsualLatencies * *usual ? std::nullopt : longest_pause;
+  return longest_pause && is_outage(*this, *longest_pause) ? longest_pause : std::nullopt;
+}
+
+std::vector<Window> Summary::outages() const {
+  std::vector<Window> found = pauses;
+  std::erase_if(found, [this](Window pause) { return !is_outage(*this, pause); });
+  return found;
 }
 
 std::optional<double> Summary::in_flight_mean() const noexcept {
@@ -227,6 +235,12 @@ void SummaryBuilder::add(const Interval& interval) {
     return;
   }
   summary_.books.add(interval.books);
+  if (interval.books.scheduled > 0) {
+    summary_.timeline.push_back({.index = interval.index,
+                                 .scheduled = interval.books.scheduled,
+                                 .failed = interval.books.scheduled - interval.books.ok,
+                                 .p99 = latencies.at(kP99)});
+  }
   if (!latencies.empty()) {
     summary_.by_second.push_back({.p50 = *latencies.at(kP50), .p99 = *latencies.at(kP99)});
   }
@@ -318,6 +332,7 @@ Summary SummaryBuilder::finish(const std::vector<const WorkerTotals*>& workers) 
     pauses.push_back({summary_.window});  // which another worker may have ended earlier
   }
   summary_.longest_pause = longest_common_pause(pauses, kOutageMin);
+  summary_.pauses = common_pauses(pauses, kOutageMin);
   finish_steps(workers);
   return std::move(summary_);
 }

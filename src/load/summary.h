@@ -44,6 +44,14 @@ struct SecondLatency {
   Duration p99{0};
 };
 
+/// The operations that were due in one second of the window.
+struct SecondOutcome {
+  std::int64_t index = 0;
+  std::uint64_t scheduled = 0;
+  std::uint64_t failed = 0;     ///< Dropped, rejected or of unknown outcome.
+  std::optional<Duration> p99;  ///< Of the successful ones.
+};
+
 /// What came of one part of a load that changes.
 struct StepSummary {
   StepSummary(const LoadStep& part, Duration range_max) : step(part), histograms(range_max) {}
@@ -87,6 +95,8 @@ struct Summary {
   std::optional<Duration> p50_first_third;
   std::optional<Duration> p50_last_third;
   std::vector<SecondLatency> by_second;  ///< In order; only seconds with an ok response.
+  std::vector<SecondOutcome> timeline;   ///< In order; only seconds in which something was due.
+  std::vector<Window> pauses;            ///< All that `longest_pause` is chosen from, in order.
 
   std::uint64_t late_replies = 0;
   std::uint64_t bad_stamps = 0;
@@ -106,6 +116,8 @@ struct Summary {
   /// The longest pause between ok answers, where neither the load's own rhythm nor the
   /// usual latency explains it.
   [[nodiscard]] std::optional<Window> outage() const noexcept;
+  /// All such pauses, in order.
+  [[nodiscard]] std::vector<Window> outages() const;
   /// Unanswered operations: sampled, or else what the latencies say.
   [[nodiscard]] std::optional<double> in_flight_mean() const noexcept;
   /// Operations under way as the latencies say / as they were counted; 1 when the load

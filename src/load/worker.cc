@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "base/check.h"
+#include "load/balancer.h"
 #include "load/completion_sink.h"
+#include "load/operation_hook.h"
 
 namespace raftperf::load {
 namespace {
@@ -22,6 +24,20 @@ constexpr Duration kBackPressureRetry = std::chrono::microseconds{20};
 constexpr Duration kAnswersWaitMax = std::chrono::microseconds{250};
 // No turn is that long by itself: the worker was stopped, throttled, or had no core.
 constexpr Duration kPause = std::chrono::milliseconds{10};
+// A former leader that is still connected to the cluster responds sooner than this.
+constexpr Duration kStrandedAfter = std::chrono::milliseconds{100};
+constexpr Duration kReviewEvery = std::chrono::milliseconds{10};
+
+/// Where the key is the slot, reusing the latest free slot would give a fast system fewer keys.
+std::uint32_t rotating_slots(const WorkerOptions& options) noexcept {
+  if (options.mode == LoadMode::kClosed || !options.workload.has_keys() ||
+      options.workload.keys > 0) {
+    return 0;
+  }
+  const Stripe stripe = options.stripe;
+  return std::min(options.slots,
+                  (kOpenLoopChains + stripe.workers - 1 - stripe.worker) / stripe.workers);
+}
 
 Unknown unknown_by(Reason reason) noexcept {
   switch (reason) {
@@ -44,7 +60,7 @@ Worker::Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, Ti
     : options_(options),
       clock_(clock),
       workload_(options.workload),
-      table_(options.slots),
+      table_(options.slots, rotating_slots(options)),
       leaders_(options.nodes, options.leader),
       recorder_(options.window, options.range_max(),
                 options.workload.read_percent > 0 ? Reads::kApart : Reads::kNone),
@@ -57,7 +73,12 @@ Worker::Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, Ti
   if (schedule != nullptr) {
     cursor_.emplace(*schedule, options.stripe);
   }
+  if (options.send_to != SendTo::kLeader || options.reads_on_every_node) {
+    balancer_ = std::make_unique<Balancer>(options);
+  }
 }
+
+Worker::~Worker() = default;
 
 void Worker::start(TimePoint start) noexcept {
   start_ = start;
@@ -82,6 +103,9 @@ void Worker::begin_turn(TimePoint now, Duration waited) {
 
 std::span<const Operation> Worker::due(TimePoint now) {
   expire(now);
+  if (now >= review_at_) [[unlikely]] {
+    give_up_stranded(now);
+  }
   handed_over_ = now;  // unless something is admitted, which reads the clock once more
   if (cursor_) {
     admit_scheduled(now);
@@ -113,7 +137,7 @@ void Worker::admit_chains(TimePoint now) {
   for (std::size_t i = 0; i < kBatchMax && !table_.full(); ++i) {
     const TimePoint stamp = options_.send_stamp == SendStamp::kOperation ? clock_.now() : now;
     const Duration offset = stamp - start_;
-    if (offset >= window_.end) {
+    if (offset >= window_.end || chain_operations_ >= chain_operations_max_) {
       return;
     }
     handed_over_ = stamp;
@@ -146,7 +170,8 @@ void Worker::note_pause(TimePoint now, Duration length) noexcept {
 void Worker::admit(std::uint64_t k, Duration offset, bool first_of_burst, TimePoint now) {
   turn_busy_ = true;
   Interval& interval = recorder_.interval_at(offset);
-  Tally& tally = interval.tally_of(workload_.is_read(k));
+  const bool is_read = workload_.is_read(k);
+  Tally& tally = interval.tally_of(is_read);
   ++tally.books.scheduled;
   facts_.due_in_second_half += offset >= options_.window.middle() ? 1U : 0U;
   const TimePoint intended = start_ + offset;
@@ -167,6 +192,7 @@ void Worker::admit(std::uint64_t k, Duration offset, bool first_of_burst, TimePo
   slot.first_attempt = now;
   slot.deadline = now + options_.timeout;
   slot.k = k;
+  slot.is_read = is_read;
   slot.interval = &interval;
   slot.tally = &tally;
   ++interval.unsettled;
@@ -182,7 +208,10 @@ Drop Worker::drop_at_cap(TimePoint intended, TimePoint now) const noexcept {
   if (leaders_.leader() == kNoNode) {
     return Drop::kNoLeader;
   }
-  return now - intended > kRigLate ? Drop::kRigLate : Drop::kInflightCap;
+  // If the last slot was taken before this operation was due, punctuality would not have helped.
+  const std::uint32_t newest = (table_.unsent().empty() ? table_.sent() : table_.unsent()).back();
+  const bool had_room = table_[newest].first_attempt > intended;
+  return had_room && now - intended > kRigLate ? Drop::kRigLate : Drop::kInflightCap;
 }
 
 std::span<const Operation> Worker::offer(TimePoint now) {
@@ -198,6 +227,10 @@ std::span<const Operation> Worker::offer(TimePoint now) {
     node = leaders_.take_probe(now);
     limit = 1;
   }
+  if (balancer_ != nullptr) {
+    offer_balanced(node, node == kNoNode ? 0 : limit, now);
+    return batch_;
+  }
   if (node == kNoNode) {
     return {};
   }
@@ -212,6 +245,33 @@ std::span<const Operation> Worker::offer(TimePoint now) {
   return batch_;
 }
 
+void Worker::offer_balanced(int leader, std::size_t leader_limit, TimePoint now) {
+  ++batch_number_;
+  for (const SlotList* list : {&std::as_const(retry_), &table_.unsent()}) {
+    for (std::uint32_t index = list->front(); index != kNoSlot && batch_.size() < kBatchMax;
+         index = list->next(index)) {
+      Slot& slot = table_[index];
+      const bool any_node = !slot.sent_once && (options_.send_to != SendTo::kLeader ||
+                                                (slot.is_read && leaders_.leader() != kNoNode));
+      const int node = any_node ? balancer_->take(leaders_, now) : kNoNode;
+      slot.balanced = node != kNoNode;
+      if (!slot.balanced && leader_limit == 0) {
+        break;
+      }
+      leader_limit -= slot.balanced ? 0U : 1U;
+      put_in_batch(index, slot.balanced ? node : leader);
+      turn_busy_ = true;
+    }
+  }
+}
+
+inline void Worker::end_balancing(Slot& slot) noexcept {
+  if (slot.balanced) {
+    slot.balanced = false;
+    balancer_->release(slot.node);
+  }
+}
+
 void Worker::put_in_batch(std::uint32_t index, int node) {
   Slot& slot = table_[index];
   slot.state = Slot::State::kOffered;
@@ -224,6 +284,9 @@ void Worker::put_in_batch(std::uint32_t index, int node) {
   operation.node = slot.node;
   operation.lane = cursor_ ? batch_number_ : index;
   batch_.push_back(operation);
+  if (options_.hook != nullptr) {
+    options_.hook->prepare(batch_.back());
+  }
 }
 
 void Worker::accepted_so_far(std::size_t count, TimePoint now) {
@@ -239,6 +302,10 @@ void Worker::accepted(std::size_t count) {
   back_pressure_ = batch_sent_ < batch_.size();
   for (std::size_t i = batch_sent_; i < batch_.size(); ++i) {
     table_[batch_[i].id.slot()].state = Slot::State::kWaiting;
+    end_balancing(table_[batch_[i].id.slot()]);
+  }
+  if (back_pressure_ && balancer_ != nullptr) {
+    balancer_->blocked(batch_[batch_sent_].node);
   }
 }
 
@@ -279,6 +346,36 @@ void Worker::expire(TimePoint now) {
   for (std::uint32_t slot = table_.unsent().front();
        slot != kNoSlot && table_[slot].deadline <= now; slot = table_.unsent().front()) {
     end_waiting(slot, now);
+  }
+}
+
+// An isolated leader keeps its connections and never responds. If its requests kept their slots
+// until the timeout, the new leader would get no load, and the outage would be our own.
+void Worker::give_up_stranded(TimePoint now) {
+  const int leader = leaders_.leader();
+  const auto is_elsewhere = [leader](const Slot& slot) {
+    return slot.state == Slot::State::kSent && !slot.balanced &&
+           static_cast<int>(slot.node) != leader;
+  };
+  const SlotList& sent = table_.sent();
+  std::uint32_t elsewhere = 0;
+  std::uint32_t stranded = 0;
+  for (std::uint32_t index = sent.front(); index != kNoSlot; index = sent.next(index)) {
+    if (is_elsewhere(table_[index])) {
+      ++elsewhere;
+      stranded += now - table_[index].handed_over >= kStrandedAfter ? 1U : 0U;
+    }
+  }
+  // Fewer leave room for the load, and may still get a definite response.
+  review_at_ = 2 * elsewhere >= table_.capacity() ? now + kReviewEvery : kNever;
+  if (leader == kNoNode || 2 * stranded < table_.capacity()) {
+    return;
+  }
+  for (std::uint32_t next = sent.front(); next != kNoSlot;) {
+    const std::uint32_t index = std::exchange(next, sent.next(next));
+    if (is_elsewhere(table_[index])) {
+      end_unknown(index, Unknown::kTimeout, now);
+    }
   }
 }
 
@@ -335,7 +432,8 @@ TimePoint Worker::next_wake() const noexcept {
   if (cursor_ && !cursor_->done() && !stopped_) {
     next = std::min(next, start_ + cursor_->offset());
   }
-  if (!cursor_ && !table_.full() && !schedule_over(turn_start_)) {
+  if (!cursor_ && !table_.full() && !schedule_over(turn_start_) &&
+      chain_operations_ < chain_operations_max_) {
     next = std::min(next, std::max(turn_start_, start_));
   }
   for (const std::uint32_t slot : {table_.sent().front(), table_.unsent().front()}) {
@@ -384,7 +482,6 @@ void Worker::complete(const Completion& completion, const Arrival& arrival) noex
   Slot& slot = table_[index];
   switch (completion.outcome) {
     case Outcome::kOk:
-      leaders_.answered(slot.node, now);
       end_ok(index, completion, arrival);
       return;
     case Outcome::kUnknown:
@@ -398,12 +495,25 @@ void Worker::complete(const Completion& completion, const Arrival& arrival) noex
         end_rejected(index, completion.reason, now);
         return;
       }
-      ++slot.tally->counts.redirects;
-      leaders_.rejected(slot.node, completion.leader_hint, now);
-      slot.state = Slot::State::kWaiting;
-      retry_.push_back(index);
+      redirect(index, completion.leader_hint, now);
       return;
   }
+}
+
+void Worker::redirect(std::uint32_t index, int hint, TimePoint now) noexcept {
+  Slot& slot = table_[index];
+  ++slot.tally->counts.redirects;
+  if (options_.send_to == SendTo::kGiven) {
+    end_rejected(index, Reason::kNotLeader, now);
+    return;
+  }
+  if (slot.balanced) {
+    balancer_->redirected(slot.node, now);
+    end_balancing(slot);
+  }
+  leaders_.rejected(slot.node, hint, now);
+  slot.state = Slot::State::kWaiting;
+  retry_.push_back(index);
 }
 
 void Worker::end_ok(std::uint32_t index, const Completion& completion,
@@ -411,7 +521,9 @@ void Worker::end_ok(std::uint32_t index, const Completion& completion,
   Slot& slot = table_[index];
   Tally& tally = *slot.tally;
   ++tally.books.ok;
-  if (!workload_.is_read(slot.k)) {
+  if (slot.is_read) {
+    tally.counts.misses += completion.missing ? 1U : 0U;
+  } else {
     tally.counts.mismatches += completion.reason == Reason::kMismatch ? 1U : 0U;
     slot.last_known = completion.value;
   }
@@ -428,9 +540,17 @@ void Worker::end_ok(std::uint32_t index, const Completion& completion,
   if (arrival.dated()) {
     tally.histograms.read_delay.record(arrival.read() - came);
   }
-  recorder_.completed_at(came - start_);
+  if (slot.balanced && options_.send_to == SendTo::kLeader) {
+    recorder_.count_completion(came - start_);  // An isolated node may serve this read.
+  } else {
+    leaders_.answered(slot.node, arrival.read());
+    recorder_.completed_at(came - start_);
+  }
   latency_sum_ns_ += static_cast<std::uint64_t>(response.count());
   ++facts_.acknowledged;
+  if (options_.hook != nullptr) {
+    options_.hook->ended(completion, slot.handed_over, arrival.read());
+  }
   release(index, arrival.read());
 }
 
@@ -438,17 +558,17 @@ void Worker::end_rejected(std::uint32_t index, Reason reason, TimePoint now) noe
   Tally& tally = *table_[index].tally;
   ++tally.books.rejected;
   ++tally.counts.rejected_by[static_cast<std::size_t>(reason)];
-  release(index, now);
+  release_failed(index, Outcome::kRejected, reason, now);
 }
 
 void Worker::end_unknown(std::uint32_t index, Unknown kind, TimePoint now) noexcept {
   ++table_[index].tally->books.unknown[static_cast<std::size_t>(kind)];
-  release(index, now);
+  release_failed(index, Outcome::kUnknown, Reason::kAmbiguous, now);
 }
 
 void Worker::end_dropped(std::uint32_t index, Drop drop, TimePoint now) noexcept {
   ++table_[index].tally->books.dropped[static_cast<std::size_t>(drop)];
-  release(index, now);
+  release_failed(index, Outcome::kRejected, Reason::kBusy, now);
 }
 
 void Worker::end_waiting(std::uint32_t index, TimePoint now) noexcept {
@@ -460,8 +580,20 @@ void Worker::end_waiting(std::uint32_t index, TimePoint now) noexcept {
   }
 }
 
+void Worker::release_failed(std::uint32_t index, Outcome outcome, Reason reason,
+                            TimePoint now) noexcept {
+  if (options_.hook != nullptr) {
+    const Slot& slot = table_[index];
+    options_.hook->ended(
+        {.id = OperationId(index, slot.generation), .outcome = outcome, .reason = reason},
+        slot.handed_over, now);
+  }
+  release(index, now);
+}
+
 void Worker::release(std::uint32_t index, TimePoint now) noexcept {
-  const Slot& slot = table_[index];
+  Slot& slot = table_[index];
+  end_balancing(slot);
   const Duration from = std::max(slot.intended_start - start_, window_.start);
   // The client's own lateness counts in full, also where it lasts beyond the window.
   const Duration end = std::max(window_.end, slot.first_attempt - start_);

@@ -3,6 +3,8 @@
 
 #include <atomic>
 #include <cstdint>
+#include <limits>
+#include <memory>
 #include <optional>
 #include <span>
 #include <vector>
@@ -15,6 +17,7 @@
 namespace raftperf::load {
 
 class Arrival;  // completion_sink.h
+class Balancer;
 struct WorkerTotals;
 
 /// What one worker decides, without its thread, its driver and its clock: which
@@ -28,6 +31,7 @@ class Worker final {
  public:
   /// `schedule` is null in a closed loop; it must outlive the worker, as the clock must.
   Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, TimeSource& clock);
+  ~Worker();
 
   /// Everything is relative to `start` from now on.
   void start(TimePoint start) noexcept;
@@ -50,7 +54,10 @@ class Worker final {
   /// Someone who watches the cluster knows the leader of `term`.
   void told_leader(int node, std::uint64_t term, TimePoint now) noexcept {
     leaders_.told(node, term, now);
+    review_at_ = now;
   }
+  /// A closed loop starts no more than `count` operations in all, until the limit is raised.
+  void limit_operations(std::uint64_t count) noexcept { chain_operations_max_ = count; }
 
   /// When there is something to do next, if no answer comes before.
   [[nodiscard]] TimePoint next_wake() const noexcept;
@@ -127,6 +134,10 @@ class Worker final {
   void note_window_start(TimePoint now) noexcept;
   void note_pause(TimePoint now, Duration length) noexcept;
   std::span<const Operation> offer(TimePoint now);
+  void offer_balanced(int leader, std::size_t leader_limit, TimePoint now);
+  void end_balancing(Slot& slot) noexcept;
+  void give_up_stranded(TimePoint now);
+  void redirect(std::uint32_t slot, int hint, TimePoint now) noexcept;
   void put_in_batch(std::uint32_t slot, int node);
   void mark_sent(std::uint32_t slot) noexcept;
   void expire(TimePoint now);
@@ -142,6 +153,7 @@ class Worker final {
   void end_unknown(std::uint32_t slot, Unknown kind, TimePoint now) noexcept;
   void end_dropped(std::uint32_t slot, Drop drop, TimePoint now) noexcept;
   void end_waiting(std::uint32_t slot, TimePoint now) noexcept;
+  void release_failed(std::uint32_t slot, Outcome outcome, Reason reason, TimePoint now) noexcept;
   void release(std::uint32_t slot, TimePoint now) noexcept;
 
   WorkerOptions options_;
@@ -149,6 +161,7 @@ class Worker final {
   Workload workload_;
   InFlightTable table_;
   LeaderTracker leaders_;
+  std::unique_ptr<Balancer> balancer_;  ///< Null if everything goes to the leader.
   LatencyRecorder recorder_;
   std::optional<ScheduleCursor> cursor_;  ///< None in a closed loop.
   Window window_;
@@ -167,6 +180,8 @@ class Worker final {
 
   TimePoint start_;
   std::uint64_t chain_operations_ = 0;  ///< Operations begun in a closed loop.
+  std::uint64_t chain_operations_max_ = std::numeric_limits<std::uint64_t>::max();
+  TimePoint review_at_ = kNever;  ///< When to look for requests stranded at a former leader.
   TimePoint drain_end_ = kNever;
   TimePoint last_arrival_;
   TimePoint turn_start_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "load/completion.h"
 #include "workload/arrival_schedule.h"
@@ -25,6 +26,18 @@ enum class SendStamp : std::uint8_t {
   kBatch,      ///< One for all that are handed to the driver together.
 };
 
+enum class SendTo : std::uint8_t {
+  kLeader,
+  kAll,    ///< To the nodes in turn. What a follower redirects goes to the leader.
+  kGiven,  ///< To the addresses in turn. A redirect is a rejection.
+};
+
+constexpr std::string_view to_string(SendTo send_to) noexcept {
+  return enum_name(send_to, {"leader", "all", "given"});
+}
+
+class OperationHook;
+
 struct WorkerOptions {
   LoadMode mode = LoadMode::kOpen;
   Stripe stripe;
@@ -37,6 +50,9 @@ struct WorkerOptions {
   SendStamp send_stamp = SendStamp::kOperation;
   std::uint32_t nodes = 1;
   int leader = kNoNode;  ///< Who leads at the start, if it is known.
+  SendTo send_to = SendTo::kLeader;
+  bool reads_on_every_node = false;  ///< With SendTo::kLeader: followers get some of the reads.
+  std::shared_ptr<OperationHook> hook{};  ///< For this worker alone; may be null.
 
   /// The longest latency that can occur when nothing goes wrong, doubled, since a client
   /// that is stopped for a while must still find its values recorded.

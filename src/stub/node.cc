@@ -265,6 +265,7 @@ void write_grpc(const Answer& answer, std::vector<std::byte>& out) {
 
 Node::Node(const Identity& identity, FaultPlan faults, Counters& counters, std::string http_ok)
     : identity_(identity),
+      stale_read_every_(faults.stale_read_every),
       faults_(std::move(faults)),
       counters_(&counters),
       http_ok_(std::move(http_ok)) {}
@@ -327,13 +328,20 @@ void Node::count(wire::Kind kind) noexcept {
 Answer Node::apply(const wire::Frame& operation) {
   const wire::ReplyTo to = wire::reply_to(operation);
   if (operation.kind == wire::Kind::kGet) {
-    return {.to = to, .value = state_.get(wire::load<std::uint64_t>(operation.body.data()))};
+    const auto key = wire::load<std::uint64_t>(operation.body.data());
+    const bool stale = hits(counters_->received_gets, stale_read_every_);
+    return {.to = to, .value = stale ? previous_values_[key] : state_.get(key)};
   }
   ++counters_->applied;
   if (operation.kind == wire::Kind::kAppend) {
     return {.to = to, .value = state_.append(operation.body)};
   }
-  return compared(to, state_.compare_and_set(wire::get_compare_and_set(operation.body)));
+  const wire::CompareAndSet request = wire::get_compare_and_set(operation.body);
+  const wire::State::Compared result = state_.compare_and_set(request);
+  if (stale_read_every_ != 0 && result.matched) {
+    previous_values_[request.key] = request.expected;
+  }
+  return compared(to, result);
 }
 
 Answer Node::pretend(const wire::Frame& operation) {

@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "stub/logs.h"
@@ -93,8 +94,9 @@ struct FaultPlan {
   std::uint64_t error_every = 0;
   std::uint64_t full_after = 0;  ///< The last operation before there is no space; 0: there is.
   std::uint64_t busy_every = 0;
-  std::uint64_t mismatch_every = 0;  ///< Counts compare_and_sets, not operations.
-  bool never_leader = false;         ///< Redirects every operation.
+  std::uint64_t mismatch_every = 0;    ///< Counts compare_and_sets, not operations.
+  std::uint64_t stale_read_every = 0;  ///< Counts gets. Returns the value before the last write.
+  bool never_leader = false;           ///< Redirects every operation.
   std::vector<Window> not_leader_windows;
   std::int32_t not_leader_hint = wire::kNoNode;
 };
@@ -188,6 +190,8 @@ class Node {
   Answer pretend(const wire::Frame& operation);
 
   Identity identity_;
+  std::uint64_t stale_read_every_;
+  std::unordered_map<std::uint64_t, std::uint64_t> previous_values_;  ///< Only for stale reads.
   Faults faults_;
   Counters* counters_;
   std::string http_ok_;

@@ -156,6 +156,8 @@ std::vector<Row> fault_rows() {
       {"--busy-every", "N", "every N-th operation: status busy", every(&FaultPlan::busy_every)},
       {"--mismatch-every", "N", "every N-th compare_and_set: status mismatch, state unchanged",
        every(&FaultPlan::mismatch_every)},
+      {"--stale-read-every", "N", "every N-th get: returns the value before the last write",
+       every(&FaultPlan::stale_read_every)},
       {"--not-leader", "HINT",
        "redirect operations to node HINT, -1: unknown; always, or in the windows given",
        parsed(parse_node_or_none, [](Draft& d, std::int32_t n) { d.not_leader_hint = n; })},

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "base/random.h"
+#include "workload/key_space.h"
 #include "workload/operation.h"
 
 namespace raftperf::load {
@@ -12,16 +14,29 @@ struct WorkloadOptions {
   OperationKind kind = OperationKind::kAppend;  ///< Of all operations that do not read.
   std::uint32_t read_percent = 0;               ///< So many of a hundred read, on average.
   std::uint32_t value_size = 64;                ///< Bytes of an append, set or echo.
-  std::uint64_t key_first = 0;                  ///< Key of slot 0; the run's keys follow it.
+  std::uint64_t key_first = 0;                  ///< The first key; the run's keys follow it.
   std::uint64_t salt = 0;                       ///< Makes the values of two runs differ.
+  std::uint64_t keys = 0;                       ///< Size of the key space; 0: one key per slot.
+  std::uint32_t key_size = 0;                   ///< 0: the driver's default.
+  KeyDistribution distribution = KeyDistribution::kUniform;
+
+  [[nodiscard]] bool has_keys() const noexcept {
+    return kind == OperationKind::kSet || kind == OperationKind::kCompareAndSet;
+  }
 };
 
-/// What to ask: kind = f(k), value = f(k), key = slot. A slot has one operation in flight at a
-/// time, so compare-and-sets on its key form a serial chain. Slots are used again soon, so nearly
-/// all reads find a key that was written.
+/// Without a key space, an open loop takes turns on this many slots and their keys.
+inline constexpr std::uint32_t kOpenLoopChains = 1000;
+
+/// Kind, value and key are functions of the operation's number k. Without a key space the key is
+/// the slot, which has one operation in flight at a time: its compare-and-sets form a serial chain.
 class Workload {
  public:
-  explicit Workload(const WorkloadOptions& options) noexcept : options_(options) {}
+  explicit Workload(const WorkloadOptions& options) : options_(options) {
+    if (options.keys > 0) {
+      keys_.emplace(options.keys, options.distribution, options.salt);
+    }
+  }
 
   /// The value that operation number `k` writes; never 0, which a key that was never
   /// written has.
@@ -36,13 +51,13 @@ class Workload {
     return options_.read_percent > 0 && value(k) % 100 < options_.read_percent;
   }
 
-  /// Operation number `k` on the key of `global_slot`. The caller sets id, node and lane.
+  /// Operation number `k` in `global_slot`. The caller sets id, node and lane.
   [[nodiscard]] Operation operation(std::uint64_t k, std::uint64_t global_slot,
                                     std::uint64_t last_known) const noexcept {
     Operation operation;
     operation.kind = is_read(k) ? OperationKind::kGet : options_.kind;
     operation.value_size = options_.value_size;
-    operation.key = options_.key_first + global_slot;
+    operation.key = options_.key_first + (keys_ ? keys_->key(k) : global_slot);
     operation.expected = last_known;
     operation.value = value(k);
     return operation;
@@ -52,6 +67,7 @@ class Workload {
 
  private:
   WorkloadOptions options_;
+  std::optional<KeySpace> keys_;
 };
 
 }  // namespace raftperf::load

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "engine/run_plan.h"
+#include "engine/signals.h"
+
+namespace raftperf::run {
+
+/// One successful write or read of each of a range of keys.
+struct KeyPass {
+  std::uint64_t first = 0;
+  std::uint64_t count = 0;
+  bool read = false;
+  load::Duration patience = std::chrono::seconds{10};  ///< The longest time without a success.
+  /// Called for each success, with the times of request and response.
+  std::function<void(const load::Operation&, const load::Completion&, load::TimePoint,
+                     load::TimePoint)>
+      done{};
+  /// Called once a second with the number of finished keys.
+  std::function<void(std::uint64_t)> progress{};
+};
+
+/// Runs the pass on the calling thread and repeats what fails. Returns the number of attempts of
+/// unknown outcome. An error quotes the server's last refusal, which may contain any bytes.
+Result<std::uint64_t> visit_keys(const RunPlan& plan, const drivers::DriverFactory& factory,
+                                 const Signals& signals, const KeyPass& pass);
+
+}  // namespace raftperf::run
