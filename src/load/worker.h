@@ -3,194 +3,25 @@
 
 #include <atomic>
 #include <cstdint>
+#include <limits>
+#include <memory>
 #include <optional>
 #include <span>
 #include <vector>
 
-#include "base/check.h"
+#include "load/in_flight_table.h"
 #include "load/latency_recorder.h"
 #include "load/leader_tracker.h"
-#include "load/operation.h"
-#include "load/time.h"
-#include "workload/arrival_schedule.h"
+#include "load/worker_options.h"
 
 namespace raftperf::load {
 
-inline constexpr std::uint32_t kNoSlot = 0xFFFFFFFF;
-
-/// One operation between its due instant and its end, and what its slot remembers.
-struct Slot {
-  enum class State : std::uint8_t {
-    kFree,
-    kWaiting,  ///< Due, not (or, after a rejection, no longer) with the driver.
-    kOffered,  ///< In the batch that the driver is being asked to take.
-    kSent,     ///< With the driver; an answer is awaited.
-  };
-
-  TimePoint intended_start;
-  TimePoint first_attempt;  ///< When the load generator first handled it.
-  TimePoint handed_over;    ///< The moment before the driver was given what it took first.
-  TimePoint deadline;       ///< Counts from `handed_over`, before that from `first_attempt`.
-  std::uint64_t k = 0;
-  std::uint64_t generation = 0;  ///< Raised with every attempt: an old answer finds no slot.
-  std::uint64_t last_known = 0;  ///< The last known value of the slot's key; outlives operations.
-  Interval* interval = nullptr;  ///< The second that it is due in.
-  Tally* tally = nullptr;        ///< Of that one, where it is booked.
-  std::uint32_t node = 0;        ///< Where the present attempt went.
-  State state = State::kFree;
-  bool sent_once = false;
-};
-
-struct SlotLink {
-  std::uint32_t next = kNoSlot;
-  std::uint32_t previous = kNoSlot;
-};
-
-/// Doubly linked list of slots, threaded through an array of links that lists can share
-/// as long as no slot is in two of them; O(1) everywhere.
-class SlotList {
- public:
-  /// `links` must outlive the list and not move.
-  explicit SlotList(std::vector<SlotLink>& links) noexcept : links_(links.data()) {}
-
-  [[nodiscard]] bool empty() const noexcept { return head_ == kNoSlot; }
-  [[nodiscard]] std::uint32_t front() const noexcept { return head_; }
-  [[nodiscard]] std::uint32_t next(std::uint32_t slot) const noexcept { return links_[slot].next; }
-
-  void push_back(std::uint32_t slot) noexcept {
-    links_[slot] = {.next = kNoSlot, .previous = tail_};
-    (tail_ == kNoSlot ? head_ : links_[tail_].next) = slot;
-    tail_ = slot;
-  }
-
-  void remove(std::uint32_t slot) noexcept {
-    const SlotLink link = links_[slot];
-    (link.previous == kNoSlot ? head_ : links_[link.previous].next) = link.next;
-    (link.next == kNoSlot ? tail_ : links_[link.next].previous) = link.previous;
-  }
-
- private:
-  SlotLink* links_;
-  std::uint32_t head_ = kNoSlot;
-  std::uint32_t tail_ = kNoSlot;
-};
-
-/// A fixed number of preallocated slots: the unanswered operations of one worker.
-/// Its size is the in-flight cap. Two lists order the slots by deadline, since a
-/// deadline is a constant time after the first attempt or after the first send.
-/// The path of every operation is inline: it is a large part of what the load generator costs.
-class InFlightTable {
- public:
-  /// REQUIRES: 1 <= slots <= OperationId::kSlotsMax.
-  explicit InFlightTable(std::uint32_t slots)
-      : slots_(slots), links_(slots), unsent_(links_), sent_(links_) {
-    CHECK(slots >= 1);
-    CHECK(slots <= OperationId::kSlotsMax);
-    free_.reserve(slots);
-    for (std::uint32_t slot = slots; slot > 0; --slot) {
-      free_.push_back(slot - 1);
-    }
-  }
-  InFlightTable(const InFlightTable&) = delete;
-  InFlightTable& operator=(const InFlightTable&) = delete;
-
-  [[nodiscard]] bool full() const noexcept { return free_.empty(); }
-  [[nodiscard]] std::uint32_t size() const noexcept {
-    return capacity() - static_cast<std::uint32_t>(free_.size());
-  }
-  [[nodiscard]] std::uint32_t capacity() const noexcept {
-    return static_cast<std::uint32_t>(slots_.size());
-  }
-
-  /// Takes the free slot that was freed last and puts it among the unsent. In a closed
-  /// loop a free slot is a chain whose last answer has come, so any of them will do.
-  /// REQUIRES: !full().
-  std::uint32_t take() noexcept {
-    const std::uint32_t slot = free_.back();
-    free_.pop_back();
-    slots_[slot].state = Slot::State::kWaiting;
-    slots_[slot].sent_once = false;
-    unsent_.push_back(slot);
-    return slot;
-  }
-
-  /// The first actual send: from now on the deadline is `deadline`. REQUIRES: unsent.
-  void mark_sent(std::uint32_t slot, TimePoint deadline) noexcept {
-    slots_[slot].sent_once = true;
-    slots_[slot].deadline = deadline;
-    unsent_.remove(slot);
-    sent_.push_back(slot);
-  }
-
-  void release(std::uint32_t slot) noexcept {
-    Slot& released = slots_[slot];
-    (released.sent_once ? sent_ : unsent_).remove(slot);
-    released.state = Slot::State::kFree;
-    ++released.generation;
-    free_.push_back(slot);
-  }
-
-  /// The slot of a sent attempt, or kNoSlot if that attempt is over.
-  [[nodiscard]] std::uint32_t find_sent(OperationId id) const noexcept {
-    const std::uint32_t slot = id.slot();
-    const bool sent = slot < slots_.size() && slots_[slot].state == Slot::State::kSent &&
-                      OperationId(slot, slots_[slot].generation) == id;
-    return sent ? slot : kNoSlot;
-  }
-
-  /// Due and never sent, and sent and unanswered: each in the order of its deadlines.
-  [[nodiscard]] const SlotList& unsent() const noexcept { return unsent_; }
-  [[nodiscard]] const SlotList& sent() const noexcept { return sent_; }
-
-  [[nodiscard]] Slot& operator[](std::uint32_t slot) noexcept { return slots_[slot]; }
-  [[nodiscard]] const Slot& operator[](std::uint32_t slot) const noexcept { return slots_[slot]; }
-
- private:
-  std::vector<Slot> slots_;
-  std::vector<std::uint32_t> free_;
-  std::vector<SlotLink> links_;
-  SlotList unsent_;
-  SlotList sent_;
-};
-
-enum class LoadMode : std::uint8_t {
-  kClosed,  ///< A reply triggers the next operation of its chain.
-  kOpen,    ///< The schedule does; replies change nothing about it.
-};
-
-enum class NoLeaderPolicy : std::uint8_t {
-  kHold,  ///< A due operation takes a slot and waits, its clock running.
-  kDrop,  ///< It is dropped at once, which hides the outage from the latencies.
-};
-
-enum class SendStamp : std::uint8_t {
-  kOperation,  ///< One clock read for the first attempt of each operation.
-  kBatch,      ///< One for all that are handed to the driver together.
-};
-
-struct WorkerOptions {
-  LoadMode mode = LoadMode::kOpen;
-  Stripe stripe;
-  std::uint32_t slots = 1;  ///< This worker's share of MAX_INFLIGHT, or of the chains.
-  Window window;
-  WorkloadOptions workload;
-  Duration timeout = std::chrono::seconds{5};  ///< From the first actual send.
-  Duration drain = std::chrono::seconds{5};    ///< Never below `timeout`.
-  NoLeaderPolicy no_leader = NoLeaderPolicy::kHold;
-  SendStamp send_stamp = SendStamp::kOperation;
-  std::uint32_t nodes = 1;
-  int leader = kNoNode;  ///< Who leads at the start, if it is known.
-
-  /// The longest latency that can occur when nothing goes wrong, doubled, since a client
-  /// that is stopped for a while must still find its values recorded.
-  [[nodiscard]] Duration range_max() const noexcept;
-};
-
 class Arrival;  // completion_sink.h
+class Balancer;
 struct WorkerTotals;
 
 /// What one worker decides, without its thread, its driver and its clock: which
-/// operations are due, which of them go out, how each ended. run/turn.h joins it with a
+/// operations are due, which of them go out, how each ended. engine/turn.h joins it with a
 /// driver; on simulated time a scenario test does. All methods are for one thread but
 /// those of the last section.
 ///
@@ -200,6 +31,7 @@ class Worker final {
  public:
   /// `schedule` is null in a closed loop; it must outlive the worker, as the clock must.
   Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, TimeSource& clock);
+  ~Worker();
 
   /// Everything is relative to `start` from now on.
   void start(TimePoint start) noexcept;
@@ -222,7 +54,10 @@ class Worker final {
   /// Someone who watches the cluster knows the leader of `term`.
   void told_leader(int node, std::uint64_t term, TimePoint now) noexcept {
     leaders_.told(node, term, now);
+    review_at_ = now;
   }
+  /// A closed loop starts no more than `count` operations in all, until the limit is raised.
+  void limit_operations(std::uint64_t count) noexcept { chain_operations_max_ = count; }
 
   /// When there is something to do next, if no answer comes before.
   [[nodiscard]] TimePoint next_wake() const noexcept;
@@ -299,6 +134,10 @@ class Worker final {
   void note_window_start(TimePoint now) noexcept;
   void note_pause(TimePoint now, Duration length) noexcept;
   std::span<const Operation> offer(TimePoint now);
+  void offer_balanced(int leader, std::size_t leader_limit, TimePoint now);
+  void end_balancing(Slot& slot) noexcept;
+  void give_up_stranded(TimePoint now);
+  void redirect(std::uint32_t slot, int hint, TimePoint now) noexcept;
   void put_in_batch(std::uint32_t slot, int node);
   void mark_sent(std::uint32_t slot) noexcept;
   void expire(TimePoint now);
@@ -314,6 +153,7 @@ class Worker final {
   void end_unknown(std::uint32_t slot, Unknown kind, TimePoint now) noexcept;
   void end_dropped(std::uint32_t slot, Drop drop, TimePoint now) noexcept;
   void end_waiting(std::uint32_t slot, TimePoint now) noexcept;
+  void release_failed(std::uint32_t slot, Outcome outcome, Reason reason, TimePoint now) noexcept;
   void release(std::uint32_t slot, TimePoint now) noexcept;
 
   WorkerOptions options_;
@@ -321,6 +161,7 @@ class Worker final {
   Workload workload_;
   InFlightTable table_;
   LeaderTracker leaders_;
+  std::unique_ptr<Balancer> balancer_;  ///< Null if everything goes to the leader.
   LatencyRecorder recorder_;
   std::optional<ScheduleCursor> cursor_;  ///< None in a closed loop.
   Window window_;
@@ -339,6 +180,8 @@ class Worker final {
 
   TimePoint start_;
   std::uint64_t chain_operations_ = 0;  ///< Operations begun in a closed loop.
+  std::uint64_t chain_operations_max_ = std::numeric_limits<std::uint64_t>::max();
+  TimePoint review_at_ = kNever;  ///< When to look for requests stranded at a former leader.
   TimePoint drain_end_ = kNever;
   TimePoint last_arrival_;
   TimePoint turn_start_;
