@@ -33,6 +33,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* kExpected = RAFTPERF_SOURCE_DIR "/bench/instructions.txt";
 constexpr double kMoreMax = 0.05;
+constexpr std::uint64_t kZipfianPercentMax = 110;  // Of the null path.
 constexpr int kBatches = 21;
 constexpr int kBatch = 200;
 
@@ -54,20 +55,23 @@ struct Path {
   std::vector<std::string> stub;  ///< Its arguments.
   load::OperationKind operation;
   std::map<std::string, std::string> settings;
+  std::uint64_t zipfian_keys = 0;
 };
 
 const std::vector<Path>& paths() {
-  static const std::vector<Path> all{{"null", {}, load::OperationKind::kCompareAndSet, {}},
-                                     {"wire", {}, load::OperationKind::kCompareAndSet, {}},
-                                     {"http",
-                                      {"--protocol", "http"},
-                                      load::OperationKind::kEcho,
-                                      {{"method", "GET"}, {"path", "/"}}}};
+  static const std::vector<Path> all{
+      {"null", {}, load::OperationKind::kCompareAndSet, {}},
+      {"zipfian", {}, load::OperationKind::kSet, {}, load::KeySpace::kKeysMax},
+      {"wire", {}, load::OperationKind::kCompareAndSet, {}},
+      {"http",
+       {"--protocol", "http"},
+       load::OperationKind::kEcho,
+       {{"method", "GET"}, {"path", "/"}}}};
   return all;
 }
 
 Result<drivers::DriverPtr> make_driver(const Path& path, const net::Endpoint& stub) {
-  if (path.name == "null") {
+  if (path.name == "null" || path.name == "zipfian") {
     return drivers::DriverPtr(std::make_unique<NullDriver>());
   }
   TRY_ASSIGN(const auto* factory, drivers::find_driver(path.name, {}));
@@ -143,7 +147,9 @@ bool run_counted(const std::string& name, const std::string& endpoint) {
   SteadyClocks clock;
   load::Worker worker({.mode = load::LoadMode::kClosed,
                        .window = {.start = {}, .end = std::chrono::minutes{10}},
-                       .workload = {.kind = path->operation},
+                       .workload = {.kind = path->operation,
+                                    .keys = path->zipfian_keys,
+                                    .distribution = load::KeyDistribution::kZipfian},
                        .leader = 0},
                       nullptr, clock);
   load::CompletionSink sink(worker);
@@ -174,18 +180,24 @@ int check_instructions(bool rewrite) {
   }
   std::string text = toolchain() + "\n";
   int status = 0;
+  std::map<std::string, std::uint64_t> counts;
   for (const Path& path : paths()) {
     const auto counted = count(path);
     if (!counted) {
       fmt::print(stderr, "raftperf-microbench: {}\n", counted.error());
       return 1;
     }
+    counts[path.name] = *counted;
     const std::uint64_t before = expected[path.name];
     const double more = static_cast<double>(*counted) / static_cast<double>(before) - 1;
-    fmt::print("{:<6}{:>8} instructions an operation, {} expected ({:+.1f} %)\n", path.name,
+    fmt::print("{:<8}{:>8} instructions an operation, {} expected ({:+.1f} %)\n", path.name,
                *counted, before, 100 * more);
     text += fmt::format("{} {}\n", path.name, *counted);
     status = more > kMoreMax ? 1 : status;
+  }
+  if (100 * counts["zipfian"] > kZipfianPercentMax * counts["null"]) {
+    fmt::print("Zipfian keys add more than 10 % to the null path.\n");
+    return 1;
   }
   if (rewrite) {
     std::ofstream(kExpected) << text;

@@ -19,8 +19,11 @@ load::Duration wait_until_idle(RunPlan plan, const drivers::DriverFactory& facto
   plan.workload.read_percent = 0;
   plan.timeout = std::min<load::Duration>(plan.timeout, 5s);
   plan.drain = plan.timeout;
-  constexpr std::uint64_t kKeysMax = 1U << 24U;  // more than a run has
-  plan.workload.key_first += kKeysMax;
+  plan.workload.keys = 0;
+  plan.workload.key_size = 0;
+  plan.send_to = load::SendTo::kLeader;
+  plan.check = HistoryCheck::kOff;
+  plan.workload.key_first += load::KeySpace::kKeysMax;
   const auto deadline = std::chrono::steady_clock::now() + kWaitMax;
   while (true) {
     const auto alone = closed_loop(plan, 1, factory, signals);

@@ -186,6 +186,11 @@ Result<void> plan_load(Options& options, RunPlan& plan) {
       plan.pace = pace;
     }
   }
+  for (const auto each : {load::SendTo::kAll, load::SendTo::kGiven}) {
+    if (to_string(each) == options.text("send-to")) {
+      plan.send_to = each;
+    }
+  }
   if (options.has_value("reads")) {
     plan.workload.read_percent = static_cast<std::uint32_t>(
         number_of(ValueType::Kind::kPercent, options.text("reads")).value());

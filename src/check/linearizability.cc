@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "check/linearizability.h"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
+#include "base/json_input.h"
+#include "base/units.h"
+#include "record/history_file.h"
+
+namespace raftperf::run {
+namespace {
+
+constexpr const char* kHistoryFile = "history.bin";
+constexpr const char* kPageFile = "linearizability.html";
+// Beyond the checker's own limit: reading the file and explaining a violation.
+constexpr std::chrono::seconds kOvertime{90};
+
+Result<HistoryVerdict> run_checker(const load::History& history, const CheckRequest& request) {
+  const std::filesystem::path results = std::filesystem::absolute(request.results);
+  TRY(record::write_history(results / kHistoryFile, history, request.origin));
+  TRY_ASSIGN(const auto checker, find_checker(request.build));
+  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(request.timeout);
+  TRY_ASSIGN(
+      const std::string output,
+      cluster::output_of({checker, "-timeout", fmt::format("{}ms", timeout.count()), "-html",
+                          results / kPageFile, results / kHistoryFile},
+                         {.timeout = timeout + kOvertime, .interrupted = request.interrupted}));
+  TRY_ASSIGN(const auto report, parse_json_input(output));
+  const auto status =
+      parse_verdict<SafetyStatus>(report.is_object() ? report.value("status", "?") : "?");
+  if (!status) {
+    return Error{fmt::format("{} printed no result; rebuild it", checker.string())};
+  }
+  HistoryVerdict verdict{
+      .result = {.status = *status,
+                 .operations = report.value("operations", std::uint64_t{0}),
+                 .keys = report.value("keys", std::uint64_t{0}),
+                 .witness = report.value("witness", std::vector<std::string>()),
+                 .visualization = report.value("visualized", false) ? kPageFile : ""}};
+  if (*status == SafetyStatus::kOk) {
+    verdict.detail = fmt::format("linearizable: {} operations on {} keys",
+                                 verdict.result.operations, verdict.result.keys);
+  } else if (*status == SafetyStatus::kViolated) {
+    verdict.detail = fmt::format("not linearizable: no order explains the operations on key {}",
+                                 report.value("key", std::uint64_t{0}));
+  } else {
+    verdict.detail =
+        fmt::format("the linearizability check timed out after {}; raise --check-timeout",
+                    format_duration(request.timeout));
+  }
+  return verdict;
+}
+
+}  // namespace
+
+Result<std::filesystem::path> find_checker(const std::filesystem::path& build) {
+  std::filesystem::path checker = std::filesystem::absolute(build / "raftperf-linearizability");
+  if (!cluster::is_program(checker)) {
+    return Error{
+        "the checker is not built; install Go (apt-get install golang-go) and run `make build`"};
+  }
+  return checker;
+}
+
+HistoryVerdict check_history(const load::History& history, const CheckRequest& request) {
+  const auto start = std::chrono::steady_clock::now();
+  const auto checked = run_checker(history, request);
+  HistoryVerdict verdict =
+      checked ? *checked
+              : HistoryVerdict{.detail = "linearizability not checked: " + checked.error()};
+  verdict.result.check_s =
+      std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
+  if (verdict.result.status != SafetyStatus::kOk) {
+    return verdict;
+  }
+  if (request.incomplete.empty()) {
+    std::error_code ignored;
+    std::filesystem::remove(request.results / kHistoryFile, ignored);
+  } else {
+    verdict.result.status = SafetyStatus::kUndecided;
+    verdict.detail = fmt::format("no violation in {} operations, but {}", verdict.result.operations,
+                                 request.incomplete);
+  }
+  return verdict;
+}
+
+record::SafetyRecord combine_safety(const record::SafetyRecord& counts,
+                                    const HistoryVerdict& history) {
+  return {
+      .status = counts.status == SafetyStatus::kViolated ? counts.status : history.result.status,
+      .detail =
+          fmt::format("{}; write count {}: {}", history.detail, counts.status, counts.detail)};
+}
+
+}  // namespace raftperf::run

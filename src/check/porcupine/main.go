@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Command raftperf-linearizability checks a recorded history with Porcupine and prints the result
+// as JSON. The exit status is 0 for any result, and 2 if the history cannot be read.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+)
+
+const memoryTarget = 800 << 20
+
+type report struct {
+	Status     string   `json:"status"`
+	Operations int      `json:"operations"`
+	Keys       int      `json:"keys"`
+	Key        uint64   `json:"key,omitempty"`
+	Witness    []string `json:"witness,omitempty"`
+	Visualized bool     `json:"visualized"`
+}
+
+func judge(h *history, timeout time.Duration, page string) report {
+	r := report{Status: "undecided", Operations: h.size(), Keys: len(h.byKey)}
+	switch result, key := checkHistory(h, time.Now().Add(timeout)); result {
+	case porcupine.Ok:
+		r.Status = "ok"
+	case porcupine.Illegal:
+		r.Status, r.Key = "violated", h.firstKey+uint64(key)
+		steps := stepsOf(h.entries(key))
+		for _, s := range witness(steps) {
+			r.Witness = append(r.Witness, s.String())
+		}
+		if page != "" {
+			err := visualize(steps, page)
+			if r.Visualized = err == nil; err != nil {
+				fmt.Fprintln(os.Stderr, "raftperf-linearizability:", err)
+			}
+		}
+	}
+	return r
+}
+
+func run() error {
+	timeout := flag.Duration("timeout", time.Minute, "time after which the result is undecided")
+	page := flag.String("html", "", "file for the visualization of a violation")
+	flag.Parse()
+	if flag.NArg() != 1 {
+		return errors.New("expected one history file (example: -timeout 5m results/run/history.bin)")
+	}
+	debug.SetMemoryLimit(memoryTarget)
+	file, err := os.ReadFile(flag.Arg(0))
+	if err != nil {
+		return err
+	}
+	h, err := parseHistory(file)
+	if err != nil {
+		return fmt.Errorf("%s: %w", flag.Arg(0), err)
+	}
+	r := judge(h, *timeout, *page)
+	return json.NewEncoder(os.Stdout).Encode(r)
+}
+
+func main() {
+	if err := run(); err != nil {
+		fmt.Fprintln(os.Stderr, "raftperf-linearizability:", err)
+		os.Exit(2)
+	}
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+
+#include "load/hand_driven_for_test.h"
+
+namespace raftperf::load {
+namespace {
+
+using namespace std::chrono_literals;
+using Response = std::optional<Completion>;
+using PerNode = std::array<int, 3>;
+
+Response serve(const Operation&) { return Completion{}; }
+Response isolate_node0(const Operation& operation) {
+  return operation.node == 0 ? Response() : Completion{};
+}
+Response only_node0(const Operation& operation) {
+  return operation.node == 0
+             ? Completion{}
+             : Completion{
+                   .outcome = Outcome::kRejected, .reason = Reason::kNotLeader, .leader_hint = 0};
+}
+
+PerNode count_requests(HandDriven& load, int turns, const HandDriven::Server& server) {
+  PerNode counts{};
+  load.run(turns, [&](const Operation& operation) {
+    ++counts.at(operation.node);
+    return server(operation);
+  });
+  return counts;
+}
+
+TEST(Routing, AnIsolatedLeadersOutageEndsWithTheElection) {
+  for (const LoadMode mode : {LoadMode::kOpen, LoadMode::kClosed}) {
+    for (const bool readers : {false, true}) {
+      HandDriven load({.mode = mode,
+                       .slots = 24,
+                       .workload = {.read_percent = 50},
+                       .nodes = 3,
+                       .leader = 0,
+                       .reads_on_every_node = readers});
+      load.run(500, serve);
+      load.run(1250, isolate_node0);
+      load.worker.told_leader(1, 2, load.now());
+      load.run(1500, isolate_node0);
+      const Summary summary = load.finish();
+      const auto outages = summary.outages();
+      ASSERT_EQ(outages.size(), 1U);
+      EXPECT_LT(std::chrono::abs(outages[0].end - outages[0].start - 1250ms), 10ms);
+      EXPECT_EQ(summary.books.count(Unknown::kTimeout), 24U);
+      EXPECT_GT(summary.timeline.at(0).failed, 0U);
+      EXPECT_EQ(summary.timeline.at(2).failed, 0U);
+      EXPECT_EQ(summary.imbalance, "");
+    }
+  }
+}
+
+TEST(Routing, RequestsAtAFormerLeaderAreKeptIfFewOrRecent) {
+  HandDriven few({.slots = 1000, .nodes = 3, .leader = 0});
+  few.run(400, isolate_node0);
+  few.worker.told_leader(1, 2, few.now());
+  EXPECT_EQ(count_requests(few, 500, isolate_node0)[1], 500);
+  EXPECT_EQ(few.finish().books.count(Unknown::kTimeout), 0U);
+
+  HandDriven recent({.mode = LoadMode::kClosed, .slots = 4, .nodes = 3, .leader = 0});
+  recent.run(1, isolate_node0);
+  recent.worker.told_leader(1, 2, recent.now());
+  EXPECT_EQ(count_requests(recent, 95, isolate_node0)[1], 0);
+  EXPECT_GT(count_requests(recent, 20, isolate_node0)[1], 0);
+}
+
+TEST(Routing, AllSpreadsEvenlyAndAvoidsSilentAndLostNodes) {
+  HandDriven load({.slots = 30, .nodes = 3, .leader = 0, .send_to = SendTo::kAll});
+  EXPECT_EQ(count_requests(load, 300, serve), (PerNode{100, 100, 100}));
+  EXPECT_EQ(count_requests(load, 300, isolate_node0), (PerNode{10, 145, 145}));
+  load.worker.link_down(0, load.now());
+  EXPECT_EQ(count_requests(load, 300, serve), (PerNode{0, 150, 150}));
+}
+
+TEST(Routing, AllFollowsRedirectsAndGivenDoesNot) {
+  HandDriven all({.slots = 30, .nodes = 3, .leader = 0, .send_to = SendTo::kAll});
+  EXPECT_EQ(count_requests(all, 301, only_node0), (PerNode{301, 100, 100}));
+  EXPECT_EQ(all.finish().books.rejected, 0U);
+  HandDriven given({.slots = 30, .nodes = 3, .send_to = SendTo::kGiven});
+  EXPECT_EQ(count_requests(given, 301, only_node0), (PerNode{101, 100, 100}));
+  EXPECT_EQ(given.finish().books.rejected, 200U);
+}
+
+TEST(Routing, FollowersThatRedirectAreStillReadNowAndThen) {
+  HandDriven load({.slots = 30,
+                   .workload = {.read_percent = 100},
+                   .nodes = 3,
+                   .leader = 0,
+                   .reads_on_every_node = true});
+  EXPECT_EQ(count_requests(load, 300, serve), (PerNode{100, 100, 100}));
+  EXPECT_NEAR(count_requests(load, 1000, only_node0)[2], 48, 4);
+}
+
+}  // namespace
+
+}  // namespace raftperf::load
