@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "analysis/capacity.h"
-#include "analysis/rates.h"
+#include "analysis/comfort_zone.h"
 #include "record/sweep_row.h"
 
 namespace raftperf::analysis {

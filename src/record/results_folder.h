@@ -1,22 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <hdr/hdr_histogram_log.h>
-
 #include <chrono>
-#include <cstdio>
 #include <filesystem>
-#include <functional>
-#include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/result.h"
-#include "load/histogram.h"
-#include "load/latency_recorder.h"
+#include "record/histogram_log.h"  // TRANSITIONAL
 #include "record/run_record.h"
+#include "record/timeline.h"  // TRANSITIONAL
 
 namespace raftperf::record {
 
@@ -56,74 +50,5 @@ class ResultsFolder {
 
 /// Reads a run.json.
 Result<RunRecord> read_record(const std::filesystem::path& path);
-
-/// A file that grows while a run lasts. Every line is flushed, so that a run that is cut short
-/// keeps its seconds.
-struct GrowingFile {
-  struct Close {
-    void operator()(std::FILE* file) const noexcept { std::fclose(file); }
-  };
-  std::filesystem::path path;
-  std::unique_ptr<std::FILE, Close> stream;
-};
-
-/// One row of timeline.csv. Empty cells were not measured.
-struct TimelineRow {
-  std::int64_t second = 0;  ///< Since the start of the window; negative in the warm-up.
-  load::Phase phase = load::Phase::kWarmup;
-  const load::Interval* interval = nullptr;  ///< By intended start.
-  std::uint64_t ok_by_completion = 0;
-  std::optional<double> in_flight_mean;
-  std::optional<int> leader;
-  std::optional<std::uint64_t> term;
-};
-
-/// timeline.csv: one row a second, each ending in a newline, so that a torn last row is recognised.
-class Timeline {
- public:
-  static Result<Timeline> create(const std::filesystem::path& path);
-  Result<void> write(const TimelineRow& row);
-
- private:
-  explicit Timeline(GrowingFile file) : file_(std::move(file)) {}
-
-  GrowingFile file_;
-};
-
-/// nodes.csv: what each node did in each second of the window; one row for both.
-class NodeTimeline {
- public:
-  static Result<NodeTimeline> create(const std::filesystem::path& path);
-  Result<void> write(std::int64_t second, std::size_t node, const load::NodeActivity& activity);
-
- private:
-  explicit NodeTimeline(GrowingFile file) : file_(std::move(file)) {}
-
-  GrowingFile file_;
-};
-
-/// run.hlog: an HdrHistogram V2 interval log, values in ns, readable by HdrHistogram's
-/// own tools.
-class HistogramLog {
- public:
-  static Result<HistogramLog> create(const std::filesystem::path& path,
-                                     std::chrono::system_clock::time_point start);
-
-  /// One interval: `offset` since the log's start, and its length.
-  Result<void> write(std::string_view tag, std::chrono::nanoseconds offset,
-                     std::chrono::nanoseconds length, const load::Histogram& histogram);
-
- private:
-  explicit HistogramLog(GrowingFile file) : file_(std::move(file)) {}
-
-  GrowingFile file_;
-  hdr_log_writer writer_{};
-};
-
-/// Hands out each interval of a run.hlog, in its order. An Error where the file cannot be read to
-/// its end.
-Result<void> read_histogram_log(
-    const std::filesystem::path& path,
-    const std::function<void(std::string_view tag, const hdr_histogram& values)>& take);
 
 }  // namespace raftperf::record

@@ -3,6 +3,8 @@
 // The first thing that every command and the page say: how much load each system carries within
 // the target.
 
+#include "report/answer.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -12,7 +14,7 @@
 #include "base/escape.h"
 #include "report/capacity_text.h"
 #include "report/numbers.h"
-#include "report/report.h"
+#include "report/sections.h"
 
 namespace raftperf::report {
 namespace {

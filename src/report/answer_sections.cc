@@ -10,8 +10,9 @@
 #include <set>
 #include <tuple>
 
+#include "report/answer.h"
 #include "report/numbers.h"
-#include "report/report.h"
+#include "report/sections.h"
 
 namespace raftperf::report {
 namespace {

@@ -2,6 +2,8 @@
 //
 // How the answer reads; what it is, analysis/answer_test.cc checks.
 
+#include "report/answer.h"
+
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "report/answer.h"
 #include "report/numbers.h"
-#include "report/report.h"
 
 namespace raftperf::report {
 namespace {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "analysis/rows_for_test.h"
+#include "report/answer.h"
 #include "report/report.h"
 
 namespace raftperf::report {

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "report/document.h"
+
 #include <fmt/format.h>
+#include <openssl/evp.h>
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
+#include <climits>
 #include <nlohmann/json.hpp>
 #include <span>
 #include <variant>
@@ -13,7 +16,6 @@
 #include "base/escape.h"
 #include "base/files.h"
 #include "base/json_text.h"
-#include "report/report.h"
 
 namespace raftperf::report {
 namespace {
@@ -71,19 +73,11 @@ std::string fill(std::string_view page,
 }
 
 std::string base64(std::string_view bytes) {
-  constexpr std::string_view kDigits =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    std::uint32_t group = 0;
-    for (std::size_t j = 0; j < 3; ++j) {
-      group = group << 8U | (i + j < bytes.size() ? static_cast<std::uint8_t>(bytes[i + j]) : 0U);
-    }
-    for (std::size_t j = 0; j < 4; ++j) {
-      text += i + j > bytes.size() ? '=' : kDigits[group >> (18 - 6 * j) & 63U];
-    }
-  }
+  CHECK(bytes.size() <= INT_MAX / 2);
+  std::string text((bytes.size() + 2) / 3 * 4, '\0');
+  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
+                  reinterpret_cast<const unsigned char*>(bytes.data()),
+                  static_cast<int>(bytes.size()));
   return text;
 }
 

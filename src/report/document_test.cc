@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "report/document.h"
+
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
-
-#include "report/report.h"
 
 namespace raftperf::report {
 namespace {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What a report reads of a run beside its record: run.hlog and timeline.csv.
+#include "report/inputs.h"
+
 #include <fmt/format.h>
 
 #include "load/histogram.h"
 #include "record/results_folder.h"
-#include "report/report.h"
+#include "report/run_series.h"
 #include "report/temporary_folder_for_test.h"
 
 namespace raftperf::report {

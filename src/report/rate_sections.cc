@@ -12,8 +12,9 @@
 #include <utility>
 
 #include "base/json_text.h"
+#include "report/answer.h"
 #include "report/numbers.h"
-#include "report/report.h"
+#include "report/sections.h"
 
 namespace raftperf::report {
 namespace {

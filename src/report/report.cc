@@ -10,10 +10,10 @@
 #include <set>
 #include <tuple>
 
-#include "base/check.h"
-#include "base/json_text.h"
+#include "report/answer.h"
 #include "report/capacity_text.h"
 #include "report/numbers.h"
+#include "report/sections.h"
 
 namespace raftperf::report {
 namespace {
@@ -48,104 +48,6 @@ std::string facts(const Inputs& inputs) {
   }
   return text;
 }
-
-std::vector<std::string> systems_of(const std::vector<SweepRow>& rows) {
-  std::vector<std::string> systems;
-  std::set<std::string_view> seen;
-  for (const SweepRow& row : rows) {
-    if (seen.insert(row.system).second) {
-      systems.push_back(row.system);
-    }
-  }
-  return systems;
-}
-
-/// Of what a run is not told by its load.
-analysis::Conditions cluster_of(const SweepRow& row) {
-  analysis::Conditions conditions = row.conditions();
-  conditions.burst.reset();
-  conditions.durability.clear();
-  conditions.variant.clear();
-  return conditions;
-}
-
-}  // namespace
-
-Subject::Subject(const Inputs& all, const analysis::Target& target, double p99_over_p50_max,
-                 const std::vector<std::string>& all_systems)
-    : inputs(all),
-      answer(analysis::answer(all.rows, target)),
-      findings(analysis::analyze(all.rows, p99_over_p50_max)),
-      systems(systems_of(all.rows)) {
-  for (const std::string& system : all_systems.empty() ? systems : all_systems) {
-    all_systems_.emplace(system, all_systems_.size());
-  }
-  for (std::size_t i = 0; i < answer.systems.size(); ++i) {
-    answers_.emplace(answer.systems[i].conditions, i);
-  }
-  for (const auto& [system, why] : all.unmeasured) {
-    answer.add_unmeasured(system, why);
-  }
-  std::set<std::string> classes;
-  for (const SweepRow& row : all.rows) {
-    if (!row.durability.empty()) {
-      classes.insert(row.durability);
-    }
-    if (!row.machine.empty()) {  // others are no runs of ours
-      clusters_[row.system].insert(cluster_of(row));
-    }
-  }
-  durability_mixed = classes.size() > 1;
-  std::map<std::string, std::size_t> of_system;
-  for (const analysis::Series& series : findings.series) {
-    constexpr std::array kInk{100, 68, 44, 24};
-    const int ink = kInk[of_system[series.conditions.system]++ % kInk.size()];
-    const std::string own = colour_of(series.conditions.system);
-    colours.push_back(ink == 100 ? own
-                                 : fmt::format("color-mix(in srgb, {} {}%, var(--ink))", own, ink));
-    std::string name = series.label;
-    const std::string& durability = series.conditions.durability;
-    if (durability_mixed && name.find(durability) == std::string::npos) {
-      name += ", " + durability;
-    }
-    names.push_back(std::move(name));
-  }
-}
-
-std::string Subject::cluster_text(const SweepRow& row) const {
-  const auto others = clusters_.find(row.system);
-  return others == clusters_.end()
-             ? ""
-             : analysis::apart(cluster_of(row), {others->second.begin(), others->second.end()});
-}
-
-std::string Subject::colour_of(const std::string& system) const {
-  constexpr std::size_t kColours = 8;  // of page.css
-  const auto found = all_systems_.find(system);
-  CHECK(found != all_systems_.end());
-  return fmt::format("var(--series-{})", found->second % kColours + 1);
-}
-
-record::Json Subject::series_json(std::size_t i, record::Json points) const {
-  return {{"label", names[i]}, {"colour", colours[i]}, {"points", std::move(points)}};
-}
-
-const analysis::SystemAnswer* Subject::answer_to(std::size_t i) const {
-  const auto found = answers_.find(findings.series[i].conditions);
-  return found == answers_.end() ? nullptr : &answer.systems[found->second];
-}
-
-record::Json Subject::target_json() const {
-  record::Json limits = record::Json::array();
-  for (const auto& [name, limit] : analysis::kTargetPercentiles) {
-    if (answer.target.*limit) {
-      limits.push_back({{"name", name}, {"us", micros_json(answer.target.*limit)}});
-    }
-  }
-  return limits;
-}
-
-namespace {
 
 /// Makes the sections and leaves out the empty ones.
 std::vector<Section> sections_of(const Subject& subject,
@@ -300,116 +202,6 @@ Document make_analysis(const Subject& subject) {
           .sections =
               sections_of(subject, {answer_section, steps_section, comfort_section, knee_section,
                                     sensitivity_section, cost_section, rates_section})};
-}
-
-// What a reader needs to repeat a measurement, and to check this report.
-
-namespace {
-
-using record::Json;
-
-/// Empty for what could not be read.
-std::string leaf_text(const Json& value) {
-  if (value.is_null()) {
-    return {};
-  }
-  return value.is_string() ? value.get<std::string>() : json_text(value, -1);
-}
-
-/// Adds a row for each leaf: "cpu model", "build commit".
-void add_leaves(const Json& object, const std::string& prefix, Table& table) {
-  for (const auto& [key, value] : object.items()) {
-    std::string name = prefix + key;
-    std::replace(name.begin(), name.end(), '_', ' ');
-    if (value.is_object()) {
-      add_leaves(value, name + " ", table);
-    } else if (const std::string text = leaf_text(value); !text.empty()) {
-      table.rows.push_back({{name, Tone::kQuiet}, text});
-    }
-  }
-}
-
-/// What differs from run to run on one machine, and says nothing about it.
-Json lasting(Json environment) {
-  environment.erase("captured_utc");
-  environment.erase("load_average");
-  if (environment.contains("cpu") && environment["cpu"].is_object()) {
-    environment["cpu"].erase("busy_share_in_window");
-  }
-  return environment;
-}
-
-}  // namespace
-
-Section environment_section(const Subject& subject) {
-  Section section{.title = "Where it ran", .id = "environment"};
-  std::set<std::string> seen;
-  for (const RunInput& run : subject.inputs.runs) {
-    if (!run.record.environment || !run.record.environment->is_object()) {
-      continue;
-    }
-    const Json environment = lasting(*run.record.environment);
-    if (!seen.insert(json_text(environment, -1)).second) {
-      continue;
-    }
-    Table table{.columns = {{"load generator", Align::kText}, {"", Align::kText}},
-                .place = Table::Place::kPageOnly};
-    table.rows.push_back({{"servers", Tone::kQuiet}, run.record.cluster.placement});
-    add_leaves(environment, "", table);
-    table.rows.push_back({{"raftperf", Tone::kQuiet}, run.record.raftperf_version});
-    section.add(std::move(table));
-  }
-  return section;
-}
-
-Section rows_section(const Subject& subject) {
-  Table table{.columns = {{"system", Align::kText},
-                          {"offered"},
-                          {"achieved"},
-                          {"p50, µs"},
-                          {"p99, µs"},
-                          {"lag p99, µs"},
-                          {"dropped"},
-                          {"burst"},
-                          {"durability", Align::kText},
-                          {"measurement", Align::kText},
-                          {"load", Align::kText}},
-              .place = Table::Place::kPageOnly};
-  std::vector<SweepRow> rows = subject.inputs.rows;
-  std::stable_sort(rows.begin(), rows.end(), [](const SweepRow& a, const SweepRow& b) {
-    return std::tie(a.system, a.mode, a.burst, a.offered_per_s, a.outstanding) <
-           std::tie(b.system, b.mode, b.burst, b.offered_per_s, b.outstanding);
-  });
-  std::string csv = analysis::sweep_csv_header();
-  for (const SweepRow& row : rows) {
-    csv += analysis::sweep_csv_line(row);
-    const std::string closed = !row.rates.empty() ? row.rates
-                               : row.outstanding  ? fmt::format("closed, {}", *row.outstanding)
-                                                  : std::string("closed");
-    table.rows.push_back({row.system,
-                          row.offered_per_s ? offered_text(*row.offered_per_s) : closed,
-                          row.achieved_per_s ? rate_text(*row.achieved_per_s) : "-",
-                          micros_brief_text(row.p50_ns),
-                          micros_brief_text(row.p99_ns),
-                          micros_brief_text(row.lag_p99_ns),
-                          row.dropped ? count_text(*row.dropped) : "-",
-                          row.burst ? count_text(*row.burst) : "-",
-                          row.durability.empty() ? "-" : row.durability,
-                          {row.rig == RigStatus::kNone ? "-" : fmt::to_string(row.rig),
-                           row.rig == RigStatus::kInvalid   ? Tone::kBad
-                           : row.rig == RigStatus::kSuspect ? Tone::kDoubt
-                                                            : Tone::kPlain},
-                          row.load == LoadStatus::kNone ? "-" : fmt::to_string(row.load)});
-  }
-  const std::size_t count = subject.inputs.rows.size();
-  const std::string title =
-      count == 1 ? "The measurement" : fmt::format("All {} measurements", count_text(count));
-  Section section{.title = "The rows", .id = "rows"};
-  section.add(Download{.name = "raftperf.csv",
-                       .label = "Save the rows as CSV, with all columns",
-                       .text = std::move(csv)});
-  section.add(std::move(table), title);
-  return section;
 }
 
 }  // namespace raftperf::report

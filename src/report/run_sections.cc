@@ -10,8 +10,10 @@
 #include <set>
 
 #include "base/json_text.h"
+#include "report/failure_counts.h"
 #include "report/numbers.h"
-#include "report/report.h"
+#include "report/run_series.h"
+#include "report/sections.h"
 
 namespace raftperf::report {
 namespace {
@@ -295,46 +297,6 @@ std::vector<std::vector<const Run*>> loads_of(const Subject& subject,
 }
 
 }  // namespace
-
-void add_failures(const SweepRow& row, const RunRecord* record, FailureCounts& counts) {
-  const auto add = [&counts](const char* why, std::optional<std::uint64_t> count) {
-    if (count.value_or(0) > 0) {
-      counts[why] += *count;
-    }
-  };
-  const std::uint64_t told = row.dropped_inflight_cap.value_or(0) +
-                             row.dropped_rig_late.value_or(0) + row.dropped_no_leader.value_or(0) +
-                             row.dropped_not_accepted.value_or(0);
-  add("not sent, too many unanswered", row.dropped_inflight_cap);
-  add("not sent, the load generator was late", row.dropped_rig_late);
-  add("not sent, no leader", row.dropped_no_leader);
-  add("not sent, not accepted by the driver", row.dropped_not_accepted);
-  add("not sent", row.dropped.value_or(0) - std::min(told, row.dropped.value_or(0)));
-  add("rejected", row.rejected);
-  if (record == nullptr) {
-    add("no clear answer", row.unknown);
-    return;
-  }
-  const load::Books& books = record->books;
-  add("no answer in time", books.count(load::Unknown::kTimeout));
-  add("connection lost", books.count(load::Unknown::kConnectionLost));
-  add("answered without saying whether it was applied",
-      books.count(load::Unknown::kAmbiguousReply));
-  add("unanswered at the end", books.count(load::Unknown::kUnanswered));
-}
-
-std::string failures_text(const FailureCounts& counts) {
-  std::vector<std::pair<std::uint64_t, std::string>> sorted;
-  for (const auto& [why, count] : counts) {
-    sorted.emplace_back(count, why);
-  }
-  std::sort(sorted.rbegin(), sorted.rend());
-  std::string text;
-  for (const auto& [count, why] : sorted) {
-    text += fmt::format("{}{} {}", text.empty() ? "" : "; ", count_text(count), why);
-  }
-  return text;
-}
 
 Section reads_section(const Subject& subject) {
   Table table{.columns = {{"system", Align::kText},

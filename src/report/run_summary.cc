@@ -9,8 +9,11 @@
 
 #include "base/json_text.h"
 #include "base/table.h"
+#include "report/answer.h"
+#include "report/failure_counts.h"
 #include "report/numbers.h"
-#include "report/report.h"
+#include "report/terminal.h"
+#include "report/wrapping.h"
 
 namespace raftperf::report {
 namespace {
@@ -20,45 +23,6 @@ using record::FindingRecord;
 using record::JudgementRecord;
 using record::LatencyRecord;
 using record::RunRecord;
-
-constexpr std::size_t kColumns = 80;
-constexpr std::size_t kIndent = 12;
-
-/// Appends `part` at `column`, broken between words where it does not fit into 80 columns.
-void append_wrapped(std::string& text, std::size_t& column, std::string_view part,
-                    std::size_t indent) {
-  while (!part.empty()) {
-    const std::size_t length = std::min(part.find(' ', 1), part.size());
-    if (column + length > kColumns && column > indent) {
-      text += "\n" + std::string(indent, ' ');
-      column = indent;
-      part.remove_prefix(part.front() == ' ' ? 1 : 0);
-      continue;
-    }
-    text += part.substr(0, length);
-    column += length;
-    part.remove_prefix(length);
-  }
-}
-
-/// A label and its text, wrapped at 80 columns between the text's parts.
-std::string line(std::string_view label, const std::vector<std::string>& parts) {
-  std::string text = fmt::format("{:<{}} ", label, kIndent - 1);
-  std::size_t column = text.size();
-  bool first = true;
-  for (const std::string& part : parts) {
-    if (!first && column + 3 + part.size() > kColumns) {
-      text += "\n" + std::string(kIndent, ' ');
-      column = kIndent;
-    } else if (!first) {
-      text += "   ";
-      column += 3;
-    }
-    append_wrapped(text, column, part, kIndent);
-    first = false;
-  }
-  return text + "\n";
-}
 
 std::string findings(const std::vector<FindingRecord>& found) {
   std::string text;
@@ -451,13 +415,6 @@ double failed_share(const load::Books& books) {
   return due > 0 ? 1 - static_cast<double>(books.ok) / due : 0;
 }
 
-std::string wrapped(std::string_view text, std::size_t indent) {
-  std::string lines;
-  std::size_t column = 0;
-  append_wrapped(lines, column, text, indent);
-  return lines;
-}
-
 std::string run_summary(const RunRecord& record, const analysis::Target& target, Detail detail) {
   const bool is_full = detail == Detail::kFull;
   const bool is_valid = record.rig.status == RigStatus::kValid;
@@ -475,39 +432,6 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
     text += judgement("load", record.load);
   }
   return is_full ? text + books(record) + counts(record) + client(record) + floor(record) : text;
-}
-
-namespace {
-
-std::string load_of(const record::RunRecord& record) {
-  if (record.window.offered_per_s) {
-    return offered_text(*record.window.offered_per_s);
-  }
-  const std::string threads = record.option("threads");
-  return threads.empty() ? "closed" : threads + " clients";
-}
-
-}  // namespace
-
-Table run_table(const std::vector<record::RunRecord>& records) {
-  Table table{.columns = {{"system", Align::kText, 14},
-                          {"offered", Align::kNumber, 11},
-                          {"achieved", Align::kNumber, 9},
-                          {"p50 ms", Align::kNumber, 6},
-                          {"p99 ms", Align::kNumber, 6},
-                          {"failed", Align::kNumber, 6},
-                          {"verdict", Align::kText}}};
-  for (const record::RunRecord& record : records) {
-    const record::LatencyRecord& latency = record.response;
-    table.rows.push_back({record.system, load_of(record),
-                          offered_text(std::round(record.window.achieved_per_s)),
-                          millis_text(latency.at(load::kP50)), millis_text(latency.at(load::kP99)),
-                          percent_text(failed_share(record.books)),
-                          record.safety.status == SafetyStatus::kViolated
-                              ? "SAFETY VIOLATED"
-                              : fmt::format("{}, {}", record.rig.status, record.load.status)});
-  }
-  return table;
 }
 
 }  // namespace raftperf::report

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "analysis/comparison.h"
-#include "analysis/rates.h"
+#include "analysis/target.h"
 #include "base/table.h"
 #include "record/run_record.h"
 

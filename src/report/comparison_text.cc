@@ -9,7 +9,7 @@
 #include "base/table.h"
 #include "config/options.h"
 #include "report/numbers.h"
-#include "report/report.h"
+#include "report/terminal.h"
 
 namespace raftperf::report {
 namespace {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "analysis/rates.h"
+#include "analysis/point.h"
 
 #include <algorithm>
 #include <cmath>
 #include <map>
 
 #include "analysis/comparison.h"
-#include "base/enum_name.h"
 #include "load/judgement.h"
 
 namespace raftperf::analysis {
@@ -125,11 +124,6 @@ Point join(const std::vector<Point>& runs) {
 
 }  // namespace
 
-std::string_view to_string(Criterion criterion) noexcept {
-  return enum_name(criterion,
-                   {"achieved", "dropped", "failed", "p99_over_p50", "p95", "p99", "p99_9"});
-}
-
 std::optional<double> Point::p99_over_p50() const noexcept {
   if (!p50_ns || !p99_ns || *p50_ns <= 0) {
     return std::nullopt;
@@ -150,31 +144,6 @@ std::vector<Failure> Point::overload() const {
     found.push_back({Criterion::kFailed, failed_share, load::kFailedShareMax});
   }
   return found;
-}
-
-Tail tail_of(const SweepRow& row) { return {row.p95_ns, row.p99_ns, row.p99_9_ns}; }
-
-Tail tail_of(const record::StepRecord& step) {
-  const auto& quantiles = step.response.quantiles;
-  return {quantiles[2], quantiles[3], quantiles[4]};
-}
-
-std::vector<Failure> Tail::beyond(const Target& target) const {
-  std::vector<Failure> found;
-  const auto check = [&found](Criterion criterion, const auto& value, const auto& limit) {
-    if (value && limit && *value > *limit) {
-      found.push_back({criterion, static_cast<double>(*value), static_cast<double>(*limit)});
-    }
-  };
-  check(Criterion::kP95, p95_ns, target.p95_max_ns);
-  check(Criterion::kP99, p99_ns, target.p99_max_ns);
-  check(Criterion::kP999, p99_9_ns, target.p99_9_max_ns);
-  return found;
-}
-
-bool Tail::answers(const Target& target) const noexcept {
-  return (p95_ns || !target.p95_max_ns) && (p99_ns || !target.p99_max_ns) &&
-         (p99_9_ns || !target.p99_9_max_ns);
 }
 
 std::vector<Failure> Point::failures(const Target& target) const {
@@ -223,29 +192,6 @@ std::string unfit(const SweepRow& row) {
     return "";
   }
   return p50 > 0 ? "no p99_us" : "no p50_us";
-}
-
-bool ComfortZone::holds(double offered_per_s) const {
-  return rate_per_s && offered_per_s <= *rate_per_s &&
-         std::find(noise_per_s.begin(), noise_per_s.end(), offered_per_s) == noise_per_s.end();
-}
-
-ComfortZone comfort_zone(const std::vector<Point>& points, double p99_over_p50_max) {
-  ComfortZone zone{.p99_over_p50_max = p99_over_p50_max};
-  const auto passes = [&](std::size_t i) { return points[i].failures(p99_over_p50_max).empty(); };
-  for (std::size_t i = 0; i < points.size(); ++i) {
-    if (passes(i)) {
-      zone.rate_per_s = points[i].offered_per_s;
-      continue;
-    }
-    const bool alone = i > 0 && i + 1 < points.size() && passes(i - 1) && passes(i + 1);
-    if (!alone || points[i].runs > 1) {
-      zone.first_failing_per_s = points[i].offered_per_s;
-      break;
-    }
-    zone.noise_per_s.push_back(points[i].offered_per_s);
-  }
-  return zone;
 }
 
 std::vector<Failure> failures(const SweepRow& row, const Target& target) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "analysis/rates.h"
+#include "analysis/point.h"
 
 #include <gtest/gtest.h>
 

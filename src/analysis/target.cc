@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "analysis/target.h"
+
+#include "base/enum_name.h"
+
+namespace raftperf::analysis {
+
+std::string_view to_string(Criterion criterion) noexcept {
+  return enum_name(criterion,
+                   {"achieved", "dropped", "failed", "p99_over_p50", "p95", "p99", "p99_9"});
+}
+
+Tail tail_of(const SweepRow& row) { return {row.p95_ns, row.p99_ns, row.p99_9_ns}; }
+
+Tail tail_of(const record::StepRecord& step) {
+  const auto& quantiles = step.response.quantiles;
+  return {quantiles[2], quantiles[3], quantiles[4]};
+}
+
+std::vector<Failure> Tail::beyond(const Target& target) const {
+  std::vector<Failure> found;
+  const auto check = [&found](Criterion criterion, const auto& value, const auto& limit) {
+    if (value && limit && *value > *limit) {
+      found.push_back({criterion, static_cast<double>(*value), static_cast<double>(*limit)});
+    }
+  };
+  check(Criterion::kP95, p95_ns, target.p95_max_ns);
+  check(Criterion::kP99, p99_ns, target.p99_max_ns);
+  check(Criterion::kP999, p99_9_ns, target.p99_9_max_ns);
+  return found;
+}
+
+bool Tail::answers(const Target& target) const noexcept {
+  return (p95_ns || !target.p95_max_ns) && (p99_ns || !target.p99_max_ns) &&
+         (p99_9_ns || !target.p99_9_max_ns);
+}
+
+}  // namespace raftperf::analysis

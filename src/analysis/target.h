@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "record/sweep_row.h"
+
+namespace raftperf::analysis {
+
+/// Why a rate does not pass, in the order in which it is judged. The first three are the codes
+/// of an OVERLOADED run, with its limits (load/judgement.h); the others are limits of a target.
+enum class Criterion : std::uint8_t {
+  kAchieved,
+  kDropped,
+  kFailed,
+  kP99OverP50,
+  kP95,
+  kP99,
+  kP999
+};
+
+/// "achieved", "dropped", "failed", "p99_over_p50", "p95", "p99", "p99_9".
+std::string_view to_string(Criterion criterion) noexcept;
+
+struct Failure {
+  Criterion criterion;
+  double measured = 0;  ///< A share of the scheduled operations, p99/p50, or ns.
+  double limit = 0;
+};
+
+/// What somebody wants of the latencies, beside the load being carried. It is no part of a
+/// measurement: the same runs can be held against any target.
+struct Target {
+  std::optional<std::int64_t> p95_max_ns;
+  std::optional<std::int64_t> p99_max_ns;
+  std::optional<std::int64_t> p99_9_max_ns;
+  std::optional<double> p99_over_p50_max;
+};
+
+/// The percentiles that a target can limit, by their names.
+inline constexpr std::array kTargetPercentiles{std::pair{"p95", &Target::p95_max_ns},
+                                               std::pair{"p99", &Target::p99_max_ns},
+                                               std::pair{"p99.9", &Target::p99_9_max_ns}};
+
+/// Where nobody chose another.
+inline constexpr Target kDefaultTarget{.p99_max_ns = 10'000'000};
+
+/// Percentiles that a target can limit.
+struct Tail {
+  std::optional<std::int64_t> p95_ns;
+  std::optional<std::int64_t> p99_ns;
+  std::optional<std::int64_t> p99_9_ns;
+
+  /// Which limits are exceeded; a percentile that is not known exceeds none.
+  [[nodiscard]] std::vector<Failure> beyond(const Target& target) const;
+  /// Whether all percentiles that the target limits are known.
+  [[nodiscard]] bool answers(const Target& target) const noexcept;
+};
+
+/// That of a run.
+Tail tail_of(const SweepRow& row);
+/// That of one part of a load that changes.
+Tail tail_of(const record::StepRecord& step);
+
+}  // namespace raftperf::analysis

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <optional>
+
+#include "load/judgement.h"
+#include "load/latency_recorder.h"
+#include "load/summary.h"
+#include "record/growing_file.h"
+
+namespace raftperf::record {
+
+/// One row of timeline.csv. Empty cells were not measured.
+struct TimelineRow {
+  std::int64_t second = 0;  ///< Since the start of the window; negative in the warm-up.
+  load::Phase phase = load::Phase::kWarmup;
+  const load::Interval* interval = nullptr;  ///< By intended start.
+  std::uint64_t ok_by_completion = 0;
+  std::optional<double> in_flight_mean;
+  std::optional<int> leader;
+  std::optional<std::uint64_t> term;
+};
+
+/// timeline.csv: one row a second, each ending in a newline, so that a torn last row is recognised.
+class Timeline {
+ public:
+  static Result<Timeline> create(const std::filesystem::path& path);
+  Result<void> write(const TimelineRow& row);
+
+ private:
+  explicit Timeline(GrowingFile file) : file_(std::move(file)) {}
+
+  GrowingFile file_;
+};
+
+/// nodes.csv: what each node did in each second of the window; one row for both.
+class NodeTimeline {
+ public:
+  static Result<NodeTimeline> create(const std::filesystem::path& path);
+  Result<void> write(std::int64_t second, std::size_t node, const load::NodeActivity& activity);
+
+ private:
+  explicit NodeTimeline(GrowingFile file) : file_(std::move(file)) {}
+
+  GrowingFile file_;
+};
+
+}  // namespace raftperf::record

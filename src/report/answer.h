@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What is known of each system, for whoever draws it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "analysis/findings.h"
+
+namespace raftperf::report {
+
+/// "a", "a and b", "a, b and c".
+std::string listed(const std::vector<std::string>& parts);
+/// "p99 up to 10 ms"
+std::string target_text(const analysis::Target& target);
+/// "With p99 up to 10 ms openraft carries 60,000/s and libraft 20,000/s or more."
+std::string answer_sentence(const analysis::Answer& answer);
+/// The whole answer for a terminal, at most 80 columns wide.
+std::string answer_text(const analysis::Answer& answer);
+/// The same for a pull request or an issue.
+std::string answer_markdown(const analysis::Answer& answer);
+/// The command of raftperf that says more about it; `folder` holds the runs. Empty: none.
+std::string next_command(const analysis::Answer& answer, const std::string& folder);
+
+/// "p99 / p50", "p99.9", "dropped".
+std::string criterion_text(analysis::Criterion criterion);
+/// "p99 is 3.04 times p50", "3.68 % never sent".
+std::string failure_text(const analysis::Failure& failure);
+
+}  // namespace raftperf::report

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The content of a report. `html_page` and `text_page` show the same tables, so that no number is
+// printed by two programs.
+#pragma once
+
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/result.h"
+#include "base/table.h"
+#include "record/run_record.h"
+#include "report/terminal.h"
+
+namespace raftperf::report {
+
+/// A chart: `kind` and `data` are what page/figures.js draws; latencies in it are us, rates
+/// per second.
+struct Figure {
+  std::string title;    ///< What it shows, as a sentence where the data gives one.
+  std::string caption;  ///< How to read it.
+  std::string kind;
+  record::Json data;
+  Cell mark{""};  ///< A word behind the title: "SUSPECT".
+};
+
+/// Side by side where the page is wide enough.
+using Figures = std::vector<Figure>;
+using Paragraph = std::string;
+struct Notes {
+  std::vector<std::string> lines;
+};
+
+/// A file that the page carries in itself.
+struct Download {
+  std::string name;
+  std::string label;
+  std::string text;
+};
+
+struct Block {
+  std::variant<Paragraph, Notes, Table, Figures, Download> content;
+  std::string fold;  ///< If not empty, the page shows this title and opens on a click.
+};
+
+struct Section {
+  std::string title;
+  std::string id;  ///< Of the link to it; ours, never from the data.
+  std::vector<Block> blocks{};
+
+  void add(decltype(Block::content) content, std::string fold = "") {
+    blocks.push_back({std::move(content), std::move(fold)});
+  }
+};
+
+struct Document {
+  std::string title;
+  std::string standfirst;    ///< The answer in one sentence; the first section is about it.
+  std::string facts;         ///< How much was measured, and when.
+  std::string conditions{};  ///< What all of it has in common.
+  std::vector<Section> sections;
+  std::vector<Document> others{};  ///< Of other machines: nothing in them is comparable.
+  std::string command{};           ///< Makes the page again.
+};
+
+/// Text as it may stand between tags and in quoted attributes.
+std::string escape_html(std::string_view text);
+
+/// JSON as it may stand in a <script>: no `<`, no U+2028 or U+2029, invalid UTF-8 replaced.
+std::string script_json(const record::Json& json);
+
+/// Replaces each `{{name}}` of a template in one pass: what is inserted is never looked
+/// at again, so data may hold a placeholder. REQUIRES: every name of the template is given.
+std::string fill(std::string_view page,
+                 const std::vector<std::pair<std::string_view, std::string_view>>& parts);
+
+/// Bytes for a data: URL.
+std::string base64(std::string_view bytes);
+
+/// One self-contained page: styles, fonts, chart library and data are in it, and it asks for
+/// nothing from anywhere. `files` is the build's report-page folder, which holds what is the
+/// same for every report; an error names the file that is missing there.
+Result<std::string> html_page(const Document& document, const std::filesystem::path& files);
+
+/// The standfirst and the sections that have tables, for a terminal: without charts, and wrapped at
+/// 80 columns.
+std::string text_page(const Document& document, Detail detail = Detail::kSummary);
+
+}  // namespace raftperf::report

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "report/document.h"
+#include "report/subject.h"
+
+namespace raftperf::report {
+
+// The sections of a report, each from the same subject to its text, tables and figures. An
+// empty section (no blocks) has nothing to say about these inputs and is left out.
+Section answer_section(const Subject& subject);
+Section measured_section(const Subject& subject);
+Section comfort_section(const Subject& subject);
+Section knee_section(const Subject& subject);
+Section cost_section(const Subject& subject);
+/// Latency over the offered rate, of all systems.
+Figures answer_chart(const Subject& subject);
+Section latency_section(const Subject& subject);
+Section carried_section(const Subject& subject);
+Section percentiles_section(const Subject& subject);
+Section seconds_section(const Subject& subject);
+Section steps_section(const Subject& subject);
+Section reads_section(const Subject& subject);
+Section errors_section(const Subject& subject);
+Section cpu_section(const Subject& subject);
+Section faults_section(const Subject& subject);
+Section comparisons_section(const Subject& subject);
+Section closed_section(const Subject& subject);
+Section sensitivity_section(const Subject& subject);
+Section generator_section(const Subject& subject);
+Section rates_section(const Subject& subject);
+Section environment_section(const Subject& subject);
+Section rows_section(const Subject& subject);
+
+}  // namespace raftperf::report
