@@ -43,6 +43,7 @@ void list_counts(const Fields& fields, RunRecord& record) {
   fields("attempts", counts.attempts);
   fields("redirects", counts.redirects);
   fields("mismatches", counts.mismatches);
+  fields.later("misses", counts.misses);
   fields("late_replies", record.late_replies);
   fields("at_cap", counts.at_cap);
   if (fields.writes()) {
@@ -253,6 +254,64 @@ void list(const Fields& fields, StepRecord& step) {
   fields.later("rig", step.rig);
 }
 
+void list(const Fields& fields, WorkloadRecord& workload) {
+  fields("operation", workload.operation);
+  fields("read_percent", workload.read_percent);
+  fields("keys", workload.keys);
+  fields("key_distribution", workload.key_distribution);
+  fields("key_size", workload.key_size);
+  fields("value_size", workload.value_size);
+  fields("preloaded", workload.preloaded);
+  fields("send_to", workload.send_to);
+}
+
+void list(const Fields& fields, LinearizabilityRecord& check) {
+  fields("status", check.status);
+  fields("operations", check.operations);
+  fields("keys", check.keys);
+  fields("check_s", check.check_s);
+  fields("witness", check.witness);
+  fields("visualization", check.visualization);
+}
+
+void list(const Fields& fields, FaultRecord& fault) {
+  fields("fault", fault.fault);
+  fields("healing", fault.healing);
+  fields("at_s", fault.at_s);
+  fields("nodes", fault.nodes);
+  fields("confirmed", fault.confirmed);
+  fields("evidence", fault.evidence);
+  fields("outage_s", fault.outage_s);
+  fields("unavailable_s", fault.unavailable_s);
+  fields("outage_open", fault.outage_open);
+  fields("recovery_s", fault.recovery_s);
+  fields("elections", fault.elections);
+  fields("failed", fault.failed);
+  fields("catch_up_s", fault.catch_up_s);
+}
+
+void list(const Fields& fields, LinkRecord& link) {
+  fields("from", link.from);
+  fields("to", link.to);
+  fields("requested_rtt_us", link.requested_rtt_us);
+  fields("measured_rtt_us", link.measured_rtt_us);
+}
+
+void list(const Fields& fields, RelayRecord& relay) {
+  fields("cpu_s", relay.cpu_s);
+  fields("cpu_share", relay.cpu_share);
+  fields("packets", relay.packets);
+  fields("dropped", relay.dropped);
+  fields("lateness_p50_us", relay.lateness_p50_us);
+  fields("lateness_p99_us", relay.lateness_p99_us);
+}
+
+void list(const Fields& fields, NetworkRecord& network) {
+  fields("mechanism", network.mechanism);
+  fields("links", network.links);
+  fields("relay", network.relay);
+}
+
 void list(const Fields& fields, RunRecord& record) {
   fields("measurement_version", record.measurement_version);
   fields("raftperf_version", record.raftperf_version);
@@ -304,6 +363,10 @@ void list(const Fields& fields, RunRecord& record) {
     record.safety = derive_safety(record);
   }
   fields.later("auto_warmup", record.auto_warmup);
+  fields.later("workload", record.workload);
+  fields.later("linearizability", record.linearizability);
+  fields.later("faults", record.faults);
+  fields.later("network", record.network);
   Json environment = record.environment ? *record.environment : Json();
   fields("environment", environment);
   record.environment = std::make_shared<const Json>(std::move(environment));

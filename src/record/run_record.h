@@ -14,6 +14,7 @@
 #include "load/judgement.h"
 #include "load/operation.h"
 #include "load/summary.h"
+#include "record/fault_record.h"
 
 namespace raftperf::record {
 
@@ -172,6 +173,28 @@ struct SafetyRecord {
   std::string detail;
 };
 
+/// The operations and keys in effect, whether chosen or implied.
+struct WorkloadRecord {
+  std::string operation;
+  std::uint32_t read_percent = 0;
+  std::optional<std::uint64_t> keys;  ///< None for operations without keys.
+  std::string key_distribution;  ///< uniform, zipfian, sequential, per-client, history, or empty.
+  std::optional<std::uint32_t> key_size;
+  std::uint32_t value_size = 0;
+  std::uint64_t preloaded = 0;
+  std::string send_to;
+};
+
+/// The result of `--check linearizable`.
+struct LinearizabilityRecord {
+  SafetyStatus status = SafetyStatus::kUndecided;
+  std::uint64_t operations = 0;
+  std::uint64_t keys = 0;
+  double check_s = 0;
+  std::vector<std::string> witness;  ///< The operations that prove a violation, one per line.
+  std::string visualization;         ///< A file in the run's directory; empty if there is none.
+};
+
 /// The closed-loop phase of `--warmup auto`.
 struct AutoWarmupRecord {
   std::string status;  ///< settled, or unsettled if the time limit ended it.
@@ -236,7 +259,11 @@ struct RunRecord {
   VerificationRecord verification;
   SafetyRecord safety;
   std::optional<AutoWarmupRecord> auto_warmup;  ///< None with a fixed warm-up.
-  std::shared_ptr<const Json> environment;      ///< An object, for people; null: not captured.
+  std::optional<WorkloadRecord> workload;       ///< None in older records.
+  std::optional<LinearizabilityRecord> linearizability;
+  std::vector<FaultRecord> faults;  ///< In time order.
+  std::optional<NetworkRecord> network;
+  std::shared_ptr<const Json> environment;  ///< An object, for people; null: not captured.
 
   /// The value of an option, by its key; empty if the record has none.
   [[nodiscard]] std::string option(std::string_view name) const;

@@ -118,6 +118,14 @@ inline constexpr std::array kColumns{
     Column{"bottleneck_code", &SweepRow::bottleneck_code, "/bottleneck/code"},
     Column{"auto_warmup", &SweepRow::auto_warmup, "/auto_warmup/status"},
     Column{"trial", &SweepRow::trial},
+    Column{"read_misses", &SweepRow::read_misses},
+    Column{"rtt_us", &SweepRow::rtt_us},
+    Column{"faults_unconfirmed", &SweepRow::faults_unconfirmed},
+    Column{"fault_outage_s", &SweepRow::fault_outage_s},
+    Column{"recovery", &SweepRow::recovery},
+    Column{"recovery_s", &SweepRow::recovery_s},
+    Column{"elections", &SweepRow::elections},
+    Column{"catch_up_s", &SweepRow::catch_up_s},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

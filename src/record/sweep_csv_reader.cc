@@ -305,6 +305,7 @@ class BodyReader {
     if (row.system.empty()) {
       return Error{"system is empty"};
     }
+    TRY(take_word("recovery", {"recovered", "degraded", "unavailable"}, row.recovery));
     TRY(take_word("mode", {"open", "closed"}, row.mode));
     TRY(take_word("direction", {"up", "down"}, row.direction));
     row.variant = record::redact_variant(row.variant);

@@ -109,6 +109,30 @@ void take_costs(const record::RunRecord& record, SweepRow& row) {
   }
 }
 
+void take_faults(const std::vector<record::FaultRecord>& faults, SweepRow& row) {
+  if (faults.empty()) {
+    return;
+  }
+  bool unavailable = false;
+  bool caught_up = true;
+  for (const record::FaultRecord& fault : faults) {
+    row.faults_unconfirmed = row.faults_unconfirmed.value_or(0) + (fault.confirmed ? 0 : 1);
+    row.fault_outage_s = std::max(row.fault_outage_s.value_or(0), fault.outage_s);
+    row.recovery_s = std::max(row.recovery_s, fault.recovery_s);
+    row.catch_up_s = std::max(row.catch_up_s, fault.catch_up_s);
+    row.elections = row.elections.value_or(0) + fault.elections;
+    unavailable = unavailable || fault.outage_open;
+    caught_up = caught_up && (!fault.healing || fault.catch_up_s);
+  }
+  row.recovery = unavailable ? "unavailable" : faults.back().recovery_s ? "recovered" : "degraded";
+  if (row.recovery != "recovered") {
+    row.recovery_s.reset();
+  }
+  if (!caught_up) {
+    row.catch_up_s.reset();
+  }
+}
+
 std::string leaf(const record::Json& object, const char* key) {
   const auto found = object.find(key);
   return found == object.end() || found->is_null() ? ""
@@ -203,6 +227,15 @@ SweepRow sweep_row(const record::RunRecord& record) {
   }
   row.cluster = running_cluster(record);
   take_costs(record, row);
+  take_faults(record.faults, row);
+  if (record.workload && record.reads) {  // older records did not count misses
+    row.read_misses = record.counts.misses;
+  }
+  if (record.network) {
+    for (const record::LinkRecord& link : record.network->links) {
+      row.rtt_us = std::max(row.rtt_us.value_or(0), link.measured_rtt_us);
+    }
+  }
   derive_safety(row);
   if (record.environment && record.environment->contains("build")) {
     row.machine = machine_of(*record.environment);

@@ -123,6 +123,16 @@ struct SweepRow : Conditions {
   std::string auto_warmup;      ///< settled or unsettled; empty with a fixed warm-up.
   std::string trial;            ///< The run's purpose in a capacity search; empty outside one.
 
+  std::optional<std::uint64_t> read_misses;
+  std::optional<double> rtt_us;  ///< The longest measured round trip of an emulated network.
+  // Over all injections and healings: the longest time, or the total count.
+  std::optional<std::uint64_t> faults_unconfirmed;
+  std::optional<double> fault_outage_s;
+  std::string recovery;  ///< State at the end: recovered, degraded or unavailable.
+  std::optional<double> recovery_s;
+  std::optional<std::uint64_t> elections;
+  std::optional<double> catch_up_s;
+
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
 

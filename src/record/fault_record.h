@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace raftperf::record {
+
+/// One injection or healing of a fault, and its effect on the clients.
+struct FaultRecord {
+  std::string fault;  ///< Its entry of --fault: "isolate-leader@2s+4s".
+  bool healing = false;
+  double at_s = 0;           ///< Since the start of the window.
+  std::vector<int> nodes;    ///< The nodes it targets.
+  bool confirmed = false;    ///< It is known to have taken effect.
+  std::string evidence;      ///< "412 packets dropped"
+  double outage_s = 0;       ///< Longest time without service that it caused; 0: none.
+  double unavailable_s = 0;  ///< The sum of those times.
+  bool outage_open =
+      false;  ///< Service had not resumed when the window ended: both are lower bounds.
+  std::optional<double> recovery_s;  ///< Until p99 was within --p99 again (1 s resolution); none:
+                                     ///< not within the window.
+  std::uint64_t elections = 0;
+  std::uint64_t failed = 0;
+  std::optional<double> catch_up_s;  ///< Healing only; none: the nodes did not catch up.
+};
+
+struct LinkRecord {
+  int from = 0;
+  int to = 0;
+  double requested_rtt_us = 0;
+  double measured_rtt_us = 0;
+};
+
+/// The packet relay during the measurement window.
+struct RelayRecord {
+  double cpu_s = 0;
+  double cpu_share = 0;
+  std::uint64_t packets = 0;
+  std::uint64_t dropped = 0;
+  double lateness_p50_us = 0;
+  double lateness_p99_us = 0;
+};
+
+/// The emulated network between the nodes.
+struct NetworkRecord {
+  std::string mechanism;  ///< relay, netem, or direct (no delay).
+  std::vector<LinkRecord> links;
+  std::optional<RelayRecord> relay;
+};
+
+}  // namespace raftperf::record
