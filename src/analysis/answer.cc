@@ -7,8 +7,10 @@
 #include <map>
 #include <set>
 
+#include "analysis/comparison.h"
 #include "analysis/findings.h"
 #include "analysis/searched_answer.h"
+#include "config/options.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -82,6 +84,8 @@ std::vector<std::string> unlike_of(const std::vector<SystemAnswer>& systems) {
   std::set<std::string> payloads;
   std::set<std::string> classes;
   std::set<std::string> machines;
+  std::set<std::string> workloads;
+  std::set<std::string> round_trips;
   for (const SystemAnswer& system : systems) {
     // Requests of one payload differ in length by their protocols' headers.
     if (system.payload_bytes) {
@@ -91,13 +95,16 @@ std::vector<std::string> unlike_of(const std::vector<SystemAnswer>& systems) {
     }
     classes.insert(system.conditions.durability);
     machines.insert(system.conditions.machine);
+    workloads.insert(workload_of(system.conditions));
+    round_trips.insert(rtt_of(system.conditions));
   }
   classes.erase("");
   machines.erase("");
   std::vector<std::string> unlike;
   for (const auto& [what, values] :
        {std::pair("payload", &payloads), std::pair("durability", &classes),
-        std::pair("machine", &machines)}) {
+        std::pair("machine", &machines), std::pair("workload", &workloads),
+        std::pair("rtt", &round_trips)}) {
     if (values->size() > 1) {
       unlike.emplace_back(what);
     }
@@ -106,6 +113,22 @@ std::vector<std::string> unlike_of(const std::vector<SystemAnswer>& systems) {
 }
 
 }  // namespace
+
+std::string workload_of(const Conditions& conditions) {
+  std::string text;
+  for (const auto& [key, value] : asked_of(SweepRow{conditions})) {
+    const record::OptionSpec* spec = record::find_option(key);
+    if (spec != nullptr && spec->workload && value != spec->standard) {
+      text += fmt::format("{}{}={}", text.empty() ? "" : " ", key, value);
+    }
+  }
+  return text.empty() ? "default" : text;
+}
+
+std::string rtt_of(const Conditions& conditions) {
+  const std::string rtt = value_of(asked_of(SweepRow{conditions}), "rtt");
+  return rtt.empty() ? "none" : rtt;
+}
 
 std::vector<std::string> violations_in(const std::vector<SweepRow>& rows) {
   std::vector<std::string> violations;

@@ -148,8 +148,8 @@ struct SystemAnswer {
 struct Answer {
   Target target;
   std::vector<SystemAnswer> systems;  ///< By falling rate.
-  /// "payload", "durability", "machine": what is not the same of all systems and makes their
-  /// rows another question.
+  /// "payload", "durability", "machine", "workload", "rtt": what is not the same of all systems and
+  /// makes their rows another question.
   std::vector<std::string> unlike;
   std::optional<double> common_per_s{};   ///< The highest reference rate of all searched systems.
   std::vector<std::string> violations{};  ///< Of safety: system, run and reason, a line each.
@@ -163,6 +163,11 @@ struct Answer {
 /// measurement do not count; a system that has only INVALID ones is in the answer and says so.
 /// Repeats count by their median.
 Answer answer(const std::vector<SweepRow>& rows, const Target& target = kDefaultTarget);
+
+/// The chosen options that define the workload, as "keys=100 reads=50%", or "default".
+std::string workload_of(const Conditions& conditions);
+/// The value of --rtt, or "none".
+std::string rtt_of(const Conditions& conditions);
 
 /// As `Answer::violations`.
 std::vector<std::string> violations_in(const std::vector<SweepRow>& rows);

@@ -50,6 +50,7 @@ struct OptionSpec {
   Role role = Role::kSeries;     ///< Two lines too many can be joined, two mixed ones never parted.
   std::string_view elsewhere{};  ///< Flags of other tools that mean the same: "--duration -d".
   bool advanced = false;         ///< Most people never need it.
+  bool workload = false;         ///< Systems measured with different values did different work.
 
   /// False for what a run is measured without: where its files go, and targets.
   [[nodiscard]] bool concerns_run() const noexcept {

@@ -142,7 +142,9 @@ std::string alike_note(const Answer& answer, const char* what, std::string_view 
   const bool differs =
       std::find(answer.unlike.begin(), answer.unlike.end(), what) != answer.unlike.end();
   const std::string text = differs ? each_text(answer, text_of) : text_of(answer.systems.front());
-  return text.empty() ? "" : fmt::format("{}{}: {}", differs ? "NOT THE SAME " : "", promise, text);
+  return text.empty() || text == "default" || text == "none"
+             ? ""
+             : fmt::format("{}{}: {}", differs ? "NOT THE SAME " : "", promise, text);
 }
 
 /// What a machine that is too busy for the target can still tell.
@@ -230,6 +232,10 @@ std::vector<std::string> answer_notes(const Answer& answer) {
   add(alike_note(answer, "payload", "payload", payload_text));
   add(alike_note(answer, "durability", "durability",
                  [](const SystemAnswer& system) { return system.conditions.durability; }));
+  add(alike_note(answer, "workload", "workload",
+                 [](const SystemAnswer& system) { return workload_of(system.conditions); }));
+  add(alike_note(answer, "rtt", "emulated round trip",
+                 [](const SystemAnswer& system) { return rtt_of(system.conditions); }));
   if (std::find(answer.unlike.begin(), answer.unlike.end(), "machine") != answer.unlike.end()) {
     add("NOT THE SAME machine: " + each_text(answer, [](const SystemAnswer& system) {
           return "(" + system.conditions.machine + ")";

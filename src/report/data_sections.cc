@@ -110,14 +110,11 @@ Section rows_section(const Subject& subject) {
                                                             : Tone::kPlain},
                           row.load == LoadStatus::kNone ? "-" : fmt::to_string(row.load)});
   }
-  const std::size_t count = subject.inputs.rows.size();
-  const std::string title =
-      count == 1 ? "The measurement" : fmt::format("All {} measurements", count_text(count));
   Section section{.title = "The rows", .id = "rows"};
   section.add(Download{.name = "raftperf.csv",
                        .label = "Save the rows as CSV, with all columns",
                        .text = std::move(csv)});
-  section.add(std::move(table), title);
+  section.add(std::move(table));
   return section;
 }
 

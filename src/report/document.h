@@ -43,8 +43,14 @@ struct Download {
   std::string text;
 };
 
+/// A link to a file beside the results.
+struct Link {
+  std::string label;
+  std::filesystem::path file;
+};
+
 struct Block {
-  std::variant<Paragraph, Notes, Table, Figures, Download> content;
+  std::variant<Paragraph, Notes, Table, Figures, Download, Link> content;
   std::string fold;  ///< If not empty, the page shows this title and opens on a click.
 };
 
@@ -52,6 +58,8 @@ struct Section {
   std::string title;
   std::string id;  ///< Of the link to it; ours, never from the data.
   std::vector<Block> blocks{};
+  std::string group{};  ///< The page's heading above it; empty for the opening section.
+  bool collapsed = false;
 
   void add(decltype(Block::content) content, std::string fold = "") {
     blocks.push_back({std::move(content), std::move(fold)});
@@ -64,8 +72,9 @@ struct Document {
   std::string facts;         ///< How much was measured, and when.
   std::string conditions{};  ///< What all of it has in common.
   std::vector<Section> sections;
-  std::vector<Document> others{};  ///< Of other machines: nothing in them is comparable.
-  std::string command{};           ///< Makes the page again.
+  std::vector<Document> others{};     ///< Of other machines: nothing in them is comparable.
+  std::string command{};              ///< Makes the page again.
+  std::filesystem::path directory{};  ///< Where the page is written; links are relative to it.
 };
 
 /// Text as it may stand between tags and in quoted attributes.

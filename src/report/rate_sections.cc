@@ -227,7 +227,7 @@ Section rates_section(const Subject& subject) {
     section.add(
         Paragraph("Each number is the median of all runs at that rate. The last column says why a "
                   "rate is not comfortable."));
-    section.add(std::move(table), count == 1 ? "The rate" : fmt::format("All {} rates", count));
+    section.add(std::move(table));
   }
   return section;
 }

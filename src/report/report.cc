@@ -13,6 +13,8 @@
 #include "report/answer.h"
 #include "report/capacity_text.h"
 #include "report/numbers.h"
+#include "report/run_details.h"
+#include "report/scorecard.h"
 #include "report/sections.h"
 
 namespace raftperf::report {
@@ -95,8 +97,29 @@ T shared(const std::vector<SweepRow>& rows, T Row::*column) {
   return same ? rows.front().*column : T();
 }
 
+/// The workload and emulated round trip, where all runs have the same.
+void add_shared_workload(const Inputs& inputs, std::vector<std::string>& parts) {
+  if (!inputs.runs.empty() && inputs.runs.size() == inputs.rows.size()) {
+    std::vector<std::string> common = workload_parts(inputs.runs.front().record);
+    for (const RunInput& run : inputs.runs) {
+      const std::vector<std::string> own = workload_parts(run.record);
+      std::erase_if(common,
+                    [&](const std::string& part) { return std::ranges::count(own, part) == 0; });
+    }
+    parts.insert(parts.end(), common.begin(), common.end());
+  }
+  std::set<std::string> round_trips;
+  for (const SweepRow& row : inputs.rows) {
+    round_trips.insert(analysis::rtt_of(row));
+  }
+  if (round_trips.size() == 1 && !round_trips.contains("none")) {
+    parts.push_back("emulated round trip " + *round_trips.begin());
+  }
+}
+
 /// What all runs have in common, so that names and tables need not repeat it.
-std::string shared_text(const std::vector<SweepRow>& rows) {
+std::string shared_text(const Inputs& inputs) {
+  const std::vector<SweepRow>& rows = inputs.rows;
   std::vector<std::string> parts;
   const std::string machine = shared(rows, &SweepRow::machine);
   const std::string placement = shared(rows, &SweepRow::placement);
@@ -117,6 +140,7 @@ std::string shared_text(const std::vector<SweepRow>& rows) {
       version && *version != record::kMeasurementVersion) {
     parts.push_back(fmt::format("measurement version {}", *version));
   }
+  add_shared_workload(inputs, parts);
   if (const auto bytes = shared(rows, &SweepRow::request_bytes)) {
     parts.push_back(fmt::format("{} B a request", *bytes));
   }
@@ -156,25 +180,62 @@ Section opening_section(const Subject& subject) {
   return opening;
 }
 
-std::string headline_of(const analysis::Answer& answer) {
-  return answer.systems.empty() ? violation_sentence(answer.violations) : answer_sentence(answer);
+std::string headline_of(const Subject& subject) {
+  if (!subject.answer.systems.empty()) {
+    return answer_sentence(subject.answer);
+  }
+  return subject.answer.violations.empty()
+             ? scorecard_sentence(analysis::scorecard(subject.inputs.rows))
+             : violation_sentence(subject.answer.violations);
+}
+
+std::vector<Section> grouped_sections(const Subject& subject) {
+  using Makers = std::initializer_list<Section (*)(const Subject&)>;
+  std::vector<Section> sections = sections_of(subject, {opening_section});
+  const auto add = [&](const char* group, Makers open, Makers collapsed) {
+    for (const bool is_collapsed : {false, true}) {
+      for (Section& section : sections_of(subject, is_collapsed ? collapsed : open)) {
+        section.group = group;
+        section.collapsed = is_collapsed;
+        sections.push_back(std::move(section));
+      }
+    }
+  };
+  const auto add_faults = [&] {
+    add("Faults", {faults_section, linearizability_section, fault_timelines_section},
+        {fault_totals_section, fault_events_section});
+  };
+  const bool faults_lead = sections.empty();
+  if (faults_lead) {
+    add_faults();
+  }
+  constexpr const char* kThroughput = "Throughput and latency";
+  add(kThroughput, {steps_section, latency_section}, {});
+  if (subject.names.empty()) {
+    add(kThroughput, {closed_section, seconds_section}, {percentiles_section});
+  } else {
+    add(kThroughput, {percentiles_section}, {seconds_section, closed_section});
+  }
+  add(kThroughput, {},
+      {reads_section, carried_section, errors_section, comparisons_section, comfort_section,
+       knee_section, cost_section, sensitivity_section});
+  add("Resources", {}, {cpu_section});
+  if (!faults_lead) {
+    add_faults();
+  }
+  add("Validity", {measured_section}, {generator_section});
+  add("Data", {}, {workload_section, rates_section, environment_section, rows_section});
+  return sections;
 }
 
 Document report_on(const Inputs& inputs, const analysis::Target& target,
                    const std::vector<std::string>& all_systems) {
   const Subject subject(inputs, target, analysis::kP99OverP50Max, all_systems);
-  return {
-      .title = title_of(subject.systems) + " under load",
-      .standfirst = headline_of(subject.answer),
-      .facts = facts(inputs),
-      .conditions = shared_text(inputs.rows),
-      .sections = sections_of(
-          subject, {opening_section,     steps_section,     latency_section, measured_section,
-                    carried_section,     reads_section,     errors_section,  cpu_section,
-                    percentiles_section, seconds_section,   faults_section,  closed_section,
-                    comparisons_section, comfort_section,   knee_section,    cost_section,
-                    sensitivity_section, generator_section, rates_section,   environment_section,
-                    rows_section})};
+  return {.title = title_of(subject.systems) + " under load",
+          .standfirst = headline_of(subject),
+          .facts = facts(inputs),
+          .conditions = shared_text(inputs),
+          .sections = grouped_sections(subject)};
 }
 
 }  // namespace
@@ -198,10 +259,10 @@ Document make_report(const Inputs& inputs, const analysis::Target& target) {
 }
 
 Document make_analysis(const Subject& subject) {
-  return {.standfirst = headline_of(subject.answer),
-          .sections =
-              sections_of(subject, {answer_section, steps_section, comfort_section, knee_section,
-                                    sensitivity_section, cost_section, rates_section})};
+  return {.standfirst = headline_of(subject),
+          .sections = sections_of(
+              subject, {answer_section, faults_section, steps_section, comfort_section,
+                        knee_section, sensitivity_section, cost_section, rates_section})};
 }
 
 }  // namespace raftperf::report

@@ -12,6 +12,7 @@
 #include "base/json_text.h"
 #include "report/failure_counts.h"
 #include "report/numbers.h"
+#include "report/run_details.h"
 #include "report/run_series.h"
 #include "report/sections.h"
 
@@ -40,6 +41,7 @@ std::string load_text(const Subject& subject, const SweepRow& row) {
   }
   const std::string apart = subject.cluster_text(row);
   text += (apart.empty() ? "" : ", ") + apart;
+  text += row.fault.empty() ? "" : ", " + row.fault;
   return row.variant.empty() ? text : text + ", " + row.variant;
 }
 
@@ -82,10 +84,25 @@ Json events_json(const RunRecord& record) {
     const std::string text = event_text(event, node);
     const bool shown =
         event.at_s >= -record.window.warmup_s && event.at_s <= record.window.measure_s;
-    if (shown && !text.empty()) {
+    if (shown && !text.empty() &&
+        (record.faults.empty() || event.code == "leader_changed" ||
+         (event.code == "node_exited" && !event.planned))) {
       events.push_back({{"t", event.at_s}, {"text", text}});
     }
   }
+  for (auto fault = record.faults.begin(); fault != record.faults.end(); ++fault) {
+    Json mark{{"t", std::min(fault->at_s, record.window.measure_s)},
+              {"text", fault->healing ? "healed" : fault_label(*fault)}};
+    if (!fault->healing) {
+      const auto healed = std::find_if(fault, record.faults.end(), [&](const auto& later) {
+        return later.healing && later.fault == fault->fault;
+      });
+      mark["until"] = healed == record.faults.end() ? record.window.measure_s : healed->at_s;
+    }
+    events.push_back(std::move(mark));
+  }
+  std::stable_sort(events.begin(), events.end(),
+                   [](const Json& a, const Json& b) { return a["t"] < b["t"]; });
   return events;
 }
 
@@ -151,10 +168,12 @@ std::vector<const RunInput*> by_interest(const std::vector<RunInput>& all) {
   std::vector<std::pair<int, const RunInput*>> runs;
   for (const RunInput& run : all) {
     const RunRecord& record = run.record;
-    const bool eventful = record.cluster.leader_changes > 0 ||
-                          record.load.status == LoadStatus::kFaulted ||
-                          record.rig.status == RigStatus::kInvalid;
-    runs.emplace_back(eventful ? -1 : before[record.system]++, &run);
+    const bool eventful = run.row.fault.empty() ? record.cluster.leader_changes > 0 ||
+                                                      record.rig.status == RigStatus::kInvalid
+                                                : run.row.is_violation();
+    const int uneventful_fault = !run.row.fault.empty() && !record.window.outage ? 1 : 0;
+    runs.emplace_back(
+        eventful ? -1 : 2 * before[record.system + run.row.fault]++ + uneventful_fault, &run);
   }
   std::stable_sort(runs.begin(), runs.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });
@@ -229,11 +248,16 @@ Section percentiles_section(const Subject& subject) {
   return section;
 }
 
-Section seconds_section(const Subject& subject) {
-  Section section{.title = "Second by second", .id = "seconds"};
+namespace {
+
+/// Adds the timeline of each run that `wanted` accepts.
+Section with_timelines(Section section, const Subject& subject, bool (*wanted)(const SweepRow&)) {
   Figures shown;
   Figures folded;
   for (const RunInput* run : by_interest(subject.inputs.runs)) {
+    if (!wanted(run->row)) {
+      continue;
+    }
     // Nothing is due while the last answers are awaited.
     const record::WindowRecord& window = run->record.window;
     const auto seconds = read_second_rows(run->folder / "timeline.csv",
@@ -257,6 +281,18 @@ Section seconds_section(const Subject& subject) {
     section.add(std::move(folded), title);
   }
   return section;
+}
+
+}  // namespace
+
+Section seconds_section(const Subject& subject) {
+  return with_timelines({.title = "Latency over time", .id = "seconds"}, subject,
+                        [](const SweepRow& row) { return row.fault.empty(); });
+}
+
+Section fault_timelines_section(const Subject& subject) {
+  return with_timelines({.title = "Latency during faults", .id = "fault-timelines"}, subject,
+                        [](const SweepRow& row) { return !row.fault.empty(); });
 }
 
 // What failed, and what the processors did.
@@ -302,23 +338,27 @@ Section reads_section(const Subject& subject) {
   Table table{.columns = {{"system", Align::kText},
                           {"load", Align::kText},
                           {"", Align::kText},
-                          {"due"},
-                          {"failed"},
+                          {"ops"},
+                          {"failed, ops"},
                           {"p50, µs"},
-                          {"p99, µs"}}};
+                          {"p99, µs"},
+                          {"misses, ops"}}};
   for (const auto& load : loads_of(subject, subject.inputs.rows)) {
     const SweepRow& row = *load[load.size() / 2];
     const auto add = [&](const char* what, std::optional<std::uint64_t> due,
                          std::optional<std::uint64_t> ok, std::optional<std::int64_t> p50,
-                         std::optional<std::int64_t> p99) {
-      if (due && ok) {
+                         std::optional<std::int64_t> p99, std::optional<std::uint64_t> misses) {
+      if (due.value_or(0) > 0 && ok) {
         table.rows.push_back({system_cell(subject, row.system), load_text(subject, row), what,
                               count_text(*due), count_text(*due - std::min(*due, *ok)),
-                              micros_brief_text(p50), micros_brief_text(p99)});
+                              micros_brief_text(p50), micros_brief_text(p99),
+                              misses ? count_text(*misses) : "-"});
       }
     };
-    add("reads", row.reads_scheduled, row.reads_ok, row.reads_p50_ns, row.reads_p99_ns);
-    add("writes", row.writes_scheduled, row.writes_ok, row.writes_p50_ns, row.writes_p99_ns);
+    add("reads", row.reads_scheduled, row.reads_ok, row.reads_p50_ns, row.reads_p99_ns,
+        row.read_misses);
+    add("writes", row.writes_scheduled, row.writes_ok, row.writes_p50_ns, row.writes_p99_ns,
+        std::nullopt);
   }
   Section section{.title = "Reads and writes apart", .id = "reads"};
   if (!table.rows.empty()) {
@@ -332,7 +372,7 @@ Section errors_section(const Subject& subject) {
   Section section{.title = "Why operations failed", .id = "errors"};
   Table table{.columns = {{"system", Align::kText},
                           {"load", Align::kText},
-                          {"failed"},
+                          {"failed, ops"},
                           {"why", Align::kText}},
               .place = Table::Place::kPageOnly};
   std::map<std::string, const RunRecord*> records;
@@ -357,9 +397,8 @@ Section errors_section(const Subject& subject) {
            count_text(failed) + (due > 0 ? " of " + count_text(due) : ""), failures_text(reasons)});
     }
   }
-  if (const std::size_t loads = table.rows.size(); loads > 0) {
-    constexpr std::size_t kAtOnce = 8;  // more are folded
-    section.add(std::move(table), loads > kAtOnce ? fmt::format("All {} loads", loads) : "");
+  if (!table.rows.empty()) {
+    section.add(std::move(table));
   }
   return section;
 }

@@ -7,11 +7,13 @@
 #include <string_view>
 #include <vector>
 
+#include "base/escape.h"
 #include "base/json_text.h"
 #include "base/table.h"
 #include "report/answer.h"
 #include "report/failure_counts.h"
 #include "report/numbers.h"
+#include "report/run_details.h"
 #include "report/terminal.h"
 #include "report/wrapping.h"
 
@@ -65,8 +67,9 @@ std::string result_sentence(const RunRecord& record, const SweepRow& row,
       : !record.steps.empty()     ? changing_load_text(record)
                                   : fmt::format("the load of {} clients", record.option("threads"));
   if (record.load.status == LoadStatus::kFaulted) {
-    return fmt::format("{} had {} and a planned fault, {}: {} failed", record.system, offered,
-                       record.option("fault"), percent_text(failed_share(record.books)));
+    return fmt::format("{} at {} with {}: {} failed", record.system, offered,
+                       schedule_text(record.option("fault")),
+                       percent_text(failed_share(record.books)));
   }
   if (!record.steps.empty()) {
     return steps_sentence(record, target);
@@ -211,7 +214,7 @@ std::string responses(const RunRecord& record) {
   }
   Table table = latency_table("ms");
   add_latencies("response", record.response, millis_text, table);
-  if (record.reads && record.writes) {
+  if (record.reads && record.writes && record.writes->books.scheduled > 0) {
     add_latencies("- reads", record.reads->response, millis_text, table);
     add_latencies("- writes", record.writes->response, millis_text, table);
   }
@@ -267,7 +270,7 @@ std::string failures(const RunRecord& record, const SweepRow& row) {
   add_failures(row, &record, counts);
   std::vector<std::string> parts{failed_text(record.books) +
                                  (counts.empty() ? "" : ": " + failures_text(counts))};
-  if (record.reads && record.writes) {
+  if (record.reads && record.writes && record.writes->books.scheduled > 0) {
     parts.push_back("reads: " + failed_text(record.reads->books));
     parts.push_back("writes: " + failed_text(record.writes->books));
   }
@@ -356,12 +359,41 @@ std::string cluster(const RunRecord& record) {
 }
 
 std::string workload(const RunRecord& record) {
-  return line(
-      "workload",
+  std::vector<std::string> parts = workload_parts(record);
+  parts.insert(
+      parts.end(),
       {fmt::format("profile {}", record.profile),
        record.request_bytes ? fmt::format("{} B a request", *record.request_bytes)
                             : "request size unknown",
        fmt::format("durability {}", record.durability), fmt::format("driver {}", record.driver)});
+  return line("workload", parts);
+}
+
+std::string misses(const RunRecord& record) {
+  const std::string text = misses_text(record);
+  return text.empty() ? "" : line("misses", {text});
+}
+
+std::string network(const RunRecord& record) {
+  return record.network ? line("round trip", network_parts(record)) : "";
+}
+
+std::string faults(const RunRecord& record) {
+  return record.faults.empty() ? "" : to_text(fault_table(record)) + "\n";
+}
+
+std::string history(const RunRecord& record) {
+  const auto& check = record.linearizability;
+  if (!check) {
+    return "";
+  }
+  std::string text = line("history", {history_text(*check)});
+  for (const std::string& operation : check->witness) {
+    text += line("", {printable_text(operation)});
+  }
+  return check->visualization.empty()
+             ? text
+             : text + line("", {"see " + check->visualization + " in the results directory"});
 }
 
 std::string client(const RunRecord& record) {
@@ -420,10 +452,11 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
   const bool is_valid = record.rig.status == RigStatus::kValid;
   const bool is_carried = record.load.status == LoadStatus::kCarried;
   const SweepRow row = analysis::sweep_row(record);
-  std::string text = sentence(record, row, target) + steps(record, target) + responses(record) +
-                     rates(record) + auto_warmup(record) + failures(record, row) +
-                     bottleneck(record, row, target, detail) + outage(record) + events(record) +
-                     costs(row) + workload(record) + cluster(record) + safety(record);
+  std::string text =
+      sentence(record, row, target) + faults(record) + steps(record, target) + responses(record) +
+      rates(record) + auto_warmup(record) + failures(record, row) + misses(record) +
+      bottleneck(record, row, target, detail) + outage(record) + events(record) + costs(row) +
+      workload(record) + cluster(record) + network(record) + safety(record) + history(record);
   if (is_full || !is_valid) {
     text += judgement("measurement", record.rig) + (is_full ? notes(record.rig) : "") +
             generator(record);

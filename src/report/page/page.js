@@ -137,6 +137,7 @@
       clearTimeout(timer);
       timer = setTimeout(() => drawAll(charts), 120);
     }).observe(document.querySelector("main"));
+    document.addEventListener("toggle", () => drawAll(charts), true);
     document.documentElement.dataset.state = "drawn";
   }
 

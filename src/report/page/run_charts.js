@@ -111,7 +111,13 @@ const runCharts = (() => {
       at(row).filter((each) => each.left === left), { x }, { value: colour("event") },
       { align: left ? "right" : "left", dx: left ? -5 : 5, baseline: "top", y: top(row),
         fontSize: 12 })));
-    return [...rules, ...labels].filter((layer) => layer.data.values.length > 0);
+    const faults = {
+      data: { values: events.filter((event) => "until" in event)
+        .map(({ t, until }) => ({ t, until: Math.min(until, to) })) },
+      mark: { type: "rect", color: colour("event"), opacity: 0.1 },
+      encoding: { x, x2: { field: "until" } },
+    };
+    return [faults, ...rules, ...labels].filter((layer) => layer.data.values.length > 0);
   }
 
   // Latencies above, below them what was due (line), answered (grey) and what failed (red).

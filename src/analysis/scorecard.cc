@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "analysis/scorecard.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "analysis/comparison.h"
+#include "analysis/findings.h"
+#include "base/json_text.h"
+
+namespace raftperf::analysis {
+namespace {
+
+using record::Json;
+using Rows = std::vector<const SweepRow*>;
+
+bool had_fault(const SweepRow* row) {
+  return row->load == LoadStatus::kFaulted && row->faults_unconfirmed.value_or(0) == 0;
+}
+
+std::string load_text(const SweepRow& row) {
+  return row.mode == "closed" ? fmt::format("{} clients", row.outstanding.value_or(0))
+                              : value_of(asked_of(row), "rate") + "/s";
+}
+
+std::string joined(std::vector<std::string> parts) {
+  std::erase(parts, "");
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+std::optional<Spread> spread_of(const std::vector<double>& values) {
+  if (values.empty()) {
+    return std::nullopt;
+  }
+  const auto [low, high] = std::minmax_element(values.begin(), values.end());
+  return Spread{.median = median(values), .min = *low, .max = *high};
+}
+
+std::optional<std::uint64_t> total(const Rows& rows,
+                                   std::optional<std::uint64_t> SweepRow::*count) {
+  std::optional<std::uint64_t> sum;
+  for (const SweepRow* row : rows) {
+    if (!(row->*count)) {
+      return std::nullopt;
+    }
+    sum = sum.value_or(0) + *(row->*count);
+  }
+  return sum;
+}
+
+void take_timings(const Rows& faulted, FaultScore& score) {
+  std::vector<double> outages;
+  std::vector<double> recoveries;
+  std::vector<double> catch_ups;
+  for (const SweepRow* row : faulted) {
+    if (row->rig == RigStatus::kInvalid) {
+      ++score.invalid;
+      continue;
+    }
+    score.suspect += row->rig == RigStatus::kSuspect ? 1U : 0U;
+    // Older rows have only the longest outage of the whole run.
+    outages.push_back(row->fault_outage_s.value_or(row->outage_s.value_or(0)));
+    score.outage_open = score.outage_open || row->recovery == "unavailable";
+    if (row->recovery_s) {
+      recoveries.push_back(*row->recovery_s);
+    } else if (!row->recovery.empty()) {
+      ++score.not_recovered;
+    }
+    if (row->catch_up_s) {
+      catch_ups.push_back(*row->catch_up_s);
+    }
+  }
+  score.outage_s = spread_of(outages);
+  score.recovery_s = spread_of(recoveries);
+  if (catch_ups.size() == outages.size()) {
+    score.catch_up_s = spread_of(catch_ups);
+  }
+}
+
+/// A violation counts in any run, but only runs with the fault can show that it was survived.
+void take_safety(const Rows& all, const Rows& faulted, FaultScore& score) {
+  const auto violated = std::ranges::find_if(all, &SweepRow::is_violation);
+  const auto doubtful = std::ranges::find_if(
+      faulted, [](const SweepRow* row) { return row->safety != SafetyStatus::kOk; });
+  if (violated == all.end() && faulted.empty()) {
+    return;
+  }
+  const SweepRow* worst = violated != all.end()       ? *violated
+                          : doubtful != faulted.end() ? *doubtful
+                                                      : faulted.front();
+  score.safety = worst->safety;
+  score.safety_detail = worst->safety_detail;
+  std::uint64_t lost = 0;
+  for (const SweepRow* row : all) {
+    lost += row->missing.value_or(0);
+  }
+  if (lost > 0) {
+    score.missing = lost;
+  } else if (score.safety == SafetyStatus::kOk || score.safety == SafetyStatus::kNone) {
+    score.missing = total(faulted, &SweepRow::missing);
+  }
+}
+
+FaultScore score_of(const Rows& repeats) {
+  const SweepRow& first = *repeats.front();
+  Rows faulted = repeats;
+  std::erase_if(faulted, [](const SweepRow* row) { return !had_fault(row); });
+  FaultScore score{.system = first.system,
+                   .fault = first.fault,
+                   .conditions = joined({load_text(first), first.durability, first.variant}),
+                   .runs = repeats.size(),
+                   .without_fault = repeats.size() - faulted.size(),
+                   .elections = total(faulted, &SweepRow::elections),
+                   .unknown = total(faulted, &SweepRow::unknown)};
+  const auto scheduled = total(faulted, &SweepRow::scheduled);
+  if (const auto ok = total(faulted, &SweepRow::ok); scheduled && ok) {
+    score.failed = *scheduled - std::min(*scheduled, *ok);
+  }
+  take_timings(faulted, score);
+  take_safety(repeats, faulted, score);
+  return score;
+}
+
+Json spread_json(const std::optional<Spread>& spread) {
+  return spread ? Json{{"median", spread->median}, {"min", spread->min}, {"max", spread->max}}
+                : Json(nullptr);
+}
+
+}  // namespace
+
+Scorecard scorecard(const std::vector<SweepRow>& rows) {
+  using Variants = std::map<std::pair<Conditions, std::string>, Rows>;
+  std::map<std::pair<std::string, std::string>, Variants> groups;
+  for (const SweepRow& row : rows) {
+    if (!row.fault.empty()) {
+      groups[{row.fault, row.system}][{row.conditions(), load_text(row)}].push_back(&row);
+    }
+  }
+  Scorecard card;
+  for (const auto& [names, variants] : groups) {
+    std::vector<Conditions> others;
+    std::set<std::string> loads;
+    for (const auto& [key, repeats] : variants) {
+      if (others.empty() || others.back() != key.first) {
+        others.push_back(key.first);
+      }
+      loads.insert(key.second);
+    }
+    for (const auto& [key, repeats] : variants) {
+      card.push_back(score_of(repeats));
+      card.back().label =
+          joined({names.second, loads.size() > 1 ? key.second : "", apart(key.first, others)});
+    }
+  }
+  return card;
+}
+
+Json to_json(const Scorecard& card) {
+  Json list = Json::array();
+  for (const FaultScore& score : card) {
+    list.push_back(
+        {{"system", score.system},
+         {"label", score.label},
+         {"fault", score.fault},
+         {"conditions", score.conditions},
+         {"runs", score.runs},
+         {"without_fault", score.without_fault},
+         {"invalid", score.invalid},
+         {"suspect", score.suspect},
+         {"outage_open", score.outage_open},
+         {"not_recovered", score.not_recovered},
+         {"outage_s", spread_json(score.outage_s)},
+         {"recovery_s", spread_json(score.recovery_s)},
+         {"catch_up_s", spread_json(score.catch_up_s)},
+         {"elections", optional_json(score.elections)},
+         {"failed", optional_json(score.failed)},
+         {"unknown", optional_json(score.unknown)},
+         {"missing", optional_json(score.missing)},
+         {"safety", score.safety == SafetyStatus::kNone ? Json(nullptr)
+                                                        : Json(raftperf::to_string(score.safety))},
+         {"safety_detail", score.safety_detail}});
+  }
+  return list;
+}
+
+}  // namespace raftperf::analysis

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Systems by faults; docs/ANALYSIS.md, "Fault scorecard", defines the figures.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "record/sweep_row.h"
+
+namespace raftperf::analysis {
+
+struct Spread {
+  double median = 0;
+  double min = 0;
+  double max = 0;
+};
+
+/// The repeats of one fault schedule on one system, under the same load and conditions.
+struct FaultScore {
+  std::string system;
+  std::string label;  ///< The system, and what distinguishes its scores for this fault.
+  std::string fault;
+  std::string conditions;  ///< Load, durability and chosen options, for display.
+  std::size_t runs = 0;
+  std::size_t without_fault = 0;  ///< Runs in which the fault did not take effect.
+  std::size_t invalid = 0;        ///< Other runs whose measurement is INVALID.
+
+  // Of the remaining runs.
+  std::size_t suspect = 0;
+  std::optional<Spread> outage_s;
+  bool outage_open = false;  ///< A run ended without service, so `outage_s` is a lower bound.
+  std::optional<Spread> recovery_s;  ///< Of the runs that recovered.
+  std::size_t not_recovered = 0;
+  std::optional<Spread> catch_up_s;
+
+  // Totals of the runs with the fault; none if one of them lacks the count.
+  std::optional<std::uint64_t> elections;
+  std::optional<std::uint64_t> failed;
+  std::optional<std::uint64_t> unknown;
+  std::optional<std::uint64_t> missing;  ///< None if unknown outcomes may hide a loss.
+
+  SafetyStatus safety = SafetyStatus::kNone;  ///< The worst verdict.
+  std::string safety_detail;
+
+  [[nodiscard]] std::size_t timed_runs() const noexcept { return runs - without_fault - invalid; }
+};
+
+using Scorecard = std::vector<FaultScore>;
+
+/// Sorted by fault, then system. Rows without a planned fault are ignored.
+Scorecard scorecard(const std::vector<SweepRow>& rows);
+
+record::Json to_json(const Scorecard& card);
+
+}  // namespace raftperf::analysis

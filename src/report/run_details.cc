@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/run_details.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/escape.h"
+#include "report/numbers.h"
+#include "report/terminal.h"
+
+namespace raftperf::report {
+namespace {
+
+std::string ms_text(double micros) { return fmt::format("{:.2f}", micros / 1000); }
+
+std::string keys_text(std::uint64_t count) {
+  return count_text(count) + (count == 1 ? " key" : " keys");
+}
+
+/// REQUIRES: at least one link, all with the same requested round trip.
+std::string round_trip_text(const std::vector<record::LinkRecord>& links) {
+  const auto range = std::ranges::minmax(links, {}, &record::LinkRecord::measured_rtt_us);
+  const std::string low = ms_text(range.min.measured_rtt_us);
+  const std::string high = ms_text(range.max.measured_rtt_us);
+  return fmt::format("{} ms measured, {:g} ms requested", low == high ? low : low + " to " + high,
+                     links.front().requested_rtt_us / 1000);
+}
+
+}  // namespace
+
+std::vector<std::string> workload_parts(const record::RunRecord& record) {
+  if (!record.workload) {
+    return {};
+  }
+  const record::WorkloadRecord& workload = *record.workload;
+  std::vector<std::string> parts{
+      fmt::format("{}, {} % reads", workload.operation, workload.read_percent)};
+  if (workload.keys) {
+    parts.push_back(
+        fmt::format("{}{}, {}", keys_text(*workload.keys),
+                    workload.key_size ? fmt::format(" of {} B", *workload.key_size) : "",
+                    workload.key_distribution));
+  }
+  if (workload.value_size > 0) {
+    parts.push_back(count_text(workload.value_size) + " B values");
+  }
+  if (workload.preloaded > 0) {
+    parts.push_back(count_text(workload.preloaded) + " preloaded");
+  }
+  if (!workload.send_to.empty() && workload.send_to != "leader") {
+    parts.push_back(fmt::format("sent to {} nodes", workload.send_to));
+  }
+  return parts;
+}
+
+std::string misses_text(const record::RunRecord& record) {
+  if (!record.workload || !record.reads || record.reads->books.ok == 0) {
+    return "";
+  }
+  const std::uint64_t reads = record.reads->books.ok;
+  const std::uint64_t misses = record.counts.misses;
+  return misses == 0
+             ? fmt::format("none of {} reads", count_text(reads))
+             : fmt::format("{} of {} reads found no key ({})", count_text(misses),
+                           count_text(reads),
+                           percent_text(static_cast<double>(misses) / static_cast<double>(reads)));
+}
+
+std::vector<std::string> network_parts(const record::RunRecord& record) {
+  std::vector<std::string> parts;
+  if (!record.network) {
+    return parts;
+  }
+  std::map<double, std::vector<record::LinkRecord>> by_request;
+  for (const record::LinkRecord& link : record.network->links) {
+    by_request[link.requested_rtt_us].push_back(link);
+  }
+  for (const auto& [requested, links] : by_request) {
+    std::string pairs;
+    for (const record::LinkRecord& link : links) {
+      pairs += fmt::format("{}{}-{}", pairs.empty() ? "nodes " : ", ", link.from, link.to);
+    }
+    parts.push_back((by_request.size() > 1 ? pairs + ": " : "") + round_trip_text(links));
+  }
+  const auto& relay = record.network->relay;
+  parts.push_back(relay ? fmt::format("relay: {} of a core, lateness p99 {} ms, {} dropped",
+                                      percent_text(relay->cpu_share),
+                                      ms_text(relay->lateness_p99_us), count_text(relay->dropped))
+                        : record.network->mechanism);
+  return parts;
+}
+
+std::string schedule_text(const std::string& schedule) {
+  std::string text;
+  for (const char c : printable_text(schedule)) {
+    text.append(1, c).append(c == ',' ? " " : "");
+  }
+  return text;
+}
+
+std::string fault_label(const record::FaultRecord& fault) {
+  const std::string name = fault.fault.substr(0, fault.fault.find('@'));
+  if (fault.healing) {
+    return name + " healed";
+  }
+  return fault.nodes.empty() ? name : fmt::format("{} (node{})", name, fmt::join(fault.nodes, ","));
+}
+
+Table fault_table(const record::RunRecord& record) {
+  Table table{.columns = {{"fault", Align::kText},
+                          {"at, s"},
+                          {"outage, s"},
+                          {"recovery, s"},
+                          {"elections"},
+                          {"failed, ops"},
+                          {"catch-up, s"}}};
+  const Cell not_reached("not reached", Tone::kDoubt);
+  for (std::size_t i = 0; i < record.faults.size(); ++i) {
+    const record::FaultRecord& fault = record.faults[i];
+    if (i == 0 || fault.fault != record.faults[i - 1].fault) {
+      table.rows.push_back(
+          {Cell(printable_text(fault_label({.fault = fault.fault, .nodes = fault.nodes})))});
+    }
+    table.rows.push_back(
+        {fault.healing ? "  healed" : "  injected", fmt::format("{:.2f}", fault.at_s),
+         fault.outage_s > 0 ? fmt::format("{}{:.2f}", fault.outage_open ? "≥ " : "", fault.outage_s)
+                            : "none",
+         fault.recovery_s ? Cell(fmt::format("{:.1f}", *fault.recovery_s)) : not_reached,
+         count_text(fault.elections), count_text(fault.failed),
+         fault.catch_up_s ? Cell(fmt::format("{:.2f}", *fault.catch_up_s))
+         : fault.healing  ? not_reached
+                          : Cell("-")});
+    if (!fault.confirmed) {
+      table.rows.push_back(
+          {Cell(wrapped("  NOT CONFIRMED: " + printable_text(fault.evidence), 4))});
+    }
+  }
+  return table;
+}
+
+std::string history_text(const record::LinearizabilityRecord& check) {
+  return fmt::format("{} operations on {} checked in {:.2f} s", count_text(check.operations),
+                     keys_text(check.keys), check.check_s);
+}
+
+}  // namespace raftperf::report

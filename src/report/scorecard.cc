@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/scorecard.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/escape.h"
+#include "report/numbers.h"
+#include "report/run_details.h"
+#include "report/terminal.h"
+
+namespace raftperf::report {
+namespace {
+
+using analysis::FaultScore;
+using analysis::Scorecard;
+
+Cell runs_cell(const FaultScore& score) {
+  return score.timed_runs() == score.runs
+             ? Cell(std::to_string(score.runs))
+             : Cell(fmt::format("{} of {}", score.timed_runs(), score.runs), Tone::kDoubt);
+}
+
+Cell outage_cell(const FaultScore& score) {
+  const auto& outage = score.outage_s;
+  if (!outage || outage->max == 0) {
+    return outage ? "none" : "-";
+  }
+  return {
+      fmt::format(
+          "{}{:.2f}{}", score.outage_open ? "≥ " : "", outage->median,
+          score.timed_runs() > 1 ? fmt::format(" ({:.2f}-{:.2f})", outage->min, outage->max) : ""),
+      score.outage_open ? Tone::kBad : Tone::kPlain};
+}
+
+Cell recovery_cell(const FaultScore& score) {
+  if (score.not_recovered > 0) {
+    return {"not reached", Tone::kDoubt};
+  }
+  return score.recovery_s ? fmt::format("{:.1f}", score.recovery_s->median) : "-";
+}
+
+std::vector<Column> columns(const std::string& first) {
+  return {
+      {first, Align::kText}, {"runs"}, {"outage, s"}, {"recovery, s"}, {"safety", Align::kText}};
+}
+
+std::vector<Cell> cells(const std::string& first, const FaultScore& score) {
+  return {first, runs_cell(score), outage_cell(score), recovery_cell(score),
+          safety_cell(score.safety)};
+}
+
+std::string caveats(const FaultScore& score) {
+  std::vector<std::string> parts;
+  const auto add = [&](std::size_t count, const char* what) {
+    if (count > 0) {
+      parts.push_back(fmt::format("{} in {} of {} runs", what, count, score.runs));
+    }
+  };
+  add(score.without_fault, "the fault did not take effect");
+  add(score.invalid, "INVALID");
+  add(score.suspect, "SUSPECT");
+  add(score.recovery_s ? score.not_recovered : 0, "no recovery");
+  if (score.safety == SafetyStatus::kViolated && !score.safety_detail.empty()) {
+    parts.push_back(score.safety_detail);
+  }
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+/// Each system's usual conditions, then its exceptions.
+std::vector<std::string> condition_notes(const Scorecard& card) {
+  std::map<std::string, std::map<std::string, std::size_t>> counts;
+  for (const FaultScore& score : card) {
+    ++counts[score.label][score.conditions];
+  }
+  std::map<std::string, std::set<std::string>> users;
+  for (const FaultScore& score : card) {
+    const auto usual = std::ranges::max_element(counts[score.label], {},
+                                                [](const auto& count) { return count.second; });
+    users[score.conditions].insert(usual->first == score.conditions
+                                       ? score.label
+                                       : score.label + " with " + schedule_text(score.fault));
+  }
+  std::vector<std::string> notes;
+  notes.reserve(users.size());
+  for (const auto& [conditions, labels] : users) {
+    notes.push_back(fmt::format("{}: {}", fmt::join(labels, "; "), conditions));
+  }
+  return notes;
+}
+
+}  // namespace
+
+Cell safety_cell(SafetyStatus status) {
+  if (status == SafetyStatus::kNone) {
+    return {"-", Tone::kQuiet};
+  }
+  return {std::string(to_string(status)), status == SafetyStatus::kOk         ? Tone::kGood
+                                          : status == SafetyStatus::kViolated ? Tone::kBad
+                                                                              : Tone::kDoubt};
+}
+
+Table scorecard_table(const Scorecard& card) {
+  constexpr std::size_t kCellMax = 60;
+  const bool grouped = std::ranges::any_of(card, [&](const FaultScore& score) {
+    return score.label != card.front().label || score.fault.size() > kCellMax;
+  });
+  Table table{.columns = columns(grouped ? "system" : card.front().label)};
+  for (std::size_t i = 0; i < card.size(); ++i) {
+    if (grouped && (i == 0 || card[i].fault != card[i - 1].fault)) {
+      table.rows.push_back({Cell(wrapped(schedule_text(card[i].fault), 0))});
+    }
+    table.rows.push_back(
+        cells(grouped ? "  " + card[i].label : schedule_text(card[i].fault), card[i]));
+  }
+  return table;
+}
+
+Table scorecard_details(const Scorecard& card) {
+  Table table{.columns = {{"system", Align::kText},
+                          {"fault", Align::kText},
+                          {"elections"},
+                          {"catch-up, s"},
+                          {"failed, ops"},
+                          {"unknown, ops"},
+                          {"lost writes"}},
+              .place = Table::Place::kPageOnly};
+  const auto count = [](std::optional<std::uint64_t> value) {
+    return value ? count_text(*value) : "-";
+  };
+  for (const FaultScore& score : card) {
+    table.rows.push_back(
+        {{score.label, Tone::kStrong},
+         schedule_text(score.fault),
+         count(score.elections),
+         score.catch_up_s ? fmt::format("{:.2f}", score.catch_up_s->median) : "-",
+         count(score.failed),
+         count(score.unknown),
+         {count(score.missing), score.missing.value_or(0) > 0 ? Tone::kBad : Tone::kPlain}});
+  }
+  return table;
+}
+
+std::vector<std::string> scorecard_notes(const Scorecard& card) {
+  std::vector<std::string> notes = condition_notes(card);
+  for (const FaultScore& score : card) {
+    if (const std::string text = caveats(score); !text.empty()) {
+      notes.push_back(fmt::format("{}, {}: {}", score.label, schedule_text(score.fault), text));
+    }
+  }
+  notes.emplace_back(
+      "outage: longest time without service, median (range); recovery: median time until p99 met "
+      "the target again");
+  if (std::ranges::count(card, SafetyStatus::kUndecided, &FaultScore::safety) > 0) {
+    notes.emplace_back(
+        "undecided: no violation was found, but one cannot be ruled out; the column safety_detail "
+        "has the reason");
+  }
+  return notes;
+}
+
+std::string scorecard_sentence(const Scorecard& card) {
+  const auto worst = std::ranges::max_element(card, {}, [](const FaultScore& score) {
+    return score.outage_s ? std::pair(score.outage_s->median, score.outage_s->max)
+                          : std::pair(-1.0, -1.0);
+  });
+  if (worst == card.end() || !worst->outage_s) {
+    return card.empty() ? "" : "No run gave a usable outage figure.";
+  }
+  if (worst->outage_s->max == 0) {
+    return "No measured fault caused an outage.";
+  }
+  return fmt::format("The longest {}outage was {}{:.2f} s: {} with {}.",
+                     worst->timed_runs() > 1 ? "median " : "",
+                     worst->outage_open ? "at least " : "", worst->outage_s->median, worst->label,
+                     schedule_text(worst->fault));
+}
+
+std::string scorecard_text(const Scorecard& card) {
+  if (card.empty()) {
+    return "";
+  }
+  std::string text = "Fault scorecard\n\n" + to_text(scorecard_table(card)) + "\n";
+  for (const std::string& note : scorecard_notes(card)) {
+    text += wrapped("- " + printable_text(note), 2) + "\n";
+  }
+  return text;
+}
+
+std::string scorecard_markdown(const Scorecard& card) {
+  if (card.empty()) {
+    return "";
+  }
+  Table table{.columns = columns("system")};
+  table.columns.insert(table.columns.begin(), {"fault", Align::kText});
+  for (const FaultScore& score : card) {
+    auto& row = table.rows.emplace_back(cells(score.label, score));
+    row.emplace(row.begin(), schedule_text(score.fault));
+  }
+  std::string text = to_markdown(table) + "\n";
+  for (const std::string& note : scorecard_notes(card)) {
+    text += "- " + markdown_text(note) + "\n";
+  }
+  return text;
+}
+
+}  // namespace raftperf::report

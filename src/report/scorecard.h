@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "analysis/scorecard.h"
+#include "base/table.h"
+
+namespace raftperf::report {
+
+/// For a terminal of 80 columns; empty for an empty card, as are the next two.
+std::string scorecard_text(const analysis::Scorecard& card);
+std::string scorecard_markdown(const analysis::Scorecard& card);
+/// The longest median outage, as a headline.
+std::string scorecard_sentence(const analysis::Scorecard& card);
+
+/// One row per score, in order; with several systems, under a heading row per fault.
+/// REQUIRES: a card that is not empty.
+Table scorecard_table(const analysis::Scorecard& card);
+/// Elections, catch-up time and failed operations.
+Table scorecard_details(const analysis::Scorecard& card);
+/// Conditions, excluded runs and the legend.
+std::vector<std::string> scorecard_notes(const analysis::Scorecard& card);
+
+Cell safety_cell(SafetyStatus status);
+
+}  // namespace raftperf::report
