@@ -393,7 +393,7 @@ Result<Comparison> compare(const Side& a, const Side& b) {
   comparison.unlike = unlike(runs_a, runs_b, comparison.changes);
   if (std::all_of(runs_a.begin(), runs_a.end(),
                   [](const Run& run) { return run.row->machine.empty(); })) {
-    comparison.notes.emplace_back("machine not known: a table alone does not say");
+    comparison.notes.emplace_back("machine unknown: the table does not record it");
   }
   note_suspects(runs_a, "A", comparison.notes);
   note_suspects(runs_b, "B", comparison.notes);

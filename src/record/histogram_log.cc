@@ -54,7 +54,7 @@ Result<void> read_histogram_log(
                                                              &std::fclose);
   hdr_log_reader reader{};
   if (!file || hdr_log_reader_init(&reader) != 0 || hdr_log_read_header(&reader, file.get()) != 0) {
-    return Error{path.string() + " is no histogram log"};
+    return Error{path.string() + " is not a histogram log"};
   }
   while (true) {
     std::string tag(64, '\0');

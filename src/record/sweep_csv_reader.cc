@@ -100,7 +100,7 @@ Result<std::vector<const Column*>> columns_of(const CsvLine& header) {
     columns.push_back(found == kColumns.end() ? nullptr : &*found);
     if (columns.back() != nullptr &&
         std::count(columns.begin(), columns.end(), columns.back()) > 1) {
-      return Error{fmt::format("column {} stands twice", columns.back()->name)};
+      return Error{fmt::format("column {} appears twice", columns.back()->name)};
     }
   }
   for (std::size_t i = 0; i < kRequired; ++i) {
@@ -121,10 +121,9 @@ std::string_view other_kind(std::string_view text) {
   constexpr std::array kKinds{
       Kind{"#[", "an HdrHistogram log (.hlog) and no table; name the folder of the run instead"},
       Kind{"Value",
-           "a percentile table of HdrHistogram (.hgrm), which does not say what was "
-           "measured; name the folder of the run instead"},
-      Kind{"second,phase,",
-           "the seconds of one run and no table of runs; name their folder instead"},
+           "a percentile table of HdrHistogram (.hgrm), which lacks the run's conditions; pass the "
+           "run's directory instead"},
+      Kind{"second,phase,", "a run's timeline, not a table of runs; pass its directory instead"},
       Kind{"PK", "a workbook (.xlsx, .ods) or an archive; save the sheet as CSV"},
       Kind{"{", "JSON and no table; a record has to be named run.json"},
       Kind{"<", "a web page and no table; name the results that it was made from"}};
@@ -209,7 +208,7 @@ class BodyReader {
     }
     const std::string_view rest = body_.rest();
     if (!rest.empty() && (had_final_newline || rest.find('\n') + 1 < rest.size())) {
-      return Error{fmt::format("line {}: a quote that is opened there is never closed",
+      return Error{fmt::format("line {}: unterminated quote",
                                line_number_at(text, text.size() - rest.size()))};
     }
     table.torn |= !rest.empty();
@@ -286,7 +285,7 @@ class BodyReader {
       return {};
     }
     return Error{fmt::format("{}: {} {}", column.name, in_quotes(cell),
-                             number ? "is not a number that can stand there"
+                             number ? "is not a valid number for this column"
                                     : "can be read in two ways; write it like 1234.5")};
   }
 
@@ -329,7 +328,7 @@ Result<SweepTable> read_sweep_csv(std::string_view file) {
   TRY(check_utf8(text));
   auto header = lines.next();
   if (!header) {
-    return Error{"no whole line in it, not even a header"};
+    return Error{"no complete header line"};
   }
   TRY_ASSIGN(auto columns, columns_of(*header));
   return BodyReader(lines, *std::move(header), std::move(columns)).read(text, had_final_newline);

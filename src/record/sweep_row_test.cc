@@ -217,10 +217,9 @@ TEST(SweepCsv, CommasInNumbersAreReadWhereTheyHaveOneMeaning) {
 }
 
 TEST(SweepCsv, WhatIsNoTableIsNamed) {
-  EXPECT_EQ(
-      error_of("       Value     Percentile TotalCount 1/(1-Percentile)\n\n"),
-      "a percentile table of HdrHistogram (.hgrm), which does not say what was measured; name "
-      "the folder of the run instead");
+  EXPECT_EQ(error_of("       Value     Percentile TotalCount 1/(1-Percentile)\n\n"),
+            "a percentile table of HdrHistogram (.hgrm), which lacks the run's conditions; pass "
+            "the run's directory instead");
   EXPECT_NE(error_of("PK\x03\x04").find("save the sheet as CSV"), std::string::npos);
 }
 
@@ -250,18 +249,18 @@ TEST(SweepCsv, NoPrefixOfAFileGivesAnotherNumber) {  // C81
 
 TEST(SweepCsv, EachMistakeIsNamedWithItsLine) {
   const std::string header(kHeader);
-  EXPECT_EQ(error_of(""), "no whole line in it, not even a header");
+  EXPECT_EQ(error_of(""), "no complete header line");
   EXPECT_EQ(error_of("system,offered"),
             "column offered_per_s is missing in line 1, which starts with 'system'");
   EXPECT_EQ(error_of("system,offered_per_s,achieved_per_s,p50_us,dropped,measure_s,burst\n"),
             "column p99_us is missing in line 1, which starts with 'system'");
-  EXPECT_EQ(error_of("p50_us," + header), "column p50_us stands twice");
+  EXPECT_EQ(error_of("p50_us," + header), "column p50_us appears twice");
   EXPECT_EQ(error_of(header + "\nbraft,1,1,1,1,1,1\n"), "line 3: 7 cells, but the header has 8");
   EXPECT_EQ(error_of(header + "braft,1,1,fast,1,1,1,1\n"),
-            "line 2: p50_us: 'fast' is not a number that can stand there");
+            "line 2: p50_us: 'fast' is not a valid number for this column");
   EXPECT_EQ(error_of(header + ",1,1,1,1,1,1,1\n"), "line 2: system is empty");
   EXPECT_EQ(error_of(header + "\"braft,1,1,1,1,1,1,1\nbraft,1,1,1,1,1,1,1\n"),
-            "line 2: a quote that is opened there is never closed");
+            "line 2: unterminated quote");
 }
 
 TEST(SweepCsv, NumbersThatNoSweepHasAreRefused) {

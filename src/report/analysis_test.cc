@@ -46,9 +46,11 @@ TEST(Analysis, SaysThePublishedZonesFirstAndWithinEightyColumns) {
 }
 
 TEST(Analysis, SaysWhatHangsOnTheBound) {
-  expect_lines(text_of(analysis::published_rows(), 2.2),
-               {"That p99 may be 2.2 times p50", "\nbraft     2 to 2.2 × p50          140,000/s\n",
-                "\n          2.5 to 3 × p50          150,000/s\n"});
+  expect_lines(
+      text_of(analysis::published_rows(), 2.2),
+      {"The bound of {:g} times p50 is a convention. If the zone depends on it, quote both.",
+       "\nbraft     2 to 2.2 × p50          140,000/s\n",
+       "\n          2.5 to 3 × p50          150,000/s\n"});
 }
 
 TEST(Analysis, SaysWhenThereIsNoZoneOrNoEdge) {

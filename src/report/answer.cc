@@ -155,9 +155,8 @@ std::string core_note(const Answer& answer) {
   const std::string cores = each_text(answer, [](const SystemAnswer& system) {
     return system.core_per_s ? about_text(*system.core_per_s) : std::string();
   });
-  return any && !cores.empty()
-             ? "By the CPU time of the leader alone, one core of it would sustain about: " + cores
-             : "";
+  return any && !cores.empty() ? "Estimated limit of one leader core, from its CPU time: " + cores
+                               : "";
 }
 
 template <typename T>
@@ -294,8 +293,7 @@ std::string answer_sentence(const Answer& answer) {
   }
   const std::string violation = violation_sentence(answer.violations);
   return violation + (violation.empty() ? "" : " ") +
-         (text.empty() ? "No run says how much load is sustained." : text) +
-         capacity_caveats(answer);
+         (text.empty() ? "No run gives a sustained rate." : text) + capacity_caveats(answer);
 }
 
 std::string answer_text(const Answer& answer) {
@@ -343,7 +341,7 @@ std::string next_command(const Answer& answer, const std::string& folder) {
 }
 
 Section answer_section(const Subject& subject) {
-  Section section{.title = "The answer", .id = "answer"};
+  Section section{.title = "Summary", .id = "answer"};
   if (!subject.answer.systems.empty()) {
     for (Table& table : answer_tables(subject.answer)) {
       section.add(std::move(table));

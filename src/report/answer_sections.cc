@@ -78,7 +78,7 @@ std::string loads_text(const Group& group) {
     return closed ? count_text(static_cast<std::uint64_t>(load)) : offered_text(load);
   };
   return (loads.size() == 1 ? "" : text(*loads.begin()) + " to ") + text(*loads.rbegin()) +
-         (closed ? " outstanding" : "");
+         (closed ? " clients" : "");
 }
 
 Table runs_table(const std::vector<Group>& groups) {
@@ -160,23 +160,22 @@ Section measured_section(const Subject& subject) {
   if (const auto unjudged =
           count_if([](const SweepRow& row) { return row.rig == RigStatus::kNone; });
       unjudged > 0) {
-    notes.lines.push_back(fmt::format(
-        "{} without a judgement of the load generator: nothing in this report vouches for {}.",
-        count_of(unjudged, "measurement comes", "measurements come"),
-        unjudged == 1 ? "it" : "them"));
+    notes.lines.push_back(fmt::format("{} without a validity check; treat {} with caution.",
+                                      count_of(unjudged, "measurement comes", "measurements come"),
+                                      unjudged == 1 ? "it" : "them"));
   }
   if (const auto shared = count_if(
           [](const SweepRow& row) { return row.placement.find("sharing") != std::string::npos; });
       shared > 0) {
     notes.lines.push_back(
         fmt::format("In {} the servers shared one machine with the load generator. Their latencies "
-                    "hold the waiting for its processors.",
+                    "include CPU contention.",
                     count_of(shared, "measurement", "measurements")));
   }
   if (subject.durability_mixed) {
     notes.lines.emplace_back(
-        "Durability differs between these systems: an answer from memory and one after an fsync "
-        "are different promises. Names in the charts say which.");
+        "Durability differs between these systems, so their latencies are not comparable. The "
+        "chart labels name each class.");
   }
   std::set<std::uint64_t> versions;
   for (const SweepRow& row : rows) {
@@ -192,11 +191,10 @@ Section measured_section(const Subject& subject) {
   for (const std::string& each : subject.inputs.left_out) {
     notes.lines.push_back("Left out: " + each);
   }
-  return {.title = "What was measured, and can it be believed?",
+  return {.title = "Verdicts",
           .id = "measured",
-          .blocks = {{Paragraph("Two judgements stand beside every number. The first is on the "
-                                "measurement: did the load generator do what it claims? The second "
-                                "is on the load: did the cluster carry what was offered?"),
+          .blocks = {{Paragraph("Measurement: did the load generator keep its schedule? Load: did "
+                                "the cluster sustain the offered rate?"),
                       ""},
                      {runs_table(groups_of(rows)), ""},
                      {notes, ""}}};
@@ -334,7 +332,8 @@ std::string failure_text(const analysis::Failure& failure) {
     case analysis::Criterion::kDropped:
       return fmt::format("{} was never sent", percent_text(failure.measured));
     case analysis::Criterion::kFailed:
-      return fmt::format("{} was rejected or left open", percent_text(failure.measured));
+      return fmt::format("{} was rejected or had an unknown outcome",
+                         percent_text(failure.measured));
     case analysis::Criterion::kP99OverP50:
       // 3.004 does not look like more than 3 with two decimals.
       return fmt::format("p99 is {:.{}f} times p50", failure.measured,
@@ -361,19 +360,18 @@ Section comfort_section(const Subject& subject) {
   notes.lines.insert(notes.lines.end(), subject.findings.notes.begin(),
                      subject.findings.notes.end());
   section.add(fmt::format(
-      "A rate is comfortable if at least 99 % of it is achieved, less than 0.1 % of the "
-      "operations fails, and p99 is at most {:g} times p50. The zone ends at the last "
-      "rate up to which all are.",
+      "A rate is comfortable if at least 99 % of it is achieved, less than 0.1 % of the operations "
+      "fail, and p99 is at most {:g} times p50. The zone ends before the first rate that fails.",
       all.front().zone.p99_over_p50_max));
   section.add(series_table(
-      subject, {{"comfortable up to"}, {"p50 there, µs"}, {"p99 there, µs"}, {"most achieved"}},
+      subject, {{"comfortable up to"}, {"p50 there, µs"}, {"p99 there, µs"}, {"max achieved"}},
       zone_cells));
   section.add(std::move(notes));
   return section;
 }
 
 Section knee_section(const Subject& subject) {
-  Section section{.title = "The knee", .id = "knee"};
+  Section section{.title = "Knee", .id = "knee"};
   const auto& all = subject.findings.series;
   // Without a rate that fails no knee was reached.
   if (std::none_of(all.begin(), all.end(), [](const Series& series) {
@@ -381,11 +379,9 @@ Section knee_section(const Subject& subject) {
       })) {
     return section;
   }
-  section.add(
-      Paragraph("Four signs that a system no longer keeps up. They do not arrive together: the "
-                "rate from which p50 climbs steepest, the first that is not comfortable, the one "
-                "from which each higher rate drops more, and the first of which less than 99 % was "
-                "achieved."));
+  section.add(Paragraph(
+      "Four signs of saturation: the steepest rise of p50, the first rate outside the comfort "
+      "zone, steadily rising drops, and throughput below 99 % of the offered rate."));
   section.add(series_table(
       subject, {{"p50 climbs from"}, {"fails from"}, {"drops climb from"}, {"below 99 % from"}},
       [](const Series& series) -> std::vector<Cell> {
@@ -398,7 +394,7 @@ Section knee_section(const Subject& subject) {
 }
 
 Section cost_section(const Subject& subject) {
-  Section section{.title = "What more load costs", .id = "cost"};
+  Section section{.title = "Latency growth", .id = "cost"};
   const auto& all = subject.findings.series;
   // One rate alone says nothing about more load.
   if (std::none_of(all.begin(), all.end(), [](const Series& series) {
@@ -407,9 +403,8 @@ Section cost_section(const Subject& subject) {
     return section;
   }
   section.add(
-      Paragraph("The lowest p50 of all rates that were carried. Then, within the comfort zone, how "
-                "much higher p50 is at the last rate than at the first, and how far its lowest and "
-                "its highest value are apart."));
+      Paragraph("The lowest p50 of the sustained rates, and the rise and range of p50 within the "
+                "comfort zone."));
   section.add(series_table(
       subject, {{"lowest p50, µs"}, {"at"}, {"p50 rises by, µs"}, {"range of p50, µs"}},
       [](const Series& series) -> std::vector<Cell> {
@@ -422,11 +417,11 @@ Section cost_section(const Subject& subject) {
     return section;
   }
   section.add(
-      Paragraph("A straight line from the first rate of the comfort zone to the last says what "
-                "each further 1,000/s adds to a latency, and how far off it the measured ones "
-                "are."));
+      Paragraph("Latency added per 1,000/s, from a line through the ends of the comfort zone, and "
+                "the largest deviation from that line."));
   Table lines = series_table(
-      subject, {{"p50, µs per 1,000/s"}, {"off by, µs"}, {"p99, µs per 1,000/s"}, {"off by, µs"}},
+      subject,
+      {{"p50, µs per 1,000/s"}, {"residual, µs"}, {"p99, µs per 1,000/s"}, {"residual, µs"}},
       [](const Series& series) -> std::vector<Cell> {
         const auto micros = [&series](double analysis::Line::*ns) {
           return micros_brief_text(
@@ -443,7 +438,7 @@ Section cost_section(const Subject& subject) {
 }
 
 Section sensitivity_section(const Subject& subject) {
-  Section section{.title = "How much hangs on the bound", .id = "bound"};
+  Section section{.title = "Comfort zone sensitivity", .id = "bound"};
   const auto& all = subject.findings.series;
   // The widest bound has the widest zone: without one there is nothing to vary.
   if (std::none_of(all.begin(), all.end(), [](const Series& series) {
@@ -456,10 +451,9 @@ Section sensitivity_section(const Subject& subject) {
   for (std::size_t i = 0; i < all.size(); ++i) {
     add_stretches(all[i], subject.names[i], table);
   }
-  section.add(
-      fmt::format("That p99 may be {:g} times p50 is a choice, not a law. A comfort zone that "
-                  "moves with the choice should be quoted with it.",
-                  all.front().zone.p99_over_p50_max));
+  section.add(fmt::format(
+      "The bound of {:g} times p50 is a convention. If the zone depends on it, quote both.",
+      all.front().zone.p99_over_p50_max));
   section.add(Figures{sensitivity_figure(subject)});
   section.add(std::move(table));
   return section;

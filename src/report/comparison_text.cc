@@ -66,7 +66,7 @@ std::string head_of(Metric metric) {
   return fmt::format("{}{}", to_string(metric),
                      is_latency(metric)          ? " ms"
                      : metric == Metric::kFailed ? " %"
-                                                 : "");
+                                                 : "/s");
 }
 
 void add_effects(const Effects& effects, Table& table) {
@@ -104,7 +104,7 @@ std::set<std::string> varying(const std::vector<ComparedPoint>& points) {
 std::string title_of(const ComparedPoint& point, const std::set<std::string>& varying) {
   const std::string threads = analysis::value_of(point.asked, "threads");
   const std::string rate = analysis::value_of(point.asked, "rate");
-  std::string title = !threads.empty() ? threads + " outstanding"
+  std::string title = !threads.empty() ? threads + " clients"
                       : !rate.empty()  ? offered_text(std::stod(rate))
                                        : "";
   for (const std::string& key : varying) {
@@ -139,15 +139,14 @@ std::string remarks(const Comparison& comparison) {
   std::string text;
   if (any(Verdict::kFewRuns)) {
     const std::size_t needed = analysis::repeats_needed(analysis::kConfidence);
-    text +=
-        fmt::format("runs: too few for {:.0f} %, whatever they show; {} of A and {} of B can do\n",
-                    100 * analysis::kConfidence, needed, needed);
+    text += fmt::format("runs: too few for {:.0f} % confidence; use {} of A and {} of B\n",
+                        100 * analysis::kConfidence, needed, needed);
   }
   if (any(Verdict::kFailed)) {
-    text += "failed: percentiles are of what was answered, and too much was not\n";
+    text += "failed: too many operations failed for the percentiles to be comparable\n";
   }
   if (any(Verdict::kNotMeasured)) {
-    text += "none: the rows have no such number\n";
+    text += "none: the runs lack this metric\n";
   }
   return text;
 }

@@ -51,7 +51,7 @@ Json lasting(Json environment) {
 }  // namespace
 
 Section environment_section(const Subject& subject) {
-  Section section{.title = "Where it ran", .id = "environment"};
+  Section section{.title = "Environment", .id = "environment"};
   std::set<std::string> seen;
   for (const RunInput& run : subject.inputs.runs) {
     if (!run.record.environment || !run.record.environment->is_object()) {
@@ -78,8 +78,8 @@ Section rows_section(const Subject& subject) {
                           {"p50, µs"},
                           {"p99, µs"},
                           {"lag p99, µs"},
-                          {"dropped"},
-                          {"burst"},
+                          {"dropped, ops"},
+                          {"burst, ops"},
                           {"durability", Align::kText},
                           {"measurement", Align::kText},
                           {"load", Align::kText}},
@@ -93,7 +93,7 @@ Section rows_section(const Subject& subject) {
   for (const SweepRow& row : rows) {
     csv += analysis::sweep_csv_line(row);
     const std::string closed = !row.rates.empty() ? row.rates
-                               : row.outstanding  ? fmt::format("closed, {}", *row.outstanding)
+                               : row.outstanding  ? fmt::format("{} clients", *row.outstanding)
                                                   : std::string("closed");
     table.rows.push_back({row.system,
                           row.offered_per_s ? offered_text(*row.offered_per_s) : closed,
@@ -104,15 +104,15 @@ Section rows_section(const Subject& subject) {
                           row.dropped ? count_text(*row.dropped) : "-",
                           row.burst ? count_text(*row.burst) : "-",
                           row.durability.empty() ? "-" : row.durability,
-                          {row.rig == RigStatus::kNone ? "-" : fmt::to_string(row.rig),
+                          {row.rig == RigStatus::kNone ? "-" : std::string(to_string(row.rig)),
                            row.rig == RigStatus::kInvalid   ? Tone::kBad
                            : row.rig == RigStatus::kSuspect ? Tone::kDoubt
                                                             : Tone::kPlain},
-                          row.load == LoadStatus::kNone ? "-" : fmt::to_string(row.load)});
+                          row.load == LoadStatus::kNone ? "-" : std::string(to_string(row.load))});
   }
-  Section section{.title = "The rows", .id = "rows"};
+  Section section{.title = "All runs", .id = "rows"};
   section.add(Download{.name = "raftperf.csv",
-                       .label = "Save the rows as CSV, with all columns",
+                       .label = "Download as CSV, with all columns",
                        .text = std::move(csv)});
   section.add(std::move(table));
   return section;

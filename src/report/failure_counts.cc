@@ -21,22 +21,21 @@ void add_failures(const SweepRow& row, const RunRecord* record, FailureCounts& c
   const std::uint64_t told = row.dropped_inflight_cap.value_or(0) +
                              row.dropped_rig_late.value_or(0) + row.dropped_no_leader.value_or(0) +
                              row.dropped_not_accepted.value_or(0);
-  add("not sent, too many unanswered", row.dropped_inflight_cap);
+  add("not sent, in-flight limit", row.dropped_inflight_cap);
   add("not sent, the load generator was late", row.dropped_rig_late);
   add("not sent, no leader", row.dropped_no_leader);
   add("not sent, not accepted by the driver", row.dropped_not_accepted);
   add("not sent", row.dropped.value_or(0) - std::min(told, row.dropped.value_or(0)));
   add("rejected", row.rejected);
   if (record == nullptr) {
-    add("no clear answer", row.unknown);
+    add("unknown outcome", row.unknown);
     return;
   }
   const load::Books& books = record->books;
-  add("no answer in time", books.count(load::Unknown::kTimeout));
+  add("timed out", books.count(load::Unknown::kTimeout));
   add("connection lost", books.count(load::Unknown::kConnectionLost));
-  add("answered without saying whether it was applied",
-      books.count(load::Unknown::kAmbiguousReply));
-  add("unanswered at the end", books.count(load::Unknown::kUnanswered));
+  add("ambiguous response", books.count(load::Unknown::kAmbiguousReply));
+  add("in flight at the end", books.count(load::Unknown::kUnanswered));
 }
 
 std::string failures_text(const FailureCounts& counts) {

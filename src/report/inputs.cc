@@ -218,7 +218,7 @@ class Reader {
   void read_unmeasured(const fs::path& path) {
     const auto json = read_json_file(path);
     if (!json || !json->is_object()) {
-      inputs_.left_out.push_back(json ? fmt::format("{}: no JSON object", path.string())
+      inputs_.left_out.push_back(json ? fmt::format("{}: not a JSON object", path.string())
                                       : json.error());
       return;
     }
@@ -257,8 +257,7 @@ class Reader {
       inputs_.left_out.push_back(fmt::format("{}: a header but no rows", path.string()));
     }
     if (table->torn) {
-      inputs_.left_out.push_back(
-          fmt::format("{}: its last line, which does not end: was it cut short?", path.string()));
+      inputs_.left_out.push_back(fmt::format("{}: the last line is truncated", path.string()));
     }
     for (const std::string& line : table->skipped) {
       inputs_.left_out.push_back(fmt::format("{}: {}", path.string(), line));
@@ -286,7 +285,7 @@ Result<Inputs> read_inputs(const std::vector<fs::path>& paths) {
   for (const fs::path& path : paths) {
     std::error_code ignored;
     if (!fs::exists(path, ignored)) {
-      return Error{fmt::format("{}: no such file or folder", path.string())};
+      return Error{fmt::format("{}: no such file or directory", path.string())};
     }
     reader.read(path);
   }

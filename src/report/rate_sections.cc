@@ -129,21 +129,19 @@ Figures answer_chart(const Subject& subject) {
     return subject.names.empty() ? Figures() : Figures{system_figure(subject, 0)};
   }
   return {{.title = "Response time over the offered rate",
-           .caption = "Solid lines p50, dashed lines p99; both axes logarithmic. Squares: the "
-                      "cluster was overloaded, and what it did not take has no latency here. "
-                      "Rings: the measurement is suspect. Grey crosses: it is invalid.",
+           .caption = "Solid: p50. Dashed: p99. Both axes are logarithmic. Squares: OVERLOADED "
+                      "(failed operations have no latency). Rings: SUSPECT. Grey crosses: INVALID.",
            .kind = "latency",
            .data = {{"series", all_series(subject)}, {"target", subject.target_json()}}}};
 }
 
 Section latency_section(const Subject& subject) {
-  Section section{.title = "Each system over its own range", .id = "latency"};
+  Section section{.title = "Latency by system", .id = "latency"};
   if (subject.names.size() < 2) {
     return section;  // The answer has it.
   }
-  section.add(
-      Paragraph("The tinted rates are within the target. Where the two lines part, the "
-                "tail has left the median: the rate is no longer comfortable."));
+  section.add(Paragraph(
+      "Shaded rates meet the target. The comfort zone ends where p99 diverges from p50."));
   Figures each;
   for (std::size_t i = 0; i < subject.names.size(); ++i) {
     each.push_back(system_figure(subject, i));
@@ -153,18 +151,17 @@ Section latency_section(const Subject& subject) {
 }
 
 Section carried_section(const Subject& subject) {
-  Section section{.title = "What was achieved, and what failed", .id = "carried"};
+  Section section{.title = "Achieved throughput", .id = "carried"};
   if (subject.names.empty()) {
     return section;
   }
   const Json series = all_series(subject);
   section.add(
-      Paragraph("Past its limit a cluster can look fast again: a bounded number of operations in "
-                "flight bounds the queue, and with it the latency. The overload then shows as "
-                "operations that were never sent."));
+      Paragraph("The in-flight limit caps queueing delay, so overload appears as dropped "
+                "operations rather than as latency."));
   Figures figures{
       {.title = "Share of the offered rate that was achieved",
-       .caption = "Answered within the measured window. The red line is the limit, 99 %.",
+       .caption = "Completed within the measurement window. The red line is the limit, 99 %.",
        .kind = "achieved",
        .data = {{"series", series}}}};
   const bool any_failed = std::any_of(series.begin(), series.end(), [](const Json& each) {
@@ -173,7 +170,7 @@ Section carried_section(const Subject& subject) {
   if (any_failed) {
     figures.push_back(
         {.title = "Share of the operations that failed",
-         .caption = "Never sent, rejected or left open. The red line is the limit, 0.1 %.",
+         .caption = "Dropped, rejected or of unknown outcome. The red line is the limit, 0.1 %.",
          .kind = "failed",
          .data = {{"series", series}}});
   }
@@ -201,7 +198,7 @@ std::string fails_by(const Series& series, const Point& point) {
 }  // namespace
 
 Section rates_section(const Subject& subject) {
-  Section section{.title = "Rate by rate", .id = "rates"};
+  Section section{.title = "Results by rate", .id = "rates"};
   Table table{.columns = {{"offered"},
                           {"achieved"},
                           {"p50, µs"},
@@ -233,7 +230,7 @@ Section rates_section(const Subject& subject) {
 }
 
 Section generator_section(const Subject& subject) {
-  Section section{.title = "The load generator's own part", .id = "generator"};
+  Section section{.title = "Load generator overhead", .id = "generator"};
   Json known = Json::array();
   for (const Json& series : all_series(subject)) {
     if (any_point(series, "own_p50", [](const Json& share) { return !share.is_null(); })) {
@@ -243,9 +240,9 @@ Section generator_section(const Subject& subject) {
   if (known.empty()) {
     return section;
   }
-  section.add(Paragraph(
-      "Latency counts from the instant at which an operation was due, so a load generator "
-      "that sends late adds to it. This is how much of each latency was its own doing."));
+  section.add(
+      Paragraph("Latency is measured from the scheduled send time, so it includes the load "
+                "generator's schedule lag."));
   section.add(Figures{
       {.title = "Share of the latency that the load generator caused",
        .caption = "Solid lines at p50, dashed lines at p99. A run is suspect above 10 % and "
@@ -338,24 +335,23 @@ Figure ranges_figure(const Subject& subject, std::string title, std::string capt
 }  // namespace
 
 Section comparisons_section(const Subject& subject) {
-  Section section{.title = "Bursts and caps", .id = "changed"};
+  Section section{.title = "Burst size and in-flight limit", .id = "changed"};
   const std::vector<SweepRow>& rows = subject.inputs.rows;
   if (const auto bursts = varied_groups(rows, "burst", &SweepRow::burst); !bursts.empty()) {
-    section.add(Figures{ranges_figure(
-        subject, "Arrivals one by one, or in bursts",
-        "The same rate; a burst of ten is due at one instant. It gives the transport and the "
-        "leader something to batch.",
-        bursts, [](const SweepRow& row) {
-          return fmt::format("{} at {}, burst {}", row.system, offered_text(*row.offered_per_s),
-                             *row.burst);
-        })});
+    section.add(
+        Figures{ranges_figure(subject, "Latency by burst size",
+                              "At equal rates, bursts allow the transport and the leader to batch.",
+                              bursts, [](const SweepRow& row) {
+                                return fmt::format("{} at {}, burst {}", row.system,
+                                                   offered_text(*row.offered_per_s), *row.burst);
+                              })});
   }
   if (const auto caps = varied_groups(rows, "max_inflight", &SweepRow::max_inflight);
       !caps.empty()) {
     section.add(Figures{ranges_figure(
-        subject, "The cap on operations in flight",
-        "The same rate. Where latency follows the cap, the cap is what was measured.", caps,
-        [](const SweepRow& row) {
+        subject, "Latency by in-flight limit",
+        "If latency follows the limit at equal rates, it measures the limit and not the system.",
+        caps, [](const SweepRow& row) {
           return fmt::format("{} at {}, cap {}", row.system, offered_text(*row.offered_per_s),
                              count_text(*row.max_inflight));
         })});
@@ -364,7 +360,7 @@ Section comparisons_section(const Subject& subject) {
 }
 
 Section closed_section(const Subject& subject) {
-  Section section{.title = "In a closed loop", .id = "closed"};
+  Section section{.title = "Closed loop", .id = "closed"};
   Rows rows;
   for (const SweepRow& row : subject.inputs.rows) {
     if (row.mode == "closed" && row.p50_ns && row.rig != RigStatus::kInvalid) {
@@ -388,17 +384,17 @@ Section closed_section(const Subject& subject) {
     return row->measurement_version != rows.front()->measurement_version;
   });
   const auto label = [mixed](const SweepRow& row) {
-    return row.system + (row.outstanding ? fmt::format(", {} outstanding", *row.outstanding) : "") +
+    return row.system + (row.outstanding ? fmt::format(", {} clients", *row.outstanding) : "") +
            (mixed && row.measurement_version
                 ? fmt::format(", measurement version {}", *row.measurement_version)
                 : "");
   };
   section.add(
-      Paragraph("Here each reply sends the next operation, so the load falls as the cluster slows "
-                "down. Pauses are under-represented, and no overload can show."));
+      Paragraph("Each response triggers the next request, so the load falls when the cluster slows "
+                "down. Pauses are under-represented, and overload cannot occur."));
   if (rows.size() > 1) {
     section.add(Figures{ranges_figure(
-        subject, "Latency, each from its p50 to its longest",
+        subject, "Latency from p50 to maximum",
         "The red line is the target. Rings: the measurement is suspect.", {rows}, label)});
   }
   Table table{.columns = {{"system", Align::kText},

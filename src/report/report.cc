@@ -123,7 +123,7 @@ std::string shared_text(const Inputs& inputs) {
   std::vector<std::string> parts;
   const std::string machine = shared(rows, &SweepRow::machine);
   const std::string placement = shared(rows, &SweepRow::placement);
-  parts.push_back(machine.empty() ? "on a machine that the results do not name" : machine);
+  parts.push_back(machine.empty() ? "unknown machine" : machine);
   if (!placement.empty()) {
     parts.push_back("servers " + placement);
   }
@@ -131,7 +131,7 @@ std::string shared_text(const Inputs& inputs) {
     parts.push_back(fmt::format("{} node{}", *nodes, *nodes == 1 ? "" : "s"));
   }
   if (const std::string durability = shared(rows, &SweepRow::durability); !durability.empty()) {
-    parts.push_back(durability == "memory"       ? "logs in memory, which survive no power cut"
+    parts.push_back(durability == "memory"       ? "logs in memory (not durable)"
                     : durability == "page-cache" ? "logs in the page cache, never synced"
                     : durability == "fsync"      ? "each write synced to disk"
                                                  : "durability " + durability);
@@ -142,13 +142,13 @@ std::string shared_text(const Inputs& inputs) {
   }
   add_shared_workload(inputs, parts);
   if (const auto bytes = shared(rows, &SweepRow::request_bytes)) {
-    parts.push_back(fmt::format("{} B a request", *bytes));
+    parts.push_back(fmt::format("{} B per request", *bytes));
   }
   if (const auto burst = shared(rows, &SweepRow::burst); burst.value_or(1) > 1) {
     parts.push_back(fmt::format("bursts of {}", *burst));
   }
   if (const auto seconds = shared(rows, &SweepRow::measure_s)) {
-    parts.push_back(fmt::format("{:g} s a run", *seconds));
+    parts.push_back(fmt::format("{:g} s per run", *seconds));
   }
   return fmt::format("{}: {}.", rows.size() == 1 ? "The run" : "All runs", fmt::join(parts, "; "));
 }

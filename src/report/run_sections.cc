@@ -31,7 +31,7 @@ constexpr std::size_t kCurvesMax = 8;
 std::string load_text(const Subject& subject, const SweepRow& row) {
   std::string text = row.offered_per_s    ? offered_text(*row.offered_per_s)
                      : !row.rates.empty() ? row.rates
-                     : row.outstanding    ? fmt::format("{} outstanding", *row.outstanding)
+                     : row.outstanding    ? fmt::format("{} clients", *row.outstanding)
                                           : "closed loop";
   if (row.burst.value_or(1) > 1) {
     text += fmt::format(", burst {}", *row.burst);
@@ -65,8 +65,8 @@ std::string event_text(const record::EventRecord& event, const std::string& node
        {"not_reachable", " not reachable"},
        {"reachable", " reachable"},
        {"node_exited", " exited"},
-       {"fault_stop", " halted"},
-       {"fault_continue", " goes on"},
+       {"fault_stop", " paused"},
+       {"fault_continue", " resumed"},
        {"fault_kill", " killed"},
        {"transfer_leader", " asked to lead"}}};
   const auto found = std::find_if(kWords.begin(), kWords.end(),
@@ -109,7 +109,7 @@ Json events_json(const RunRecord& record) {
 /// With the reasons where there are some: "INVALID (the load generator delayed p99)".
 std::string judgement_text(const SweepRow& row) {
   const std::set<std::string> reasons = reasons_of(row);
-  return reasons.empty() ? fmt::to_string(row.rig)
+  return reasons.empty() ? std::string(to_string(row.rig))
                          : fmt::format("{} ({})", row.rig, fmt::join(reasons, ", "));
 }
 
@@ -117,7 +117,7 @@ std::string judgement_text(const SweepRow& row) {
 Cell mark_of(const record::JudgementRecord<RigStatus>& rig) {
   return rig.status == RigStatus::kValid
              ? Cell("")
-             : Cell(fmt::to_string(rig.status),
+             : Cell(std::string(to_string(rig.status)),
                     rig.status == RigStatus::kInvalid ? Tone::kBad : Tone::kDoubt);
 }
 
@@ -144,8 +144,8 @@ Figure timeline_figure(const Subject& subject, const RunInput& run, const Second
                                : fmt::format("{} times", record.cluster.leader_changes));
   }
   if (const auto& outage = record.window.outage) {
-    caption += fmt::format(" No ok answer for {:.2f} s, from {:.2f} s on.", outage->length_s,
-                           outage->at_s);
+    caption +=
+        fmt::format(" Outage of {:.2f} s, starting at {:.2f} s.", outage->length_s, outage->at_s);
   }
   if (seconds.step_s > 1) {
     caption += fmt::format(" Each step is the worst of {} seconds.", seconds.step_s);
@@ -217,7 +217,7 @@ std::vector<const RunInput*> curve_runs(const Subject& subject, const std::strin
 }  // namespace
 
 Section percentiles_section(const Subject& subject) {
-  Section section{.title = "From the typical to the worst", .id = "percentiles"};
+  Section section{.title = "Latency distribution", .id = "percentiles"};
   Figures figures;
   for (const std::string& system : subject.systems) {
     Json series = Json::array();
@@ -231,8 +231,8 @@ Section percentiles_section(const Subject& subject) {
     if (!series.empty()) {
       figures.push_back(
           {.title = fmt::format("{}: latency by percentile", system),
-           .caption = "One line for each load; the stronger its colour, the more was carried. "
-                      "Dotted lines: the measurement is suspect.",
+           .caption =
+               "One line per load; a stronger colour means higher throughput. Dotted: SUSPECT.",
            .kind = "percentiles",
            .data = {{"colour", subject.colour_of(system)},
                     {"target", subject.target_json()},
@@ -240,9 +240,7 @@ Section percentiles_section(const Subject& subject) {
     }
   }
   if (!figures.empty()) {
-    section.add(
-        Paragraph("Half of the operations are at least as fast as the left end says. Each step to "
-                  "the right looks at ten times rarer ones."));
+    section.add(Paragraph("Each step to the right shows a tail that is ten times rarer."));
     section.add(std::move(figures));
   }
   return section;
@@ -270,10 +268,10 @@ Section with_timelines(Section section, const Subject& subject, bool (*wanted)(c
   if (shown.empty()) {
     return section;
   }
-  section.add(Paragraph(
-      "Above, the latency of what was due in each second, and in grey the load generator's "
-      "own lag. Below, a line for what was due, grey for what was answered, red for what "
-      "failed."));
+  section.add(
+      Paragraph("Top: latency by scheduled second, with schedule lag in grey and faults and leader "
+                "changes in purple. Bottom: operations per second that were offered (line), "
+                "succeeded (grey) and failed (red)."));
   section.add(std::move(shown));
   if (!folded.empty()) {
     const std::string title =
@@ -337,7 +335,7 @@ std::vector<std::vector<const Run*>> loads_of(const Subject& subject,
 Section reads_section(const Subject& subject) {
   Table table{.columns = {{"system", Align::kText},
                           {"load", Align::kText},
-                          {"", Align::kText},
+                          {"type", Align::kText},
                           {"ops"},
                           {"failed, ops"},
                           {"p50, µs"},
@@ -360,20 +358,20 @@ Section reads_section(const Subject& subject) {
     add("writes", row.writes_scheduled, row.writes_ok, row.writes_p50_ns, row.writes_p99_ns,
         std::nullopt);
   }
-  Section section{.title = "Reads and writes apart", .id = "reads"};
+  Section section{.title = "Reads and writes", .id = "reads"};
   if (!table.rows.empty()) {
-    section.add(Paragraph("Of repeated runs one is shown."));
+    section.add(Paragraph("One run per load is shown."));
     section.add(std::move(table));
   }
   return section;
 }
 
 Section errors_section(const Subject& subject) {
-  Section section{.title = "Why operations failed", .id = "errors"};
+  Section section{.title = "Failed operations", .id = "errors"};
   Table table{.columns = {{"system", Align::kText},
                           {"load", Align::kText},
                           {"failed, ops"},
-                          {"why", Align::kText}},
+                          {"reasons", Align::kText}},
               .place = Table::Place::kPageOnly};
   std::map<std::string, const RunRecord*> records;
   for (const RunInput& run : subject.inputs.runs) {
@@ -404,7 +402,7 @@ Section errors_section(const Subject& subject) {
 }
 
 Section cpu_section(const Subject& subject) {
-  Section section{.title = "How busy the processors were", .id = "cpu"};
+  Section section{.title = "CPU utilisation", .id = "cpu"};
   std::size_t nodes = 0;
   for (const RunInput& run : subject.inputs.runs) {
     nodes = std::max(nodes, run.record.cluster.server_cpu_share.size());
@@ -447,8 +445,8 @@ Section cpu_section(const Subject& subject) {
     }
   }
   section.add(
-      Paragraph("In per cent of one core, over the measured time; the leader is bold. Of "
-                "repeated runs one is shown."));
+      Paragraph("Percent of one core during the measurement; the leader is bold. One run per load "
+                "is shown."));
   section.add(std::move(table));
   return section;
 }

@@ -172,7 +172,7 @@ Result<SecondRows> read_second_rows(const std::filesystem::path& path, DueSpan s
   while (const auto line = lines.next()) {
     const auto row = row_of(columns, line->cells, span);
     if (!row) {
-      return Error{fmt::format("{}: line {} is no row of a timeline", path.string(), line->number)};
+      return Error{fmt::format("{}: line {} is not a timeline row", path.string(), line->number)};
     }
     if (row->from_s < row->to_s) {
       seconds.push_back(*row);

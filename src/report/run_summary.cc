@@ -75,23 +75,22 @@ std::string result_sentence(const RunRecord& record, const SweepRow& row,
     return steps_sentence(record, target);
   }
   if (record.load.status == LoadStatus::kOverloaded) {
-    return fmt::format("{} did not carry {}: {} were answered and {} failed{}", record.system,
+    return fmt::format("{} did not sustain {}: {} succeeded and {} failed{}", record.system,
                        offered, offered_text(std::round(record.window.achieved_per_s)),
                        percent_text(failed_share(record.books)),
                        latencies.empty() ? "" : "; " + latencies);
   }
   const std::string carried =
       record.window.offered_per_s
-          ? fmt::format("{} carried {}", record.system, offered)
-          : fmt::format("{} answered {} clients {} times a second", record.system,
-                        record.option("threads"),
+          ? fmt::format("{} sustained {}", record.system, offered)
+          : fmt::format("{} served {} clients at {}/s", record.system, record.option("threads"),
                         count_text(static_cast<std::uint64_t>(record.window.achieved_per_s)));
   const bool slow = !analysis::tail_of(row).beyond(target).empty();
   const analysis::Tail floor{row.floor_p95_ns, row.floor_p99_ns, row.floor_p99_9_ns};
   return fmt::format("{}{}{}, {} the target of {}{}", carried, latencies.empty() ? "" : ": ",
                      latencies, slow ? "slower than" : "within", target_text(target),
                      slow && !floor.beyond(target).empty()
-                         ? ", which a server that does nothing misses on this machine as well"
+                         ? ", which the no-op baseline also misses on this machine"
                          : "");
 }
 
@@ -103,11 +102,12 @@ std::string sentence(const RunRecord& record, const SweepRow& row, const analysi
            "\n\n";
   }
   const RigStatus status = record.rig.status;
-  std::string text = fmt::format("{}. The measurement is {}",
-                                 status == RigStatus::kInvalid
-                                     ? fmt::format("This run says nothing about {}", record.system)
-                                     : result_sentence(record, row, target),
-                                 status);
+  std::string text =
+      fmt::format("{}. The measurement is {}",
+                  status == RigStatus::kInvalid
+                      ? fmt::format("This run gives no usable result for {}", record.system)
+                      : result_sentence(record, row, target),
+                  status);
   if (!record.rig.reasons.empty()) {
     const FindingRecord& reason = record.rig.reasons.front();
     text += fmt::format(", because {}: {}", load::words_of(reason.code), reason.remedy);
@@ -178,7 +178,7 @@ std::string counts(const RunRecord& record) {
   add("late replies", record.late_replies);
   add("protocol errors", record.client.protocol_errors);
   add("warm-up drops", record.warmup_books.dropped_total());
-  return line("also", parts);
+  return line("counters", parts);
 }
 
 /// Each value with a mark or a blank behind it, so that their digits stand under each other.
@@ -231,7 +231,7 @@ std::string responses(const RunRecord& record) {
     text += fmt::format("{:{}}* fewer than ten samples beyond it\n", "", kIndent);
   }
   if (record.mode != "open") {
-    text += fmt::format("{:{}}closed loop: pauses are under-represented in these\n", "", kIndent);
+    text += fmt::format("{:{}}closed loop: pauses are under-represented\n", "", kIndent);
   }
   return text;
 }
@@ -253,7 +253,7 @@ std::string generator(const RunRecord& record) {
   add_latencies("lag", record.lag, micros_text, table);
   add_latencies("held", record.held, micros_text, table);
   add_latencies("read delay", record.read_delay, micros_text, table);
-  add_latencies("turn gap", record.turn_gap, micros_text, table);
+  add_latencies("loop gap", record.turn_gap, micros_text, table);
   return table.rows.empty() ? "" : to_text(table);
 }
 
@@ -293,7 +293,7 @@ std::string costs(const SweepRow& row) {
   add("follower", row.follower_cpu_us);
   add("client", row.client_cpu_us);
   if (!parts.empty()) {
-    parts.back() += " an operation";
+    parts.back() += " per operation";
   }
   return parts.empty() ? "" : line("CPU time", parts);
 }
@@ -301,7 +301,7 @@ std::string costs(const SweepRow& row) {
 std::string outage(const RunRecord& record) {
   const auto& outage = record.window.outage;
   return !outage ? std::string()
-                 : line("outage", {fmt::format("{:.2f} s without an ok answer, from {:.2f} s on",
+                 : line("outage", {fmt::format("{:.2f} s without service, starting at {:.2f} s",
                                                outage->length_s, outage->at_s)});
 }
 
@@ -363,7 +363,7 @@ std::string workload(const RunRecord& record) {
   parts.insert(
       parts.end(),
       {fmt::format("profile {}", record.profile),
-       record.request_bytes ? fmt::format("{} B a request", *record.request_bytes)
+       record.request_bytes ? fmt::format("{} B per request", *record.request_bytes)
                             : "request size unknown",
        fmt::format("durability {}", record.durability), fmt::format("driver {}", record.driver)});
   return line("workload", parts);
@@ -401,17 +401,17 @@ std::string client(const RunRecord& record) {
   std::vector<std::string> parts{
       fmt::format("{} worker{}, {} busy", client.workers, client.workers == 1 ? "" : "s",
                   percent_text(client.busy_share)),
-      fmt::format("{:.2f} us CPU an operation", client.cpu_us_per_operation)};
+      fmt::format("{:.2f} us CPU per operation", client.cpu_us_per_operation)};
   if (client.connections_asked > 0) {
     parts.push_back(
         fmt::format("connections {}/{}", client.connections_at_end, client.connections_asked));
   }
   if (client.frames_per_send) {
-    parts.push_back(fmt::format("{:.1f} frames a send", *client.frames_per_send));
+    parts.push_back(fmt::format("{:.1f} frames per send", *client.frames_per_send));
   }
   parts.push_back("pace " + client.pace);
   if (!client.answers_dated_by.empty() && client.answers_dated_by != "kernel") {
-    parts.push_back("answers dated by " + client.answers_dated_by);
+    parts.push_back("receive timestamps: " + client.answers_dated_by);
   }
   if (record.environment && record.environment->contains("client_runtime")) {
     for (const auto& [name, value] : record.environment->at("client_runtime").items()) {
@@ -431,9 +431,9 @@ std::string floor(const RunRecord& record) {
   if (!record.floor.service_p50_ns || !record.floor.rate_max_per_s) {
     return {};
   }
-  return line("floor", {fmt::format("{} us service, {} against a server that does nothing",
-                                    micros_text(record.floor.service_p50_ns),
-                                    rate_text(*record.floor.rate_max_per_s))});
+  return line("baseline", {fmt::format("{} us service, {} against a no-op server",
+                                       micros_text(record.floor.service_p50_ns),
+                                       rate_text(*record.floor.rate_max_per_s))});
 }
 
 std::string safety(const RunRecord& record) {

@@ -283,7 +283,7 @@ TEST(RunSummary, SaysWhetherItWasFastEnough) {
 TEST(RunSummary, WritesWhatAnOperationCostsInDigits) {
   record::RunRecord record = good();
   record.client.cpu_us_per_operation = 1480.4;
-  EXPECT_NE(summary(record).find("client 1,480 us an operation"), std::string::npos);
+  EXPECT_NE(summary(record).find("client 1,480 us per operation"), std::string::npos);
 }
 
 TEST(RunSummary, WithoutAnyAnswer) {

@@ -39,7 +39,7 @@ Cell verdict_cell(const StepRecord& step, const analysis::Target& target) {
   }
   return is_slow(step, target)
              ? Cell("slow" + doubt, Tone::kDoubt)
-             : Cell("carried" + doubt, doubt.empty() ? Tone::kGood : Tone::kDoubt);
+             : Cell("sustained" + doubt, doubt.empty() ? Tone::kGood : Tone::kDoubt);
 }
 
 /// "at 10,000/s", or "between 9,000/s and 10,900/s"
@@ -52,7 +52,7 @@ std::string place_of(const StepRecord& step) {
 
 std::string latencies(const StepRecord& step) {
   return step.response.count == 0
-             ? "nothing was answered"
+             ? "no responses"
              : fmt::format("p50 {}, p99 {}", latency_text(step.response.at(load::kP50)),
                            latency_text(step.response.at(load::kP99)));
 }
@@ -88,11 +88,11 @@ std::string steps_sentence(const RunRecord& record, const analysis::Target& targ
     missed = std::find_if(steps.begin(), steps.end(), is_invalid);
   }
   if (missed == steps.end()) {
-    return fmt::format("{} carried {}, all the time within the target of {}", record.system,
+    return fmt::format("{} sustained {}, always within the target of {}", record.system,
                        changing_load_text(record), target_text(target));
   }
   const std::string before =
-      carried > 0 ? fmt::format("{} carried {} and", record.system, rough_text(carried))
+      carried > 0 ? fmt::format("{} sustained {} and", record.system, rough_text(carried))
                   : record.system;
   if (is_invalid(*missed)) {
     return fmt::format("{} could not be measured {}", before, place_of(*missed));
@@ -108,10 +108,10 @@ std::string steps_sentence(const RunRecord& record, const analysis::Target& targ
         missed->highest_per_s() == highest->highest_per_s() && is_slow(floor, target);
     return fmt::format("{} was slower than the target of {} {}: {}{}", before, target_text(target),
                        place_of(*missed), latencies(*missed),
-                       is_machine ? ", and so was a server that does nothing" : "");
+                       is_machine ? ", and so was the no-op baseline" : "");
   }
   const double failed = failed_share(missed->books);
-  return fmt::format("{} failed {}: {} were answered{}; {}", before, place_of(*missed),
+  return fmt::format("{} failed {}: {} succeeded{}; {}", before, place_of(*missed),
                      rough_text(missed->achieved_per_s),
                      failed > 0 ? fmt::format(" and {} failed", percent_text(failed)) : "",
                      latencies(*missed));
@@ -120,11 +120,11 @@ std::string steps_sentence(const RunRecord& record, const analysis::Target& targ
 Table steps_table(const RunRecord& record, const analysis::Target& target) {
   Table table{.columns = {{"from"},
                           {"offered"},
-                          {"answered"},
+                          {"achieved"},
                           {"failed"},
                           {"p50 ms"},
                           {"p99 ms"},
-                          {"", Align::kText}}};
+                          {"result", Align::kText}}};
   for (const StepRecord& step : record.steps) {
     const double failed = failed_share(step.books);
     const bool is_thin = std::find(step.response.thin.begin(), step.response.thin.end(), "p99") !=
@@ -143,7 +143,7 @@ Table steps_table(const RunRecord& record, const analysis::Target& target) {
 }
 
 Section steps_section(const Subject& subject) {
-  Section section{.title = "Loads that changed", .id = "steps"};
+  Section section{.title = "Load steps", .id = "steps"};
   for (const RunInput& run : subject.inputs.runs) {
     if (run.record.steps.empty() || run.record.load.status == LoadStatus::kFaulted) {
       continue;

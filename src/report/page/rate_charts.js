@@ -256,7 +256,7 @@ const rateCharts = (() => {
     const bounds = rows.map((row) => row.x);
     const base = {
       x: parts.linearAxis("x", [Math.min(...bounds), Math.max(...bounds)],
-                          "p99 may be this many times p50", "datum.value + ' ×'", 6),
+                          "bound on p99 / p50", "datum.value + ' ×'", 6),
       y: parts.logAxis("y", domain, null, `(${parts.rateLabel}) + '/s'`),
     };
     return chart({ series: points, rows, base, size, place: places.log(domain),

@@ -29,7 +29,7 @@ const runCharts = (() => {
     const ticks = kPercentiles.filter(([x]) => x <= far * 1.01 && (size.width > 300 || x < 1e4));
     const base = {
       x: { ...parts.logAxis("x", [1, far * 1.1]),
-           axis: { title: "share of the operations answered within that time",
+           axis: { title: "percentile",
                    values: ticks.map(([x]) => x),
                    labelExpr: `{${ticks.map(([x, label]) => `'${x}': '${label}'`)}}[datum.value]` } },
       y: parts.logAxis("y", domain, null, parts.microsLabel),
@@ -82,8 +82,8 @@ const runCharts = (() => {
     return [
       [when, step > 1 ? "worst second of each" : ""],
       ["p50", text.micros(row.p50)], ["p99", text.micros(row.p99)], ["max", text.micros(row.max)],
-      ["load generator's lag p99", text.micros(row.lag)],
-      ["due", text.rate(row.due)], ["answered", text.rate(row.ok)],
+      ["schedule lag p99", text.micros(row.lag)],
+      ["offered", text.rate(row.due)], ["succeeded", text.rate(row.ok)],
       ...(row.failed > 0 ? [["failed", text.rate(row.failed)]] : []),
     ];
   }
@@ -177,7 +177,7 @@ const runCharts = (() => {
   function rateLayers(seconds, time) {
     const top = 1.1 * Math.max(1, ...seconds.map((row) => Math.max(row.due, row.ok)));
     const rate = (field) => parts.linearAxis(field, [0, top], null, parts.rateLabel, 3);
-    const x = time("t", "since the start of the measured window");
+    const x = time("t", "time since the end of the warm-up");
     const bars = (field, fill) => ({
       data: { values: seconds.filter((row) => row[field] > 0) },
       mark: { type: "rect", color: fill, stroke: fill, strokeWidth: 0.7 },
