@@ -8,9 +8,10 @@
 #include <atomic>
 #include <ctime>
 
+#include "cluster/push.h"
+#include "cluster/queries.h"
 #include "host/directories.h"
 #include "host/job.h"
-#include "host/push.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -317,7 +318,8 @@ Result<Json> Cluster::ask_about_cluster(const std::string& verb, Json request) {
   request["protocol"] = system_.status_protocol();
   request["nodes"] =
       net::to_string(status_endpoints(layout_->clients(), system_.status_port_offset()));
-  return ask(client(), verb, request, interrupted_);
+  return is_here() ? answer_cluster_query(verb, request, interrupted_)
+                   : ask(client(), verb, request, interrupted_);
 }
 
 Result<void> Cluster::await_commit(const StartOptions& options, std::uint64_t run_token) {

@@ -14,10 +14,10 @@
 
 #include "base/result.h"
 #include "cluster/monitor.h"
+#include "cluster/node_control.h"
 #include "config/system_descriptor.h"
 #include "host/fleet.h"
 #include "host/host.h"
-#include "host/keeper.h"
 
 namespace raftperf::cluster {
 

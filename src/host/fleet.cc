@@ -11,9 +11,9 @@
 #include "base/table.h"
 #include "base/units.h"
 #include "host/directories.h"
+#include "host/host.h"
 #include "host/process.h"
-#include "host/push.h"
-#include "host/texts.h"
+#include "host/shell_text.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -131,18 +131,6 @@ using Weight = Difference::Weight;
 // A thousand connections and as much again for logs, libraries and what comes later.
 constexpr std::uint64_t kFilesMin = 4096;
 
-/// A function that notes what is not as it should be for one machine. Both must outlive it.
-auto notes_of(const Machine& machine, std::vector<Difference>& differences) {
-  return [&](const std::string& what, const std::string& expected, const std::string& found,
-             Weight weight = Weight::kError) {
-    differences.push_back({.machine = machine.name,
-                           .what = what,
-                           .expected = expected,
-                           .found = found.empty() ? "unknown" : found,
-                           .weight = weight});
-  };
-}
-
 }  // namespace
 
 std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts) {
@@ -184,34 +172,6 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
     if (found.home_free_mib < free_min) {
       note("free disk", fmt::format(">= {} MiB", free_min),
            fmt::format("{} MiB", found.home_free_mib));
-    }
-  }
-  return differences;
-}
-
-std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts,
-                                const SystemDescriptor& system, const Bundle& bundle, bool runs) {
-  std::vector<Difference> differences = compare(inventory, facts);
-  const std::vector<Machine> machines = inventory.machines();
-  for (std::size_t i = 0; i < machines.size(); ++i) {
-    const Facts& found = facts[i];
-    if (!found.problem.empty()) {
-      continue;
-    }
-    const auto note = notes_of(machines[i], differences);
-    if (is_older(found.c_library, bundle.c_library)) {
-      note("GLIBC", bundle.c_library, found.c_library + "; `push` sends ours", Weight::kNote);
-    }
-    const auto build = found.builds.find(system.name);
-    if (build == found.builds.end() || build->second != bundle.id) {
-      note(system.name, "this build", build == found.builds.end() ? "not pushed" : "another build");
-    }
-    const bool is_node = i < inventory.nodes.size();
-    for (const auto& [name, port] : system.ports) {
-      const bool taken = std::ranges::find(found.ports, port) != found.ports.end();
-      if (is_node && !runs && taken) {
-        note(fmt::format("port {} ({})", port, name), "free", "taken");
-      }
     }
   }
   return differences;

@@ -18,8 +18,6 @@ namespace raftperf::cluster {
 
 class Host;
 using Hosts = std::vector<std::unique_ptr<Host>>;
-struct Bundle;
-struct SystemDescriptor;
 
 /// One machine as .env describes it. What is "" was not told, and is not checked.
 struct Machine {
@@ -114,11 +112,20 @@ struct Difference {
   Weight weight = Weight::kError;
 };
 
-/// Compares .env with the machines. With a system and its bundle also its ports and libraries;
-/// `runs` says that the system runs there now, so that its ports are taken by itself.
+/// A function that notes what is not as it should be for one machine. Both must outlive it.
+inline auto notes_of(const Machine& machine, std::vector<Difference>& differences) {
+  return [&](const std::string& what, const std::string& expected, const std::string& found,
+             Difference::Weight weight = Difference::Weight::kError) {
+    differences.push_back({.machine = machine.name,
+                           .what = what,
+                           .expected = expected,
+                           .found = found.empty() ? "unknown" : found,
+                           .weight = weight});
+  };
+}
+
+/// Compares .env with the machines.
 std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts);
-std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts,
-                                const SystemDescriptor& system, const Bundle& bundle, bool runs);
 
 /// Why a class that keeps its data on a disk cannot be measured on a machine; nothing if it can.
 std::optional<std::string> disk_problem(const Facts& facts);

@@ -134,17 +134,8 @@ Result<void> first_error(const std::vector<Result<T>>& results) {
 ///   signal    sends a job a signal
 ///   follow    what is new in a job's log; waits a second for it
 ///   tail      the last lines of a job's log
-///   look      asks a cluster's nodes for their state, as seen from this machine
-///   await     waits until all nodes answer and have committed a write: {committed, problem}
-///   transfer  moves the leader
 Result<Json> ask(Host& host, const std::string& verb, const Json& request,
                  const Interrupted& interrupted,
                  std::chrono::milliseconds timeout = std::chrono::seconds(60));
-
-/// `raftperf host VERB` does that for a raftperf elsewhere, with a request in JSON on standard
-/// input and the answer, or {error}, on standard output. It has other verbs for its own processes:
-/// keep, connect, network, machine. `program` is how this program is started; it lies in the folder
-/// bin of the folder that has everything.
-int host_main(int argc, char** argv, const std::filesystem::path& program);
 
 }  // namespace raftperf::cluster

@@ -14,8 +14,9 @@
 
 #include "base/files.h"
 #include "base/json_text.h"
-#include "host/keeper.h"
-#include "host/texts.h"
+#include "host/keeper_client.h"
+#include "host/log_text.h"
+#include "host/ports.h"
 
 namespace raftperf::cluster {
 namespace {

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -12,10 +11,12 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <sstream>
 #include <utility>
 
+#include "host/event_log.h"
 #include "host/job.h"
+#include "host/keeper_client.h"
+#include "host/usage.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -32,13 +33,7 @@ constexpr std::size_t kWatchersMax = 256;
 constexpr std::array<std::string_view, 6> kCommands{" release",  " start", " stop",
                                                     " continue", " kill",  " end"};
 constexpr milliseconds kOrphanGrace = 2s;
-constexpr milliseconds kConnectTimeout = 1s;
 constexpr milliseconds kLookForMembers = 10s;
-constexpr std::size_t kAnswerMax = 64U << 10U;
-// Longer than a keeper waits for a killed process to free its memory.
-constexpr milliseconds kActTimeout = 12s;
-
-const std::string kFarewell = "leaving";  // The last line to who watches.
 
 int fail(const std::string& message) {
   fmt::print(stderr, "{}\n", message);
@@ -323,15 +318,6 @@ class Keeper {
   std::vector<Caller> callers_;
 };
 
-NodeUsages ask_for_usage(const Keepers& keepers) {
-  NodeUsages usages;
-  for (const auto& keeper : keepers.nodes) {
-    const auto text = keeper ? ask_keeper(*keeper, "usage", kConnectTimeout) : Error{};
-    usages.push_back(text ? parse_usage(*text) : std::nullopt);
-  }
-  return usages;
-}
-
 }  // namespace
 
 int keep_job(const fs::path& path) {
@@ -342,152 +328,6 @@ int keep_job(const fs::path& path) {
   }
   net::raise_descriptor_limit();  // A login by ssh has 1,024, for its programs too.
   return Keeper(std::move(folder), *std::move(spec)).run();
-}
-
-Result<std::string> ask_keeper(const net::Endpoint& keeper, const std::string& request,
-                               milliseconds timeout) {
-  const auto deadline = Clock::now() + timeout;
-  TRY_ASSIGN(const FileDescriptor connection, net::connect_to(keeper, timeout));
-  const std::string line = request + "\n";
-  (void)::send(connection.get(), line.data(), line.size(), MSG_NOSIGNAL);
-  std::string text;
-  char buffer[4096];
-  pollfd waiting{.fd = connection.get(), .events = POLLIN, .revents = 0};
-  while (text.find('\n') == std::string::npos) {
-    const auto left = std::chrono::ceil<milliseconds>(deadline - Clock::now());
-    const int ready = left.count() > 0 ? ::poll(&waiting, 1, static_cast<int>(left.count())) : 0;
-    if (ready < 0 && errno == EINTR) {
-      continue;
-    }
-    if (ready <= 0) {
-      return Error{fmt::format("{} did not answer in time", net::to_string(keeper))};
-    }
-    const ssize_t got = ::read(connection.get(), buffer, sizeof buffer);
-    if (got <= 0 || text.size() > kAnswerMax) {
-      return Error{fmt::format("{} gave no answer", net::to_string(keeper))};
-    }
-    text.append(buffer, static_cast<std::size_t>(got));
-  }
-  return text.substr(0, text.find('\n'));
-}
-
-std::string Keepers::to_text() const {
-  std::string text = word;
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    text += (i == 0 ? " " : ",") + (nodes[i] ? net::to_string(*nodes[i]) : "-");
-  }
-  return text;
-}
-
-Keepers Keepers::parse(const std::string& text) {
-  Keepers keepers;
-  std::istringstream words(text);
-  words >> keepers.word >> std::ws;
-  for (std::string one; std::getline(words, one, ',');) {
-    const auto endpoint = net::parse_endpoint(one);
-    keepers.nodes.push_back(endpoint ? std::optional(*endpoint) : std::nullopt);
-  }
-  return keepers;
-}
-
-bool Keepers::any() const {
-  return std::ranges::any_of(nodes, [](const auto& node) { return node.has_value(); });
-}
-
-std::future<NodeUsages> read_usage(const Keepers& keepers) {
-  return std::async(std::launch::async, ask_for_usage, keepers);
-}
-
-NodeControl::NodeControl(Keepers keepers, EventLog& log)
-    : keepers_(std::move(keepers)), log_(log), ending_(::eventfd(0, EFD_CLOEXEC)) {
-  for (const auto& keeper : keepers_.nodes) {
-    auto connection = keeper ? net::connect_to(*keeper, kConnectTimeout) : Error{};
-    nodes_.push_back({.watched = connection ? *std::move(connection) : FileDescriptor(),
-                      .program = keeper ? find_program_here(*keeper) : std::nullopt});
-    (void)::send(nodes_.back().watched.get(), "watch\n", 6, MSG_NOSIGNAL);
-  }
-  if (keepers_.any()) {
-    thread_ = std::thread([this] { watch(); });
-  }
-}
-
-NodeControl::~NodeControl() {
-  if (thread_.joinable()) {
-    (void)::eventfd_write(ending_.get(), 1);
-    thread_.join();
-  }
-}
-
-void NodeControl::watch() {
-  std::vector<pollfd> waiting;
-  for (const Node& node : nodes_) {
-    waiting.push_back({.fd = node.watched.get(), .events = POLLIN, .revents = 0});
-  }
-  waiting.push_back({.fd = ending_.get(), .events = POLLIN, .revents = 0});
-  while (waiting.back().revents == 0) {
-    if (::poll(waiting.data(), waiting.size(), -1) < 0) {
-      continue;  // Interrupted by a signal.
-    }
-    for (std::size_t node = 0; node < nodes_.size(); ++node) {
-      char buffer[256];
-      if (waiting[node].revents == 0) {
-        continue;
-      }
-      const ssize_t got = ::read(waiting[node].fd, buffer, sizeof buffer);
-      if (got <= 0) {
-        waiting[node].fd = -1;  // The keeper has gone, and its node with it.
-      }
-      const std::string line = got <= 0 ? "unplanned with its keeper"
-                                        : std::string(buffer, static_cast<std::size_t>(got));
-      if (line.ends_with(kFarewell + "\n")) {
-        waiting[node].fd = -1;
-      }
-      if (line.starts_with(kFarewell)) {
-        continue;
-      }
-      const std::size_t blank = line.find(' ');
-      const std::scoped_lock lock(mutex_);
-      const bool planned =
-          std::exchange(nodes_[node].is_killed, false) || line.starts_with("planned");
-      log_.record(EventCode::kNodeExited, static_cast<int>(node),
-                  line.substr(blank + 1, line.find('\n') - blank - 1),
-                  planned ? EventOrigin::kPlanned : EventOrigin::kUnplanned);
-    }
-  }
-}
-
-Result<void> NodeControl::act(int node, Action action) {
-  struct Order {
-    std::string_view name;
-    EventCode event;
-    int signal;
-  };
-  static constexpr std::array<Order, 4> kOrders{{{"stop", EventCode::kFaultStop, SIGSTOP},
-                                                 {"continue", EventCode::kFaultContinue, SIGCONT},
-                                                 {"kill", EventCode::kFaultKill, SIGKILL},
-                                                 {"start", EventCode::kNodeStarted, 0}}};
-  const auto& keeper = keepers_.nodes.at(static_cast<std::size_t>(node));
-  if (!keeper) {
-    return Error{fmt::format("nobody on node{}'s machine can do that to it", node)};
-  }
-  Node& own = nodes_[static_cast<std::size_t>(node)];
-  const Order& order = kOrders.at(static_cast<std::size_t>(action));
-  // Noted before it is done, so that no consequence can stand above its cause.
-  log_.record(order.event, node, "", EventOrigin::kPlanned);
-  bool is_done = false;
-  if (const std::scoped_lock lock(mutex_); own.program && action != Action::kStart) {
-    is_done = !own.program->ended() && own.program->signal(order.signal);
-    own.is_killed = is_done && action == Action::kKill;
-    if (!own.is_killed) {
-      return is_done ? Result<void>() : Error{fmt::format("node{} does not run", node)};
-    }
-  }
-  // Also of one that was killed just now: its keeper then has done with it.
-  TRY_ASSIGN(const std::string answer,
-             ask_keeper(*keeper, fmt::format("{} {}", keepers_.word, order.name), kActTimeout));
-  const std::scoped_lock lock(mutex_);
-  own.program = action == Action::kStart ? find_program_here(*keeper) : std::nullopt;
-  return answer == kKeeperDone || is_done ? Result<void>() : Error{answer};
 }
 
 }  // namespace raftperf::cluster

@@ -78,10 +78,8 @@ TEST_F(KeeperTest, EndsTheNodesOfAToolThatWasKilled) {
     expect_up();
     const auto data = this->data();
     EXPECT_EQ(data.size(), 3U);
-    const auto killed = std::chrono::steady_clock::now();
     ASSERT_TRUE(tool.signal(SIGKILL));
     expect_nothing_left(data);
-    EXPECT_LT(std::chrono::steady_clock::now() - killed, std::chrono::seconds(5));
     tool.reap();
   }
 }

@@ -27,7 +27,7 @@
 #include "host/directories.h"
 #include "host/host.h"
 #include "host/job.h"
-#include "host/texts.h"
+#include "host/shell_text.h"
 #include "net/socket.h"
 
 namespace raftperf::cluster {

@@ -25,7 +25,7 @@ extern "C" {
 
 #include "base/enum_name.h"
 #include "base/fork.h"
-#include "host/texts.h"
+#include "host/log_text.h"
 
 namespace raftperf::cluster {
 namespace {

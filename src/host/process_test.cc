@@ -10,6 +10,8 @@
 
 #include <thread>
 
+#include "host/ports.h"
+#include "host/usage.h"
 #include "net/socket.h"
 #include "tests/cluster/fixture.h"
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What is read from, or written for, other programs: ping, the shell, the dynamic linker.
-#include "host/texts.h"
 
 #include <gtest/gtest.h>
 
@@ -9,9 +8,10 @@
 #include <filesystem>
 #include <fstream>
 
+#include "cluster/push.h"
 #include "host/fleet.h"
 #include "host/process.h"
-#include "host/push.h"
+#include "host/shell_text.h"
 
 namespace raftperf::cluster {
 namespace {

@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "base/check.h"
+#include "host/ports.h"
 #include "host/proc.h"
 
 namespace raftperf::cluster {

@@ -3,6 +3,7 @@
 // The local default for real: three libraft nodes brought up, disturbed, and stopped.
 #include <gtest/gtest.h>
 
+#include "base/reply_text.h"
 #include "cluster/cluster.h"
 #include "cluster/monitor.h"
 #include "config/system_descriptor.h"

@@ -14,7 +14,7 @@
 #include <string>
 
 #include "cluster/cluster.h"
-#include "host/host.h"
+#include "cluster/host_main.h"
 
 namespace {
 

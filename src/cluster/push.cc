@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "host/push.h"
+#include "cluster/push.h"
 
 #include <fmt/format.h>
 
@@ -14,7 +14,8 @@
 
 #include "base/files.h"
 #include "config/system_descriptor.h"
-#include "host/texts.h"
+#include "host/log_text.h"
+#include "host/shell_text.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -361,6 +362,35 @@ Result<void> provision(const Hosts& hosts, const std::vector<std::string>& packa
                        installed.empty() ? "has all packages" : "installed " + installed));
   }
   return {};
+}
+
+std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts,
+                                const SystemDescriptor& system, const Bundle& bundle, bool runs) {
+  std::vector<Difference> differences = compare(inventory, facts);
+  const std::vector<Machine> machines = inventory.machines();
+  for (std::size_t i = 0; i < machines.size(); ++i) {
+    const Facts& found = facts[i];
+    if (!found.problem.empty()) {
+      continue;
+    }
+    const auto note = notes_of(machines[i], differences);
+    if (is_older(found.c_library, bundle.c_library)) {
+      note("GLIBC", bundle.c_library, found.c_library + "; `push` sends ours",
+           Difference::Weight::kNote);
+    }
+    const auto build = found.builds.find(system.name);
+    if (build == found.builds.end() || build->second != bundle.id) {
+      note(system.name, "this build", build == found.builds.end() ? "not pushed" : "another build");
+    }
+    const bool is_node = i < inventory.nodes.size();
+    for (const auto& [name, port] : system.ports) {
+      const bool taken = std::ranges::find(found.ports, port) != found.ports.end();
+      if (is_node && !runs && taken) {
+        note(fmt::format("port {} ({})", port, name), "free", "taken");
+      }
+    }
+  }
+  return differences;
 }
 
 }  // namespace raftperf::cluster

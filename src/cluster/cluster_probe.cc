@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cluster/cluster_probe.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+namespace raftperf::cluster {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using Contact = NodeView::Contact;
+
+constexpr std::chrono::milliseconds kRequestTimeout{500};
+constexpr std::chrono::milliseconds kLookInterval{20};
+
+bool usable(const NodeView& node) { return node.contact != Contact::kGone && node.last; }
+
+/// The claim of node i to lead, if it makes one.
+std::optional<LeaderView> own_claim(std::span<const NodeView> nodes, std::size_t i) {
+  if (!usable(nodes[i]) || nodes[i].last->role != NodeStatus::Role::kLeader) {
+    return std::nullopt;
+  }
+  return LeaderView{.leader = static_cast<int>(i), .term = nodes[i].last->term};
+}
+
+/// Whom node i names, if that one can neither confirm nor deny it.
+std::optional<LeaderView> named_by(std::span<const NodeView> nodes, std::size_t i) {
+  if (!usable(nodes[i]) || nodes[i].last->leader < 0) {
+    return std::nullopt;
+  }
+  const auto named = static_cast<std::size_t>(nodes[i].last->leader);
+  if (named >= nodes.size() || nodes[named].contact != Contact::kSilent) {
+    return std::nullopt;
+  }
+  return LeaderView{.leader = static_cast<int>(named), .term = nodes[i].last->term};
+}
+
+}  // namespace
+
+NodeView ask(StatusProbe& probe, StatusProbe::Timeout timeout, std::string& problem) {
+  const auto asked = Clock::now();
+  const auto status = probe.status(timeout);
+  problem = status ? "" : status.error();
+  if (status) {
+    return NodeView{.contact = Contact::kAnswers, .last = *status};
+  }
+  return NodeView{.contact = Clock::now() - asked >= timeout ? Contact::kSilent : Contact::kGone,
+                  .last = {}};
+}
+
+LeaderView decide_leader(std::span<const NodeView> nodes) {
+  LeaderView best;
+  std::uint64_t highest_term = 0;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (usable(nodes[i])) {
+      highest_term = std::max(highest_term, nodes[i].last->term);
+    }
+    for (const auto& claim : {own_claim(nodes, i), named_by(nodes, i)}) {
+      if (claim && (best.leader < 0 || claim->term > best.term)) {
+        best = *claim;
+      }
+    }
+  }
+  const auto beyond = std::ranges::count_if(
+      nodes, [&](const NodeView& node) { return usable(node) && node.last->term > best.term; });
+  const bool deposed = static_cast<std::size_t>(beyond) * 2 > nodes.size();
+  if (best.leader < 0 || deposed) {
+    return LeaderView{.leader = -1, .term = highest_term};
+  }
+  return best;
+}
+
+bool is_in_service(std::span<const NodeView> nodes) {
+  return decide_leader(nodes).leader >= 0 || std::ranges::all_of(nodes, [](const NodeView& node) {
+           return usable(node) && node.last->role == NodeStatus::Role::kUntold;
+         });
+}
+
+std::optional<int> leader_outside(std::span<const NodeView> nodes) {
+  std::optional<int> named;
+  for (const NodeView& node : nodes) {
+    if (node.contact != Contact::kAnswers || node.last->node < 0) {
+      return std::nullopt;
+    }
+    if (node.last->leader >= 0) {
+      named = node.last->leader;
+    }
+  }
+  const bool listed =
+      std::ranges::any_of(nodes, [&](const NodeView& node) { return node.last->node == named; });
+  return listed ? std::nullopt : named;
+}
+
+Result<ClusterProbe> ClusterProbe::create(const StatusSource& source,
+                                          const std::vector<net::Endpoint>& nodes) {
+  TRY_ASSIGN(auto probes, make_probes(source, nodes));
+  return ClusterProbe(std::move(probes));
+}
+
+std::vector<NodeView> ClusterProbe::look(Timeout timeout) {
+  std::vector<NodeView> views;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    views.push_back(ask(*probes_[i], timeout, problems_[i]));
+  }
+  return views;
+}
+
+const std::string& ClusterProbe::problem(int node) const {
+  return problems_.at(static_cast<std::size_t>(node));
+}
+
+Result<void> ClusterProbe::write(Timeout timeout) {
+  const std::vector<NodeView> views = look(timeout);
+  if (!is_in_service(views)) {
+    return Error{"no node is known to lead"};
+  }
+  // Of nodes that do not tell who leads the first is as good as any.
+  const int leader = std::max(0, decide_leader(views).leader);
+  return probes_[static_cast<std::size_t>(leader)]->write(timeout);
+}
+
+Result<void> ClusterProbe::transfer_leader(int node, Timeout timeout) {
+  if (node < 0 || static_cast<std::size_t>(node) >= probes_.size()) {
+    return Error{fmt::format("node {} is not one of the {} nodes; allowed: 0 to {}", node,
+                             probes_.size(), probes_.size() - 1)};
+  }
+  const auto deadline = Clock::now() + timeout;
+  LeaderView asked;
+  std::string problem = "no node is known to lead";
+  while (Clock::now() < deadline) {
+    const LeaderView view = decide_leader(look(std::min(timeout, kRequestTimeout)));
+    if (view.leader == node) {
+      return {};
+    }
+    // One request per leader and term: a second would find the first one under way.
+    if (view.leader >= 0 && view != asked) {
+      auto begun = probes_[static_cast<std::size_t>(view.leader)]->transfer_leader(
+          node, std::min(timeout, kRequestTimeout));
+      problem = begun ? fmt::format("node {} still leads", view.leader) : begun.error();
+      asked = begun ? view : LeaderView{};
+    }
+    // There is no event to wait for: the node is asked again until it leads.
+    std::this_thread::sleep_until(std::min(deadline, Clock::now() + kLookInterval));
+  }
+  return Error{fmt::format("node{} did not become the leader within {:.1f} s: {}", node,
+                           std::chrono::duration<double>(timeout).count(), problem)};
+}
+
+}  // namespace raftperf::cluster

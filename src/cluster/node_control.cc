@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cluster/node_control.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/socket.h>
+
+#include <array>
+#include <csignal>
+#include <utility>
+
+#include "host/job.h"
+
+namespace raftperf::cluster {
+namespace {
+
+using namespace std::chrono_literals;
+using std::chrono::milliseconds;
+
+constexpr milliseconds kConnectTimeout = 1s;
+// Longer than a keeper waits for a killed process to free its memory.
+constexpr milliseconds kActTimeout = 12s;
+
+}  // namespace
+
+NodeControl::NodeControl(Keepers keepers, EventLog& log)
+    : keepers_(std::move(keepers)), log_(log), ending_(::eventfd(0, EFD_CLOEXEC)) {
+  for (const auto& keeper : keepers_.nodes) {
+    auto connection = keeper ? net::connect_to(*keeper, kConnectTimeout) : Error{};
+    nodes_.push_back({.watched = connection ? *std::move(connection) : FileDescriptor(),
+                      .program = keeper ? find_program_here(*keeper) : std::nullopt});
+    (void)::send(nodes_.back().watched.get(), "watch\n", 6, MSG_NOSIGNAL);
+  }
+  if (keepers_.any()) {
+    thread_ = std::thread([this] { watch(); });
+  }
+}
+
+NodeControl::~NodeControl() {
+  if (thread_.joinable()) {
+    (void)::eventfd_write(ending_.get(), 1);
+    thread_.join();
+  }
+}
+
+void NodeControl::watch() {
+  std::vector<pollfd> waiting;
+  for (const Node& node : nodes_) {
+    waiting.push_back({.fd = node.watched.get(), .events = POLLIN, .revents = 0});
+  }
+  waiting.push_back({.fd = ending_.get(), .events = POLLIN, .revents = 0});
+  while (waiting.back().revents == 0) {
+    if (::poll(waiting.data(), waiting.size(), -1) < 0) {
+      continue;  // Interrupted by a signal.
+    }
+    for (std::size_t node = 0; node < nodes_.size(); ++node) {
+      char buffer[256];
+      if (waiting[node].revents == 0) {
+        continue;
+      }
+      const ssize_t got = ::read(waiting[node].fd, buffer, sizeof buffer);
+      if (got <= 0) {
+        waiting[node].fd = -1;  // The keeper has gone, and its node with it.
+      }
+      const std::string line = got <= 0 ? "unplanned with its keeper"
+                                        : std::string(buffer, static_cast<std::size_t>(got));
+      if (line.ends_with(kFarewell + "\n")) {
+        waiting[node].fd = -1;
+      }
+      if (line.starts_with(kFarewell)) {
+        continue;
+      }
+      const std::size_t blank = line.find(' ');
+      const std::scoped_lock lock(mutex_);
+      const bool planned =
+          std::exchange(nodes_[node].is_killed, false) || line.starts_with("planned");
+      log_.record(EventCode::kNodeExited, static_cast<int>(node),
+                  line.substr(blank + 1, line.find('\n') - blank - 1),
+                  planned ? EventOrigin::kPlanned : EventOrigin::kUnplanned);
+    }
+  }
+}
+
+Result<void> NodeControl::act(int node, Action action) {
+  struct Order {
+    std::string_view name;
+    EventCode event;
+    int signal;
+  };
+  static constexpr std::array<Order, 4> kOrders{{{"stop", EventCode::kFaultStop, SIGSTOP},
+                                                 {"continue", EventCode::kFaultContinue, SIGCONT},
+                                                 {"kill", EventCode::kFaultKill, SIGKILL},
+                                                 {"start", EventCode::kNodeStarted, 0}}};
+  const auto& keeper = keepers_.nodes.at(static_cast<std::size_t>(node));
+  if (!keeper) {
+    return Error{fmt::format("nobody on node{}'s machine can do that to it", node)};
+  }
+  Node& own = nodes_[static_cast<std::size_t>(node)];
+  const Order& order = kOrders.at(static_cast<std::size_t>(action));
+  // Noted before it is done, so that no consequence can stand above its cause.
+  log_.record(order.event, node, "", EventOrigin::kPlanned);
+  bool is_done = false;
+  if (const std::scoped_lock lock(mutex_); own.program && action != Action::kStart) {
+    is_done = !own.program->ended() && own.program->signal(order.signal);
+    own.is_killed = is_done && action == Action::kKill;
+    if (!own.is_killed) {
+      return is_done ? Result<void>() : Error{fmt::format("node{} does not run", node)};
+    }
+  }
+  // Also of one that was killed just now: its keeper then has done with it.
+  TRY_ASSIGN(const std::string answer,
+             ask_keeper(*keeper, fmt::format("{} {}", keepers_.word, order.name), kActTimeout));
+  const std::scoped_lock lock(mutex_);
+  own.program = action == Action::kStart ? find_program_here(*keeper) : std::nullopt;
+  return answer == kKeeperDone || is_done ? Result<void>() : Error{answer};
+}
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "config/system_descriptor.h"
+#include "host/fleet.h"
+#include "host/host.h"
+#include "host/process.h"
+
+namespace raftperf::cluster {
+
+/// What a machine of a fleet needs to run a system: programs, the shared libraries that they
+/// need, and the system's folder. A bundle brings a C library of its own, for machines whose
+/// own is older than the one that the programs were linked with.
+///
+///   bin/       a launcher for each program; driver plug-ins
+///   programs/  the programs themselves
+///   lib/       shared libraries, without the C library's
+///   libc/      the C library and its loader
+///   systems/   the system's folder, with its build-id
+struct Bundle {
+  struct File {
+    std::filesystem::path source;
+    std::filesystem::path target;  ///< Relative to the bundle's folder.
+  };
+
+  std::vector<File> files;
+  std::string id;           ///< Changes with the content of any file.
+  std::string c_library;    ///< Lowest version that runs it, e.g. "2.36".
+  std::string cxx_library;  ///< The same for libstdc++, which is always in lib/.
+  std::string loader;       ///< Name of the loader in libc/.
+  std::uint64_t bytes = 0;
+};
+
+/// Finds what a system needs. An Error names what is not built, or which library is missing.
+Result<Bundle> make_bundle(const SystemDescriptor& system, const std::filesystem::path& build);
+
+/// Packs a bundle as a compressed tar archive.
+Result<void> pack(const Bundle& bundle, const std::filesystem::path& archive,
+                  const Interrupted& interrupted);
+
+/// Whether version `a` ("2.36") is older than `b`; "" is older than all.
+bool is_older(const std::string& a, const std::string& b);
+
+/// The highest version of a symbol group ("GLIBC_") that a program or library asks for; "" if
+/// it asks for none.
+std::string highest_version(const std::string& content, std::string_view group);
+
+/// Where the system's executable lies on a machine whose bundle is in `folder`. A program that
+/// is neither in the build folder nor in the system's (java) is expected at the same place.
+std::string remote_executable(const SystemDescriptor& system, const std::filesystem::path& build,
+                              const std::string& folder);
+
+/// Which C library the programs of a machine run with.
+enum class CLibrary : std::uint8_t {
+  kAuto,  ///< The machine's, unless that is too old.
+  kOurs,  ///< The one of the machine that they were built on.
+};
+
+struct PushOptions {
+  std::string system;
+  std::filesystem::path archive;  ///< Where the packed bundle goes.
+  CLibrary c_library = CLibrary::kAuto;
+  Notice notice = kNobody;
+  Interrupted interrupted;
+};
+
+/// Brings a bundle to every machine that does not have it. What runs there goes on with the
+/// files it has open.
+Result<void> push(const Hosts& hosts, const std::vector<Facts>& facts, const Bundle& bundle,
+                  const PushOptions& options);
+
+/// An Error where a machine has another build of the system than `bundle`, or none: numbers
+/// would be taken for those of a program that did not run.
+Result<void> check_pushed(const Hosts& hosts, const std::vector<Facts>& facts,
+                          const std::string& system, const Bundle& bundle);
+
+/// Compares .env with the machines, and also the ports and libraries of a system. `runs` says that
+/// the system runs there now, so that its ports are taken by itself.
+std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts,
+                                const SystemDescriptor& system, const Bundle& bundle, bool runs);
+
+/// Installs the Debian packages that a machine does not have, with apt and, where we are not
+/// root there, sudo without a password. Touches nothing where all of them are installed.
+Result<void> provision(const Hosts& hosts, const std::vector<std::string>& packages,
+                       const Notice& notice, const Interrupted& interrupted);
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/event_log.h"
+
+#include <utility>
+
+#include "base/enum_name.h"
+
+namespace raftperf::cluster {
+
+std::string_view to_string(EventCode code) noexcept {
+  return enum_name(code, {"node_started", "node_exited", "leader_changed", "leader_lost",
+                          "term_changed", "not_reachable", "reachable", "fault_stop",
+                          "fault_continue", "fault_kill", "transfer_leader", "note"});
+}
+
+std::string_view to_string(EventOrigin origin) noexcept {
+  return origin == EventOrigin::kPlanned ? "planned" : "unplanned";
+}
+
+void EventLog::record(EventCode code, std::optional<int> node, std::string detail,
+                      std::optional<EventOrigin> origin) {
+  const std::scoped_lock lock(mutex_);
+  const EventOrigin by_scope =
+      planned_scopes_ > 0 ? EventOrigin::kPlanned : EventOrigin::kUnplanned;
+  events_.push_back(Event{.time = std::chrono::steady_clock::now(),
+                          .node = node,
+                          .code = code,
+                          .detail = std::move(detail),
+                          .origin = origin.value_or(by_scope)});
+}
+
+std::vector<Event> EventLog::events() const {
+  const std::scoped_lock lock(mutex_);
+  return events_;
+}
+
+EventLog::PlannedScope::PlannedScope(EventLog& log) : log_(log) {
+  const std::scoped_lock lock(log_.mutex_);
+  ++log_.planned_scopes_;
+}
+
+EventLog::PlannedScope::~PlannedScope() {
+  const std::scoped_lock lock(log_.mutex_);
+  --log_.planned_scopes_;
+}
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace raftperf::cluster {
+
+/// What happened to a cluster or one of its nodes.
+enum class EventCode : std::uint8_t {
+  kNodeStarted,
+  kNodeExited,
+  kLeaderChanged,  ///< Another node leads than the last that did.
+  kLeaderLost,     ///< Nobody is known to lead.
+  kTermChanged,
+  kNotReachable,
+  kReachable,
+  kFaultStop,      ///< SIGSTOP by us.
+  kFaultContinue,  ///< SIGCONT by us.
+  kFaultKill,      ///< SIGKILL by us.
+  kTransfer,       ///< We asked for another leader.
+  kNote,           ///< Something a reader of the record should know.
+};
+
+/// As in the record: "node_started", ...
+std::string_view to_string(EventCode code) noexcept;
+
+/// Whether we caused it.
+enum class EventOrigin : std::uint8_t { kPlanned, kUnplanned };
+
+/// "planned", "unplanned".
+std::string_view to_string(EventOrigin origin) noexcept;
+
+/// One entry of the cluster's history.
+struct Event {
+  std::chrono::steady_clock::time_point time;  ///< The clock of the measurement.
+  std::optional<int> node;
+  EventCode code = EventCode::kNote;
+  std::string detail;
+  EventOrigin origin = EventOrigin::kUnplanned;
+};
+
+/// What happened to a cluster, in the order in which it was noticed. Thread-safe. Never
+/// on the path of an operation.
+class EventLog {
+ public:
+  EventLog() = default;
+  EventLog(const EventLog&) = delete;
+  EventLog& operator=(const EventLog&) = delete;
+
+  /// Notes an event now. Without an origin it is planned if a PlannedScope is open.
+  void record(EventCode code, std::optional<int> node, std::string detail,
+              std::optional<EventOrigin> origin = std::nullopt);
+
+  [[nodiscard]] std::vector<Event> events() const;
+
+  /// While one lives, changes that are noticed (an exit, a new leader, a silent node)
+  /// count as planned. A fault and the recovery from it belong under one scope.
+  class PlannedScope {
+   public:
+    explicit PlannedScope(EventLog& log);
+    PlannedScope(const PlannedScope&) = delete;
+    PlannedScope& operator=(const PlannedScope&) = delete;
+    ~PlannedScope();
+
+   private:
+    EventLog& log_;
+  };
+
+ private:
+  mutable std::mutex mutex_;
+  std::vector<Event> events_;  // GUARDED_BY mutex_
+  int planned_scopes_ = 0;     // GUARDED_BY mutex_
+};
+
+}  // namespace raftperf::cluster

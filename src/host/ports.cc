@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/ports.h"
+
+#include <fmt/format.h>
+
+#include <fstream>
+#include <sstream>
+
+#include "host/proc.h"
+#include "host/proc_files.h"
+#include "net/socket.h"
+
+namespace raftperf::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view kListening = "0A";  // TCP_LISTEN, linux/include/net/tcp_states.h
+
+/// The inode of the socket that has a TCP port, of a listener before any other; "" if there is
+/// none.
+std::string find_socket(std::uint16_t port) {
+  const std::string suffix = fmt::format(":{:04X}", port);
+  std::string found;
+  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+    std::ifstream file(table);
+    for (std::string line; std::getline(file, line);) {
+      std::istringstream words(line);
+      std::string slot, local, remote, state, queues, timer, retransmits, uid, timeout, inode;
+      words >> slot >> local >> remote >> state >> queues >> timer >> retransmits >> uid >>
+          timeout >> inode;
+      // Inode 0 is a connection without an owner, in TIME_WAIT: it hinders nobody.
+      if (!words || !local.ends_with(suffix) || inode == "0") {
+        continue;
+      }
+      if (state == kListening) {
+        return inode;
+      }
+      found = found.empty() ? inode : found;
+    }
+  }
+  return found;
+}
+
+bool holds_socket(pid_t pid, const std::string& link_text) {
+  const std::string directory = fmt::format("/proc/{}/fd", pid);
+  const std::vector<int> descriptors = numbers_in(directory);
+  return std::ranges::any_of(descriptors, [&](int descriptor) {
+    std::error_code gone;
+    return fs::read_symlink(fmt::format("{}/{}", directory, descriptor), gone) == link_text;
+  });
+}
+
+}  // namespace
+
+std::optional<PortOwner> find_port_owner(std::uint16_t port) {
+  const std::string inode = find_socket(port);
+  if (inode.empty()) {
+    return std::nullopt;
+  }
+  const std::string link_text = fmt::format("socket:[{}]", inode);
+  for (const pid_t pid : all_pids()) {
+    if (holds_socket(pid, link_text)) {
+      return PortOwner{.pid = pid, .command = read_command(pid), .run_token = read_run_token(pid)};
+    }
+  }
+  return PortOwner{};
+}
+
+bool port_is_free(const std::string& host, std::uint16_t port) {
+  return net::listen_on(host, port).ok();
+}
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/requests.h"
+
+#include <fmt/format.h>
+
+namespace raftperf::cluster {
+
+Result<Json> answer(const Jobs& jobs, const std::string& verb, const Json& request,
+                    const Interrupted& interrupted) {
+  try {
+    if (verb == "jobs") {
+      return jobs.list();
+    }
+    if (verb == "tidy") {
+      Json removed = jobs.tidy();
+      return Json{{"removed", std::move(removed)}, {"jobs", jobs.list()}};
+    }
+    if (verb == "start") {
+      const auto spec = job_from_json(request);
+      return spec ? jobs.start(*spec, interrupted) : Error{"the job was sent by another version"};
+    }
+    const std::string name = request.at("name");
+    if (verb == "stop") {
+      return jobs.stop(name);
+    }
+    if (verb == "order") {
+      return jobs.order(name, request.at("order"), interrupted);
+    }
+    if (verb == "signal") {
+      return jobs.signal(name, request.at("signal"));
+    }
+    if (verb == "follow") {
+      return jobs.follow(name, request.at("offset"));
+    }
+    if (verb == "tail") {
+      return jobs.tail(name, request.at("lines"));
+    }
+    return Error{fmt::format("'{}' is nothing that a machine does", verb)};
+  } catch (const Json::exception& error) {
+    return Error{fmt::format("the request was sent by another version: {}", error.what())};
+  }
+}
+
+}  // namespace raftperf::cluster
