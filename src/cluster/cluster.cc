@@ -12,6 +12,7 @@
 #include "cluster/queries.h"
 #include "host/directories.h"
 #include "host/job.h"
+#include "host/volatile_disk.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -123,6 +124,9 @@ Result<void> Cluster::prepare(const StartOptions& options) {
           fmt::format("nodes = {} is not allowed; 1 to {} are, e.g. 3", options.nodes, kNodesMax)};
     }
     TRY_ASSIGN(layout_, ClusterLayout::on_loopback(system_, options.nodes, options.port_base));
+    if (!options.addresses.empty()) {
+      layout_ = ClusterLayout::on_hosts(system_, options.addresses);
+    }
     const Availability found = find_executable(system_, place_.build);
     return found.built ? Result<void>() : Error{fmt::format("{}: {}", system_.name, found.remedy)};
   }
@@ -130,7 +134,30 @@ Result<void> Cluster::prepare(const StartOptions& options) {
   if (const auto error = first_error(compare(*place_.fleet, *facts_))) {
     return Error{*error};
   }
+  TRY(options.faults.packet_filter ? check_packet_filters() : Result<void>());
   return bring_programs(options);
+}
+
+Result<void> Cluster::check_packet_filters() {
+  return first_error(at_once(static_cast<std::size_t>(nodes()), [&](std::size_t i) {
+    return hosts_[i]->output_of(
+        "nft=$(PATH=$PATH:/usr/sbin:/sbin; command -v nft) && "
+        "{ $nft list tables || sudo -n $nft list tables; } || { echo 'network faults need nft and "
+        "passwordless sudo: apt-get install nftables sudo' >&2; exit 1; }",
+        {.interrupted = interrupted_});
+  }));
+}
+
+JobSpec Cluster::with_fault_support(JobSpec spec, int node, const StartOptions& options) const {
+  if (!options.namespaces.empty()) {
+    spec.network = options.namespaces.at(static_cast<std::size_t>(node));
+    spec.listens.clear();  // Every port of a new namespace is free.
+  }
+  spec.faults = options.faults;
+  // Allowed wherever it leaves this machine's own network alone, also for later runs.
+  spec.faults.packet_filter =
+      is_here() ? !spec.network.empty() : !net::is_this_machine({.host = spec.address, .port = 1});
+  return spec;
 }
 
 Result<void> Cluster::bring_programs(const StartOptions& options) {
@@ -193,35 +220,38 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
       context.build = folder + "/bin";
     }
     TRY_ASSIGN(const fs::path data, data_of(node, medium, run_token, options));
-    TRY_ASSIGN(auto command, start_command(context, node, data));
+    TRY_ASSIGN(
+        auto command,
+        start_command(context, node,
+                      options.faults.volatile_disk ? VolatileDisk::mount_point(data) : data));
     std::vector<std::string> listens;
     for (const auto& [port, endpoints] : layout_->ports()) {
       listens.push_back(net::to_string(endpoints[static_cast<std::size_t>(node)]));
     }
     const net::Endpoint& client = layout_->clients()[static_cast<std::size_t>(node)];
-    jobs.push_back(
-        to_json(JobSpec{.name = job_of(node),
-                        .run_token = run_token,
-                        .command = std::move(command.arguments),
-                        .environment = std::move(command.environment),
-                        .limit = options.limit,
-                        .grace = options.stop_grace,
-                        .patience = options.ready_timeout,
-                        .listens = std::move(listens),
-                        .data = data,
-                        .medium = medium,
-                        .address = client.host,
-                        .word = word,
-                        .owner = this_owner(),
-                        .about = {{"system", system_.name},
-                                  {"node", node},
-                                  {"nodes", nodes()},
-                                  {"port_base", layout_->lowest_port()},
-                                  {"client", net::to_string(client)},
-                                  {"durability", durability},
-                                  {"knobs", knobs},
-                                  {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
-                                                              fmt::gmtime(std::time(nullptr)))}}}));
+    const JobSpec spec{.name = job_of(node),
+                       .run_token = run_token,
+                       .command = std::move(command.arguments),
+                       .environment = std::move(command.environment),
+                       .limit = options.limit,
+                       .grace = options.stop_grace,
+                       .patience = options.ready_timeout,
+                       .listens = std::move(listens),
+                       .data = data,
+                       .medium = medium,
+                       .address = client.host,
+                       .word = word,
+                       .owner = this_owner(),
+                       .about = {{"system", system_.name},
+                                 {"node", node},
+                                 {"nodes", nodes()},
+                                 {"port_base", layout_->lowest_port()},
+                                 {"client", net::to_string(client)},
+                                 {"durability", durability},
+                                 {"knobs", knobs},
+                                 {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
+                                                             fmt::gmtime(std::time(nullptr)))}}};
+    jobs.push_back(to_json(with_fault_support(spec, node, options)));
   }
   return jobs;
 }
@@ -269,7 +299,7 @@ Result<void> Cluster::make_room(const StartOptions& options) {
 Result<RunningNodes> Cluster::start(const StartOptions& options) {
   TRY(prepare(options));
   TRY(make_room(options));
-  if (is_here() && !options.port_base) {
+  if (is_here() && !options.port_base && options.addresses.empty()) {
     layout_->avoid_taken_ports(system_);
   }
   TRY_ASSIGN(const auto specs, describe_jobs(options));

@@ -45,6 +45,10 @@ struct StartOptions {
   Notice notice = kNobody;
   Notice step = kNobody;       ///< Gets where each node is.
   EventLog* events = nullptr;  ///< Gets what a record should know of the start.
+  FaultSupport faults{};
+  /// On this machine, for each node: its network namespace and its address there. Empty: loopback.
+  std::vector<std::string> namespaces{};
+  std::vector<std::string> addresses{};
 };
 
 /// The nodes of a cluster that has a majority.
@@ -128,6 +132,10 @@ class Cluster {
 
   Result<void> find_nodes();  ///< Of the cluster that is up here.
   Result<void> prepare(const StartOptions& options);
+  Result<void> check_packet_filters();
+  /// Completes the job of a node with its network and what faults need.
+  [[nodiscard]] JobSpec with_fault_support(JobSpec spec, int node,
+                                           const StartOptions& options) const;
   Result<void> bring_programs(const StartOptions& options);
   Result<std::vector<Json>> describe_jobs(const StartOptions& options);
   /// Where a node keeps its data.

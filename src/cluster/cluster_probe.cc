@@ -45,7 +45,7 @@ NodeView ask(StatusProbe& probe, StatusProbe::Timeout timeout, std::string& prob
   const auto status = probe.status(timeout);
   problem = status ? "" : status.error();
   if (status) {
-    return NodeView{.contact = Contact::kAnswers, .last = *status};
+    return NodeView{.contact = Contact::kAnswers, .last = *status, .asked = asked};
   }
   return NodeView{.contact = Clock::now() - asked >= timeout ? Contact::kSilent : Contact::kGone,
                   .last = {}};

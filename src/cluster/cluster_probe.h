@@ -32,7 +32,8 @@ struct NodeView {
   };
 
   Contact contact = Contact::kUnknown;
-  std::optional<NodeStatus> last;  ///< Its latest answer, however old.
+  std::optional<NodeStatus> last;                 ///< Its latest answer, however old.
+  std::chrono::steady_clock::time_point asked{};  ///< When `last` was requested.
 };
 
 /// Who leads a cluster of these nodes.

@@ -48,6 +48,11 @@ void Monitor::stop() {
   }
 }
 
+void Monitor::set_interval(std::chrono::milliseconds interval) {
+  const std::scoped_lock lock(mutex_);
+  options_.interval = interval;
+}
+
 LeaderView Monitor::current_leader() const {
   const std::scoped_lock lock(mutex_);
   return published_;
@@ -76,9 +81,9 @@ void Monitor::watch_node(std::size_t node) {
     std::string problem;
     const NodeView fresh = ask(*probes_[node], options_.timeout, problem);
     note(node, fresh, problem);
+    std::unique_lock lock(mutex_);
     // A slow answer skips turns rather than being made up for by a burst.
     due = std::max(due + options_.interval, Clock::now());
-    std::unique_lock lock(mutex_);
     if (changed_.wait_until(lock, due, [this] { return stopping_; })) {
       return;
     }
@@ -98,6 +103,7 @@ void Monitor::note(std::size_t node, const NodeView& fresh, const std::string& p
   view.contact = fresh.contact;
   if (fresh.last) {
     view.last = fresh.last;
+    view.asked = fresh.asked;
   }
   publish(decide_leader(views_));
 }

@@ -42,6 +42,9 @@ class Monitor {
   /// Returns within the time-out of one request.
   ~Monitor();
 
+  /// Takes effect after the next request to each node.
+  void set_interval(std::chrono::milliseconds interval);
+
   [[nodiscard]] LeaderView current_leader() const;
 
   /// Changes of leader since the first one was seen; leaving and coming back are two. So is
@@ -63,7 +66,7 @@ class Monitor {
   /// REQUIRES: mutex_ held.
   void publish(const LeaderView& view);
 
-  const Options options_;
+  Options options_;  // `interval` is GUARDED_BY mutex_
   EventLog& log_;
   Probes probes_;  // Each used by its own thread only.
 

@@ -28,8 +28,9 @@ NodeControl::NodeControl(Keepers keepers, EventLog& log)
     : keepers_(std::move(keepers)), log_(log), ending_(::eventfd(0, EFD_CLOEXEC)) {
   for (const auto& keeper : keepers_.nodes) {
     auto connection = keeper ? net::connect_to(*keeper, kConnectTimeout) : Error{};
-    nodes_.push_back({.watched = connection ? *std::move(connection) : FileDescriptor(),
-                      .program = keeper ? find_program_here(*keeper) : std::nullopt});
+    nodes_.push_back(
+        {.watched = connection ? *std::move(connection) : FileDescriptor(),
+         .program = keeper ? find_program_here(*keeper, keepers_.word) : std::nullopt});
     (void)::send(nodes_.back().watched.get(), "watch\n", 6, MSG_NOSIGNAL);
   }
   if (keepers_.any()) {
@@ -112,7 +113,7 @@ Result<void> NodeControl::act(int node, Action action) {
   TRY_ASSIGN(const std::string answer,
              ask_keeper(*keeper, fmt::format("{} {}", keepers_.word, order.name), kActTimeout));
   const std::scoped_lock lock(mutex_);
-  own.program = action == Action::kStart ? find_program_here(*keeper) : std::nullopt;
+  own.program = action == Action::kStart ? find_program_here(*keeper, keepers_.word) : std::nullopt;
   return answer == kKeeperDone || is_done ? Result<void>() : Error{answer};
 }
 

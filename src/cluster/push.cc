@@ -193,6 +193,9 @@ Result<Bundle> make_bundle(const SystemDescriptor& system, const fs::path& build
   if (const fs::path stub = build / "raftperf-stub"; fs::exists(stub, code)) {
     programs.push_back(stub);
   }
+  if (const fs::path checker = build / "raftperf-linearizability"; fs::exists(checker, code)) {
+    programs.push_back(checker);
+  }
   for (const fs::path& program : programs) {
     TRY(collector.add_program(program, place_of(program)));
   }

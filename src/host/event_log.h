@@ -25,6 +25,8 @@ enum class EventCode : std::uint8_t {
   kFaultKill,      ///< SIGKILL by us.
   kTransfer,       ///< We asked for another leader.
   kNote,           ///< Something a reader of the record should know.
+  kFaultInjected,  ///< A network or disk fault; the detail names it.
+  kFaultHealed,
 };
 
 /// As in the record: "node_started", ...

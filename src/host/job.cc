@@ -101,7 +101,11 @@ Json to_json(const JobSpec& spec) {
           {"address", spec.address},
           {"word", spec.word},
           {"owner", spec.owner},
-          {"about", spec.about}};
+          {"about", spec.about},
+          {"network", spec.network},
+          {"packet_filter", spec.faults.packet_filter},
+          {"sync_delay", spec.faults.sync_delay},
+          {"volatile_disk", spec.faults.volatile_disk}};
 }
 
 std::optional<JobSpec> job_from_json(const Json& json) {
@@ -119,7 +123,11 @@ std::optional<JobSpec> job_from_json(const Json& json) {
                    .address = json.at("address"),
                    .word = json.at("word"),
                    .owner = json.at("owner"),
-                   .about = json.at("about")};
+                   .about = json.at("about"),
+                   .network = json.value("network", ""),
+                   .faults = {.packet_filter = json.value("packet_filter", false),
+                              .sync_delay = json.value("sync_delay", false),
+                              .volatile_disk = json.value("volatile_disk", false)}};
   } catch (const Json::exception&) {
     return std::nullopt;
   }
@@ -415,10 +423,13 @@ Result<Json> Jobs::follow(const std::string& name, std::uint64_t offset) const {
   return answer;
 }
 
-std::optional<Process> find_program_here(const net::Endpoint& keeper) {
+std::optional<Process> find_program_here(const net::Endpoint& keeper, const std::string& word) {
   const auto jobs = Jobs::here("");
   for (const Json& job : jobs ? jobs->list() : Json::array()) {
-    if (job.value("keeper", "") == net::to_string(keeper) && job.at("state") == "running") {
+    // Emulated networks all use the same addresses, so the address alone is ambiguous.
+    const auto spec = job_from_json(job.at("spec"));
+    if (spec && spec->word == word && job.value("keeper", "") == net::to_string(keeper) &&
+        job.at("state") == "running") {
       const auto identity = jobs->folder(job.at("name")).process("program");
       auto program = identity ? Process::open(*identity) : Error{};
       return program ? std::optional(*std::move(program)) : std::nullopt;

@@ -19,6 +19,13 @@ namespace raftperf::cluster {
 
 using Json = nlohmann::json;
 
+/// The faults (node_faults.h) that a node must be prepared for when it starts.
+struct FaultSupport {
+  bool packet_filter = false;
+  bool sync_delay = false;
+  bool volatile_disk = false;
+};
+
 /// A program that a machine is to run apart from whoever asked for it: a node, or a measurement.
 struct JobSpec {
   std::string name;  ///< Of its folder; one job at a time has it.
@@ -35,6 +42,8 @@ struct JobSpec {
   std::string word;     ///< Who tells the keeper this may stop, kill and start it; "": nobody may.
   std::string owner;    ///< `this_owner` of the raftperf without which nobody wants it; or "".
   Json about;           ///< For whoever asks later: system, node, client's port, settings.
+  std::string network{};  ///< Path of its network namespace; "": the machine's own network.
+  FaultSupport faults{};
 
   /// What stops with its owner and leaves nothing. Else it is a measurement, whose results are
   /// fetched from its folder.
@@ -127,6 +136,6 @@ class Jobs {
 
 /// The program of a local cluster's node whose keeper takes requests there; nothing if there is
 /// none.
-std::optional<Process> find_program_here(const net::Endpoint& keeper);
+std::optional<Process> find_program_here(const net::Endpoint& keeper, const std::string& word);
 
 }  // namespace raftperf::cluster

@@ -16,6 +16,7 @@
 #include "host/event_log.h"
 #include "host/job.h"
 #include "host/keeper_client.h"
+#include "host/node_faults.h"
 #include "host/usage.h"
 
 namespace raftperf::cluster {
@@ -27,7 +28,7 @@ using namespace std::chrono_literals;
 using std::chrono::milliseconds;
 
 constexpr milliseconds kWaitMax = 1h;
-constexpr std::size_t kRequestMax = 128;
+constexpr std::size_t kRequestMax = 1024;
 constexpr std::size_t kCallersMax = 64;  // With an incomplete request; the oldest is dropped.
 constexpr std::size_t kWatchersMax = 256;
 constexpr std::array<std::string_view, 6> kCommands{" release",  " start", " stop",
@@ -88,6 +89,7 @@ class Keeper {
     if (std::error_code code; !spec_.data.empty() && !fs::exists(spec_.data, code)) {
       TRY(create_data_directory(spec_.data, spec_.medium));
     }
+    TRY(faults_.prepare(spec_));
     if (!spec_.address.empty()) {
       TRY_ASSIGN(listener_, net::listen_on(spec_.address, 0));
     }
@@ -95,6 +97,22 @@ class Keeper {
   }
 
   Result<void> start() {
+    return faults_.launch([this] { return start_program(); });
+  }
+
+  void resume() const {
+    if (process_) {
+      process_->signal(SIGCONT);
+    }
+  }
+
+  void restart() {
+    if (const auto started = process_ ? Result<void>() : start(); !started) {
+      (void)fail(started.error());
+    }
+  }
+
+  Result<void> start_program() {
     std::error_code ignored;
     fs::remove(folder_.path() / "end.json", ignored);
     look_at_ = {};
@@ -132,6 +150,7 @@ class Keeper {
     for (const Caller& caller : callers_) {
       waiting.push_back({.fd = caller.connection.get(), .events = POLLIN, .revents = 0});
     }
+    faults_.watch(waiting);
     const auto now = Clock::now();
     const auto left = deadline - std::min(now, deadline);
     const auto bounded = std::chrono::ceil<milliseconds>(std::min<Clock::duration>(left, kWaitMax));
@@ -154,6 +173,7 @@ class Keeper {
     if (waiting[1].revents != 0) {
       return "stopped";
     }
+    faults_.undo_released();
     return Clock::now() >= deadline ? "limit" : "";
   }
 
@@ -195,18 +215,16 @@ class Keeper {
     }
     FileDescriptor connection = std::move(caller.connection);
     caller.request.resize(end);
-    if (caller.request != "watch") {
+    if (const std::string fault = "fault " + spec_.word + " ";
+        !spec_.word.empty() && caller.request.starts_with(fault)) {
+      faults_.serve(caller.request.substr(fault.size()), std::move(connection));
+    } else if (caller.request != "watch") {
       tell(connection, answer_to(caller.request));
     } else if (watchers_.size() < kWatchersMax) {
       watchers_.push_back(std::move(connection));
     } else {
       tell(connection, kFarewell);  // A bare close would be reported as the node's exit.
     }
-  }
-
-  static void tell(const FileDescriptor& caller, const std::string& line) {
-    const std::string text = line + "\n";
-    (void)::send(caller.get(), text.data(), text.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
   }
 
   std::string answer_to(std::string_view request) {
@@ -297,6 +315,7 @@ class Keeper {
     for (const FileDescriptor& watcher : watchers_) {
       tell(watcher, kFarewell);  // Without it we were killed.
     }
+    faults_.close();
     if (!spec_.data.empty()) {
       (void)remove_tree(spec_.data);
     }
@@ -316,6 +335,7 @@ class Keeper {
   Clock::time_point look_at_;       ///< When it looks for new ones.
   std::vector<FileDescriptor> watchers_;
   std::vector<Caller> callers_;
+  NodeFaults faults_{{.resume = [this] { resume(); }, .restart = [this] { restart(); }}};
 };
 
 }  // namespace

@@ -23,6 +23,7 @@ namespace raftperf::cluster {
 ///   WORD end       stops the program in an orderly way: the data stay
 ///   WORD start     starts the program again on its data
 ///   WORD release   the job outlives its owner from now on
+///   fault WORD ... node_faults.h
 ///
 /// Returns the exit status. Must have the process to itself.
 int keep_job(const std::filesystem::path& folder);

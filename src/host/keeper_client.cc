@@ -35,6 +35,18 @@ Result<std::string> ask_keeper(const net::Endpoint& keeper, const std::string& r
                                milliseconds timeout) {
   const auto deadline = Clock::now() + timeout;
   TRY_ASSIGN(const FileDescriptor connection, net::connect_to(keeper, timeout));
+  return ask_keeper(keeper, connection, request,
+                    std::chrono::ceil<milliseconds>(deadline - Clock::now()));
+}
+
+void tell(const FileDescriptor& caller, const std::string& line) {
+  const std::string text = line + "\n";
+  (void)::send(caller.get(), text.data(), text.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+Result<std::string> ask_keeper(const net::Endpoint& keeper, const FileDescriptor& connection,
+                               const std::string& request, milliseconds timeout) {
+  const auto deadline = Clock::now() + timeout;
   const std::string line = request + "\n";
   (void)::send(connection.get(), line.data(), line.size(), MSG_NOSIGNAL);
   std::string text;

@@ -20,6 +20,13 @@ inline constexpr std::string_view kKeeperDone = "done";  ///< The answer to an o
 Result<std::string> ask_keeper(const net::Endpoint& keeper, const std::string& request,
                                std::chrono::milliseconds timeout);
 
+/// The same on a connection that stays open.
+Result<std::string> ask_keeper(const net::Endpoint& keeper, const FileDescriptor& connection,
+                               const std::string& request, std::chrono::milliseconds timeout);
+
+/// Sends one line without waiting.
+void tell(const FileDescriptor& caller, const std::string& line);
+
 /// Where the keepers of a cluster's nodes take requests.
 struct Keepers {
   std::vector<std::optional<net::Endpoint>> nodes;  ///< Nothing for one that has none.

@@ -27,6 +27,7 @@
 #include "host/directories.h"
 #include "host/host.h"
 #include "host/job.h"
+#include "host/namespaces.h"
 #include "host/shell_text.h"
 #include "net/socket.h"
 
@@ -68,31 +69,18 @@ void print_ready() {
   std::fflush(stdout);
 }
 
-/// Lines for `ip`, in the network namespace that this thread is in.
-Result<void> run_ip(const std::string& lines) {
-  const auto done = output_of({"ip", "-batch", "-"}, {.input = lines});
-  return done ? Result<void>() : Error{"ip: " + done.error()};
-}
-
-FileDescriptor network_of(const std::string& pid) {
-  return FileDescriptor(::open(fmt::format("/proc/{}/ns/net", pid).c_str(), O_RDONLY | O_CLOEXEC));
+Result<NetworkNamespace> network_of(pid_t pid) {
+  return NetworkNamespace::open(fmt::format("/proc/{}/ns/net", pid));
 }
 
 Result<void> join_network(const LocalMachine& machine) {
-  const FileDescriptor bridge = network_of(std::to_string(machine.network));
-  if (!bridge.valid() || ::unshare(CLONE_NEWNET) != 0) {
-    return system_error("a network namespace");
-  }
-  TRY(
-      run_ip(fmt::format("link add eth0 type veth peer name {} netns {}\n"
-                         "addr add {}/24 dev eth0\nlink set eth0 up\nlink set lo up\n",
-                         machine.name, machine.network, machine.address)));
-  const FileDescriptor own = network_of("self");
-  if (::setns(bridge.get(), CLONE_NEWNET) != 0) {
-    return system_error("the fleet's network");
-  }
-  const auto joined = run_ip(fmt::format("link set {} master {} up\n", machine.name, kBridge));
-  return ::setns(own.get(), CLONE_NEWNET) == 0 ? joined : system_error("the machine's network");
+  TRY_ASSIGN(const auto bridge, network_of(machine.network));
+  TRY_ASSIGN(const auto own, NetworkNamespace::create());
+  TRY(own.connect("eth0", bridge, machine.name));
+  TRY(own.configure("ip",
+                    fmt::format("addr add {}/24 dev eth0\nlink set eth0 up\n", machine.address)));
+  TRY(bridge.configure("ip", fmt::format("link set {} master {} up\n", machine.name, kBridge)));
+  return own.enter();
 }
 
 Result<void> mount_memory(const fs::path& where, const std::string& options) {
@@ -106,6 +94,7 @@ Result<void> mount_memory(const fs::path& where, const std::string& options) {
 void write_text(const fs::path& file, const std::string& content, mode_t mode) {
   std::error_code code;
   fs::create_directories(file.parent_path(), code);
+  fs::remove(file, code);  // A copied link would lead to the host's own file.
   std::ofstream(file) << content;
   (void)::chmod(file.c_str(), mode);
 }
@@ -113,27 +102,15 @@ void write_text(const fs::path& file, const std::string& content, mode_t mode) {
 /// A file or folder that looks empty to the machine.
 Result<void> hide(const fs::path& path) {
   std::error_code code;
+  if (!fs::exists(path, code)) {
+    return {};  // Hidden already: the machine has its own /tmp, /home and /run.
+  }
   if (fs::is_directory(path, code)) {
     return mount_memory(path, "size=0,mode=755");
   }
   return ::mount((kOwn / "empty").c_str(), path.c_str(), nullptr, MS_BIND, nullptr) == 0
              ? Result<void>()
              : system_error(path.string());
-}
-
-/// Keeps what is mounted from now on to this process and its children.
-bool own_mounts() {
-  if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0) {
-    return true;
-  }
-  // In a chroot "/" is no mount point. /proc is one: the root is mounted again on top of it,
-  // where nobody else sees it, and becomes ours.
-  constexpr const char* kRoot = "/proc/root";
-  return errno == EINVAL && ::mount(nullptr, "/proc", nullptr, MS_PRIVATE, nullptr) == 0 &&
-         ::mount("tmpfs", "/proc", "tmpfs", 0, nullptr) == 0 && ::mkdir(kRoot, 0755) == 0 &&
-         ::mount("/", kRoot, nullptr, MS_BIND | MS_REC, nullptr) == 0 &&
-         ::mount(nullptr, kRoot, nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
-         ::chroot(kRoot) == 0 && ::chdir("/") == 0;
 }
 
 /// What makes it look like a machine of its own: processes, memory, home, identity.
@@ -164,6 +141,11 @@ Result<void> furnish(const LocalMachine& machine) {
   }
   std::ofstream(kOwn / "etc" / "passwd", std::ios::app)
       << fmt::format("{0}:*:{1}:{1}::/home/{0}:/bin/sh\n", kUser, kUserId);
+  // Network faults run nft through sudo, as on real machines. sudo resolves the host name.
+  write_text(kOwn / "etc/sudoers", fmt::format("{} ALL=(root) NOPASSWD: /usr/sbin/nft\n", kUser),
+             0440);
+  write_text(kOwn / "etc/hosts",
+             fmt::format("127.0.0.1 localhost\n{} {}\n", machine.address, machine.name), 0644);
   write_text(
       "/run/cloud-init/instance-data.json",
       fmt::format(R"({{"v1": {{"instance_id": "i-local-{}", "availability_zone": "local"}}}})",
@@ -228,13 +210,12 @@ int be_first_process(const LocalMachine& machine) {
 
 /// The process that holds the bridge. Prints a ready line.
 Result<int> hold_network() {
-  if (::unshare(CLONE_NEWNET) != 0) {
-    return system_error("a network namespace");
-  }
-  TRY(
-      run_ip(fmt::format("link add {0} type bridge forward_delay 0\naddr add {1}1/24 dev {0}\n"
-                         "link set {0} up\nlink set lo up\n",
-                         kBridge, kNetwork)));
+  TRY_ASSIGN(const auto own, NetworkNamespace::create());
+  TRY(own.configure(
+      "ip", fmt::format("link add {0} type bridge forward_delay 0\naddr add {1}1/24 dev {0}\n"
+                        "link set {0} up\n",
+                        kBridge, kNetwork)));
+  TRY(own.enter());
   print_ready();
   while (true) {
     ::pause();
@@ -317,6 +298,11 @@ class LocalFleetStart {
     for (const char* program : {"sshd", "ssh", "ssh-keygen", "ip"}) {
       TRY(find_program(program));
     }
+    for (const std::string& path : options_.hides) {
+      if (::access(path.c_str(), F_OK) != 0) {
+        return system_error("--hide " + path);
+      }
+    }
     for (const Json& job : jobs_.list()) {
       if (job.at("state") == "running") {
         return Error{"a local fleet is up already; `raftperf fleet local down` ends it"};
@@ -375,8 +361,10 @@ class LocalFleetStart {
 
   Result<void> start_all() {
     TRY_ASSIGN(const Json network, start_job(kNetworkName, kNetworkName, Json::object()));
-    std::vector<std::string> hides = options_.hides;
-    hides.push_back(options_.root.string());
+    std::vector<std::string> hides{fs::absolute(options_.root)};
+    for (const std::string& path : options_.hides) {
+      hides.push_back(fs::absolute(path));
+    }
     const std::vector<Machine> machines = inventory_.machines();
     TRY(first_error(at_once(machines.size(), [&](std::size_t i) {
       return start_job(machines[i].name, "machine",
@@ -438,10 +426,8 @@ Result<int> local_fleet_connect(const fs::path& jobs, const net::Endpoint& machi
   if (!process || !is_running(*process)) {
     return Error{"the local fleet is not up; `raftperf fleet local up` starts one"};
   }
-  const FileDescriptor network = network_of(std::to_string(process->pid));
-  if (!network.valid() || ::setns(network.get(), CLONE_NEWNET) != 0) {
-    return system_error("the local fleet's network");
-  }
+  TRY_ASSIGN(const auto network, network_of(process->pid));
+  TRY(network.enter());
   TRY_ASSIGN(const FileDescriptor connection, net::connect_to(machine, 5s));
   // ssh waits in its own way, and expects a socket that blocks.
   (void)::fcntl(connection.get(), F_SETFL, 0);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "host/proc.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -20,6 +22,15 @@ namespace raftperf::cluster {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// From inside a user namespace, the environment of our own processes outside it cannot be read.
+bool hides_environment(pid_t pid) {
+  const std::string path = fmt::format("/proc/{}/environ", pid);
+  const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  struct stat info {};
+  return !file.valid() && errno == EACCES && ::stat(path.c_str(), &info) == 0 &&
+         info.st_uid == ::geteuid();
+}
 
 /// Boot and process namespace: within them a pid with its start time is one process.
 std::string pid_space() {
@@ -75,7 +86,8 @@ bool is_alive(const ProcessIdentity& identity) {
 
 bool is_running(const ProcessIdentity& identity) {
   // Ticks since boot can repeat after a reboot, a random token cannot.
-  return is_alive(identity) && read_run_token(identity.pid) == identity.run_token;
+  return is_alive(identity) &&
+         (read_run_token(identity.pid) == identity.run_token || hides_environment(identity.pid));
 }
 
 ProcessIdentity this_process() {

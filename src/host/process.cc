@@ -43,11 +43,9 @@ constexpr std::chrono::milliseconds kStopped{2000};
 
 /// Programs that a small installation may not have.
 constexpr std::pair<std::string_view, std::string_view> kPackages[] = {
-    {"mpirun", "openmpi-bin"},
-    {"ssh", "openssh-client"},
-    {"ssh-keygen", "openssh-client"},
-    {"sshd", "openssh-server"},
-    {"ip", "iproute2"}};
+    {"mpirun", "openmpi-bin"},  {"ssh", "openssh-client"}, {"ssh-keygen", "openssh-client"},
+    {"sshd", "openssh-server"}, {"ip", "iproute2"},        {"nft", "nftables"},
+    {"mkfs.ext4", "e2fsprogs"}};
 
 /// Returns when one of the processes ends, or at `until`.
 void wait_for_an_exit(const std::vector<pid_t>& members, Clock::time_point until) {

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "base/say.h"
+#include "fault/emulated_network.h"
+#include "fault/schedule.h"
 #include "load/steady_state.h"
 
 namespace raftperf::run {
@@ -40,6 +42,19 @@ Result<void> ClusterLease::open(const Plan& plan) {
   return {};
 }
 
+Result<std::shared_ptr<fault::EmulatedNetwork>> ClusterLease::emulate_network(const Plan& plan) {
+  TRY(open(plan));
+  if (!network_) {
+    TRY_ASSIGN(const auto schedule, fault::parse_schedule(plan.faults.schedule));
+    TRY_ASSIGN(const auto round_trips, fault::parse_round_trips(plan.faults.rtt, plan.nodes()));
+    TRY_ASSIGN(network_, fault::EmulatedNetwork::create(
+                             {.nodes = plan.nodes(),
+                              .round_trips = round_trips,
+                              .adjustable = contains(schedule, fault::Fault::Kind::kSlowLink)}));
+  }
+  return network_;
+}
+
 Result<cluster::RunningNodes> ClusterLease::start_nodes(const Plan& plan,
                                                         const SessionCallbacks& callbacks,
                                                         cluster::EventLog* events) {
@@ -54,6 +69,10 @@ Result<cluster::RunningNodes> ClusterLease::start_nodes(const Plan& plan,
   if (plan.fleet) {  // Here the nodes end with this process.
     start.limit += limit_of(plan) + kAroundTheRun;
   }
+  for (int node = 0; network_ && node < plan.nodes(); ++node) {
+    start.namespaces.push_back(network_->space(node).path());
+    start.addresses.push_back(fault::EmulatedNetwork::address(node));
+  }
   start.is_for_one_run = true;
   start.notice = callbacks.notice;
   start.step = callbacks.step;
@@ -63,6 +82,7 @@ Result<cluster::RunningNodes> ClusterLease::start_nodes(const Plan& plan,
 }
 
 void ClusterLease::release() {
+  const auto network = std::exchange(network_, nullptr);  // Stays up while the nodes stop.
   if (!std::exchange(started_, std::nullopt)) {
     return;
   }

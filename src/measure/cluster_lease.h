@@ -8,6 +8,10 @@
 #include "measure/place.h"
 #include "measure/session.h"
 
+namespace raftperf::fault {
+class EmulatedNetwork;
+}
+
 namespace raftperf::run {
 
 /// The longest that one run of the plan may take on a fleet.
@@ -25,6 +29,9 @@ class ClusterLease {
 
   /// Connects to the machines. The connections stay open as long as the system stays the same.
   Result<void> open(const Plan& plan);
+  /// Opens, and creates the network that the plan's nodes will start in, unless it exists. It lasts
+  /// until `release`.
+  Result<std::shared_ptr<fault::EmulatedNetwork>> emulate_network(const Plan& plan);
   /// Opens, and starts the plan's nodes unless this object holds some. `events` may be null.
   Result<cluster::RunningNodes> start_nodes(const Plan& plan, const SessionCallbacks& callbacks,
                                             cluster::EventLog* events);
@@ -49,6 +56,7 @@ class ClusterLease {
   const Signals& signals_;
   std::optional<cluster::Cluster> cluster_;
   std::optional<cluster::RunningNodes> started_;
+  std::shared_ptr<fault::EmulatedNetwork> network_;
 };
 
 }  // namespace raftperf::run

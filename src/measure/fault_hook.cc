@@ -1,64 +1,109 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/fault_hook.h"
 
-#include "measure/measured_cluster.h"
+#include "fault/emulated_network.h"
+#include "fault/impact.h"
+#include "fault/injector.h"
 
 namespace raftperf::run {
 namespace {
+
+// Clients leave an isolated leader when the monitor names a new one, so this bounds the error of an
+// outage.
+constexpr std::chrono::milliseconds kMonitorInterval{25};
+
+double seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
+
+fault::Service service_of(const load::Summary& summary, load::Duration p99_target) {
+  const load::Duration start = summary.window.start;
+  fault::Service service{.length_s = seconds(summary.window.end - start)};
+  for (const load::Window& outage : summary.outages()) {
+    service.outages.push_back({seconds(outage.start - start), seconds(outage.end - start)});
+  }
+  for (const load::SecondOutcome& second : summary.timeline) {
+    if (second.index >= 0) {
+      service.seconds.push_back({.start_s = static_cast<double>(second.index),
+                                 .failed = second.failed,
+                                 .within_target = second.p99 && *second.p99 <= p99_target &&
+                                                  100 * second.failed <= second.scheduled});
+    }
+  }
+  return service;
+}
 
 class FaultHook final : public SessionHook {
  public:
   explicit FaultHook(SessionState& state) : state_(state) {}
 
   Result<void> before_load() override {
-    if (state_.plan.fault && state_.monitor) {
-      // Whoever started nodes that run already may use them after the run.
-      injector_.emplace(*state_.plan.fault, *state_.nodes,
-                        state_.plan.starts_nodes ? FaultInjector::Afterwards::kNothing
-                                                 : FaultInjector::Afterwards::kAllNodes,
-                        *state_.monitor, state_.events);
+    TRY_ASSIGN(const auto schedule, fault::parse_schedule(state_.plan.faults.schedule));
+    const auto prepared = state_.monitor ? fault::prepare_nodes(schedule, state_.running.keepers)
+                                         : Error{"the nodes do not report their leader"};
+    if (!prepared) {
+      state_.refused = true;
+      return Error{"--fault: " + prepared.error()};
     }
+    state_.monitor->set_interval(kMonitorInterval);
+    injector_.emplace(
+        schedule,
+        fault::Controls{.nodes = *state_.nodes,
+                        .log = state_.events,
+                        .network = fault::EmulatedNetwork::current(),
+                        .persistent = !state_.plan.starts_nodes || state_.plan.reuses_nodes},
+        *state_.monitor);
     return {};
   }
 
-  void window_started() override {
-    if (injector_) {
-      injector_->window_started();
-    }
-  }
+  void window_started() override { injector_->window_started(); }
 
-  void after_load(const RunResult& /*result*/, load::Surroundings& surroundings) override {
-    if (injector_) {
-      const FaultInjector::Outcome fault = injector_->settle();
-      surroundings.fault_planned = fault.happened;
-      fault_missed_ = !fault.happened;
-      if (fault.happened) {
-        surroundings.leader_changes_unplanned = fault.leader_changes_before - state_.changes_before;
-      } else {
-        state_.events.record(cluster::EventCode::kNote, std::nullopt,
-                             "the planned fault did not happen: " + fault.problem);
-      }
+  void after_load(const RunResult& result, load::Surroundings& surroundings) override {
+    const std::uint64_t changes_at_end = state_.monitor->leader_changes();
+    const auto outcome = injector_->settle([this] { return state_.signals.stopping(); });
+    missed_ = outcome.missed.size();
+    for (const std::string& reason : outcome.missed) {
+      state_.events.record(cluster::EventCode::kNote, std::nullopt,
+                           "the planned fault did not happen: " + reason);
     }
+    surroundings.fault_planned = !outcome.steps.empty();
+    if (surroundings.fault_planned) {
+      surroundings.leader_changes_unplanned =
+          outcome.steps.front().leader_changes - state_.changes_before;
+    }
+    const fault::Service service = service_of(result.summary, state_.plan.faults.p99_target);
+    std::vector<record::FaultRecord>& records = state_.record.faults;
+    for (auto step = outcome.steps.begin(); step != outcome.steps.end(); ++step) {
+      const double at_s = seconds(step->time - (result.start + result.summary.window.start));
+      if (step->record.healing && at_s >= service.length_s) {
+        continue;  // No load was there to measure it.
+      }
+      const std::uint64_t changes =
+          step + 1 == outcome.steps.end() ? changes_at_end : step[1].leader_changes;
+      records.push_back(step->record);
+      records.back().at_s = at_s;
+      records.back().elections = changes - std::min(changes, step->leader_changes);
+    }
+    fault::attribute_impact(service, records);
   }
 
   void judge(const RunResult& /*result*/, load::RigJudgement& rig,
              load::LoadJudgement& /*sustained*/) override {
-    if (fault_missed_) {
-      rig.status = load::RigStatus::kInvalid;
-      rig.reasons.push_back({"fault_missed", 1, 0, "", "the record's events say why"});
+    if (missed_ > 0) {
+      rig.status = RigStatus::kInvalid;
+      rig.reasons.push_back(
+          {"fault_missed", static_cast<double>(missed_), 0, "", "see cluster.events in run.json"});
     }
   }
 
  private:
   SessionState& state_;
-  std::optional<FaultInjector> injector_;
-  bool fault_missed_ = false;
+  std::optional<fault::Injector> injector_;
+  std::size_t missed_ = 0;
 };
 
 }  // namespace
 
 std::unique_ptr<SessionHook> make_fault_hook(SessionState& state) {
-  return state.plan.fault ? std::make_unique<FaultHook>(state) : nullptr;
+  return state.plan.faults.schedule.empty() ? nullptr : std::make_unique<FaultHook>(state);
 }
 
 }  // namespace raftperf::run

@@ -1,0 +1,1 @@
+raftperf_layer(fault USES raftperf_cluster raftperf_record)

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "fault/impact.h"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+
+namespace raftperf::fault {
+namespace {
+
+using Steps = std::vector<record::FaultRecord>;
+
+constexpr double kSlackS = 0.1;
+
+std::optional<std::size_t> cause_of(const Service::Outage& outage, const Steps& steps) {
+  // An outage starts at the last response, which precedes its cause by up to one arrival interval,
+  // and lasts for at least ten such intervals.
+  const double latest_s = outage.start_s + std::max(kSlackS, (outage.end_s - outage.start_s) / 10);
+  std::optional<std::size_t> cause;
+  for (std::size_t i = 0; i < steps.size() && steps[i].at_s < outage.end_s; ++i) {
+    const bool precedes = steps[i].at_s <= (steps[i].healing ? outage.start_s : latest_s);
+    if (precedes || !cause) {
+      cause = i;
+    }
+    if (!steps[i].healing && steps[i].at_s >= outage.start_s - kSlackS) {
+      break;
+    }
+  }
+  return cause;
+}
+
+/// A fault also hits the operations in flight, and keeps the second in which it is healed.
+double first_second(const record::FaultRecord& step) {
+  return step.healing ? std::ceil(step.at_s - kSlackS) : std::floor(step.at_s - kSlackS);
+}
+
+/// The first time from `from_s` on with service and two consecutive seconds within the target.
+std::optional<double> recovered_at(const Service& service, double from_s) {
+  for (const Service::Outage& outage : service.outages) {
+    if (outage.start_s <= from_s) {
+      from_s = std::max(from_s, outage.end_s);
+    }
+  }
+  const auto& seconds = service.seconds;
+  for (std::size_t i = 0; i < seconds.size() && from_s < service.length_s; ++i) {
+    if (seconds[i].start_s + 1 > from_s && seconds[i].within_target &&
+        (i + 1 == seconds.size() || seconds[i + 1].within_target)) {
+      return std::max(from_s, seconds[i].start_s);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+void attribute_impact(const Service& service, Steps& steps) {
+  std::vector<double> resumed_s(steps.size());
+  for (const Service::Outage& outage : service.outages) {
+    if (const auto cause = cause_of(outage, steps)) {
+      record::FaultRecord& step = steps[*cause];
+      step.outage_s = std::max(step.outage_s, outage.end_s - outage.start_s);
+      step.unavailable_s += outage.end_s - outage.start_s;
+      step.outage_open = outage.end_s >= service.length_s;
+      resumed_s[*cause] = outage.end_s;
+    }
+  }
+  for (const Service::Second& second : service.seconds) {
+    const auto step = std::find_if(steps.rbegin(), steps.rend(), [&](const auto& each) {
+      return first_second(each) <= second.start_s;
+    });
+    if (step != steps.rend()) {
+      step->failed += second.failed;
+    }
+  }
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    if (const auto at_s = recovered_at(service, std::max(steps[i].at_s, resumed_s[i]))) {
+      steps[i].recovery_s = *at_s - steps[i].at_s;
+    }
+  }
+}
+
+}  // namespace raftperf::fault

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "record/fault_record.h"
+
+namespace raftperf::fault {
+
+/// What clients saw in the window. Times are seconds since its start.
+struct Service {
+  struct Outage {
+    double start_s = 0;
+    double end_s = 0;
+  };
+  /// The operations that were due in one second.
+  struct Second {
+    double start_s = 0;
+    std::uint64_t failed = 0;
+    bool within_target = false;
+  };
+
+  double length_s = 0;
+  std::vector<Outage> outages;  ///< In order, as are the seconds.
+  std::vector<Second> seconds;
+};
+
+/// Fills in outage, recovery and failed operations of each injection and healing, as docs/FAULTS.md
+/// defines them. REQUIRES: `steps` are in the order of `at_s`.
+void attribute_impact(const Service& service, std::vector<record::FaultRecord>& steps);
+
+}  // namespace raftperf::fault

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "fault/supervised_fault.h"
+
+#include <fmt/format.h>
+
+#include "base/units.h"
+#include "host/host.h"
+
+namespace raftperf::fault {
+namespace {
+
+constexpr std::chrono::seconds kTimeout{30};
+
+}  // namespace
+
+Result<SupervisedFault> SupervisedFault::apply(const cluster::Keepers& keepers,
+                                               const std::map<int, std::string>& commands) {
+  SupervisedFault fault;
+  for (const auto& [node, command] : commands) {
+    const auto& keeper = keepers.nodes.at(static_cast<std::size_t>(node));
+    if (!keeper) {
+      return Error{fmt::format("node{} has no supervisor", node)};
+    }
+    fault.parts_.push_back({.node = node, .keeper = *keeper});
+  }
+  TRY(cluster::first_error(cluster::at_once(commands.size(), [&](std::size_t i) {
+    return send(fault.parts_[i], keepers.word, commands.at(fault.parts_[i].node));
+  })));
+  return fault;
+}
+
+Result<void> SupervisedFault::send(Part& part, const std::string& token,
+                                   const std::string& command) {
+  TRY_ASSIGN(part.connection, net::connect_to(part.keeper, kTimeout));
+  // The token is not first: older supervisors end their node on an unknown command after it.
+  TRY_ASSIGN(const auto response,
+             cluster::ask_keeper(part.keeper, part.connection,
+                                 fmt::format("fault {} {}", token, command), kTimeout));
+  return response == cluster::kKeeperDone ? Result<void>()
+                                          : Error{fmt::format("node{}: {}", part.node, response)};
+}
+
+Result<SupervisedFault> SupervisedFault::apply_to_all(const cluster::Keepers& keepers,
+                                                      const std::string& command) {
+  std::map<int, std::string> commands;
+  for (std::size_t i = 0; i < keepers.nodes.size(); ++i) {
+    if (keepers.nodes[i]) {
+      commands[static_cast<int>(i)] = command;
+    }
+  }
+  return apply(keepers, commands);
+}
+
+Result<std::uint64_t> SupervisedFault::undo() {
+  const std::vector<Part> parts = std::exchange(parts_, {});
+  const auto responses = cluster::at_once(parts.size(), [&](std::size_t i) {
+    return cluster::ask_keeper(parts[i].keeper, parts[i].connection, "undo", kTimeout);
+  });
+  std::uint64_t affected = 0;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    TRY(responses[i]);
+    const auto count = parse_digits<std::uint64_t>(*responses[i]);
+    if (!count) {
+      return Error{fmt::format("node{}: {}", parts[i].node, *responses[i])};
+    }
+    affected += *count;
+  }
+  return affected;
+}
+
+}  // namespace raftperf::fault

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "host/keeper_client.h"
+
+namespace raftperf::fault {
+
+/// A fault that node supervisors apply (host/node_faults.h). They undo it when this object is
+/// destroyed or the process dies.
+class SupervisedFault {
+ public:
+  /// Sends each node its command, all at once, and waits until they are in effect.
+  static Result<SupervisedFault> apply(const cluster::Keepers& keepers,
+                                       const std::map<int, std::string>& commands);
+  /// The same command for every node that has a supervisor.
+  static Result<SupervisedFault> apply_to_all(const cluster::Keepers& keepers,
+                                              const std::string& command);
+
+  /// Waits until it is undone, and returns the number of packets or calls affected.
+  Result<std::uint64_t> undo();
+
+ private:
+  struct Part {
+    int node = 0;
+    net::Endpoint keeper;
+    FileDescriptor connection;
+  };
+
+  static Result<void> send(Part& part, const std::string& token, const std::string& command);
+
+  std::vector<Part> parts_;
+};
+
+}  // namespace raftperf::fault

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/node_faults.h"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+
+#include <iterator>
+#include <sstream>
+
+#include "host/keeper_client.h"
+#include "host/namespaces.h"
+#include "host/packet_filter.h"
+
+namespace raftperf::cluster {
+namespace {
+
+constexpr std::size_t kActiveMax = 256;
+
+/// Ends the connection about ten seconds after the client's machine has disappeared.
+void detect_lost_client(const FileDescriptor& connection) {
+  const int on = 1;
+  const int probes = 10;
+  (void)::setsockopt(connection.get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+  (void)::setsockopt(connection.get(), IPPROTO_TCP, TCP_KEEPIDLE, &on, sizeof on);
+  (void)::setsockopt(connection.get(), IPPROTO_TCP, TCP_KEEPINTVL, &on, sizeof on);
+  (void)::setsockopt(connection.get(), IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
+}
+
+}  // namespace
+
+Result<void> NodeFaults::prepare(const JobSpec& spec) {
+  if (!spec.network.empty()) {
+    TRY_ASSIGN(const auto network, NetworkNamespace::open(spec.network));
+    TRY(network.enter());
+  }
+  may_filter_ = spec.faults.packet_filter;
+  if (spec.faults.sync_delay) {
+    syncs_.emplace();
+  }
+  return spec.faults.volatile_disk ? disk_.emplace(spec.data).create() : Result<void>();
+}
+
+Result<void> NodeFaults::launch(const std::function<Result<void>()>& start) {
+  return syncs_ ? syncs_->launch(start) : start();
+}
+
+Result<void> NodeFaults::find_nft() {
+  if (!may_filter_) {
+    return Error{"the node shares the host's network, which raftperf does not change"};
+  }
+  if (nft_.empty()) {
+    TRY_ASSIGN(nft_, PacketFilter::find_command());
+  }
+  return {};
+}
+
+Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
+  std::istringstream words(command);
+  std::string verb;
+  std::int64_t amount = 0;
+  words >> verb >> amount;
+  if (verb == "drop" && amount > 0 && amount <= 1000) {
+    TRY(find_nft());
+    const std::vector<std::string> sources(std::istream_iterator<std::string>{words}, {});
+    TRY_ASSIGN(const std::shared_ptr<PacketFilter> filter,
+               PacketFilter::install(nft_, sources, static_cast<int>(amount)));
+    return Undo([filter] { return filter->remove(); });
+  }
+  if (verb == "delay-syncs" && amount > 0 && syncs_) {
+    const std::uint64_t before = syncs_->delayed_calls();
+    syncs_->add(std::chrono::nanoseconds(amount));
+    return Undo([this, amount, before] {
+      syncs_->add(std::chrono::nanoseconds(-amount));
+      return syncs_->delayed_calls() - before;
+    });
+  }
+  if (verb == "resume-later" || verb == "restart-later") {
+    return Undo([action = verb == "resume-later" ? node_.resume : node_.restart] {
+      action();
+      return std::uint64_t{0};
+    });
+  }
+  if (verb == "check-filter") {
+    TRY(find_nft());
+    return Undo();
+  }
+  if ((verb == "sync" || verb == "discard") && disk_) {
+    TRY(verb == "sync" ? disk_->sync() : disk_->discard_unsynced());
+    return Undo();
+  }
+  return Error{"the node was not started with support for this fault"};
+}
+
+void NodeFaults::serve(const std::string& command, FileDescriptor connection) {
+  auto undo = active_.size() < kActiveMax ? apply(command) : Error{"too many active faults"};
+  tell(connection, undo ? std::string(kKeeperDone) : undo.error());
+  if (undo && *undo) {
+    detect_lost_client(connection);
+    active_.push_back({std::move(connection), *std::move(undo)});
+  }
+}
+
+void NodeFaults::watch(std::vector<pollfd>& waiting) const {
+  for (const Active& fault : active_) {
+    waiting.push_back({.fd = fault.connection.get(), .events = POLLIN, .revents = 0});
+  }
+}
+
+void NodeFaults::undo_released() {
+  std::erase_if(active_, [](const Active& fault) {
+    char line[64];
+    if (::recv(fault.connection.get(), line, sizeof line, MSG_DONTWAIT) < 0 && errno == EAGAIN) {
+      return false;
+    }
+    const auto affected = fault.undo();
+    tell(fault.connection, affected ? std::to_string(*affected) : affected.error());
+    return true;
+  });
+}
+
+void NodeFaults::close() {
+  active_.clear();
+  disk_.reset();
+}
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <poll.h>
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "host/job.h"
+#include "host/sync_delay.h"
+#include "host/volatile_disk.h"
+
+namespace raftperf::cluster {
+
+/// The faults that a supervisor (keeper.h) applies to its node on a request `fault TOKEN COMMAND`:
+///
+///   drop PER_MILLE HOST...   drop that share of the packets from these hosts
+///   delay-syncs NS           delay each disk sync
+///   resume-later             nothing now; undone by SIGCONT
+///   restart-later            nothing now; undone by starting the node if it is down
+///   check-filter             fails if `drop` would
+///   sync, discard            write or lose the unsynced data of a volatile disk
+///
+/// The response is "done" or an error. A fault lasts as long as its connection, so a client that is
+/// killed leaves none behind. A client that sends another line gets the number of packets or calls
+/// affected.
+class NodeFaults {
+ public:
+  struct Node {
+    std::function<void()> resume;
+    std::function<void()> restart;
+  };
+
+  explicit NodeFaults(Node node) : node_(std::move(node)) {}
+
+  /// Sets up what the job asks for. REQUIRES: a single thread; the data directory exists.
+  Result<void> prepare(const JobSpec& spec);
+  /// Calls `start` so that the process it starts is subject to these faults.
+  Result<void> launch(const std::function<Result<void>()>& start);
+
+  void serve(const std::string& command, FileDescriptor connection);
+
+  /// Adds the descriptors whose events call for `undo_released`.
+  void watch(std::vector<pollfd>& waiting) const;
+  void undo_released();
+
+  /// Removes packet filters and unmounts the disk, once the node has ended for good.
+  void close();
+
+ private:
+  using Undo = std::function<Result<std::uint64_t>()>;
+  struct Active {
+    FileDescriptor connection;
+    Undo undo;
+  };
+
+  /// An empty Undo if the command leaves nothing to undo.
+  Result<Undo> apply(const std::string& command);
+  Result<void> find_nft();
+
+  Node node_;
+  bool may_filter_ = false;
+  std::vector<std::string> nft_;
+  std::optional<SyncDelay> syncs_;
+  std::optional<VolatileDisk> disk_;
+  std::vector<Active> active_;
+};
+
+}  // namespace raftperf::cluster

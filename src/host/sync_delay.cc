@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/sync_delay.h"
+
+#include <linux/aio_abi.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/eventfd.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+
+#include <array>
+#include <bit>
+#include <cstddef>
+#include <future>
+#include <map>
+
+#include "host/poll_until.h"
+
+namespace raftperf::cluster {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+// SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, since Linux 5.19: signals do not restart a delayed call.
+constexpr unsigned long kWaitKillable = 1UL << 5U;
+
+/// Applies to the calling thread and its future children.
+Result<FileDescriptor> install_filter() {
+  constexpr std::uint16_t kIfEqual = BPF_JMP | BPF_JEQ;
+  std::array<sock_filter, 7> code{{{BPF_LD | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)},
+                                   {kIfEqual, 4, 0, SYS_fsync},
+                                   {kIfEqual, 3, 0, SYS_fdatasync},
+                                   {kIfEqual, 2, 0, SYS_msync},
+                                   {kIfEqual, 1, 0, SYS_io_submit},
+                                   {BPF_RET, 0, 0, SECCOMP_RET_ALLOW},
+                                   {BPF_RET, 0, 0, SECCOMP_RET_USER_NOTIF}}};
+  const sock_fprog program{.len = static_cast<unsigned short>(code.size()), .filter = code.data()};
+  (void)::prctl(PR_SET_NO_NEW_PRIVS, 1UL, 0UL, 0UL, 0UL);
+  for (const unsigned long flag : {kWaitKillable, 0UL}) {
+    const long listener = ::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+                                    SECCOMP_FILTER_FLAG_NEW_LISTENER | flag, &program);
+    if (listener >= 0) {
+      return FileDescriptor(static_cast<int>(listener));
+    }
+  }
+  return system_error("delaying disk syncs needs seccomp user notification (Linux 5.5)");
+}
+
+template <typename T>
+bool read_from(const seccomp_notif& call, std::uint64_t address, T& value) {
+  const iovec local{&value, sizeof value};
+  const iovec remote{std::bit_cast<void*>(address), sizeof value};
+  return ::process_vm_readv(static_cast<pid_t>(call.pid), &local, 1, &remote, 1, 0) > 0;
+}
+
+bool must_not_block(const seccomp_notif& call) {
+  std::uint64_t first = 0;
+  iocb request{};
+  return call.data.nr == SYS_io_submit && read_from(call, call.data.args[2], first) &&
+         read_from(call, first, request) && (request.aio_rw_flags & RWF_NOWAIT) != 0;
+}
+
+/// Fails the call with `error`; with 0 the kernel executes it.
+void respond(int listener, std::uint64_t id, int error) {
+  seccomp_notif_resp response{.id = id, .val = 0, .error = -error, .flags = 0};
+  if (error == 0) {
+    response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  }
+  (void)::ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
+}
+
+}  // namespace
+
+Result<void> SyncDelay::check() {
+  return SyncDelay().launch([] { return Result<void>(); });
+}
+
+Result<void> SyncDelay::launch(const std::function<Result<void>()>& start) {
+  stop();
+  stopping_.reset(::eventfd(0, EFD_CLOEXEC));
+  if (!stopping_.valid()) {
+    return system_error("eventfd");
+  }
+  std::promise<Result<void>> promise;
+  auto result = promise.get_future();
+  thread_ = std::thread([this, &start, started = std::move(promise)]() mutable {
+    const auto listener = install_filter();
+    started.set_value(listener ? start() : Error{listener.error()});
+    if (listener) {
+      serve(listener->get());
+    }
+  });
+  return result.get();
+}
+
+void SyncDelay::stop() {
+  if (thread_.joinable()) {
+    (void)::eventfd_write(stopping_.get(), 1);
+    thread_.join();
+  }
+}
+
+void SyncDelay::serve(int listener) {
+  std::multimap<Clock::time_point, std::uint64_t> held;
+  std::array<pollfd, 2> waiting{{{listener, POLLIN, 0}, {stopping_.get(), POLLIN, 0}}};
+  while (waiting[1].revents == 0) {
+    (void)poll_until(waiting, held.empty() ? Clock::time_point::max() : held.begin()->first);
+    seccomp_notif call{};
+    if ((waiting[0].revents & POLLIN) != 0 &&
+        ::ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
+      const std::chrono::nanoseconds delay(delay_ns_.load());
+      if (delay.count() == 0) {
+        respond(listener, call.id, 0);
+      } else if (must_not_block(call)) {
+        // As from a congested disk: the program retries off its event loop, and waits there.
+        respond(listener, call.id, EAGAIN);
+      } else {
+        ++delayed_;
+        held.emplace(Clock::now() + delay, call.id);
+      }
+    }
+    for (; !held.empty() && held.begin()->first <= Clock::now(); held.erase(held.begin())) {
+      respond(listener, held.begin()->second, 0);
+    }
+  }
+}
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <thread>
+
+#include "base/files.h"
+#include "base/result.h"
+
+namespace raftperf::cluster {
+
+/// Delays a program's disk syncs by seccomp user notification: fsync, fdatasync, msync, and
+/// io_submit, through which some systems do synchronous direct writes. Needs no privilege.
+class SyncDelay {
+ public:
+  /// An Error if the kernel cannot do it.
+  static Result<void> check();
+
+  ~SyncDelay() { stop(); }
+
+  /// Calls `start` on a thread whose child processes are intercepted. That thread lives until the
+  /// next call. REQUIRES: `start` does not sync.
+  Result<void> launch(const std::function<Result<void>()>& start);
+
+  /// Changes the delay of each later call; it is 0 at first.
+  void add(std::chrono::nanoseconds delay) { delay_ns_ += delay.count(); }
+  [[nodiscard]] std::uint64_t delayed_calls() const { return delayed_; }
+
+ private:
+  void serve(int listener);
+  void stop();
+
+  std::atomic<std::int64_t> delay_ns_ = 0;
+  std::atomic<std::uint64_t> delayed_ = 0;
+  FileDescriptor stopping_;
+  std::thread thread_;
+};
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/volatile_disk.h"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+
+#include <cstdint>
+
+#include "host/namespaces.h"
+#include "host/process.h"
+
+namespace raftperf::cluster {
+namespace {
+
+constexpr const char* kImageSize = "16G";  // Sparse.
+// EXT4_IOC_SHUTDOWN and EXT4_GOING_FLAGS_NOLOGFLUSH, which older kernel headers do not export.
+constexpr unsigned long kShutdown = _IOR('X', 125, std::uint32_t);
+constexpr std::uint32_t kWithoutFlush = 2;
+
+}  // namespace
+
+Result<void> VolatileDisk::check() {
+  if (::geteuid() != 0 || ::access("/dev/loop-control", W_OK) != 0) {
+    return Error{"needs root and loop devices; run it with sudo"};
+  }
+  TRY(find_program("mkfs.ext4"));
+  TRY(find_program("mount"));
+  return {};
+}
+
+VolatileDisk::~VolatileDisk() { (void)::umount2(mount_point(directory_).c_str(), MNT_DETACH); }
+
+Result<void> VolatileDisk::create() const {
+  if (::unshare(CLONE_NEWNS) != 0 || !own_mounts() ||
+      (::access("/proc/self", F_OK) != 0 && ::mount("proc", "/proc", "proc", 0, nullptr) != 0)) {
+    return system_error("cannot create a mount namespace");
+  }
+  const std::filesystem::path root = mount_point(directory_);
+  if (::mkdir(root.c_str(), 0700) != 0) {
+    return system_error(root);
+  }
+  TRY(output_of(
+      {"mkfs.ext4", "-q", "-E", "lazy_itable_init,lazy_journal_init", image(), kImageSize}));
+  TRY(attach());
+  // Servers expect an empty, private data directory.
+  return ::rmdir((root / "lost+found").c_str()) == 0 && ::chmod(root.c_str(), 0700) == 0
+             ? Result<void>()
+             : system_error(root);
+}
+
+Result<void> VolatileDisk::attach() const {
+  TRY(output_of(
+      {"mount", "-n", "-t", "ext4", "-o", "loop,noinit_itable", image(), mount_point(directory_)}));
+  return {};
+}
+
+Result<FileDescriptor> VolatileDisk::open_root() const {
+  FileDescriptor root(
+      ::open(mount_point(directory_).c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  struct stat inner {};
+  struct stat outer {};
+  if (::fstat(root.get(), &inner) != 0 || ::stat(directory_.c_str(), &outer) != 0 ||
+      inner.st_dev == outer.st_dev) {
+    return Error{"the node's disk image is not mounted"};
+  }
+  return root;
+}
+
+Result<void> VolatileDisk::sync() const {
+  TRY_ASSIGN(const auto root, open_root());
+  return ::syncfs(root.get()) == 0 ? Result<void>() : system_error("syncfs");
+}
+
+Result<void> VolatileDisk::discard_unsynced() const {
+  TRY_ASSIGN(auto root, open_root());
+  if (::ioctl(root.get(), kShutdown, &kWithoutFlush) != 0) {
+    return system_error("cannot shut down the node's file system");
+  }
+  root.reset();
+  if (::umount(mount_point(directory_).c_str()) != 0) {
+    return system_error("cannot unmount the node's file system");
+  }
+  return attach();
+}
+
+}  // namespace raftperf::cluster
