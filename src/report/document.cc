@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "report/document.h"
+
 #include <fmt/format.h>
+#include <openssl/evp.h>
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
+#include <cctype>
+#include <climits>
 #include <nlohmann/json.hpp>
 #include <span>
 #include <variant>
@@ -13,7 +17,6 @@
 #include "base/escape.h"
 #include "base/files.h"
 #include "base/json_text.h"
-#include "report/report.h"
 
 namespace raftperf::report {
 namespace {
@@ -71,19 +74,11 @@ std::string fill(std::string_view page,
 }
 
 std::string base64(std::string_view bytes) {
-  constexpr std::string_view kDigits =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    std::uint32_t group = 0;
-    for (std::size_t j = 0; j < 3; ++j) {
-      group = group << 8U | (i + j < bytes.size() ? static_cast<std::uint8_t>(bytes[i + j]) : 0U);
-    }
-    for (std::size_t j = 0; j < 4; ++j) {
-      text += i + j > bytes.size() ? '=' : kDigits[group >> (18 - 6 * j) & 63U];
-    }
-  }
+  CHECK(bytes.size() <= INT_MAX / 2);
+  std::string text((bytes.size() + 2) / 3 * 4, '\0');
+  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
+                  reinterpret_cast<const unsigned char*>(bytes.data()),
+                  static_cast<int>(bytes.size()));
   return text;
 }
 
@@ -133,9 +128,42 @@ std::string cell_html(const Cell& cell) {
   return html + escape_html(cell.text);
 }
 
+std::string url_path(const fs::path& path) {
+  std::string url;
+  for (const char c : path.native()) {
+    const auto byte = static_cast<unsigned char>(c);
+    url += std::isalnum(byte) != 0 || c == '/' || c == '.' || c == '-'
+               ? std::string(1, c)
+               : fmt::format("%{:02X}", byte);
+  }
+  return url;
+}
+
+std::string navigation(const Document& document, const std::string& suffix) {
+  std::string html = "<nav>";
+  std::string group;
+  for (const Section& section : document.sections) {
+    if (section.group != group) {
+      group = section.group;
+      html +=
+          fmt::format("<a href=\"#group-{}{}\">{}</a> ", section.id, suffix, escape_html(group));
+    }
+  }
+  return html + "</nav>\n";
+}
+
 /// The document's elements as HTML; figures become places that page.js draws into.
 class Writer {
  public:
+  explicit Writer(const fs::path& directory) : directory_(directory.empty() ? "." : directory) {}
+
+  void operator()(const Link& link) {
+    std::error_code ignored;
+    html_ += fmt::format("<p class=\"save\"><a href=\"./{}\">{}</a></p>\n",
+                         url_path(fs::relative(link.file, directory_, ignored)),
+                         escape_html(link.label));
+  }
+
   void operator()(const Paragraph& paragraph) {
     html_ += fmt::format("<p>{}</p>\n", escape_html(paragraph));
   }
@@ -192,7 +220,7 @@ class Writer {
               : fmt::format(" <span class=\"mark {}\">{}</span>", class_of(figure.mark.tone),
                             escape_html(figure.mark.text));
       html_ += fmt::format(
-          "<figure><figcaption><h3>{}{}</h3><p>{}</p></figcaption>"
+          "<figure><figcaption><h4>{}{}</h4><p>{}</p></figcaption>"
           "<div class=\"chart\" role=\"img\" aria-label=\"{}\" "
           "data-figure=\"{}\"></div></figure>\n",
           escape_html(figure.title), mark, escape_html(figure.caption), escape_html(figure.title),
@@ -213,34 +241,21 @@ class Writer {
         escape_html(document.facts),
         escape_html(document.standfirst.empty() ? document.title : document.standfirst),
         escape_html(document.conditions));
-    const std::vector<Section>& sections = document.sections;
-    for (std::size_t i = 0; i < sections.size(); ++i) {
-      html_ += fmt::format("<section id=\"{}{}\">\n", sections[i].id, suffix);
-      if (i > 0 || document.standfirst.empty()) {
-        html_ += fmt::format("<h2>{}</h2>\n", escape_html(sections[i].title));
+    std::string group;
+    for (const Section& section : document.sections) {
+      if (section.group != group) {
+        html_ += group.empty() ? navigation(document, suffix) : "";
+        group = section.group;
+        html_ +=
+            fmt::format("<h2 id=\"group-{}{}\">{}</h2>\n", section.id, suffix, escape_html(group));
       }
-      for (const Block& block : sections[i].blocks) {
-        html_ += block.fold.empty()
-                     ? ""
-                     : fmt::format("<details><summary>{}</summary>\n", escape_html(block.fold));
-        std::visit(*this, block.content);
-        html_ += block.fold.empty() ? "" : "</details>\n";
-      }
-      html_ += "</section>\n";
-      if (i == 0 && sections.size() > 1) {
-        html_ += "<nav>";
-        for (const Section& section : std::span(sections).subspan(1)) {
-          html_ += fmt::format("<a href=\"#{}{}\">{}</a> ", section.id, suffix,
-                               escape_html(section.title));
-        }
-        html_ += "</nav>\n";
-      }
+      write(section, suffix);
     }
     for (std::size_t i = 0; i < document.others.size(); ++i) {
       write(document.others[i], fmt::format("-{}", i + 2));
     }
     if (!document.command.empty()) {
-      html_ += fmt::format("<footer>This page was made by <code>{}</code></footer>\n",
+      html_ += fmt::format("<footer>Generated by <code>{}</code></footer>\n",
                            escape_html(document.command));
     }
   }
@@ -249,6 +264,22 @@ class Writer {
   [[nodiscard]] const record::Json& figures() const { return figures_; }
 
  private:
+  void write(const Section& section, const std::string& suffix) {
+    const std::string title =
+        section.group.empty() ? "" : fmt::format("<h3>{}</h3>", escape_html(section.title));
+    html_ += fmt::format("<section id=\"{}{}\">{}\n", section.id, suffix,
+                         section.collapsed ? "<details><summary>" + title + "</summary>" : title);
+    for (const Block& block : section.blocks) {
+      html_ += block.fold.empty()
+                   ? ""
+                   : fmt::format("<details><summary>{}</summary>\n", escape_html(block.fold));
+      std::visit(*this, block.content);
+      html_ += block.fold.empty() ? "" : "</details>\n";
+    }
+    html_ += section.collapsed ? "</details></section>\n" : "</section>\n";
+  }
+
+  fs::path directory_;
   std::string html_;
   record::Json figures_ = record::Json::array();
 };
@@ -269,7 +300,7 @@ Result<std::string> html_page(const Document& document, const fs::path& files) {
   TRY_ASSIGN(const auto page, read_parts(files, std::array{"page.html"}));
   TRY_ASSIGN(const auto style, read_parts(files, std::array{"page.css"}));
   TRY_ASSIGN(const auto behaviour, read_parts(files, std::array{"page.js"}));
-  Writer writer;
+  Writer writer(document.directory);
   writer.write(document);
   return fill(page, {{"title", escape_html(document.title)},
                      {"fonts", fonts},
