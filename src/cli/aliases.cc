@@ -87,6 +87,12 @@ void expand_search(Words& arguments) {
 
 Result<void> expand_aliases(Words& arguments) {
   const std::string command = arguments.empty() ? "" : arguments[0];
+  constexpr std::string_view kEndpoints = "--endpoints";  // etcdctl's name for --nodes
+  for (std::string& word : arguments) {
+    if (word.substr(0, word.find('=')) == kEndpoints) {
+      word.replace(0, kEndpoints.size(), "--nodes");
+    }
+  }
   if (command == "fleet") {
     expand_fleet(arguments);
   } else if (command == "search") {

@@ -60,7 +60,8 @@ run::SessionCallbacks Console::run_started(const run::Plan& plan) {
     callbacks.notice = cluster::kNobody;  // They would repeat for every run.
   } else if (shows_ == Shows::kLongSteps) {
     callbacks.step = [this](const std::string& text) {
-      if (text.starts_with("warming up") || text.starts_with("writing keys")) {
+      if (text.starts_with("warming up") || text.starts_with("writing keys") ||
+          text.starts_with("preloading")) {
         progress_.notice(text);
       }
     };

@@ -14,6 +14,7 @@
 #include "base/nearest.h"
 #include "cli/aliases.h"
 #include "cli/manual.h"
+#include "cli/measure_plan_command.h"
 #include "cli/options.h"
 #include "cli/variables.h"
 #include "cluster/host_main.h"
@@ -139,6 +140,9 @@ int main(int argc, char** argv) {
   // A reader that closes its end (head, less) must not end a run before its record.
   std::signal(SIGPIPE, SIG_IGN);
   net::raise_descriptor_limit();
+  if (argc == 2 && std::string_view(argv[1]) == "measure-plan") {
+    return measure_plan_main(Place::find());
+  }
   const Arguments app("raftperf",
                       "raftperf measures Raft implementations, and proves its own numbers");
   app.add_version(RAFTPERF_VERSION);

@@ -24,7 +24,8 @@ constexpr std::size_t kDistinctiveLength = 6;
 }  // namespace
 
 void warn_of_unknown_variables() {
-  std::vector<std::string> known{"ENV", "ROOT", "STATE_DIR", "PROGRAM", "KEEPERS", "RUN_TOKEN"};
+  std::vector<std::string> known{"ENV",     "ROOT",         "STATE_DIR",
+                                 "PROGRAM", "TEST_SERVERS", "RUN_TOKEN"};
   for (const record::OptionSpec& spec : record::all_options()) {
     known.push_back(upper_case_name(spec.name));
   }

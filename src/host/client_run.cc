@@ -4,13 +4,12 @@
 #include <fmt/format.h>
 
 #include <csignal>
-#include <fstream>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <system_error>
 #include <thread>
 
 #include "base/files.h"
-#include "base/json_text.h"
 #include "host/host.h"
 #include "host/job.h"
 #include "host/texts.h"
@@ -23,30 +22,13 @@ using Clock = std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
 constexpr std::string_view kPrefix = "client-";
-constexpr const char* kDistribution = ".hdr";
-// The record is read from its file; the log is for what is said while it runs.
-constexpr const char* kTool = "exec \"$HOME\"/raftperf/bin/raftperf run --json \"$@\" >/dev/null";
+// The plan can contain credentials: its file is private, and deleted as soon as it is open.
+constexpr const char* kTool =
+    R"(exec <{0}; rm {0}; exec "$HOME"/raftperf/bin/raftperf measure-plan)";
 constexpr std::chrono::seconds kPatience = 60s;  // Beyond the job's own limit.
 constexpr std::chrono::milliseconds kAskTimeout = 30s;
 constexpr std::chrono::milliseconds kRetryInterval = 1s;
 constexpr std::chrono::milliseconds kFetchTimeout = 300s;
-
-/// Name in the results of a job -> where it goes, if not to the other results.
-using Places = std::map<std::string, fs::path>;
-
-/// Adds what only we know to a record. One that cannot be read stays as it is.
-void add_known(const fs::path& folder, const nlohmann::ordered_json& known) {
-  using Pointer = nlohmann::ordered_json::json_pointer;
-  const fs::path file = folder / "run.json";
-  std::ifstream input(file);
-  auto record = nlohmann::ordered_json::parse(input, nullptr, false);
-  if (record.is_object() && record["environment"].is_object()) {
-    for (const auto& [place, value] : known.items()) {
-      record[Pointer(place)] = value;
-    }
-    (void)write_file(file, json_text(record) + "\n");
-  }
-}
 
 /// One run as a job of the client's machine.
 class ClientRun {
@@ -58,23 +40,18 @@ class ClientRun {
         name_(fmt::format("{}{}", kPrefix, token_text(run_token_))) {}
 
   Result<void> start() {
-    std::vector<std::string> command{"/bin/sh", "-c", kTool, "sh"};
-    command.insert(command.end(), options_.arguments.begin(), options_.arguments.end());
-    if (options_.out) {
-      command.insert(command.end(), {"--out", "results/" + name_});
+    const std::string file = fmt::format(R"("$HOME"/raftperf/{}.plan)", name_);
+    TRY(client_.output_of("umask 077 && cat >" + file, {.input = options_.plan}));
+    const JobSpec job{.name = name_,
+                      .run_token = run_token_,
+                      .command = {"/bin/sh", "-c", fmt::format(kTool, file)},
+                      .limit = options_.limit,
+                      .owner = options_.owner,
+                      .about = Json::object()};
+    if (const auto started = ask(client_, "start", to_json(job), nullptr); !started) {
+      (void)client_.output_of("rm -f " + file);
+      return Error{started.error()};
     }
-    if (options_.hdr_out) {
-      command.insert(command.end(), {"--hdr-out", "results/" + name_ + kDistribution});
-    }
-    TRY(ask(client_, "start",
-            to_json(JobSpec{.name = name_,
-                            .run_token = run_token_,
-                            .command = std::move(command),
-                            .environment = options_.environment,
-                            .limit = options_.limit,
-                            .owner = options_.owner,
-                            .about = {{"known", options_.known}}}),
-            nullptr));
     return {};
   }
 
@@ -116,18 +93,6 @@ class ClientRun {
     if (!error_.empty()) {
       options_.notice(std::exchange(error_, ""));
     }
-  }
-
-  /// Where its files go that were named by the user.
-  [[nodiscard]] Places places() const {
-    Places places;
-    if (options_.out) {
-      places[name_] = *options_.out;
-    }
-    if (options_.hdr_out) {
-      places[name_ + kDistribution] = *options_.hdr_out;
-    }
-    return places;
   }
 
  private:
@@ -202,7 +167,6 @@ class Homecoming {
       const auto place = places.find(entry.filename());
       const fs::path target = place != places.end() ? place->second : results_ / entry.filename();
       if (fs::is_directory(entry, code)) {
-        add_known(entry, job.value(Json::json_pointer("/spec/about/known"), Json::object()));
         folders.push_back(target);
       }
       home = home ? move_to(entry, target) : home;
@@ -302,7 +266,7 @@ Result<ClientRunResult> run_client(Host& client, const ClientRunOptions& options
   TRY(run.start());
   const auto status = run.follow();
   Homecoming homecoming(client, options.results, options.notice);
-  TRY(homecoming.bring_all(run.places(), Homecoming::Running::kIsLeftAlone));
+  TRY(homecoming.bring_all(options.places, Homecoming::Running::kIsLeftAlone));
   if (!status) {  // A record that is home is worth more than how its run ended.
     if (homecoming.folders().empty()) {
       return Error{status.error()};

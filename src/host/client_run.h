@@ -5,8 +5,6 @@
 #include <filesystem>
 #include <functional>
 #include <map>
-#include <nlohmann/json.hpp>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,23 +13,22 @@
 
 namespace raftperf::cluster {
 
+/// Name in the results of a job -> where it goes, if not to the other results.
+using Places = std::map<std::string, std::filesystem::path>;
+
 /// One measurement by the client's machine.
 struct ClientRunOptions {
-  std::vector<std::string> arguments;  ///< After `raftperf run`; --out and --hdr-out are below.
-  std::map<std::string, std::string> environment;
-  std::chrono::seconds limit{0};                 ///< Hard time limit for all of it.
-  std::string owner;                             ///< JobSpec::owner.
-  std::filesystem::path results;                 ///< Gets a folder for the record.
-  std::optional<std::filesystem::path> out;      ///< Is that folder, instead.
-  std::optional<std::filesystem::path> hdr_out;  ///< The percentile distribution.
-  /// What the record has from here: pointers into it ("/environment/fleet") with their values.
-  nlohmann::ordered_json known;
+  std::string plan;               ///< For the standard input of `raftperf measure-plan`.
+  std::chrono::seconds limit{0};  ///< Hard time limit for all of it.
+  std::string owner;              ///< JobSpec::owner.
+  std::filesystem::path results;  ///< Gets a folder for the record.
+  Places places;
   Notice notice;                       ///< Also gets each line that the run says, as it comes.
   std::function<int()> interruptions;  ///< How often Ctrl-C was pressed so far.
 };
 
 struct ClientRunResult {
-  int exit_status = 0;           ///< Of `raftperf run`; README.md has what it means.
+  int exit_status = 0;           ///< Of `raftperf measure-plan`.
   std::string error;             ///< Its last words, where nothing was measured.
   std::filesystem::path folder;  ///< Of the record, here; "" if nothing was measured.
 };
@@ -40,7 +37,7 @@ struct ClientRunResult {
 /// its public half.
 Result<void> let_start(Host& first, const std::vector<Host*>& others);
 
-/// Runs `raftperf run` on the client's machine apart from any ssh session and brings the record
+/// Measures a plan on the client's machine apart from any ssh session and brings the record
 /// home. A lost connection is taken up again; an interruption is passed on, and the run still ends
 /// with a record. If we are killed the run goes on to its end, and `collect` finds its record.
 Result<ClientRunResult> run_client(Host& client, const ClientRunOptions& options);

@@ -3,13 +3,15 @@
 
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <utility>
 
-#include "base/exit_status.h"
 #include "config/secrets.h"
 #include "host/client_run.h"
 #include "host/fleet.h"
 #include "host/job.h"
 #include "host/push.h"
+#include "host/texts.h"
+#include "measure/plan_codec.h"
 #include "record/results_folder.h"
 
 namespace raftperf::run {
@@ -45,10 +47,9 @@ Json round_trips(const cluster::Inventory& inventory, const Place& place,
   return input ? Json::parse(input, nullptr, false) : Json();
 }
 
-Result<cluster::ClientRunOptions> describe_run(const Plan& plan, ClusterLease& lease,
-                                               Signals& signals,
-                                               const cluster::RunningNodes& running,
-                                               const cluster::Notice& notice) {
+/// The record's `environment.fleet`. An error if the machines do not have this build.
+Result<Json> describe_fleet(const Plan& plan, ClusterLease& lease,
+                            const cluster::RunningNodes& running, const cluster::Notice& notice) {
   for (const std::string& problem : running.missing) {
     notice(problem + "; the others are measured");
   }
@@ -73,23 +74,32 @@ Result<cluster::ClientRunOptions> describe_run(const Plan& plan, ClusterLease& l
   for (std::size_t i = 0; i < machines.size(); ++i) {
     fleet["machines"].push_back(machine_json(machines[i], facts[i]));
   }
-  record::RunRecord chosen;
-  chosen.options = plan.options;
-  return cluster::ClientRunOptions{
-      .environment = {{"RAFTPERF_KEEPERS", running.keepers.to_text()}},
-      .limit = limit_of(plan),
-      .owner = plan.starts_nodes ? cluster::this_owner() : "",
-      .results = "results",
-      .out = plan.out,
-      .hdr_out = plan.hdr_out,
-      .known = {{"/environment/fleet", fleet},
-                {"/environment/settings/cluster", started.value("knobs", Json::object())},
-                {"/cluster/version", plan.servers->version},
-                {"/options", record::to_json(chosen)["options"]}},
-      .notice = notice,
-      .interruptions = [&signals] {
-        return signals.abandoning() ? 2 : signals.stopping() ? 1 : 0;
-      }};
+  return fleet;
+}
+
+/// The plan as the client's machine sees it: a cluster that is running.
+Plan plan_for_client(Plan plan, const cluster::RunningNodes& running, Json fleet) {
+  plan.running = running;
+  plan.running.started["knobs"] = running.started.value("knobs", Json::object());
+  plan.version = plan.servers->version;
+  plan.fleet_facts = std::move(fleet);
+  if (plan.starts_nodes && !plan.reuses_nodes) {
+    plan.idle_p50.reset();  // New nodes have no earlier load to drain.
+  }
+  return plan;
+}
+
+/// Moves the files that the user named into the job's results, and returns where each is downloaded
+/// to.
+cluster::Places redirect_outputs(Plan& plan) {
+  const std::string name = "client-" + cluster::token_text(cluster::new_run_token());
+  cluster::Places places;
+  for (const auto& [path, suffix] : {std::pair(&plan.out, ""), {&plan.hdr_out, ".hdr"}}) {
+    if (*path) {
+      places[name + suffix] = std::exchange(**path, "results/" + name + suffix);
+    }
+  }
+  return places;
 }
 
 Result<cluster::ClientRunResult> run_on_fleet(const Plan& plan, ClusterLease& lease,
@@ -105,7 +115,15 @@ Result<cluster::ClientRunResult> run_on_fleet(const Plan& plan, ClusterLease& le
   if (!others.empty()) {
     TRY(cluster::let_start(lease.opened().client(), others));
   }
-  TRY_ASSIGN(const auto run, describe_run(plan, lease, signals, running, callbacks.notice));
+  TRY_ASSIGN(Json fleet, describe_fleet(plan, lease, running, callbacks.notice));
+  Plan remote = plan_for_client(plan, running, std::move(fleet));
+  cluster::ClientRunOptions run{.limit = limit_of(plan),
+                                .owner = plan.starts_nodes ? cluster::this_owner() : "",
+                                .results = "results",
+                                .places = redirect_outputs(remote),
+                                .notice = callbacks.notice};
+  run.plan = encode_plan(remote);
+  run.interruptions = [&signals] { return signals.abandoning() ? 2 : signals.stopping() ? 1 : 0; };
   return cluster::run_client(lease.opened().client(), run);
 }
 
@@ -135,9 +153,8 @@ SessionResult measure_on_fleet(const Plan& plan, ClusterLease& lease, Signals& s
     if (place) {
       place->discard();
     }
-    result.error = {
-        done && done->exit_status == kUsage ? SessionFailure::kUsage : SessionFailure::kCluster,
-        record.error()};
+    result.error = {done ? failure_of(done->exit_status) : SessionFailure::kCluster,
+                    record.error()};
     return result;
   }
   result.record = *record;

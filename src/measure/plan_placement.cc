@@ -50,10 +50,6 @@ Result<void> plan_fleet(Options& options, const Descriptor& system, const Place&
       })) {
     return Error{fmt::format("--{}: --on fleet measures the machines of .env", stray->name)};
   }
-  if (plan.load.schedule.recorded) {
-    return Error{
-        "--arrival: the client of a fleet does not have this file; example: --rate 1k..5k"};
-  }
   TRY(check_built(system, place));
   TRY_ASSIGN(plan.fleet, cluster::read_inventory(place.env, place.root));
   if (!plan.fleet->more_clients.empty()) {

@@ -1,4 +1,5 @@
-raftperf_layer(distributed USES raftperf_engine raftperf_check)
+find_package(cereal REQUIRED)
+raftperf_layer(distributed USES cereal::cereal raftperf_engine raftperf_check)
 
 # For --client-hosts.
 pkg_check_modules(MPI IMPORTED_TARGET ompi-c)

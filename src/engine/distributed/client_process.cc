@@ -97,14 +97,14 @@ class ClientProcess {
   // ---- the run, on its own thread ----
 
   void execute_share(const std::string& bytes) {
-    Archive archive(std::string_view(bytes).substr(1));
+    const std::string_view body = std::string_view(bytes).substr(1);
     ClientOrder order;
-    archive(order.fingerprint);
+    unpack(body, order.fingerprint);
     if (order.fingerprint != fingerprint(program_)) {
       fail("another version of raftperf is at " + program_.string());
       return;
     }
-    archive(order.protocol, order.plan);
+    unpack(body, order);
     RunPlan& plan = order.plan;
     plan.client = static_cast<std::uint32_t>(ranks_.rank());
     const auto quota = record::cpu_quota();
@@ -131,18 +131,11 @@ class ClientProcess {
   ObserverCallbacks callbacks() {
     return {.second =
                 [this](const SecondReport& second) {
-                  Archive archive;
-                  SecondReport report = second;
-                  archive(report.ok_by_completion, report.in_flight_mean, report.leader,
-                          report.term);
-                  archive(const_cast<load::Interval&>(second.interval));
-                  say(message(Kind::kSecond, archive.bytes()));
+                  say(message(Kind::kSecond, pack(second.ok_by_completion, second.in_flight_mean,
+                                                  second.leader, second.term, second.interval)));
                 },
             .progress =
-                [this](const Progress& progress) {
-                  Progress copy = progress;
-                  say(message(Kind::kProgress, pack(copy)));
-                },
+                [this](const Progress& progress) { say(message(Kind::kProgress, pack(progress))); },
             .window_started = [this] { cpu_[0] = machine_cpu(); },
             .window_ended = [this] { cpu_[1] = machine_cpu(); },
             .agree_on_start =
@@ -208,7 +201,7 @@ class ClientProcess {
   }
 
   void take(int from, const std::string& bytes) {
-    Archive body(std::string_view(bytes).substr(1));
+    const std::string_view body = std::string_view(bytes).substr(1);
     switch (static_cast<Kind>(bytes.front())) {
       case Kind::kPing: {
         TimePoint now = clock_.now();
@@ -217,14 +210,14 @@ class ClientProcess {
       }
       case Kind::kStart: {
         TimePoint start;
-        body(start, start_error_);
+        unpack(body, start, start_error_);
         begun_ = true;
         start_.set_value(start);
         return;
       }
       case Kind::kSignals: {
         SignalsState state;
-        body(state);
+        unpack(body, state);
         signals_.tell_leader(Signals::leader_node(state.leader_word),
                              Signals::leader_term(state.leader_word));
         if (state.abandoning) {
@@ -267,7 +260,7 @@ class ClientProcess {
         const Duration half = (clock_.now() - sent) / 2;
         CHECK(answer->bytes.front() == static_cast<char>(Kind::kPong));
         TimePoint theirs;
-        Archive(std::string_view(answer->bytes).substr(1))(theirs);
+        unpack(std::string_view(answer->bytes).substr(1), theirs);
         if (half < errors[i]) {
           errors[i] = half;
           ahead[i] = theirs - (sent + half);
@@ -277,10 +270,8 @@ class ClientProcess {
     const TimePoint start = clock_.now() + kStartLead;
     for (int to = ranks_.size() - 1; to >= 0; --to) {
       const auto i = static_cast<std::size_t>(to);
-      Archive archive;
-      TimePoint theirs = start + ahead[i];
-      archive(theirs, errors[i]);
-      const std::string text = message(Kind::kStart, archive.bytes());
+      const TimePoint theirs = start + ahead[i];
+      const std::string text = message(Kind::kStart, pack(theirs, errors[i]));
       if (to == 0) {
         take(0, text);
       } else {

@@ -91,9 +91,7 @@ class Clients {
     output_ = std::move(output.read_end);
     ClientOrder order{
         .fingerprint = fingerprint(hosts_.program), .protocol = protocol, .plan = plan_};
-    Archive archive;
-    archive(order.fingerprint, order.protocol, order.plan);
-    tell(message(Kind::kPlan, archive.bytes()));
+    tell(message(Kind::kPlan, pack(order)));
     return {};
   }
 
@@ -172,14 +170,14 @@ class Clients {
   }
 
   void take(const ClientFrame& frame) {
-    Archive body(std::string_view(frame.bytes).substr(1));
+    const std::string_view body = std::string_view(frame.bytes).substr(1);
     switch (static_cast<Kind>(frame.bytes.front())) {
       case Kind::kFailed:
         error_ = frame.bytes.substr(1);
         return;
       case Kind::kStarted: {
         Duration left;
-        body(left);
+        unpack(body, left);
         start_ = MonotonicClock().now() + left;
         return;
       }
@@ -187,27 +185,27 @@ class Clients {
         take_second(body);
         return;
       case Kind::kProgress:
-        body(progress_[frame.from]);
+        unpack(body, progress_[frame.from]);
         if (frame.from == 0 && progress_.size() == hosts_.count) {
           report_progress();
         }
         return;
       case Kind::kReport:
-        body(ends_[frame.from]);
+        unpack(body, ends_[frame.from]);
         return;
       default:
         return;
     }
   }
 
-  void take_second(Archive& body) {
+  void take_second(std::string_view body) {
     const auto reads = plan_.workload.read_percent > 0 ? load::Reads::kApart : load::Reads::kNone;
     auto interval = std::make_unique<load::Interval>(range_max_, reads);
     std::uint64_t ok = 0;
     std::optional<double> in_flight;
     int leader = load::kNoNode;
     std::uint64_t term = 0;
-    body(ok, in_flight, leader, term, *interval);
+    unpack(body, ok, in_flight, leader, term, *interval);
     Second& second = pending_[interval->index];
     second.ok_by_completion += ok;
     if (in_flight) {

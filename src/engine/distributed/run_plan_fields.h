@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The serialised form of a RunPlan, for MPI clients and for the client of a fleet.
+#pragma once
+
+#include "engine/distributed/packing.h"
+#include "engine/run.h"
+
+// In this namespace, argument-dependent lookup finds them through the archive.
+namespace cereal {
+
+RAFTPERF_FIELDS(raftperf::net::Endpoint, host, port)
+RAFTPERF_FIELDS(raftperf::load::MicroHertz, count)
+RAFTPERF_FIELDS(raftperf::load::RateChange, from, to)
+RAFTPERF_FIELDS(raftperf::load::WorkloadOptions, kind, read_percent, value_size, key_first, salt,
+                keys, key_size, distribution)
+RAFTPERF_FIELDS(raftperf::drivers::DriverConfig, nodes, connections, in_flight_max, operation,
+                reads, value_size, connect_timeout, settings, key_size, key_max, read_values)
+
+template <typename Archive>
+void serialize(Archive& archive, raftperf::load::ScheduleOptions& schedule) {
+  using Instants = std::vector<raftperf::load::Duration>;
+  auto& [rate, burst, arrival, seed, warmup, measure, changes, recorded] = schedule;
+  std::optional<Instants> instants = recorded ? std::optional(*recorded) : std::nullopt;
+  archive(rate, burst, arrival, seed, warmup, measure, changes, instants);
+  if (Archive::is_loading::value && instants) {
+    recorded = std::make_shared<const Instants>(*std::move(instants));
+  }
+}
+
+/// Without the cores, which each client chooses, and without the state of a running session.
+template <typename Archive>
+void serialize(Archive& archive, raftperf::run::RunPlan& plan) {
+  auto& [mode, schedule, outstanding, workers, clients, client, workload, timeout, drain, no_leader,
+         send_stamp, leader, nodes_down, pace, core_of_its_own, realtime_share, cpus, driver,
+         send_to, check, check_timeout, last_values, history] = plan;
+  archive(mode, schedule, outstanding, workers, clients, client, workload, timeout, drain,
+          no_leader, send_stamp, leader, nodes_down, pace, driver, send_to, check, check_timeout);
+}
+
+}  // namespace cereal

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/plan_codec.h"
+
+#include "base/exit_status.h"
+#include "base/json_text.h"
+#include "engine/distributed/run_plan_fields.h"
+#include "measure/plan_placement.h"
+
+namespace cereal {
+
+RAFTPERF_FIELDS(raftperf::cluster::Keepers, nodes, word)
+RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers)
+RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy)
+RAFTPERF_FIELDS(raftperf::fault::FaultPlan, schedule, rtt, p99_target)
+RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
+RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
+
+template <typename Archive>
+void serialize(Archive& archive, std::filesystem::path& path) {
+  std::string text = path.string();
+  archive(text);
+  if (Archive::is_loading::value) {
+    path = text;
+  }
+}
+
+template <typename Archive>
+void serialize(Archive& archive, raftperf::record::Json& json) {
+  std::string text = raftperf::json_text(json, -1);
+  archive(text);
+  if (Archive::is_loading::value) {
+    json = raftperf::record::Json::parse(text);
+  }
+}
+
+template <typename Archive>
+void serialize(Archive& archive, raftperf::run::Plan& plan) {
+  auto& [run, faults, system, protocol, status_protocol, status_port_offset, profile, durability,
+         plugin_dir, stub_program, stub_arguments, running, version, servers_here, leader_wanted,
+         idle_p50, client_hosts, is_external, key_root, verify, auto_warmup, reuses_nodes, out,
+         hdr_out, options, fleet_facts, servers, starts_nodes, start, fleet] = plan;
+  archive(run, faults, system, protocol, status_protocol, status_port_offset, profile, durability,
+          stub_program, stub_arguments, running, version, leader_wanted, idle_p50, client_hosts,
+          is_external, key_root, verify, auto_warmup, reuses_nodes, out, hdr_out, options,
+          fleet_facts);
+}
+
+}  // namespace cereal
+
+namespace raftperf::run {
+namespace {
+
+constexpr std::uint64_t kMagic = 0x7261667470657266;  // "raftperf"
+constexpr int kRefusedStatus = 6;                     // Only between two raftperf processes.
+
+}  // namespace
+
+std::string encode_plan(const Plan& plan) { return pack(kMagic, plan); }
+
+Result<Plan> decode_plan(std::string_view bytes, const Place& place) {
+  std::uint64_t magic = 0;
+  Plan plan;
+  if (!try_unpack(bytes, magic) || magic != kMagic || !try_unpack(bytes, magic, plan)) {
+    return Error{"the plan is incomplete or from another build; run `raftperf fleet push SYSTEM`"};
+  }
+  plan.plugin_dir = place.build;
+  if (!plan.stub_program.empty()) {
+    plan.stub_program = place.build / plan.stub_program.filename();
+  }
+  if (plan.client_hosts) {
+    plan.client_hosts->program = place.executable;
+  }
+  plan_cores(plan);
+  return plan;
+}
+
+int exit_status_of(SessionFailure failure) {
+  if (failure == SessionFailure::kRefused) {
+    return kRefusedStatus;
+  }
+  return failure == SessionFailure::kUsage ? kUsage : kNoCluster;
+}
+
+SessionFailure failure_of(int exit_status) {
+  if (exit_status == kRefusedStatus) {
+    return SessionFailure::kRefused;
+  }
+  return exit_status == kUsage ? SessionFailure::kUsage : SessionFailure::kCluster;
+}
+
+}  // namespace raftperf::run
