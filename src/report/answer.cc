@@ -142,7 +142,9 @@ std::string alike_note(const Answer& answer, const char* what, std::string_view 
   const bool differs =
       std::find(answer.unlike.begin(), answer.unlike.end(), what) != answer.unlike.end();
   const std::string text = differs ? each_text(answer, text_of) : text_of(answer.systems.front());
-  return text.empty() ? "" : fmt::format("{}{}: {}", differs ? "NOT THE SAME " : "", promise, text);
+  return text.empty() || text == "default" || text == "none"
+             ? ""
+             : fmt::format("{}{}: {}", differs ? "NOT THE SAME " : "", promise, text);
 }
 
 /// What a machine that is too busy for the target can still tell.
@@ -153,9 +155,8 @@ std::string core_note(const Answer& answer) {
   const std::string cores = each_text(answer, [](const SystemAnswer& system) {
     return system.core_per_s ? about_text(*system.core_per_s) : std::string();
   });
-  return any && !cores.empty()
-             ? "By the CPU time of the leader alone, one core of it would sustain about: " + cores
-             : "";
+  return any && !cores.empty() ? "Estimated limit of one leader core, from its CPU time: " + cores
+                               : "";
 }
 
 template <typename T>
@@ -230,6 +231,10 @@ std::vector<std::string> answer_notes(const Answer& answer) {
   add(alike_note(answer, "payload", "payload", payload_text));
   add(alike_note(answer, "durability", "durability",
                  [](const SystemAnswer& system) { return system.conditions.durability; }));
+  add(alike_note(answer, "workload", "workload",
+                 [](const SystemAnswer& system) { return workload_of(system.conditions); }));
+  add(alike_note(answer, "rtt", "emulated round trip",
+                 [](const SystemAnswer& system) { return rtt_of(system.conditions); }));
   if (std::find(answer.unlike.begin(), answer.unlike.end(), "machine") != answer.unlike.end()) {
     add("NOT THE SAME machine: " + each_text(answer, [](const SystemAnswer& system) {
           return "(" + system.conditions.machine + ")";
@@ -288,8 +293,7 @@ std::string answer_sentence(const Answer& answer) {
   }
   const std::string violation = violation_sentence(answer.violations);
   return violation + (violation.empty() ? "" : " ") +
-         (text.empty() ? "No run says how much load is sustained." : text) +
-         capacity_caveats(answer);
+         (text.empty() ? "No run gives a sustained rate." : text) + capacity_caveats(answer);
 }
 
 std::string answer_text(const Answer& answer) {
@@ -337,7 +341,7 @@ std::string next_command(const Answer& answer, const std::string& folder) {
 }
 
 Section answer_section(const Subject& subject) {
-  Section section{.title = "The answer", .id = "answer"};
+  Section section{.title = "Summary", .id = "answer"};
   if (!subject.answer.systems.empty()) {
     for (Table& table : answer_tables(subject.answer)) {
       section.add(std::move(table));

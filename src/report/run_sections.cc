@@ -12,6 +12,7 @@
 #include "base/json_text.h"
 #include "report/failure_counts.h"
 #include "report/numbers.h"
+#include "report/run_details.h"
 #include "report/run_series.h"
 #include "report/sections.h"
 
@@ -30,7 +31,7 @@ constexpr std::size_t kCurvesMax = 8;
 std::string load_text(const Subject& subject, const SweepRow& row) {
   std::string text = row.offered_per_s    ? offered_text(*row.offered_per_s)
                      : !row.rates.empty() ? row.rates
-                     : row.outstanding    ? fmt::format("{} outstanding", *row.outstanding)
+                     : row.outstanding    ? fmt::format("{} clients", *row.outstanding)
                                           : "closed loop";
   if (row.burst.value_or(1) > 1) {
     text += fmt::format(", burst {}", *row.burst);
@@ -40,6 +41,7 @@ std::string load_text(const Subject& subject, const SweepRow& row) {
   }
   const std::string apart = subject.cluster_text(row);
   text += (apart.empty() ? "" : ", ") + apart;
+  text += row.fault.empty() ? "" : ", " + row.fault;
   return row.variant.empty() ? text : text + ", " + row.variant;
 }
 
@@ -63,8 +65,8 @@ std::string event_text(const record::EventRecord& event, const std::string& node
        {"not_reachable", " not reachable"},
        {"reachable", " reachable"},
        {"node_exited", " exited"},
-       {"fault_stop", " halted"},
-       {"fault_continue", " goes on"},
+       {"fault_stop", " paused"},
+       {"fault_continue", " resumed"},
        {"fault_kill", " killed"},
        {"transfer_leader", " asked to lead"}}};
   const auto found = std::find_if(kWords.begin(), kWords.end(),
@@ -82,17 +84,32 @@ Json events_json(const RunRecord& record) {
     const std::string text = event_text(event, node);
     const bool shown =
         event.at_s >= -record.window.warmup_s && event.at_s <= record.window.measure_s;
-    if (shown && !text.empty()) {
+    if (shown && !text.empty() &&
+        (record.faults.empty() || event.code == "leader_changed" ||
+         (event.code == "node_exited" && !event.planned))) {
       events.push_back({{"t", event.at_s}, {"text", text}});
     }
   }
+  for (auto fault = record.faults.begin(); fault != record.faults.end(); ++fault) {
+    Json mark{{"t", std::min(fault->at_s, record.window.measure_s)},
+              {"text", fault->healing ? "healed" : fault_label(*fault)}};
+    if (!fault->healing) {
+      const auto healed = std::find_if(fault, record.faults.end(), [&](const auto& later) {
+        return later.healing && later.fault == fault->fault;
+      });
+      mark["until"] = healed == record.faults.end() ? record.window.measure_s : healed->at_s;
+    }
+    events.push_back(std::move(mark));
+  }
+  std::stable_sort(events.begin(), events.end(),
+                   [](const Json& a, const Json& b) { return a["t"] < b["t"]; });
   return events;
 }
 
 /// With the reasons where there are some: "INVALID (the load generator delayed p99)".
 std::string judgement_text(const SweepRow& row) {
   const std::set<std::string> reasons = reasons_of(row);
-  return reasons.empty() ? fmt::to_string(row.rig)
+  return reasons.empty() ? std::string(to_string(row.rig))
                          : fmt::format("{} ({})", row.rig, fmt::join(reasons, ", "));
 }
 
@@ -100,7 +117,7 @@ std::string judgement_text(const SweepRow& row) {
 Cell mark_of(const record::JudgementRecord<RigStatus>& rig) {
   return rig.status == RigStatus::kValid
              ? Cell("")
-             : Cell(fmt::to_string(rig.status),
+             : Cell(std::string(to_string(rig.status)),
                     rig.status == RigStatus::kInvalid ? Tone::kBad : Tone::kDoubt);
 }
 
@@ -127,8 +144,8 @@ Figure timeline_figure(const Subject& subject, const RunInput& run, const Second
                                : fmt::format("{} times", record.cluster.leader_changes));
   }
   if (const auto& outage = record.window.outage) {
-    caption += fmt::format(" No ok answer for {:.2f} s, from {:.2f} s on.", outage->length_s,
-                           outage->at_s);
+    caption +=
+        fmt::format(" Outage of {:.2f} s, starting at {:.2f} s.", outage->length_s, outage->at_s);
   }
   if (seconds.step_s > 1) {
     caption += fmt::format(" Each step is the worst of {} seconds.", seconds.step_s);
@@ -151,10 +168,12 @@ std::vector<const RunInput*> by_interest(const std::vector<RunInput>& all) {
   std::vector<std::pair<int, const RunInput*>> runs;
   for (const RunInput& run : all) {
     const RunRecord& record = run.record;
-    const bool eventful = record.cluster.leader_changes > 0 ||
-                          record.load.status == LoadStatus::kFaulted ||
-                          record.rig.status == RigStatus::kInvalid;
-    runs.emplace_back(eventful ? -1 : before[record.system]++, &run);
+    const bool eventful = run.row.fault.empty() ? record.cluster.leader_changes > 0 ||
+                                                      record.rig.status == RigStatus::kInvalid
+                                                : run.row.is_violation();
+    const int uneventful_fault = !run.row.fault.empty() && !record.window.outage ? 1 : 0;
+    runs.emplace_back(
+        eventful ? -1 : 2 * before[record.system + run.row.fault]++ + uneventful_fault, &run);
   }
   std::stable_sort(runs.begin(), runs.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });
@@ -198,7 +217,7 @@ std::vector<const RunInput*> curve_runs(const Subject& subject, const std::strin
 }  // namespace
 
 Section percentiles_section(const Subject& subject) {
-  Section section{.title = "From the typical to the worst", .id = "percentiles"};
+  Section section{.title = "Latency distribution", .id = "percentiles"};
   Figures figures;
   for (const std::string& system : subject.systems) {
     Json series = Json::array();
@@ -212,8 +231,8 @@ Section percentiles_section(const Subject& subject) {
     if (!series.empty()) {
       figures.push_back(
           {.title = fmt::format("{}: latency by percentile", system),
-           .caption = "One line for each load; the stronger its colour, the more was carried. "
-                      "Dotted lines: the measurement is suspect.",
+           .caption =
+               "One line per load; a stronger colour means higher throughput. Dotted: SUSPECT.",
            .kind = "percentiles",
            .data = {{"colour", subject.colour_of(system)},
                     {"target", subject.target_json()},
@@ -221,19 +240,22 @@ Section percentiles_section(const Subject& subject) {
     }
   }
   if (!figures.empty()) {
-    section.add(
-        Paragraph("Half of the operations are at least as fast as the left end says. Each step to "
-                  "the right looks at ten times rarer ones."));
+    section.add(Paragraph("Each step to the right shows a tail that is ten times rarer."));
     section.add(std::move(figures));
   }
   return section;
 }
 
-Section seconds_section(const Subject& subject) {
-  Section section{.title = "Second by second", .id = "seconds"};
+namespace {
+
+/// Adds the timeline of each run that `wanted` accepts.
+Section with_timelines(Section section, const Subject& subject, bool (*wanted)(const SweepRow&)) {
   Figures shown;
   Figures folded;
   for (const RunInput* run : by_interest(subject.inputs.runs)) {
+    if (!wanted(run->row)) {
+      continue;
+    }
     // Nothing is due while the last answers are awaited.
     const record::WindowRecord& window = run->record.window;
     const auto seconds = read_second_rows(run->folder / "timeline.csv",
@@ -246,10 +268,10 @@ Section seconds_section(const Subject& subject) {
   if (shown.empty()) {
     return section;
   }
-  section.add(Paragraph(
-      "Above, the latency of what was due in each second, and in grey the load generator's "
-      "own lag. Below, a line for what was due, grey for what was answered, red for what "
-      "failed."));
+  section.add(
+      Paragraph("Top: latency by scheduled second, with schedule lag in grey and faults and leader "
+                "changes in purple. Bottom: operations per second that were offered (line), "
+                "succeeded (grey) and failed (red)."));
   section.add(std::move(shown));
   if (!folded.empty()) {
     const std::string title =
@@ -257,6 +279,18 @@ Section seconds_section(const Subject& subject) {
     section.add(std::move(folded), title);
   }
   return section;
+}
+
+}  // namespace
+
+Section seconds_section(const Subject& subject) {
+  return with_timelines({.title = "Latency over time", .id = "seconds"}, subject,
+                        [](const SweepRow& row) { return row.fault.empty(); });
+}
+
+Section fault_timelines_section(const Subject& subject) {
+  return with_timelines({.title = "Latency during faults", .id = "fault-timelines"}, subject,
+                        [](const SweepRow& row) { return !row.fault.empty(); });
 }
 
 // What failed, and what the processors did.
@@ -301,39 +335,43 @@ std::vector<std::vector<const Run*>> loads_of(const Subject& subject,
 Section reads_section(const Subject& subject) {
   Table table{.columns = {{"system", Align::kText},
                           {"load", Align::kText},
-                          {"", Align::kText},
-                          {"due"},
-                          {"failed"},
+                          {"type", Align::kText},
+                          {"ops"},
+                          {"failed, ops"},
                           {"p50, µs"},
-                          {"p99, µs"}}};
+                          {"p99, µs"},
+                          {"misses, ops"}}};
   for (const auto& load : loads_of(subject, subject.inputs.rows)) {
     const SweepRow& row = *load[load.size() / 2];
     const auto add = [&](const char* what, std::optional<std::uint64_t> due,
                          std::optional<std::uint64_t> ok, std::optional<std::int64_t> p50,
-                         std::optional<std::int64_t> p99) {
-      if (due && ok) {
+                         std::optional<std::int64_t> p99, std::optional<std::uint64_t> misses) {
+      if (due.value_or(0) > 0 && ok) {
         table.rows.push_back({system_cell(subject, row.system), load_text(subject, row), what,
                               count_text(*due), count_text(*due - std::min(*due, *ok)),
-                              micros_brief_text(p50), micros_brief_text(p99)});
+                              micros_brief_text(p50), micros_brief_text(p99),
+                              misses ? count_text(*misses) : "-"});
       }
     };
-    add("reads", row.reads_scheduled, row.reads_ok, row.reads_p50_ns, row.reads_p99_ns);
-    add("writes", row.writes_scheduled, row.writes_ok, row.writes_p50_ns, row.writes_p99_ns);
+    add("reads", row.reads_scheduled, row.reads_ok, row.reads_p50_ns, row.reads_p99_ns,
+        row.read_misses);
+    add("writes", row.writes_scheduled, row.writes_ok, row.writes_p50_ns, row.writes_p99_ns,
+        std::nullopt);
   }
-  Section section{.title = "Reads and writes apart", .id = "reads"};
+  Section section{.title = "Reads and writes", .id = "reads"};
   if (!table.rows.empty()) {
-    section.add(Paragraph("Of repeated runs one is shown."));
+    section.add(Paragraph("One run per load is shown."));
     section.add(std::move(table));
   }
   return section;
 }
 
 Section errors_section(const Subject& subject) {
-  Section section{.title = "Why operations failed", .id = "errors"};
+  Section section{.title = "Failed operations", .id = "errors"};
   Table table{.columns = {{"system", Align::kText},
                           {"load", Align::kText},
-                          {"failed"},
-                          {"why", Align::kText}},
+                          {"failed, ops"},
+                          {"reasons", Align::kText}},
               .place = Table::Place::kPageOnly};
   std::map<std::string, const RunRecord*> records;
   for (const RunInput& run : subject.inputs.runs) {
@@ -357,15 +395,14 @@ Section errors_section(const Subject& subject) {
            count_text(failed) + (due > 0 ? " of " + count_text(due) : ""), failures_text(reasons)});
     }
   }
-  if (const std::size_t loads = table.rows.size(); loads > 0) {
-    constexpr std::size_t kAtOnce = 8;  // more are folded
-    section.add(std::move(table), loads > kAtOnce ? fmt::format("All {} loads", loads) : "");
+  if (!table.rows.empty()) {
+    section.add(std::move(table));
   }
   return section;
 }
 
 Section cpu_section(const Subject& subject) {
-  Section section{.title = "How busy the processors were", .id = "cpu"};
+  Section section{.title = "CPU utilisation", .id = "cpu"};
   std::size_t nodes = 0;
   for (const RunInput& run : subject.inputs.runs) {
     nodes = std::max(nodes, run.record.cluster.server_cpu_share.size());
@@ -408,8 +445,8 @@ Section cpu_section(const Subject& subject) {
     }
   }
   section.add(
-      Paragraph("In per cent of one core, over the measured time; the leader is bold. Of "
-                "repeated runs one is shown."));
+      Paragraph("Percent of one core during the measurement; the leader is bold. One run per load "
+                "is shown."));
   section.add(std::move(table));
   return section;
 }
