@@ -30,11 +30,12 @@ class ClusterCommand final : public Command {
  public:
   explicit ClusterCommand(const Arguments& root)
       : Command(root, "cluster", "Start, inspect, measure and stop a persistent cluster") {
-    const Arguments start = add("start", "start a cluster that runs until `stop`",
-                                &ClusterCommand::start, [](const OptionSpec& spec) {
-                                  return spec.scope == Scope::kServers ||
-                                         spec.scope == Scope::kLocalCluster || is_on(spec);
-                                });
+    const Arguments start =
+        add("start", "start a cluster that runs until `stop`", &ClusterCommand::start,
+            [](const OptionSpec& spec) {
+              return spec.scope == Scope::kServers ||
+                     (spec.scope == Scope::kLocalCluster && spec.name != "rtt") || is_on(spec);
+            });
     start.alias("up");
     start.add_option("--node", node_, "only this node, which was stopped, on its data");
     start.add_option("--limit", limit_, "time after which the nodes stop [fleet: 4h]");

@@ -80,6 +80,9 @@ Result<void> take_make_variables(const Arguments& app, std::vector<std::string>&
     const std::size_t equals = variable.find('=');
     const bool is_optional = equals > 0 && variable[equals - 1] == '?';
     const std::string name = variable.substr(0, equals - (is_optional ? 1 : 0));
+    if (is_optional && is_common_name(name)) {
+      continue;
+    }
     std::string flag = "--" + name;
     std::transform(flag.begin(), flag.end(), flag.begin(), [](unsigned char c) {
       return c == '_' ? '-' : static_cast<char>(std::tolower(c));

@@ -56,6 +56,7 @@ Result<WrittenReport> write_report(const Place& place, const std::vector<fs::pat
                                    const fs::path& output, const analysis::Target& target) {
   TRY_ASSIGN(const auto inputs, report::read_inputs(paths));
   report::Document document = report::make_report(inputs, target);
+  document.directory = output.parent_path();
   document.command = command_of(paths, output, target);
   TRY_ASSIGN(const auto page, report::html_page(document, page_folder(place)));
   TRY(write_file(output, page));

@@ -42,6 +42,11 @@ void warn_of_unknown_variables() {
   }
 }
 
+bool is_common_name(std::string_view name) {
+  return name == "USER" || name == "KEY" || name == "CERT" || name == "CACERT" ||
+         name == "PASSWORD_FILE" || name == "CHECK";
+}
+
 Result<void> check_dotenv_name(const std::string& name, const Arguments& command) {
   std::vector<std::string> known{"SYSTEMS", "TOPOLOGY"};
   for (const std::string& word : command.known_words()) {

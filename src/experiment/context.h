@@ -8,6 +8,7 @@
 
 #include "analysis/rates.h"
 #include "base/exit_status.h"
+#include "experiment/headroom.h"
 #include "measure/measurer.h"
 #include "record/sweep_row.h"
 
@@ -51,6 +52,7 @@ struct Context {
   std::function<std::chrono::steady_clock::time_point()> now = [] {
     return std::chrono::steady_clock::now();
   };
+  std::function<Headroom()> headroom = Headroom::read;
 
   /// Blocks for one run, and reports its start and end to the listener.
   [[nodiscard]] run::SessionResult measure(const run::Plan& plan) const {

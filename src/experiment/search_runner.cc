@@ -143,7 +143,7 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
   } else if (const std::string why = wear(run.session, record); !why.empty()) {
     context_.listener.notice(fmt::format("{}: {}; continuing on a new cluster", plan_.system, why));
     context_.measurer.release();
-    headroom_ = Headroom::read();
+    headroom_ = context_.headroom();
     state_ = ClusterState::kCold;
   }
 }
@@ -159,7 +159,7 @@ std::string SearchRunner::wear(const run::Plan& session, const record::RunRecord
       idle && !record::is_idle(*idle, idle_p50_.count())) {
     return "the cluster did not drain after an overload";
   }
-  const std::string resource = session.fleet ? "" : Headroom::read().depleted_since(headroom_);
+  const std::string resource = session.fleet ? "" : context_.headroom().depleted_since(headroom_);
   return resource.empty() ? "" : fmt::format("half of the free {} is used up", resource);
 }
 

@@ -47,7 +47,7 @@ class SearchRunner {
   sweep::SweepFolder& folder_;
   Clock::time_point deadline_;
   Clock::duration overhead_{0};  ///< Of the last trial, beyond its window and automatic warm-up.
-  Headroom headroom_ = Headroom::read();
+  Headroom headroom_ = context_.headroom();
   ClusterState state_ = ClusterState::kCold;
   bool warms_again_ = false;    ///< After its first overload: the system is slow to warm up.
   load::Duration idle_p50_{0};  ///< Of a single client before the first trial.

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/bench.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "analysis/capacity.h"
+#include "experiment/search_runner.h"
+#include "experiment/simulation_for_test.h"
+
+namespace raftperf::experiment {
+namespace {
+
+class Search : public ExperimentTest {
+ protected:
+  Search() { options_.replace("warmup", "auto"); }
+
+  ExitStatus search() {
+    const SearchPlan plan = plan_search("libraft", options_, goal_, place_).value();
+    SearchRunner runner(plan, context_, results_);
+    runner.search();
+    return runner.status();
+  }
+
+  ExitStatus bench(const std::vector<std::string>& systems) {
+    const auto plans = plan_bench(systems, options_, goal_, place_);
+    EXPECT_TRUE(plans.ok()) << plans.error();
+    return plans ? run_bench(*plans, context_, results_, problems_) : kUsage;
+  }
+
+  void expect_capacity_of(const std::string& system) {
+    auto rows = results_.rows();
+    std::erase_if(rows, [&](const auto& row) { return row.system != system; });
+    const auto found = analysis::capacity_of(rows, goal_.target).passing_per_s;
+    EXPECT_LE(found, measurer_.capacity_per_s.at(system));
+    EXPECT_GE(found, 0.9 * measurer_.capacity_per_s.at(system));
+  }
+
+  void on_third_trial(const std::function<void(record::RunRecord&)>& change) {
+    measurer_.change = [this, change](const run::Plan& /*plan*/, run::SessionResult& result) {
+      if (measurer_.plans.size() == 3) {
+        change(result.record);
+      }
+    };
+  }
+
+  void expect_new_cluster_after_third_trial(const std::string& reason) {
+    ASSERT_EQ(search(), kDone) << notices_;
+    EXPECT_EQ(notices_, "libraft: " + reason + "; continuing on a new cluster\n");
+    EXPECT_EQ(measurer_.cluster_of_run.at(2), 1);
+    EXPECT_EQ(measurer_.cluster_of_run.at(3), 2);
+    EXPECT_EQ(measurer_.clusters, 2);
+    EXPECT_TRUE(measurer_.plans.at(3).auto_warmup);
+    expect_capacity_of("libraft");
+  }
+
+  const SearchGoal goal_{.target = {.p99_ns = 10'000'000}, .within = 2min, .precision = 0.1};
+  Problems problems_;
+};
+
+TEST_F(Search, FindsTheCapacityOnOneClusterAndStopsIt) {
+  ASSERT_EQ(search(), kDone) << notices_;
+  expect_capacity_of("libraft");
+  EXPECT_EQ(measurer_.clusters, 1);
+  EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 1);
+  EXPECT_FALSE(measurer_.is_running);
+}
+
+TEST_F(Search, ReplacesAClusterThatLostANode) {
+  on_third_trial(
+      [](record::RunRecord& made) { made.rig.reasons.push_back({.code = "node_exited"}); });
+  expect_new_cluster_after_third_trial("a node is down");
+}
+
+TEST_F(Search, ReplacesAClusterThatStaysSlow) {
+  on_third_trial([](record::RunRecord& made) { made.cluster.idle_p50_ns = 100'000'000; });
+  expect_new_cluster_after_third_trial("the cluster did not drain after an overload");
+}
+
+TEST_F(Search, ReplacesAClusterThatFillsTheMemory) {
+  on_third_trial([this](record::RunRecord& /*made*/) { headroom_.free_bytes["memory"] /= 3; });
+  expect_new_cluster_after_third_trial("half of the free memory is used up");
+}
+
+TEST_F(Search, EndsAtASafetyViolationAndKeepsItsRow) {
+  on_third_trial([](record::RunRecord& made) { made.safety.status = SafetyStatus::kViolated; });
+  EXPECT_EQ(search(), kInvalid);
+  ASSERT_EQ(results_.rows().size(), 3U);
+  EXPECT_TRUE(results_.rows().back().is_violation());
+}
+
+TEST_F(Search, StopsItsClusterWhenInterrupted) {
+  on_third_trial([this](record::RunRecord& /*made*/) { signals_.stop(); });
+  EXPECT_EQ(search(), kInterrupted);
+  EXPECT_EQ(results_.rows().size(), 2U);
+  EXPECT_FALSE(measurer_.is_running);
+}
+
+TEST_F(Search, StaysWithinItsTime) {
+  measurer_.overhead = 30s;
+  EXPECT_EQ(search(), kInvalid);
+  EXPECT_LE(measurer_.now.time_since_epoch(), goal_.within);
+  EXPECT_NE(notices_.find("raise --within"), std::string::npos) << notices_;
+}
+
+TEST_F(Search, RetriesAFailedStartButNotARefusal) {
+  fail_runs_of("libraft", run::SessionFailure::kRefused);
+  EXPECT_EQ(search(), kNoCluster);
+  EXPECT_EQ(measurer_.plans.size(), 1U);
+  EXPECT_EQ(notices_, "libraft: permission denied\n");
+  fail_runs_of("libraft", run::SessionFailure::kCluster);
+  EXPECT_EQ(search(), kNoCluster);
+  EXPECT_EQ(measurer_.plans.size(), 1U + 3U);
+}
+
+using Bench = Search;
+
+TEST_F(Bench, ComparesADescriptionFileWithAShippedSystemAtACommonRate) {
+  ASSERT_EQ(bench({"libraft", describe("mine"), "libraft"}), kDone) << notices_;
+  expect_capacity_of("libraft");
+  expect_capacity_of("mine");
+  EXPECT_EQ(measurer_.clusters, 2);
+  const analysis::SweepRow& last = results_.rows().back();
+  EXPECT_TRUE(last.folder.starts_with("mine-open-")) << last.folder;
+  EXPECT_EQ(std::ranges::count_if(results_.rows(),
+                                  [&](const auto& row) {
+                                    return row.trial == "reference" &&
+                                           row.offered_per_s == last.offered_per_s;
+                                  }),
+            2);
+}
+
+TEST_F(Bench, MeasuresTheOtherSystemsAfterARefusal) {
+  fail_runs_of("mine", run::SessionFailure::kRefused);
+  EXPECT_EQ(bench({describe("mine"), "libraft"}), kNoCluster);
+  EXPECT_EQ(measurer_.runs_of("mine"), 1);
+  EXPECT_EQ(problems_, (Problems{{"mine", "permission denied"}}));
+  expect_capacity_of("libraft");
+}
+
+TEST_F(Bench, GivesNodesOnlyToTheServiceThatItCannotStart) {
+  const std::string service = write("mine.toml", R"(name = "mine"
+protocol = "http"
+[http]
+method = "PUT"
+path = "/kv/{key}"
+body = "{value}"
+)");
+  options_.replace("profile", "uniform");
+  ASSERT_TRUE(options_.give("nodes", "127.0.0.1:1").ok());
+  ASSERT_TRUE(options_.give("cluster-size", "5").ok());
+  ASSERT_EQ(bench({service, "libraft"}), kDone) << notices_;
+  EXPECT_TRUE(measurer_.plans.front().is_external);
+  EXPECT_EQ(measurer_.plans.front().durability, "unknown");
+  EXPECT_TRUE(measurer_.plans.back().starts_nodes);
+  EXPECT_EQ(measurer_.plans.back().nodes(), 5);
+}
+
+TEST_F(Bench, RefusesTwoSystemsWithOneName) {
+  const auto plans = plan_bench({"libraft", describe("libraft")}, options_, goal_, place_);
+  ASSERT_FALSE(plans.ok());
+  EXPECT_NE(plans.error().find("are both named libraft"), std::string::npos) << plans.error();
+}
+
+}  // namespace
+
+}  // namespace raftperf::experiment

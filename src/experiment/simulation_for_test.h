@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/files.h"
+#include "experiment/context.h"
+#include "experiment/sweep/folder.h"
+#include "experiment/systems.h"
+#include "report/temporary_folder_for_test.h"
+
+namespace raftperf::experiment {
+
+using namespace std::chrono_literals;
+
+/// A cluster that completes at most `capacity_per_s` operations a second, on simulated time.
+class SimulatedMeasurer final : public run::Measurer {
+ public:
+  run::SessionResult measure(const run::Plan& plan,
+                             const run::SessionCallbacks& /*callbacks*/) override {
+    clusters += is_running ? 0 : 1;
+    plans.push_back(plan);
+    cluster_of_run.push_back(clusters);
+    now += plan.load.schedule.warmup + plan.load.schedule.measure + overhead;
+    run::SessionResult result{.record = record_of(plan), .folder = plan.out.value()};
+    change(plan, result);
+    is_running = plan.reuses_nodes && !result.error;
+    return result;
+  }
+  void release() override { is_running = false; }
+
+  [[nodiscard]] auto runs_of(const std::string& system) const {
+    return std::ranges::count(plans, system, &run::Plan::system);
+  }
+
+  std::map<std::string, double> capacity_per_s{{"libraft", 20'000}, {"mine", 5'000}};
+  load::Duration overhead{0};
+  std::function<void(const run::Plan&, run::SessionResult&)> change = [](auto&, auto&) {};
+
+  std::vector<run::Plan> plans;
+  std::vector<int> cluster_of_run;  ///< From 1.
+  int clusters = 0;
+  bool is_running = false;
+  std::chrono::steady_clock::time_point now;
+
+ private:
+  [[nodiscard]] record::RunRecord record_of(const run::Plan& plan) const {
+    const bool is_open = plan.load.mode == load::LoadMode::kOpen;
+    const double capacity = capacity_per_s.at(plan.system);
+    const double offered = is_open ? plan.load.schedule.rate.per_second() : capacity;
+    record::RunRecord made;
+    made.system = plan.system;
+    made.mode = is_open ? "open" : "closed";
+    made.profile = plan.profile;
+    made.durability = plan.durability;
+    made.options = plan.options;
+    made.window.measure_s = std::chrono::duration<double>(plan.load.schedule.measure).count();
+    made.window.offered_per_s = is_open ? std::optional(offered) : std::nullopt;
+    made.window.achieved_per_s = std::min(offered, capacity);
+    made.books.scheduled = static_cast<std::uint64_t>(offered * made.window.measure_s);
+    made.response.count = made.books.ok = made.books.sent = made.books.scheduled;
+    made.response.quantiles.fill(offered <= capacity ? 1'000'000 : 500'000'000);
+    made.if_lost_were_infinite = made.response.quantiles;
+    made.rig.status = RigStatus::kValid;
+    made.load.status = offered <= capacity ? LoadStatus::kCarried : LoadStatus::kOverloaded;
+    made.safety.status = SafetyStatus::kOk;
+    made.cluster.idle_p50_ns = 1'000'000;
+    return made;
+  }
+};
+
+/// Plans with the shipped descriptions, of which libraft counts as built. Nothing is started.
+class ExperimentTest : public report::FolderTest, public Listener {
+ protected:
+  ExperimentTest() {
+    std::filesystem::permissions(write("raftperf-libraft-server", ""),
+                                 std::filesystem::perms::owner_all);
+  }
+
+  void notice(const std::string& text) override { notices_ += text + "\n"; }
+
+  /// The path of a user's description of a system that works like libraft.
+  std::string describe(const std::string& name) {
+    std::string text = read_file("systems/libraft/system.toml").value();
+    const std::string line = R"(name = "libraft")";
+    return write("description.toml",
+                 text.replace(text.find(line), line.size(), fmt::format(R"(name = "{}")", name)));
+  }
+
+  void fail_runs_of(const std::string& system, run::SessionFailure kind) {
+    measurer_.change = [=](const run::Plan& plan, run::SessionResult& result) {
+      if (plan.system == system) {
+        result.error = {kind, "permission denied"};
+      }
+    };
+  }
+
+  const Place place_{.executable = {}, .build = folder(), .root = "."};
+  Options options_;
+  SimulatedMeasurer measurer_;
+  Headroom headroom_{.free_bytes = {{"memory", 3000}}};
+  run::Signals signals_;
+  const Context context_{.place = place_,
+                         .measurer = measurer_,
+                         .signals = signals_,
+                         .listener = *this,
+                         .now = [this] { return measurer_.now; },
+                         .headroom = [this] { return headroom_; }};
+  sweep::SweepFolder results_ = sweep::SweepFolder::open(folder() / "results").value();
+  std::string notices_;
+};
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/stopped_client.h"
+
+#include <gtest/gtest.h>
+
+#include <utility>
+
+namespace raftperf::run {
+namespace {
+
+/// The true service time is 5 ms; the stopped client reports `wrong` in its first `count` runs.
+std::pair<Check::Outcome, int> outcome_with(int count, std::optional<ServiceTail> wrong) {
+  const auto check = check_stopped_client([&](Client client) -> Result<std::optional<ServiceTail>> {
+    return client == Client::kIsStopped && count-- > 0 ? wrong : ServiceTail{5, 5};
+  });
+  return {check->outcome, check->attempts};
+}
+
+TEST(StoppedClient, CountsTheAttemptsThatItTookToPass) {
+  EXPECT_EQ(outcome_with(0, ServiceTail{10, 14}), std::pair(Check::Outcome::kPassed, 1));
+  EXPECT_EQ(outcome_with(2, ServiceTail{10, 14}), std::pair(Check::Outcome::kPassed, 3));
+}
+
+TEST(StoppedClient, FailsIfPausesAlwaysCountAsServiceTime) {
+  EXPECT_EQ(outcome_with(6, ServiceTail{10, 14}), std::pair(Check::Outcome::kFailed, 6));
+}
+
+TEST(StoppedClient, IsANoteWhereTheMachineCannotDecide) {
+  EXPECT_EQ(outcome_with(6, ServiceTail{5, 14}), std::pair(Check::Outcome::kNoted, 6));
+  EXPECT_EQ(outcome_with(1, std::nullopt), std::pair(Check::Outcome::kNoted, 1));
+}
+
+}  // namespace
+
+}  // namespace raftperf::run

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/sweep_runner.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+
+#include "experiment/chaos.h"
+#include "experiment/simulation_for_test.h"
+#include "fault/emulated_network.h"
+
+namespace raftperf::experiment {
+namespace {
+
+class Sweep : public ExperimentTest {
+ protected:
+  SweepOutcome measure(const SweepSchedule& schedule) {
+    std::vector<std::size_t> to_do(schedule.runs.size());
+    std::iota(to_do.begin(), to_do.end(), 0);
+    return SweepRunner(context_, results_, schedule.time_per_system).measure(schedule.runs, to_do);
+  }
+
+  SweepOutcome measure_plan(const std::string& text, const std::vector<std::string>& systems = {}) {
+    const auto runs = plan_sweep(write("plan.toml", text), systems, options_, place_);
+    EXPECT_TRUE(runs.ok()) << runs.error();
+    return runs ? measure({.runs = *runs}) : SweepOutcome();
+  }
+
+  [[nodiscard]] std::set<std::string> first_repeats() const {
+    std::set<std::string> names;
+    for (const analysis::SweepRow& row : results_.rows()) {
+      if (row.repeat == 1U) {
+        names.insert(row.folder);
+      }
+    }
+    return names;
+  }
+};
+
+TEST_F(Sweep, MeasuresADescriptionBesideThePlanOnANewClusterPerPoint) {
+  describe("mine");
+  const auto outcome = measure_plan(
+      "systems = ['libraft', './description.toml']\nrate = [100, 200]\n[mine]\nrate = 50\n");
+  EXPECT_EQ(status_of(outcome, 0), kDone);
+  EXPECT_EQ(first_repeats(), (std::set<std::string>{"libraft-open-100-r1", "libraft-open-200-r1",
+                                                    "mine-open-50-r1"}));
+  EXPECT_EQ(measurer_.clusters, 4) << "the first point is repeated to show drift";
+}
+
+TEST_F(Sweep, GivesUpOnASystemAtItsFirstRefusal) {
+  fail_runs_of("mine", run::SessionFailure::kRefused);
+  const auto outcome =
+      measure_plan("systems = 'built'\nrate = [100, 200]\n", {"libraft", describe("mine")});
+  EXPECT_EQ(status_of(outcome, 0), kNoCluster);
+  EXPECT_EQ(measurer_.runs_of("mine"), 1);
+  EXPECT_EQ(outcome.problems.at("mine"), "permission denied");
+  EXPECT_EQ(first_repeats().size(), 2U);
+}
+
+TEST_F(Sweep, GivesUpOnASystemAfterThreeFailedStarts) {
+  fail_runs_of("libraft", run::SessionFailure::kCluster);
+  EXPECT_EQ(measure_plan("systems = ['libraft']\nrepeats = 5\n").failed, 5U);
+  EXPECT_EQ(measurer_.runs_of("libraft"), 3);
+}
+
+TEST_F(Sweep, VariesTheRoundTrip) {
+  if (const auto able = fault::EmulatedNetwork::check(); !able) {
+    GTEST_SKIP() << able.error();
+  }
+  measure_plan(
+      "systems = ['libraft']\nrate = 100\norder = 'up'\nrtt = [0, '0.4ms', '1ms,0-2:30ms']\n");
+  ASSERT_EQ(measurer_.plans.size(), 4U);
+  EXPECT_EQ(measurer_.plans[0].faults.rtt, "0");
+  EXPECT_EQ(measurer_.plans[2].faults.rtt, "1ms,0-2:30ms");
+  EXPECT_EQ(results_.rows()[1].folder, "libraft-open-100-rtt-0.4ms-r1");
+  EXPECT_NE(results_.rows()[1].variant, results_.rows()[2].variant);
+}
+
+using Chaos = Sweep;
+
+TEST_F(Chaos, RunsOrNamesEveryFaultWithinFiveMinutesEvenIfStartsAreSlow) {
+  const auto schedule = plan_chaos({"libraft"}, options_, place_);
+  ASSERT_TRUE(schedule.ok()) << schedule.error();
+  measurer_.overhead = 25s;
+  const SweepOutcome outcome = measure(*schedule);
+  EXPECT_EQ(status_of(outcome, 0), kDone);
+  EXPECT_LE(measurer_.now.time_since_epoch(), 5min);
+  EXPECT_EQ(outcome.measured, 8U) << "of 37 s each";
+  EXPECT_EQ(first_repeats().size() + schedule->left_out.size(), 7U + 1U) << "faults and the check";
+  EXPECT_EQ(schedule->left_out.back().what, "linearizability check") << "no checker is built";
+}
+
+TEST_F(Chaos, ChecksLinearizabilityUnlessTheUserDeclines) {
+  std::filesystem::permissions(write("raftperf-linearizability", ""),
+                               std::filesystem::perms::owner_all);
+  const auto check = [&] {
+    return plan_chaos({describe("mine")}, options_, place_)->runs.at(0).session.load.check;
+  };
+  EXPECT_EQ(check(), run::HistoryCheck::kLinearizable);
+  ASSERT_TRUE(options_.give("check", "off").ok());
+  EXPECT_EQ(check(), run::HistoryCheck::kOff);
+}
+
+TEST_F(Chaos, LeavesOutADefaultFaultButRefusesARequestedOne) {
+  ASSERT_TRUE(options_.give("cluster-size", "1").ok());
+  const auto schedule = plan_chaos({"libraft"}, options_, place_);
+  ASSERT_TRUE(schedule.ok()) << schedule.error();
+  const auto omitted = std::ranges::find(schedule->left_out, "kill-follower@2s", &Omission::what);
+  ASSERT_NE(omitted, schedule->left_out.end());
+  for (const SweepRun& each : schedule->runs) {
+    EXPECT_NE(each.session.faults.schedule, omitted->what);
+  }
+  ASSERT_TRUE(options_.give("fault", omitted->what).ok());
+  const auto requested = plan_chaos({"libraft"}, options_, place_);
+  ASSERT_FALSE(requested.ok());
+  EXPECT_EQ(requested.error(), "libraft: " + omitted->reason);
+}
+
+TEST_F(Chaos, RepeatsARequestedFaultThreeTimesHoweverLongItTakes) {
+  ASSERT_TRUE(options_.give("fault", "kill-leader@100s").ok());
+  ASSERT_TRUE(options_.give("measure", "200s").ok());
+  EXPECT_EQ(measure(plan_chaos({"libraft"}, options_, place_).value()).measured, 3U);
+}
+
+}  // namespace
+
+}  // namespace raftperf::experiment

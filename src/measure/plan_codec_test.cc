@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/plan_codec.h"
+
+#include <gtest/gtest.h>
+
+#include "measure/plan_for_test.h"
+
+namespace raftperf::run {
+namespace {
+
+using namespace std::chrono_literals;
+
+const Place kClient{.executable = "/client/raftperf", .build = "/client", .root = "/client"};
+
+Plan sample() {
+  Plan plan = planning::plan("libraft", {"--rate", "1k..5k", "--out", "there"}).value();
+  plan.load.schedule.recorded = std::make_shared<const std::vector<load::Duration>>(3, 7ms);
+  plan.load.workload.keys = 100'000'000;
+  plan.load.driver.settings["password"] = "a,b\n\xff";
+  plan.faults.schedule = "kill-leader@1s";
+  plan.running.keepers = {.nodes = {std::nullopt, net::Endpoint{"127.0.0.1", 1}}, .word = "token"};
+  plan.client_hosts = ClientHosts{.count = 2, .program = "/here/raftperf"};
+  plan.fleet_facts = {{"topology", "local"}};
+  plan.starts_nodes = true;
+  return plan;
+}
+
+TEST(PlanCodec, TheClientGetsTheSamePlanWithItsOwnPrograms) {
+  const Plan sent = sample();
+  const auto received = decode_plan(encode_plan(sent), kClient);
+  ASSERT_TRUE(received.ok()) << received.error();
+  EXPECT_EQ(received->load.schedule.changes.at(0).to.per_second(), 5000);
+  EXPECT_EQ(*received->load.schedule.recorded, *sent.load.schedule.recorded);
+  EXPECT_EQ(received->load.workload.keys, sent.load.workload.keys);
+  EXPECT_EQ(received->load.driver.settings, sent.load.driver.settings);
+  EXPECT_EQ(received->faults.schedule, sent.faults.schedule);
+  EXPECT_EQ(received->running.keepers.to_text(), sent.running.keepers.to_text());
+  EXPECT_EQ(received->fleet_facts.dump(), sent.fleet_facts.dump());
+  EXPECT_EQ(received->options.size(), sent.options.size());
+  EXPECT_EQ(received->out, sent.out);
+  EXPECT_EQ(received->stub_program, "/client/raftperf-stub");
+  EXPECT_EQ(received->client_hosts->program, kClient.executable);
+  EXPECT_FALSE(received->starts_nodes);
+}
+
+TEST(PlanCodec, RefusesAnythingButAWholePlan) {
+  const std::string bytes = encode_plan(sample());
+  for (std::size_t size = 0; size < bytes.size(); size += 7) {
+    EXPECT_FALSE(decode_plan(bytes.substr(0, size), kClient).ok()) << size;
+  }
+  EXPECT_FALSE(decode_plan("libraft --rate 5000", kClient).ok());
+}
+
+TEST(PlanCodec, TheKindOfAFailureSurvivesAsAnExitStatus) {
+  for (const auto kind :
+       {SessionFailure::kUsage, SessionFailure::kCluster, SessionFailure::kRefused}) {
+    EXPECT_EQ(failure_of(exit_status_of(kind)), kind);
+  }
+}
+
+}  // namespace
+
+}  // namespace raftperf::run
