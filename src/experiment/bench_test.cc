@@ -55,7 +55,7 @@ class Search : public ExperimentTest {
     expect_capacity_of("libraft");
   }
 
-  const SearchGoal goal_{.target = {.p99_ns = 10'000'000}, .within = 2min, .precision = 0.1};
+  const SearchGoal goal_{.target = {.p99_max_ns = 10'000'000}, .within = 2min, .precision = 0.1};
   Problems problems_;
 };
 
