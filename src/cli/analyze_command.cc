@@ -24,7 +24,7 @@ class AnalyzeCommand final : public Command {
   explicit AnalyzeCommand(const Arguments& root)
       : Command(root, "analyze", "Find comfort zone and knee in a sweep's table or in records") {
     arguments()
-        .add_option("paths", paths_, "a CSV, a run's folder, or a folder of runs")
+        .add_option("paths", paths_, "a CSV, or a directory of one or more runs")
         .type_name("PATH")
         .required();
     arguments()
@@ -33,7 +33,7 @@ class AnalyzeCommand final : public Command {
         .capture_default_str();
     target_.add_to(arguments());
     arguments().add_flag("--json", json_, "print JSON");
-    arguments().add_flag("--markdown", markdown_, "print the answer for a pull request");
+    arguments().add_flag("--markdown", markdown_, "print the result for a pull request");
   }
 
   Result<int> execute(const Place& /*place*/) override {
@@ -82,7 +82,7 @@ class AnalyzeCommand final : public Command {
     }
     if (findings.series.empty() && card.empty()) {
       return Error{
-          "no open-loop run in it that can be analysed; example: raftperf analyze "
+          "found no open-loop run to analyse; example: raftperf analyze "
           "sweep/published/sweep.csv"};
     }
     return kDone;

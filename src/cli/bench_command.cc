@@ -19,14 +19,14 @@ class BenchCommand final : public Command {
   explicit BenchCommand(const Arguments& root)
       : Command(root, "bench", "Compare the capacity of systems, 1 to 4 minutes each"),
         options_([](const OptionSpec& spec) { return spec.suits_many_loads(); }) {
-    arguments().add_option("systems", systems_, "folders of systems/ [libraft]");
+    arguments().add_option("systems", systems_, "system names or description files [libraft]");
     arguments().add_flag("--markdown", markdown_, "print the comparison for a pull request");
     options_.replace("profile", "uniform");  // or their operations would not be alike
     budget_.add_to(arguments(), options_);
     arguments().add_examples(
         {"raftperf bench                               # libraft",
          "raftperf bench libraft openraft etcd         # which one sustains more?",
-         "raftperf bench openraft --durability fsync   # with a disk, as in use"});
+         "raftperf bench openraft --durability fsync   # with a durable log"});
   }
 
   Result<int> execute(const Place& place) override {

@@ -37,7 +37,7 @@ class ClusterCommand final : public Command {
                      (spec.scope == Scope::kLocalCluster && spec.name != "rtt") || is_on(spec);
             });
     start.alias("up");
-    start.add_option("--node", node_, "only this node, which was stopped, on its data");
+    start.add_option("--node", node_, "restart only this stopped node, with its data");
     start.add_option("--limit", limit_, "time after which the nodes stop [fleet: 4h]");
     const Arguments status =
         add("status", "show the nodes, and which one leads", &ClusterCommand::status);
@@ -102,7 +102,7 @@ class ClusterCommand final : public Command {
   Arguments add(const std::string& name, const std::string& description,
                 Result<int> (ClusterCommand::*act)(), Options::Filter offered = is_on) {
     Arguments command = arguments().add_command(name, description);
-    command.add_option("system", system_name_, "a folder of systems/").required();
+    command.add_option("system", system_name_, "system name or description file").required();
     verbs_.push_back({.command = command, .act = act, .options = Options(offered)});
     verbs_.back().options.add_to(command);
     return command;
@@ -164,8 +164,9 @@ class ClusterCommand final : public Command {
         nodes += (nodes.empty() ? "" : ",") + client;
         say(stdout, "node{}  {:<13} pid {:<8} {:<22} {}\n", node.at("node").get<int>(),
             node.at("process").get<std::string>(), node.at("pid").get<int>(), client,
-            node.at("answers").get<bool>() ? node.at("state").get<std::string>()
-                                           : "no answer: " + node.at("problem").get<std::string>());
+            node.at("answers").get<bool>()
+                ? node.at("state").get<std::string>()
+                : "no response: " + node.at("problem").get<std::string>());
       }
       say(stdout, "measure it with: raftperf {}\n",
           options_->text("on") == "fleet"
@@ -208,7 +209,8 @@ class ClusterCommand final : public Command {
         [](const OptionSpec& spec) { return spec.scope == Scope::kLocalCluster; });
     const bool is_here = options_->text("on") == "here";
     if (local != nullptr && !is_here) {
-      return Error{fmt::format("--{}: --on fleet has the machines of .env", local->name)};
+      return Error{fmt::format(
+          "--{}: does not apply to --on fleet, which uses the machines in .env", local->name)};
     }
     TRY_ASSIGN(lifetime_, read_limit(limit_, is_here ? 0h : 4h));
     return {};

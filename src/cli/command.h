@@ -41,8 +41,9 @@ inline constexpr std::array kExitMeanings{
                 "the measurement is INVALID, safety was violated, or a result could not be "
                 "written; `selftest`, "
                 "`verify`: a check did not pass; `search`: not found"},
-    ExitMeaning{kUsage, "a mistake in the options; nothing was started"},
-    ExitMeaning{kNoCluster, "the cluster could not be brought up or reached"},
+    ExitMeaning{kUsage, "invalid options; nothing was started"},
+    ExitMeaning{kNoCluster,
+                "the cluster could not be started or reached, or it refused the workload"},
     ExitMeaning{kOverloaded, "OVERLOADED: a result, not an error"},
     ExitMeaning{kSlow,
                 "sustained, but slower than the target that you asked for, as with `--p99 5ms`"},

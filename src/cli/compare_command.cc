@@ -41,7 +41,7 @@ Result<void> check_between(const std::vector<std::string>& between, const analys
   }
   for (const auto* side : {&a, &b}) {
     if (analysis::chosen_of(*side).empty()) {
-      return Error{fmt::format("--between {}: no run was asked for that{}", in_quotes(side->only),
+      return Error{fmt::format("--between {}: no run has that value{}", in_quotes(side->only),
                                did_you_mean(side->only, analysis::choices_in(side->rows)))};
     }
   }
@@ -68,9 +68,9 @@ analysis::Answer answer_of(const analysis::Side& a, const analysis::Side& b,
 class CompareCommand final : public Command {
  public:
   explicit CompareCommand(const Arguments& root)
-      : Command(root, "compare", "Did a change help? Runs under A against runs under B") {
+      : Command(root, "compare", "Did a change help? Compare the runs of A and B") {
     arguments()
-        .add_option("paths", paths_, "A and B, each a CSV, a run's folder, or a folder of runs")
+        .add_option("paths", paths_, "A and B, each a CSV, or a directory of one or more runs")
         .type_name("PATH")
         .required();
     arguments()
@@ -84,8 +84,7 @@ class CompareCommand final : public Command {
 
   Result<int> execute(const Place& /*place*/) override {
     if (paths_.size() > 2) {
-      return Error{fmt::format("{}: two places are compared, A and B, and this is a third",
-                               paths_[2].string())};
+      return Error{fmt::format("{}: too many paths; give two, A and B", paths_[2].string())};
     }
     const bool choose = !between_.empty();
     TRY_ASSIGN(const auto a, read_side(paths_.front(), choose ? between_.front() : ""));
@@ -94,8 +93,8 @@ class CompareCommand final : public Command {
       return Error{fmt::format(
           "{}: {}", paths_.front().string(),
           choices.empty()
-              ? "all its runs were asked for the same; name a second place to compare them with"
-              : fmt::format("one place needs --between, with two of: {}",
+              ? "all its runs have the same options; give a second path to compare them with"
+              : fmt::format("a single path needs --between, with two of: {}",
                             fmt::join(choices, " ")))};
     }
     TRY_ASSIGN(const auto b, read_side(paths_.back(), choose ? between_.back() : ""));

@@ -33,24 +33,24 @@ void notice(const std::string& text) { say(stderr, "{}\n", text); }
 class FleetCommand final : public Command {
  public:
   explicit FleetCommand(const Arguments& root)
-      : Command(root, "fleet", "Prepare other machines, those of .env, for --on fleet"),
+      : Command(root, "fleet", "Prepare the machines listed in .env for --on fleet"),
         local_(arguments().add_command("local", "a fleet of namespaces on this machine")) {
     const Arguments up =
-        add(local_, "up", "make the fleet and write it into .env", &FleetCommand::local_up);
-    up.add_option("--limit", limit_, "time after which the fleet ends by itself [8h]");
+        add(local_, "up", "create the fleet and write it to .env", &FleetCommand::local_up);
+    up.add_option("--limit", limit_, "time after which the fleet is stopped [8h]");
     up.add_option("--home-mib", home_mib_, "size of each machine's disk [2048]");
     up.add_option("--clients", clients_, "machines that share the load [1]");
-    up.add_option("--hide", hides_, "file or folder here that the machines must not see");
-    add(local_, "down", "end the fleet and everything that runs in it", &FleetCommand::local_down);
+    up.add_option("--hide", hides_, "local file or directory to hide from the machines");
+    add(local_, "down", "stop the fleet and everything that runs in it", &FleetCommand::local_down);
     add(arguments(), "check", "compare .env with the machines", &FleetCommand::check)
         .add_option("system", system_name_, "system whose programs and ports are checked, too");
     add(arguments(), "provision", "install the packages that the system needs",
         &FleetCommand::provision)
-        .add_option("system", system_name_, "a folder of systems/")
+        .add_option("system", system_name_, "system name or description file")
         .required();
     const Arguments push = add(arguments(), "push", "copy the system's programs to every machine",
                                &FleetCommand::push);
-    push.add_option("system", system_name_, "a folder of systems/").required();
+    push.add_option("system", system_name_, "system name or description file").required();
     push.add_option("--c-library", c_library_, "the machine's if new enough (auto), or ours [auto]")
         .one_of({"auto", "ours"});
     add(arguments(), "collect", "download results of runs whose connection was lost",
@@ -95,7 +95,7 @@ class FleetCommand final : public Command {
       return refused(limit.error(), kUsage);
     }
     if (clients_ < 1 || clients_ > kClientsMax) {
-      return refused(fmt::format("--clients {}: 1 to {} are possible", clients_, kClientsMax),
+      return refused(fmt::format("--clients {}: must be from 1 to {}", clients_, kClientsMax),
                      kUsage);
     }
     TRY_ASSIGN(const auto inventory, cluster::local_fleet_up({.env_file = place.env,

@@ -147,7 +147,7 @@ int main(int argc, char** argv) {
     return measure_plan_main(Place::find());
   }
   const Arguments app("raftperf",
-                      "raftperf measures Raft implementations, and proves its own numbers");
+                      "raftperf benchmarks Raft clusters and validates each measurement");
   app.add_version(RAFTPERF_VERSION);
   // Both kinds of help fit 80 columns: the commands', and the list of commands with short names.
   app.set_help_column(24);

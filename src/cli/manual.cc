@@ -45,7 +45,7 @@ std::string section(const Arguments& command, const std::vector<Entry>& of_run) 
     }
   }
   if (!shared.empty()) {
-    text += fmt::format(".PP\nAs of \\fBrun\\fR: {}.\n", fmt::join(shared, ", "));
+    text += fmt::format(".PP\nAs for \\fBrun\\fR: {}.\n", fmt::join(shared, ", "));
   }
   if (const std::string examples = command.examples(); !examples.empty()) {
     text += fmt::format(".PP\n.nf\n{}\n.fi\n", troff(examples));
@@ -61,7 +61,7 @@ std::string section(const Arguments& command, const std::vector<Entry>& of_run) 
 std::string manual_page(const Arguments& app, std::string_view version) {
   std::string text = fmt::format(
       ".TH RAFTPERF 1 \"\" \"raftperf {}\" \"User Commands\"\n.nh\n.ad l\n"
-      ".SH NAME\nraftperf \\- measure how much load Raft clusters carry\n"
+      ".SH NAME\nraftperf \\- measure how much load Raft clusters sustain\n"
       ".SH SYNOPSIS\n\\fBraftperf\\fR \\fICOMMAND\\fR [\\fIWORD\\fR...] [\\fB\\-\\-OPTION\\fR "
       "\\fIVALUE\\fR...]\n"
       ".SH DESCRIPTION\n{}.\n.PP\n"
@@ -77,9 +77,11 @@ std::string manual_page(const Arguments& app, std::string_view version) {
     text += fmt::format(".TP\n{}\n{}\n", static_cast<int>(each.status), troff(each.meaning));
   }
   text +=
-      ".SH FILES\n.TP\n\\fIresults/\\fR\nin the current folder: one folder for each run, and the "
+      ".SH FILES\n.TP\n\\fIresults/\\fR\nin the current directory: one directory for each run, and "
+      "the "
       "report\n"
-      ".TP\n\\fI.env\\fR\nin the current folder: the machines of a fleet, and defaults of options\n"
+      ".TP\n\\fI.env\\fR\nin the current directory: the machines of a fleet, and defaults of "
+      "options\n"
       ".TP\n\\fI~/.local/state/raftperf/\\fR\nclusters that run on this machine\n";
   return text;
 }

@@ -54,7 +54,7 @@ TEST_F(ManualTest, TheManualPageHasEveryOption) {
   }
   EXPECT_NE(page.find(".SS raftperf cluster start\n"), std::string::npos);
   EXPECT_NE(page.find("\\fB\\-o,\\-\\-out,\\-\\-output\\fR \\fIFILE\\fR\n"), std::string::npos);
-  EXPECT_NE(page.find("As of \\fBrun\\fR: "), std::string::npos);
+  EXPECT_NE(page.find("As for \\fBrun\\fR: "), std::string::npos);
   EXPECT_NE(page.find(".TP\n130\n"), std::string::npos);
 }
 

@@ -173,7 +173,7 @@ class Metrics::Server {
       endpoint.port = 0;
     }
     if (endpoint.port == 0) {
-      return Error{"cannot listen there"};
+      return Error{"cannot listen on that address"};
     }
     thread_ = std::thread([this] {
       // Ctrl-C is for the main thread; here it would end the library's wait for requests.
@@ -251,20 +251,17 @@ std::string Metrics::text() const {
     text.sample(values.now && now.phase == phase ? 1 : 0,
                 fmt::format("phase=\"{}\"", to_string(phase)));
   }
-  text.family("operations_total", "counter",
-              "Operations that were due, by what became of them; warm-ups count, too.");
+  text.family("operations_total", "counter", "Scheduled operations by outcome, including warm-up.");
   text.sample(values.books.ok, R"(outcome="ok")");
   each_failure(values.books, values.counts,
                [&](std::string_view outcome, std::string_view reason, std::uint64_t count) {
                  text.sample(count, fmt::format(R"(outcome="{}",reason="{}")", outcome, reason));
                });
   text.histogram("response_seconds",
-                 "Latency of operations that were answered ok, from when they were due.",
-                 values.response);
-  text.histogram("lag_seconds", "How late the load generator sent what was due; open loop only.",
-                 values.lag);
-  text.gauge("offered_rate", "Operations a second that were due.", now.offered_per_s);
-  text.gauge("in_flight_operations", "Operations that wait for an answer.", now.in_flight);
+                 "Latency of successful operations, from their scheduled start.", values.response);
+  text.histogram("lag_seconds", "Delay from scheduled start to send; open loop only.", values.lag);
+  text.gauge("offered_rate", "Scheduled operations per second.", now.offered_per_s);
+  text.gauge("in_flight_operations", "Operations in flight.", now.in_flight);
   text.gauge("leader_node", "Number of the node that leads, from 0; -1 if none is known.",
              now.leader);
   text.gauge("leader_term", "The leader's term; 0 if none is known.", now.term);

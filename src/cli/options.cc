@@ -16,7 +16,7 @@ Result<std::chrono::seconds> read_limit(const std::string& text, std::chrono::se
   }
   const auto limit = parse_duration(text);
   if (!limit || *limit < std::chrono::seconds(1)) {
-    return Error{fmt::format("--limit '{}': a time from 1s; example: 2h", text)};
+    return Error{fmt::format("--limit '{}': must be a duration of at least 1s; example: 2h", text)};
   }
   return std::chrono::duration_cast<std::chrono::seconds>(*limit);
 }

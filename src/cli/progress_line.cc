@@ -89,7 +89,7 @@ Result<void> ProgressLine::set_up(const Options& options) {
       [](const OptionSpec& spec) { return spec.name == "metrics" || spec.name == "progress"; });
   if (other != nullptr && options.text("on") == "fleet") {
     return Error{fmt::format(
-        "--{}: with --on fleet the client's machine measures, and its numbers come afterwards",
+        "--{}: not available with --on fleet, where results arrive after the run; omit the option",
         other->name)};
   }
   if (options.text("progress") == "json") {

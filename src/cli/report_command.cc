@@ -40,16 +40,16 @@ int write_charts(const Place& place, const std::string& page, const std::string&
 class ReportCommand final : public Command {
  public:
   explicit ReportCommand(const Arguments& root)
-      : Command(root, "report", "One page on runs and sweeps, with charts") {
+      : Command(root, "report", "Write an HTML report on runs and sweeps, with charts") {
     arguments()
-        .add_option("paths", paths_, "results folders, records, sweep tables (*.csv)")
+        .add_option("paths", paths_, "result directories, records, sweep tables (*.csv)")
         .required()
         .type_name("PATH");
     arguments()
         .add_option("-o,--out,--output", output_, "file for the page [report.html]")
         .type_name("FILE");
     arguments()
-        .add_option("--charts", charts_, "folder for each chart as SVG and PNG (needs node)")
+        .add_option("--charts", charts_, "directory for charts as SVG and PNG (needs node)")
         .type_name("DIR");
     target_.add_to(arguments());
   }

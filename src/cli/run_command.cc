@@ -89,15 +89,15 @@ bool print_result(const run::SessionResult& result, const Options& options,
 class RunCommand final : public Command {
  public:
   explicit RunCommand(const Arguments& root)
-      : Command(root, "run", "Measure one system once, and judge the measurement") {
+      : Command(root, "run", "Measure one system once, and validate the measurement") {
     arguments()
-        .add_option("system", system_, "a folder of systems/, or sim: a simulated server")
+        .add_option("system", system_, "system name, description file, or sim (simulated)")
         .required();
     arguments()
         .add_option("--config", config_file_, "TOML file with these options as keys")
         .type_name("FILE");
     arguments().add_flag("--json", json_, "print the record as JSON");
-    arguments().add_flag("--verbose", verbose_, "also print how the load generator did");
+    arguments().add_flag("--verbose", verbose_, "also print load generator diagnostics");
     options_.add_to(arguments());
     arguments().add_examples(
         {"raftperf run libraft --rate 5000             # 5,000 operations a second",

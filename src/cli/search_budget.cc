@@ -36,8 +36,8 @@ Result<experiment::SearchGoal> SearchBudget::goal(const Options& options) const 
 Result<sweep::SweepFolder> new_folder(const Options& options, const std::string& what) {
   TRY_ASSIGN(auto folder, prefixed("--out ", sweep::SweepFolder::open(out_of(options, what))));
   if (!folder.rows().empty()) {
-    return Error{
-        fmt::format("--out {}: holds runs already; name a new folder", folder.path().string())};
+    return Error{fmt::format("--out {}: already contains runs; use a new directory",
+                             folder.path().string())};
   }
   return folder;
 }

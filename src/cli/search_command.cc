@@ -83,7 +83,7 @@ class SearchCommand final : public Command {
       : Command(root, "search", "Find the highest rate that a system sustains"),
         options_([](const OptionSpec& spec) { return spec.suits_many_loads(); }) {
     arguments()
-        .add_option("system", system_, "a folder of systems/, or sim: a simulated server")
+        .add_option("system", system_, "system name, description file, or sim (simulated)")
         .required();
     arguments().add_option("--bound", bound_, "highest allowed ratio p99 / p50").type_name("RATIO");
     arguments().add_flag("--json", json_, "print JSON");

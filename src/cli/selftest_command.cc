@@ -51,7 +51,7 @@ class SelftestCommand final : public Command {
 int run_selftest(const Place& place, Output output, report::Detail detail) {
   const bool text = output == Output::kText && detail == report::Detail::kFull;
   if (text) {
-    say(stdout, "simulated time, against closed-form answers\n");
+    say(stdout, "simulated time, against closed-form results\n");
   }
   std::vector<Check> checks = run::check_against_theory();
   if (text) {

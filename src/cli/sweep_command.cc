@@ -19,7 +19,7 @@ class SweepCommand final : public Command {
          "raftperf sweep sweep/local.toml --dry-run      # how long would it take?"});
     arguments().add_option("plan", plan_, "TOML file, see sweep/README.md").required();
     arguments()
-        .add_option("--systems", systems_, "systems of the plan to measure, commas between [all]")
+        .add_option("--systems", systems_, "comma-separated systems of the plan to measure [all]")
         .delimiter(',')
         .type_name("LIST");
   }

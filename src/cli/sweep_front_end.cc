@@ -49,7 +49,7 @@ Result<sweep::Progress> progress_in(const fs::path& folder, const std::vector<Sw
   };
   auto progress = sweep::find_progress(points, rows, read);
   if (!progress) {
-    return Error{fmt::format("{}: {}; for a new sweep name another folder: --out results/mine",
+    return Error{fmt::format("{}: {}; for a new sweep use another directory: --out results/mine",
                              folder.string(), progress.error())};
   }
   return progress;
@@ -155,8 +155,7 @@ void print_json(const SweepOutcome& outcome, std::size_t to_do, const fs::path& 
 }  // namespace
 
 void SweepFrontEnd::add_to(const Arguments& arguments) {
-  arguments.add_flag("--dry-run", dry_run_,
-                     "say what would be measured, and how long it would take");
+  arguments.add_flag("--dry-run", dry_run_, "list the runs and their expected duration");
   arguments.add_flag("--json", json_, "print the outcome as JSON");
   arguments.add_flag("--markdown", markdown_, "print the comparison for a pull request");
   options_.add_to(arguments);
@@ -216,13 +215,14 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const 
   const std::size_t done = runs.size() - progress.to_do.size();
   if (done > 0) {
     say(stream, "{} of {} points are done{}\n", done, runs.size(),
-        progress.to_do.empty() ? "; for a new sweep name another folder: --out results/mine" : "");
+        progress.to_do.empty() ? "; for a new sweep use another directory: --out results/mine"
+                               : "");
   }
   announce_repeats(stream, folder.path(), runs, progress);
   experiment::SweepRunner runner(console.start(), folder, plan.time_per_system);
   const SweepOutcome outcome = runner.measure(runs, progress.to_do);
   if (!outcome.cannot_go_on.empty()) {
-    say(stderr, "raftperf: {}; the same command goes on from here\n", outcome.cannot_go_on);
+    say(stderr, "raftperf: {}; run the same command to resume\n", outcome.cannot_go_on);
   }
   const auto drift = sweep::find_drift(points_of(runs), folder.rows());
   const std::size_t violations = count_violations(folder.rows());

@@ -43,7 +43,7 @@ record::Json to_json(const cluster::SystemDescriptor& system,
 class SystemsCommand final : public Command {
  public:
   explicit SystemsCommand(const Arguments& root)
-      : Command(root, "systems", "What can be measured here, and how to get the rest") {
+      : Command(root, "systems", "List the systems, and how to build the missing ones") {
     arguments().add_flag("--json", json_, "print JSON");
   }
 
@@ -52,7 +52,7 @@ class SystemsCommand final : public Command {
     record::Json json = record::Json::array();
     Table table{.columns = {{"system", Align::kText},
                             {"state", Align::kText},
-                            {"what it is", Align::kText}}};
+                            {"description", Align::kText}}};
     std::string remedies;
     for (const auto& system : catalogue.systems) {
       const auto available = cluster::find_executable(system, place.build);

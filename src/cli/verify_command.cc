@@ -77,7 +77,7 @@ class VerifyCommand final : public Command {
           return spec.suits_many_loads() && spec.scope != OptionSpec::Scope::kLoad &&
                  !is_target(spec);
         }) {
-    arguments().add_option("system", system_, "a folder of systems/").required();
+    arguments().add_option("system", system_, "system name or description file").required();
     arguments()
         .add_option("--only", only_, "checks: stall (a stopped leader) or modes (all others)")
         .one_of({"stall", "modes"});

@@ -54,7 +54,7 @@ void SearchRunner::search() {
     return;
   }
   if (is_time_over) {
-    fail(kInvalid, "the time was over before a result was confirmed; raise --within");
+    fail(kInvalid, "the time limit was reached before a result was confirmed; raise --within");
   } else if (rows_.back().achieved_per_s.value_or(0) <= 0) {
     fail(kInvalid, "no operation succeeded" + (refusal_.empty() ? "" : ": " + refusal_));
   } else {

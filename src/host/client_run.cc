@@ -80,10 +80,11 @@ class ClientRun {
       }
       return answer->contains("exit_status")
                  ? Result<int>(answer->value("exit_status", 1))
-                 : client_.error("the run did not end by itself: it " + answer->value("how", ""));
+                 : client_.error("the run ended abnormally: it " + answer->value("how", ""));
     }
     return client_.error(
-        "no word from the run; `raftperf fleet collect` fetches its record once it can be reached");
+        "lost contact with the run; `raftperf fleet collect` fetches its record once it can be "
+        "reached");
   }
 
   /// The error message with which the run ended; empty if its last line was none.
@@ -122,7 +123,7 @@ class ClientRun {
   }
 
   void reconnect(const std::string& reason) {
-    options_.notice(fmt::format("{}; the run goes on there, connecting again", reason));
+    options_.notice(fmt::format("{}; the run continues, reconnecting", reason));
     std::this_thread::sleep_for(kRetryInterval);
     (void)client_.reconnect();
   }
@@ -173,7 +174,7 @@ class Homecoming {
     }
     if (!home) {
       return Error{
-          fmt::format("{}; the record is still with {}; `raftperf fleet collect` tries again",
+          fmt::format("{}; the record is still on {}; `raftperf fleet collect` tries again",
                       home.error(), client_.machine().name)};
     }
     fs::remove_all(stage, code);
@@ -198,7 +199,7 @@ class Homecoming {
       const bool runs = job.value("state", "") == "running";
       if (runs && running == Running::kIsAnError) {
         return client_.error(fmt::format(
-            "a run is under way there (pid {}); two runs at once would disturb each other",
+            "another run is in progress (pid {}); two runs at once would disturb each other",
             job.value("pid", -1)));
       }
       TRY(runs ? Result<void>() : bring(job, places));
@@ -260,7 +261,7 @@ Result<ClientRunResult> run_client(Host& client, const ClientRunOptions& options
   Homecoming earlier(client, options.results, options.notice);
   TRY(earlier.bring_all({}, Homecoming::Running::kIsAnError));
   for (const fs::path& folder : earlier.folders()) {
-    options.notice("brought home from an earlier run: " + folder.string());
+    options.notice("downloaded from an earlier run: " + folder.string());
   }
   ClientRun run(client, options);
   TRY(run.start());

@@ -58,7 +58,7 @@ Result<Json> describe_fleet(const Plan& plan, ClusterLease& lease,
     TRY_ASSIGN(const auto bundle, cluster::make_bundle(*plan.servers, lease.place().build));
     if (const auto error = cluster::first_error(
             cluster::compare(*plan.fleet, facts, *plan.servers, bundle, true))) {
-      return Error{*error + "; `raftperf fleet check` has it all"};
+      return Error{*error + "; run `raftperf fleet check` for details"};
     }
   }
   Json started = running.started;

@@ -126,12 +126,13 @@ void judge_clients(SessionState& state, const std::vector<ClientReport>& clients
          .reasons = client.reasons});
     if (client.status > rig.status) {
       rig.status = client.status;
-      rig.reasons.push_back({"client", 1, 0, "", "`--verbose` and run.json say which and why"});
+      rig.reasons.push_back(
+          {"client", 1, 0, "", "see `--verbose` or run.json for the client and the reason"});
     }
   }
   if (state.client_lost) {
     rig.status = load::RigStatus::kInvalid;
-    rig.reasons.push_back({"client_lost", 1, 0, "", "the record's events say which"});
+    rig.reasons.push_back({"client_lost", 1, 0, "", "see the events in run.json"});
   }
 }
 

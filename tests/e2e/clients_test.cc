@@ -83,7 +83,7 @@ TEST_F(Clients, OneThatHangsIsNotWaitedForForEver) {
                                   {"--measure", "4s", "--timeout", "1s", "--drain-timeout", "1s"});
   const Ended ended = tool.wait(kLong);
   EXPECT_EQ(ended.status, 1) << ended.err;
-  EXPECT_NE(ended.err.find("says nothing"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("is not responding"), std::string::npos) << ended.err;
   EXPECT_EQ(read_record().rig.status, RigStatus::kInvalid);
   EXPECT_TRUE(eventually([&] { return clients().empty(); }, 30s));
 }

@@ -124,7 +124,7 @@ TEST_F(Sweep, AFullDiskEndsItWithAWholeTable) {  // C81
       run_inside(mount + "; " + command + "; echo exit $?; cp " + (out() / "sweep.csv").string() +
                  " " + (here() / "copy.csv").string());
   EXPECT_NE(ended.out.find("exit 1"), std::string::npos) << ended.out;
-  EXPECT_NE(ended.err.find("the same command goes on from here"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("run the same command to resume"), std::string::npos) << ended.err;
   const auto table = analysis::read_sweep_csv(read_file(here() / "copy.csv"));
   ASSERT_TRUE(table.ok()) << table.error();
   EXPECT_FALSE(table->torn);
@@ -137,7 +137,7 @@ TEST_F(Sweep, AMistakeStopsItBeforeAnythingStarts) {
       {"systems = [\"sim\"]\nmode = \"open\"\nrate = [1000, 0]\n", "plan.toml:3: rate: '0'"},
       {"systems = [\"sim\"]\nmode = \"open\"\n", "plan.toml: sim: --rate is needed"},
       {"systems = [\"sim\"]\nthreads = 5\nburst = [1, 2]\n",
-       "plan.toml:3: burst: --burst belongs to --mode open"},
+       "plan.toml:3: burst: --burst requires --mode open"},
       {"systems = [\"sim\"]\nmode = \"open\"\nrate = 10\nburst = 99\nmax_inflight = 5\n",
        "plan.toml: sim-open-10: a burst of 99 "},
       {"systems = [\"simm\"]\n", "plan.toml:1: systems: 'simm': one of "},

@@ -143,7 +143,7 @@ TEST_F(FleetClientTest, SurvivesABrokenConnectionAndACleanUpThatFails) {
   }
   const Ended ended = tool.wait(kLong);
   EXPECT_TRUE(ended.status == 0 || ended.status == 1 || ended.status == 4) << ended.err;
-  EXPECT_NE(ended.err.find("connecting again"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("reconnecting"), std::string::npos) << ended.err;
   EXPECT_NE(ended.err.find("clean-up: "), std::string::npos) << ended.err;
   EXPECT_EQ(read_record().books.scheduled, 2400U);
 }

@@ -144,9 +144,9 @@ class Clients {
       ++client;
     }
     const auto at = static_cast<std::size_t>(client);
-    return fmt::format("{} says nothing", at < hosts_.machines.size()
-                                              ? hosts_.machines[at]
-                                              : fmt::format("process {}", client));
+    return fmt::format("{} is not responding", at < hosts_.machines.size()
+                                                   ? hosts_.machines[at]
+                                                   : fmt::format("process {}", client));
   }
 
   void tell(const std::string& text) { (void)write_all(input_.get(), to_frame(0, text)); }
@@ -376,7 +376,7 @@ Result<ClientHosts> ClientHosts::parse(const std::string& text) {
   ClientHosts hosts;
   if (const auto count = parse_count(text)) {
     if (*count < 1 || *count > kClientsMax) {
-      return Error{fmt::format("{} processes: 1 to {} are possible", *count, kClientsMax)};
+      return Error{fmt::format("{} processes: must be from 1 to {}", *count, kClientsMax)};
     }
     hosts.count = static_cast<std::uint32_t>(*count);
     return hosts;
@@ -385,7 +385,7 @@ Result<ClientHosts> ClientHosts::parse(const std::string& text) {
   for (std::string name; std::getline(names, name, ',');) {
     if (name.empty() || name.front() == '-' ||
         name.find_first_of(" \t/:;'\"") != std::string::npos) {
-      return Error{fmt::format("'{}' is no host name; example: client1,client2", name)};
+      return Error{fmt::format("'{}' is not a host name; example: client1,client2", name)};
     }
     hosts.machines.push_back(std::move(name));
   }

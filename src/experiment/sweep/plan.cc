@@ -112,7 +112,7 @@ class PlanReader {
                                    kSystemsExample));
       }
       if (std::ranges::find(*systems_, *name) != systems_->end()) {
-        return mistake(each, "systems", fmt::format("{} stands there twice", *name));
+        return mistake(each, "systems", fmt::format("{} is listed twice", *name));
       }
       systems_->push_back(*name);
     }
@@ -202,7 +202,7 @@ class PlanReader {
     if (std::ranges::find(setting.values, value) != setting.values.end()) {
       return mistake(
           node, key,
-          fmt::format("{} stands there twice; to measure points again: repeats = 2",
+          fmt::format("{} is listed twice; to measure points again: repeats = 2",
                       in_quotes(spec.name == "set" ? record::redact_settings(value) : value)));
     }
     setting.values.push_back(value);
@@ -404,14 +404,14 @@ Result<void> check_names(const std::vector<Point>& points) {
     const std::string name = point.name();
     if (name.size() > kNameMax) {
       return Error{
-          fmt::format("{:.40}...: its folder's name would be too long; write what does "
+          fmt::format("{:.40}...: its directory name would be too long; write what does "
                       "not vary as one value instead of a list",
                       name)};
     }
     if (!names.insert(name).second) {
       return Error{
           fmt::format("two points would be called {}: they differ only in characters "
-                      "that have no place in a file's name",
+                      "that a file name cannot contain",
                       name)};
     }
   }

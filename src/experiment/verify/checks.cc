@@ -157,7 +157,7 @@ std::vector<Check> judge_open_stall(const std::string& system, const Published& 
                        least == most ? std::to_string(most) : fmt::format("{} to {}", least, most),
                    .published = rate},
                   least == kRate && most == kRate, problem),
-          decided({.name = "stall, open: slowest answer",
+          decided({.name = "stall, open: slowest response",
                    .expected = "from 500 ms",
                    .measured = fmt::format("{} ms", max_ns / 1'000'000),
                    .published = max.empty() ? "" : max + " ms"},
@@ -254,7 +254,9 @@ std::string excuse(const Measured& closed, const Measured& open) {
     return fmt::format("the client was late: lag p50 {} us",
                        report::micros_text(open.record.lag.quantiles[0]));
   }
-  return open.core_of_its_own ? "" : "client and servers share the cores, and waking up is in p50";
+  return open.core_of_its_own
+             ? ""
+             : "client and servers share the cores, so p50 includes wake-up latency";
 }
 
 Check judge_agreement(const std::string& system, const Published& published, const Measured& closed,
@@ -262,7 +264,7 @@ Check judge_agreement(const std::string& system, const Published& published, con
   const auto difference =
       apart(open.record.response.quantiles[0], closed.record.response.quantiles[0]);
   const bool agree = difference && std::abs(*difference) <= kApartMax;
-  std::string undecided = difference ? "" : "nothing was answered";
+  std::string undecided = difference ? "" : "no operation succeeded";
   for (const Measured* measured : {&closed, &open}) {
     if (measured->record.rig.status == RigStatus::kInvalid) {
       undecided = fmt::format("{} loop: measurement INVALID: {}", measured->record.mode,
@@ -285,7 +287,7 @@ Check judge_little(const Measured& measured) {
   const bool fits = ratio && std::abs(*ratio - 1) <= kLittleOffMax;
   std::string undecided = ratio ? "" : "not measured";
   if (!fits && ratio < 1 && measured.record.mode == "closed" && !measured.core_of_its_own) {
-    undecided = "client and servers share the cores: chains wait for the client's turn";
+    undecided = "client and servers share the cores: closed-loop clients wait for the CPU";
   }
   return decided({.name = fmt::format("Little's ratio, {} loop", measured.record.mode),
                   .expected = "0.9 to 1.1",
@@ -300,7 +302,7 @@ std::vector<Check> judge_floor(const Measured& maximum, const Measured& closed) 
   const double highest = maximum.record.window.achieved_per_s;
   const auto p50 = closed.record.service.quantiles[0];
   const std::string none =
-      fmt::format("no server that does nothing speaks {}", maximum.record.driver);
+      fmt::format("there is no no-op baseline server for {}", maximum.record.driver);
   return {
       decided({.name = "driver alone: highest rate",
                .expected = "over " + report::rate_text(highest),
@@ -321,7 +323,7 @@ Result<ModesChecked> check_modes(const std::string& system, const Published& pub
   // Where one chain alone is above half, it is the lightest load that there is.
   TRY_ASSIGN(const auto closed, run(closed_step(std::max<std::uint64_t>(1, chains), 1s, 5s)));
   if (closed.record.window.achieved_per_s <= 0) {
-    return Error{system + " answered nothing in a closed loop"};
+    return Error{system + " completed no operation in a closed loop"};
   }
   const double rate = std::round(closed.record.window.achieved_per_s * 1000) / 1000;
   TRY_ASSIGN(const auto open, run({.name = "open-at-the-same-rate",

@@ -206,7 +206,7 @@ Result<ModesChecked> modes(const Runner& run) {
 TEST(Modes, ASystemThatAnswersNothingCannotBeChecked) {
   const auto checked = modes(System{.capacity = 0});
   ASSERT_FALSE(checked.ok());
-  EXPECT_EQ(checked.error(), "libraft answered nothing in a closed loop");
+  EXPECT_EQ(checked.error(), "libraft completed no operation in a closed loop");
 }
 
 TEST(Modes, FindsTheLargestNumberOfChainsBelowHalf) {
