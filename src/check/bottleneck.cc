@@ -85,7 +85,7 @@ std::optional<Bottleneck> find_bottleneck(const Summary& summary,
           : fmt::format(", batches or its disk ({} of the time)", percent(disk_share));
   return Bottleneck{
       "none",
-      fmt::format("nothing was used up, so the cluster waited for timers, round trips{}; the "
+      fmt::format("no resource was saturated, so the cluster waited for timers, round trips{}; the "
                   "busiest thread of {}, \"{}\", ran {} of the time",
                   disk, name, node.thread, percent(node.thread_share))};
 }

@@ -145,7 +145,7 @@ class RigJudge {
       judgement_.status = RigStatus::kSuspect;
       judgement_.reasons.insert(judgement_.reasons.begin(),
                                 Finding{"step", static_cast<double>(invalid), 0, "",
-                                        "ignore those marked INVALID; the others stand"});
+                                        "ignore those marked INVALID; the others are usable"});
     }
     judgement_.steps = std::move(judged);
   }
@@ -425,23 +425,23 @@ class RigJudge {
 
   void cluster() {
     find_any(RigStatus::kInvalid, "acknowledged_missing", surroundings_.acknowledged_missing,
-             "the numbers of such a cluster mean nothing");
+             "discard the results and check the nodes' logs");
     find_any(RigStatus::kInvalid, "replicas_differ", surroundings_.replicas_differ ? 1 : 0,
-             "the numbers of such a cluster mean nothing");
+             "discard the results and check the nodes' logs");
     // Each attempt has one answer, and what was given up may still get its own.
     const std::uint64_t given_up = std::max(
         summary_.unknown, summary_.books.unknown_total() + summary_.warmup_books.unknown_total());
     find_any(RigStatus::kSuspect, "replies_unasked",
              summary_.late_replies - std::min(summary_.late_replies, given_up),
-             "do the servers answer twice? Then nobody knows which answer is true");
+             "check whether the servers send duplicate responses");
     find_any(RigStatus::kSuspect, "node_exited", surroundings_.nodes_exited_unplanned,
              "look at the events and the node's log, and repeat the run");
     find_any(RigStatus::kSuspect, "node_down", surroundings_.nodes_down,
-             "the cluster was smaller than the one that was named");
+             "start the missing nodes and repeat the run");
     find_any(RigStatus::kSuspect, "leader_changed", surroundings_.leader_changes_unplanned,
              "look at the events, and repeat the run");
     find_any(RigStatus::kSuspect, "leader_elsewhere", surroundings_.leader_elsewhere ? 1 : 0,
-             "transfer-leader moves it (aeron: --set appointed_leader=N), --leader any takes it");
+             "use transfer-leader (aeron: --set appointed_leader=N) or --leader any");
   }
 
   const Summary& summary_;

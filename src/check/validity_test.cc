@@ -56,7 +56,8 @@ TEST(Words, AreThoseOfTheDocument) {
   std::size_t found = 0;
   bool is_section = false;
   for (std::string line; std::getline(file, line);) {
-    is_section = line.starts_with("## ") ? line == "## Judgements" : is_section;
+    is_section =
+        line.starts_with("## ") ? line == "## Verdicts" || line == "## Judgements" : is_section;
     if (!is_section || !line.starts_with("| `")) {
       continue;
     }
@@ -66,7 +67,7 @@ TEST(Words, AreThoseOfTheDocument) {
         << line;
     ++found;
   }
-  EXPECT_EQ(found, 36U);
+  EXPECT_EQ(found, 40U);
 }
 
 /// A run in which nothing is wrong: 10,000 operations of 1 ms in 10 s.
@@ -280,7 +281,7 @@ TEST(Bottleneck, IsNothingWhereTheClusterWaits) {
   Surroundings surroundings = three_nodes();
   EXPECT_EQ(
       bottleneck(surroundings),
-      "none: nothing was used up, so the cluster waited for timers, round trips, batches or "
+      "none: no resource was saturated, so the cluster waited for timers, round trips, batches or "
       "its disk (10 % of the time); the busiest thread of node1 (leader), \"raft\", ran 40 % of "
       "the time");
   surroundings.nodes[1]->disk_wait_share = 0;

@@ -24,10 +24,10 @@ TEST(PlanSession, ARateMakesAnOpenLoop) {
 
 TEST(PlanSession, RefusesWhatTheOtherLoopHas) {
   EXPECT_EQ(error_of("sim", {"--mode", "closed", "--rate", "10"}),
-            "--rate belongs to --mode open; example: --mode open --rate 5000");
+            "--rate requires --mode open; example: --mode open --rate 5000");
   EXPECT_EQ(error_of("sim", {"--rate", "10", "--threads", "10"}),
-            "--threads belongs to --mode closed; in an open loop --max-inflight limits what is "
-            "unanswered");
+            "--threads requires --mode closed; in an open loop --max-inflight limits the requests "
+            "in flight");
   for (const OptionSpec& spec : record::all_options()) {
     if (spec.loop == OptionSpec::Loop::kOpen && spec.name != "rate") {
       const std::string flag = fmt::format("--{}", spec.name);

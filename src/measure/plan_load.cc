@@ -54,10 +54,10 @@ Result<void> plan_mode(Options& options, RunPlan& plan) {
   if (stray == nullptr) {
     return {};
   }
-  return Error{open ? fmt::format("--{} belongs to --mode closed; in an open loop --max-inflight "
-                                  "limits what is unanswered",
+  return Error{open ? fmt::format("--{} requires --mode closed; in an open loop --max-inflight "
+                                  "limits the requests in flight",
                                   stray->name)
-                    : fmt::format("--{} belongs to --mode open; example: --mode open --rate 5000",
+                    : fmt::format("--{} requires --mode open; example: --mode open --rate 5000",
                                   stray->name)};
 }
 
@@ -143,7 +143,7 @@ Result<std::vector<load::Duration>> read_arrivals(const std::filesystem::path& f
     const auto seconds = parse_digits<double>(line);
     // Written so that a NaN is refused.
     if (!seconds || !(*seconds >= 0 && *seconds <= kSecondsMax)) {
-      return mistake(fmt::format("{} is no time from 0 to {} in seconds; example: 0.25",
+      return mistake(fmt::format("{} is not a time from 0 to {} in seconds; example: 0.25",
                                  in_quotes(line), kSecondsMax));
     }
     const load::Duration instant{std::llround(*seconds * kNanos)};
@@ -154,8 +154,9 @@ Result<std::vector<load::Duration>> read_arrivals(const std::filesystem::path& f
     due.push_back(instant);
   }
   if (due.empty()) {
-    return Error{fmt::format("{}: no instant in it; a line has one, in seconds; example: 0.25",
-                             file.string())};
+    return Error{
+        fmt::format("{}: empty file; expected one timestamp per line, in seconds; example: 0.25",
+                    file.string())};
   }
   return due;
 }

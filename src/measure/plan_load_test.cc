@@ -41,13 +41,13 @@ TEST_F(ArrivalFile, HasOneInstantALine) {
 }
 
 TEST_F(ArrivalFile, AMistakeNamesFileAndLine) {
-  EXPECT_TRUE(error_of("0\nsoon\n").starts_with("trace.txt:2: 'soon' is no time"));
+  EXPECT_TRUE(error_of("0\nsoon\n").starts_with("trace.txt:2: 'soon' is not a time"));
   for (const char* text : {"-1", "nan", "inf", "0.5s", "1 2", "1,5", "86401"}) {
     EXPECT_TRUE(error_of(text).starts_with("trace.txt:1: '")) << text;
   }
   EXPECT_TRUE(error_of("0\n# x\n2\n1\n").starts_with("trace.txt:4: '1' is earlier"));
-  EXPECT_TRUE(error_of("").starts_with("trace.txt: no instant")) << error_of("");
-  EXPECT_TRUE(error_of("# nothing\n").starts_with("trace.txt: no instant"));
+  EXPECT_TRUE(error_of("").starts_with("trace.txt: empty file")) << error_of("");
+  EXPECT_TRUE(error_of("# nothing\n").starts_with("trace.txt: empty file"));
   EXPECT_EQ(read_arrivals(folder_).error(), folder_.string() + ": Is a directory");
 }
 

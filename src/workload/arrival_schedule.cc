@@ -164,8 +164,7 @@ Result<void> ArrivalSchedule::check_steps() const {
     return {};
   }
   if (count > kStepsMax) {
-    return Error{
-        fmt::format("{} steps; at most {} steps have results of their own", count, kStepsMax)};
+    return Error{fmt::format("{} steps; at most {} steps are supported", count, kStepsMax)};
   }
   const Duration unit = count * kIntervalLength;
   if (options_.measure % unit != Duration{0}) {

@@ -82,7 +82,7 @@ std::vector<Mistake> rate_mistakes() {
        {"--arrival /etc/passwd:1", "0.25"}},
       {"ArrivalFileEmpty",
        closed({"--arrival", "/dev/null"}),
-       {"--arrival /dev/null", "no instant"}},
+       {"--arrival /dev/null", "empty file"}},
       {"ArrivalUnsorted",
        closed({"--arrival", "mine.toml"}),
        {"--arrival mine.toml:2", "earlier", "sort"},

@@ -141,7 +141,7 @@ Result<Frame> Client::receive_reply(Kind kind, TimePoint deadline) {
       const Frame& frame = parsed.frame;
       const bool fits = frame.is_reply && frame.kind == kind && frame.correlation_id == last_id_ &&
                         parsed.frame_size == received_.size();
-      return fits ? Result<Frame>(frame) : give_up("a reply to something that was not asked");
+      return fits ? Result<Frame>(frame) : give_up("unsolicited reply");
     }
     TRY(wait_for(POLLIN, deadline));
     const std::size_t before = received_.size();

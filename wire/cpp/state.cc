@@ -88,7 +88,7 @@ Result<void> State::restore(std::span<const std::byte> snapshot) {
     return load<std::uint64_t>(snapshot.data() + i * sizeof(std::uint64_t));
   };
   if (word(0) != kSnapshotMagic || word(1) != kSnapshotVersion) {
-    return Error{"the snapshot is not one of this server's, or of another version"};
+    return Error{"unknown snapshot format or version"};
   }
   const std::uint64_t pairs = word(4);
   const std::size_t body = snapshot.size() - kSnapshotHeaderSize;
