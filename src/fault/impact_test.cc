@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "fault/impact.h"
+
+#include <gtest/gtest.h>
+
+#include <string_view>
+
+namespace raftperf::fault {
+namespace {
+
+/// A fault at 2 s. `seconds` has a character for each: '.' within the target, 's' slow, 'f' with
+/// 100 failures.
+std::vector<record::FaultRecord> impact(double healed_s,
+                                        const std::vector<Service::Outage>& outages,
+                                        std::string_view seconds) {
+  Service service{.outages = outages};
+  for (const char second : seconds) {
+    service.seconds.push_back({service.length_s++, second == 'f' ? 100U : 0U, second == '.'});
+  }
+  std::vector<record::FaultRecord> steps{{.at_s = 2}, {.healing = true, .at_s = healed_s}};
+  attribute_impact(service, steps);
+  return steps;
+}
+
+TEST(Impact, SeparatesAFaultFromItsHealing) {
+  const auto steps = impact(7, {{2, 3.25}, {3.5, 3.75}, {7.5, 8}}, ".fffs..f..");
+  EXPECT_EQ(steps[0].outage_s, 1.25);
+  EXPECT_EQ(steps[0].unavailable_s, 1.5);
+  EXPECT_EQ(steps[0].failed, 300U);
+  EXPECT_EQ(steps[0].recovery_s, 3);
+  EXPECT_EQ(steps[1].outage_s, 0.5);
+  EXPECT_EQ(steps[1].failed, 100U);
+  EXPECT_EQ(steps[1].recovery_s, 1);
+}
+
+TEST(Impact, AnOutageThatOutlastsTheFaultIsCountedOnce) {
+  for (const double start_s : {1.9, 2.0, 2.03}) {
+    const auto steps = impact(2.05, {{start_s, 4.5}}, "..sss...");
+    EXPECT_EQ(steps[0].outage_s, 4.5 - start_s);
+    EXPECT_EQ(steps[1].outage_s, 0);
+    EXPECT_EQ(steps[1].recovery_s, 5 - 2.05);
+  }
+}
+
+TEST(Impact, IgnoresWhatPrecedesTheFault) {
+  const auto steps = impact(4, {{0.25, 0.75}}, "f.....");
+  EXPECT_EQ(steps[0].outage_s, 0);
+  EXPECT_EQ(steps[0].failed, 0U);
+  EXPECT_EQ(steps[0].recovery_s, 0);
+}
+
+TEST(Impact, ReportsNoRecoveryIfServiceDoesNotResume) {
+  const auto steps = impact(4, {{2, 6}}, "..ffff");
+  EXPECT_TRUE(steps[0].outage_open);
+  EXPECT_EQ(steps[0].recovery_s, std::nullopt);
+  EXPECT_EQ(steps[1].recovery_s, std::nullopt);
+}
+
+}  // namespace
+}  // namespace raftperf::fault

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "fault/schedule.h"
+
+#include <gtest/gtest.h>
+
+#include "fault/round_trips.h"
+
+namespace raftperf::fault {
+namespace {
+
+using namespace std::chrono_literals;
+
+std::string problem_of(const std::string& text, int nodes = 3) {
+  const auto schedule = parse_schedule(text);
+  const auto checked = schedule ? check_schedule(*schedule, 10s, nodes) : Error{schedule.error()};
+  return checked ? "" : checked.error();
+}
+
+TEST(Schedule, IsSortedAndHasAmounts) {
+  const Schedule schedule =
+      *parse_schedule("slow-disk-all:10ms@5s,loss-leader:2.5%@1s+500ms,restart-all@7");
+  ASSERT_EQ(schedule.size(), 3U);
+  EXPECT_EQ(schedule[0].text, "loss-leader:2.5%@1s+500ms");
+  EXPECT_EQ(schedule[0].per_mille, 25);
+  EXPECT_EQ(schedule[0].length, 500ms);
+  EXPECT_EQ(schedule[1].delay, 10ms);
+  EXPECT_EQ(schedule[1].length, std::nullopt);
+  EXPECT_EQ(schedule[2].at, 7s);
+  EXPECT_EQ(schedule[2].length, 0s);
+}
+
+TEST(Schedule, NamesEachMistake) {
+  for (const auto& [text, problem] : std::map<std::string, std::string>{
+           {"stop-leader@5s", "missing pause duration (example: stop-leader@5s+1s)"},
+           {"kill-laeder@5s", "did you mean 'kill-leader'?"},
+           {"kill-leader", "start time"},
+           {"kill-leader@1s+", "duration after"},
+           {"kill-leader@1s,", "unknown fault"},
+           {"cut-link:5%@1s", "no amount"},
+           {"loss-leader@1s", "0.1% to 100%"},
+           {"loss-leader:nan%@1s", "0.1% to 100%"},
+           {"loss-leader:101%@1s", "0.1% to 100%"},
+           {"slow-link:50@1s", "100us to 2s"},
+           {"cut-link@1s,cut-link@10s", "raise --measure"},
+           {"kill-leader@1s,restart-all@5s", "overlaps"},
+           {"power-loss@1s+2s,stop-leader@2s+1s", "overlaps"}}) {
+    EXPECT_NE(problem_of(text).find(problem), std::string::npos)
+        << text << ": " << problem_of(text);
+  }
+  EXPECT_EQ(problem_of("isolate-leader@1s", 1), "a cluster of one node has no follower");
+  EXPECT_EQ(problem_of("kill-leader@1s+1s,restart-all@5s,slow-disk-all:1ms@0"), "");
+}
+
+TEST(RoundTrips, CoverEveryPair) {
+  EXPECT_EQ(*parse_round_trips("2-0:30ms,0.4ms", 3),
+            (RoundTrips{{{0, 1}, 400us}, {{0, 2}, 30ms}, {{1, 2}, 400us}}));
+  EXPECT_EQ(parse_round_trips("0-1:1ms", 3)->at({1, 2}), 0s);
+  for (const char* text :
+       {"2", "-1ms", "1ms,", "1ms,2ms", "0-3:1ms", "1-1:1ms", "1:1ms", "0-1:", "0-1:1ms,1-0:1ms"}) {
+    EXPECT_FALSE(parse_round_trips(text, 3).ok()) << text;
+  }
+}
+
+}  // namespace
+}  // namespace raftperf::fault

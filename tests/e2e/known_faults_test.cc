@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <future>
+#include <thread>
+
+#include "host/namespaces.h"
+#include "net/socket.h"
+#include "tests/e2e/fixture.h"
+#include "tests/e2e/namespaces.h"
+
+namespace raftperf::e2e {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+/// Results that are known from etcd's documentation, or measured without the tool.
+class EtcdFaults : public ToolTest {
+ protected:
+  void SetUp() override {
+    if (!cluster::find_program("etcd")) {
+      GTEST_SKIP() << "needs etcd";
+    }
+    if (!can_emulate_network()) {
+      GTEST_SKIP() << kNeedsNamespaces;
+    }
+  }
+
+  [[nodiscard]] Words etcd(const std::string& durability, const Words& more) const {
+    return Words{"run",    "etcd", "--port-base", port(), "--out",        out(),
+                 "--rate", "200",  "--warmup",    "0",    "--durability", durability} +
+           more;
+  }
+
+  record::RunRecord measure(const Words& arguments) {
+    std::filesystem::remove_all(out());
+    const Ended ended = run(arguments);
+    SCOPED_TRACE(ended.out + ended.err);
+    return read_record();
+  }
+
+  std::uint64_t elections_after_a_follower_returns(const std::string& pre_vote) {
+    const auto record = measure(etcd("memory", {"--measure", "11s", "--set", "pre_vote=" + pre_vote,
+                                                "--fault", "isolate-follower@0+3s"}));
+    EXPECT_TRUE(record.faults.at(0).confirmed);
+    EXPECT_EQ(record.faults.at(0).elections, 0U);
+    EXPECT_TRUE(record.faults.at(1).catch_up_s);
+    return record.faults.at(1).elections;
+  }
+};
+
+TEST_F(EtcdFaults, AReturningFollowerForcesAnElectionWithoutPreVote) {
+  EXPECT_GE(elections_after_a_follower_returns("false"), 1U);
+}
+
+TEST_F(EtcdFaults, AReturningFollowerForcesNoElectionWithPreVote) {
+  EXPECT_EQ(elections_after_a_follower_returns("true"), 0U);
+}
+
+TEST_F(EtcdFaults, APowerLossLosesAcknowledgedWritesOnlyWithoutFsync) {
+  if (::geteuid() != 0 || ::access("/dev/loop-control", W_OK) != 0) {
+    GTEST_SKIP() << "needs root and loop devices";
+  }
+  const Words fault{"--measure", "3s", "--fault", "power-loss@2s"};
+  const auto synced = measure(etcd("fsync", fault));
+  EXPECT_TRUE(synced.faults.at(0).confirmed);
+  EXPECT_GT(synced.verification.acknowledged, 0U);
+  EXPECT_EQ(synced.verification.missing, 0U) << synced.verification.detail;
+  const auto cached = measure(etcd("page-cache", fault));
+  EXPECT_GT(cached.verification.missing, 0U) << cached.verification.detail;
+  EXPECT_EQ(cached.safety.status, SafetyStatus::kViolated);
+}
+
+/// When a write through etcd's HTTP gateway on node 1 was acknowledged.
+std::optional<Clock::time_point> put() {
+  const auto connection = net::connect_to({.host = "10.232.0.11", .port = 23790}, 2s);
+  if (!connection ||
+      write_all(connection->get(),
+                "POST /v3/kv/put HTTP/1.0\r\nContent-Length: 14\r\n\r\n{\"key\":\"cA==\"}") != 0) {
+    return std::nullopt;
+  }
+  pollfd waiting{connection->get(), POLLIN, 0};
+  std::string status(12, ' ');
+  const bool responded =
+      ::poll(&waiting, 1, 2000) == 1 && ::read(connection->get(), status.data(), status.size()) > 0;
+  return responded && status.ends_with("200") ? std::optional(Clock::now()) : std::nullopt;
+}
+
+/// Writes 100 times a second, without waiting for responses.
+double longest_gap_s(int writes) {
+  std::vector<std::future<std::optional<Clock::time_point>>> puts;
+  const auto start = Clock::now();
+  for (int i = 0; i < writes; ++i) {
+    std::this_thread::sleep_until(start + i * 10ms);
+    puts.push_back(std::async(std::launch::async, put));
+  }
+  std::vector<Clock::time_point> times;
+  for (auto& each : puts) {
+    if (const auto time = each.get()) {
+      times.push_back(*time);
+    }
+  }
+  std::ranges::sort(times);
+  Clock::duration longest{0};
+  for (std::size_t i = 1; i < times.size(); ++i) {
+    longest = std::max(longest, times[i] - times[i - 1]);
+  }
+  return std::chrono::duration<double>(longest).count();
+}
+
+TEST_F(EtcdFaults, TheOutageOfAnIsolatedLeaderMatchesAnIndependentProbe) {
+  ASSERT_TRUE(
+      cluster::acquire_namespace_privilege().ok());  // To follow the tool into its namespaces.
+  // The requests that the old leader holds fill every slot long before they time out.
+  Process tool = start(etcd("memory", {"--measure", "11s", "--max-inflight", "100", "--set",
+                                       "election_timeout=2000", "--fault", "isolate-leader@2s"}));
+  const auto network =
+      cluster::NetworkNamespace::open(fmt::format("/proc/{}/ns/net", nodes_of(tool, 3).at(1).pid));
+  ASSERT_TRUE(network.ok()) << network.error();
+  ASSERT_TRUE(tool.says(" s at qps=", 60s)) << tool.err();
+  double probed_s = 0;
+  const auto probe = [&] {
+    probed_s = longest_gap_s(950);
+    return Result<void>();
+  };
+  ASSERT_TRUE(network->run(probe).ok());
+  tool.wait(kLong);
+  const record::FaultRecord fault = read_record().faults.at(0);
+  RecordProperty("outages_s", fmt::format("tool {}, probe {}", fault.outage_s, probed_s));
+  EXPECT_GT(probed_s, 1.5);
+  EXPECT_NEAR(fault.outage_s, probed_s, std::max(0.1, probed_s / 10));
+  EXPECT_GE(fault.elections, 1U);
+  EXPECT_GT(fault.failed, 0U);
+}
+
+}  // namespace
+}  // namespace raftperf::e2e

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/fleet/fixture.h"
+
+namespace raftperf::e2e {
+namespace {
+
+using FleetFaults = FleetTest;
+
+TEST_F(FleetFaults, PartitionsAndLossTakeEffectAndLeaveNoRules) {
+  if (!cluster::find_program("sudo") || !cluster::find_program("nft")) {
+    GTEST_SKIP() << "needs sudo and nft";
+  }
+  up_with_libraft();
+  const Words client{"client", "libraft", "--rate", "200", "--warmup", "0", "--timeout", "2s"};
+  const Ended ended = fleet(client + Words{"--out", out(), "--measure", "4s", "--fault",
+                                           "loss-follower:30%@0+1s,isolate-leader@2s+1s"});
+  const auto record = read_record();
+  ASSERT_GE(record.faults.size(), 3U) << ended.err;
+  for (const auto& step : record.faults) {
+    EXPECT_TRUE(step.confirmed) << step.fault << ": " << step.evidence;
+  }
+  const auto has_rules = [this](const char* node) {
+    return !on(node, "sudo -n /usr/sbin/nft list tables").empty();
+  };
+  const std::array nodes{"node0", "node1", "node2"};
+  EXPECT_TRUE(std::ranges::none_of(nodes, has_rules));
+
+  const Process tool =
+      start_fleet(client + Words{"--measure", "200s", "--fault", "isolate-leader@0"});
+  ASSERT_TRUE(eventually([&] { return std::ranges::all_of(nodes, has_rules); }, 60s)) << tool.err();
+  const auto supervisor =
+      nlohmann::json::parse(on("node2", "cat raftperf/jobs/libraft-node2/keeper.json"));
+  on("node2", "kill -KILL " + supervisor.at("pid").dump());
+  EXPECT_TRUE(eventually([&] { return !has_rules("node2"); }, 60s));
+  for (const auto& job :
+       nlohmann::json::parse(on("client", "echo {} | raftperf/bin/raftperf host jobs"))) {
+    if (job.at("state") == "running") {
+      on("client", "kill -KILL " + job.at("pid").dump());
+    }
+  }
+  EXPECT_TRUE(eventually([&] { return std::ranges::none_of(nodes, has_rules); }, 60s));
+}
+
+TEST_F(FleetFaults, AMissingNftIsReportedBeforeNodesStart) {
+  const auto nft = cluster::find_program("nft");
+  up(nft ? Words{"--hide", *nft} : Words{});
+  const Ended ended =
+      start_tool({"run", "libraft", "--on", "fleet", "--fault", "cut-link@1s"}).wait(kLong);
+  EXPECT_EQ(ended.status, 3);
+  EXPECT_NE(ended.err.find("apt-get install nftables"), std::string::npos) << ended.err;
+  EXPECT_EQ(on("node0", "ls"), "");
+}
+
+}  // namespace
+}  // namespace raftperf::e2e
