@@ -120,8 +120,7 @@ Result<std::vector<Facts>> Cluster::facts() {
 Result<void> Cluster::prepare(const StartOptions& options) {
   if (is_here()) {
     if (options.nodes < 1 || options.nodes > kNodesMax) {
-      return Error{
-          fmt::format("nodes = {} is not allowed; 1 to {} are, e.g. 3", options.nodes, kNodesMax)};
+      return Error{fmt::format("nodes = {} is not allowed; use 1 to {}", options.nodes, kNodesMax)};
     }
     TRY_ASSIGN(layout_, ClusterLayout::on_loopback(system_, options.nodes, options.port_base));
     if (!options.addresses.empty()) {
@@ -166,7 +165,7 @@ Result<void> Cluster::bring_programs(const StartOptions& options) {
   if (there || !options.is_for_one_run) {
     return there;
   }
-  options.notice(fmt::format("bringing {} to {} machines", system_.name, hosts_.size()));
+  options.notice(fmt::format("copying {} to {} machines", system_.name, hosts_.size()));
   return push(hosts_, *facts_, bundle,
               {.system = system_.name,
                .archive = place_.fleet->directory / "bundle.tgz",
@@ -282,14 +281,14 @@ Result<void> Cluster::make_room(const StartOptions& options) {
         const std::string what =
             spec->is_server()
                 ? fmt::format(
-                      "{0} is up already, since {1} (pid {2}); `raftperf cluster stop "
+                      "{0} is already running, since {1} (pid {2}); `raftperf cluster stop "
                       "{0}{3}` ends it",
                       system, spec->about.value("started_utc", ""), pid,
                       is_here() ? "" : " --on fleet")
-                : fmt::format("a run is under way there (pid {})", pid);
+                : fmt::format("another run is in progress (pid {})", pid);
         return hosts_[i]->error(what);
       }
-      note(options, std::nullopt, fmt::format("stopping {}, which an earlier run has left", name));
+      note(options, std::nullopt, fmt::format("stopping {}, left over from an earlier run", name));
       TRY(ask(*hosts_[i], "stop", {{"name", name}}, nullptr));
     }
   }
@@ -468,8 +467,8 @@ Result<RunningNodes> Cluster::running() {
       running.started = job->at("/spec/about"_json_pointer);
       running.keepers.word = job->at("/spec/word"_json_pointer);
     } else {
-      running.missing.push_back(
-          job ? host_of(node).error(system_.name + " does not run there").message : job.error());
+      running.missing.push_back(job ? host_of(node).error(system_.name + " is not running").message
+                                    : job.error());
     }
   }
   if (2 * running.missing.size() >= all.size()) {

@@ -115,7 +115,7 @@ const std::string& ClusterProbe::problem(int node) const {
 Result<void> ClusterProbe::write(Timeout timeout) {
   const std::vector<NodeView> views = look(timeout);
   if (!is_in_service(views)) {
-    return Error{"no node is known to lead"};
+    return Error{"no leader is known"};
   }
   // Of nodes that do not tell who leads the first is as good as any.
   const int leader = std::max(0, decide_leader(views).leader);
@@ -129,7 +129,7 @@ Result<void> ClusterProbe::transfer_leader(int node, Timeout timeout) {
   }
   const auto deadline = Clock::now() + timeout;
   LeaderView asked;
-  std::string problem = "no node is known to lead";
+  std::string problem = "no leader is known";
   while (Clock::now() < deadline) {
     const LeaderView view = decide_leader(look(std::min(timeout, kRequestTimeout)));
     if (view.leader == node) {

@@ -146,7 +146,7 @@ TEST_F(LocalClusterTest, ATakenPortIsNamedWithItsHolder) {
   expect_in(failure(options), "`raftperf cluster stop fake` ends it");
   options = this->options();
   options.is_for_one_run = false;
-  expect_in(failure(options), "fake is up already");
+  expect_in(failure(options), "fake is already running");
 }
 
 TEST_F(LocalClusterTest, AnEarlyExitIsAnErrorAtOnceWithTheLog) {
@@ -179,7 +179,7 @@ TEST_F(LocalClusterTest, ANodeThatIsNeverReadyEndsAtTheDeadline) {
 
 TEST_F(LocalClusterTest, AnotherRunsServersAreNotMistakenForOurs) {
   expect_in(failure(options("wrong-token@1")), "printed a ready line without our run token");
-  expect_in(failure(options("wrong-hello@1")), "another server answers at the port of node1");
+  expect_in(failure(options("wrong-hello@1")), "another server is listening on the port of node1");
 }
 
 TEST_F(LocalClusterTest, MistakesInTheOptionsStopItBeforeAnythingStarts) {
@@ -235,7 +235,7 @@ TEST_F(LocalClusterTest, AFaultIsPlannedAndAnyOtherExitIsNotAndBothAreEventsAtOn
   EXPECT_EQ(log_.events().back().node, 1);
   EXPECT_EQ(log_.events().back().origin, EventOrigin::kUnplanned);
   expect_in(log_.events().back().detail, "signal 6");
-  EXPECT_FALSE(nodes.act(1, Action::kStop).ok()) << "it does not run";
+  EXPECT_FALSE(nodes.act(1, Action::kStop).ok()) << "not running";
   EXPECT_FALSE(nodes.act(2, Action::kStart).ok()) << "it runs";
 
   const pid_t before = pid_of(1);

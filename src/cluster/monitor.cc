@@ -98,7 +98,7 @@ void Monitor::note(std::size_t node, const NodeView& fresh, const std::string& p
   if (answered && !answers) {
     log_.record(EventCode::kNotReachable, static_cast<int>(node), problem);
   } else if (!answered && answers) {
-    log_.record(EventCode::kReachable, static_cast<int>(node), "answers again");
+    log_.record(EventCode::kReachable, static_cast<int>(node), "responds again");
   }
   view.contact = fresh.contact;
   if (fresh.last) {
@@ -127,7 +127,7 @@ void Monitor::publish(const LeaderView& view) {
     last_leader_ = view;
   } else if (published_.leader >= 0) {
     log_.record(EventCode::kLeaderLost, published_.leader,
-                fmt::format("nobody is known to lead; the highest term is {}", view.term));
+                fmt::format("no leader is known; the highest term is {}", view.term));
   }
   published_ = view;
   changed_.notify_all();

@@ -64,7 +64,7 @@ void NodeControl::watch() {
       if (got <= 0) {
         waiting[node].fd = -1;  // The keeper has gone, and its node with it.
       }
-      const std::string line = got <= 0 ? "unplanned with its keeper"
+      const std::string line = got <= 0 ? "unplanned with its supervisor"
                                         : std::string(buffer, static_cast<std::size_t>(got));
       if (line.ends_with(kFarewell + "\n")) {
         waiting[node].fd = -1;
@@ -95,7 +95,7 @@ Result<void> NodeControl::act(int node, Action action) {
                                                  {"start", EventCode::kNodeStarted, 0}}};
   const auto& keeper = keepers_.nodes.at(static_cast<std::size_t>(node));
   if (!keeper) {
-    return Error{fmt::format("nobody on node{}'s machine can do that to it", node)};
+    return Error{fmt::format("cannot inject fault: node{} has no supervisor", node)};
   }
   Node& own = nodes_[static_cast<std::size_t>(node)];
   const Order& order = kOrders.at(static_cast<std::size_t>(action));
@@ -106,7 +106,7 @@ Result<void> NodeControl::act(int node, Action action) {
     is_done = !own.program->ended() && own.program->signal(order.signal);
     own.is_killed = is_done && action == Action::kKill;
     if (!own.is_killed) {
-      return is_done ? Result<void>() : Error{fmt::format("node{} does not run", node)};
+      return is_done ? Result<void>() : Error{fmt::format("node{} is not running", node)};
     }
   }
   // Also of one that was killed just now: its keeper then has done with it.

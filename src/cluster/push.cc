@@ -300,7 +300,7 @@ Result<void> push_to(Host& host, const Facts& facts, const Bundle& bundle,
                       .timeout = kUploadTimeout,
                       .interrupted = options.interrupted}));
   if (own) {
-    options.notice(fmt::format("{}: its C library is {}, {} is needed: runs with the one sent",
+    options.notice(fmt::format("{}: its C library is {}, {} is needed: using the bundled one",
                                host.machine().name, facts.c_library, bundle.c_library));
   }
   return {};
@@ -351,7 +351,7 @@ std::string install_command(const std::vector<std::string>& packages) {
 Result<void> provision(const Hosts& hosts, const std::vector<std::string>& packages,
                        const Notice& notice, const Interrupted& interrupted) {
   if (packages.empty()) {
-    notice("nothing to install: it brings all that it needs");
+    notice("nothing to install: the system needs no packages");
     return {};
   }
   const auto results = at_once(hosts.size(), [&](std::size_t i) {

@@ -53,7 +53,7 @@ Result<Json> await_commit(ClusterProbe& probe, std::uint64_t run_token, millisec
     for (std::size_t node = 0; node < views.size(); ++node) {
       const auto& last = views[node].last;
       if (last && last->run_token && *last->run_token != run_token) {
-        return Error{fmt::format("another server answers at the port of node{}", node)};
+        return Error{fmt::format("another server is listening on the port of node{}", node)};
       }
       problem = last ? problem : probe.problem(static_cast<int>(node));
     }

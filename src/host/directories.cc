@@ -94,7 +94,7 @@ Result<fs::path> state_directory() {
   }
   if (!path.is_absolute()) {
     return Error{
-        "no place to keep the state of clusters: set RAFTPERF_STATE_DIR to an absolute path, "
+        "no directory for cluster state; set RAFTPERF_STATE_DIR to an absolute path, "
         "e.g. /var/tmp/raftperf"};
   }
   return path.lexically_normal();
@@ -119,7 +119,8 @@ Result<void> create_data_directory(const fs::path& directory, DataMedium medium)
 
 Result<void> remove_tree(const fs::path& directory) {
   if (!directory.is_absolute() || std::distance(directory.begin(), directory.end()) <= kDepthMin) {
-    return Error{fmt::format("{} is not a directory of ours to remove", directory.string())};
+    return Error{
+        fmt::format("refusing to remove {}: not a raftperf data directory", directory.string())};
   }
   std::error_code code;
   fs::remove_all(directory, code);

@@ -166,7 +166,7 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
       note("open files", fmt::format(">= {}", kFilesMin), std::to_string(found.files_max));
     }
     if (found.ends_sessions) {
-      note("logind", "KillUserProcesses=no", "yes: ends our nodes with the login");
+      note("logind", "KillUserProcesses=no", "yes: nodes are killed at logout");
     }
     const std::uint64_t free_min = kFreeBytesMin >> 20U;
     if (found.home_free_mib < free_min) {
@@ -182,8 +182,9 @@ std::optional<std::string> disk_problem(const Facts& facts) {
     return std::nullopt;
   }
   return fmt::format(
-      "no disk is mounted at /data, and the data would go to the disk of the system{}: mount the "
-      "instance store there, or remove the folder /data if that disk is what you want to measure",
+      "no disk is mounted at /data, and the data would go to the root disk{}: mount the "
+      "instance store there, or remove the directory /data if that disk is what you want to "
+      "measure",
       facts.disk.empty() ? "" : fmt::format(" ({})", facts.disk));
 }
 
@@ -293,7 +294,7 @@ Result<Facts> ask_facts(Host& host, const Interrupted& interrupted) {
   TRY_ASSIGN(const auto text,
              host.output_of(questions(host.machine()), {.interrupted = interrupted}));
   Facts facts = read_facts(text);
-  return facts.home.empty() ? host.error("its shell does not answer as a POSIX shell does")
+  return facts.home.empty() ? host.error("the login shell is not a POSIX shell")
                             : Result<Facts>(std::move(facts));
 }
 

@@ -96,7 +96,7 @@ TEST_F(InventoryTest, HalfAFleetIsAnErrorThatSaysWhatToDo) {
   EXPECT_NE(error_of("#NODE1 = 10.0.0.1\n").find("no fleet (NODE1): `make env`"),
             std::string::npos);
   EXPECT_NE(error_of("NODE1 = 10.0.0.1\n").find("no client (CLIENT)"), std::string::npos);
-  EXPECT_NE(error_of("NODE1=a\nCLIENT=b\nSSH_OPTS=\"-o 'open\"\n").find("is a quote missing?"),
+  EXPECT_NE(error_of("NODE1=a\nCLIENT=b\nSSH_OPTS=\"-o 'open\"\n").find("check the quotes"),
             std::string::npos);
 }
 

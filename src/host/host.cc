@@ -51,7 +51,7 @@ Result<fs::path> socket_folder() {
   if (::lstat(folder.c_str(), &info) != 0 || !S_ISDIR(info.st_mode) || info.st_uid != ::getuid() ||
       (info.st_mode & 077U) != 0) {
     return Error{
-        fmt::format("{} must be a folder that only you can enter; remove it", folder.string())};
+        fmt::format("{} must be a directory that only you can access; remove it", folder.string())};
   }
   sweep(folder);
   return folder;
@@ -161,7 +161,7 @@ std::string Host::await_greeting(Clock::time_point deadline, const Interrupted& 
     char buffer[4096];
     const ssize_t got = ::read(master_output_.get(), buffer, sizeof buffer);
     if (got <= 0) {
-      return said.empty() ? "ssh ended without a word" : said;
+      return said.empty() ? "ssh exited without output" : said;
     }
     said.append(buffer, static_cast<std::size_t>(got));
     if (said.find(kGreeting) != std::string::npos) {
@@ -184,7 +184,7 @@ Result<void> Host::await(const Interrupted& interrupted) {
   if (interrupted && interrupted()) {
     return Error{"interrupted"};
   }
-  return error(is_busy(said) ? fmt::format("it takes connections, but did not greet within {} s",
+  return error(is_busy(said) ? fmt::format("connected, but SSH login did not complete within {} s",
                                            kLoginTimeout.count())
                              : explain(said));
 }
@@ -197,14 +197,14 @@ Result<void> Host::reconnect() {
 std::string Host::explain(const std::string& ssh_said) const {
   const auto says = [&](std::string_view text) { return ssh_said.find(text) != std::string::npos; };
   if (says("Host key verification failed") || says("IDENTIFICATION HAS CHANGED")) {
-    return "its host key is not the one seen before, so another machine may answer there; if the "
-           "fleet was deployed anew, `make env` forgets the old keys";
+    return "its host key has changed, so it may be a different machine; if the "
+           "fleet was redeployed, `make env` removes the old keys";
   }
   if (says("Permission denied")) {
-    return "it does not let us in: check SSH_USER and SSH_KEY in .env";
+    return "SSH authentication failed; check SSH_USER and SSH_KEY in .env";
   }
   if (says("timed out") || says("No route to host")) {
-    return "no answer: is it running, and may this machine's address reach its ssh port?";
+    return "no response; check that it is running and that its SSH port is reachable";
   }
   return last_line(ssh_said);
 }
@@ -265,12 +265,12 @@ Result<Json> ask(Host& host, const std::string& verb, const Json& request,
       {.input = json_text(request, -1) + "\n", .timeout = timeout, .interrupted = interrupted});
   if (!output) {
     return output.error().ends_with(fmt::format("exit status {}", kNotFound))
-               ? host.error("raftperf is not there yet: push a system first")
+               ? host.error("raftperf is not installed; push a system first")
                : Error{output.error()};
   }
   Json given = Json::parse(*output, nullptr, false);
   if (given.is_discarded()) {
-    return host.error("an answer that is no JSON");
+    return host.error("the response is not valid JSON");
   }
   const bool is_error = given.is_object() && given.contains("error");
   return is_error ? host.error(given.at("error")) : Result<Json>(std::move(given));

@@ -57,7 +57,8 @@ Result<std::string> end_processes(const JobFolder& job, milliseconds grace) {
     keeper->signal(SIGCONT);
     if (!keeper->ended(grace + kKillPatience) &&
         !(keeper->signal(SIGKILL) && keeper->ended(kKillPatience))) {
-      return Error{fmt::format("the keeper (pid {}) is still alive after SIGKILL", identity->pid)};
+      return Error{
+          fmt::format("the supervisor (pid {}) is still alive after SIGKILL", identity->pid)};
     }
     keeper->reap();
   }
@@ -216,11 +217,11 @@ std::vector<std::string> Jobs::tidy() const {
       continue;  // The results of a measurement are fetched, and what somebody keeps is his.
     }
     if (stop(name) && each.at("state") != "ended") {
-      lines.push_back(fmt::format("removed {}, whose keeper was killed", name));
+      lines.push_back(fmt::format("removed {}, whose supervisor was killed", name));
     }
   }
   for (const fs::path& directory : remove_abandoned("/dev/shm")) {
-    lines.push_back(fmt::format("removed {}, which a killed run had left", directory.string()));
+    lines.push_back(fmt::format("removed {}, left over from a killed run", directory.string()));
   }
   return lines;
 }
@@ -261,11 +262,12 @@ Result<void> Jobs::make_folder(const JobSpec& spec) const {
   const auto keeper = job.process("keeper");
   const Json earlier = state(spec.name);
   if (earlier.at("state") == "running") {
-    return Error{fmt::format("{} runs already, as pid {}", spec.name, earlier.value("pid", -1))};
+    return Error{
+        fmt::format("{} is already running as pid {}", spec.name, earlier.value("pid", -1))};
   }
   if (keeper && is_alive(*keeper) && job.read("program").is_null()) {
     return Error{
-        fmt::format("another raftperf (pid {}) starts {} just now", keeper->pid, spec.name)};
+        fmt::format("another raftperf (pid {}) is already starting {}", keeper->pid, spec.name)};
   }
   // A keeper may have stayed with the data of an earlier one.
   TRY(stop(spec.name));
@@ -395,7 +397,7 @@ Result<Json> Jobs::order(const std::string& name, const std::string& order,
 Result<Json> Jobs::signal(const std::string& name, int number) const {
   const auto identity = folder(name).process("program");
   if (!identity || !is_running(*identity)) {
-    return Error{fmt::format("{} does not run", name)};
+    return Error{fmt::format("{} is not running", name)};
   }
   TRY_ASSIGN(const auto process, Process::open(*identity));
   return Json{{"sent", process.signal(number)}};

@@ -233,7 +233,7 @@ class Keeper {
       if (usage && spec_.address.starts_with("127.")) {
         usage->network.reset();  // What the machine sends is not from this node.
       }
-      return usage ? to_text(*usage) : "it does not run";
+      return usage ? to_text(*usage) : "not running";
     }
     const std::string_view order = request.substr(std::min(request.size(), spec_.word.size()));
     if (spec_.word.empty() || !request.starts_with(spec_.word)) {
@@ -249,7 +249,7 @@ class Keeper {
       return written ? std::string(kKeeperDone) : written.error();
     }
     if (process_.has_value() == (order == " start")) {
-      return process_ ? "it runs already" : "it does not run";
+      return process_ ? "already running" : "not running";
     }
     if (order == " start") {
       const auto started = start();

@@ -175,9 +175,9 @@ TEST_F(SupervisorTest, RejectsUnknownAndTruncatedCommands) {
     EXPECT_EQ(ask(request), "unknown supervisor command") << request;
   }
   connect("word kill").reset();  // Closed before the end of the line.
-  EXPECT_EQ(ask("word start"), "it runs already");
+  EXPECT_EQ(ask("word start"), "already running");
   EXPECT_EQ(ask("word end"), kKeeperDone);
-  EXPECT_EQ(ask("usage"), "it does not run");
+  EXPECT_EQ(ask("usage"), "not running");
 }
 
 TEST_F(SupervisorTest, ServesOthersWhileConnectionsAreSilent) {
@@ -186,9 +186,9 @@ TEST_F(SupervisorTest, ServesOthersWhileConnectionsAreSilent) {
     connection = connect("");
   }
   const FileDescriptor slow = connect("word ki");
-  EXPECT_EQ(ask("word start"), "it runs already");
+  EXPECT_EQ(ask("word start"), "already running");
   ASSERT_EQ(write_all(slow.get(), "ll\n"), 0);
-  EXPECT_TRUE(eventually([&] { return ask("usage") == "it does not run"; }));
+  EXPECT_TRUE(eventually([&] { return ask("usage") == "not running"; }));
 }
 
 TEST_F(KeeperTest, EndsItsJobAtTheLimit) {

@@ -305,7 +305,7 @@ class LocalFleetStart {
     }
     for (const Json& job : jobs_.list()) {
       if (job.at("state") == "running") {
-        return Error{"a local fleet is up already; `raftperf fleet local down` ends it"};
+        return Error{"a local fleet is already running; `raftperf fleet local down` ends it"};
       }
     }
     TRY(remove_tree(directory_));

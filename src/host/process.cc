@@ -386,7 +386,7 @@ Result<CommandResult> run_command(const std::vector<std::string>& arguments,
       return Error{
           is_interrupted
               ? "interrupted"
-              : fmt::format("{}: no answer within {} s", arguments[0],
+              : fmt::format("{}: timed out after {} s", arguments[0],
                             std::chrono::ceil<std::chrono::seconds>(options.timeout).count())};
     }
   }

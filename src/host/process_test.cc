@@ -314,7 +314,7 @@ TEST_F(NodeUsageTest, KeepsTheThreadsThatRanMost) {
 
 TEST(NodeUsage, IsNothingWithoutAProcess) {
   EXPECT_FALSE(read_usage(std::vector<pid_t>{}));
-  for (const char* text : {"", "it does not run", "1 2", "{}", "[]", "{\"at\": \"x\"}"}) {
+  for (const char* text : {"", "not running", "1 2", "{}", "[]", "{\"at\": \"x\"}"}) {
     EXPECT_FALSE(parse_usage(text)) << text;
   }
 }

@@ -35,7 +35,7 @@ Result<Json> answer(const Jobs& jobs, const std::string& verb, const Json& reque
     if (verb == "tail") {
       return jobs.tail(name, request.at("lines"));
     }
-    return Error{fmt::format("'{}' is nothing that a machine does", verb)};
+    return Error{fmt::format("unknown host request '{}'", verb)};
   } catch (const Json::exception& error) {
     return Error{fmt::format("the request was sent by another version: {}", error.what())};
   }

@@ -80,14 +80,14 @@ TEST_F(FleetClientTest, TheWholeWayInBothModesWithALostLeaderBetween) {
   const Ended run = fleet(
       Words{"client", "libraft", "--mode", "open", "--rate", "200", "--leader", "any"} + kShort);
   EXPECT_TRUE(ends_with_a_record(run.status)) << run.status << run.err;
-  EXPECT_NE(run.err.find("libraft does not run there; the others are measured"), std::string::npos);
+  EXPECT_NE(run.err.find("libraft is not running; the others are measured"), std::string::npos);
   ASSERT_EQ(results().size(), 1U);
   EXPECT_NE(results()[0].string().find("libraft-open-200"), std::string::npos);
   const std::string without = read_file(results()[0] / "run.json");
   EXPECT_NE(without.find("\"node_down\""), std::string::npos);
   expect_tidy_client();
   expect(0, {"stop", "libraft", "--node", "node1"});
-  EXPECT_NE(expect(3, Words{"client", "libraft"} + kShort).err.find("does not run there"),
+  EXPECT_NE(expect(3, Words{"client", "libraft"} + kShort).err.find("is not running"),
             std::string::npos);
 
   // Its data outlived it, and end with the next stop.
@@ -170,7 +170,7 @@ TEST_F(FleetClientTest, TheRecordOfAKilledHarnessIsCollected) {
   send(SIGSTOP);
   tool.send_signal(SIGKILL);
   (void)tool.wait(kLong);
-  EXPECT_NE(expect(3, Words{"client", "libraft"} + kShort).err.find("a run is under way there"),
+  EXPECT_NE(expect(3, Words{"client", "libraft"} + kShort).err.find("another run is in progress"),
             std::string::npos);
   send(SIGCONT);
   EXPECT_TRUE(eventually(

@@ -158,7 +158,7 @@ TEST_F(CommandsTest, ASweepOfTwoSystemsOnAFleetGoesOnAfterCtrlCAndAfterSigkill) 
   }
   const Ended ended = start_tool(sweep).wait(kLong);
   EXPECT_TRUE(ended.status == 0 || ended.status == 1) << ended.err;
-  EXPECT_NE(ended.err.find("which an earlier run has left"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("left over from an earlier run"), std::string::npos) << ended.err;
   EXPECT_FALSE(runs_there());
   EXPECT_EQ(rows().size(), 7U) << ended.out;
   for (const analysis::SweepRow& row : rows()) {
