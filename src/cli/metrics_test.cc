@@ -63,6 +63,8 @@ TEST(Metrics, BucketsHoldEverythingUpToTheirBound) {
   EXPECT_EQ(up_to("0.007"), "2");
   EXPECT_EQ(up_to("0.01"), "3");
   EXPECT_EQ(up_to("0.015"), "4");
+  EXPECT_EQ(up_to("7e-05"), "2");
+  EXPECT_EQ(up_to("0.07"), "4");
   EXPECT_EQ(up_to("10"), "4");
   EXPECT_EQ(up_to("+Inf"), "5");
   EXPECT_EQ(value_of(metrics, "response_seconds_count"), "5");
