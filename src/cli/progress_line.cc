@@ -26,8 +26,10 @@ bool takes_a_line(std::FILE* stream) {
 double seconds(load::Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
 std::string percentiles(const run::Progress& progress) {
-  const auto text = [](const std::optional<load::Duration>& latency) {
-    return report::latency_text(latency ? std::optional(latency->count()) : std::nullopt);
+  // During an outage the last known percentiles would look current.
+  const auto text = [&](const std::optional<load::Duration>& latency) {
+    return report::latency_text(latency && progress.qps > 0 ? std::optional(latency->count())
+                                                            : std::nullopt);
   };
   return fmt::format("p50 {}  p99 {}", text(progress.p50), text(progress.p99));
 }

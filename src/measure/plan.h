@@ -49,6 +49,7 @@ struct Plan {
   bool is_external = false;                 ///< raftperf did not start this cluster.
   std::string key_root = "raftperf";        ///< REQUIRES: passes `check_key_root`.
   bool verify = true;
+  bool preflight = true;
   bool auto_warmup = false;   ///< Warm the cluster up to a steady state before the run.
   bool reuses_nodes = false;  ///< The started nodes serve several runs in turn.
   std::optional<std::filesystem::path> out;

@@ -37,12 +37,13 @@ template <typename Archive>
 void serialize(Archive& archive, raftperf::run::Plan& plan) {
   auto& [run, faults, system, protocol, status_protocol, status_port_offset, profile, durability,
          plugin_dir, stub_program, stub_arguments, running, version, servers_here, leader_wanted,
-         idle_p50, client_hosts, is_external, key_root, verify, auto_warmup, reuses_nodes, out,
-         hdr_out, options, fleet_facts, servers, starts_nodes, start, fleet] = plan;
+         idle_p50, client_hosts, is_external, key_root, verify, preflight, auto_warmup,
+         reuses_nodes, out, hdr_out, options, fleet_facts, servers, starts_nodes, start, fleet] =
+      plan;
   archive(run, faults, system, protocol, status_protocol, status_port_offset, profile, durability,
           stub_program, stub_arguments, running, version, leader_wanted, idle_p50, client_hosts,
-          is_external, key_root, verify, auto_warmup, reuses_nodes, out, hdr_out, options,
-          fleet_facts);
+          is_external, key_root, verify, preflight, auto_warmup, reuses_nodes, out, hdr_out,
+          options, fleet_facts);
 }
 
 }  // namespace cereal

@@ -18,13 +18,17 @@ std::string placement(const SessionState& state) {
   if (!state.has_cluster) {
     return "in this process";
   }
-  if (state.plan.servers_here == 0) {
+  // Member discovery can add nodes to those of the plan.
+  const auto here = state.plan.is_external ? static_cast<std::uint64_t>(std::ranges::count_if(
+                                                 state.load.driver.nodes, net::is_this_machine))
+                                           : state.plan.servers_here;
+  if (here == 0) {
     return "on other machines than the client";
   }
-  if (state.plan.servers_here == state.load.driver.nodes.size()) {
+  if (here == state.load.driver.nodes.size()) {
     return "sharing this machine with the client";
   }
-  return fmt::format("{} of them sharing this machine with the client", state.plan.servers_here);
+  return fmt::format("{} of them sharing this machine with the client", here);
 }
 
 }  // namespace
