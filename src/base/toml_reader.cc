@@ -130,9 +130,17 @@ Error TomlReader::describe(std::string_view key, std::string_view what) const {
 }
 
 void TomlReader::fail(std::string_view key, std::string_view what) {
-  if (!mistakes_.other) {
-    mistakes_.other = describe(key, what);
+  const std::string path = prefix_ + std::string(key);
+  if (std::ranges::count(mistakes_.failed_keys, path) == 0) {
+    mistakes_.failed_keys.push_back(path);
+    mistakes_.others.push_back(describe(key, what).message);
   }
+}
+
+Result<void> TomlReader::Mistakes::report() const {
+  std::vector<std::string> lines = unknown_keys;
+  lines.insert(lines.end(), others.begin(), others.end());
+  return lines.empty() ? Result<void>() : Error{fmt::format("{}", fmt::join(lines, "\n"))};
 }
 
 const toml::node* TomlReader::find(std::string_view key) {
@@ -144,7 +152,7 @@ std::string TomlReader::required_text(std::string_view key, std::string_view all
   const toml::node* node = find(key);
   const auto* value = node == nullptr ? nullptr : node->as_string();
   if (value == nullptr || value->get().empty()) {
-    fail(key, fmt::format("{}; {}", node == nullptr ? "is missing" : "is not a text", allowed));
+    fail(key, fmt::format("{}; {}", node == nullptr ? "is missing" : "is not a string", allowed));
     return {};
   }
   return value->get();
@@ -157,7 +165,7 @@ std::string TomlReader::text(std::string_view key, std::string_view fallback) {
   }
   const auto* value = node->as_string();
   if (value == nullptr) {
-    fail(key, "is not a text; a string in quotes is");
+    fail(key, "is not a string; put it in quotes");
     return {};
   }
   return value->get();
@@ -267,11 +275,11 @@ std::vector<std::string> TomlReader::table_keys() {
 
 void TomlReader::finish() {
   for (const auto& [key, node] : table_) {
-    if (std::find(known_.begin(), known_.end(), key.str()) == known_.end() &&
-        !mistakes_.unknown_key) {
-      mistakes_.unknown_key =
+    if (std::find(known_.begin(), known_.end(), key.str()) == known_.end()) {
+      mistakes_.unknown_keys.push_back(
           describe(key.str(), fmt::format("is not known; allowed: {}{}", fmt::join(known_, ", "),
-                                          did_you_mean(key.str(), known_)));
+                                          did_you_mean(key.str(), known_)))
+              .message);
     }
   }
 }

@@ -37,12 +37,12 @@ class TomlReader {
  public:
   /// Shared by all readers of a file.
   struct Mistakes {
-    std::optional<Error> unknown_key;  ///< The first of these; often the reason of the other.
-    std::optional<Error> other;        ///< The first of any other kind.
+    std::vector<std::string> unknown_keys;  ///< Often the reason of the others.
+    std::vector<std::string> others;
+    std::vector<std::string> failed_keys;  ///< Only a key's first mistake is kept.
 
-    [[nodiscard]] const std::optional<Error>& worst() const noexcept {
-      return unknown_key ? unknown_key : other;
-    }
+    /// All of them, one per line.
+    [[nodiscard]] Result<void> report() const;
   };
 
   struct Range {

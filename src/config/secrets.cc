@@ -7,6 +7,8 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "base/text_input.h"
+
 namespace raftperf::record {
 namespace {
 
@@ -159,6 +161,26 @@ std::string redact_settings(std::string_view list) {
     }
   }
   return without(list, secrets);
+}
+
+std::string redact_option(std::string_view name, std::string_view value) {
+  if (const std::size_t colon = value.find(':'); name == "user" && colon != kNone) {
+    return without(value, {value.substr(colon + 1)});
+  }
+  return name == "set" ? redact_settings(value) : std::string(value);
+}
+
+std::string without_credentials(std::string text,
+                                const std::map<std::string, std::string>& settings) {
+  for (const auto& [name, value] : settings) {
+    text = redact_echo(std::move(text), name, value);
+    if (name == "headers_file" || name == "password_file") {
+      if (const auto contents = read_text_file(value)) {
+        text = redact_echo(std::move(text), name.substr(0, name.find('_')), *contents);
+      }
+    }
+  }
+  return text;
 }
 
 std::string redact_variant(std::string_view variant) {

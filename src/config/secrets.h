@@ -4,6 +4,7 @@
 // function is idempotent, so it can be applied both when writing and when reading.
 #pragma once
 
+#include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
@@ -15,6 +16,13 @@ std::string redact_setting(std::string_view name, std::string_view value);
 
 /// The value of `--set`: "a=1,token=x" becomes "a=1,token=[redacted]".
 std::string redact_settings(std::string_view list);
+
+/// The value of any command-line option.
+std::string redact_option(std::string_view name, std::string_view value);
+
+/// Removes the credentials in a driver's settings, and in the files that they name, from `text`.
+std::string without_credentials(std::string text,
+                                const std::map<std::string, std::string>& settings);
 
 /// The `variant` cell of a sweep table: "workers=2 set=a=1,token=x".
 std::string redact_variant(std::string_view variant);

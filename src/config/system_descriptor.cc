@@ -6,16 +6,17 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <limits>
-#include <system_error>
 
 #include "base/check.h"
 #include "base/files.h"
 #include "base/nearest.h"
 #include "base/toml_reader.h"
 #include "config/knob_value.h"
-#include "drivers/status_probe.h"
-#include "host/process.h"
+#include "config/system_names.h"
+#include "config/system_profiles.h"
+#include "drivers/protocol.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -24,30 +25,41 @@ namespace fs = std::filesystem;
 using LeaderControl = SystemDescriptor::LeaderControl;
 
 constexpr TomlReader::Range kPort{.min = 1, .max = 65000};
-constexpr TomlReader::Range kRequestBytes{.min = 1, .max = 1 << 20};
 constexpr TomlReader::Range kInFlight{.min = 0, .max = 10'000'000};
 
-constexpr std::array kOperations{OperationKind::kCompareAndSet, OperationKind::kAppend,
-                                 OperationKind::kSet, OperationKind::kEcho};
-
-bool is_name(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
-  });
+/// That of the directory for a system.toml, else that of the file.
+std::string default_name(const fs::path& file, const fs::path& folder) {
+  if (file.filename() == "system.toml") {
+    return folder.filename();
+  }
+  std::string name = file.stem();
+  for (char& c : name) {
+    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    c = is_name({&c, 1}) ? c : '-';
+  }
+  return name;
 }
 
-void check_name(TomlReader& reader, std::string_view key) {
-  if (!is_name(key)) {
-    reader.fail(key, "is not a name; small letters, digits, - and _ are allowed");
+void read_name(TomlReader& top, const fs::path& file, SystemDescriptor& system) {
+  const std::string implied = default_name(file, system.folder);
+  system.name = top.text("name", implied);
+  if (system.name == implied) {
+    return;
+  }
+  if (file.filename() == "system.toml" && system.folder.parent_path().filename() == "systems") {
+    top.fail("name",
+             fmt::format("'{}' is not the name of the directory; use '{}'", system.name, implied));
+  } else if (!is_name(system.name)) {
+    top.fail("name", "is not a valid name; use lowercase letters, digits, - and _");
   }
 }
 
 void read_head(TomlReader& top, SystemDescriptor& system) {
-  system.name = top.required_text("name", "the name of the system's folder");
-  system.title = top.required_text("title", "one line for a person");
-  system.upstream = top.required_text("upstream", "the address of the project");
-  system.version = top.required_text("version", "the version of the library under test");
-  system.licence = top.required_text("licence", "an SPDX expression, e.g. \"Apache-2.0\"");
+  system.title = top.text("title", system.name);
+  system.upstream = top.text("upstream", "");
+  system.version = top.text("version", "");
+  system.licence = top.text("licence", "");
+  system.nodes = top.text("nodes", "");
   system.protocol = top.required_text("protocol", "a client protocol, e.g. \"wire\"");
   system.is_floor = top.one_of("kind", {"consensus", "floor"}, "consensus") == "floor";
   system.build = top.text("build", "");
@@ -59,19 +71,21 @@ void read_head(TomlReader& top, SystemDescriptor& system) {
       top.fail("files", fmt::format("'{}' must begin with {{build}}/ or {{system}}/", file));
     }
   }
-  system.executable = top.required_text("executable", "a path, e.g. \"{build}/raftperf-libraft\"");
+  system.executable =
+      !top.has("start")
+          ? top.text("executable", "")
+          : top.required_text("executable", "a path, e.g. \"{build}/raftperf-libraft\"");
   system.in_flight_max = top.integer("in_flight_max", kInFlight);
   if (system.in_flight_max == 0) {
     system.in_flight_max.reset();
-  }
-  if (!system.name.empty() && system.name != system.folder.filename()) {
-    top.fail("name", fmt::format("'{}' is not the name of the folder; '{}' is", system.name,
-                                 system.folder.filename().string()));
   }
 }
 
 void read_ports(TomlReader& top, SystemDescriptor& system) {
   auto ports = top.table("ports");
+  if (!ports && !top.has("start")) {
+    return;
+  }
   if (!ports || !ports->has("client")) {
     top.fail("ports", "is missing or has no 'client'; e.g. [ports] client = 8300");
     return;
@@ -99,8 +113,6 @@ void check_placeholders(TomlReader& reader, std::string_view key, const std::str
 void read_start(TomlReader& top, SystemDescriptor& system) {
   auto start = top.table("start");
   if (!start) {
-    top.fail("start",
-             "is missing; e.g. [start] command = [\"{executable}\", \"--id\", \"{node}\"]");
     return;
   }
   system.command = start->texts("command");
@@ -122,6 +134,11 @@ void read_start(TomlReader& top, SystemDescriptor& system) {
 
 void read_durability(TomlReader& top, SystemDescriptor& system) {
   auto durability = top.table("durability");
+  if (!durability && !top.has("start")) {
+    system.durability = {{"fsync", {}}, {"memory", {}}, {"page-cache", {}}};  // For --durability.
+    system.default_durability = "fsync";
+    return;
+  }
   if (!durability) {
     top.fail("durability",
              "is missing; e.g. [durability] default = \"memory\" and [durability.memory] "
@@ -135,6 +152,7 @@ void read_durability(TomlReader& top, SystemDescriptor& system) {
     SystemDescriptor::Durability entry;
     entry.medium = reader.one_of("data_dir", {"tmpfs", "disk"}) == "tmpfs" ? DataMedium::kTmpfs
                                                                            : DataMedium::kDisk;
+    entry.forgets_log = reader.one_of("forgets_log", {"true", "false"}, "false") == "true";
     entry.arguments = reader.texts("args");
     for (const std::string& argument : entry.arguments) {
       check_placeholders(reader, "args", argument, system);
@@ -180,25 +198,12 @@ void read_limit(TomlReader& reader, std::string_view key, ValueType::Kind kind,
 
 /// What clients need where a cluster that runs already wants TLS or a password.
 void add_access_knobs(SystemDescriptor& system) {
-  const auto add = [&](const char* name, const char* unit, const char* description) {
-    SystemDescriptor::Knob& knob = system.knobs[name];
-    knob.unit = unit;
+  for (const drivers::AccessSetting& setting : drivers::protocol_named(system.protocol).access) {
+    SystemDescriptor::Knob& knob = system.knobs[setting.name];
+    knob.unit = setting.unit;
     knob.range.kind = ValueType::Kind::kText;
-    knob.description = description;
+    knob.description = setting.description;
     knob.is_access = true;
-  };
-  if (system.protocol == "http" || system.protocol == "grpc") {
-    add("tls_ca", "file", "certificate that signs the servers', or system: those trusted here");
-    add("tls_cert", "file", "the client's certificate, where the servers want one");
-    add("tls_key", "file", "its key");
-    add("tls_server_name", "name", "name in the servers' certificates, if not their address");
-  }
-  if (system.protocol == "http") {
-    add("headers_file", "file", "file of further request headers, one per line");
-  }
-  if (system.protocol == "grpc") {
-    add("user", "name", "who logs in");
-    add("password_file", "file", "a file that holds the user's password");
   }
 }
 
@@ -246,83 +251,38 @@ void read_knobs(TomlReader& top, const toml::table& file, SystemDescriptor& syst
   knobs->finish();
 }
 
-/// The table named after the protocol: of all profiles, or of one, which wins.
-void read_request(TomlReader& reader, std::map<std::string, std::string>& request) {
-  for (const char* protocol : {"http", "grpc"}) {
-    if (auto table = reader.table(protocol)) {
-      for (auto& [key, value] : table->all_scalars()) {
-        request[key] = std::move(value);
-      }
+void read_leader(TomlReader& top, SystemDescriptor& system) {
+  auto leader = top.table("leader");
+  if (!leader) {
+    // A third-party service does not have raftperf's status document.
+    if (!top.has("start") && drivers::protocol_named(system.protocol).is_templated()) {
+      system.leader_find = system.leader_move = LeaderControl::kNone;
     }
-  }
-}
-
-void read_profiles(TomlReader& top, SystemDescriptor& system) {
-  std::map<std::string, std::string> shared;
-  read_request(top, shared);
-  auto profiles = top.table("profiles");
-  if (!profiles || profiles->table_keys().empty()) {
-    top.fail("profiles",
-             "is missing; e.g. [profiles.uniform] operation = \"append\", request_bytes = 64");
     return;
   }
-  std::vector<std::string> words;
-  for (const OperationKind operation : kOperations) {
-    words.emplace_back(to_string(operation));
-  }
-  for (const std::string& name : profiles->table_keys()) {
-    check_name(*profiles, name);
-    auto reader = *profiles->table(name);
-    SystemDescriptor::Profile profile;
-    const std::string word = reader.one_of("operation", words);
-    profile.operation = *std::ranges::find_if(
-        kOperations, [&](OperationKind kind) { return to_string(kind) == word; });
-    profile.request_bytes = reader.integer("request_bytes", kRequestBytes);
-    profile.request = shared;
-    read_request(reader, profile.request);
-    reader.finish();
-    const bool is_described = system.protocol == "http" || system.protocol == "grpc";
-    const bool has_keys = profile.operation == OperationKind::kCompareAndSet ||
-                          profile.operation == OperationKind::kSet;
-    profile.has_reads = has_keys && (!is_described || profile.request.contains("read_path") ||
-                                     profile.request.contains("read_method"));
-    system.profiles.emplace(name, std::move(profile));
-  }
-  profiles->finish();
-}
-
-Result<std::vector<fs::path>> system_files(const fs::path& root) {
-  const fs::path folder = root / "systems";
-  std::error_code code;
-  const fs::directory_iterator readable(folder, code);
-  if (code) {
-    return system_error(folder, code.value());
-  }
-  std::vector<fs::path> files;
-  for (const fs::path& entry : entries_of(folder)) {
-    if (fs::exists(entry / "system.toml", code)) {
-      files.push_back(entry / "system.toml");
+  std::vector<std::string> ways = drivers::status_protocols();
+  ways.insert(ways.begin(), {"protocol", "none"});
+  const std::string find = leader->one_of("find", ways, "protocol");
+  system.leader_find = find == "none" ? LeaderControl::kNone : LeaderControl::kProtocol;
+  StatusSource& source = system.leader_probe;
+  source.protocol = find == "protocol" || find == "none" ? "" : find;
+  const drivers::Protocol& probe =
+      drivers::protocol_named(source.protocol.empty() ? system.protocol : source.protocol);
+  for (const std::string_view key : probe.leader_keys) {
+    if (std::string value = leader->text(key, ""); !value.empty()) {
+      source.settings.emplace(key, std::move(value));
     }
   }
-  return files;
-}
-
-std::string name_of(const fs::path& file) { return file.parent_path().filename(); }
-
-fs::path resolve(const SystemDescriptor& system, const fs::path& build) {
-  const auto expanded = expand_placeholders(
-      system.executable,
-      {{"build", fs::absolute(build).string()}, {"system", system.folder.string()}});
-  const fs::path written = expanded ? *expanded : system.executable;
-  if (written.is_absolute()) {
-    return written;
+  for (const std::string_view key : probe.leader_keys) {
+    if (const auto valid = probe.check_leader_key(source, key);
+        !valid && !source.settings.empty()) {
+      leader->fail(key, valid.error());
+    }
   }
-  if (written.has_parent_path()) {
-    return system.folder / written;
-  }
-  const fs::path built = fs::absolute(build) / written;
-  const auto found = is_program(built) ? Error{} : find_program(written);
-  return found ? fs::absolute(*found) : built;
+  const std::string move =
+      leader->one_of("move", {"protocol", "none"}, source.settings.empty() ? "protocol" : "none");
+  system.leader_move = move == "none" ? LeaderControl::kNone : LeaderControl::kProtocol;
+  leader->finish();
 }
 
 }  // namespace
@@ -330,41 +290,31 @@ fs::path resolve(const SystemDescriptor& system, const fs::path& build) {
 Result<SystemDescriptor> load_system(const fs::path& file) {
   TRY_ASSIGN(const toml::table table, read_toml(file, file.string()));
   SystemDescriptor system;
-  system.folder = fs::absolute(file).parent_path();
+  system.folder = fs::absolute(file).lexically_normal().parent_path();
   TomlReader::Mistakes mistakes;
   TomlReader top(table, file.string(), "", mistakes);
+  read_name(top, file, system);
   read_head(top, system);
   read_ports(top, system);
   read_start(top, system);
   read_durability(top, system);
   read_knobs(top, table, system);
   read_profiles(top, system);
-  if (auto leader = top.table("leader")) {
-    const std::string find = leader->one_of("find", {"protocol", "etcd", "none"}, "protocol");
-    system.leader_find = find == "none"   ? LeaderControl::kNone
-                         : find == "etcd" ? LeaderControl::kEtcd
-                                          : LeaderControl::kProtocol;
-    const std::string move = leader->one_of("move", {"protocol", "none"}, "protocol");
-    system.leader_move = move == "none" ? LeaderControl::kNone : LeaderControl::kProtocol;
-    leader->finish();
-  }
+  read_leader(top, system);
   top.finish();
-  if (const auto& mistake = mistakes.worst()) {
-    return *mistake;
-  }
+  TRY(mistakes.report());
   return system;
 }
 
-std::string SystemDescriptor::status_protocol() const {
-  switch (leader_find) {
-    case LeaderControl::kNone:
-      return std::string(kUntoldState);
-    case LeaderControl::kEtcd:
-      return std::string(kEtcdState);
-    case LeaderControl::kProtocol:
-      break;
+StatusSource SystemDescriptor::status_protocol() const {
+  if (leader_find == LeaderControl::kNone) {
+    return kUntoldState;
   }
-  return protocol;
+  StatusSource source = leader_probe;
+  if (source.protocol.empty()) {
+    source.protocol = protocol;
+  }
+  return source;
 }
 
 ValueType SystemDescriptor::Knob::type() const {
@@ -390,68 +340,6 @@ std::vector<net::Endpoint> status_endpoints(std::vector<net::Endpoint> clients, 
     endpoint.port = static_cast<std::uint16_t>(port);
   }
   return clients;
-}
-
-Result<SystemCatalogue> SystemCatalogue::scan(const fs::path& root) {
-  TRY_ASSIGN(const auto files, system_files(root));
-  SystemCatalogue catalogue;
-  for (const fs::path& file : files) {
-    catalogue.names.push_back(name_of(file));
-    auto system = load_system(file);
-    if (system) {
-      catalogue.systems.push_back(*std::move(system));
-    } else {
-      catalogue.broken.push_back(Error{system.error()});
-    }
-  }
-  return catalogue;
-}
-
-Result<SystemDescriptor> find_system(const fs::path& root, std::string_view name) {
-  TRY_ASSIGN(const auto files, system_files(root));
-  std::vector<std::string> names;
-  for (const fs::path& file : files) {
-    names.push_back(name_of(file));
-    if (names.back() == name) {
-      return load_system(file);
-    }
-  }
-  return Error{fmt::format("system '{}' is not known; allowed: {}{}", name, fmt::join(names, ", "),
-                           did_you_mean(name, names))};
-}
-
-Availability find_executable(const SystemDescriptor& system, const fs::path& build) {
-  Availability found{.built = false, .executable = resolve(system, build), .remedy = {}};
-  std::vector<fs::path> needed{found.executable};
-  for (const std::string& file : system.files) {
-    const fs::path base = file.starts_with("{system}/") ? system.folder : fs::absolute(build);
-    needed.push_back(base / file.substr(file.find('/') + 1));
-  }
-  const auto missing = std::ranges::find_if(needed, [&](const fs::path& path) {
-    std::error_code ignored;
-    return path == found.executable ? !is_program(path) : !fs::exists(path, ignored);
-  });
-  found.built = missing == needed.end();
-  if (found.built) {
-    return found;
-  }
-  const bool is_in_path = system.build.empty();  // nobody builds it here
-  found.remedy =
-      fmt::format("{} is not there",
-                  is_in_path && missing == needed.begin() ? system.executable : missing->string());
-  // An installed tool has the systems beside itself, and nothing that could be built.
-  if (!is_in_path && system.folder == fs::absolute(build) / "systems" / system.name) {
-    found.remedy += fmt::format(
-        "; to have it, install a package from the source: make package SYSTEMS={}", system.name);
-    return found;
-  }
-  if (!system.how_to_get.empty()) {
-    found.remedy += fmt::format("; needs: {}", system.how_to_get);
-  }
-  if (!system.build.empty()) {
-    found.remedy += fmt::format("; build it with: {}", system.build);
-  }
-  return found;
 }
 
 }  // namespace raftperf::cluster

@@ -13,6 +13,7 @@
 #include "base/operation_kind.h"
 #include "base/result.h"
 #include "base/units.h"
+#include "drivers/status_source.h"
 #include "host/directories.h"
 #include "net/socket.h"
 
@@ -24,13 +25,13 @@ struct SystemDescriptor {
   /// By whom something is done.
   enum class LeaderControl : std::uint8_t {
     kProtocol,  ///< By a request of the client protocol.
-    kEtcd,      ///< By etcd's maintenance API. Only for finding.
     kNone,      ///< Not at all.
   };
 
   struct Durability {
     DataMedium medium = DataMedium::kTmpfs;
     std::vector<std::string> arguments;  ///< Added to the start command; may use placeholders.
+    bool forgets_log = false;  ///< A restarted node has lost its log, so it must not rejoin.
   };
 
   /// A setting of the server that is part of what a run records. Always passed, with
@@ -82,9 +83,14 @@ struct SystemDescriptor {
   std::map<std::string, Profile> profiles;
   LeaderControl leader_find = LeaderControl::kProtocol;
   LeaderControl leader_move = LeaderControl::kProtocol;
+  StatusSource leader_probe;  ///< From `[leader]`; without a protocol it is that of the clients.
+  std::string nodes;          ///< The default of `--nodes`; empty: none.
 
-  /// By which a node is asked for its state: its client protocol, kEtcdState or kUntoldState.
-  [[nodiscard]] std::string status_protocol() const;
+  /// False for the description of a service that only runs elsewhere.
+  [[nodiscard]] bool can_start() const noexcept { return !command.empty(); }
+
+  /// By which a node is asked for its state.
+  [[nodiscard]] StatusSource status_protocol() const;
 
   /// From a node's client port to the port on which it tells its state: 0 where that is
   /// the same one, as it is without a port named "status".
@@ -95,7 +101,7 @@ struct SystemDescriptor {
 /// REQUIRES: every port stays between 1 and 65535.
 std::vector<net::Endpoint> status_endpoints(std::vector<net::Endpoint> clients, int offset);
 
-/// Reads `file`. The error is one line: file, line, key, what is allowed.
+/// Reads `file`. The error has one line for each mistake: file, line, key, what is allowed.
 Result<SystemDescriptor> load_system(const std::filesystem::path& file);
 
 /// The systems of a source tree: every folder of `<root>/systems` with a system.toml.
@@ -108,7 +114,12 @@ struct SystemCatalogue {
   static Result<SystemCatalogue> scan(const std::filesystem::path& root);
 };
 
-/// Loads one system by name; an unknown one is named with the nearest that is known.
+/// Whether a command's argument is the path of a description, and not the name of a shipped system.
+bool is_system_path(std::string_view argument);
+/// The name under which that system is recorded.
+std::string system_name(std::string_view argument);
+
+/// Loads one system by path or name; an unknown one is named with the nearest that is known.
 Result<SystemDescriptor> find_system(const std::filesystem::path& root, std::string_view name);
 
 /// Whether a system can be started here.

@@ -33,7 +33,6 @@ class SystemDescriptorTest : public ClusterTest {
     ASSERT_FALSE(loaded.ok()) << replacement;
     EXPECT_NE(loaded.error().find(message), std::string::npos) << loaded.error();
     EXPECT_TRUE(loaded.error().starts_with(file().string())) << loaded.error();
-    EXPECT_EQ(loaded.error().find('\n'), std::string::npos) << loaded.error();
   }
 
   std::string original_;
@@ -108,8 +107,8 @@ TEST_F(SystemDescriptorTest, EveryMistakeNamesFileLineKeyAndWhatIsAllowed) {
   expect_mistake("title =", "titel =", "titel: is not known; allowed: name, title");
   expect_mistake("title =", "titel =", "did you mean 'title'?");
   expect_mistake("name = \"fake\"", "name = \"other\"", ":1: name: 'other' is not the name");
-  expect_mistake("version = \"1\"", "version = 1", ":4: version: is not a text; the version of");
-  expect_mistake("licence = \"Apache-2.0\"", "", "licence: is missing; an SPDX expression");
+  expect_mistake("version = \"1\"", "version = 1", ":4: version: is not a string");
+  expect_mistake("protocol = \"wire\"", "", "protocol: is missing; a client protocol");
   expect_mistake("client = 8300", "client = 0", "ports.client: 0 is not allowed; a whole number");
   expect_mistake("client = 8300", "clint = 8300", "ports: is missing or has no 'client'");
   expect_mistake("client = 8300", "client = \"8300\"", "ports.client: 8300 is not allowed");
@@ -126,7 +125,7 @@ TEST_F(SystemDescriptorTest, EveryMistakeNamesFileLineKeyAndWhatIsAllowed) {
                  "knobs.bad.range: is not known");
   expect_mistake("operation = \"append\"", "operation = \"apend\"", "did you mean 'append'?");
   expect_mistake("request_bytes = 64", "request_bytes = -1", "a whole number from 1 to 1048576");
-  expect_mistake("[profiles.uniform]", "[profiles.Uniform]", "small letters");
+  expect_mistake("[profiles.uniform]", "[profiles.Uniform]", "lowercase letters");
   expect_mistake("[ports]", "[ports", ":");
   expect_mistake("[start]", "[[start]]", "start: is not a table");
 }

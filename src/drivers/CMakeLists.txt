@@ -9,19 +9,23 @@ function(raftperf_plugin name)
   set_target_properties(${driver} raftperf-driver-${name} PROPERTIES EXCLUDE_FROM_ALL ON)
 endfunction()
 
-add_subdirectory(tcp)
-add_subdirectory(baidu)
-add_subdirectory(grpc)
-add_subdirectory(http)
-add_subdirectory(sim)
-add_subdirectory(wire)
-add_subdirectory(aeron)
-add_subdirectory(zookeeper)
+raftperf_library(drivers
+  SOURCES addresses.cc driver.cc protocol.cc status_probe.cc status_source.cc
+  USES raftperf_load raftperf_net ${CMAKE_DL_LIBS})
 
-raftperf_library(drivers FAST
-  SOURCES driver.cc
-  USES raftperf_driver_baidu raftperf_driver_grpc raftperf_driver_http raftperf_driver_sim
-       raftperf_driver_wire ${CMAKE_DL_LIBS})
+# raftperf_protocol(sources... [USES ...]): a protocol's registry entry and control traffic. They are
+# part of the tool even where the driver is a plug-in.
+function(raftperf_protocol)
+  cmake_parse_arguments(ARG "" "" "USES" ${ARGN})
+  target_sources(raftperf_drivers PRIVATE ${ARG_UNPARSED_ARGUMENTS})
+  target_link_libraries(raftperf_drivers PUBLIC ${ARG_USES})
+endfunction()
+
+file(GLOB lists CONFIGURE_DEPENDS */CMakeLists.txt)
+foreach(list ${lists})
+  cmake_path(GET list PARENT_PATH directory)
+  add_subdirectory(${directory})
+endforeach()
 
 if(RAFTPERF_TESTS)
   set(plugin_dir ${CMAKE_BINARY_DIR}/tests/plugins)
@@ -40,9 +44,5 @@ if(RAFTPERF_TESTS)
   add_dependencies(registry_test ${plugins})
 endif()
 
-raftperf_library(probes SOURCES status_probe.cc http/http_probe.cc zookeeper/zookeeper_probe.cc
-  USES raftperf_host raftperf_wire PkgConfig::HTTPLIB)
-raftperf_test(probes SOURCES status_probe_test.cc USES raftperf_cluster_fixture)
-if(TARGET probes_test)
-  add_dependencies(probes_test raftperf-fake-server raftperf-cluster-tool)
-endif()
+add_library(raftperf_probes ALIAS raftperf_drivers)  # TRANSITIONAL
+raftperf_test(probes SOURCES status_probe_test.cc USES raftperf_drivers)

@@ -5,18 +5,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "base/files.h"
 #include "base/nearest.h"
+#include "drivers/protocol.h"
 
 namespace raftperf::drivers {
 namespace {
 
 constexpr std::string_view kPluginPrefix = "raftperf-driver-";
 constexpr std::string_view kPluginSuffix = ".so";
-
-constexpr std::array kBuiltIn{&kBaiduDriver, &kGrpcDriver, &kHttpDriver, &kSimDriver, &kWireDriver};
 
 Result<const DriverFactory*> load_plugin(const std::filesystem::path& path) {
   // Never closed: a client library may have started threads of its own.
@@ -50,8 +48,10 @@ Result<const DriverFactory*> load_plugin(const std::filesystem::path& path) {
 
 std::vector<std::string> known_protocols(const std::filesystem::path& plugin_dir) {
   std::vector<std::string> protocols;
-  for (const DriverFactory* factory : kBuiltIn) {
-    protocols.emplace_back(factory->protocol);
+  for (const Protocol* protocol : all_protocols()) {
+    if (protocol->driver != nullptr) {
+      protocols.emplace_back(protocol->name);
+    }
   }
   for (const std::filesystem::path& entry : entries_of(plugin_dir)) {
     const std::string name = entry.filename();
@@ -66,10 +66,8 @@ std::vector<std::string> known_protocols(const std::filesystem::path& plugin_dir
 
 Result<const DriverFactory*> find_driver(const std::string& protocol,
                                          const std::filesystem::path& plugin_dir) {
-  for (const DriverFactory* factory : kBuiltIn) {
-    if (factory->protocol == protocol) {
-      return factory;
-    }
+  if (const DriverFactory* factory = protocol_named(protocol).driver) {
+    return factory;
   }
   const auto known = known_protocols(plugin_dir);
   if (std::find(known.begin(), known.end(), protocol) == known.end()) {

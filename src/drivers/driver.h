@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The driver contract: what a client protocol has to offer to be driven by the load generator.
-// Frozen by drivers/conformance.h, a suite that every driver passes.
+// Frozen by tests/conformance/conformance.h, a suite that every driver passes.
 #pragma once
 
 #include <cstddef>
@@ -34,6 +34,12 @@ struct DriverConfig {
   std::uint32_t value_size = 64;                    ///< Bytes of the operation's payload.
   std::chrono::milliseconds connect_timeout{5000};  ///< For each attempt, greeting included.
   std::map<std::string, std::string> settings;  ///< Of this protocol, from system.toml and --set.
+  /// Bytes of each key, including the prefix that the driver knows; 0: the driver's natural size.
+  std::uint32_t key_size = 0;
+  std::uint64_t key_max = 0;  ///< The highest key number; it must fit `key_size`.
+  /// Each get must report the `Operation::value` of the write that it saw, and a compare-and-set
+  /// must compare such values. A driver that cannot do so refuses to be created.
+  bool read_values = false;
 };
 
 /// What the transport did so far. Counts of the driver's own I/O, not of operations.
@@ -109,7 +115,7 @@ class Driver {
 using DriverPtr = std::unique_ptr<Driver>;
 
 /// Raised when Driver, DriverConfig or anything they contain changes.
-inline constexpr int kPluginAbi = 6;
+inline constexpr int kPluginAbi = 7;
 
 /// How many connections a worker has to each node.
 enum class Connections : std::uint8_t {
@@ -125,6 +131,8 @@ struct DriverFactory {
   const char* protocol = "";
   Result<DriverPtr> (*create)(const DriverConfig& config) = nullptr;
   Connections connections = Connections::kAsAsked;
+  /// Accepts any key in any slot, reports missing keys, and honours `key_size` and `read_values`.
+  bool key_value = false;
 };
 
 /// The built-in drivers.

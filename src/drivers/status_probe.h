@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "host/texts.h"
+#include "drivers/status_source.h"
 #include "net/socket.h"
 
 namespace raftperf::cluster {
@@ -36,6 +36,8 @@ struct NodeStatus {
   std::optional<std::uint64_t> run_token;        ///< Given to it when it was started.
   std::string version;                           ///< "etcd 3.4.23"; empty: not told.
   std::uint64_t database_bytes = 0;              ///< 0: not told.
+  std::uint64_t cluster_id = 0;                  ///< 0: not reported.
+  std::uint64_t member_id = 0;                   ///< 0: not reported.
 };
 
 /// "follower", "candidate", "leader", "unavailable", "untold".
@@ -75,11 +77,14 @@ class StatusProbe {
   /// Asks this node, the leader, to hand over to `node`. Done means that it has begun.
   virtual Result<void> transfer_leader(int node, Timeout timeout) = 0;
 
-  /// Creates what must exist before clients can write below the setting `prefix`.
+  /// Creates what must exist before clients can write below the source's prefix.
   virtual Result<void> prepare_keys(Timeout /*timeout*/) { return {}; }
 
-  /// Deletes the keys below the setting `prefix`, and what this probe's `prepare_keys` created.
+  /// Deletes the keys below the source's prefix, and what this probe's `prepare_keys` created.
   virtual Result<void> remove_keys(Timeout /*timeout*/) { return {}; }
+
+  /// An Error only if the node responds and refuses this client, for example its password.
+  virtual Result<void> check_access(Timeout /*timeout*/) { return {}; }
 
   /// None for a system without a quota.
   virtual Result<std::optional<Storage>> storage(Timeout /*timeout*/) {
@@ -90,31 +95,12 @@ class StatusProbe {
   virtual std::vector<std::string> members(Timeout /*timeout*/) { return {}; }
 };
 
-/// In place of a protocol: the nodes do not tell their state. The probe then only says whether
-/// a node accepts connections.
-inline constexpr std::string_view kUntoldState = "none";
-
-/// In place of a protocol: etcd's maintenance API, whatever its clients speak.
-inline constexpr std::string_view kEtcdState = "etcd";
-/// Added to a protocol: the nodes also tell operation count and checksum where that costs them more
-/// than a glance.
-inline constexpr std::string_view kWithCount = "\ncount=on";
-
 using Probes = std::vector<std::unique_ptr<StatusProbe>>;
 using Endpoints = std::vector<net::Endpoint>;
 
 /// The probes for a protocol, one for each node's status endpoint (SystemDescriptor has both).
-/// Settings may follow the protocol's name, each on a line `name=value`. An unknown protocol is an
-/// Error that lists the known. Does not connect. Servers of most protocols tell their state over
-/// HTTP: docs/ADDING_A_SYSTEM.md has the routes and the document.
-Result<Probes> make_probes(std::string_view protocol, const Endpoints& endpoints);
-
-/// Reads a status document. The error names the first field that is missing or wrong.
-Result<NodeStatus> parse_status_document(std::string_view text);
-/// Reads braft's page: role and term of the first group on it, and what that has applied.
-Result<NodeStatus> parse_braft_page(std::string_view text);
-/// Reads what a ZooKeeper at `address` answers to the word srvr.
-Result<NodeStatus> parse_zookeeper_state(std::string_view text, std::string_view address);
+/// An unknown protocol is an Error that lists the known. Does not connect.
+Result<Probes> make_probes(const StatusSource& source, const Endpoints& endpoints);
 
 /// One probe for each endpoint.
 template <typename Probe, typename... Options>
@@ -126,16 +112,7 @@ Probes make_each(const Endpoints& endpoints, const Options&... options) {
   return probes;
 }
 
-// What `make_probes` chooses from.
-
-/// For servers that tell their state over HTTP. braft's may do that on a page of its own.
-Probes make_http_probes(const Endpoints& endpoints, bool is_braft);
-/// With the setting `count` these two also tell operation count and checksum, of the keys below
-/// the setting `prefix` ("raftperf/" by default).
-Probes make_etcd_probes(const Endpoints& endpoints, const Settings& settings);
-Probes make_zookeeper_probes(const Endpoints& endpoints, const Settings& settings);
-
-/// How many values count for that checksum.
+/// How many values count for the checksum over a key prefix.
 inline constexpr std::size_t kValuesCompared = 64;
 
 }  // namespace raftperf::cluster

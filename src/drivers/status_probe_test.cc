@@ -7,7 +7,10 @@
 #include <map>
 #include <thread>
 
-#include "host/texts.h"
+#include "base/reply_text.h"
+#include "drivers/baidu/braft_probe.h"
+#include "drivers/http/status_document.h"
+#include "drivers/zookeeper/zookeeper_probe.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -236,74 +239,9 @@ TEST(HttpProbe, ANodeThatNeverAnswersTakesTheWholeTimeout) {
   const auto asked = std::chrono::steady_clock::now();
   const auto status = probe->status(std::chrono::milliseconds{50});
   ASSERT_FALSE(status.ok());
-  EXPECT_NE(status.error().find("no whole HTTP answer came"), std::string::npos) << status.error();
+  EXPECT_NE(status.error().find("no complete HTTP response"), std::string::npos) << status.error();
   EXPECT_GE(std::chrono::steady_clock::now() - asked, std::chrono::milliseconds{50});
   over = true;
-}
-
-// As etcd 3.4.23, 3.5.30 and 3.6.4 answered.
-TEST(EtcdProbe, ReadsWhatEachVersionAnswers) {
-  const std::string header =
-      R"({"header":{"cluster_id":"17769243071511227268", "member_id":"6268179003171259945",)"
-      R"("revision":"1", "raft_term":"2"}, "version":)";
-  const std::string rest =
-      R"("leader":"6268179003171259945","raftIndex":"4","raftTerm":"2","raftAppliedIndex":"4",)";
-  for (const auto& [version, body] :
-       {std::pair("etcd 3.4.23",
-                  R"("3.4.23","dbSize":"20480",)" + rest + R"("dbSizeInUse":"16384"})"),
-        std::pair("etcd 3.5.30",
-                  R"("3.5.30", "dbSize":"20480",)" + rest + R"("dbSizeInUse":"16384"})"),
-        std::pair("etcd 3.6.4",
-                  R"("3.6.4","dbSize":"20480",)" + rest +
-                      R"("dbSizeInUse":"16384","storageVersion":"3.6.0","downgradeInfo":{}})")}) {
-    HttpServer server;
-    server.routes().Post("/v3/maintenance/status", replies(200, header + body));
-    const net::Endpoint endpoint = server.start();
-    const Probes probes = *make_probes("etcd", {endpoint, endpoint});
-    const auto status = probes[0]->status(kTimeout);
-    ASSERT_TRUE(status.ok()) << status.error();
-    EXPECT_EQ(status->role, Role::kLeader);
-    EXPECT_EQ(status->leader, 0);
-    EXPECT_EQ(status->term, 2U);
-    EXPECT_EQ(status->applied_index, 4U);
-    EXPECT_EQ(status->version, version);
-    EXPECT_EQ(status->database_bytes, 20480U);
-    // By another address, or through a proxy.
-    EXPECT_EQ(probes[1]->status(kTimeout).error(),
-              net::to_string(endpoint) + " is the same member as node0; name each once");
-  }
-}
-
-TEST(EtcdProbe, TwoClustersAreNotOne) {
-  HttpServer first;
-  HttpServer second;
-  const char* path = "/v3/maintenance/status";
-  first.routes().Post(path, replies(200, R"({"header":{"cluster_id":"1","member_id":"5"}})"));
-  second.routes().Post(path, replies(200, R"({"header":{"cluster_id":"2","member_id":"6"}})"));
-  const net::Endpoint other = second.start();
-  const Probes probes = *make_probes("etcd", {first.start(), other});
-  EXPECT_TRUE(probes[0]->status(kTimeout).ok());
-  EXPECT_EQ(probes[1]->status(kTimeout).error(),
-            net::to_string(other) + " belongs to another cluster than node0");
-}
-
-TEST(EtcdProbe, ARefusalSaysWhatToDo) {
-  for (const auto& [code, body, end] :
-       {std::tuple(400, R"({"error":"user name is empty","message":"","code":3})",
-                   "400: user name is empty; --set user=NAME,password_file=FILE"),
-        std::tuple(400, R"({"code":3, "message":"etcdserver: user name is empty"})",
-                   "400: etcdserver: user name is empty; --set user=NAME,password_file=FILE"),
-        std::tuple(400, R"({"code":9, "message":"etcdserver: bad leader transferee"})",
-                   "400: etcdserver: bad leader transferee"),
-        std::tuple(404, "Not Found\n", "systems/etcd/system.toml measures it without"),
-        std::tuple(200, R"({"version":"3.5.30","isLearner":true})",
-                   "is a learner, which serves no clients: leave it out")}) {
-    HttpServer server;
-    server.routes().Post("/v3/maintenance/status", replies(code, body));
-    const auto status = (*make_probe("etcd", server.start()))->status(kTimeout);
-    ASSERT_FALSE(status.ok());
-    EXPECT_TRUE(status.error().ends_with(end)) << status.error();
-  }
 }
 
 }  // namespace

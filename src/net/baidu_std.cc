@@ -60,10 +60,7 @@ class Writer {
 
  private:
   void put_varint(std::uint64_t value) noexcept {
-    for (; value >= 0x80; value >>= 7U) {
-      *at_++ = static_cast<std::byte>(value | 0x80U);
-    }
-    *at_++ = static_cast<std::byte>(value);
+    at_ += protozero::add_varint_to_buffer(reinterpret_cast<char*>(at_), value);
   }
 
   std::byte* at_;

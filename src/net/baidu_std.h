@@ -9,8 +9,8 @@
 //   8       4     head_length, big-endian
 //   12      ...   head, message, attachment
 //
-// Head and message are protobuf messages. Their few fields are read and written here, without
-// protobuf's library; systems/braft/server/atomic.proto declares the messages, and
+// Head and message are protobuf messages. Their few fields are read and written here, with
+// protozero; systems/braft/server/atomic.proto declares the messages, and
 // https://github.com/apache/brpc/blob/master/docs/cn/baidu_std.md the frame and the head.
 #pragma once
 

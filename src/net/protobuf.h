@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Messages of protobuf, read without its library: one field after the other, by numbers.
-// https://protobuf.dev/programming-guides/encoding/ has the encoding.
+// Reads protobuf messages by field number: protozero, with malformed input as a result instead of
+// an exception.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <protozero/pbf_reader.hpp>
 #include <span>
 #include <string_view>
+#include <vector>
 
 namespace raftperf::net::protobuf {
 
@@ -17,61 +18,65 @@ enum Type : std::uint32_t { kVarint = 0, kFixed64 = 1, kBytes = 2, kFixed32 = 5 
 
 inline constexpr std::size_t kVarintSizeMax = 10;
 
+inline std::string_view as_text(std::span<const std::byte> bytes) noexcept {
+  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
+
 struct Field {
   std::uint64_t tag = 0;
-  std::uint64_t value = 0;           ///< Of kVarint.
-  std::span<const std::byte> bytes;  ///< Of the others: in a text or a message, its contents.
+  std::uint64_t value = 0;           ///< Of a number.
+  std::span<const std::byte> bytes;  ///< Of a text or a message.
 
   [[nodiscard]] std::uint64_t number() const noexcept { return tag >> 3U; }
   [[nodiscard]] Type type() const noexcept { return static_cast<Type>(tag & 7U); }
-  [[nodiscard]] std::string_view text() const noexcept {
-    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-  }
+  [[nodiscard]] std::string_view text() const noexcept { return as_text(bytes); }
 };
-
-/// Takes a number off the start of `from`; false if there is none.
-inline bool take_varint(std::span<const std::byte>& from, std::uint64_t& value) noexcept {
-  value = 0;
-  for (std::size_t i = 0; i < std::min(from.size(), kVarintSizeMax); ++i) {
-    const auto byte = std::to_integer<std::uint64_t>(from[i]);
-    value |= (byte & 0x7FU) << (7 * i);
-    if (byte < 0x80U) {
-      from = from.subspan(i + 1);
-      return true;
-    }
-  }
-  return false;
-}
 
 /// Takes the first field off `message`; false at its end, and where it is no message.
 inline bool take_field(std::span<const std::byte>& message, Field& field) noexcept {
-  if (!take_varint(message, field.tag) || field.number() == 0) {
-    return false;
-  }
-  std::uint64_t size = 0;
-  switch (field.type()) {
-    case kVarint:
-      return take_varint(message, field.value);
-    case kFixed64:
-      size = sizeof(std::uint64_t);
-      break;
-    case kFixed32:
-      size = sizeof(std::uint32_t);
-      break;
-    case kBytes:
-      if (!take_varint(message, size)) {
-        return false;
-      }
-      break;
-    default:
+  try {
+    protozero::pbf_reader reader(as_text(message).data(), message.size());
+    if (!reader.next()) {
       return false;
-  }
-  if (size > message.size()) {
+    }
+    field.tag = reader.tag_and_type();
+    if (field.type() == kVarint) {
+      field.value = reader.get_uint64();
+    } else if (field.type() == kBytes) {
+      const protozero::data_view view = reader.get_view();
+      field.bytes = std::as_bytes(std::span(view.data(), view.size()));
+    } else {
+      field.value = field.type() == kFixed64 ? reader.get_fixed64() : reader.get_fixed32();
+    }
+    message = message.last(reader.length());
+    return true;
+  } catch (const protozero::exception&) {
     return false;
   }
-  field.bytes = message.first(size);
-  message = message.subspan(size);
-  return true;
+}
+
+/// The first field with this number; zero and empty if there is none.
+inline Field find_field(std::string_view message, std::uint32_t number) noexcept {
+  auto rest = std::as_bytes(std::span(message));
+  for (Field field; take_field(rest, field); field = {}) {
+    if (field.number() == number) {
+      return field;
+    }
+  }
+  return {};
+}
+
+/// All strings or messages with this number, as views into `message`.
+inline std::vector<std::string_view> repeated_field(std::string_view message,
+                                                    std::uint32_t number) {
+  std::vector<std::string_view> found;
+  auto rest = std::as_bytes(std::span(message));
+  for (Field field; take_field(rest, field);) {
+    if (field.number() == number && field.type() == kBytes) {
+      found.push_back(field.text());
+    }
+  }
+  return found;
 }
 
 }  // namespace raftperf::net::protobuf

@@ -1,3 +1,5 @@
+raftperf_protocol(aeron_protocol.cc)
+
 # A plug-in, built with the system (systems/aeron). It needs jni.h to be compiled and finds a
 # JVM when it runs.
 find_program(RAFTPERF_JAVAC javac HINTS ENV JAVA_HOME PATH_SUFFIXES bin)

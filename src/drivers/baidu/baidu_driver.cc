@@ -3,6 +3,7 @@
 
 #include <string_view>
 
+#include "drivers/baidu/braft_peer.h"
 #include "drivers/driver.h"
 #include "drivers/tcp/multiplexed_driver.h"
 #include "net/baidu_std.h"
@@ -69,15 +70,6 @@ load::Completion completion_of(const net::baidu::Answer& answer) noexcept {
       completion.reason = Reason::kAmbiguous;
   }
   return completion;
-}
-
-/// `1.2.3.4:8300` of `1.2.3.4:8300:0:0`, braft's name of a peer.
-std::string_view address_of_peer(std::string_view peer) noexcept {
-  // The colons of an IPv6 address stand in brackets.
-  const std::size_t host_end = peer.find(':', peer.starts_with('[') ? peer.find(']') : 0);
-  const std::size_t port_end =
-      host_end == std::string_view::npos ? host_end : peer.find(':', host_end + 1);
-  return peer.substr(0, port_end);
 }
 
 /// Speaks baidu_std, the protocol of brpc servers: any number of calls of braft's example

@@ -61,10 +61,9 @@ std::optional<protobuf::Field> find(std::span<const std::byte> message,
 }
 
 void put_varint(std::vector<std::byte>& out, std::uint64_t value) {
-  for (; value >= 0x80U; value >>= 7U) {
-    out.push_back(static_cast<std::byte>(value | 0x80U));
-  }
-  out.push_back(static_cast<std::byte>(value));
+  const std::size_t at = out.size();
+  out.resize(at + static_cast<std::size_t>(protozero::length_of_varint(value)));
+  protozero::add_varint_to_buffer(reinterpret_cast<char*>(out.data() + at), value);
 }
 
 /// Always of kVarintSizeMax bytes: protobuf allows bits that say nothing.
@@ -118,16 +117,12 @@ Completion of(Outcome outcome, Reason reason) noexcept {
 
 std::uint64_t number_at(std::span<const std::byte> message, std::span<const std::uint32_t> path) {
   const auto field = find(message, path);
-  if (!field || field->type() == protobuf::kVarint) {
+  if (!field || field->type() != protobuf::kBytes) {
     return field ? field->value : 0;
   }
   std::uint64_t number = 0;
-  if (field->type() == protobuf::kBytes) {
-    const std::string_view text = field->text();
-    (void)std::from_chars(text.data(), text.data() + text.size(), number);
-  } else {
-    std::memcpy(&number, field->bytes.data(), field->bytes.size());
-  }
+  const std::string_view text = field->text();
+  (void)std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
 

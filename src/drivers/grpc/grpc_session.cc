@@ -19,7 +19,7 @@ constexpr std::size_t kFrameMax = 16384;  // a server may allow more, and etcd d
 constexpr std::uint32_t kStreamWindow = 4U << 20U;
 constexpr std::int32_t kConnectionWindow = (1U << 31U) - 1;  // answers are small: never in the way
 constexpr std::size_t kMessageMax = 1024;
-constexpr std::size_t kBodyMax = 4U << 20U;
+constexpr std::size_t kBodyMax = 64U << 20U;
 constexpr int kOk = 200;
 
 enum Status : int { kUnknown = 2, kResourceExhausted = 8, kInternal = 13, kUnavailable = 14 };
@@ -106,7 +106,7 @@ struct GrpcSession::Callbacks {
   static int on_data(nghttp2_session* session, std::uint8_t /*flags*/, std::int32_t stream,
                      const std::uint8_t* data, std::size_t size, void* /*user_data*/) {
     Call* call = call_of(session, stream);
-    if (call != nullptr && call->body.size() + size <= kBodyMax) {
+    if (call != nullptr && call->body.size() <= kBodyMax) {
       const auto* bytes = reinterpret_cast<const std::byte*>(data);
       call->body.insert(call->body.end(), bytes, bytes + size);
     }
@@ -278,7 +278,10 @@ void GrpcSession::end(Call& call, std::uint32_t error_code) noexcept {
   call.ended = true;
   GrpcReply reply{.id = call.id, .method = call.method, .message = {}, .body = {}};
   std::string words;
-  if (call.status == 0 && error_code == NGHTTP2_NO_ERROR) [[likely]] {
+  if (call.body.size() > kBodyMax) [[unlikely]] {
+    reply.status = kResourceExhausted;
+    words = "the response is larger than 64 MiB";
+  } else if (call.status == 0 && error_code == NGHTTP2_NO_ERROR) [[likely]] {
     if (call.body.size() >= kPrefixSize && call.body.front() == std::byte{0}) {
       reply.body = std::span<const std::byte>(call.body).subspan(kPrefixSize);
     }
@@ -325,6 +328,18 @@ void GrpcSession::receive(std::span<const std::byte> bytes) noexcept {
   if (used < 0) {
     problem_ = nghttp2_strerror(static_cast<int>(used));
   }
+}
+
+GrpcHeaders grpc_headers(const net::Endpoint& node, const char* scheme, const std::string& token) {
+  GrpcHeaders headers{{":method", "POST"},
+                      {":scheme", scheme},
+                      {":authority", net::to_string(node)},
+                      {"te", "trailers"},
+                      {"content-type", "application/grpc"}};
+  if (!token.empty()) {
+    headers.emplace_back("authorization", token);
+  }
+  return headers;
 }
 
 std::size_t grpc_request_size(const std::string& path, const GrpcHeaders& headers,

@@ -20,6 +20,9 @@ namespace raftperf::drivers {
 /// The headers of every request on a connection, in order; all but its path.
 using GrpcHeaders = std::vector<std::pair<std::string, std::string>>;
 
+/// With `authorization` unless `token` is empty.
+GrpcHeaders grpc_headers(const net::Endpoint& node, const char* scheme, const std::string& token);
+
 /// The client's side of one HTTP/2 connection that carries unary calls of gRPC, without its
 /// socket: any number of them at a time, answered in any order. One thread.
 ///
@@ -35,7 +38,7 @@ class GrpcSession {
   GrpcSession& operator=(const GrpcSession&) = delete;
   ~GrpcSession();
 
-  /// Replaces the headers of all later calls. REQUIRES: no call is open.
+  /// Replaces the headers of all later calls. REQUIRES: those of earlier calls have been output.
   void set_headers(GrpcHeaders headers);
   /// Whether `submit` may be called: the last request is whole in what `output` has returned.
   [[nodiscard]] bool takes_calls() const noexcept {

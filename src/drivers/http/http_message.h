@@ -43,6 +43,10 @@ Result<Field> find_field(std::string_view name, load::OperationKind operation);
 /// digits of one word of `load::write_payload`.
 void write_letters(const load::Operation& operation, char* out, std::size_t size) noexcept;
 
+/// Stands for the run's key prefix in the paths and bodies of a description.
+inline constexpr std::string_view kPrefixPlaceholder = "{prefix}";
+std::string with_prefix(std::string text, std::string_view prefix);
+
 /// What to ask a service over HTTP/1.1, and what its answers mean: the table
 /// `[profiles.NAME.http]` of a system.toml, which systems/README.md describes.
 struct HttpProfile {

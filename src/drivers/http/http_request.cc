@@ -135,6 +135,14 @@ Result<Field> find_field(std::string_view name, OperationKind operation) {
   return field;
 }
 
+std::string with_prefix(std::string text, std::string_view prefix) {
+  for (std::size_t at = text.find(kPrefixPlaceholder); at != std::string::npos;
+       at = text.find(kPrefixPlaceholder, at + prefix.size())) {
+    text.replace(at, kPrefixPlaceholder.size(), prefix);
+  }
+  return text;
+}
+
 Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& settings,
                                       load::OperationKind operation) {
   HttpProfile profile;

@@ -1,3 +1,5 @@
+raftperf_protocol(sim_protocol.cc USES raftperf_driver_sim)
+
 raftperf_library(driver_sim FAST
   SOURCES sim_driver.cc
   USES raftperf_load raftperf_net fmt::fmt)

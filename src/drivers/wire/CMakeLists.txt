@@ -1,3 +1,5 @@
+raftperf_protocol(wire_probe.cc wire_protocol.cc USES raftperf_driver_wire)
+
 raftperf_library(driver_wire FAST SOURCES wire_driver.cc USES raftperf_driver_tcp raftperf_wire)
 
 raftperf_test(wire_driver THREADED

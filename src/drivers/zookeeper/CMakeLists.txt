@@ -1,3 +1,5 @@
+raftperf_protocol(zookeeper_probe.cc zookeeper_protocol.cc)
+
 # A plug-in, built with the system (systems/zookeeper): the official C client is a library that the
 # tool itself does without.
 find_path(RAFTPERF_ZOOKEEPER_HEADERS zookeeper/zookeeper.h)

@@ -4,6 +4,8 @@
 // https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html#sc_4lw
 // What runs have written is asked for as a client does. The official library is no part of this
 // program, which must work without it; these are some of its requests (zookeeper.jute).
+#include "drivers/zookeeper/zookeeper_probe.h"
+
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
@@ -15,7 +17,7 @@
 #include <functional>
 
 #include "base/files.h"
-#include "drivers/status_probe.h"
+#include "base/reply_text.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -303,12 +305,10 @@ Result<NodeStatus> parse_zookeeper_state(std::string_view text, std::string_view
       .version = fmt::format("zookeeper {}", version.substr(0, version.find_first_of("-,")))};
 }
 
-Probes make_zookeeper_probes(const Endpoints& endpoints, const Settings& settings) {
-  const auto prefix = settings.find("prefix");
-  const std::string parent = prefix == settings.end()
-                                 ? kZookeeperParent
-                                 : prefix->second.substr(0, prefix->second.size() - 1);
-  return make_each<ZookeeperProbe>(endpoints, settings.contains("count"), parent);
+Result<Probes> make_zookeeper_probes(const StatusSource& source, const Endpoints& endpoints) {
+  const std::string parent =
+      source.prefix.empty() ? kZookeeperParent : source.prefix.substr(0, source.prefix.size() - 1);
+  return make_each<ZookeeperProbe>(endpoints, source.counts, parent);
 }
 
 }  // namespace raftperf::cluster

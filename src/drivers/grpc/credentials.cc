@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "drivers/grpc/credentials.h"
+
+#include "base/text_input.h"
+
+namespace raftperf::drivers {
+
+Result<Credentials> Credentials::take(std::map<std::string, std::string>& settings) {
+  const auto taken = [&](const char* name) {
+    const auto node = settings.extract(name);
+    return node.empty() ? std::string() : node.mapped();
+  };
+  Credentials credentials{.user = taken("user"), .password = taken("password")};
+  const std::string file = taken("password_file");
+  if (credentials.user.empty() != (file.empty() && credentials.password.empty()) ||
+      (!file.empty() && !credentials.password.empty())) {
+    return Error{
+        "a login needs a user and one password; use --user NAME:PASSWORD, or --user NAME "
+        "--password-file FILE"};
+  }
+  if (!file.empty()) {
+    TRY_ASSIGN(credentials.password, read_text_file(file));
+    credentials.password.erase(credentials.password.find_last_not_of("\r\n") + 1);
+  }
+  return credentials;
+}
+
+}  // namespace raftperf::drivers

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "drivers/http/http_client.h"
+
+#include <fmt/format.h>
+#include <httplib.h>
+
+#include <sstream>
+
+#include "base/text_input.h"
+
+namespace raftperf::drivers {
+namespace {
+
+/// The library's own descriptions are single words, such as "Read".
+std::string problem_of(httplib::Error error) {
+  switch (error) {
+    case httplib::Error::Connection:
+      return "cannot connect";
+    case httplib::Error::ConnectionTimeout:
+      return "connection timed out";
+    case httplib::Error::Read:
+      return "no complete HTTP response";
+    case httplib::Error::SSLConnection:
+      return "TLS handshake failed: the server has no TLS, or rejects the client certificate";
+    case httplib::Error::SSLLoadingCerts:
+      return "tls_ca, tls_cert or tls_key cannot be read";
+    case httplib::Error::SSLServerVerification:
+      return "the server's certificate is not accepted; pass its CA certificate with --cacert";
+    case httplib::Error::Write:
+      return "the request could not be sent";
+    default:
+      return httplib::to_string(error);
+  }
+}
+
+std::unique_ptr<httplib::ClientImpl> make_client(const net::Endpoint& endpoint,
+                                                 const cluster::StatusSource& source) {
+  const std::string ca = source.setting("tls_ca");
+  if (ca.empty()) {
+    return std::make_unique<httplib::ClientImpl>(endpoint.host, endpoint.port);
+  }
+  const std::string name = source.setting("tls_server_name");
+  auto client =
+      std::make_unique<httplib::SSLClient>(name.empty() ? endpoint.host : name, endpoint.port,
+                                           source.setting("tls_cert"), source.setting("tls_key"));
+  if (!name.empty()) {
+    const auto resolved = net::resolve(endpoint);  // The library takes a literal address only.
+    client->set_hostname_addr_map(
+        {{name, resolved ? net::literal(resolved->front()).host : endpoint.host}});
+  }
+  if (ca != "system") {
+    client->set_ca_cert_path(ca);
+  }
+  return client;
+}
+
+/// The driver has validated both settings.
+httplib::Headers headers_of(const cluster::StatusSource& source) {
+  const auto file = read_text_file(source.setting("headers_file"));
+  std::istringstream lines(source.setting("headers") + '\n' + (file ? *file : ""));
+  httplib::Headers headers;
+  for (std::string text; std::getline(lines, text);) {
+    const std::string_view line = strip_blanks(text);
+    if (const std::size_t colon = line.find(':'); colon != std::string_view::npos) {
+      headers.emplace(line.substr(0, colon), strip_blanks(line.substr(colon + 1)));
+    }
+  }
+  return headers;
+}
+
+}  // namespace
+
+HttpClient::HttpClient(const net::Endpoint& endpoint, const cluster::StatusSource& source)
+    : address_(net::to_string(endpoint)), client_(make_client(endpoint, source)) {
+  client_->set_keep_alive(true);
+  client_->set_tcp_nodelay(true);
+  client_->set_default_headers(headers_of(source));
+}
+
+HttpClient::~HttpClient() = default;
+
+Result<HttpClient::Reply> HttpClient::request(const char* method, const std::string& path,
+                                              const std::string& body,
+                                              std::chrono::milliseconds timeout) {
+  client_->set_connection_timeout(timeout);
+  client_->set_read_timeout(timeout);
+  client_->set_write_timeout(timeout);
+  httplib::Request message;
+  message.method = method;
+  message.path = path;
+  message.body = body;
+  if (!body.empty()) {
+    message.set_header("Content-Type", "application/json");
+  }
+  const httplib::Result reply = client_->send(message);
+  tls_failed_ = reply.error() == httplib::Error::SSLConnection ||
+                reply.error() == httplib::Error::SSLServerVerification;
+  if (!reply) {
+    // A query may contain a token.
+    return Error{fmt::format("{}{}: {}", address_, path.substr(0, path.find('?')),
+                             problem_of(reply.error()))};
+  }
+  return Reply{.status = reply->status, .body = reply->body};
+}
+
+}  // namespace raftperf::drivers

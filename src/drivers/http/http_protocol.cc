@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "drivers/driver.h"
+#include "drivers/http/http_message.h"
+#include "drivers/http/http_probe.h"
+#include "drivers/http/leader_page.h"
+#include "drivers/protocol.h"
+#include "drivers/tcp/tls_settings.h"
+
+namespace raftperf::drivers {
+namespace {
+
+constexpr auto kAccess = tls_settings_and(
+    AccessSetting{"headers_file", "file", "file of further request headers, one per line"});
+
+Baseline http_baseline(const SettingMap& request) {
+  Baseline baseline = stub_baseline(request);
+  baseline.arguments = {"--protocol", "http"};
+  std::string reply;
+  for (const char* key : {"ok", "read_ok"}) {
+    reply += request.contains(key) ? request.at(key) : "";
+  }
+  if (!reply.empty()) {
+    baseline.arguments.insert(baseline.arguments.end(), {"--reply", reply});
+  }
+  return baseline;
+}
+
+Result<void> check_key(const std::string& key, const std::string& value, OperationKind operation) {
+  SettingMap settings{{"path", "/"}, {"value", "="}};
+  settings[key] = value;
+  TRY_ASSIGN(const HttpProfile profile, HttpProfile::read(settings, operation));
+  TRY(RequestTemplate::create(profile, {}, operation));
+  TRY(RequestTemplate::create(profile.for_gets(), {}, OperationKind::kGet));
+  return {};
+}
+
+constexpr RequestSyntax kRequests{.write_key = "path", .read_key = "read_path", .check = check_key};
+
+bool is_denial(std::string_view words) {
+  return words.starts_with("HTTP 401") || words.starts_with("HTTP 403");
+}
+
+std::string set_prefix(const std::string& prefix, SettingMap& driver) {
+  for (const char* key : {"path", "body"}) {
+    if (driver.contains(key) && driver[key].find(kPrefixPlaceholder) != std::string::npos) {
+      return driver["prefix"] = prefix.substr(prefix.starts_with('/') ? 1 : 0);
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+extern constexpr Protocol kHttpProtocol{.name = "http",
+                                        .driver = &kHttpDriver,
+                                        .make_probes = cluster::make_http_probes,
+                                        .baseline = http_baseline,
+                                        .parse_addresses = parse_urls,
+                                        .access = kAccess,
+                                        .requests = &kRequests,
+                                        .denies_access = is_denial,
+                                        .confine_keys = set_prefix,
+                                        .leader_keys = cluster::kLeaderPageKeys,
+                                        .check_leader_key = cluster::check_leader_page_key};
+
+}  // namespace raftperf::drivers

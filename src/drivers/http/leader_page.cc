@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "drivers/http/leader_page.h"
+
+#include <algorithm>
+
+#include "base/reply_text.h"
+#include "base/units.h"
+
+namespace raftperf::cluster {
+namespace {
+
+/// The number or quoted word that follows `label`; empty if there is none.
+std::string_view word_after(std::string_view body, const std::string& label) {
+  std::string_view rest = label.empty() ? "" : value_after(body, label);
+  rest.remove_prefix(std::min(rest.find_first_not_of(" \""), rest.size()));
+  return rest.substr(0, rest.find_first_of(" \",}"));
+}
+
+}  // namespace
+
+Result<void> check_leader_page_key(const StatusSource& source, std::string_view key) {
+  if (key == "status_path" && !source.setting("status_path").starts_with('/')) {
+    return Error{R"(must be a path that starts with /; example: "/v1/agent/self")"};
+  }
+  if (key == "is_leader" && source.setting("is_leader").empty()) {
+    return Error{R"(is missing; text on the leader's page only, e.g. '"state":"Leader"')"};
+  }
+  return {};
+}
+
+StatusPage leader_page(const StatusSource& source) {
+  const auto parse = [source](std::string_view body) -> Result<NodeStatus> {
+    const bool leads = body.find(source.setting("is_leader")) != std::string_view::npos;
+    return NodeStatus{
+        .role = leads ? NodeStatus::Role::kLeader : NodeStatus::Role::kFollower,
+        .term = parse_digits<std::uint64_t>(word_after(body, source.setting("term"))).value_or(0),
+        .version = beginning_of(word_after(body, source.setting("version")))};
+  };
+  return {.path = source.setting("status_path"), .parse = parse};
+}
+
+}  // namespace raftperf::cluster

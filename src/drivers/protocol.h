@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/operation_kind.h"
+#include "drivers/addresses.h"
+#include "drivers/status_probe.h"
+
+namespace raftperf::drivers {
+
+struct DriverFactory;
+
+/// A `--set` setting that gives access to a running cluster.
+struct AccessSetting {
+  const char* name;
+  const char* unit;
+  const char* description;
+};
+
+/// The no-op server against which a driver's baseline is measured.
+struct Baseline {
+  std::string program;  ///< File name in the build directory; empty: there is none.
+  std::vector<std::string> arguments;
+};
+inline Baseline no_baseline(const SettingMap& /*request*/) { return {}; }
+/// For protocols that the stub recognises by their first bytes.
+inline Baseline stub_baseline(const SettingMap& /*request*/) {
+  return {.program = "raftperf-stub"};
+}
+
+/// For a protocol whose requests are templates in the system's description.
+struct RequestSyntax {
+  std::string_view write_key;  ///< Required.
+  std::string_view read_key;   ///< Present in a profile that can read.
+  /// Validates one key independently of the others, so that all mistakes can be reported at once.
+  Result<void> (*check)(const std::string& key, const std::string& value, OperationKind operation);
+};
+
+/// All that the rest of raftperf knows about a protocol. Each is defined in its own directory and
+/// listed in protocols.inc.
+struct Protocol {
+  std::string_view name;
+  const DriverFactory* driver = nullptr;  ///< Null: a plug-in, or a status protocol only.
+  Result<cluster::Probes> (*make_probes)(const cluster::StatusSource&,
+                                         const cluster::Endpoints&) = nullptr;
+  Baseline (*baseline)(const SettingMap& request) = no_baseline;
+  Result<Addresses> (*parse_addresses)(std::string_view list) = parse_host_ports;
+  std::span<const AccessSetting> access;
+  const RequestSyntax* requests = nullptr;
+  /// Whether a refusal, in the driver's words, is about credentials or permissions.
+  bool (*denies_access)(std::string_view words) = nullptr;
+
+  // The remaining members apply where this protocol is the status source.
+
+  /// Moves the driver's keys below `prefix` and returns the prefix as the servers spell it. Returns
+  /// "" and changes nothing if these requests do not allow it.
+  std::string (*confine_keys)(const std::string& prefix, SettingMap& driver) = nullptr;
+  bool counts_by_prefix = false;      ///< Its operation count covers the run's prefix only.
+  bool always_reports_state = false;  ///< Every server of this protocol responds to the probe.
+  /// Keys of `[leader]` that configure the probe, and the validation of one of them.
+  std::span<const std::string_view> leader_keys;
+  Result<void> (*check_leader_key)(const cluster::StatusSource&, std::string_view key) = nullptr;
+
+  [[nodiscard]] bool is_templated() const noexcept { return requests != nullptr; }
+};
+
+std::span<const Protocol* const> all_protocols();
+/// The defaults for a name that is not registered, such as that of a third-party plug-in.
+const Protocol& protocol_named(std::string_view name);
+/// The names of those that have a status probe.
+std::vector<std::string> status_protocols();
+
+}  // namespace raftperf::drivers

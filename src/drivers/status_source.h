@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <map>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace raftperf::cluster {
+
+/// In place of a protocol: the nodes do not tell their state. The probe then only says whether
+/// a node accepts connections.
+inline constexpr std::string_view kUntoldState = "none";
+
+/// How to ask the nodes of a cluster for their status. A protocol's name converts to it.
+struct StatusSource {
+  StatusSource() = default;
+  StatusSource(const char* name) : protocol(name) {}
+  StatusSource(std::string_view name) : protocol(name) {}
+  StatusSource(std::string name) : protocol(std::move(name)) {}
+
+  [[nodiscard]] bool is_untold() const noexcept { return protocol == kUntoldState; }
+  /// Empty if it is not set.
+  [[nodiscard]] std::string setting(const std::string& name) const;
+
+  std::string protocol;
+  /// TLS and login settings, and those of `[leader]` in the system's description.
+  std::map<std::string, std::string> settings;
+  std::string prefix;      ///< Of the run's keys, ending in a slash; empty: the protocol's default.
+  bool counts = false;     ///< Report operation count and checksum even where that is expensive.
+  bool via_proxy = false;  ///< An address may lead to a different member on each request.
+};
+
+void to_json(nlohmann::json& json, const StatusSource& source);
+/// Also accepts a protocol's name.
+void from_json(const nlohmann::json& json, StatusSource& source);
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <span>
+
+#include "drivers/tcp/tls.h"
+
+namespace raftperf::drivers {
+
+/// A TCP connection, optionally with TLS, for control traffic. Each call blocks until its deadline
+/// at most. Discard the stream after an error. One thread.
+class BlockingStream {
+ public:
+  using Deadline = std::chrono::steady_clock::time_point;
+
+  /// `tls` may be null; otherwise it must outlive the stream.
+  Result<void> open(const net::Endpoint& endpoint, const TlsClient* tls, Deadline deadline);
+  Result<void> send(std::span<const std::byte> bytes, Deadline deadline);
+  /// At least one byte.
+  Result<std::size_t> receive(std::span<std::byte> buffer, Deadline deadline);
+
+  /// Whether the last error was that either side rejected the other's TLS parameters.
+  [[nodiscard]] bool tls_failed() const noexcept { return tls_failed_; }
+
+ private:
+  [[nodiscard]] Result<void> wait(short events, Deadline deadline) const;
+  Error closed();
+
+  std::string address_;
+  FileDescriptor socket_;
+  std::unique_ptr<TlsStream> tls_;
+  bool tls_failed_ = false;
+};
+
+/// Whether the server presents a certificate when it is offered a TLS handshake.
+bool speaks_tls(const net::Endpoint& endpoint, BlockingStream::Deadline deadline);
+
+}  // namespace raftperf::drivers

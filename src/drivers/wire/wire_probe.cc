@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "drivers/wire/wire_probe.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "wire/cpp/client.h"
+
+namespace raftperf::cluster {
+namespace {
+
+using Role = NodeStatus::Role;
+
+/// The probe for servers of the wire protocol (wire/SPEC.md).
+class WireProbe final : public StatusProbe {
+ public:
+  explicit WireProbe(net::Endpoint endpoint) : endpoint_(std::move(endpoint)) {}
+
+  Result<NodeStatus> status(Timeout timeout) override {
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    TRY(ensure_connected(timeout));
+    const auto left = std::chrono::ceil<Timeout>(deadline - std::chrono::steady_clock::now());
+    TRY_ASSIGN(const wire::Reply reply, client_->status(std::max(left, Timeout{1})));
+    TRY(check_ok("status", reply));
+    const wire::NodeStatus& status = reply.node_status;
+    static_assert(static_cast<int>(Role::kUnavailable) ==
+                  static_cast<int>(wire::Role::kUnavailable));
+    return NodeStatus{.node = status.node,
+                      .role = static_cast<Role>(status.role),  // The same, in the same order.
+                      .leader = status.leader,
+                      .term = status.term,
+                      .commit_index = status.commit_index,
+                      .applied_index = status.applied_index,
+                      .operation_count = status.operation_count,
+                      .checksum = status.checksum,
+                      .run_token = status.run_token};
+  }
+
+  Result<void> write(Timeout timeout) override {
+    constexpr std::array<std::byte, 8> kPayload{};
+    TRY(ensure_connected(timeout));
+    TRY_ASSIGN(const wire::Reply reply, client_->append(kPayload, timeout));
+    return check_ok("append", reply);
+  }
+
+  Result<void> transfer_leader(int node, Timeout timeout) override {
+    TRY(ensure_connected(timeout));
+    TRY_ASSIGN(const wire::Reply reply, client_->transfer_leader(node, timeout));
+    return check_ok("transfer_leader", reply);
+  }
+
+ private:
+  Result<void> ensure_connected(Timeout timeout) {
+    if (!client_ || !client_->is_open()) {
+      client_.reset();
+      TRY_ASSIGN(wire::Client connected, wire::Client::connect(endpoint_, timeout));
+      client_.emplace(std::move(connected));
+    }
+    return {};
+  }
+
+  /// A refusal as one line: "127.0.0.1:8301: append was answered not_leader".
+  [[nodiscard]] Result<void> check_ok(std::string_view request, const wire::Reply& reply) const {
+    if (reply.status == wire::Status::kOk) {
+      return {};
+    }
+    return Error{fmt::format("{}: {} was answered {}{}{}", net::to_string(endpoint_), request,
+                             wire::to_string(reply.status), reply.error_text.empty() ? "" : ": ",
+                             reply.error_text)};
+  }
+
+  net::Endpoint endpoint_;
+  std::optional<wire::Client> client_;
+};
+
+}  // namespace
+
+Result<Probes> make_wire_probes(const StatusSource& /*source*/, const Endpoints& endpoints) {
+  return make_each<WireProbe>(endpoints);
+}
+
+}  // namespace raftperf::cluster

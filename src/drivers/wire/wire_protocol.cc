@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "drivers/driver.h"
+#include "drivers/protocol.h"
+#include "drivers/wire/wire_probe.h"
+
+namespace raftperf::drivers {
+
+extern constexpr Protocol kWireProtocol{.name = "wire",
+                                        .driver = &kWireDriver,
+                                        .make_probes = cluster::make_wire_probes,
+                                        .baseline = stub_baseline};
+
+}  // namespace raftperf::drivers
