@@ -21,12 +21,18 @@ constexpr auto kRestStep = 50ms;
 constexpr auto kCatchUpStep = 10ms;
 constexpr auto kForeignStep = 200ms;  // in which others write, if they do
 
+/// Its count is that of the cluster, read through an unknown member.
+bool is_behind_proxy(const NodeView& view) {
+  return view.last && view.last->role == cluster::NodeStatus::Role::kUntold;
+}
+
 /// The operations that a cluster has applied: its leader's word, once that has applied
 /// all it committed.
 std::optional<std::uint64_t> applied_by_leader(const std::vector<NodeView>& views) {
   const cluster::LeaderView leader = cluster::decide_leader(views);
   if (leader.leader < 0) {
-    return std::nullopt;
+    const auto proxy = std::ranges::find_if(views, is_behind_proxy);
+    return proxy == views.end() ? std::nullopt : proxy->last->operation_count;
   }
   const NodeView& view = views[static_cast<std::size_t>(leader.leader)];
   if (view.contact != Contact::kAnswers || !view.last ||
@@ -94,21 +100,24 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views, std::uint64
   if (differ(views)) {
     return "the replicas were still changing";
   }
+  if (std::ranges::any_of(views, is_behind_proxy)) {
+    return "with --send-to given the members are not checked individually";
+  }
   if (members > views.size()) {
     return "members that --nodes does not name were not checked";
   }
   return agreeing_with(applied, views) * 2 > members ? "" : "no majority confirmed the writes";
 }
 
-Verification Verification::begin(std::string_view protocol,
+Verification Verification::begin(cluster::StatusSource source,
                                  const std::vector<net::Endpoint>& nodes) {
   Verification verification;
-  if (protocol == cluster::kUntoldState) {
+  if (source.is_untold()) {
     verification.problem_ = "the nodes do not tell what they applied";
     return verification;
   }
-  auto probe =
-      cluster::ClusterProbe::create(std::string(protocol).append(cluster::kWithCount), nodes);
+  source.counts = true;
+  auto probe = cluster::ClusterProbe::create(source, nodes);
   if (!probe) {
     verification.problem_ = probe.error();
     return verification;
@@ -119,8 +128,11 @@ Verification Verification::begin(std::string_view protocol,
   while (true) {
     const std::vector<NodeView> views = verification.probe_->look(kAskTimeout);
     verification.applied_before_ = applied_by_leader(views);
-    if (verification.applied_before_ || std::ranges::any_of(views, reports_no_count) ||
-        Clock::now() >= deadline) {
+    if (std::ranges::any_of(views, reports_no_count)) {
+      verification.problem_ = "the nodes do not tell what they applied";
+      return verification;
+    }
+    if (verification.applied_before_ || Clock::now() >= deadline) {
       break;
     }
     std::this_thread::sleep_for(kCatchUpStep);

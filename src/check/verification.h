@@ -21,9 +21,9 @@ std::string unconfirmed_replicas(const std::vector<cluster::NodeView>& views, st
 /// operation count and the checksum that its nodes report.
 class Verification {
  public:
-  /// Notes the cluster's count before the run. `protocol` and `nodes` are those by which the
+  /// Notes the cluster's count before the run. `source` and `nodes` are those by which the
   /// nodes tell their state. Blocks for a few seconds at most.
-  static Verification begin(std::string_view protocol, const std::vector<net::Endpoint>& nodes);
+  static Verification begin(cluster::StatusSource source, const std::vector<net::Endpoint>& nodes);
 
   /// Before the run on a cluster that others may use: an Error says that its count does not come to
   /// rest within a few seconds.

@@ -217,6 +217,9 @@ void redact_record(Json& record) {
   if (Json* list = find(record, "options/set/value", Json::value_t::string)) {
     *list = redact_settings(list->get_ref<const std::string&>());
   }
+  if (Json* user = find(record, "options/user/value", Json::value_t::string)) {
+    *user = redact_option("user", user->get_ref<const std::string&>());
+  }
   Json* events = find(record, "cluster/events", Json::value_t::array);
   for (const char* path : {"environment/settings/driver", "environment/settings/cluster",
                            "environment/fleet/started/knobs"}) {

@@ -25,7 +25,7 @@ struct StatusSource {
   [[nodiscard]] std::string setting(const std::string& name) const;
 
   std::string protocol;
-  /// TLS and login settings, and those of `[leader]` in the system's description.
+  /// Those of `[leader]` in the description, and the driver's, such as TLS and login settings.
   std::map<std::string, std::string> settings;
   std::string prefix;      ///< Of the run's keys, ending in a slash; empty: the protocol's default.
   bool counts = false;     ///< Report operation count and checksum even where that is expensive.

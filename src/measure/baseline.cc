@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "drivers/protocol.h"
 #include "measure/brief_run.h"
 #include "stub/stub_process.h"
 
@@ -29,10 +30,10 @@ record::FloorRecord measure_floor(const RunPlan& plan, const drivers::DriverFact
   RunPlan null_plan = plan;
   null_plan.driver.nodes = {stub->endpoint()};
   // The stub knows neither TLS nor users.
-  for (const char* access :
-       {"tls_ca", "tls_cert", "tls_key", "tls_server_name", "user", "password_file"}) {
-    null_plan.driver.settings.erase(access);
+  for (const drivers::AccessSetting& access : drivers::protocol_named(factory.protocol).access) {
+    null_plan.driver.settings.erase(access.name);
   }
+  null_plan.send_to = load::SendTo::kLeader;
   null_plan.leader = 0;
   // Many outstanding first: a client library in a virtual machine is slow until it was used.
   const std::uint32_t outstanding = std::min(plan.outstanding, kOutstandingMax);

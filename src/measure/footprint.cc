@@ -5,10 +5,17 @@
 
 #include <algorithm>
 
+#include "config/secrets.h"
+#include "drivers/protocol.h"
+
 namespace raftperf::run {
 namespace {
 
 constexpr std::uint32_t kWarmupClients = 100;  // At most, in `warm_up` before an open loop.
+
+bool counts_by_prefix(const Plan& plan) {
+  return drivers::protocol_named(plan.status_protocol.protocol).counts_by_prefix;
+}
 
 }  // namespace
 
@@ -18,10 +25,17 @@ Footprint::Footprint(const Plan& options, RunPlan& plan, Signals& user,
       plan_(plan),
       user_(user),
       callbacks_(callbacks),
-      prefix_(assign_key_prefix(options.status_protocol, options.key_root, plan.driver)) {}
+      prefix_(assign_key_prefix(key_source(options.status_protocol, options.protocol).protocol,
+                                options.key_root, plan.driver)) {}
 
-std::string Footprint::status_protocol() const {
-  return options_.status_protocol + (has_prefix() ? "\nprefix=" + prefix_ : "");
+bool Footprint::has_prefix() const { return counts_by_prefix(options_) && !prefix_.empty(); }
+
+bool Footprint::counts_other_keys() const { return counts_by_prefix(options_) && prefix_.empty(); }
+
+cluster::StatusSource Footprint::status_protocol() const {
+  cluster::StatusSource source = options_.status_protocol;
+  source.prefix = prefix_;
+  return source;
 }
 
 Result<void> Footprint::prepare(const cluster::Monitor* monitor) {
@@ -37,8 +51,9 @@ Result<void> Footprint::prepare(const cluster::Monitor* monitor) {
     }
     TRY_ASSIGN(guard_, QuotaGuard::start(options_.status_protocol, nodes, growth, *monitor, user_));
   }
-  if (has_prefix()) {
-    TRY_ASSIGN(auto probes, cluster::make_probes(status_protocol(), nodes));
+  if (!prefix_.empty()) {
+    TRY_ASSIGN(auto probes,
+               cluster::make_probes(key_source(status_protocol(), options_.protocol), nodes));
     RunKeys keys(std::move(probes));
     if (auto prepared = keys.prepare(); !prepared) {
       guard_.reset();
@@ -71,7 +86,7 @@ void Footprint::clean_up(record::RunRecord& record) {
         {.at_s = at_s, .node = std::nullopt, .code = "database_growth", .detail = growth});
     const bool has_summary =
         record.rig.status != RigStatus::kNone && !options_.idle_p50 && !options_.reuses_nodes;
-    if (options_.is_external && !has_summary) {
+    if (options_.is_external && !has_summary && (guard_->has_grown() || guard_->tripped())) {
       callbacks_.notice(growth);
     }
     guard_.reset();
@@ -79,17 +94,22 @@ void Footprint::clean_up(record::RunRecord& record) {
 }
 
 std::string Footprint::remove_keys(const record::VerificationRecord& writes) {
+  const bool writes_began = writes.acknowledged + writes.unknown > 0;
   if (!keys_) {
-    const bool wrote = writes.acknowledged + writes.unknown > 0 &&
-                       plan_.workload.kind != load::OperationKind::kEcho;
+    const bool wrote = writes_began && plan_.workload.kind != load::OperationKind::kEcho;
     return options_.is_external && wrote
                ? fmt::format("the data written by profile {}: raftperf cannot delete it from {}",
                              options_.profile, options_.system)
                : "";
   }
   if (const auto removed = keys_->remove(); !removed) {
+    const auto denies = drivers::protocol_named(options_.protocol).denies_access;
+    if (!writes_began && denies != nullptr && denies(removed.error())) {
+      return "";  // The preflight's write was refused for the same reason.
+    }
     std::string left =
-        fmt::format("the keys below {} could not be deleted: {}", prefix_, removed.error());
+        fmt::format("the keys below {} could not be deleted: {}", prefix_,
+                    record::without_credentials(removed.error(), plan_.driver.settings));
     callbacks_.notice(left);
     return left;
   }

@@ -20,9 +20,11 @@ class Footprint {
   Footprint(const Plan& options, RunPlan& plan, Signals& user, const SessionCallbacks& callbacks);
 
   /// Whether the nodes' write counts cover this session's keys only.
-  [[nodiscard]] bool has_prefix() const noexcept { return !prefix_.empty(); }
+  [[nodiscard]] bool has_prefix() const;
+  /// Whether they cover a prefix that this session does not write.
+  [[nodiscard]] bool counts_other_keys() const;
   /// For probes that count this session's writes.
-  [[nodiscard]] std::string status_protocol() const;
+  [[nodiscard]] cluster::StatusSource status_protocol() const;
 
   /// Before the first write, once the plan has its nodes. An Error refuses the run. `monitor` must
   /// live until `clean_up`.

@@ -6,7 +6,8 @@
 #include <limits>
 
 #include "base/prefixed.h"
-#include "drivers/status_probe.h"
+#include "drivers/protocol.h"
+#include "measure/run_keys.h"
 #include "net/socket.h"
 
 namespace raftperf::run {
@@ -24,30 +25,21 @@ Result<void> check_status_ports(const Plan& plan) {
   return {};
 }
 
-/// Reads `--nodes`, which may list URLs as etcdctl takes them. https:// selects TLS.
+/// Reads `--nodes` in the syntax of the system's own client.
 Result<void> plan_addresses(std::string_view list, Plan& plan) {
   if (list.find('@') != std::string_view::npos) {
     return Error{
         "an address cannot contain credentials; use --set user=NAME,password_file=FILE "
         "or --set headers_file=FILE"};
   }
-  std::string addresses(list);
-  if (plan.protocol == "http" || plan.protocol == "grpc") {
-    const bool is_secure = list.find("https://") != std::string_view::npos;
-    if (is_secure && list.find("http://") != std::string_view::npos) {
-      return Error{"http:// and https:// are mixed; use one scheme for all nodes"};
-    }
-    const std::string_view scheme = is_secure ? "https://" : "http://";
-    for (auto at = addresses.find(scheme); at != std::string::npos;
-         at = addresses.find(scheme, at)) {
-      addresses.erase(at, scheme.size());
-    }
-    if (is_secure && plan.load.driver.settings.emplace("tls_ca", "system").second &&
-        plan.status_protocol != cluster::kUntoldState) {
-      plan.status_protocol += "\ntls_ca=system";
-    }
+  TRY_ASSIGN(auto addresses, drivers::protocol_named(plan.protocol).parse_addresses(list));
+  plan.load.driver.nodes = std::move(addresses.nodes);
+  plan.load.driver.settings.merge(addresses.settings);
+  if (!addresses.key_root.empty()) {
+    plan.key_root =
+        addresses.key_root + (plan.key_root.starts_with('/') ? "" : "/") + plan.key_root;
+    return check_key_root(plan.key_root);
   }
-  TRY_ASSIGN(plan.load.driver.nodes, net::parse_endpoints(addresses));
   return {};
 }
 
@@ -65,6 +57,8 @@ Result<void> plan_nodes(Options& options, Plan& plan) {
   plan.is_external = !plan.running.keepers.any();
   if (plan.is_external) {
     options.set_default("leader", "any", "system");
+    plan.status_protocol.via_proxy =
+        options.text("send-to") == "given" && options.text("leader") == "any";
   }
   if (!options.given("durability")) {
     const auto& started = plan.running.started;

@@ -2,6 +2,7 @@
 #include "measure/plan_system.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <array>
 
@@ -9,8 +10,9 @@
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "drivers/driver.h"
+#include "drivers/protocol.h"
 #include "drivers/sim/sim_driver.h"
-#include "drivers/status_probe.h"
+#include "measure/plan_access.h"
 #include "measure/plan_nodes.h"
 #include "measure/plan_placement.h"
 #include "measure/run_keys.h"
@@ -43,9 +45,6 @@ Result<void> plan_settings(const Options& options, const Descriptor& system, Pla
       continue;
     }
     plan.load.driver.settings[name] = chosen->second;
-    if (knob.is_access && plan.status_protocol != cluster::kUntoldState) {
-      plan.status_protocol += fmt::format("\n{}={}", name, chosen->second);
-    }
   }
   plan.start.knobs = given;
   return {};
@@ -69,19 +68,14 @@ Result<void> plan_connections(Options& options, const drivers::DriverFactory& dr
 Result<void> plan_described(Options& options, const Descriptor& system, const Place& place,
                             Plan& plan) {
   const bool is_on_fleet = options.text("on") == "fleet";
+  if (!system.nodes.empty() && !is_on_fleet) {
+    options.set_default("nodes", system.nodes, "system");
+  }
+  plan.system = system.name;
   plan.servers = system;
   plan.protocol = system.protocol;
   plan.status_protocol = system.status_protocol();
   plan.status_port_offset = system.status_port_offset();
-  const bool is_described = system.protocol == "http" || system.protocol == "grpc";
-  if (system.protocol == "wire" || system.protocol == "baidu" || is_described) {
-    plan.stub_program = place.build / "raftperf-stub";
-    if (system.protocol == "http") {  // it recognises the others
-      plan.stub_arguments = {"--protocol", "http"};
-    }
-  } else if (system.protocol == "aeron") {
-    plan.stub_program = place.build / "raftperf-aeron-echo";
-  }
   // Where the leader cannot be moved, any will do among nodes that are equally near.
   if (system.leader_find == Descriptor::LeaderControl::kNone ||
       (system.leader_move == Descriptor::LeaderControl::kNone &&
@@ -93,22 +87,15 @@ Result<void> plan_described(Options& options, const Descriptor& system, const Pl
              prefixed("--", cluster::resolve_durability(system, options.text("durability"))));
   const auto profile = system.profiles.find(plan.profile);
   if (profile == system.profiles.end()) {
-    return Error{fmt::format("--profile '{}': {} has no such profile", plan.profile, system.name)};
+    return Error{fmt::format("--profile '{}': {} has no such profile; allowed: {}", plan.profile,
+                             system.name, fmt::join(keys_of(system.profiles), ", "))};
   }
   plan.load.workload.kind = profile->second.operation;
   plan.load.driver.settings = profile->second.request;
-  if (is_described) {
-    if (const auto ok = profile->second.request.find("ok");
-        system.protocol == "http" && ok != profile->second.request.end()) {
-      plan.stub_arguments.insert(plan.stub_arguments.end(), {"--reply", ok->second});
-    }
-    // A mistake in [profiles.NAME.http] or .grpc is told before anything is started.
-    const auto driver = drivers::find_driver(system.protocol, place.build);
-    RunPlan supported = plan.load;  // `plan_workload` refuses reads that the profile lacks.
-    supported.workload.read_percent =
-        profile->second.has_reads ? supported.workload.read_percent : 0;
-    TRY(prefixed(fmt::format("{}: profile {}: ", system.name, plan.profile),
-                 make_driver(supported, **driver)));
+  const auto baseline = drivers::protocol_named(system.protocol).baseline(profile->second.request);
+  if (!baseline.program.empty()) {
+    plan.stub_program = place.build / baseline.program;
+    plan.stub_arguments = baseline.arguments;
   }
   if (system.in_flight_max && *system.in_flight_max > 0 &&
       plan.load.mode == load::LoadMode::kOpen && !options.given("max-inflight")) {
@@ -124,10 +111,10 @@ Result<void> plan_described(Options& options, const Descriptor& system, const Pl
 
 Result<void> plan_leader(const Options& options, Plan& plan) {
   const std::string& leader = options.text("leader");
-  if (plan.system == kSim || leader == "any") {
+  if (!plan.servers || leader == "any") {
     return {};
   }
-  if (plan.status_protocol == cluster::kUntoldState) {
+  if (plan.status_protocol.is_untold()) {
     return Error{fmt::format("--leader {}: {} does not tell who leads ([leader] find = \"none\")",
                              leader, plan.system)};
   }
@@ -141,12 +128,11 @@ Result<void> plan_leader(const Options& options, Plan& plan) {
 }
 
 Result<void> plan_keys(const Options& options, Plan& plan) {
-  plan.key_root = options.text("key-root");
-  TRY(prefixed(fmt::format("--key-root {}: ", in_quotes(plan.key_root)),
-               check_key_root(plan.key_root)));
   drivers::DriverConfig driver = plan.load.driver;
   if (options.given("key-root") &&
-      assign_key_prefix(plan.status_protocol, plan.key_root, driver).empty()) {
+      assign_key_prefix(key_source(plan.status_protocol, plan.protocol).protocol, plan.key_root,
+                        driver)
+          .empty()) {
     return Error{fmt::format("--key-root: the keys of {} are fixed by its profile; omit the option",
                              plan.system)};
   }
@@ -173,6 +159,10 @@ Result<void> plan_sim(Options& options, Plan& plan) {
 
 Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
   const std::string system = plan.system;
+  plan.preflight = options.text("preflight") == "on";
+  plan.key_root = options.text("key-root");
+  TRY(prefixed(fmt::format("--key-root {}: ", in_quotes(plan.key_root)),
+               check_key_root(plan.key_root)));
   if (system == kSim) {
     TRY(plan_sim(options, plan));
   } else {
@@ -182,6 +172,7 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
       return Error{descriptor.error() + did_you_mean(system, std::array{kSim})};
     }
     TRY(plan_described(options, *descriptor, place, plan));
+    TRY(plan_access(options, plan));
   }
   // One that is missing is told by the run, with what to do about it.
   if (const auto driver = drivers::find_driver(plan.protocol, place.build)) {

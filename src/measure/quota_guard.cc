@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "engine/preload.h"
+
 namespace raftperf::run {
 namespace {
 
@@ -28,7 +30,7 @@ constexpr auto kAskTimeout = 2s;
 
 constexpr std::string_view kRemedy =
     "free space with `etcdctl compact REVISION` and `etcdctl defrag --cluster`, or lower the load, "
-    "--value-size or --measure";
+    "--keys, --value-size or --measure";
 constexpr std::string_view kAlarm =
     "etcd has the NOSPACE alarm and refuses all writes (database space exceeded); repair it with "
     "`etcdctl compact REVISION`, `etcdctl defrag --cluster` and `etcdctl alarm disarm`";
@@ -82,10 +84,16 @@ std::optional<SizeForecast::Sample> sample_of(const std::vector<NodeView>& nodes
 }  // namespace
 
 GrowthEstimate estimate_growth(const RunPlan& plan, std::size_t prefix_bytes) {
-  const double per_write =
-      kPageFactor *
-      (static_cast<double>(plan.workload.value_size + prefix_bytes) + kRevisionOverhead);
-  GrowthEstimate growth{.per_write = per_write, .in_flight = per_write * plan.outstanding};
+  const auto key_bytes =
+      static_cast<double>(std::max<std::size_t>(prefix_bytes, plan.workload.key_size));
+  const double per_deletion = kPageFactor * (key_bytes + kRevisionOverhead);
+  const double per_write = per_deletion + kPageFactor * plan.workload.value_size;
+  GrowthEstimate growth{
+      .per_write = per_write,
+      .in_flight = plan.workload.read_percent == 100 ? 0 : per_write * plan.outstanding,
+      .preload = (per_write + per_deletion) * static_cast<double>(keys_to_preload(plan)),
+      .per_deletion = per_deletion,
+      .keys = static_cast<double>(plan.key_count())};
   if (plan.mode == load::LoadMode::kOpen) {
     const double one_second = std::max(plan.schedule.highest_rate().per_second(),
                                        static_cast<double>(plan.schedule.burst));
@@ -100,7 +108,7 @@ Result<void> check_room(const Storage& storage, const GrowthEstimate& growth) {
   if (storage.full) {
     return Error{std::string(kAlarm)};
   }
-  const double needed = growth.planned + growth.in_flight;
+  const double needed = growth.preload + growth.planned + growth.in_flight;
   if (needed >= room_in(storage)) {
     return Error{
         fmt::format("this run needs about {:.1f} MiB, but the database uses {} and raftperf stays "
@@ -111,6 +119,9 @@ Result<void> check_room(const Storage& storage, const GrowthEstimate& growth) {
 }
 
 void SizeForecast::add(const Sample& sample) {
+  if (recent_.empty()) {
+    first_index_ = sample.commit_index;
+  }
   recent_.push_back(sample);
   while (recent_.size() > 1 && recent_[1].at_s <= sample.at_s - kSizeLagS) {
     recent_.pop_front();
@@ -130,16 +141,19 @@ double SizeForecast::bytes_at(double now_s) const {
   const Sample& last = recent_.back();
   const auto unreported = static_cast<double>(
       last.commit_index - std::min(last.commit_index, recent_.front().applied_index));
-  return static_cast<double>(last.bytes) + unreported * growth_.per_write + growth_.in_flight +
+  const auto written =
+      static_cast<double>(last.commit_index - std::min(last.commit_index, first_index_));
+  return static_cast<double>(last.bytes) + std::min(written, growth_.keys) * growth_.per_deletion +
+         unreported * growth_.per_write + growth_.in_flight +
          peak_bytes_per_s_ * (now_s - last.at_s);
 }
 
-Result<std::unique_ptr<QuotaGuard>> QuotaGuard::start(const std::string& protocol,
+Result<std::unique_ptr<QuotaGuard>> QuotaGuard::start(const cluster::StatusSource& source,
                                                       const cluster::Endpoints& nodes,
                                                       const GrowthEstimate& growth,
                                                       const cluster::Monitor& monitor,
                                                       const Signals& user) {
-  TRY_ASSIGN(auto probes, cluster::make_probes(protocol, nodes));
+  TRY_ASSIGN(auto probes, cluster::make_probes(source, nodes));
   std::unique_ptr<QuotaGuard> guard(new QuotaGuard(std::move(probes), monitor));
   TRY_ASSIGN(const auto storage, guard->read_storage());
   if (!storage) {
@@ -149,8 +163,8 @@ Result<std::unique_ptr<QuotaGuard>> QuotaGuard::start(const std::string& protoco
   guard->before_ = *storage;
   const double margin = static_cast<double>(storage->quota_bytes) - limit_of(*storage);
   if (margin < std::min(kFewWrites * growth.per_write, 256 * kMiB)) {
-    TRY_ASSIGN(guard->fast_monitor_, cluster::Monitor::start(protocol, nodes, guard->unused_events_,
-                                                             {.interval = kTick}));
+    TRY_ASSIGN(guard->fast_monitor_,
+               cluster::Monitor::start(source, nodes, guard->unused_events_, {.interval = kTick}));
   }
   guard->thread_ = std::jthread([self = guard.get(), growth, &user](const std::stop_token& stop) {
     self->watch(stop, growth, user);
@@ -221,6 +235,7 @@ std::string QuotaGuard::describe_growth() {
     return "the database grew by an unknown amount; " + read.error();
   }
   const Storage after = read->value_or(before_);
+  has_grown_ = static_cast<double>(after.bytes) >= static_cast<double>(before_.bytes) + kMiB / 20;
   return fmt::format("the database grew by {:.1f} MiB to {}; {}",
                      static_cast<double>(after.bytes - std::min(after.bytes, before_.bytes)) / kMiB,
                      usage_of(after),

@@ -22,6 +22,9 @@ struct GrowthEstimate {
   double per_write = 0;
   double in_flight = 0;  ///< Can still be applied after the load stops.
   double planned = 0;    ///< By the first ten minutes of an open loop; 0 in a closed loop.
+  double preload = 0;
+  double per_deletion = 0;  ///< Deleting a key at the end adds a tombstone.
+  double keys = 0;
 };
 GrowthEstimate estimate_growth(const RunPlan& plan, std::size_t prefix_bytes);
 
@@ -47,6 +50,7 @@ class SizeForecast {
  private:
   GrowthEstimate growth_;
   std::deque<Sample> recent_;
+  std::uint64_t first_index_ = 0;
   double peak_bytes_per_s_ = 0;
 };
 
@@ -55,7 +59,7 @@ class QuotaGuard {
  public:
   /// Reads size and quota from the nodes. Null for a system without a quota; an Error if
   /// `check_room` fails. `monitor` and `user` must outlive the guard.
-  static Result<std::unique_ptr<QuotaGuard>> start(const std::string& protocol,
+  static Result<std::unique_ptr<QuotaGuard>> start(const cluster::StatusSource& source,
                                                    const cluster::Endpoints& nodes,
                                                    const GrowthEstimate& growth,
                                                    const cluster::Monitor& monitor,
@@ -69,6 +73,8 @@ class QuotaGuard {
 
   /// Asks the nodes again and says how much the database has grown.
   std::string describe_growth();
+  /// Whether that was enough to show in it.
+  [[nodiscard]] bool has_grown() const noexcept { return has_grown_; }
 
  private:
   QuotaGuard(cluster::Probes probes, const cluster::Monitor& monitor)
@@ -83,6 +89,7 @@ class QuotaGuard {
   cluster::EventLog unused_events_;
   std::unique_ptr<cluster::Monitor> fast_monitor_;  ///< Only where little room is left.
   cluster::Storage before_;
+  bool has_grown_ = true;
   Signals signals_;
   std::atomic<double> tripped_at_bytes_{0};
   std::jthread thread_;

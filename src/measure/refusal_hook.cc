@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "base/text_input.h"
+#include "base/printable.h"
 #include "config/secrets.h"
-#include "host/texts.h"
+#include "drivers/protocol.h"
 
 namespace raftperf::run {
 namespace {
@@ -20,6 +20,13 @@ void blame_refusal(load::LoadJudgement& judgement) {
     load::Finding refused = *failed;
     refused.remedy = "the cluster refuses everything, at any rate: it says why, see `refused`";
     reasons = {refused};
+  }
+}
+
+/// A lower rate does not cure the loss of a node or of the leader.
+void blame_outage(load::LoadJudgement& judgement) {
+  for (load::Finding& reason : judgement.reasons) {
+    reason.remedy = "the cluster had an outage: see its events and logs";
   }
 }
 
@@ -39,14 +46,24 @@ class RefusalHook final : public SessionHook {
         {.at_s = std::chrono::duration<double>(at - window.start).count(),
          .node = std::nullopt,
          .code = refuses_all_ ? "refuses_all" : "refused",
-         .detail =
-             cluster::printable(without_credentials(result.refusal.words, state_.load.driver))});
+         .detail = cluster::printable(
+             record::without_credentials(result.refusal.words, state_.load.driver.settings))});
   }
 
-  void judge(const RunResult& /*result*/, load::RigJudgement& /*rig*/,
+  void judge(const RunResult& result, load::RigJudgement& rig,
              load::LoadJudgement& sustained) override {
     if (refuses_all_) {
       blame_refusal(sustained);
+    } else if (result.summary.outage() && was_disrupted(result)) {
+      blame_outage(sustained);
+    }
+    const auto denies = drivers::protocol_named(state_.plan.protocol).denies_access;
+    if (refuses_all_ && denies != nullptr && denies(result.refusal.words)) {
+      rig.status = load::RigStatus::kInvalid;
+      rig.reasons.insert(rig.reasons.begin(),
+                         {"access_denied", 1, 0, "",
+                          "check the credentials and permissions; `refused` quotes the server"});
+      sustained.status = load::LoadStatus::kFaulted;  // Not a finding about its capacity.
     }
   }
 
@@ -57,23 +74,18 @@ class RefusalHook final : public SessionHook {
   }
 
  private:
+  [[nodiscard]] bool was_disrupted(const RunResult& result) const {
+    const load::Books& books = result.summary.books;
+    return state_.record.cluster.leader_changes > 0 ||
+           books.count(load::Unknown::kConnectionLost) > 0 || result.summary.counts.redirects > 0 ||
+           result.transport.connections_live < result.connections_at_start;
+  }
+
   SessionState& state_;
   bool refuses_all_ = false;  ///< The cluster, until the end of the run, and it says why.
 };
 
 }  // namespace
-
-std::string without_credentials(std::string text, const drivers::DriverConfig& driver) {
-  for (const auto& [name, value] : driver.settings) {
-    text = record::redact_echo(std::move(text), name, value);
-    if (name == "headers_file" || name == "password_file") {
-      if (const auto contents = read_text_file(value)) {
-        text = record::redact_echo(std::move(text), name.substr(0, name.find('_')), *contents);
-      }
-    }
-  }
-  return text;
-}
 
 std::unique_ptr<SessionHook> make_refusal_hook(SessionState& state) {
   return std::make_unique<RefusalHook>(state);

@@ -7,13 +7,13 @@
 #include <cctype>
 #include <random>
 
+#include "drivers/protocol.h"
+
 namespace raftperf::run {
 namespace {
 
 constexpr std::size_t kRootMax = 128;
 constexpr std::chrono::milliseconds kTimeout{5000};
-/// How a key starts in a request of systems/etcd/system.toml.
-constexpr std::string_view kTemplateKey = "\"raftperf/";
 
 }  // namespace
 
@@ -33,28 +33,20 @@ Result<void> check_key_root(std::string_view root) {
   return {};
 }
 
-std::string assign_key_prefix(std::string_view status_protocol, std::string_view root,
+cluster::StatusSource key_source(cluster::StatusSource status, const std::string& client_protocol) {
+  if (status.is_untold()) {
+    status.protocol = client_protocol;
+  }
+  return status;
+}
+
+std::string assign_key_prefix(std::string_view protocol, std::string_view root,
                               drivers::DriverConfig& driver) {
   root.remove_suffix(root.ends_with('/') ? 1 : 0);
   // Independent of --seed: two runs with the same options must not share keys.
-  std::string prefix = fmt::format("{}/{:08x}/", root, std::random_device()());
-  if (status_protocol.starts_with("zookeeper")) {
-    prefix = fmt::format("{}{}", root.starts_with('/') ? "" : "/", prefix);
-    driver.settings["parent"] = prefix.substr(0, prefix.size() - 1);
-    return prefix;
-  }
-  const auto write = driver.settings.find("request");
-  if (!status_protocol.starts_with(cluster::kEtcdState) || write == driver.settings.end() ||
-      write->second.find(kTemplateKey) == std::string::npos) {
-    return "";
-  }
-  for (auto& [name, text] : driver.settings) {
-    for (std::size_t at = text.find(kTemplateKey); at != std::string::npos;
-         at = text.find(kTemplateKey, at + prefix.size())) {
-      text.replace(at + 1, kTemplateKey.size() - 1, prefix);
-    }
-  }
-  return prefix;
+  const std::string prefix = fmt::format("{}/{:08x}/", root, std::random_device()());
+  const auto confine = drivers::protocol_named(protocol).confine_keys;
+  return confine == nullptr ? "" : confine(prefix, driver.settings);
 }
 
 Result<void> RunKeys::prepare() { return ask_any_node(&cluster::StatusProbe::prepare_keys); }

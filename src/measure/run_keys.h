@@ -12,16 +12,19 @@ namespace raftperf::run {
 /// Validates `--key-root`: names separated by slashes.
 Result<void> check_key_root(std::string_view root);
 
+/// The source whose probes create and delete a run's keys.
+cluster::StatusSource key_source(cluster::StatusSource status, const std::string& client_protocol);
+
 /// Moves the driver's keys below a new random prefix under `root`, and returns that prefix with
-/// its final slash. Returns "" and changes nothing if raftperf cannot count and delete the keys of
+/// its final slash. Returns "" and changes nothing if raftperf cannot choose the keys of
 /// this system. REQUIRES: `root` passes `check_key_root`.
-std::string assign_key_prefix(std::string_view status_protocol, std::string_view root,
+std::string assign_key_prefix(std::string_view protocol, std::string_view root,
                               drivers::DriverConfig& driver);
 
 /// Creates and deletes one run's prefix, through the first node that responds. Blocks.
 class RunKeys {
  public:
-  /// REQUIRES: `probes` were made with the setting `prefix`.
+  /// REQUIRES: `probes` were made with the run's prefix.
   explicit RunKeys(cluster::Probes probes) : probes_(std::move(probes)) {}
 
   Result<void> prepare();

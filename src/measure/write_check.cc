@@ -16,13 +16,11 @@ bool WriteCheck::needs_sole_use() const {
 }
 
 std::string_view WriteCheck::why_not_verified() const {
-  const bool has_other_keys =
-      state_.plan.status_protocol.starts_with(cluster::kEtcdState) && !footprint_.has_prefix();
-  return state_.client_lost    ? "a client was lost, and its counts"
-         : !state_.plan.verify ? "switched off"
-         : !state_.has_cluster ? "no cluster to ask"
-         : has_other_keys      ? "the profile's keys do not start with raftperf/"
-                               : "";
+  return state_.client_lost               ? "a client was lost, and its counts"
+         : !state_.plan.verify            ? "switched off"
+         : !state_.has_cluster            ? "no cluster to ask"
+         : footprint_.counts_other_keys() ? "the profile's keys do not start with raftperf/"
+                                          : "";
 }
 
 Verification WriteCheck::begin_verification() const {

@@ -5,6 +5,7 @@
 
 #include "drivers/baidu/braft_peer.h"
 #include "drivers/driver.h"
+#include "drivers/key_value.h"
 #include "drivers/tcp/multiplexed_driver.h"
 #include "net/baidu_std.h"
 
@@ -16,7 +17,6 @@ using load::OperationKind;
 using load::Outcome;
 using load::Reason;
 
-constexpr std::uint32_t kValueSizeMax = 1U << 20U;
 /// More than any answer to the operations that are measured, the text of an error included.
 constexpr std::size_t kAnswerSizeMax = std::size_t{64} * 1024;
 
@@ -40,6 +40,7 @@ load::Completion completion_of(const net::baidu::Answer& answer) noexcept {
   load::Completion completion{.id = load::OperationId(answer.correlation_id)};
   if (answer.error == 0 && answer.success) {
     completion.value = answer.new_value.value_or(0);
+    completion.missing = completion.value == 0;
     return completion;
   }
   if (answer.error == 0 && answer.old_value) {
@@ -78,7 +79,7 @@ class BaiduDriver final : public MultiplexedDriver {
  public:
   /// Refuses operations that the service does not have.
   static Result<DriverPtr> create(const DriverConfig& config) {
-    TRY(check(config, "baidu", kValueSizeMax));
+    TRY(check(config, "baidu", kValueSizeLimit));
     return DriverPtr(new BaiduDriver(config));
   }
 
@@ -141,6 +142,7 @@ class BaiduDriver final : public MultiplexedDriver {
 
 }  // namespace
 
-const DriverFactory kBaiduDriver{.protocol = "baidu", .create = BaiduDriver::create};
+const DriverFactory kBaiduDriver{
+    .protocol = "baidu", .create = BaiduDriver::create, .key_value = true};
 
 }  // namespace raftperf::drivers

@@ -106,7 +106,7 @@ TEST(BaiduDriver, RefusesWhatItCannotDo) {
   const std::vector<net::Endpoint> nodes{{.host = "127.0.0.1", .port = 1}};
   expect_refused(kBaiduDriver.create({.nodes = nodes, .operation = OperationKind::kSet}), "set");
   expect_refused(kBaiduDriver.create({.nodes = nodes, .value_size = 0}), "value size 0");
-  expect_refused(kBaiduDriver.create({.nodes = nodes, .value_size = (1U << 20U) + 1}), "1048577");
+  expect_refused(kBaiduDriver.create({.nodes = nodes, .value_size = (16U << 20U) + 1}), "16777217");
   expect_refused(kBaiduDriver.create({.nodes = nodes, .settings = {{"color", "red"}}}), "'color'");
   expect_refused(kBaiduDriver.create({.nodes = {}}), "address");
   expect_refused(kBaiduDriver.create({.nodes = nodes, .connections = 0}), "connections 0");

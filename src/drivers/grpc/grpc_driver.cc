@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/text_input.h"
 #include "drivers/driver.h"
+#include "drivers/grpc/grpc_login.h"
 #include "drivers/grpc/grpc_message.h"
 #include "drivers/grpc/grpc_session.h"
 #include "drivers/tcp/multiplexed_driver.h"
@@ -26,7 +26,7 @@ using load::Operation;
 using State = TcpLinks::State;
 
 constexpr load::OperationId kLogin(~std::uint64_t{0});  // of no operation
-constexpr std::uint32_t kValueSizeMax = 16U << 20U;
+constexpr std::uint32_t kRepeatsMax = 3;                // of one operation, each after a new login
 constexpr std::size_t kFrameMax = 32U << 10U;  // what a session puts out at a time is shorter
 
 /// Of a server's first bytes, where they are no HTTP/2.
@@ -37,25 +37,10 @@ const char* other_protocol(std::span<const std::byte> input) noexcept {
                                         : nullptr;
 }
 
-/// `text` between the quotes of a request's description.
-std::string escaped(const std::string& text) {
-  std::string safe;
-  for (const char c : text) {
-    safe += c == '"' || c == '\\' || c == '{' ? fmt::format("\\{:03o}", c) : std::string(1, c);
-  }
-  return safe;
-}
-
-void fill_in(std::string& text, std::string_view what, const std::string& with) {
-  if (const std::size_t at = text.find(what); at != std::string::npos) {
-    text.replace(at, what.size(), with);
-  }
-}
-
 /// Calls any unary method of a service over gRPC that `[profiles.NAME.grpc]` of a system.toml
 /// describes (systems/README.md): any number of calls outstanding on each connection.
 ///
-/// With `user` and `password_file` each connection logs in first, as the profile describes it.
+/// With a `user` each connection logs in first, and again when its token has expired.
 /// It obeys the server's flow control and its limit of concurrent calls. A connection that the
 /// server ends in good order (GOAWAY) is made again once its calls have ended.
 class GrpcDriver final : public MultiplexedDriver {
@@ -63,28 +48,20 @@ class GrpcDriver final : public MultiplexedDriver {
   static Result<DriverPtr> create(const DriverConfig& config) {
     std::map<std::string, std::string> settings = config.settings;
     TRY_ASSIGN(auto tls, TlsClient::take(settings, "h2"));
-    std::map<std::string, std::string> login_settings;
-    for (const char* name : {"user", "password_file"}) {
-      if (auto given = settings.extract(name)) {
-        login_settings.insert(std::move(given));
-      }
-    }
+    TRY_ASSIGN(const Credentials credentials, Credentials::take(settings));
     TRY_ASSIGN(GrpcProfile profile, GrpcProfile::read(settings, config.operation));
-    TRY_ASSIGN(Login login, read_login(login_settings, profile));
-    if (config.value_size > kValueSizeMax) {
+    TRY_ASSIGN(auto login, GrpcLogin::create(credentials, profile));
+    if (config.value_size > kValueSizeLimit) {
       return Error{fmt::format("value size {}: the grpc driver carries up to {} bytes",
-                               config.value_size, kValueSizeMax)};
+                               config.value_size, kValueSizeLimit)};
     }
     if (config.nodes.empty() || config.connections == 0) {
       return Error{
           "the grpc driver needs a node's address and a connection; example: 127.0.0.1:2379"};
     }
-    auto messages = make_messages(profile, config);
-    if (!messages) {
-      return Error{"grpc: " + messages.error()};
-    }
+    TRY_ASSIGN(const Messages messages, make_messages(profile, config));
     std::unique_ptr<GrpcDriver> driver(
-        new GrpcDriver(config, std::move(profile), *messages, std::move(login)));
+        new GrpcDriver(config, std::move(profile), messages, std::move(login)));
     driver->links_.secure(std::move(tls));
     return DriverPtr(std::move(driver));
   }
@@ -97,8 +74,8 @@ class GrpcDriver final : public MultiplexedDriver {
 
   [[nodiscard]] std::uint32_t request_bytes(const Operation& operation) const noexcept override {
     const GrpcMethod& method = method_of(operation);
-    const auto message =
-        MessageTemplate::create(method.request, operation.kind, operation.value_size);
+    const auto message = MessageTemplate::create(method.request, operation.kind,
+                                                 operation.value_size, KeyFormat::of(config_));
     return static_cast<std::uint32_t>(
         grpc_request_size(method.path, headers(0), message ? message->size() : 0));
   }
@@ -110,23 +87,29 @@ class GrpcDriver final : public MultiplexedDriver {
     MessageTemplate write;
     MessageTemplate get;
   };
+  enum class Token : std::uint8_t { kValid, kNeeded, kRequested };
   struct Connection {
     Messages messages;  ///< One each: the end of a long request may have to wait.
     std::unique_ptr<GrpcSession> session;
     std::span<const std::byte> waiting;  ///< Output of the session that found no room yet.
-    bool logs_in = false;                ///< The answer to its login is awaited.
+    Token token = Token::kValid;
+    std::uint32_t logins = 0;  ///< Identifies the current token.
+    std::string login_problem;
+    std::vector<load::OperationId> held;  ///< To be sent again once there is a new token.
+  };
+  /// An operation as it was sent, kept only where tokens can expire.
+  struct Sent {
+    Operation operation;
+    std::uint32_t logins = 0;
+    std::uint32_t repeats = 0;
   };
 
-  /// What a user logs in with; its message is empty if nobody does.
-  struct Login {
-    std::string user;
-    std::optional<MessageTemplate> message;
-  };
-
-  GrpcDriver(const DriverConfig& config, GrpcProfile profile, const Messages& messages, Login login)
+  GrpcDriver(const DriverConfig& config, GrpcProfile profile, const Messages& messages,
+             std::optional<GrpcLogin> login)
       : MultiplexedDriver(config, {.request_max = kFrameMax, .answer_max = 0}),
         profile_(std::move(profile)),
         login_(std::move(login)),
+        sent_(login_ ? config.in_flight_max : 0),
         connections_(links_.size()) {
     for (Connection& each : connections_) {
       each.messages = messages;
@@ -137,66 +120,54 @@ class GrpcDriver final : public MultiplexedDriver {
     if (config.reads && profile.get.path.empty()) {
       return Error{"reads need a read_method; example: \"etcdserverpb.KV/Range\""};
     }
+    if (config.read_values && profile.compares_versions) {
+      return compares_versions();
+    }
+    if (config.read_values && profile.read_value.empty()) {
+      return Error{R"(--check linearizable: the profile has no read_value; example: "2.5")"};
+    }
+    TRY(check_identifiable(config, kLettersPerValue));
+    const KeyFormat keys = KeyFormat::of(config);
     Messages messages;
-    TRY_ASSIGN(messages.write,
-               MessageTemplate::create(profile.write.request, config.operation, config.value_size));
+    TRY_ASSIGN(messages.write, MessageTemplate::create(profile.write.request, config.operation,
+                                                       config.value_size, keys));
     TRY_ASSIGN(messages.get,
-               MessageTemplate::create(profile.get.request, load::OperationKind::kGet, 0));
+               MessageTemplate::create(profile.get.request, load::OperationKind::kGet, 0, keys));
     return messages;
-  }
-
-  static Result<Login> read_login(std::map<std::string, std::string>& settings,
-                                  const GrpcProfile& profile) {
-    Login login{.user = settings["user"], .message = {}};
-    const std::string& file = settings["password_file"];
-    if (login.user.empty() && file.empty()) {
-      return login;
-    }
-    if (login.user.empty() || file.empty()) {
-      return Error{
-          "user and password_file belong together; example: user=root,password_file=secret"};
-    }
-    if (profile.login.path.empty()) {
-      return Error{"user: this system's profile has no login (systems/README.md)"};
-    }
-    TRY_ASSIGN(std::string password, read_text_file(file));
-    password.erase(std::min(password.find_last_not_of("\r\n") + 1, password.size()));
-    std::string request = profile.login.request;
-    fill_in(request, "{user}", escaped(login.user));
-    fill_in(request, "{password}", escaped(password));
-    auto message = MessageTemplate::create(request, load::OperationKind::kSet, 0);
-    if (!message) {  // The parser's error would quote the password.
-      return Error{R"(login_request: not a valid message; example: '1: "{user}" 2: "{password}"')"};
-    }
-    login.message = *std::move(message);
-    return login;
   }
 
   void greet(std::size_t index) noexcept override {
     Connection& connection = connections_[index];
     connection.waiting = {};
-    connection.logs_in = false;
+    connection.token = login_ ? Token::kNeeded : Token::kValid;
+    connection.login_problem.clear();
+    connection.held.clear();
     connection.session = std::make_unique<GrpcSession>(
-        headers(links_.node(index)), [this](const GrpcReply& reply) { answer(reply); });
+        headers(links_.node(index)),
+        [this, index](const GrpcReply& reply) { answer(index, reply); });
     pump(index);
     flush(index);
   }
 
   std::size_t parse(std::size_t index, std::span<const std::byte> input,
                     load::Arrival arrival) noexcept override {
-    GrpcSession& session = *connections_[index].session;
+    Connection& connection = connections_[index];
+    GrpcSession& session = *connection.session;
     const bool was_greeted = session.greeted();
     arrival_ = &arrival;
     session.receive(input);
-    if (pump(index)) {  // a stream that we reset ends here
-      flush(index);
-    }
+    advance(index);  // a stream that we reset ends here
     if (!session.problem().empty()) {
       const char* other = was_greeted ? nullptr : other_protocol(input);
       break_protocol(index, other != nullptr ? other : session.problem());
-    } else if (links_.state(index) == State::kGreeting && session.greeted()) {
-      go_on_greeting(index);
+    } else if (!connection.login_problem.empty()) {
+      reject_held(connection, load::Reason::kError);
+      fail(index, connection.login_problem);
+    } else if (links_.state(index) == State::kGreeting && session.greeted() &&
+               connection.token == Token::kValid) {
+      links_.mark_ready(index);
     } else if (links_.state(index) == State::kReady && session.is_over()) {
+      reject_held(connection, load::Reason::kNotLeader);  // The load generator sends them again.
       renew(index);
     }
     return input.size();
@@ -205,44 +176,97 @@ class GrpcDriver final : public MultiplexedDriver {
   void writable(std::size_t index) noexcept override {
     const load::Arrival arrival = sink_->arrived();
     arrival_ = &arrival;
+    advance(index);
+  }
+
+  void advance(std::size_t index) noexcept {
     if (pump(index)) {
       flush(index);
     }
+    if (connections_[index].token == Token::kNeeded || !connections_[index].held.empty()) {
+      resume(index);
+    }
   }
 
-  /// The next step of a connection that has not begun its calls.
-  void go_on_greeting(std::size_t index) noexcept {
-    GrpcSession& session = *connections_[index].session;
-    bool& logs_in = connections_[index].logs_in;
-    if (login_.message && !login_answer_) {
-      if (!logs_in && session.takes_calls()) {
-        logs_in = session.submit(kLogin, profile_.login, login_.message->fill(load::Operation()));
-        pump(index);
-        flush(index);
+  /// Logs in if that is due, and then repeats the operations that an expired token held up.
+  void resume(std::size_t index) noexcept {
+    Connection& connection = connections_[index];
+    GrpcSession& session = *connection.session;
+    if (connection.token == Token::kNeeded && session.takes_calls()) {
+      session.set_headers(headers(links_.node(index)));  // etcd refuses a login with a dead token.
+      if (session.submit(kLogin, profile_.login, login_->request())) {
+        connection.token = Token::kRequested;
       }
+    }
+    while (!connection.held.empty() && is_open(connection)) {
+      Sent& sent = sent_[connection.held.back().slot()];
+      if (sent.operation.id == connection.held.back()) {  // Otherwise it has timed out.
+        if (!send(index, sent.operation)) {
+          break;
+        }
+        sent.logins = connection.logins;
+      }
+      connection.held.pop_back();
+    }
+    pump(index);
+    flush(index);
+  }
+
+  /// Whether the operation waits for a new token instead of ending.
+  bool hold(Connection& connection, const GrpcReply& reply) noexcept {
+    Sent& sent = sent_[reply.id.slot()];
+    if (sent.operation.id != reply.id || sent.repeats == kRepeatsMax) {
+      return false;
+    }
+    ++sent.repeats;
+    connection.held.push_back(reply.id);
+    if (connection.token == Token::kValid && sent.logins == connection.logins) {
+      connection.token = Token::kNeeded;
+      ++stats_.runtime["token_renewals"];
+    }
+    return true;
+  }
+
+  void reject_held(Connection& connection, load::Reason reason) noexcept {
+    for (const load::OperationId id : std::exchange(connection.held, {})) {
+      complete({.id = id, .outcome = load::Outcome::kRejected, .reason = reason}, *arrival_,
+               connection.login_problem);
+    }
+  }
+
+  void logged_in(std::size_t index, const GrpcReply& reply) noexcept {
+    Connection& connection = connections_[index];
+    const auto token = login_->token(reply);
+    if (!token) {
+      connection.login_problem = token.error();
       return;
     }
-    if (login_.message) {
-      const std::string token = *std::exchange(login_answer_, std::nullopt);
-      if (token.empty()) {
-        fail(index, fmt::format("the login of '{}' was answered {}", login_.user, login_problem_));
-        return;
-      }
-      GrpcHeaders all = headers(links_.node(index));
-      all.emplace_back("authorization", token);
-      session.set_headers(std::move(all));
-    }
-    links_.mark_ready(index);
+    connection.session->set_headers(headers(links_.node(index), *token));
+    connection.token = Token::kValid;
+    ++connection.logins;
+  }
+
+  static bool is_open(const Connection& connection) noexcept {
+    return connection.token == Token::kValid && connection.waiting.empty() &&
+           connection.session->takes_calls();
   }
 
   bool put(std::size_t index, const Operation& operation) noexcept {
     Connection& connection = connections_[index];
-    if (!connection.waiting.empty() || !connection.session->takes_calls()) {
+    if (!is_open(connection)) {
       if (connection.session->is_over()) {
         renew(index);
       }
       return false;
     }
+    if (login_) {
+      sent_[operation.id.slot()] = {.operation = operation, .logins = connection.logins};
+    }
+    return send(index, operation);
+  }
+
+  bool send(std::size_t index, const Operation& operation) noexcept {
+    Connection& connection = connections_[index];
     MessageTemplate& message = operation.kind == load::OperationKind::kGet
                                    ? connection.messages.get
                                    : connection.messages.write;
@@ -273,10 +297,13 @@ class GrpcDriver final : public MultiplexedDriver {
     }
   }
 
-  void answer(const GrpcReply& reply) noexcept {
+  void answer(std::size_t index, const GrpcReply& reply) noexcept {
     if (reply.id == kLogin) [[unlikely]] {
-      login_answer_ = text_at(reply.body, profile_.login_token);
-      login_problem_ = fmt::format("{}: {}", grpc_status_name(reply.status), reply.message);
+      logged_in(index, reply);
+      return;
+    }
+    if (reply.status != 0 && login_ && login_->has_expired(reply) &&
+        hold(connections_[index], reply)) {
       return;
     }
     load::Completion completion = profile_.completion(reply);
@@ -302,12 +329,8 @@ class GrpcDriver final : public MultiplexedDriver {
     return links_.node_at(address.substr(0, address.find_first_of(" ,;\"'")));
   }
 
-  [[nodiscard]] GrpcHeaders headers(std::uint32_t node) const {
-    return {{":method", "POST"},
-            {":scheme", links_.is_secure() ? "https" : "http"},
-            {":authority", net::to_string(config_.nodes[node])},
-            {"te", "trailers"},
-            {"content-type", "application/grpc"}};
+  [[nodiscard]] GrpcHeaders headers(std::uint32_t node, const std::string& token = {}) const {
+    return grpc_headers(config_.nodes[node], links_.is_secure() ? "https" : "http", token);
   }
 
   [[nodiscard]] const GrpcMethod& method_of(const load::Operation& operation) const noexcept {
@@ -315,15 +338,15 @@ class GrpcDriver final : public MultiplexedDriver {
   }
 
   GrpcProfile profile_;
-  Login login_;
-  std::optional<std::string> login_answer_;  ///< A token, or "" and why there is none.
-  std::string login_problem_;
+  std::optional<GrpcLogin> login_;
+  std::vector<Sent> sent_;  ///< By slot.
   std::vector<Connection> connections_;
   const load::Arrival* arrival_ = nullptr;  ///< Of the answers that a session reports now.
 };
 
 }  // namespace
 
-const DriverFactory kGrpcDriver{.protocol = "grpc", .create = GrpcDriver::create};
+const DriverFactory kGrpcDriver{
+    .protocol = "grpc", .create = GrpcDriver::create, .key_value = true};
 
 }  // namespace raftperf::drivers

@@ -74,9 +74,10 @@ void write_wide_varint(std::uint64_t value, std::byte* out) noexcept {
   out[kVarintSizeMax - 1] = static_cast<std::byte>(value);
 }
 
-/// Always of kDecimalSize digits.
-void write_decimal(std::uint64_t value, std::byte* out) noexcept {
-  for (std::size_t i = kDecimalSize; i-- > 0; value /= 10) {
+/// Always of `size` digits. REQUIRES: those before the last kDecimalSize are zeros already.
+void write_decimal(std::uint64_t value, std::byte* out, std::size_t size) noexcept {
+  const std::size_t first = size - std::min(size, kDecimalSize);
+  for (std::size_t i = size; i-- > first; value /= 10) {
     out[i] = static_cast<std::byte>('0' + value % 10);
   }
 }
@@ -134,8 +135,9 @@ std::string_view text_at(std::span<const std::byte> message, std::span<const std
 /// Reads a description; a mistake ends it.
 class MessageParser {
  public:
-  MessageParser(std::string_view text, OperationKind operation, std::uint32_t value_size)
-      : text_(text), operation_(operation) {
+  MessageParser(std::string_view text, OperationKind operation, std::uint32_t value_size,
+                KeyFormat keys)
+      : text_(text), operation_(operation), keys_(keys) {
     whole_.value_size_ = value_size;
   }
 
@@ -216,6 +218,7 @@ class MessageParser {
     if (take('"')) {
       MessageTemplate inner;
       TRY(text(inner));
+      TRY(pad_key(inner));
       append(out, tag, inner);
       return {};
     }
@@ -225,6 +228,9 @@ class MessageParser {
       if (field == Field::kValue && operation_ != OperationKind::kCompareAndSet) {
         return Error{
             "request: {value} is a payload here and stands in quotes; example: 2: \"{value}\""};
+      }
+      if (field == Field::kKey && keys_.size != 0) {
+        return Error{"--key-size: the keys of this profile are integers; omit the option"};
       }
       put(out, {.at = 0, .field = field, .form = Form::kVarint}, kVarintSizeMax);
       return {};
@@ -264,6 +270,26 @@ class MessageParser {
     return take('"') ? Result<void>() : expected("'\"'");
   }
 
+  /// Gives a string that contains `{key}` the requested size, not counting other placeholders.
+  Result<void> pad_key(MessageTemplate& string) const {
+    auto& places = string.places_;
+    std::size_t literal = string.bytes_.size();
+    for (const MessageTemplate::Place& place : places) {
+      literal -= place.size;
+    }
+    const auto key = std::ranges::find(places, Field::kKey, &MessageTemplate::Place::field);
+    if (keys_.size == 0 || key == places.end()) {
+      return {};
+    }
+    TRY_ASSIGN(key->size, keys_.digits(literal));
+    const auto at = string.bytes_.begin() + static_cast<std::ptrdiff_t>(key->at);
+    string.bytes_.insert(string.bytes_.erase(at, at + kDecimalSize), key->size, std::byte{'0'});
+    for (auto later = key + 1; later != places.end(); ++later) {
+      later->at = later->at + key->size - kDecimalSize;
+    }
+    return {};
+  }
+
   [[nodiscard]] std::optional<std::uint8_t> octal_digits() const {
     return text_.size() < 3 ? std::nullopt : parse_digits<std::uint8_t>(text_.substr(0, 3), 8);
   }
@@ -280,18 +306,21 @@ class MessageParser {
 
   static void put(MessageTemplate& out, MessageTemplate::Place place, std::size_t size) {
     place.at = out.bytes_.size();
+    place.size = size;
     out.places_.push_back(place);
     out.bytes_.resize(out.bytes_.size() + size);
   }
 
   std::string_view text_;
   OperationKind operation_;
+  KeyFormat keys_;
   MessageTemplate whole_;
 };
 
 Result<MessageTemplate> MessageTemplate::create(std::string_view description,
-                                                OperationKind operation, std::uint32_t value_size) {
-  return MessageParser(description, operation, value_size).parse();
+                                                OperationKind operation, std::uint32_t value_size,
+                                                KeyFormat keys) {
+  return MessageParser(description, operation, value_size, keys).parse();
 }
 
 std::span<const std::byte> MessageTemplate::fill(const load::Operation& operation) noexcept {
@@ -305,7 +334,7 @@ std::span<const std::byte> MessageTemplate::fill(const load::Operation& operatio
         write_wide_varint(number, at);
         break;
       case Form::kDecimal:
-        write_decimal(number, at);
+        write_decimal(number, at, place.size);
         break;
       case Form::kLetters:
         write_letters(operation, reinterpret_cast<char*>(at), value_size_);
@@ -319,11 +348,14 @@ Result<GrpcProfile> GrpcProfile::read(const std::map<std::string, std::string>& 
                                       OperationKind operation) {
   GrpcProfile profile;
   std::map<std::string, std::string> paths;
+  std::string compares = "value";
   TRY(read_keys("grpc", settings,
                 {{"method", &profile.write.path},
                  {"request", &profile.write.request},
                  {"read_method", &profile.get.path},
                  {"read_request", &profile.get.request},
+                 {"read_value", &paths["read_value"]},
+                 {"compares", &compares},
                  {"swapped", &paths["swapped"]},
                  {"value", &paths["value"]},
                  {"mismatch", &paths["mismatch"]},
@@ -333,7 +365,16 @@ Result<GrpcProfile> GrpcProfile::read(const std::map<std::string, std::string>& 
                  {"leader", &profile.leader},
                  {"login", &profile.login.path},
                  {"login_request", &profile.login.request},
+                 {"login_expired", &profile.login_expired},
+                 {"login_disabled", &profile.login_disabled},
                  {"login_token", &paths["login_token"]}}));
+  if (compares != "value" && compares != "version") {
+    return Error{
+        fmt::format("grpc: compares: '{}' is not known; allowed: value, version", compares)};
+  }
+  profile.compares_versions = compares == "version";
+  profile.write_kind = operation;
+  TRY_ASSIGN(profile.read_value, read_path("read_value", paths["read_value"]));
   for (Sign* sign : {&profile.not_leader, &profile.busy, &profile.rejected}) {
     if (const auto status = parse_digits<int>(sign->text)) {
       *sign = {.status = *status, .text = {}};
@@ -370,7 +411,15 @@ Completion GrpcProfile::completion(const GrpcReply& reply) const noexcept {
   Completion completion{.id = reply.id};
   const bool is_get = reply.method == &get;
   if (reply.status == 0 || (is_get && reply.status == kNotFound)) {
-    if (!swapped.empty() && !is_get) {
+    if (is_get) {
+      const auto field = find(reply.body, read_value);
+      completion.missing = reply.status == kNotFound || (!field && !read_value.empty());
+      if (field) {
+        completion.value = field->type() == protobuf::kBytes
+                               ? written_value(field->text(), write_kind)
+                               : field->value;
+      }
+    } else if (!swapped.empty()) {
       const bool is_equal = number_at(reply.body, swapped) != 0;
       completion.reason = is_equal ? Reason::kOk : Reason::kMismatch;
       completion.value = number_at(reply.body, is_equal ? value : mismatch);

@@ -33,7 +33,7 @@ class MessageTemplate {
  public:
   /// The error is one line: what is wrong, and an example.
   static Result<MessageTemplate> create(std::string_view description, load::OperationKind operation,
-                                        std::uint32_t value_size);
+                                        std::uint32_t value_size, KeyFormat keys = {});
 
   /// The message of an operation with a payload of `value_size` bytes; valid until the next call.
   std::span<const std::byte> fill(const load::Operation& operation) noexcept;
@@ -46,6 +46,7 @@ class MessageTemplate {
     std::size_t at;  ///< In `bytes_`.
     Field field;
     Form form;
+    std::size_t size = 0;
   };
 
   std::vector<std::byte> bytes_;
@@ -82,6 +83,11 @@ struct GrpcProfile {
   Sign rejected;
   GrpcMethod login;  ///< Gives {user} with {password} a token. May be missing.
   FieldPath login_token;
+  std::string login_expired;   ///< In a refusal that a new login cures, besides UNAUTHENTICATED.
+  std::string login_disabled;  ///< In a login's refusal: the server needs none.
+  FieldPath read_value;  ///< The value in a read's response; absent there if the key is missing.
+  bool compares_versions = false;  ///< `{expected}` is a version of the key, not its value.
+  load::OperationKind write_kind = load::OperationKind::kSet;
 
   /// Reads and checks the table's keys. The error is one line: key, what is allowed.
   static Result<GrpcProfile> read(const std::map<std::string, std::string>& settings,

@@ -26,7 +26,8 @@ constexpr RequestSyntax kRequests{
 
 bool is_denial(std::string_view words) {
   return words.starts_with("UNAUTHENTICATED") || words.starts_with("PERMISSION_DENIED") ||
-         words.starts_with("login as ");
+         (words.starts_with("INVALID_ARGUMENT") &&
+          words.find("(login as ") != std::string_view::npos);
 }
 
 }  // namespace

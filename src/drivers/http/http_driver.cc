@@ -21,8 +21,6 @@ using State = TcpLinks::State;
 
 constexpr std::size_t kNone = static_cast<std::size_t>(-1);
 constexpr std::size_t kInputSize = std::size_t{64} * 1024;
-constexpr std::uint32_t kValueSizeMax = 16 * 1024 * 1024;
-constexpr int kNotFound = 404;
 
 /// Speaks HTTP/1.1 with keep-alive to any service that `[profiles.NAME.http]` of a
 /// system.toml describes (systems/README.md): one outstanding request on a connection, and
@@ -38,9 +36,9 @@ class HttpDriver final : public TcpDriver {
     std::map<std::string, std::string> settings = config.settings;
     TRY_ASSIGN(auto tls, TlsClient::take(settings, "http/1.1"));
     TRY_ASSIGN(auto profile, HttpProfile::read(settings, config.operation));
-    if (config.value_size > kValueSizeMax) {
+    if (config.value_size > kValueSizeLimit) {
       return Error{fmt::format("value size {}: the http driver carries up to {} bytes",
-                               config.value_size, kValueSizeMax)};
+                               config.value_size, kValueSizeLimit)};
     }
     if (config.nodes.empty() || config.connections == 0) {
       return Error{
@@ -49,14 +47,16 @@ class HttpDriver final : public TcpDriver {
     if (config.reads && profile.read_path.empty()) {
       return Error{"http: reads need a read_path; example: \"/read/{key}\""};
     }
+    TRY(check_identifiable(config, kLettersPerValue));
+    const KeyFormat keys = KeyFormat::of(config);
     std::vector<RequestTemplate> requests;
     std::vector<RequestTemplate> gets;
     for (const net::Endpoint& node : config.nodes) {
-      TRY_ASSIGN(auto request, RequestTemplate::create(profile, node, config.operation));
+      TRY_ASSIGN(auto request, RequestTemplate::create(profile, node, config.operation, keys));
       requests.push_back(std::move(request));
       if (config.reads) {
-        TRY_ASSIGN(auto get,
-                   RequestTemplate::create(profile.for_gets(), node, load::OperationKind::kGet));
+        TRY_ASSIGN(auto get, RequestTemplate::create(profile.for_gets(), node,
+                                                     load::OperationKind::kGet, keys));
         gets.push_back(std::move(get));
       }
     }
@@ -178,18 +178,18 @@ class HttpDriver final : public TcpDriver {
     return kNone;
   }
 
-  /// Gives up the request of the slot's earlier operation, which the load generator has given up:
-  /// its connection, made again, will be free.
+  /// Frees a connection to the operation's node whose request the load generator has given up: its
+  /// slot is being offered again, or has been used again at another node.
   void take_back(const Operation& operation) noexcept {
-    const std::size_t connection = last_[operation.id.slot()] - 1;
-    if (connection == kNone) {
-      return;
-    }
-    const Exchange& exchange = exchanges_[connection];
-    if (exchange.busy && exchange.id.slot() == operation.id.slot() &&
-        links_.node(connection) == operation.node) {
-      clear(connection);
-      links_.replace(connection);
+    const std::size_t first = std::size_t{operation.node} * config_.connections;
+    for (std::size_t connection = first; connection < first + config_.connections; ++connection) {
+      const std::uint32_t slot = exchanges_[connection].id.slot();
+      if (exchanges_[connection].busy &&
+          (slot == operation.id.slot() || last_[slot] != connection + 1)) {
+        clear(connection);
+        links_.replace(connection);
+        return;
+      }
     }
   }
 
@@ -285,10 +285,8 @@ class HttpDriver final : public TcpDriver {
   void answer(std::size_t connection, const HttpReply& reply, load::Arrival arrival) noexcept {
     Exchange& exchange = exchanges_[connection];
     ++stats_.frames_received;
-    // A key that is missing is an answer.
-    load::Completion completion = exchange.is_get && reply.status == kNotFound
-                                      ? load::Completion()
-                                      : meaning_.completion(reply);
+    load::Completion completion =
+        exchange.is_get ? meaning_.read_completion(reply) : meaning_.completion(reply);
     completion.id = exchange.id;
     // Put together where a refusal begins only.
     std::array<char, load::Refusal::kWordsMax> words;
@@ -354,7 +352,9 @@ class HttpDriver final : public TcpDriver {
 
 }  // namespace
 
-const DriverFactory kHttpDriver{
-    .protocol = "http", .create = HttpDriver::create, .connections = Connections::kOnePerSlot};
+const DriverFactory kHttpDriver{.protocol = "http",
+                                .create = HttpDriver::create,
+                                .connections = Connections::kOnePerSlot,
+                                .key_value = true};
 
 }  // namespace raftperf::drivers

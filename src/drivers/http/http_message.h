@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "drivers/key_value.h"
 #include "load/operation.h"
 #include "net/socket.h"
 
@@ -43,6 +44,10 @@ Result<Field> find_field(std::string_view name, load::OperationKind operation);
 /// digits of one word of `load::write_payload`.
 void write_letters(const load::Operation& operation, char* out, std::size_t size) noexcept;
 
+inline constexpr std::uint32_t kLettersPerValue = 16;
+/// The `Operation::value` of the `write` whose `{value}` starts `text`; 0 if there is none.
+std::uint64_t written_value(std::string_view text, load::OperationKind write) noexcept;
+
 /// Stands for the run's key prefix in the paths and bodies of a description.
 inline constexpr std::string_view kPrefixPlaceholder = "{prefix}";
 std::string with_prefix(std::string text, std::string_view prefix);
@@ -65,6 +70,11 @@ struct HttpProfile {
   std::string value;   ///< What stands before the key's value.
   std::string leader;  ///< What stands before the leader's id or address.
   std::int32_t leader_first_id = 0;
+  Sign read_ok;                  ///< `ok`, unless the description has its own for reads.
+  Sign read_missing;             ///< The key does not exist.
+  std::string read_value;        ///< What precedes the value in a read's response; empty: nothing.
+  std::size_t prefix_bytes = 0;  ///< Of `{prefix}`, if the requests have it.
+  load::OperationKind write = load::OperationKind::kSet;
 
   /// Reads and checks the table's keys. The error is one line: key, what is allowed.
   static Result<HttpProfile> read(const std::map<std::string, std::string>& settings,
@@ -80,7 +90,7 @@ class RequestTemplate {
  public:
   /// The error names an unknown placeholder, or one that `operation` does not have.
   static Result<RequestTemplate> create(const HttpProfile& profile, const net::Endpoint& node,
-                                        load::OperationKind operation);
+                                        load::OperationKind operation, KeyFormat keys = {});
 
   /// Bytes of the operation's request, head included.
   [[nodiscard]] std::size_t size(const load::Operation& operation) const noexcept;
@@ -109,6 +119,7 @@ class RequestTemplate {
   std::array<std::uint32_t, kFieldCount> uses_{};       ///< Of each field in the request.
   std::array<std::uint32_t, kFieldCount> body_uses_{};  ///< In the body alone.
   std::size_t body_text_ = 0;                           ///< Literal bytes of the body.
+  std::size_t key_digits_ = 0;                          ///< Shorter keys are padded with zeros.
 };
 
 /// A reply to one request. Its texts are valid until its reader is used again, or the
@@ -155,7 +166,7 @@ class ReplyReader {
     kMalformed,  ///< `problem` says why; the connection must be closed.
   };
   static constexpr std::size_t kHeadMax = std::size_t{64} * 1024;
-  static constexpr std::size_t kBodyMax = std::size_t{16} * 1024 * 1024;
+  static constexpr std::size_t kBodyMax = std::size_t{64} * 1024 * 1024;
 
   /// `to_head`: replies have no body whatever they say, since HEAD asks for them.
   explicit ReplyReader(bool to_head) noexcept : to_head_(to_head) { reset(); }
@@ -197,8 +208,11 @@ class ReplyMeaning {
 
   /// Everything but the operation's id.
   [[nodiscard]] load::Completion completion(const HttpReply& reply) const noexcept;
+  /// The same for the response to a get.
+  [[nodiscard]] load::Completion read_completion(const HttpReply& reply) const noexcept;
 
  private:
+  [[nodiscard]] load::Completion outcome(const HttpReply& reply, const Sign& ok) const noexcept;
   [[nodiscard]] load::Completion by_status(const HttpReply& reply) const noexcept;
   [[nodiscard]] std::uint64_t value_in(std::string_view body) const noexcept;
   /// The node that a text begins with: an id, or an address of ours.

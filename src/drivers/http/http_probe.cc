@@ -87,7 +87,10 @@ class HttpProbe final : public StatusProbe {
     }
     TRY_ASSIGN(const auto reply,
                client_.request("DELETE", drivers::with_prefix(path, source_.prefix), "", timeout));
-    return check_ok(reply, "delete_path");
+    if (reply.status / 100 != 2) {
+      return Error{fmt::format("HTTP {}: {}", reply.status, reason_in(reply.body))};
+    }
+    return {};
   }
 
  private:

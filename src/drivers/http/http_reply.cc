@@ -17,7 +17,7 @@ using load::Reason;
 
 constexpr std::string_view kLocation = "location";
 constexpr std::size_t kLocationMax = 1024;
-constexpr std::string_view kScheme = "http://";
+constexpr std::string_view kSchemeEnd = "://";
 
 bool is_redirect(int status) noexcept { return status / 100 == 3; }
 
@@ -165,7 +165,7 @@ ReplyReader::Result ReplyReader::read(std::string_view received, KnownHead& know
     return malformed("a head of more than 64 KiB");
   }
   if (body_.size() > kBodyMax) {
-    return malformed("a body of more than 16 MiB");
+    return malformed("a body of more than 64 MiB");
   }
   keep_body();
   return Result::kNeedMore;
@@ -224,6 +224,27 @@ Completion ReplyMeaning::completion(const HttpReply& reply) const noexcept {
   if (shows(reply, profile_.mismatch)) {
     return {.reason = Reason::kMismatch, .value = value_in(reply.body)};
   }
+  Completion done = outcome(reply, profile_.ok);
+  if (done.outcome == Outcome::kOk) {
+    done.value = value_in(reply.body);
+  }
+  return done;
+}
+
+Completion ReplyMeaning::read_completion(const HttpReply& reply) const noexcept {
+  if (shows(reply, profile_.read_missing)) {
+    return {.missing = true};
+  }
+  Completion done = outcome(reply, profile_.read_ok);
+  if (done.outcome == Outcome::kOk) {
+    const std::string& label = profile_.read_value;
+    done.value =
+        written_value(label.empty() ? reply.body : after(reply.body, label), profile_.write);
+  }
+  return done;
+}
+
+Completion ReplyMeaning::outcome(const HttpReply& reply, const Sign& ok) const noexcept {
   if (shows(reply, profile_.not_leader)) {
     Completion completion = rejected(Reason::kNotLeader);
     completion.leader_hint = node_at(after(reply.body, profile_.leader));
@@ -235,8 +256,8 @@ Completion ReplyMeaning::completion(const HttpReply& reply) const noexcept {
   if (shows(reply, profile_.rejected)) {
     return rejected(Reason::kError);
   }
-  if (profile_.ok.given() ? shows(reply, profile_.ok) : reply.status / 100 == 2) {
-    return {.value = value_in(reply.body)};
+  if (ok.given() ? shows(reply, ok) : reply.status / 100 == 2) {
+    return {};
   }
   return by_status(reply);
 }
@@ -250,8 +271,8 @@ Completion ReplyMeaning::by_status(const HttpReply& reply) const noexcept {
     case 307:
     case 308: {
       Completion completion = rejected(Reason::kNotLeader);
-      if (reply.location.starts_with(kScheme)) {
-        completion.leader_hint = node_at(reply.location.substr(kScheme.size()));
+      if (const std::size_t at = reply.location.find(kSchemeEnd); at != std::string_view::npos) {
+        completion.leader_hint = node_at(reply.location.substr(at + kSchemeEnd.size()));
       }
       return completion;
     }

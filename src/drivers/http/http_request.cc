@@ -24,6 +24,8 @@ constexpr std::string_view kControls("\0\r\n", 3);
 constexpr std::string_view kMarks = "!#$%&'*+-.^_`|~";  // of a token: RFC 9110, 5.6.2
 constexpr std::size_t kDigitsMax = 20;                  // of 64 bits
 constexpr std::array<std::string_view, 3> kPlaceholders{"key", "value", "expected"};
+constexpr std::uint64_t kLow = 0x0F0F0F0F0F0F0F0F;
+constexpr std::uint64_t kLetterA = 0x6161616161616161;
 
 bool is_token(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) {
@@ -89,6 +91,24 @@ Result<void> check(const HttpProfile& profile, load::OperationKind operation) {
   return {};
 }
 
+Result<void> apply_prefix(HttpProfile& profile, const std::string& prefix,
+                          const std::string& delete_path) {
+  if (!delete_path.empty()) {
+    TRY(check_path("delete_path", delete_path));
+    if (delete_path.find(kPrefixPlaceholder) == std::string::npos) {
+      return Error{
+          "http: delete_path: must contain {prefix}, so that only the run's keys are deleted"};
+    }
+  }
+  for (std::string* text : {&profile.path, &profile.body, &profile.read_path, &profile.read_body}) {
+    if (text->find(kPrefixPlaceholder) != std::string::npos) {
+      profile.prefix_bytes = prefix.size();
+      *text = with_prefix(*text, prefix);
+    }
+  }
+  return {};
+}
+
 std::size_t index(auto field) noexcept { return static_cast<std::size_t>(field); }
 
 /// The word of a placeholder at the start of `text`, which begins with a brace; "" if it is
@@ -149,12 +169,21 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
   std::string headers;
   std::string headers_file;
   std::string first_id = "0";
+  std::string prefix = "raftperf/";
+  std::string delete_path;
+  profile.write = operation;
+  profile.read_missing.text = "404";
   TRY(read_keys("http", settings,
                 {{"method", &profile.method},
                  {"path", &profile.path},
                  {"body", &profile.body},
                  {"read_path", &profile.read_path},
                  {"read_body", &profile.read_body},
+                 {"read_ok", &profile.read_ok.text},
+                 {"read_missing", &profile.read_missing.text},
+                 {"read_value", &profile.read_value},
+                 {"prefix", &prefix},
+                 {"delete_path", &delete_path},
                  {"content_type", &profile.content_type},
                  {"headers", &headers},
                  {"headers_file", &headers_file},
@@ -166,8 +195,15 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
                  {"value", &profile.value},
                  {"leader", &profile.leader},
                  {"leader_first_id", &first_id}}));
-  for (Sign* sign :
-       {&profile.ok, &profile.mismatch, &profile.not_leader, &profile.busy, &profile.rejected}) {
+  TRY(apply_prefix(profile, prefix, delete_path));
+  if (!settings.contains("read_ok")) {
+    profile.read_ok = profile.ok;
+  }
+  if (!settings.contains("read_value")) {
+    profile.read_value = profile.value;
+  }
+  for (Sign* sign : {&profile.ok, &profile.mismatch, &profile.not_leader, &profile.busy,
+                     &profile.rejected, &profile.read_ok, &profile.read_missing}) {
     // Three digits are a status, anything else is a text.
     if (const auto status = parse_digits<int>(sign->text); status && sign->text.size() == 3) {
       *sign = {.status = *status, .text = {}};
@@ -210,12 +246,14 @@ struct RequestTemplate::Fields {
     }
   };
   std::array<Decimal, kFieldCount> decimals;  ///< Only the size of a value that is a payload.
+  std::size_t key_zeros = 0;                  ///< Included in the size of the key.
 };
 
 Result<RequestTemplate> RequestTemplate::create(const HttpProfile& profile,
-                                                const net::Endpoint& node,
-                                                OperationKind operation) {
+                                                const net::Endpoint& node, OperationKind operation,
+                                                KeyFormat keys) {
   RequestTemplate made;
+  TRY_ASSIGN(made.key_digits_, keys.digits(profile.prefix_bytes));
   made.text_ = profile.method + ' ';
   if (auto added = made.add(profile.path, operation); !added) {
     return Error{"http: path: " + added.error()};
@@ -269,6 +307,10 @@ RequestTemplate::Fields RequestTemplate::fields(const Operation& operation) cons
   Fields fields;
   auto& decimals = fields.decimals;
   decimals[index(Field::kKey)].set(operation.key);
+  if (std::size_t& digits = decimals[index(Field::kKey)].size; digits < key_digits_) {
+    fields.key_zeros = key_digits_ - digits;
+    digits = key_digits_;
+  }
   if (operation.kind == OperationKind::kCompareAndSet) {
     decimals[index(Field::kValue)].set(operation.value);
     decimals[index(Field::kExpected)].set(operation.expected);
@@ -293,7 +335,8 @@ std::size_t RequestTemplate::size(const Operation& operation) const noexcept {
 }
 
 std::size_t RequestTemplate::size_max(std::uint32_t value_size) const noexcept {
-  return text_.size() + parts_.size() * std::max<std::size_t>(value_size, kDigitsMax);
+  return text_.size() +
+         parts_.size() * std::max<std::size_t>({value_size, kDigitsMax, key_digits_});
 }
 
 std::size_t RequestTemplate::write(const Operation& operation, char* out) const noexcept {
@@ -307,6 +350,9 @@ std::size_t RequestTemplate::write(const Operation& operation, char* out) const 
     const Fields::Decimal& decimal = all.decimals[index(part.field)];
     if (part.field == Field::kValue && has_payload) {
       write_letters(operation, at, decimal.size);
+    } else if (part.field == Field::kKey && all.key_zeros > 0) {
+      std::memset(at, '0', all.key_zeros);
+      std::memcpy(at + all.key_zeros, decimal.digits.data(), decimal.size - all.key_zeros);
     } else {
       std::memcpy(at, decimal.digits.data(), decimal.size);
     }
@@ -317,8 +363,6 @@ std::size_t RequestTemplate::write(const Operation& operation, char* out) const 
 }
 
 void write_letters(const Operation& operation, char* out, std::size_t size) noexcept {
-  constexpr std::uint64_t kLow = 0x0F0F0F0F0F0F0F0F;
-  constexpr std::uint64_t kLetterA = 0x6161616161616161;
   // The payload lies in the last half and is read before its place is written.
   const std::size_t half = (size + 1) / 2;
   char* payload = out + (size - half);
@@ -333,6 +377,22 @@ void write_letters(const Operation& operation, char* out, std::size_t size) noex
     std::memcpy(out + at, letters.data(), count);
     at += count;
   }
+}
+
+std::uint64_t written_value(std::string_view text, OperationKind write) noexcept {
+  if (write == OperationKind::kCompareAndSet) {
+    std::uint64_t value = 0;
+    (void)std::from_chars(text.data(), text.data() + text.size(), value);
+    return value;
+  }
+  std::array<std::uint64_t, 2> letters{};
+  if (text.size() < sizeof letters) {
+    return 0;
+  }
+  std::memcpy(letters.data(), text.data(), sizeof letters);
+  const std::uint64_t low = letters[0] - kLetterA;
+  const std::uint64_t high = letters[1] - kLetterA;
+  return ((low | high) & ~kLow) == 0 ? low | (high << 4U) : 0;
 }
 
 }  // namespace raftperf::drivers

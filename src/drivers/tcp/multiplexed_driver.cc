@@ -92,6 +92,11 @@ Result<void> MultiplexedDriver::check(const DriverConfig& config, std::string_vi
     return Error{fmt::format("value size {}: the {} driver sends 1 to {} bytes", config.value_size,
                              protocol, value_size_max)};
   }
+  if (config.key_size != 0 && config.key_size != sizeof(std::uint64_t)) {
+    return Error{
+        fmt::format("--key-size {}: keys of the {} protocol are 8-byte integers; omit the option",
+                    config.key_size, protocol)};
+  }
   if (!config.settings.empty()) {
     return Error{
         fmt::format("the {} driver has no setting '{}'", protocol, config.settings.begin()->first)};
@@ -109,9 +114,7 @@ Result<void> MultiplexedDriver::check(const DriverConfig& config, std::string_vi
 
 /// The first request since the last flush; or the buffer is full of those before it.
 std::byte* MultiplexedDriver::reserve_first(std::size_t index, std::size_t size) noexcept {
-  if (streams_[index].has_output()) {
-    flush(index);
-  }
+  flush(index);
   std::byte* room = streams_[index].reserve(size);
   if (room != nullptr && std::find(touched_.begin(), touched_.end(), index) == touched_.end()) {
     touched_.push_back(index);
@@ -121,14 +124,15 @@ std::byte* MultiplexedDriver::reserve_first(std::size_t index, std::size_t size)
 
 void MultiplexedDriver::flush_touched() noexcept {
   for (const std::size_t index : touched_) {
-    if (streams_[index].has_output()) {
-      flush(index);
-    }
+    flush(index);
   }
   touched_.clear();
 }
 
 void MultiplexedDriver::flush(std::size_t index) noexcept {
+  if (!streams_[index].has_output()) {
+    return;
+  }
   stats_.sends += links_.state(index) == State::kReady ? 1U : 0U;  // greetings do not count
   streams_[index].flush(links_, index);
   // Nothing is completed inside submit: the next poll takes care of it.

@@ -54,6 +54,7 @@ load::Completion completion_of(const wire::Frame& frame) noexcept {
   switch (frame.status) {
     case wire::Status::kOk:
       completion.value = wire::load<std::uint64_t>(frame.body.data());
+      completion.missing = completion.value == 0;
       break;
     case wire::Status::kMismatch:
       completion.reason = Reason::kMismatch;
@@ -125,8 +126,10 @@ class WireDriver final : public MultiplexedDriver {
       if (left >= kOkReplySize && is_ok(wire::load<std::uint64_t>(at)) &&
           links_.state(index) == State::kReady) [[likely]] {
         used += kOkReplySize;
+        const auto value = wire::load<std::uint64_t>(at + wire::kHeaderSize);
         complete({.id = load::OperationId(wire::load<std::uint64_t>(at + 8)),
-                  .value = wire::load<std::uint64_t>(at + wire::kHeaderSize)},
+                  .value = value,
+                  .missing = value == 0},
                  arrival);
         continue;
       }
@@ -238,6 +241,7 @@ class WireDriver final : public MultiplexedDriver {
 
 }  // namespace
 
-const DriverFactory kWireDriver{.protocol = "wire", .create = WireDriver::create};
+const DriverFactory kWireDriver{
+    .protocol = "wire", .create = WireDriver::create, .key_value = true};
 
 }  // namespace raftperf::drivers

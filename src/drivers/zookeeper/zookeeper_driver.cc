@@ -20,6 +20,7 @@
 
 #include "drivers/driver.h"
 #include "drivers/tcp/tcp_links.h"
+#include "drivers/zookeeper/key_paths.h"
 
 namespace raftperf::drivers {
 namespace {
@@ -31,25 +32,16 @@ using State = TcpLinks::State;
 
 // As long as a server allows: who gives up on one that stands still is the load generator.
 constexpr int kSessionTimeoutMs = 3'600'000;
-// Servers refuse a request of 1 MiB (jute.maxbuffer).
-constexpr std::uint32_t kValueMax = 1'000'000;
-// Above the largest answer, by the same limit.
-constexpr std::size_t kAnswersMax = std::size_t{1} << 21U;
+constexpr std::size_t kInputSize = std::size_t{1} << 21U;
+// A longer response may never be whole in the socket's buffer.
+constexpr std::size_t kLongResponse = std::size_t{16} << 10U;
 
 constexpr const char* kParent = "/raftperf";
 constexpr std::size_t kParentMax = 200;
 
-/// The path of a key's node.
-class Path {
- public:
-  Path(std::string_view parent, std::uint64_t key) noexcept {
-    *fmt::format_to(text_.data(), "{}/{}", parent, key) = '\0';
-  }
-  [[nodiscard]] const char* c_str() const noexcept { return text_.data(); }
-
- private:
-  std::array<char, kParentMax + 32> text_;
-};
+std::string parent_of(const DriverConfig& config) {
+  return config.settings.contains("parent") ? config.settings.at("parent") : kParent;
+}
 
 struct Tended {
   int result = ZOK;
@@ -65,20 +57,26 @@ Tended tend(zhandle_t* handle) noexcept {
   return tended;
 }
 
-/// How many of them are whole. Each begins with its length.
-std::size_t count_answers(std::span<const std::byte> bytes) noexcept {
-  std::size_t count = 0;
+struct Answers {
+  std::size_t whole = 0;
+  std::size_t next_size = 0;  ///< Of the incomplete one after them; 0 if unknown.
+};
+
+/// Each begins with its length.
+Answers count_answers(std::span<const std::byte> bytes) noexcept {
+  Answers answers;
   std::uint32_t length = 0;
   while (bytes.size() >= sizeof length) {
     std::memcpy(&length, bytes.data(), sizeof length);
     const std::size_t size = sizeof length + ntohl(length);
     if (size > bytes.size()) {
+      answers.next_size = size;
       break;
     }
     bytes = bytes.subspan(size);
-    ++count;
+    ++answers.whole;
   }
-  return count;
+  return answers;
 }
 
 bool is_connected(zhandle_t* handle) noexcept { return zoo_state(handle) == ZOO_CONNECTED_STATE; }
@@ -87,7 +85,7 @@ bool is_connected(zhandle_t* handle) noexcept { return zoo_state(handle) == ZOO_
 /// the single-threaded one, which works on the worker's thread.
 ///
 /// Each connection is a session of its own, and ends with it: left alone, the library would connect
-/// again by itself. A slot's first write creates its node just before it. The library sends each
+/// again by itself. A write that finds no node creates it and is sent again. The library sends each
 /// request by itself, so operations are taken one at a time. Before each read the server is asked
 /// to catch up with its leader (sync).
 class ZookeeperDriver final : public TcpDriver {
@@ -99,10 +97,10 @@ class ZookeeperDriver final : public TcpDriver {
       return Error{fmt::format("ZooKeeper has no operation {}; allowed: set, compare_and_set",
                                to_string(config.operation))};
     }
-    if (config.value_size == 0 || config.value_size > kValueMax) {
+    if (config.value_size == 0 || config.value_size > kValueSizeLimit) {
       return Error{
-          fmt::format("--value-size {}: a node of ZooKeeper has 1 to {} bytes; example: 64",
-                      config.value_size, kValueMax)};
+          fmt::format("--value-size {}: the zookeeper driver sends 1 to {} bytes; example: 64",
+                      config.value_size, kValueSizeLimit)};
     }
     for (const auto& [name, value] : config.settings) {
       if (name != "parent") {
@@ -112,6 +110,11 @@ class ZookeeperDriver final : public TcpDriver {
         return Error{fmt::format("parent: not an absolute path of at most {} bytes", kParentMax)};
       }
     }
+    if (config.read_values && config.operation == OperationKind::kCompareAndSet) {
+      return compares_versions();
+    }
+    TRY(check_identifiable(config, sizeof(std::uint64_t)));
+    TRY(KeyPaths(parent_of(config), KeyFormat::of(config)).check());
     zoo_set_debug_level(ZooLogLevel{});  // it would write to standard error
     return DriverPtr(new ZookeeperDriver(config));
   }
@@ -137,24 +140,15 @@ class ZookeeperDriver final : public TcpDriver {
       return 0;
     }
     Session& session = sessions_[link];
-    const Path path(parent_, operation.key);
-    const void* request =
-        keep({.driver = this, .link = link, .id = operation.id, .key = operation.key});
+    const Request request{.driver = this, .link = link, .operation = operation};
     // These fail only without memory: a connection that breaks completes what it was given.
     if (operation.kind == OperationKind::kGet) {
-      zoo_async(session.handle, path.c_str(), on_synced, &session);
-      zoo_aget(session.handle, path.c_str(), 0, on_read, request);
+      const char* path = paths_.path(operation.key).c_str();
+      zoo_async(session.handle, path, on_synced, &session);
+      zoo_aget(session.handle, path, 0, on_read, keep(request));
       stats_.sends += 2;
     } else {
-      if (!created_[operation.id.slot()]) {
-        create_node(link, path.c_str());
-      }
-      load::write_payload(operation, value_);
-      const int version = operation.kind == OperationKind::kCompareAndSet
-                              ? static_cast<int>(operation.expected)
-                              : -1;  // any
-      zoo_aset(session.handle, path.c_str(), reinterpret_cast<const char*>(value_.data()),
-               static_cast<int>(value_.size()), version, on_set, request);
+      set(request);
     }
     ++stats_.frames_sent;
     stats_.sends += 2;  // the length, and the rest
@@ -180,8 +174,7 @@ class ZookeeperDriver final : public TcpDriver {
   [[nodiscard]] std::uint32_t request_bytes(
       const load::Operation& operation) const noexcept override {
     // Length and header, path, value and version; a text has its length in front.
-    return static_cast<std::uint32_t>(4 + 8 + 4 +
-                                      std::strlen(Path(parent_, operation.key).c_str()) + 4 +
+    return static_cast<std::uint32_t>(4 + 8 + 4 + KeyPaths(paths_).path(operation.key).size() + 4 +
                                       operation.value_size + 4);
   }
 
@@ -190,27 +183,29 @@ class ZookeeperDriver final : public TcpDriver {
  private:
   struct Session {
     zhandle_t* handle = nullptr;
-    int socket = -1;       ///< That of `links_`, which is the library's own, too.
-    bool blocked = false;  ///< The kernel takes no more for now.
-    int synced = ZOK;      ///< What became of the sync before the read that is answered next.
+    int socket = -1;        ///< That of `links_`, which is the library's own, too.
+    bool blocked = false;   ///< The kernel takes no more for now.
+    int synced = ZOK;       ///< What became of the sync before the read that is answered next.
+    int not_created = ZOK;  ///< Why a node could not be.
+    bool in_long_response = false;  ///< The library reads it in pieces.
   };
   /// What the library hands back with an answer.
   struct Request {
     ZookeeperDriver* driver;
     std::size_t link;
-    load::OperationId id;
-    std::uint64_t key;
+    load::Operation operation;
+    int creations = 0;  ///< 1: its node was created first; 2: its bucket, too.
   };
 
   explicit ZookeeperDriver(const DriverConfig& config)
       : TcpDriver(config,
                   [this](std::size_t link, const auto& address) { return dial(link, address); }),
-        parent_(config.settings.contains("parent") ? config.settings.at("parent") : kParent),
+        parent_(parent_of(config)),
         mismatches_(parent_ + "/mismatches"),
         sessions_(links_.size()),
-        created_(config.in_flight_max),
+        paths_(parent_, KeyFormat::of(config)),
         value_(config.value_size),
-        in_(kAnswersMax) {}
+        in_(kInputSize) {}
 
   Result<FileDescriptor> dial(std::size_t link, const net::SocketAddress& address) {
     Session& session = sessions_[link];
@@ -265,18 +260,25 @@ class ZookeeperDriver final : public TcpDriver {
   void read_all(std::size_t link, bool ending) noexcept {
     const int socket = sessions_[link].socket;
     bool goes_on = true;
-    for (std::size_t size = in_.size(); goes_on && size == in_.size();) {
+    for (bool more = true; goes_on && more;) {
       const net::Received there = net::receive(socket, in_.data(), in_.size(), MSG_PEEK);
-      size = static_cast<std::size_t>(std::max<ssize_t>(there.size, 0));
+      const auto size = static_cast<std::size_t>(std::max<ssize_t>(there.size, 0));
       ++stats_.receives;
       arrival_ = sink_->received(there.stamp);
-      std::size_t whole = count_answers(std::span(in_).first(size));
-      if (whole == 0 && size == in_.size()) {
-        goes_on = survives(link, ZRUNTIMEINCONSISTENCY);  // no answer is that long
+      if (sessions_[link].in_long_response) {
+        more = size > 0;
+        goes_on = !more || read_one(link);
+        continue;
       }
-      for (; goes_on && whole > 0; --whole) {
+      Answers answers = count_answers(std::span(in_).first(size));
+      for (; goes_on && answers.whole > 0; --answers.whole) {
         goes_on = read_one(link);
       }
+      if (goes_on && answers.next_size > kInputSize + config_.value_size) {
+        goes_on = survives(link, ZRUNTIMEINCONSISTENCY);  // no answer is that long
+      }
+      sessions_[link].in_long_response = goes_on && answers.next_size > kLongResponse;
+      more = size == in_.size() || sessions_[link].in_long_response;
     }
     while (goes_on && ending) {
       goes_on = read_one(link);
@@ -328,13 +330,33 @@ class ZookeeperDriver final : public TcpDriver {
 
   static Request take_back(const void* data) {
     auto* place = static_cast<Request*>(const_cast<void*>(data));
+    answered(&place->driver->sessions_[place->link]);
     place->driver->free_.push_back(place);
     return *place;
   }
 
   /// Asks for it, and does not mind if it is there already.
   void create_node(std::size_t link, const char* path) noexcept {
-    zoo_acreate(sessions_[link].handle, path, "", 0, &ZOO_OPEN_ACL_UNSAFE, 0, on_created, this);
+    zoo_acreate(sessions_[link].handle, path, "", 0, &ZOO_OPEN_ACL_UNSAFE, 0, on_created,
+                &sessions_[link]);
+  }
+
+  /// A node is created empty, so that its version counts the writes; reads take it as missing.
+  void set(const Request& request) noexcept {
+    const load::Operation& operation = request.operation;
+    if (request.creations > 1) {
+      create_node(request.link, paths_.bucket(operation.key).c_str());
+    }
+    const char* path = paths_.path(operation.key).c_str();
+    if (request.creations > 0) {
+      create_node(request.link, path);
+    }
+    load::write_payload(operation, value_);
+    const int version = operation.kind == OperationKind::kCompareAndSet
+                            ? static_cast<int>(operation.expected)
+                            : -1;  // any
+    zoo_aset(sessions_[request.link].handle, path, reinterpret_cast<const char*>(value_.data()),
+             static_cast<int>(value_.size()), version, on_set, keep(request));
   }
 
   /// The answer to a compare-and-set that did not compare equal lacks the version. The write beside
@@ -343,22 +365,31 @@ class ZookeeperDriver final : public TcpDriver {
     zhandle_t* handle = sessions_[request.link].handle;
     zoo_aset(
         handle, mismatches_.c_str(), "", 0, -1, [](int, const Stat*, const void*) {}, nullptr);
-    zoo_aexists(handle, Path(parent_, request.key).c_str(), 0, on_looked_up, keep(request));
+    zoo_aexists(handle, paths_.path(request.operation.key).c_str(), 0, on_looked_up, keep(request));
   }
 
   static void on_created(int result, const char* /*path*/, const void* data) {
+    Session& session = answered(data);
     if (result < ZAPIERROR && result != ZNODEEXISTS && result != ZNONODE && result != ZCLOSING) {
-      // The library gives back what it was given.
-      static_cast<ZookeeperDriver*>(const_cast<void*>(data))->not_created_ = result;
+      session.not_created = result;
     }
   }
 
+  /// The session that a callback was given; the library has now read a whole response on it.
+  static Session& answered(const void* data) {
+    Session& session = *static_cast<Session*>(const_cast<void*>(data));
+    session.in_long_response = false;
+    return session;
+  }
+
   static void on_set(int result, const Stat* stat, const void* data) {
-    const Request request = take_back(data);
-    if (result == ZOK) {
-      request.driver->created_[request.id.slot()] = true;
+    Request request = take_back(data);
+    if (result == ZNONODE && request.creations < 2) {
+      ++request.creations;
+      request.driver->set(request);
+    } else if (result == ZOK) {
       request.driver->complete(
-          {.id = request.id, .value = static_cast<std::uint64_t>(stat->version)});
+          {.id = request.operation.id, .value = static_cast<std::uint64_t>(stat->version)});
     } else if (result == ZBADVERSION) {
       request.driver->look_up(request);
     } else {
@@ -367,17 +398,22 @@ class ZookeeperDriver final : public TcpDriver {
   }
 
   static void on_synced(int result, const char* /*path*/, const void* data) {
-    static_cast<Session*>(const_cast<void*>(data))->synced = result;
+    answered(data).synced = result;
   }
 
-  static void on_read(int result, const char* /*value*/, int /*size*/, const Stat* /*stat*/,
+  static void on_read(int result, const char* value, int size, const Stat* /*stat*/,
                       const void* data) {
     const Request request = take_back(data);
     const int synced = request.driver->sessions_[request.link].synced;
     if (synced != ZOK) {
       request.driver->complete_failed(request, synced);
     } else if (result == ZOK || result == ZNONODE) {
-      request.driver->complete({.id = request.id});
+      load::Completion completion{.id = request.operation.id,
+                                  .missing = result == ZNONODE || size <= 0};
+      if (!completion.missing && static_cast<std::size_t>(size) >= sizeof completion.value) {
+        std::memcpy(&completion.value, value, sizeof completion.value);
+      }
+      request.driver->complete(completion);
     } else {
       request.driver->complete_failed(request, result);
     }
@@ -386,7 +422,7 @@ class ZookeeperDriver final : public TcpDriver {
   static void on_looked_up(int result, const Stat* stat, const void* data) {
     const Request request = take_back(data);
     if (result == ZOK) {
-      request.driver->complete({.id = request.id,
+      request.driver->complete({.id = request.operation.id,
                                 .reason = Reason::kMismatch,
                                 .value = static_cast<std::uint64_t>(stat->version)});
     } else {
@@ -404,14 +440,13 @@ class ZookeeperDriver final : public TcpDriver {
   void complete_failed(const Request& request, int result) noexcept {
     // What the library says by itself; a server's own errors are below ZAPIERROR.
     if (result > ZAPIERROR || result == ZCLOSING) {
-      complete({.id = request.id, .outcome = Outcome::kUnknown, .reason = Reason::kLost});
+      complete({.id = request.operation.id, .outcome = Outcome::kUnknown, .reason = Reason::kLost});
       return;
     }
-    if (result == ZNONODE) {
-      created_[request.id.slot()] = false;
-      result = not_created_ != ZOK ? not_created_ : result;
+    if (result == ZNONODE && sessions_[request.link].not_created != ZOK) {
+      result = sessions_[request.link].not_created;
     }
-    complete({.id = request.id,
+    complete({.id = request.operation.id,
               .outcome = Outcome::kRejected,
               .reason = result == ZTHROTTLEDOP ? Reason::kBusy : Reason::kError},
              zerror(result));
@@ -422,11 +457,10 @@ class ZookeeperDriver final : public TcpDriver {
   std::vector<Session> sessions_;  ///< By link.
   std::deque<Request> requests_;   ///< As many as were ever unanswered at a time.
   std::vector<Request*> free_;     ///< Those of them that the library does not have.
-  std::vector<bool> created_;      ///< By slot: its node is there.
+  KeyPaths paths_;
   std::vector<std::byte> value_;
   std::vector<std::byte> in_;             ///< What the library will read next.
   std::optional<load::Arrival> arrival_;  ///< Of what it is reading.
-  int not_created_ = ZOK;                 ///< Why a node could not be.
   std::size_t tended_ = 0;                ///< The session that was last asked what is due.
 };
 
@@ -435,7 +469,7 @@ class ZookeeperDriver final : public TcpDriver {
 
 extern "C" const raftperf::drivers::DriverFactory* raftperf_driver() {
   using namespace raftperf::drivers;
-  static constexpr DriverFactory kFactory{.protocol = "zookeeper",
-                                          .create = ZookeeperDriver::create};
+  static constexpr DriverFactory kFactory{
+      .protocol = "zookeeper", .create = ZookeeperDriver::create, .key_value = true};
   return &kFactory;
 }

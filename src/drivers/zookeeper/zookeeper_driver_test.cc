@@ -205,7 +205,7 @@ TEST(ZookeeperDriver, RefusesWhatItCannotDo) {
   expect_refused(raftperf_driver()->create({.operation = OperationKind::kSet, .value_size = 0}),
                  "--value-size 0");
   expect_refused(
-      raftperf_driver()->create({.operation = OperationKind::kSet, .value_size = 1U << 20U}),
+      raftperf_driver()->create({.operation = OperationKind::kSet, .value_size = 1U << 25U}),
       "1000000");
   expect_refused(
       raftperf_driver()->create({.operation = OperationKind::kSet, .settings = {{"color", "red"}}}),

@@ -17,7 +17,9 @@
 #include <functional>
 
 #include "base/files.h"
+#include "base/random.h"
 #include "base/reply_text.h"
+#include "drivers/zookeeper/key_paths.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -93,7 +95,7 @@ class ZookeeperProbe final : public StatusProbe {
     }
     status.database_bytes = *database_bytes_;
     if (counts_ && status.role != Role::kCandidate) {
-      TRY(count(status, timeout));
+      TRY(count(status, std::max(timeout, kCountTimeout)));
     }
     return status;
   }
@@ -126,17 +128,11 @@ class ZookeeperProbe final : public StatusProbe {
   }
 
   Result<void> remove_keys(Timeout timeout) override {
-    TRY_ASSIGN(std::vector<std::string> names, written(timeout));
-    names.push_back(parent_);
-    names.insert(names.end(), created_ancestors_.begin(), created_ancestors_.end());
-    std::vector<Request> requests;
-    for (const std::string& name : names) {
-      requests.push_back({kDelete, encoded(name) + encoded(-1)});  // whatever its version
-    }
-    TRY_ASSIGN(auto answers, ask(requests, timeout));
+    TRY(visit_below(parent_, timeout, [&](const Names& names) { return remove(names, timeout); }));
+    TRY(remove({parent_}, timeout));
     // An ancestor that another client uses by now is not empty, and stays.
-    answers.resize(answers.size() - created_ancestors_.size());
-    return expect(answers, kNoNode, "removed");
+    (void)remove(created_ancestors_, timeout);
+    return {};
   }
 
  private:
@@ -149,7 +145,7 @@ class ZookeeperProbe final : public StatusProbe {
     kSync = 9,
     kClose = -11,
   };
-  enum : std::int32_t { kDone = 0, kNoNode = -101, kNodeExists = -110 };
+  enum : std::int32_t { kDone = 0, kNoNode = -101, kNoAuth = -102, kNodeExists = -110 };
   struct Request {
     Operation operation;
     std::string body;
@@ -215,52 +211,78 @@ class ZookeeperProbe final : public StatusProbe {
                                     const char* done) const {
     for (const Answer& answer : answers) {
       if (answer.error != kDone && answer.error != nothing_to_do) {
-        return Error{fmt::format("{}: nodes below {} cannot be {}: error {}", address_, parent_,
-                                 done, answer.error)};
+        return Error{
+            fmt::format("ZooKeeper error {}{} ({}: znodes below {} cannot be {}); choose a "
+                        "writable path with --key-root",
+                        answer.error, answer.error == kNoAuth ? ", not authenticated" : "",
+                        address_, parent_, done)};
       }
     }
     return {};
   }
 
-  /// The names of all nodes that runs have written, in order; none if there is no parent.
-  [[nodiscard]] Result<std::vector<std::string>> written(Timeout timeout) const {
-    const std::string parent = encoded(parent_);
+  using Names = std::vector<std::string>;
+  using Visit = std::function<Result<void>(const Names&)>;
+
+  [[nodiscard]] Result<void> remove(const Names& names, Timeout timeout) const {
+    std::vector<Request> requests;
+    for (const std::string& name : names) {
+      requests.push_back({kDelete, encoded(name) + encoded(-1)});  // whatever its version
+    }
+    TRY_ASSIGN(const auto answers, ask(requests, timeout));
+    return expect(answers, kNoNode, "removed");
+  }
+
+  /// Visits the children of each bucket below `path`, and then its own, in order.
+  [[nodiscard]] Result<void> visit_below(const std::string& path, Timeout timeout,
+                                         const Visit& visit) const {
+    const std::string parent = encoded(path);
     TRY_ASSIGN(const auto answers, ask({{kSync, parent}, {kGetChildren, parent + '\0'}}, timeout));
     const std::string& body = answers.back().body;
-    std::vector<std::string> names;
+    Names names;
     for (std::size_t at = 4; at + 4 < body.size();) {
-      const auto size = static_cast<std::size_t>(number_at(body, at));
-      names.push_back(fmt::format("{}/{}", parent_, body.substr(at + 4, size)));
-      at += 4 + size;
+      const auto size = static_cast<std::uint32_t>(number_at(body, at));
+      names.push_back(fmt::format("{}/{}", path, body.substr(at + 4, size)));
+      at += std::size_t{4} + size;
     }
     std::ranges::sort(names);
-    return names;
+    for (const std::string& name : names) {
+      if (path == parent_ && name[path.size() + 1] == drivers::KeyPaths::kBucketMark) {
+        TRY(visit_below(name, timeout, visit));
+      }
+    }
+    return visit(names);
   }
 
   /// How often our nodes were written, as this server has it, whatever other clients do. The
   /// checksum is over the states of all of them and over the first values.
   Result<void> count(NodeStatus& status, Timeout timeout) const {
-    TRY_ASSIGN(const std::vector<std::string> names, written(timeout));
-    std::vector<Request> requests;
-    for (const std::string& name : names) {
-      requests.push_back(
-          {requests.size() < kValuesCompared ? kGetData : kExists, encoded(name) + '\0'});
-    }
-    TRY_ASSIGN(const auto answers, ask(requests, timeout));
     std::uint64_t writes = 0;
-    std::string all;
-    for (const Answer& answer : answers) {
-      constexpr std::size_t kVersion = 36;  // from the end of both answers
-      if (answer.error == kDone && answer.body.size() >= kVersion) {
-        writes += static_cast<std::uint64_t>(number_at(answer.body, answer.body.size() - kVersion));
+    std::uint64_t checksum = 0;
+    std::size_t seen = 0;
+    const Visit add = [&](const Names& names) -> Result<void> {
+      std::vector<Request> requests;
+      for (const std::string& name : names) {
+        requests.push_back({seen++ < kValuesCompared ? kGetData : kExists, encoded(name) + '\0'});
       }
-      all += answer.body;
-    }
+      TRY_ASSIGN(const auto answers, ask(requests, timeout));
+      for (const Answer& answer : answers) {
+        constexpr std::size_t kVersion = 36;  // from the end of both answers
+        if (answer.error == kDone && answer.body.size() >= kVersion) {
+          writes +=
+              static_cast<std::uint64_t>(number_at(answer.body, answer.body.size() - kVersion));
+        }
+        checksum = scramble(checksum + std::hash<std::string>()(answer.body));
+      }
+      return {};
+    };
+    TRY(visit_below(parent_, timeout, add));
     status.operation_count = writes;
-    status.checksum = std::hash<std::string>()(all);
+    status.checksum = checksum;
     return {};
   }
 
+  static constexpr Timeout kCountTimeout{10'000};  // once the server has shown that it is alive
   static constexpr std::size_t kTextMax = 64 * 1024;
   static constexpr std::size_t kAnswerMax = 64 * 1024 * 1024;
   static constexpr std::size_t kAskedAtOnce = 500;  // half of what a server takes from all clients

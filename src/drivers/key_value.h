@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <fmt/format.h>
+
+#include "drivers/driver.h"
+
+namespace raftperf::drivers {
+
+/// The largest value that any driver sends or reads.
+inline constexpr std::uint32_t kValueSizeLimit = 16U << 20U;
+
+/// How a key's number is padded with zeros.
+struct KeyFormat {
+  std::uint32_t size = 0;  ///< DriverConfig::key_size.
+  std::uint64_t max = 0;   ///< DriverConfig::key_max.
+
+  static KeyFormat of(const DriverConfig& config) {
+    return {.size = config.key_size, .max = config.key_max};
+  }
+
+  /// The digits that are left beside `prefix_bytes`; 0 if no size was requested.
+  [[nodiscard]] Result<std::size_t> digits(std::size_t prefix_bytes) const {
+    const std::size_t needed = prefix_bytes + std::to_string(max).size();
+    if (size != 0 && size < needed) {
+      return Error{fmt::format(
+          "--key-size {}: too small for a prefix of {} bytes and the key's number; use at least {}",
+          size, prefix_bytes, needed)};
+    }
+    return size == 0 ? 0 : size - prefix_bytes;
+  }
+};
+
+/// For `DriverConfig::read_values`: a payload needs `bytes` to identify its write.
+inline Result<void> check_identifiable(const DriverConfig& config, std::uint32_t bytes) {
+  if (config.read_values && config.operation == OperationKind::kSet && config.value_size < bytes) {
+    return Error{fmt::format("--value-size {}: too small for --check linearizable; use at least {}",
+                             config.value_size, bytes)};
+  }
+  return {};
+}
+
+inline Error compares_versions() {
+  return Error{
+      "--check linearizable: this profile compares versions, not values; use --profile native"};
+}
+
+}  // namespace raftperf::drivers
