@@ -24,7 +24,8 @@ constexpr std::size_t kDistinctiveLength = 6;
 }  // namespace
 
 void warn_of_unknown_variables() {
-  std::vector<std::string> known{"ENV", "ROOT", "STATE_DIR", "PROGRAM", "KEEPERS", "RUN_TOKEN"};
+  std::vector<std::string> known{"ENV",     "ROOT",         "STATE_DIR",
+                                 "PROGRAM", "TEST_SERVERS", "RUN_TOKEN"};
   for (const record::OptionSpec& spec : record::all_options()) {
     known.push_back(upper_case_name(spec.name));
   }
@@ -39,6 +40,11 @@ void warn_of_unknown_variables() {
           one_line(name), meant.empty() ? "" : fmt::format("; did you mean {}{}?", kPrefix, meant));
     }
   }
+}
+
+bool is_common_name(std::string_view name) {
+  return name == "USER" || name == "KEY" || name == "CERT" || name == "CACERT" ||
+         name == "PASSWORD_FILE" || name == "CHECK";
 }
 
 Result<void> check_dotenv_name(const std::string& name, const Arguments& command) {

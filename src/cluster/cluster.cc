@@ -8,9 +8,11 @@
 #include <atomic>
 #include <ctime>
 
+#include "cluster/push.h"
+#include "cluster/queries.h"
 #include "host/directories.h"
 #include "host/job.h"
-#include "host/push.h"
+#include "host/volatile_disk.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -118,10 +120,12 @@ Result<std::vector<Facts>> Cluster::facts() {
 Result<void> Cluster::prepare(const StartOptions& options) {
   if (is_here()) {
     if (options.nodes < 1 || options.nodes > kNodesMax) {
-      return Error{
-          fmt::format("nodes = {} is not allowed; 1 to {} are, e.g. 3", options.nodes, kNodesMax)};
+      return Error{fmt::format("nodes = {} is not allowed; use 1 to {}", options.nodes, kNodesMax)};
     }
     TRY_ASSIGN(layout_, ClusterLayout::on_loopback(system_, options.nodes, options.port_base));
+    if (!options.addresses.empty()) {
+      layout_ = ClusterLayout::on_hosts(system_, options.addresses);
+    }
     const Availability found = find_executable(system_, place_.build);
     return found.built ? Result<void>() : Error{fmt::format("{}: {}", system_.name, found.remedy)};
   }
@@ -129,7 +133,30 @@ Result<void> Cluster::prepare(const StartOptions& options) {
   if (const auto error = first_error(compare(*place_.fleet, *facts_))) {
     return Error{*error};
   }
+  TRY(options.faults.packet_filter ? check_packet_filters() : Result<void>());
   return bring_programs(options);
+}
+
+Result<void> Cluster::check_packet_filters() {
+  return first_error(at_once(static_cast<std::size_t>(nodes()), [&](std::size_t i) {
+    return hosts_[i]->output_of(
+        "nft=$(PATH=$PATH:/usr/sbin:/sbin; command -v nft) && "
+        "{ $nft list tables || sudo -n $nft list tables; } || { echo 'network faults need nft and "
+        "passwordless sudo: apt-get install nftables sudo' >&2; exit 1; }",
+        {.interrupted = interrupted_});
+  }));
+}
+
+JobSpec Cluster::with_fault_support(JobSpec spec, int node, const StartOptions& options) const {
+  if (!options.namespaces.empty()) {
+    spec.network = options.namespaces.at(static_cast<std::size_t>(node));
+    spec.listens.clear();  // Every port of a new namespace is free.
+  }
+  spec.faults = options.faults;
+  // Allowed wherever it leaves this machine's own network alone, also for later runs.
+  spec.faults.packet_filter =
+      is_here() ? !spec.network.empty() : !net::is_this_machine({.host = spec.address, .port = 1});
+  return spec;
 }
 
 Result<void> Cluster::bring_programs(const StartOptions& options) {
@@ -138,7 +165,7 @@ Result<void> Cluster::bring_programs(const StartOptions& options) {
   if (there || !options.is_for_one_run) {
     return there;
   }
-  options.notice(fmt::format("bringing {} to {} machines", system_.name, hosts_.size()));
+  options.notice(fmt::format("copying {} to {} machines", system_.name, hosts_.size()));
   return push(hosts_, *facts_, bundle,
               {.system = system_.name,
                .archive = place_.fleet->directory / "bundle.tgz",
@@ -192,35 +219,38 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
       context.build = folder + "/bin";
     }
     TRY_ASSIGN(const fs::path data, data_of(node, medium, run_token, options));
-    TRY_ASSIGN(auto command, start_command(context, node, data));
+    TRY_ASSIGN(
+        auto command,
+        start_command(context, node,
+                      options.faults.volatile_disk ? VolatileDisk::mount_point(data) : data));
     std::vector<std::string> listens;
     for (const auto& [port, endpoints] : layout_->ports()) {
       listens.push_back(net::to_string(endpoints[static_cast<std::size_t>(node)]));
     }
     const net::Endpoint& client = layout_->clients()[static_cast<std::size_t>(node)];
-    jobs.push_back(
-        to_json(JobSpec{.name = job_of(node),
-                        .run_token = run_token,
-                        .command = std::move(command.arguments),
-                        .environment = std::move(command.environment),
-                        .limit = options.limit,
-                        .grace = options.stop_grace,
-                        .patience = options.ready_timeout,
-                        .listens = std::move(listens),
-                        .data = data,
-                        .medium = medium,
-                        .address = client.host,
-                        .word = word,
-                        .owner = this_owner(),
-                        .about = {{"system", system_.name},
-                                  {"node", node},
-                                  {"nodes", nodes()},
-                                  {"port_base", layout_->lowest_port()},
-                                  {"client", net::to_string(client)},
-                                  {"durability", durability},
-                                  {"knobs", knobs},
-                                  {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
-                                                              fmt::gmtime(std::time(nullptr)))}}}));
+    const JobSpec spec{.name = job_of(node),
+                       .run_token = run_token,
+                       .command = std::move(command.arguments),
+                       .environment = std::move(command.environment),
+                       .limit = options.limit,
+                       .grace = options.stop_grace,
+                       .patience = options.ready_timeout,
+                       .listens = std::move(listens),
+                       .data = data,
+                       .medium = medium,
+                       .address = client.host,
+                       .word = word,
+                       .owner = this_owner(),
+                       .about = {{"system", system_.name},
+                                 {"node", node},
+                                 {"nodes", nodes()},
+                                 {"port_base", layout_->lowest_port()},
+                                 {"client", net::to_string(client)},
+                                 {"durability", durability},
+                                 {"knobs", knobs},
+                                 {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
+                                                             fmt::gmtime(std::time(nullptr)))}}};
+    jobs.push_back(to_json(with_fault_support(spec, node, options)));
   }
   return jobs;
 }
@@ -251,14 +281,14 @@ Result<void> Cluster::make_room(const StartOptions& options) {
         const std::string what =
             spec->is_server()
                 ? fmt::format(
-                      "{0} is up already, since {1} (pid {2}); `raftperf cluster stop "
+                      "{0} is already running, since {1} (pid {2}); `raftperf cluster stop "
                       "{0}{3}` ends it",
                       system, spec->about.value("started_utc", ""), pid,
                       is_here() ? "" : " --on fleet")
-                : fmt::format("a run is under way there (pid {})", pid);
+                : fmt::format("another run is in progress (pid {})", pid);
         return hosts_[i]->error(what);
       }
-      note(options, std::nullopt, fmt::format("stopping {}, which an earlier run has left", name));
+      note(options, std::nullopt, fmt::format("stopping {}, left over from an earlier run", name));
       TRY(ask(*hosts_[i], "stop", {{"name", name}}, nullptr));
     }
   }
@@ -268,7 +298,7 @@ Result<void> Cluster::make_room(const StartOptions& options) {
 Result<RunningNodes> Cluster::start(const StartOptions& options) {
   TRY(prepare(options));
   TRY(make_room(options));
-  if (is_here() && !options.port_base) {
+  if (is_here() && !options.port_base && options.addresses.empty()) {
     layout_->avoid_taken_ports(system_);
   }
   TRY_ASSIGN(const auto specs, describe_jobs(options));
@@ -317,7 +347,8 @@ Result<Json> Cluster::ask_about_cluster(const std::string& verb, Json request) {
   request["protocol"] = system_.status_protocol();
   request["nodes"] =
       net::to_string(status_endpoints(layout_->clients(), system_.status_port_offset()));
-  return ask(client(), verb, request, interrupted_);
+  return is_here() ? answer_cluster_query(verb, request, interrupted_)
+                   : ask(client(), verb, request, interrupted_);
 }
 
 Result<void> Cluster::await_commit(const StartOptions& options, std::uint64_t run_token) {
@@ -436,8 +467,8 @@ Result<RunningNodes> Cluster::running() {
       running.started = job->at("/spec/about"_json_pointer);
       running.keepers.word = job->at("/spec/word"_json_pointer);
     } else {
-      running.missing.push_back(
-          job ? host_of(node).error(system_.name + " does not run there").message : job.error());
+      running.missing.push_back(job ? host_of(node).error(system_.name + " is not running").message
+                                    : job.error());
     }
   }
   if (2 * running.missing.size() >= all.size()) {

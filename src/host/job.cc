@@ -14,8 +14,9 @@
 
 #include "base/files.h"
 #include "base/json_text.h"
-#include "host/keeper.h"
-#include "host/texts.h"
+#include "host/keeper_client.h"
+#include "host/log_text.h"
+#include "host/ports.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -56,7 +57,8 @@ Result<std::string> end_processes(const JobFolder& job, milliseconds grace) {
     keeper->signal(SIGCONT);
     if (!keeper->ended(grace + kKillPatience) &&
         !(keeper->signal(SIGKILL) && keeper->ended(kKillPatience))) {
-      return Error{fmt::format("the keeper (pid {}) is still alive after SIGKILL", identity->pid)};
+      return Error{
+          fmt::format("the supervisor (pid {}) is still alive after SIGKILL", identity->pid)};
     }
     keeper->reap();
   }
@@ -100,7 +102,11 @@ Json to_json(const JobSpec& spec) {
           {"address", spec.address},
           {"word", spec.word},
           {"owner", spec.owner},
-          {"about", spec.about}};
+          {"about", spec.about},
+          {"network", spec.network},
+          {"packet_filter", spec.faults.packet_filter},
+          {"sync_delay", spec.faults.sync_delay},
+          {"volatile_disk", spec.faults.volatile_disk}};
 }
 
 std::optional<JobSpec> job_from_json(const Json& json) {
@@ -118,7 +124,11 @@ std::optional<JobSpec> job_from_json(const Json& json) {
                    .address = json.at("address"),
                    .word = json.at("word"),
                    .owner = json.at("owner"),
-                   .about = json.at("about")};
+                   .about = json.at("about"),
+                   .network = json.value("network", ""),
+                   .faults = {.packet_filter = json.value("packet_filter", false),
+                              .sync_delay = json.value("sync_delay", false),
+                              .volatile_disk = json.value("volatile_disk", false)}};
   } catch (const Json::exception&) {
     return std::nullopt;
   }
@@ -207,11 +217,11 @@ std::vector<std::string> Jobs::tidy() const {
       continue;  // The results of a measurement are fetched, and what somebody keeps is his.
     }
     if (stop(name) && each.at("state") != "ended") {
-      lines.push_back(fmt::format("removed {}, whose keeper was killed", name));
+      lines.push_back(fmt::format("removed {}, whose supervisor was killed", name));
     }
   }
   for (const fs::path& directory : remove_abandoned("/dev/shm")) {
-    lines.push_back(fmt::format("removed {}, which a killed run had left", directory.string()));
+    lines.push_back(fmt::format("removed {}, left over from a killed run", directory.string()));
   }
   return lines;
 }
@@ -252,11 +262,12 @@ Result<void> Jobs::make_folder(const JobSpec& spec) const {
   const auto keeper = job.process("keeper");
   const Json earlier = state(spec.name);
   if (earlier.at("state") == "running") {
-    return Error{fmt::format("{} runs already, as pid {}", spec.name, earlier.value("pid", -1))};
+    return Error{
+        fmt::format("{} is already running as pid {}", spec.name, earlier.value("pid", -1))};
   }
   if (keeper && is_alive(*keeper) && job.read("program").is_null()) {
     return Error{
-        fmt::format("another raftperf (pid {}) starts {} just now", keeper->pid, spec.name)};
+        fmt::format("another raftperf (pid {}) is already starting {}", keeper->pid, spec.name)};
   }
   // A keeper may have stayed with the data of an earlier one.
   TRY(stop(spec.name));
@@ -386,7 +397,7 @@ Result<Json> Jobs::order(const std::string& name, const std::string& order,
 Result<Json> Jobs::signal(const std::string& name, int number) const {
   const auto identity = folder(name).process("program");
   if (!identity || !is_running(*identity)) {
-    return Error{fmt::format("{} does not run", name)};
+    return Error{fmt::format("{} is not running", name)};
   }
   TRY_ASSIGN(const auto process, Process::open(*identity));
   return Json{{"sent", process.signal(number)}};
@@ -414,10 +425,13 @@ Result<Json> Jobs::follow(const std::string& name, std::uint64_t offset) const {
   return answer;
 }
 
-std::optional<Process> find_program_here(const net::Endpoint& keeper) {
+std::optional<Process> find_program_here(const net::Endpoint& keeper, const std::string& word) {
   const auto jobs = Jobs::here("");
   for (const Json& job : jobs ? jobs->list() : Json::array()) {
-    if (job.value("keeper", "") == net::to_string(keeper) && job.at("state") == "running") {
+    // Emulated networks all use the same addresses, so the address alone is ambiguous.
+    const auto spec = job_from_json(job.at("spec"));
+    if (spec && spec->word == word && job.value("keeper", "") == net::to_string(keeper) &&
+        job.at("state") == "running") {
       const auto identity = jobs->folder(job.at("name")).process("program");
       auto program = identity ? Process::open(*identity) : Error{};
       return program ? std::optional(*std::move(program)) : std::nullopt;

@@ -10,10 +10,12 @@
 #include <set>
 #include <tuple>
 
-#include "base/check.h"
-#include "base/json_text.h"
+#include "report/answer.h"
 #include "report/capacity_text.h"
 #include "report/numbers.h"
+#include "report/run_details.h"
+#include "report/scorecard.h"
+#include "report/sections.h"
 
 namespace raftperf::report {
 namespace {
@@ -48,104 +50,6 @@ std::string facts(const Inputs& inputs) {
   }
   return text;
 }
-
-std::vector<std::string> systems_of(const std::vector<SweepRow>& rows) {
-  std::vector<std::string> systems;
-  std::set<std::string_view> seen;
-  for (const SweepRow& row : rows) {
-    if (seen.insert(row.system).second) {
-      systems.push_back(row.system);
-    }
-  }
-  return systems;
-}
-
-/// Of what a run is not told by its load.
-analysis::Conditions cluster_of(const SweepRow& row) {
-  analysis::Conditions conditions = row.conditions();
-  conditions.burst.reset();
-  conditions.durability.clear();
-  conditions.variant.clear();
-  return conditions;
-}
-
-}  // namespace
-
-Subject::Subject(const Inputs& all, const analysis::Target& target, double p99_over_p50_max,
-                 const std::vector<std::string>& all_systems)
-    : inputs(all),
-      answer(analysis::answer(all.rows, target)),
-      findings(analysis::analyze(all.rows, p99_over_p50_max)),
-      systems(systems_of(all.rows)) {
-  for (const std::string& system : all_systems.empty() ? systems : all_systems) {
-    all_systems_.emplace(system, all_systems_.size());
-  }
-  for (std::size_t i = 0; i < answer.systems.size(); ++i) {
-    answers_.emplace(answer.systems[i].conditions, i);
-  }
-  for (const auto& [system, why] : all.unmeasured) {
-    answer.add_unmeasured(system, why);
-  }
-  std::set<std::string> classes;
-  for (const SweepRow& row : all.rows) {
-    if (!row.durability.empty()) {
-      classes.insert(row.durability);
-    }
-    if (!row.machine.empty()) {  // others are no runs of ours
-      clusters_[row.system].insert(cluster_of(row));
-    }
-  }
-  durability_mixed = classes.size() > 1;
-  std::map<std::string, std::size_t> of_system;
-  for (const analysis::Series& series : findings.series) {
-    constexpr std::array kInk{100, 68, 44, 24};
-    const int ink = kInk[of_system[series.conditions.system]++ % kInk.size()];
-    const std::string own = colour_of(series.conditions.system);
-    colours.push_back(ink == 100 ? own
-                                 : fmt::format("color-mix(in srgb, {} {}%, var(--ink))", own, ink));
-    std::string name = series.label;
-    const std::string& durability = series.conditions.durability;
-    if (durability_mixed && name.find(durability) == std::string::npos) {
-      name += ", " + durability;
-    }
-    names.push_back(std::move(name));
-  }
-}
-
-std::string Subject::cluster_text(const SweepRow& row) const {
-  const auto others = clusters_.find(row.system);
-  return others == clusters_.end()
-             ? ""
-             : analysis::apart(cluster_of(row), {others->second.begin(), others->second.end()});
-}
-
-std::string Subject::colour_of(const std::string& system) const {
-  constexpr std::size_t kColours = 8;  // of page.css
-  const auto found = all_systems_.find(system);
-  CHECK(found != all_systems_.end());
-  return fmt::format("var(--series-{})", found->second % kColours + 1);
-}
-
-record::Json Subject::series_json(std::size_t i, record::Json points) const {
-  return {{"label", names[i]}, {"colour", colours[i]}, {"points", std::move(points)}};
-}
-
-const analysis::SystemAnswer* Subject::answer_to(std::size_t i) const {
-  const auto found = answers_.find(findings.series[i].conditions);
-  return found == answers_.end() ? nullptr : &answer.systems[found->second];
-}
-
-record::Json Subject::target_json() const {
-  record::Json limits = record::Json::array();
-  for (const auto& [name, limit] : analysis::kTargetPercentiles) {
-    if (answer.target.*limit) {
-      limits.push_back({{"name", name}, {"us", micros_json(answer.target.*limit)}});
-    }
-  }
-  return limits;
-}
-
-namespace {
 
 /// Makes the sections and leaves out the empty ones.
 std::vector<Section> sections_of(const Subject& subject,
@@ -193,12 +97,33 @@ T shared(const std::vector<SweepRow>& rows, T Row::*column) {
   return same ? rows.front().*column : T();
 }
 
+/// The workload and emulated round trip, where all runs have the same.
+void add_shared_workload(const Inputs& inputs, std::vector<std::string>& parts) {
+  if (!inputs.runs.empty() && inputs.runs.size() == inputs.rows.size()) {
+    std::vector<std::string> common = workload_parts(inputs.runs.front().record);
+    for (const RunInput& run : inputs.runs) {
+      const std::vector<std::string> own = workload_parts(run.record);
+      std::erase_if(common,
+                    [&](const std::string& part) { return std::ranges::count(own, part) == 0; });
+    }
+    parts.insert(parts.end(), common.begin(), common.end());
+  }
+  std::set<std::string> round_trips;
+  for (const SweepRow& row : inputs.rows) {
+    round_trips.insert(analysis::rtt_of(row));
+  }
+  if (round_trips.size() == 1 && !round_trips.contains("none")) {
+    parts.push_back("emulated round trip " + *round_trips.begin());
+  }
+}
+
 /// What all runs have in common, so that names and tables need not repeat it.
-std::string shared_text(const std::vector<SweepRow>& rows) {
+std::string shared_text(const Inputs& inputs) {
+  const std::vector<SweepRow>& rows = inputs.rows;
   std::vector<std::string> parts;
   const std::string machine = shared(rows, &SweepRow::machine);
   const std::string placement = shared(rows, &SweepRow::placement);
-  parts.push_back(machine.empty() ? "on a machine that the results do not name" : machine);
+  parts.push_back(machine.empty() ? "unknown machine" : machine);
   if (!placement.empty()) {
     parts.push_back("servers " + placement);
   }
@@ -206,7 +131,7 @@ std::string shared_text(const std::vector<SweepRow>& rows) {
     parts.push_back(fmt::format("{} node{}", *nodes, *nodes == 1 ? "" : "s"));
   }
   if (const std::string durability = shared(rows, &SweepRow::durability); !durability.empty()) {
-    parts.push_back(durability == "memory"       ? "logs in memory, which survive no power cut"
+    parts.push_back(durability == "memory"       ? "logs in memory (not durable)"
                     : durability == "page-cache" ? "logs in the page cache, never synced"
                     : durability == "fsync"      ? "each write synced to disk"
                                                  : "durability " + durability);
@@ -215,14 +140,15 @@ std::string shared_text(const std::vector<SweepRow>& rows) {
       version && *version != record::kMeasurementVersion) {
     parts.push_back(fmt::format("measurement version {}", *version));
   }
+  add_shared_workload(inputs, parts);
   if (const auto bytes = shared(rows, &SweepRow::request_bytes)) {
-    parts.push_back(fmt::format("{} B a request", *bytes));
+    parts.push_back(fmt::format("{} B per request", *bytes));
   }
   if (const auto burst = shared(rows, &SweepRow::burst); burst.value_or(1) > 1) {
     parts.push_back(fmt::format("bursts of {}", *burst));
   }
   if (const auto seconds = shared(rows, &SweepRow::measure_s)) {
-    parts.push_back(fmt::format("{:g} s a run", *seconds));
+    parts.push_back(fmt::format("{:g} s per run", *seconds));
   }
   return fmt::format("{}: {}.", rows.size() == 1 ? "The run" : "All runs", fmt::join(parts, "; "));
 }
@@ -254,25 +180,62 @@ Section opening_section(const Subject& subject) {
   return opening;
 }
 
-std::string headline_of(const analysis::Answer& answer) {
-  return answer.systems.empty() ? violation_sentence(answer.violations) : answer_sentence(answer);
+std::string headline_of(const Subject& subject) {
+  if (!subject.answer.systems.empty()) {
+    return answer_sentence(subject.answer);
+  }
+  return subject.answer.violations.empty()
+             ? scorecard_sentence(analysis::scorecard(subject.inputs.rows))
+             : violation_sentence(subject.answer.violations);
+}
+
+std::vector<Section> grouped_sections(const Subject& subject) {
+  using Makers = std::initializer_list<Section (*)(const Subject&)>;
+  std::vector<Section> sections = sections_of(subject, {opening_section});
+  const auto add = [&](const char* group, Makers open, Makers collapsed) {
+    for (const bool is_collapsed : {false, true}) {
+      for (Section& section : sections_of(subject, is_collapsed ? collapsed : open)) {
+        section.group = group;
+        section.collapsed = is_collapsed;
+        sections.push_back(std::move(section));
+      }
+    }
+  };
+  const auto add_faults = [&] {
+    add("Faults", {faults_section, linearizability_section, fault_timelines_section},
+        {fault_totals_section, fault_events_section});
+  };
+  const bool faults_lead = sections.empty();
+  if (faults_lead) {
+    add_faults();
+  }
+  constexpr const char* kThroughput = "Throughput and latency";
+  add(kThroughput, {steps_section, latency_section}, {});
+  if (subject.names.empty()) {
+    add(kThroughput, {closed_section, seconds_section}, {percentiles_section});
+  } else {
+    add(kThroughput, {percentiles_section}, {seconds_section, closed_section});
+  }
+  add(kThroughput, {},
+      {reads_section, carried_section, errors_section, comparisons_section, comfort_section,
+       knee_section, cost_section, sensitivity_section});
+  add("Resources", {}, {cpu_section});
+  if (!faults_lead) {
+    add_faults();
+  }
+  add("Validity", {measured_section}, {generator_section});
+  add("Data", {}, {workload_section, rates_section, environment_section, rows_section});
+  return sections;
 }
 
 Document report_on(const Inputs& inputs, const analysis::Target& target,
                    const std::vector<std::string>& all_systems) {
   const Subject subject(inputs, target, analysis::kP99OverP50Max, all_systems);
-  return {
-      .title = title_of(subject.systems) + " under load",
-      .standfirst = headline_of(subject.answer),
-      .facts = facts(inputs),
-      .conditions = shared_text(inputs.rows),
-      .sections = sections_of(
-          subject, {opening_section,     steps_section,     latency_section, measured_section,
-                    carried_section,     reads_section,     errors_section,  cpu_section,
-                    percentiles_section, seconds_section,   faults_section,  closed_section,
-                    comparisons_section, comfort_section,   knee_section,    cost_section,
-                    sensitivity_section, generator_section, rates_section,   environment_section,
-                    rows_section})};
+  return {.title = title_of(subject.systems) + " under load",
+          .standfirst = headline_of(subject),
+          .facts = facts(inputs),
+          .conditions = shared_text(inputs),
+          .sections = grouped_sections(subject)};
 }
 
 }  // namespace
@@ -296,120 +259,10 @@ Document make_report(const Inputs& inputs, const analysis::Target& target) {
 }
 
 Document make_analysis(const Subject& subject) {
-  return {.standfirst = headline_of(subject.answer),
-          .sections =
-              sections_of(subject, {answer_section, steps_section, comfort_section, knee_section,
-                                    sensitivity_section, cost_section, rates_section})};
-}
-
-// What a reader needs to repeat a measurement, and to check this report.
-
-namespace {
-
-using record::Json;
-
-/// Empty for what could not be read.
-std::string leaf_text(const Json& value) {
-  if (value.is_null()) {
-    return {};
-  }
-  return value.is_string() ? value.get<std::string>() : json_text(value, -1);
-}
-
-/// Adds a row for each leaf: "cpu model", "build commit".
-void add_leaves(const Json& object, const std::string& prefix, Table& table) {
-  for (const auto& [key, value] : object.items()) {
-    std::string name = prefix + key;
-    std::replace(name.begin(), name.end(), '_', ' ');
-    if (value.is_object()) {
-      add_leaves(value, name + " ", table);
-    } else if (const std::string text = leaf_text(value); !text.empty()) {
-      table.rows.push_back({{name, Tone::kQuiet}, text});
-    }
-  }
-}
-
-/// What differs from run to run on one machine, and says nothing about it.
-Json lasting(Json environment) {
-  environment.erase("captured_utc");
-  environment.erase("load_average");
-  if (environment.contains("cpu") && environment["cpu"].is_object()) {
-    environment["cpu"].erase("busy_share_in_window");
-  }
-  return environment;
-}
-
-}  // namespace
-
-Section environment_section(const Subject& subject) {
-  Section section{.title = "Where it ran", .id = "environment"};
-  std::set<std::string> seen;
-  for (const RunInput& run : subject.inputs.runs) {
-    if (!run.record.environment || !run.record.environment->is_object()) {
-      continue;
-    }
-    const Json environment = lasting(*run.record.environment);
-    if (!seen.insert(json_text(environment, -1)).second) {
-      continue;
-    }
-    Table table{.columns = {{"load generator", Align::kText}, {"", Align::kText}},
-                .place = Table::Place::kPageOnly};
-    table.rows.push_back({{"servers", Tone::kQuiet}, run.record.cluster.placement});
-    add_leaves(environment, "", table);
-    table.rows.push_back({{"raftperf", Tone::kQuiet}, run.record.raftperf_version});
-    section.add(std::move(table));
-  }
-  return section;
-}
-
-Section rows_section(const Subject& subject) {
-  Table table{.columns = {{"system", Align::kText},
-                          {"offered"},
-                          {"achieved"},
-                          {"p50, µs"},
-                          {"p99, µs"},
-                          {"lag p99, µs"},
-                          {"dropped"},
-                          {"burst"},
-                          {"durability", Align::kText},
-                          {"measurement", Align::kText},
-                          {"load", Align::kText}},
-              .place = Table::Place::kPageOnly};
-  std::vector<SweepRow> rows = subject.inputs.rows;
-  std::stable_sort(rows.begin(), rows.end(), [](const SweepRow& a, const SweepRow& b) {
-    return std::tie(a.system, a.mode, a.burst, a.offered_per_s, a.outstanding) <
-           std::tie(b.system, b.mode, b.burst, b.offered_per_s, b.outstanding);
-  });
-  std::string csv = analysis::sweep_csv_header();
-  for (const SweepRow& row : rows) {
-    csv += analysis::sweep_csv_line(row);
-    const std::string closed = !row.rates.empty() ? row.rates
-                               : row.outstanding  ? fmt::format("closed, {}", *row.outstanding)
-                                                  : std::string("closed");
-    table.rows.push_back({row.system,
-                          row.offered_per_s ? offered_text(*row.offered_per_s) : closed,
-                          row.achieved_per_s ? rate_text(*row.achieved_per_s) : "-",
-                          micros_brief_text(row.p50_ns),
-                          micros_brief_text(row.p99_ns),
-                          micros_brief_text(row.lag_p99_ns),
-                          row.dropped ? count_text(*row.dropped) : "-",
-                          row.burst ? count_text(*row.burst) : "-",
-                          row.durability.empty() ? "-" : row.durability,
-                          {row.rig == RigStatus::kNone ? "-" : fmt::to_string(row.rig),
-                           row.rig == RigStatus::kInvalid   ? Tone::kBad
-                           : row.rig == RigStatus::kSuspect ? Tone::kDoubt
-                                                            : Tone::kPlain},
-                          row.load == LoadStatus::kNone ? "-" : fmt::to_string(row.load)});
-  }
-  const std::size_t count = subject.inputs.rows.size();
-  const std::string title =
-      count == 1 ? "The measurement" : fmt::format("All {} measurements", count_text(count));
-  Section section{.title = "The rows", .id = "rows"};
-  section.add(Download{.name = "raftperf.csv",
-                       .label = "Save the rows as CSV, with all columns",
-                       .text = std::move(csv)});
-  section.add(std::move(table), title);
-  return section;
+  return {.standfirst = headline_of(subject),
+          .sections = sections_of(
+              subject, {answer_section, faults_section, steps_section, comfort_section,
+                        knee_section, sensitivity_section, cost_section, rates_section})};
 }
 
 }  // namespace raftperf::report
