@@ -44,5 +44,4 @@ if(RAFTPERF_TESTS)
   add_dependencies(registry_test ${plugins})
 endif()
 
-add_library(raftperf_probes ALIAS raftperf_drivers)  # TRANSITIONAL
 raftperf_test(probes SOURCES status_probe_test.cc USES raftperf_drivers)

@@ -63,7 +63,7 @@ class RefusalHook final : public SessionHook {
       rig.reasons.insert(rig.reasons.begin(),
                          {"access_denied", 1, 0, "",
                           "check the credentials and permissions; `refused` quotes the server"});
-      sustained.status = load::LoadStatus::kFaulted;  // Not a finding about its capacity.
+      sustained = {.status = load::LoadStatus::kNone};  // Not a finding about its capacity.
     }
   }
 
