@@ -7,6 +7,8 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "base/text_input.h"
+
 namespace raftperf::record {
 namespace {
 
@@ -161,6 +163,26 @@ std::string redact_settings(std::string_view list) {
   return without(list, secrets);
 }
 
+std::string redact_option(std::string_view name, std::string_view value) {
+  if (const std::size_t colon = value.find(':'); name == "user" && colon != kNone) {
+    return without(value, {value.substr(colon + 1)});
+  }
+  return name == "set" ? redact_settings(value) : std::string(value);
+}
+
+std::string without_credentials(std::string text,
+                                const std::map<std::string, std::string>& settings) {
+  for (const auto& [name, value] : settings) {
+    text = redact_echo(std::move(text), name, value);
+    if (name == "headers_file" || name == "password_file") {
+      if (const auto contents = read_text_file(value)) {
+        text = redact_echo(std::move(text), name.substr(0, name.find('_')), *contents);
+      }
+    }
+  }
+  return text;
+}
+
 std::string redact_variant(std::string_view variant) {
   // `set` is the last option of a variant, and its values may contain spaces.
   const std::size_t option = variant.starts_with("set=") ? 0 : variant.find(" set=");
@@ -194,6 +216,9 @@ void redact_knobs(Json& knobs) {
 void redact_record(Json& record) {
   if (Json* list = find(record, "options/set/value", Json::value_t::string)) {
     *list = redact_settings(list->get_ref<const std::string&>());
+  }
+  if (Json* user = find(record, "options/user/value", Json::value_t::string)) {
+    *user = redact_option("user", user->get_ref<const std::string&>());
   }
   Json* events = find(record, "cluster/events", Json::value_t::array);
   for (const char* path : {"environment/settings/driver", "environment/settings/cluster",
