@@ -56,7 +56,8 @@ constexpr std::optional<Status> parse_verdict(std::string_view text) noexcept {
 
 template <raftperf::VerdictEnum Status>
 struct fmt::formatter<Status> : fmt::formatter<fmt::string_view> {
-  auto format(Status status, fmt::format_context& context) const {
+  template <typename Context>
+  auto format(Status status, Context& context) const {
     return fmt::formatter<fmt::string_view>::format(raftperf::to_string(status), context);
   }
 };
