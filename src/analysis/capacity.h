@@ -7,7 +7,7 @@
 #include <optional>
 #include <span>
 
-#include "analysis/rates.h"
+#include "analysis/target.h"
 
 namespace raftperf::analysis {
 

@@ -5,6 +5,7 @@
 #include <array>
 #include <cmath>
 
+#include "analysis/point.h"
 #include "base/enum_name.h"
 
 namespace raftperf::analysis {

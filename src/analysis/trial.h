@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "analysis/edge_fit.h"
-#include "analysis/rates.h"
+#include "analysis/target.h"
 
 namespace raftperf::analysis {
 

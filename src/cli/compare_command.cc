@@ -12,6 +12,7 @@
 #include "cli/command.h"
 #include "cli/options.h"
 #include "cli/violations.h"
+#include "report/answer.h"
 #include "report/report.h"
 #include "report/terminal.h"
 

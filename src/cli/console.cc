@@ -9,6 +9,7 @@
 #include "base/say.h"
 #include "base/table.h"
 #include "experiment/sweep/timetable.h"
+#include "report/answer.h"
 #include "report/numbers.h"
 #include "report/report.h"
 #include "report/terminal.h"

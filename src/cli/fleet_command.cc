@@ -12,12 +12,12 @@
 #include "cli/command.h"
 #include "cli/options.h"
 #include "cluster/cluster.h"
+#include "cluster/push.h"
 #include "config/system_descriptor.h"
 #include "engine/worker_thread.h"
 #include "host/client_run.h"
 #include "host/fleet.h"
 #include "host/local_fleet.h"
-#include "host/push.h"
 
 namespace raftperf::cli {
 namespace {

@@ -7,10 +7,10 @@
 #include <nlohmann/json.hpp>
 
 #include "base/files.h"
+#include "base/reply_text.h"
 #include "base/units.h"
 #include "host/directories.h"
 #include "host/process.h"
-#include "host/texts.h"
 
 namespace raftperf::cli {
 namespace {

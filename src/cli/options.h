@@ -6,7 +6,7 @@
 #include <chrono>
 #include <string>
 
-#include "analysis/rates.h"
+#include "analysis/target.h"
 #include "measure/option_values.h"
 
 namespace raftperf::cli {

@@ -12,7 +12,8 @@
 #include "base/text_input.h"
 #include "cli/report_page.h"
 #include "cli/violations.h"
-#include "host/texts.h"
+#include "host/shell_text.h"
+#include "report/answer.h"
 #include "report/report.h"
 
 namespace raftperf::cli {

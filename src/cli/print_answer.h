@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "analysis/rates.h"
+#include "analysis/target.h"
 #include "cli/command.h"
 #include "experiment/sweep/folder.h"
 

@@ -9,7 +9,7 @@
 #include "base/text_input.h"
 #include "base/units.h"
 #include "cli/violations.h"
-#include "host/texts.h"
+#include "host/shell_text.h"
 #include "report/report.h"
 
 namespace raftperf::cli {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "analysis/rates.h"
+#include "analysis/target.h"
 #include "cli/command.h"
 
 namespace raftperf::cli {

@@ -9,6 +9,7 @@
 #include "cli/console.h"
 #include "cli/search_budget.h"
 #include "experiment/search_runner.h"
+#include "report/answer.h"
 #include "report/numbers.h"
 #include "report/report.h"
 

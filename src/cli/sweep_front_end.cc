@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "analysis/point.h"
 #include "base/escape.h"
 #include "base/json_text.h"
 #include "base/prefixed.h"

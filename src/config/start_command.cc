@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "config/knob_value.h"
 #include "config/system_descriptor.h"
+#include "host/ports.h"
 #include "host/proc.h"
 
 namespace raftperf::cluster {

@@ -6,7 +6,6 @@
 #include "engine/run_plan.h"
 #include "engine/run_result.h"
 #include "engine/signals.h"
-#include "engine/worker_thread.h"  // TRANSITIONAL
 
 namespace raftperf::run {
 

@@ -13,7 +13,6 @@
 #include "engine/pacer.h"
 #include "engine/run_result.h"
 #include "engine/signals.h"
-#include "engine/turn.h"  // TRANSITIONAL
 #include "load/worker.h"
 
 namespace raftperf::run {

@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "analysis/rates.h"
+#include "analysis/target.h"
 #include "base/exit_status.h"
 #include "experiment/headroom.h"
 #include "measure/measurer.h"

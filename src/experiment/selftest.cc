@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "engine/clock.h"
 #include "engine/run.h"
 #include "engine/simulation.h"
 #include "experiment/stopped_client.h"

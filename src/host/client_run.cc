@@ -12,7 +12,7 @@
 #include "base/files.h"
 #include "host/host.h"
 #include "host/job.h"
-#include "host/texts.h"
+#include "host/shell_text.h"
 
 namespace raftperf::cluster {
 namespace {

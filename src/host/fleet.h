@@ -13,6 +13,7 @@
 
 #include "base/result.h"
 #include "host/process.h"
+#include "host/usage.h"
 
 namespace raftperf::cluster {
 

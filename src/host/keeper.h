@@ -3,9 +3,6 @@
 
 #include <filesystem>
 
-#include "cluster/node_control.h"  // TRANSITIONAL
-#include "host/keeper_client.h"    // TRANSITIONAL
-
 namespace raftperf::cluster {
 
 /// The process that answers for a job (job.h): `raftperf host keep FOLDER`. It starts the program

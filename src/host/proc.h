@@ -14,8 +14,6 @@
 #include <vector>
 
 #include "base/result.h"
-#include "host/ports.h"  // TRANSITIONAL
-#include "host/usage.h"  // TRANSITIONAL
 
 namespace raftperf::cluster {
 

@@ -7,9 +7,9 @@
 #include <functional>
 #include <random>
 
+#include "base/printable.h"
 #include "check/linearizability.h"
 #include "engine/key_pass.h"
-#include "host/texts.h"
 #include "measure/refusal_hook.h"
 
 namespace raftperf::run {

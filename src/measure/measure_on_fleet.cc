@@ -5,12 +5,11 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "cluster/push.h"
 #include "config/secrets.h"
 #include "host/client_run.h"
 #include "host/fleet.h"
 #include "host/job.h"
-#include "host/push.h"
-#include "host/texts.h"
 #include "measure/plan_codec.h"
 #include "record/results_folder.h"
 

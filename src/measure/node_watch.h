@@ -12,6 +12,7 @@
 
 #include "base/machine_cpu.h"
 #include "host/keeper.h"
+#include "host/keeper_client.h"
 #include "load/judgement.h"
 
 namespace raftperf::run {

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "base/printable.h"
 #include "engine/preload.h"
-#include "host/texts.h"
 #include "load/history.h"
 #include "measure/refusal_hook.h"
 #include "report/numbers.h"

@@ -10,7 +10,9 @@
 
 #include "engine/run.h"
 #include "measure/session.h"
+#include "record/histogram_log.h"
 #include "record/results_folder.h"
+#include "record/timeline.h"
 
 namespace raftperf::run {
 

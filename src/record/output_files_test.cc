@@ -13,7 +13,9 @@
 #include <sstream>
 
 #include "record/environment.h"
+#include "record/histogram_log.h"
 #include "record/results_folder.h"
+#include "record/timeline.h"
 
 namespace raftperf::record {
 namespace {

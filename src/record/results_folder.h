@@ -8,9 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "record/histogram_log.h"  // TRANSITIONAL
 #include "record/run_record.h"
-#include "record/timeline.h"  // TRANSITIONAL
 
 namespace raftperf::record {
 

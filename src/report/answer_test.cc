@@ -11,6 +11,7 @@
 
 #include "analysis/rows_for_test.h"
 #include "report/report.h"
+#include "report/sections.h"
 
 namespace raftperf::report {
 namespace {

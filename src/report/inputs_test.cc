@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "load/histogram.h"
+#include "record/histogram_log.h"
 #include "record/results_folder.h"
 #include "report/run_series.h"
 #include "report/temporary_folder_for_test.h"

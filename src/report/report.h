@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "report/answer.h"  // TRANSITIONAL
 #include "report/document.h"
-#include "report/sections.h"  // TRANSITIONAL
 #include "report/subject.h"
 
 namespace raftperf::report {

@@ -9,7 +9,9 @@
 #include <fstream>
 #include <sstream>
 
+#include "record/histogram_log.h"
 #include "record/results_folder.h"
+#include "record/timeline.h"
 
 namespace raftperf::e2e {
 namespace {

@@ -16,6 +16,7 @@
 #include "base/files.h"
 #include "base/machine_cpu.h"
 #include "check/validity.h"
+#include "engine/clock.h"
 #include "engine/distributed/client_messages.h"
 #include "engine/distributed/ranks.h"
 #include "record/environment.h"

@@ -13,6 +13,7 @@
 
 #include "base/fork.h"
 #include "base/units.h"
+#include "engine/clock.h"
 #include "engine/distributed/client_messages.h"
 #include "engine/distributed/ranks.h"
 #include "host/process.h"

@@ -15,6 +15,7 @@
 #include "host/process.h"
 #include "load/judgement.h"
 #include "record/csv_lines.h"
+#include "record/histogram_log.h"
 #include "record/results_folder.h"
 #include "report/numbers.h"
 

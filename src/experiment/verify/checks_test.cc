@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "record/histogram_log.h"
 #include "record/results_folder.h"
+#include "record/timeline.h"
 
 namespace raftperf::verify {
 namespace {

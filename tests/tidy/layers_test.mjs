@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import test from "node:test";
+import { ROOT, Sandbox } from "../tools/sandbox.mjs";
+
+function check(file, header) {
+  const box = new Sandbox();
+  box.write(`src/${file}`, `#include "${header}"\n`);
+  return box.run(["cmake", "-DROOT=.", "-DLAYERS=low,high,low/top", "-P", `${ROOT}cmake/CheckLayers.cmake`]);
+}
+
+test("earlier layers may be included", () => {
+  assert.equal(check("high/a.cc", "low/part/b.h").status, 0);
+  assert.equal(check("low/top/a.cc", "high/b.h").status, 0);
+});
+
+test("a later layer or an unlisted directory fails and is named", () => {
+  for (const [file, header] of [["low/a.h", "high/b.h"], ["low/a.cc", "../high/b.h"],
+    ["high/a.cc", "low/top/b.h"], ["other/a.cc", "low/b.h"]]) {
+    const { status, output } = check(file, header);
+    assert.equal(status, 1);
+    assert.ok(output.includes(file), output);
+  }
+});
