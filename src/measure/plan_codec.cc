@@ -24,12 +24,12 @@ void serialize(Archive& archive, std::filesystem::path& path) {
   }
 }
 
-template <typename Archive>
-void serialize(Archive& archive, raftperf::record::Json& json) {
+template <typename Archive, typename Json, typename = typename Json::json_pointer>
+void serialize(Archive& archive, Json& json) {
   std::string text = raftperf::json_text(json, -1);
   archive(text);
   if (Archive::is_loading::value) {
-    json = raftperf::record::Json::parse(text);
+    json = Json::parse(text);
   }
 }
 
