@@ -38,19 +38,17 @@ TEST(Analysis, SaysThePublishedZonesFirstAndWithinEightyColumns) {
     EXPECT_LE(width(line), 80U) << line;
   }
   EXPECT_TRUE(text.starts_with("With p99 up to 10 ms aeron sustains ")) << text;
-  expect_lines(text,
-               {"\naeron             400,000/s            537            705      626,508/s\n",
-                "\nbraft             150,000/s          1,404          3,154      175,323/s\n",
-                "\nopenraft           85,000/s          1,387          4,014      127,701/s\n",
-                "\n- braft: at 160,000/s p99 is 3.04 times p50.\n"});
+  expect_lines(text, {"\naeron             400,000/s            537            705     626,508/s\n",
+                      "\nbraft             150,000/s          1,404          3,154     175,323/s\n",
+                      "\nopenraft           85,000/s          1,387          4,014     127,701/s\n",
+                      "\n- braft: at 160,000/s p99 is 3.04 times p50.\n"});
 }
 
 TEST(Analysis, SaysWhatHangsOnTheBound) {
-  expect_lines(
-      text_of(analysis::published_rows(), 2.2),
-      {"The bound of {:g} times p50 is a convention. If the zone depends on it, quote both.",
-       "\nbraft     2 to 2.2 × p50          140,000/s\n",
-       "\n          2.5 to 3 × p50          150,000/s\n"});
+  expect_lines(text_of(analysis::published_rows(), 2.2),
+               {"The bound of 2.2 times p50 is a convention.",
+                "\nbraft     2 to 2.2 × p50          140,000/s\n",
+                "\n          2.5 to 3 × p50          150,000/s\n"});
 }
 
 TEST(Analysis, SaysWhenThereIsNoZoneOrNoEdge) {

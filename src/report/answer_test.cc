@@ -57,7 +57,7 @@ TEST(Answer, BlamesTheMachineWhereItIsTheMachine) {
             "This machine cannot tell how much libraft sustains with p99 up to 10 ms: the no-op "
             "baseline misses that as well.");
   const std::string text = text_of(rows);
-  EXPECT_NE(text.find("one core of it would sustain"), std::string::npos) << text;
+  EXPECT_NE(text.find("limit of one leader core"), std::string::npos) << text;
   EXPECT_NE(text.find("89,000/s"), std::string::npos) << text;
 }
 

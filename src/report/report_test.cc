@@ -31,7 +31,7 @@ TEST_F(Report, ShowsJudgementsAndTheComfortZone) {
       << text;
   EXPECT_NE(text.find("at 4,000/s only 75.0 % of the offered rate was achieved"), std::string::npos)
       << text;
-  EXPECT_NE(text.find("4 measurements come without a judgement"), std::string::npos) << text;
+  EXPECT_NE(text.find("4 measurements come without a validity check"), std::string::npos) << text;
   EXPECT_NE(text.find("Durability differs"), std::string::npos) << text;
 }
 
@@ -90,47 +90,6 @@ TEST_F(Report, RepeatsAreOnePointOfTheLoadGeneratorsPart) {
   ASSERT_EQ(points.size(), 2U);
   EXPECT_DOUBLE_EQ(points[0]["own_p50"], 0.1);
   EXPECT_DOUBLE_EQ(points[0]["own_p99"], 0.25);
-}
-
-TEST_F(Report, TimesOutages) {
-  const auto inputs = read_inputs(
-      {write("sweep.csv",
-             "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,rig,load,"
-             "unknown,fault,outage_s,missing\n"
-             "one,500,480,400,800,0,10,1,VALID,FAULTED,3,kill-leader@2s,1.5,0\n"
-             "one,500,480,400,800,0,10,1,SUSPECT,FAULTED,4,kill-leader@2s,1.2,0\n"
-             "one,500,480,400,800,0,10,1,VALID,FAULTED,5,kill-leader@2s,1.9,0\n"
-             "one,500,480,400,800,0,10,1,INVALID,FAULTED,5,kill-leader@2s,9,0\n"
-             "one,500,500,400,800,0,10,1,VALID,FAULTED,0,kill-follower@2s,,\n"
-             "two,500,500,400,800,0,10,1,VALID,FAULTED,0,kill-leader@2s,0.25,2\n")});
-  ASSERT_TRUE(inputs.ok()) << inputs.error();
-  const std::string text = text_of(*inputs);
-  const std::string expected = R"(
-system  fault             runs       no ok answer for  unknown  lost
-one     kill-follower@2s     1                   none        0     -
-one     kill-leader@2s       4  1.50 s (1.20 to 1.90)       17     0
-two     kill-leader@2s       1                 0.25 s        0     2
-)";
-  EXPECT_NE(text.find(expected), std::string::npos) << text;
-}
-
-// Without its fault a run has survived nothing.
-TEST_F(Report, ARunWithoutItsPlannedFaultIsNoTrial) {
-  const auto inputs = read_inputs(
-      {write("sweep.csv",
-             "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,rig,load,"
-             "unknown,fault,outage_s,missing\n"
-             "one,500,480,400,800,0,10,1,VALID,FAULTED,3,kill-leader@2s,1.5,0\n"
-             "one,500,500,400,800,0,10,1,INVALID,CARRIED,0,kill-leader@2s,,0\n"
-             "two,500,500,400,800,0,10,1,INVALID,CARRIED,0,kill-leader@2s,,0\n")});
-  ASSERT_TRUE(inputs.ok()) << inputs.error();
-  const std::string text = text_of(*inputs);
-  const std::string expected = R"(
-system  fault                              runs  no ok answer for  unknown  lost
-one     kill-leader@2s  1 (1 without the fault)            1.50 s        3     0
-two     kill-leader@2s  0 (1 without the fault)                 -        -     -
-)";
-  EXPECT_NE(text.find(expected), std::string::npos) << text;
 }
 
 // C83: whatever is broken costs only itself.

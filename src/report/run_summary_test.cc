@@ -71,16 +71,16 @@ std::string summary(const record::RunRecord& record, Detail detail = Detail::kSu
 
 TEST(RunSummary, OfAGoodRun) {
   EXPECT_EQ(summary(good()),
-            R"(libraft carried 5,000/s: p50 0.12 ms, p99 0.6 ms, within the target of p99 up to
-10 ms. The measurement is VALID.
+            R"(libraft sustained 5,000/s: p50 0.12 ms, p99 0.6 ms, within the target of p99 up
+to 10 ms. The measurement is VALID.
 
 ms             p50      p90      p95      p99    p99.9   p99.99       max
 response     0.120    0.240    0.360    0.600     2.40     6.00      7.20
 rate        4,999.7/s of 5,000/s offered   uniform arrivals
             30 s measured after 10 s
 failed      none of 150,000
-CPU time    client 4.25 us an operation
-workload    profile native   57 B a request   durability memory   driver wire
+CPU time    client 4.25 us per operation
+workload    profile native   57 B per request   durability memory   driver wire
 cluster     3 nodes, sharing this machine with the client   leader node0, term 2
 safety      ok: 200,000 acknowledged, all of them applied
 )");
@@ -112,14 +112,15 @@ TEST(RunSummary, OfAnInvalidRunSaysWhyAndWhatToDo) {
        {"turn_gap_p99", 1234.5, 200, "us", "give the client a core of its own"}}};
   const std::string text = summary(record);
   EXPECT_EQ(text.substr(0, text.find("response  ")) + text.substr(text.find("measurement INVALID")),
-            R"(This run says nothing about libraft. The measurement is INVALID, because the
-load generator delayed p99: try --pace spin, more --workers, or a lower rate.
+            R"(This run gives no usable result for libraft. The measurement is INVALID, because
+the load generator delayed p99: try --pace spin, more --workers, or a lower
+rate.
 
 ms             p50      p90      p95      p99    p99.9   p99.99       max
 measurement INVALID
             the load generator delayed p99: 61.3 %, limit 50.0 %
               try --pace spin, more --workers, or a lower rate
-            answers may have been read late: 1,234 us, limit 200 us
+            responses may have been read late: 1,234 us, limit 200 us
               give the client a core of its own
 us             p50      p90      p95      p99    p99.9   p99.99       max
 service      119.0    238.0    357.0    595.0    2,380    5,950     7,140
@@ -151,7 +152,7 @@ TEST(RunSummary, OfAnOverloadedRunShowsTheDropped) {
   record.cluster.leader_at_end = 2;
   record.cluster.term_at_end = 3;
   EXPECT_EQ(summary(record),
-            R"(libraft did not carry 5,000/s: 3,999/s were answered and 20.0 % failed; p50 0.12
+            R"(libraft did not sustain 5,000/s: 3,999/s succeeded and 20.0 % failed; p50 0.12
 ms, p99 0.6 ms. The measurement is VALID.
 
 ms             p50      p90      p95      p99    p99.9   p99.99       max
@@ -159,10 +160,10 @@ response     0.120    0.240    0.360    0.600     2.40     6.00      7.20
 failed=inf   0.130    0.400      inf      inf      inf      inf       inf
 rate        3,999.2/s of 5,000/s offered   uniform arrivals
             30 s measured after 10 s
-failed      20.0 % of 150,000: 29,000 not sent, too many unanswered; 1,000 not
-            sent, no leader; 8 no answer in time; 2 rejected
-CPU time    client 4.25 us an operation
-workload    profile native   57 B a request   durability memory   driver wire
+failed      20.0 % of 150,000: 29,000 not sent, in-flight limit; 1,000 not sent,
+            no leader; 8 timed out; 2 rejected
+CPU time    client 4.25 us per operation
+workload    profile native   57 B per request   durability memory   driver wire
 cluster     3 nodes, sharing this machine with the client   leader node0, term 2
             at the end node2, term 3
 safety      ok: 200,000 acknowledged, all of them applied
@@ -204,17 +205,17 @@ TEST(RunSummary, OfAClosedLoop) {
   record.lag = {};
   record.service = {};
   EXPECT_EQ(summary(record),
-            R"(libraft answered 100 clients 4,999 times a second: p50 0.12 ms, p99 0.59 ms,
-within the target of p99 up to 10 ms. The measurement is VALID.
+            R"(libraft served 100 clients at 4,999/s: p50 0.12 ms, p99 0.59 ms, within the
+target of p99 up to 10 ms. The measurement is VALID.
 
 ms             p50      p90      p95      p99    p99.9   p99.99       max
 response     0.119    0.238    0.357    0.595     2.38     5.95*     7.14
             * fewer than ten samples beyond it
-            closed loop: pauses are under-represented in these
+            closed loop: pauses are under-represented
 rate        4,999.7/s by 100 clients   3,600 s measured after 10 s
 failed      none of 150,000
-CPU time    client 4.25 us an operation
-workload    profile native   57 B a request   durability memory   driver wire
+CPU time    client 4.25 us per operation
+workload    profile native   57 B per request   durability memory   driver wire
 cluster     3 nodes, sharing this machine with the client   leader node0, term 2
 safety      ok: 200,000 acknowledged, all of them applied
 )");
@@ -243,23 +244,23 @@ TEST(RunSummary, OfALoadThatChangesNamesTheFirstStepThatFailed) {
     return text.substr(0, text.find("\n\n"));
   };
   EXPECT_EQ(first(),
-            "libraft carried 1,000/s to 10,000/s, all the time within the target of p99 up to"
-            "\n10 ms. The measurement is VALID.");
+            "libraft sustained 1,000/s to 10,000/s, always within the target of p99 up to 10"
+            "\nms. The measurement is VALID.");
   record.steps[2].response = latency(4000, 100'000);
   EXPECT_EQ(first(),
-            "libraft carried 5,000/s and was slower than the target of p99 up to 10 ms at"
+            "libraft sustained 5,000/s and was slower than the target of p99 up to 10 ms at"
             "\n10,000/s: p50 4 ms, p99 20 ms. The measurement is VALID.");
   record.steps[2].books.ok = 78'000;
   record.steps[2].achieved_per_s = 7800;
   record.steps[2].load.status = record.load.status = LoadStatus::kOverloaded;
   const std::string text = summary(record);
   EXPECT_EQ(text.substr(0, text.find("ms             p50")),
-            R"(libraft carried 5,000/s and failed at 10,000/s: 7,800/s were answered and 22.0 %
+            R"(libraft sustained 5,000/s and failed at 10,000/s: 7,800/s succeeded and 22.0 %
 failed; p50 4 ms, p99 20 ms. The measurement is VALID.
 
-from   offered  answered  failed  p50 ms  p99 ms
- 0 s   1,000/s   1,000/s    none   0.120   0.600  carried
-10 s   5,000/s   5,000/s    none   0.150   0.750  carried
+from   offered  achieved  failed  p50 ms  p99 ms  result
+ 0 s   1,000/s   1,000/s    none   0.120   0.600  sustained
+10 s   5,000/s   5,000/s    none   0.150   0.750  sustained
 20 s  10,000/s   7,800/s  22.0 %    4.00    20.0  failed
 
 )");
@@ -275,9 +276,9 @@ TEST(RunSummary, SaysWhetherItWasFastEnough) {
   };
   EXPECT_NE(with(600'000).find("within"), std::string::npos);
   EXPECT_NE(with(599'999).find("slower than"), std::string::npos);
-  EXPECT_EQ(with(500'000).find("nothing"), std::string::npos);
+  EXPECT_EQ(with(500'000).find("baseline"), std::string::npos);
   record.floor.response = latency(110, 10'000);
-  EXPECT_NE(with(500'000).find("nothing"), std::string::npos) << "it is the machine";
+  EXPECT_NE(with(500'000).find("baseline"), std::string::npos) << "it is the machine";
 }
 
 TEST(RunSummary, WritesWhatAnOperationCostsInDigits) {
@@ -334,7 +335,7 @@ TEST(RunSummary, LongTextsAreWrapped) {
       "3 of 1,234,567 operations that the cluster acknowledged were not applied by its leader, "
       "and node2 holds another state than node0 and node1";
   record.cluster.placement = "a placement that takes more words than anybody would want to read";
-  EXPECT_TRUE(summary(record).starts_with("a-system-with-a-long-name carried 5,000/s: "));
+  EXPECT_TRUE(summary(record).starts_with("a-system-with-a-long-name sustained 5,000/s: "));
 }
 
 }  // namespace

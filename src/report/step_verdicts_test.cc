@@ -33,7 +33,7 @@ TEST(StepVerdicts, SoundStepsStandAndTheClusterIsNotBlamedForTheRest) {
   EXPECT_EQ(record.rig.notes.at(0).code, "steal");
   EXPECT_EQ(record.steps.at(0).rig.value().status, RigStatus::kValid);
   EXPECT_EQ(record.steps.at(1).rig.value().status, RigStatus::kInvalid);
-  EXPECT_EQ(steps_sentence(record, {}), "etcd carried 100/s and could not be measured at 900/s");
+  EXPECT_EQ(steps_sentence(record, {}), "etcd sustained 100/s and could not be measured at 900/s");
 }
 
 TEST(StepVerdicts, NoStepOfAnInvalidRunStands) {

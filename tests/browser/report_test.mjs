@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 
@@ -19,7 +19,7 @@ const drawn = (page) => page.$$eval(".chart", (charts) =>
 const figuresOf = async (page) => JSON.parse(await page.locator("#figures").textContent());
 
 // Texts that reach beyond the window, or that were shortened to fit.
-const cutOff = (page) => page.$$eval("main :is(h1, h2, h3, p, li, a, td, button, svg text)", (all) =>
+const cutOff = (page) => page.$$eval("main :is(h1, h2, h3, h4, p, li, a, td, button, svg text)", (all) =>
   all.filter((each) => {
     const { left, right, width } = each.getBoundingClientRect();
     return width > 0 && (left < -1 || right > innerWidth + 1 || each.textContent.endsWith("…"));
@@ -132,7 +132,9 @@ test("what failed and why, and how busy each node was", async () => {
   writeFileSync(path, JSON.stringify(record));
   const { output } = await report(path);
   const { page, close } = await open(output);
-  assert.match(await page.locator("#errors tbody").innerText(), /sim[^]*7 no answer in time/);
+  await page.locator("#errors summary").click();
+  await page.locator("#cpu summary").click();
+  assert.match(await page.locator("#errors tbody").innerText(), /sim[^]*7 timed out/);
   assert.match(await page.locator("#cpu tbody").innerText(), /62 %[^]*31 %/);
   await close();
 });
@@ -253,6 +255,7 @@ test("a million intervals", async () => {
   const { output } = await report(run);
   assert.ok(statSync(output).size < 5e6, `${statSync(output).size} bytes`);
   const { page, said, close } = await open(output);
+  await page.$$eval("details", (all) => all.forEach((each) => (each.open = true)));
   const tall = await page.$$eval("#seconds .chart", ([chart]) => {
     const data = JSON.parse(document.getElementById("figures").textContent)[chart.dataset.figure].data;
     const worst = data.rows.reduce((a, b) => (a.max > b.max ? a : b));
@@ -262,6 +265,46 @@ test("a million intervals", async () => {
   assert.equal(tall.worst, 2_000_000);
   assert.ok(tall.height > 60, `the spike is ${tall.height} px high`);
   assert.deepEqual(said, []);
+  await close();
+});
+
+test("sections are grouped under standard headings, with detail collapsed", async () => {
+  const { output } = await report(sweep("two.csv", [...curve("one"), ...curve("two")]));
+  const { page, close } = await open(output);
+  const groups = ["Throughput and latency", "Validity", "Data"];
+  assert.deepEqual(await page.locator("h2").allInnerTexts(), groups);
+  assert.deepEqual(await page.$$eval("nav a", (all) => all.map((a) => document.querySelector(a.hash).textContent)), groups);
+  assert.equal(await page.locator("#comfort table").isVisible(), false);
+  await page.locator("#comfort summary").click();
+  assert.equal(await page.locator("#comfort table").isVisible(), true);
+  await close();
+});
+
+test("a fault run leads with the scorecard, marks its faults and links the violation", async () => {
+  const run = join(folder, "fault #1");
+  cpSync(new URL("../releases/b0910d5/fault", import.meta.url), run, { recursive: true });
+  const record = JSON.parse(readFileSync(join(run, "run.json"), "utf8"));
+  const fault = { fault: "isolate-leader@1s+1s", healing: false, at_s: 1, nodes: [0], confirmed: true, evidence: "",
+                  outage_s: 0.75, unavailable_s: 0.75, outage_open: false, recovery_s: 1, elections: 1, failed: 9,
+                  catch_up_s: null };
+  record.faults = [fault, { ...fault, healing: true, at_s: 2 }];
+  record.cluster.events = [{ at_s: 1.75, node: 2, code: "leader_changed", detail: "", planned: false }];
+  record.safety = { status: "violated", detail: "a stale read" };
+  record.linearizability = { status: "violated", operations: 9, keys: 1, check_s: 0, witness: ["read <1>"],
+                             visualization: "linearizability.html" };
+  writeFileSync(join(run, "run.json"), JSON.stringify(record));
+  writeFileSync(join(run, "linearizability.html"), "<title>history</title>");
+  const output = join(run, "..", "faults.html");
+  assert.equal(raftperf("report", run, "-o", output).status, 1);
+  const { page, said, close } = await open(output, { viewport: { width: 400, height: 740 } });
+  assert.equal(await page.locator("h2").first().innerText(), "Faults");
+  assert.match(await page.locator("#faults tbody").innerText(), /0\.75[^]*violated/);
+  const chart = await page.locator("#fault-timelines .chart").textContent();
+  for (const mark of ["isolate-leader (node0)", "node2 leads", "healed"]) assert.ok(chart.includes(mark), mark);
+  assert.equal(await page.locator("#linearizability li").innerText(), "read <1>");
+  assert.deepEqual([...said, ...(await cutOff(page))], []);
+  await page.locator("#linearizability a").click();
+  await page.waitForFunction(() => document.title === "history");
   await close();
 });
 

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/run_details.h"
+
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "report/answer.h"
+#include "report/terminal.h"
+
+namespace raftperf::report {
+namespace {
+
+record::RunRecord plain() {
+  record::RunRecord record;
+  record.system = "etcd";
+  record.mode = "open";
+  record.window = {.measure_s = 10, .offered_per_s = 500, .achieved_per_s = 500};
+  record.books = {.scheduled = 5000, .sent = 5000, .ok = 5000};
+  record.response.quantiles.fill(1'000'000);
+  record.response.count = 5000;
+  return record;
+}
+
+record::RunRecord partitioned() {
+  record::RunRecord record = plain();
+  record.workload = {.operation = "set",
+                     .read_percent = 80,
+                     .keys = 1000,
+                     .key_distribution = "zipfian",
+                     .key_size = 32,
+                     .value_size = 64,
+                     .preloaded = 1000,
+                     .send_to = "all"};
+  record.reads = {.books = {.scheduled = 4000, .sent = 4000, .ok = 4000}};
+  record.counts.misses = 12;
+  record.network = {.mechanism = "relay",
+                    .links = {{0, 1, 400, 450}, {0, 2, 30'000, 30'100}, {1, 2, 30'000, 30'200}},
+                    .relay = record::RelayRecord{.cpu_share = 0.25, .lateness_p99_us = 80}};
+  record.faults = {{.fault = "isolate-leader@2s+4s",
+                    .at_s = 2,
+                    .nodes = {0},
+                    .confirmed = true,
+                    .outage_s = 1.25,
+                    .recovery_s = 2,
+                    .elections = 1,
+                    .failed = 600},
+                   {.fault = "isolate-leader@2s+4s",
+                    .healing = true,
+                    .at_s = 6,
+                    .nodes = {0},
+                    .confirmed = true,
+                    .recovery_s = 1,
+                    .elections = 2,
+                    .catch_up_s = 0.5}};
+  record.linearizability = {.status = SafetyStatus::kViolated,
+                            .operations = 5000,
+                            .keys = 20,
+                            .check_s = 0.1,
+                            .witness = {"write 2", "read 1"},
+                            .visualization = "linearizability.html"};
+  return record;
+}
+
+void expect_summary(const record::RunRecord& record, std::initializer_list<const char*> parts) {
+  const auto stored = record::from_json(record::to_json(record));
+  ASSERT_TRUE(stored.ok()) << stored.error();
+  const std::string text = run_summary(*stored, analysis::kDefaultTarget);
+  for (const char* part : parts) {
+    EXPECT_NE(text.find(part), std::string::npos) << part << "\n" << text;
+  }
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    EXPECT_LE(line.size() - (line.find("≥") == std::string::npos ? 0 : 2), 80U) << line;
+  }
+}
+
+TEST(RunDetails, SurviveTheRecordAndAppearInTheSummary) {
+  expect_summary(partitioned(), {"set, 80 % reads", "1,000 keys of 32 B, zipfian",
+                                 "sent to all nodes", "12 of 4,000 reads found no key (0.30 %)",
+                                 "nodes 0-1: 0.45 ms measured, 0.4 ms requested",
+                                 "nodes 0-2, 1-2: 30.10 to 30.20 ms measured, 30 ms requested",
+                                 "relay: 25.0 % of a core, lateness p99 0.08 ms", R"(
+fault       at, s  outage, s  recovery, s  elections  failed, ops  catch-up, s
+isolate-leader (node0)
+  injected   2.00       1.25          2.0          1          600            -
+  healed     6.00       none          1.0          2            0         0.50
+)",
+                                 R"(
+history     5,000 operations on 20 keys checked in 0.10 s
+            write 2
+            read 1
+            see linearizability.html)"});
+}
+
+TEST(RunDetails, ReachTheSweepTable) {
+  const auto table = analysis::read_sweep_csv(analysis::sweep_csv_header() +
+                                              sweep_csv_line(analysis::sweep_row(partitioned())));
+  ASSERT_TRUE(table.ok()) << table.error();
+  const analysis::SweepRow& row = table->rows.at(0);
+  EXPECT_EQ(row.read_misses, 12U);
+  EXPECT_EQ(row.rtt_us, 30'200);
+  EXPECT_EQ(row.fault_outage_s, 1.25);
+  EXPECT_EQ(row.recovery_s, 2);
+  EXPECT_EQ(row.elections, 3U);
+  EXPECT_EQ(row.catch_up_s, 0.5);
+}
+
+TEST(RunDetails, AnUnfinishedOutageIsALowerBound) {
+  record::RunRecord record = partitioned();
+  record.faults.back() = {.fault = "restart-all@6s",
+                          .at_s = 6,
+                          .evidence = "no reply",
+                          .outage_s = 4,
+                          .outage_open = true};
+  expect_summary(record, {"≥ 4.00  not reached", "NOT CONFIRMED: no reply"});
+  const analysis::SweepRow row = analysis::sweep_row(record);
+  EXPECT_EQ(row.recovery, "unavailable");
+  EXPECT_EQ(row.recovery_s, std::nullopt);
+  EXPECT_EQ(row.faults_unconfirmed, 1U);
+}
+
+TEST(RunDetails, AnOlderRecordDoesNotClaimZeroMisses) {
+  record::RunRecord record = plain();
+  record.reads = partitioned().reads;
+  EXPECT_EQ(misses_text(record), "");
+  EXPECT_EQ(analysis::sweep_row(record).read_misses, std::nullopt);
+}
+
+TEST(RunDetails, AnotherWorkloadOrRoundTripIsAnotherSeries) {
+  const auto with = [](const std::string& option) {
+    record::RunRecord other = plain();
+    other.options = {{.name = option, .value = "7", .source = "flag"}};
+    return analysis::answer({analysis::sweep_row(plain()), analysis::sweep_row(other)});
+  };
+  for (const std::string option :
+       {"keys", "key_size", "key_distribution", "workload", "reads", "send_to", "check", "rtt"}) {
+    EXPECT_EQ(with(option).systems.size(), 2U) << option;
+    EXPECT_NE(
+        answer_text(with(option))
+            .find(option == "rtt" ? "NOT THE SAME emulated round trip" : "NOT THE SAME workload"),
+        std::string::npos)
+        << option;
+  }
+  for (const char* option : {"cacert", "cert", "key", "user", "password_file", "check_timeout"}) {
+    EXPECT_EQ(with(option).systems.size(), 1U) << option;
+  }
+}
+
+}  // namespace
+
+}  // namespace raftperf::report

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/scorecard.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+namespace raftperf::report {
+namespace {
+
+/// Each line has the system, then the given columns.
+analysis::Scorecard card_of(const std::string& columns, const std::vector<std::string>& lines) {
+  std::string csv =
+      "offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,system," + columns + "\n";
+  for (const std::string& line : lines) {
+    csv += "500,480,400,800,0,10,1," + line + "\n";
+  }
+  const auto table = analysis::read_sweep_csv(csv);
+  EXPECT_TRUE(table.ok()) << table.error();
+  return analysis::scorecard(table->rows);
+}
+
+TEST(Scorecard, TimesOutagesOfOlderTables) {
+  const auto card = card_of(
+      "rig,load,unknown,fault,outage_s,missing",
+      {"one,VALID,FAULTED,3,kill-leader@2s,1.5,0", "one,SUSPECT,FAULTED,4,kill-leader@2s,1.2,0",
+       "one,VALID,FAULTED,5,kill-leader@2s,1.9,0", "one,INVALID,FAULTED,5,kill-leader@2s,9,0",
+       "one,VALID,FAULTED,0,kill-follower@2s,,", "two,VALID,FAULTED,0,kill-leader@2s,0.25,2",
+       "two,VALID,CARRIED,0,,,0"});
+  EXPECT_EQ("\n" + to_text(scorecard_table(card)), R"(
+system    runs         outage, s  recovery, s  safety
+kill-follower@2s
+  one        1              none            -  -
+kill-leader@2s
+  one   3 of 4  1.50 (1.20-1.90)            -  -
+  two        1              0.25            -  violated
+)");
+  EXPECT_EQ(card.at(0).missing, std::nullopt);
+  EXPECT_EQ(card.at(1).unknown, 17U);
+  EXPECT_EQ(card.at(1).missing, 0U);
+  EXPECT_EQ(card.at(2).missing, 2U);
+  EXPECT_EQ(scorecard_sentence(card),
+            "The longest median outage was 1.50 s: one with kill-leader@2s.");
+}
+
+TEST(Scorecard, ARunWithoutItsFaultSurvivedNothing) {
+  const auto card = card_of("rig,load,fault,faults_unconfirmed,safety",
+                            {"a,INVALID,CARRIED,f,,ok", "b,VALID,FAULTED,f,1,ok"});
+  ASSERT_EQ(card.size(), 2U);
+  for (const analysis::FaultScore& score : card) {
+    EXPECT_EQ(score.without_fault, 1U);
+    EXPECT_FALSE(score.outage_s);
+    EXPECT_EQ(score.safety, SafetyStatus::kNone);
+  }
+}
+
+TEST(Scorecard, SafetyIsTheWorstOfAllRuns) {
+  const auto card =
+      card_of("rig,load,fault,safety,missing",
+              {"a,VALID,FAULTED,f,ok,0", "a,INVALID,CARRIED,f,violated,0", "b,VALID,FAULTED,f,ok,0",
+               "b,VALID,FAULTED,f,undecided,0", "c,VALID,FAULTED,f,ok,0"});
+  EXPECT_EQ(card.at(0).safety, SafetyStatus::kViolated);
+  EXPECT_EQ(card.at(1).safety, SafetyStatus::kUndecided);
+  EXPECT_EQ(card.at(1).missing, std::nullopt);
+  EXPECT_EQ(card.at(2).safety, SafetyStatus::kOk);
+}
+
+TEST(Scorecard, ARunThatNeverRecoversIsNotHiddenByTheMedian) {
+  const auto card = card_of(
+      "load,fault,fault_outage_s,recovery,recovery_s",
+      {"a,FAULTED,f,1,recovered,2", "a,FAULTED,f,2,recovered,3", "a,FAULTED,f,8,unavailable,"});
+  const auto row = scorecard_table(card).rows.at(0);
+  EXPECT_EQ(row[2].text, "≥ 2.00 (1.00-8.00)");
+  EXPECT_EQ(row[3].text, "not reached");
+  const record::Json json = to_json(card).at(0);
+  EXPECT_EQ(json["outage_s"].dump(), R"({"median":2.0,"min":1.0,"max":8.0})");
+  EXPECT_EQ(json["recovery_s"]["median"], 2.5);
+  EXPECT_EQ(json["not_recovered"], 1);
+}
+
+TEST(Scorecard, KeepsConditionsApart) {
+  const auto card = card_of("load,fault,variant", {"a,FAULTED,f,rtt=2ms", "a,FAULTED,f,rtt=30ms"});
+  EXPECT_EQ(card.at(0).label, "a, rtt=2ms");
+  EXPECT_EQ(card.at(1).label, "a, rtt=30ms");
+}
+
+TEST(Scorecard, FitsEightyColumnsAndEscapesMarkdown) {
+  const std::string line =
+      "hashicorp|raft,FAULTED,\"slow-disk-follower:10ms@2s+4s,isolate-follower@12s+4s,isolate-"
+      "leader@22s+4s,restart-all@32s+1s\",12.5,degraded,undecided";
+  const auto card = card_of("load,fault,outage_s,recovery,safety", {line, line});
+  std::istringstream text(scorecard_text(card));
+  EXPECT_NE(text.str().find("restart-all@32s+1s"), std::string::npos);
+  for (std::string row; std::getline(text, row);) {
+    EXPECT_LE(row.size(), 80U) << row;
+  }
+  EXPECT_NE(scorecard_markdown(card).find("| hashicorp\\|raft | 2 | 12.50 "), std::string::npos)
+      << scorecard_markdown(card);
+  EXPECT_EQ(scorecard_text({}) + scorecard_markdown({}) + scorecard_sentence({}), "");
+}
+
+}  // namespace
+
+}  // namespace raftperf::report

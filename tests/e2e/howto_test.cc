@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Runs the commands of docs/howto/ with short durations.
+#include <fmt/format.h>
+
+#include <fstream>
+
+#include "tests/e2e/fixture.h"
+
+namespace raftperf::e2e {
+namespace {
+
+using nlohmann::json;
+
+class HowTo : public LibraftTest {
+ protected:
+  /// Loads the page's `sh` blocks. `shorter` maps parts of them to cheaper equivalents.
+  void open(const std::string& name, const std::map<std::string, std::string>& shorter = {}) {
+    std::string page = read_file("docs/howto/" + name + ".md");
+    for (const auto& [from, to] : shorter) {
+      const std::size_t at = page.find(from);
+      ASSERT_NE(at, std::string::npos) << from;
+      page.replace(at, from.size(), to);
+    }
+    const std::string fence = "```sh\n";
+    for (std::size_t at = page.find(fence); at != std::string::npos; at = page.find(fence, at)) {
+      at += fence.size();
+      blocks_.push_back(page.substr(at, page.find("```", at) - at));
+    }
+  }
+
+  Ended shell(const std::string& script) {
+    return run({}, {.environment = {{"RAFTPERF_PORT_BASE", port()},
+                                    {"RAFTPERF_WARMUP", "0"},
+                                    {"RAFTPERF_MEASURE", "500ms"}},
+                    .shell = "raftperf() { \"$0\" \"$@\"; }\n" + script + "\nexit $?"});
+  }
+
+  /// Runs a block. Its verdict depends on the machine, so any status that is a verdict passes.
+  std::string follow(std::size_t block) {
+    const Ended ended = shell(blocks_.at(block));
+    EXPECT_TRUE(ended.status == 0 || ended.status == 1 || ended.status == 4 || ended.status == 5)
+        << ended.status << ": " << blocks_.at(block) << ended.out << ended.err;
+    return ended.out;
+  }
+
+  bool has_namespaces() {
+    return shell("PATH=$PATH:/usr/sbin; unshare -rn nft list ruleset").status == 0;
+  }
+
+  json record_in(const std::string& name) {
+    return json::parse(read_file(here() / "results" / name / "run.json"));
+  }
+
+  Words blocks_;
+};
+
+void expect_in(const std::string& text, const Words& parts) {
+  for (const std::string& part : parts) {
+    EXPECT_NE(text.find(part), std::string::npos) << part << " not in:\n" << text.substr(0, 4000);
+  }
+}
+
+TEST_F(HowTo, ComparesLibraftWithEtcd) {
+  if (shell("command -v etcd").status != 0) {
+    GTEST_SKIP() << "needs etcd";
+  }
+  open("compare-systems",
+       {{"--p99 20ms", "--p99 20ms --measure 150ms --precision 50 --within 5s"}});
+  ASSERT_EQ(blocks_.size(), 1U);
+  expect_in(follow(0), {"\nlibraft", "\netcd", "results/candidates/report.html"});
+  expect_in(read_file(here() / "results/candidates/sweep.csv"),
+            {"\nlibraft,", "\netcd,", ",fsync,"});
+}
+
+TEST_F(HowTo, PrintsTheFindingsOnANoisyMachine) {
+  open("noisy-machine", {{"--warmup auto --json", "--json"}});
+  ASSERT_EQ(blocks_.size(), 1U);
+  EXPECT_TRUE(json::parse(follow(0)).at("reasons").is_array());
+}
+
+TEST_F(HowTo, GetsAScorecard) {
+  open("test-failures",
+       {{"chaos libraft", "chaos libraft --fault kill-follower@200ms --warmup 0 --measure 1s"}});
+  ASSERT_EQ(blocks_.size(), 3U);
+  expect_in(follow(0), {"Fault scorecard", "outage, s", "\nkill-follower@200ms "});
+  expect_in(follow(1), {"| fault | system | runs | outage, s | recovery, s | safety |"});
+  expect_in(read_file(here() / "results/chaos/report.html"),
+            {"<h3>Latency during faults", "\"text\":\"kill-follower (node"});
+  const json card = json::parse(run({"analyze", "results/chaos", "--json"}).out).at("scorecard");
+  ASSERT_EQ(card.size(), 1U);
+  EXPECT_EQ(card[0]["runs"], 3);
+}
+
+TEST_F(HowTo, ChecksAPartition) {
+  if (!has_namespaces() || !std::filesystem::exists(RAFTPERF_PROGRAM "-linearizability")) {
+    GTEST_SKIP() << "needs user namespaces, nft and the linearizability checker";
+  }
+  open("test-failures", {{"--measure 15s", "--measure 6s"}});
+  expect_in(follow(2), {"\nisolate-leader (node", "\n  healed ", "2 ms requested", "\nhistory "});
+  EXPECT_EQ(record_in("partition")["safety"]["status"], "ok");
+}
+
+TEST_F(HowTo, PreviewsZones) {
+  if (!has_namespaces()) {
+    GTEST_SKIP() << "needs user namespaces and nft";
+  }
+  open("run-on-aws");
+  ASSERT_EQ(blocks_.size(), 1U);
+  expect_in(follow(0), {"0.4 ms requested"});
+  EXPECT_GE(record_in("zones")["response_ns"]["p50"], 200'000);
+}
+
+TEST_F(HowTo, MeasuresBothSidesOfAChange) {
+  open("catch-regressions",
+       {{"\"2s\"", "\"0s\""}, {"\"5s\"", "\"200ms\""}, {"repeats = 5", "repeats = 1"}});
+  ASSERT_EQ(blocks_.size(), 3U);
+  follow(0);
+  expect_in(read_file(here() / "results/ab/sweep.csv"),
+            {",set=batch_max=4096,", ",set=batch_max=1,"});
+  follow(2);
+  EXPECT_EQ(record_in("gate")["books"]["scheduled"], 500);
+}
+
+TEST_F(HowTo, TheGatePassesOnlyWithoutARegression) {
+  open("catch-regressions");
+  std::filesystem::create_directories(here() / "results/ab");
+  const auto gate = [&](int repeats, int candidate_us) {
+    std::ofstream table(here() / "results/ab/sweep.csv");
+    table << "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,variant\n";
+    for (int i = 0; i < repeats; ++i) {
+      table << fmt::format("a,100,100,{},900,0,5,1,set=batch_max=4096\n", 400 + i)
+            << fmt::format("a,100,100,{},900,0,5,1,set=batch_max=1\n", candidate_us + i);
+    }
+    table.close();
+    return shell(blocks_.at(1)).status;
+  };
+  EXPECT_EQ(gate(5, 400), 0);
+  EXPECT_EQ(gate(5, 300), 0);
+  EXPECT_EQ(gate(5, 500), 1);
+  EXPECT_EQ(gate(2, 400), 1) << "too few runs";
+  EXPECT_EQ(gate(0, 400), 2) << "no runs";
+}
+
+}  // namespace
+
+}  // namespace raftperf::e2e
