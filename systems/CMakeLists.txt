@@ -2,6 +2,7 @@
 # is missing here. Servers in other languages are built by that target only.
 add_subdirectory(common)
 add_subdirectory(braft)
+add_subdirectory(consul)
 add_subdirectory(etcd)
 add_subdirectory(etcd-raft)
 add_subdirectory(hashicorp-raft)

@@ -37,7 +37,11 @@ Result<void> fit_connections(SessionState& state, std::uint32_t node) {
   const bool per_slot = state.factory->connections == drivers::Connections::kOnePerSlot;
   const std::uint32_t needed =
       per_slot ? load.outstanding / load.clients : load.driver.connections * load.workers;
-  if (needed <= kAlwaysAccepted || state.factory->connections == drivers::Connections::kOwn) {
+  const auto& servers = state.plan.servers;
+  const bool is_known_to_fit = !state.plan.is_external && per_slot && servers &&
+                               needed <= servers->in_flight_max.value_or(0);
+  if (needed <= kAlwaysAccepted || is_known_to_fit ||
+      state.factory->connections == drivers::Connections::kOwn) {
     return {};
   }
   const std::uint32_t accepted = count_accepted(state, node, needed);
@@ -48,7 +52,7 @@ Result<void> fit_connections(SessionState& state, std::uint32_t node) {
   const std::string limit = fmt::format("{} accepts only {} of {} connections",
                                         net::to_string(load.driver.nodes[node]), accepted, needed);
   // The rest is for status probes and for other clients on this host.
-  const std::uint32_t usable = std::max(1U, accepted * 3 / 4);
+  const std::uint32_t usable = std::max(1U, accepted * 3 / 4) * (per_slot ? load.clients : 1);
   const bool is_open = load.mode == load::LoadMode::kOpen;
   if (per_slot && is_open && !is_chosen(state.plan)) {
     load.outstanding = usable;

@@ -38,11 +38,17 @@ class DiscoveryHook final : public SessionHook {
 
  private:
   /// With ids of 0 if it does not respond.
-  [[nodiscard]] cluster::NodeStatus identify(const net::Endpoint& node) const {
-    const auto probes = cluster::make_probes(source_, {node});
+  [[nodiscard]] cluster::NodeStatus identify(const net::Endpoint& node,
+                                             const cluster::StatusSource& source) const {
+    const auto probes = cluster::make_probes(source, {node});
     const auto status =
         probes && !state_.signals.stopping() ? probes->front()->status(kTimeout) : Error{};
     return status ? *status : cluster::NodeStatus{};
+  }
+
+  /// Without TLS, nothing shows yet that an advertised address may be trusted with credentials.
+  [[nodiscard]] cluster::StatusSource for_unknown_servers() const {
+    return source_.setting("tls_ca").empty() ? cluster::StatusSource(source_.protocol) : source_;
   }
 
   void add_members(const std::vector<std::string>& members) {
@@ -50,7 +56,7 @@ class DiscoveryHook final : public SessionHook {
     std::vector<std::uint64_t> ids;
     std::uint64_t cluster_id = 0;
     for (const net::Endpoint& node : given) {
-      const cluster::NodeStatus status = identify(node);
+      const cluster::NodeStatus status = identify(node, source_);
       ids.push_back(status.member_id);
       cluster_id = cluster_id == 0 ? status.cluster_id : cluster_id;
     }
@@ -61,7 +67,7 @@ class DiscoveryHook final : public SessionHook {
       }
       // From here an advertised address, such as localhost, may lead nowhere or to another cluster.
       const net::Endpoint& address = parsed->nodes.front();
-      const cluster::NodeStatus status = identify(address);
+      const cluster::NodeStatus status = identify(address, for_unknown_servers());
       if (status.member_id == 0 || status.cluster_id != cluster_id) {
         continue;
       }

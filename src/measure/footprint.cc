@@ -7,6 +7,7 @@
 
 #include "config/secrets.h"
 #include "drivers/protocol.h"
+#include "engine/preload.h"
 
 namespace raftperf::run {
 namespace {
@@ -77,7 +78,7 @@ void Footprint::clean_up(record::RunRecord& record) {
   }
   auto& events = record.cluster.events;
   const double at_s = std::max(record.window.measure_s, events.empty() ? 0 : events.back().at_s);
-  if (const std::string left = remove_keys(record.verification); !left.empty()) {
+  if (const std::string left = remove_keys(record); !left.empty()) {
     events.push_back({.at_s = at_s, .node = std::nullopt, .code = "left_behind", .detail = left});
   }
   if (guard_) {
@@ -93,8 +94,10 @@ void Footprint::clean_up(record::RunRecord& record) {
   }
 }
 
-std::string Footprint::remove_keys(const record::VerificationRecord& writes) {
-  const bool writes_began = writes.acknowledged + writes.unknown > 0;
+std::string Footprint::remove_keys(const record::RunRecord& record) {
+  const record::VerificationRecord& writes = record.verification;
+  const bool writes_began = writes.acknowledged + writes.unknown > 0 ||
+                            (record.books.ok > 0 && keys_to_preload(plan_) > 0);
   if (!keys_) {
     const bool wrote = writes_began && plan_.workload.kind != load::OperationKind::kEcho;
     return options_.is_external && wrote

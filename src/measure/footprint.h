@@ -41,7 +41,7 @@ class Footprint {
 
  private:
   /// Returns what stays in the cluster; empty if nothing does.
-  std::string remove_keys(const record::VerificationRecord& writes);
+  std::string remove_keys(const record::RunRecord& record);
 
   const Plan& options_;
   const RunPlan& plan_;

@@ -33,6 +33,15 @@ TEST(QuotaGuard, LeavesAQuarterOfTheQuota) {
   EXPECT_FALSE(check_room(half, {.in_flight = 50, .planned = 200}).ok());
 }
 
+TEST(QuotaGuard, ForecastCoversTheDeletionOfTheKeys) {
+  SizeForecast forecast({.per_deletion = 2, .keys = 150});
+  forecast.add({.at_s = 0, .bytes = 1000, .commit_index = 7});
+  forecast.add({.at_s = 1, .bytes = 1000, .commit_index = 107});
+  EXPECT_DOUBLE_EQ(forecast.bytes_at(1), 1200);
+  forecast.add({.at_s = 2, .bytes = 1000, .commit_index = 907});
+  EXPECT_DOUBLE_EQ(forecast.bytes_at(2), 1300);
+}
+
 TEST(QuotaGuard, ForecastCoversWritesThatTheSizeLacks) {
   SizeForecast forecast({.per_write = 10, .in_flight = 5});
   forecast.add({.at_s = 0, .bytes = 1000, .commit_index = 7, .applied_index = 7});

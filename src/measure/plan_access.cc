@@ -29,8 +29,8 @@ Result<void> plan_access(const Options& options, Plan& plan) {
     const auto knob = plan.servers->knobs.find(setting);
     if (knob == plan.servers->knobs.end() || !knob->second.is_access) {
       return Error{fmt::format(
-          "--{}: not supported by the {} driver; `raftperf systems {}` lists its settings", option,
-          plan.protocol, plan.system)};
+          "--{}: not supported by the {} driver; see \"TLS and passwords\" in systems/README.md",
+          option, plan.protocol)};
     }
     if (!options.has_value("nodes")) {
       return Error{fmt::format("--{}: requires --nodes", option)};

@@ -23,7 +23,8 @@ using load::Reason;
 constexpr load::Duration kPatience = 30s;
 constexpr load::Duration kRequestTimeout = 10s;
 constexpr load::Duration kPause = 200ms;
-constexpr int kRefusalsMax = 5;  // A single failure can be bad luck.
+constexpr load::Duration kRefusalPause = 750ms;  // All attempts together outlast an election.
+constexpr int kRefusalsMax = 5;                  // A single failure can be bad luck.
 /// Outside every run's keys, and exact as a JSON number.
 constexpr std::uint64_t kSpareKey = (std::uint64_t{1} << 53U) - 1;
 constexpr std::uint32_t kSpareKeySize = 256;  // It fits into this with any prefix.
@@ -33,6 +34,7 @@ struct Failure {
   std::string reply;
   std::string_view fix;
   bool is_refusal = false;  ///< Waiting is unlikely to help.
+  bool is_certain = false;  ///< The server itself blames the request.
 };
 
 class Preflight final : public SessionHook {
@@ -84,14 +86,16 @@ class Preflight final : public SessionHook {
       requests_.reset();
       refusals += failure->is_refusal ? 1 : 0;
       if (refusals == kRefusalsMax || Clock::now() >= deadline) {
-        state_.refused = failure->is_refusal;
+        // A cluster of ours that earlier load has worn out can be replaced.
+        state_.refused = failure->is_refusal && (!state_.plan.starts_nodes || state_.nodes_are_new);
         const std::string reply =
             cluster::printable(record::without_credentials(failure->reply, config_.settings));
         return Error{fmt::format("{} (preflight {} at {}); {}", strip_blanks(reply),
                                  kind == OperationKind::kGet ? "read" : "write",
                                  net::to_string(config_.nodes[node]), failure->fix)};
       }
-      std::this_thread::sleep_for(kPause);
+      std::this_thread::sleep_for(failure->is_refusal && !failure->is_certain ? kRefusalPause
+                                                                              : kPause);
     }
     return Error{"interrupted before the run began"};
   }
@@ -148,22 +152,30 @@ class Preflight final : public SessionHook {
                 "their limit",
                 is_settled()};
       default:
-        return {reply, fix_for(words), done.outcome == Outcome::kRejected || is_settled()};
+        return {reply, fix_for(words, done), done.outcome == Outcome::kRejected || is_settled(),
+                done.outcome == Outcome::kRejected};
     }
   }
 
-  [[nodiscard]] std::string_view fix_for(const std::string& words) const {
+  [[nodiscard]] std::string_view fix_for(const std::string& words,
+                                         const load::Completion& done) const {
     if (protocol_.denies_access != nullptr && protocol_.denies_access(words)) {
-      return "check the credentials, and that they cover --key-root";
+      return "check the credentials (--user, --cert or headers_file), and that they cover "
+             "--key-root";
     }
-    if (words.find("large") != std::string::npos) {
+    if (words.find("large") != std::string::npos || words.find("exceeds") != std::string::npos) {
       return "lower --value-size or --key-size, or raise the server's limit";
+    }
+    if (config_.settings.contains("ok") && done.outcome == Outcome::kUnknown) {
+      return "if this reply means success, say so with ok or read_ok in the description";
     }
     return "no load was sent";
   }
 
-  /// False for new nodes whose first election cannot be observed.
-  [[nodiscard]] bool is_settled() const { return state_.plan.is_external || state_.monitor; }
+  /// False for new nodes whose first election cannot be observed, and after earlier load.
+  [[nodiscard]] bool is_settled() const {
+    return state_.plan.is_external || (state_.monitor && state_.nodes_are_new);
+  }
 
   SessionState& state_;
   const drivers::Protocol& protocol_;

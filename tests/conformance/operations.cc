@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <set>
 
+#include "tests/conformance/kernel_timestamps.h"
 #include "tests/conformance/probe.h"
 
 namespace raftperf::drivers::conformance {
@@ -236,30 +237,26 @@ void counts_its_transport(Harness& harness) {
   }
 }
 
-/// An answer is read after it came, here at the latest `seen`. The kernel begins to stamp a moment
-/// after it was asked to.
+/// An answer is read after it came, here at the latest `seen`.
 void dates_answers_when_they_come(Harness& harness) {
-  START(server, probe, std::nullopt, DriverConfig{});
-  for (std::size_t round = 0; round < 1000; ++round) {
-    probe.completions.clear();
-    ASSERT_TRUE(probe.submit_all(probe.operations(1)));
-    ASSERT_TRUE(probe.until([&] { return server->requests().size() > round; }));
-    const load::TimePoint before = std::chrono::steady_clock::now();
-    const auto requests = server->requests();
-    server->answer(std::span(requests).last(1), Answer{});
-    pollfd waiting{.fd = probe.driver().wait_descriptor(), .events = POLLIN, .revents = 0};
-    ASSERT_EQ(::poll(&waiting, 1, 100'000), 1);
-    const load::TimePoint seen = std::chrono::steady_clock::now();
-    ASSERT_TRUE(probe.until_completed(1));
-    const load::Arrival arrival = probe.last_arrival.value();
-    if (arrival.dated()) {
-      EXPECT_GE(arrival.time() + std::chrono::microseconds{1}, before);
-      EXPECT_LE(arrival.time(), seen);
-      EXPECT_GE(arrival.read(), seen);
-      return;
-    }
+  const KernelTimestamps kernel;
+  if (!kernel.available()) {
+    GTEST_SKIP() << "needs a kernel that timestamps received TCP data";
   }
-  GTEST_SKIP() << "the kernel stamps nothing here";
+  START(server, probe, std::nullopt, DriverConfig{});
+  ASSERT_TRUE(probe.submit_all(probe.operations(1)));
+  ASSERT_TRUE(probe.until([&] { return !server->requests().empty(); }));
+  const load::TimePoint before = std::chrono::steady_clock::now();
+  server->answer(server->requests(), Answer{});
+  pollfd waiting{.fd = probe.driver().wait_descriptor(), .events = POLLIN, .revents = 0};
+  ASSERT_EQ(::poll(&waiting, 1, 100'000), 1);
+  const load::TimePoint seen = std::chrono::steady_clock::now();
+  ASSERT_TRUE(probe.until_completed(1));
+  const load::Arrival arrival = probe.last_arrival.value();
+  ASSERT_TRUE(arrival.dated());
+  EXPECT_GE(arrival.time() + std::chrono::microseconds{1}, before);
+  EXPECT_LE(arrival.time(), seen);
+  EXPECT_GE(arrival.read(), seen);
 }
 
 constexpr Case kCases[] = {

@@ -237,8 +237,8 @@ TEST_F(SecuredEtcd, IsMeasuredWithCertificatesAndAPassword) {
   const std::string all = fmt::format("{},tls_cert={}/client.crt,tls_key={}/client.key", ca,
                                       here().string(), here().string());
   start_server("--client-cert-auth --trusted-ca-file ca.crt");
-  expect_refused("", "tls_ca=FILE");
-  expect_refused(ca, "tls_cert");
+  expect_refused("", "--cacert FILE");
+  expect_refused(ca, "--cert");
   expect_refused(all + ",tls_server_name=other.example", "certificate");
   expect_refused("tls_ca=nowhere", "tls_ca 'nowhere'");
   expect_measured(all);

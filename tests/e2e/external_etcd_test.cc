@@ -101,14 +101,14 @@ TEST_F(ExternalEtcd, KeepsItsLeaderAndKeys) {
   EXPECT_EQ(read_record().safety.status, SafetyStatus::kOk) << all.out << all.err;
   EXPECT_TRUE(has(all.out, "the database grew by")) << all.out;
 
-  const Ended one = measure(url(leader), brief_ + Words{"--durability", "page-cache"});
-  EXPECT_TRUE(has(one.out, "names 1 of 2 voting members")) << one.out;
-  EXPECT_EQ(read_record().safety.status, SafetyStatus::kUndecided);
+  measure(url(1 - leader), brief_ + Words{"--durability", "page-cache"});
+  EXPECT_EQ(read_record().cluster.nodes.size(), 2U);
+  EXPECT_EQ(read_record().safety.status, SafetyStatus::kOk);
   EXPECT_EQ(read_record().durability, "page-cache");
 
-  const Ended follower = measure(url(1 - leader), brief_);
-  EXPECT_EQ(follower.status, 3);
-  EXPECT_TRUE(has(follower.err, url(leader))) << follower.err;
+  const Ended one = measure(url(1 - leader), brief_ + Words{"--send-to", "given"});
+  EXPECT_TRUE(has(one.out, "names 1 of 2 voting members")) << one.out;
+  EXPECT_EQ(read_record().safety.status, SafetyStatus::kUndecided);
   expect_unharmed();
 }
 

@@ -26,7 +26,8 @@ class Http : public ToolTest {
     EXPECT_EQ(record.driver, "http");
     EXPECT_EQ(record.verification.status, VerificationStatus::kNotDone);
     EXPECT_EQ(counter(stub.counters(), "received"),
-              record.verification.acknowledged + record.verification.unknown);
+              record.verification.acknowledged + record.verification.unknown + 1)
+        << "with the preflight's write";
     return record;
   }
 
@@ -58,7 +59,7 @@ TEST_F(Http, AServerThatRefusesEverythingIsQuoted) {
     stub::StubProcess stub =
         start_stub({"--protocol", system == "libraft" ? "wire" : "http", "--full-after", "1000"});
     const Ended ended = run(Words{"run", system, "--nodes", to_string(stub.endpoint()), "--leader",
-                                  "any", "--warmup", "500ms"} +
+                                  "any", "--preflight", "off", "--warmup", "500ms"} +
                             load);
     const auto record = read_record();
     SCOPED_TRACE(ended.out + ended.err);

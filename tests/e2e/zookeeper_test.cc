@@ -105,6 +105,21 @@ TEST_F(Zookeeper, ARunningClusterIsLeftAsItWas) {
     // The root, /raftperf of the start, and /zookeeper with what a server keeps there.
     EXPECT_EQ(state("Node count"), "Node count: 6");
   }
+  // Buckets of keys, and responses that exceed a socket's buffer; all below a chroot.
+  for (const Words& keys : {Words{"--keys", "100000000", "--key-size", "64"},
+                            Words{"--keys", "2", "--value-size", "1020KiB", "--reads", "80%"}}) {
+    const Ended ended = run(Words{"run", "zookeeper", "--nodes", nodes() + "/chroot", "--leader",
+                                  "any", "--send-to", "all", "--rate", "20", "--warmup", "0s",
+                                  "--measure", "1s", "--out", out()} +
+                            keys);
+    const auto record = read_record();
+    SCOPED_TRACE(ended.out + ended.err);
+    expect_applied(record);
+    EXPECT_EQ(record.books.ok, 20U);
+    EXPECT_EQ(record.counts.misses, 0U);
+    std::filesystem::remove_all(out());
+    EXPECT_TRUE(eventually([&] { return state("Node count") == "Node count: 6"; }, 30s));
+  }
   EXPECT_EQ(run({"cluster", "stop", "zookeeper"}).status, 0);
 }
 

@@ -26,6 +26,7 @@ constexpr RequestSyntax kRequests{
 
 bool is_denial(std::string_view words) {
   return words.starts_with("UNAUTHENTICATED") || words.starts_with("PERMISSION_DENIED") ||
+         words.find("user name is empty") != std::string_view::npos ||
          (words.starts_with("INVALID_ARGUMENT") &&
           words.find("(login as ") != std::string_view::npos);
 }

@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "base/fork.h"
+#include "tests/conformance/kernel_timestamps.h"
 #include "tests/conformance/probe.h"
 #include "tests/conformance/scripted_server.h"
 
@@ -337,23 +338,20 @@ class HttpsTest : public testing::Test {
 };
 
 TEST_F(HttpsTest, AnswersThroughTlsAreDatedByTheKernel) {
+  const KernelTimestamps kernel;
+  if (!kernel.available()) {
+    GTEST_SKIP() << "needs a kernel that timestamps received TCP data";
+  }
   const auto connected = connect({{"tls_ca", certificate()}});
   ASSERT_TRUE(connected.ok()) << connected.error();
-  // The kernel begins to stamp a moment after it was asked to.
-  for (int i = 0; i < 1000; ++i) {
-    probe_.completions.clear();
-    const load::TimePoint before = std::chrono::steady_clock::now();
-    ASSERT_TRUE(probe_.submit_all(probe_.operations(1)));
-    ASSERT_TRUE(probe_.until_completed(1));
-    ASSERT_EQ(probe_.completions[0].outcome, Outcome::kOk);
-    const load::Arrival arrival = probe_.last_arrival.value();
-    EXPECT_GE(arrival.time() + std::chrono::microseconds{1}, before);
-    EXPECT_LE(arrival.time(), arrival.read());
-    if (arrival.dated()) {
-      return;
-    }
-  }
-  GTEST_SKIP() << "the kernel stamps nothing here";
+  const load::TimePoint before = std::chrono::steady_clock::now();
+  ASSERT_TRUE(probe_.submit_all(probe_.operations(1)));
+  ASSERT_TRUE(probe_.until_completed(1));
+  ASSERT_EQ(probe_.completions[0].outcome, Outcome::kOk);
+  const load::Arrival arrival = probe_.last_arrival.value();
+  EXPECT_GE(arrival.time() + std::chrono::microseconds{1}, before);
+  EXPECT_LE(arrival.time(), arrival.read());
+  EXPECT_TRUE(arrival.dated());
 }
 
 TEST_F(HttpsTest, SaysWhyACertificateIsNotAccepted) {

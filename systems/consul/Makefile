@@ -1,0 +1,2 @@
+SYSTEM := consul
+include ../../common.mk
