@@ -78,7 +78,7 @@ Result<std::string> checked_text(std::string_view bytes) {
 
 Result<toml::table> read_toml(const std::filesystem::path& file, const std::string& name) {
   if (std::error_code ignored; std::filesystem::is_directory(file, ignored)) {
-    return Error{name + ": is a folder; example: mine.toml"};
+    return Error{name + ": is a directory; example: mine.toml"};
   }
   const auto text = read_text_file(file);
   if (!text) {
@@ -224,7 +224,7 @@ std::vector<std::string> TomlReader::texts(std::string_view key) {
   for (const toml::node& element : *array) {
     const auto* text = element.as_string();
     if (text == nullptr) {
-      fail(key, "has an element that is no string; write numbers in quotes, e.g. \"50\"");
+      fail(key, "has an element that is not a string; write numbers in quotes, e.g. \"50\"");
       return values;
     }
     values.push_back(text->get());

@@ -113,7 +113,7 @@ Verification Verification::begin(cluster::StatusSource source,
                                  const std::vector<net::Endpoint>& nodes) {
   Verification verification;
   if (source.is_untold()) {
-    verification.problem_ = "the nodes do not tell what they applied";
+    verification.problem_ = "the nodes do not report a write count";
     return verification;
   }
   source.counts = true;
@@ -129,7 +129,7 @@ Verification Verification::begin(cluster::StatusSource source,
     const std::vector<NodeView> views = verification.probe_->look(kAskTimeout);
     verification.applied_before_ = applied_by_leader(views);
     if (std::ranges::any_of(views, reports_no_count)) {
-      verification.problem_ = "the nodes do not tell what they applied";
+      verification.problem_ = "the nodes do not report a write count";
       return verification;
     }
     if (verification.applied_before_ || Clock::now() >= deadline) {
@@ -138,7 +138,7 @@ Verification Verification::begin(cluster::StatusSource source,
     std::this_thread::sleep_for(kCatchUpStep);
   }
   if (!verification.applied_before_) {
-    verification.problem_ = "no leader told its operation count before the run";
+    verification.problem_ = "no leader reported its operation count before the run";
   }
   return verification;
 }
@@ -155,7 +155,7 @@ Result<void> Verification::expect_rest() {
     }
     moved = moved || applied;
   }
-  return moved ? Error{"another run writes to this cluster: wait until it has ended, or let clients "
+  return moved ? Error{"another run writes to this cluster: wait until it ends, or let clients "
                        "share one load (--client-hosts)"}
                : Result<void>();
 }
@@ -191,7 +191,7 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
   const auto [views, replicas_differ] = await_convergence(*applied_before_ + most);
   const auto applied = applied_by_leader(views);
   if (!applied) {
-    record.detail = "no leader told its operation count after the run";
+    record.detail = "no leader reported its operation count after the run";
     return {};
   }
   // A cluster that has lost more than this run wrote holds less than before it.

@@ -38,7 +38,7 @@ Result<std::string> expand_placeholders(std::string_view text, const Placeholder
     const std::size_t end = text.find('}', i);
     if (c == '}' || end == std::string_view::npos) {
       return Error{
-          fmt::format("'{}' has a brace without its other; {{{{ and }}}} stand for "
+          fmt::format("'{}' has an unmatched brace; {{{{ and }}}} stand for "
                       "braces themselves",
                       text)};
     }
@@ -75,7 +75,7 @@ Result<ClusterLayout> ClusterLayout::on_loopback(const SystemDescriptor& system,
       const auto [other, is_new] = taken.emplace(port, name);
       if (!is_new) {
         return Error{
-            fmt::format("{}: with {} nodes, ports '{}' and '{}' meet at {}; set them "
+            fmt::format("{}: with {} nodes, ports '{}' and '{}' overlap at {}; set them "
                         "further apart",
                         system.name, nodes, other->second, name, port)};
       }

@@ -192,7 +192,7 @@ void read_limit(TomlReader& reader, std::string_view key, ValueType::Kind kind,
   if (number) {
     limit = *number;
   } else {
-    reader.fail(key, "is not of the default's kind; " + number.error());
+    reader.fail(key, "must have the type of the default; " + number.error());
   }
 }
 
@@ -243,9 +243,10 @@ void read_knobs(TomlReader& top, const toml::table& file, SystemDescriptor& syst
     const auto other = system.knobs.find(knob.less_than.substr(0, knob.less_than.find("/2")));
     if (!knob.less_than.empty() &&
         (other == system.knobs.end() || other->second.range.kind != knob.range.kind)) {
-      knobs->fail(name,
-                  fmt::format("less_than = '{}' is no other knob of its kind, nor half of one",
-                              knob.less_than));
+      knobs->fail(
+          name,
+          fmt::format("less_than = '{}' must name another knob of the same type, or half of one",
+                      knob.less_than));
     }
   }
   knobs->finish();

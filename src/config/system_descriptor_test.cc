@@ -112,11 +112,11 @@ TEST_F(SystemDescriptorTest, EveryMistakeNamesFileLineKeyAndWhatIsAllowed) {
   expect_mistake("client = 8300", "client = 0", "ports.client: 0 is not allowed; a whole number");
   expect_mistake("client = 8300", "clint = 8300", "ports: is missing or has no 'client'");
   expect_mistake("client = 8300", "client = \"8300\"", "ports.client: 8300 is not allowed");
-  expect_mistake("\"{node}\"", "7", "start.command: has an element that is no string");
+  expect_mistake("\"{node}\"", "7", "start.command: has an element that is not a string");
   expect_mistake("{node}", "{nodee}", "no placeholder {nodee}");
   expect_mistake("{node}", "{nodee}", "did you mean 'node'?");
   expect_mistake("{address.client}", "{address.peer}", "no placeholder {address.peer}");
-  expect_mistake("{node}", "{node", "a brace without its other");
+  expect_mistake("{node}", "{node", "an unmatched brace");
   expect_mistake("default = \"memory\"", "default = \"memori\"", "did you mean 'memory'?");
   expect_mistake("default = \"memory\"", "", "durability.default: is missing; allowed: fsync, ");
   expect_mistake("data_dir = \"tmpfs\"", "data_dir = \"ram\"", "durability.memory.data_dir: 'ram'");

@@ -25,7 +25,7 @@ Result<const DriverFactory*> load_plugin(const std::filesystem::path& path) {
   const auto entry = reinterpret_cast<decltype(&raftperf_driver)>(::dlsym(library, kPluginSymbol));
   if (entry == nullptr) {
     return Error{
-        fmt::format("{} is no driver plug-in: it exports no {}", path.string(), kPluginSymbol)};
+        fmt::format("{} is not a driver plug-in: it exports no {}", path.string(), kPluginSymbol)};
   }
   const DriverFactory* factory = entry();
   if (factory == nullptr) {

@@ -26,7 +26,7 @@ class PortProbe final : public StatusProbe {
   /// Writes nothing: a client's request is all that these servers know.
   Result<void> write(Timeout /*timeout*/) override { return {}; }
   Result<void> transfer_leader(int /*node*/, Timeout /*timeout*/) override {
-    return Error{fmt::format("{} does not tell who leads", net::to_string(endpoint_))};
+    return Error{fmt::format("{} does not report its leader", net::to_string(endpoint_))};
   }
 
  private:
@@ -41,7 +41,7 @@ std::string_view to_string(Role role) noexcept {
 
 std::string describe(const NodeStatus& status) {
   if (status.role == Role::kUntold) {
-    return "accepts connections; its state is not told";
+    return "accepts connections; status unknown";
   }
   std::string text = fmt::format("{}, term {}, applied {}", to_string(status.role), status.term,
                                  status.applied_index);

@@ -83,9 +83,9 @@ class Search {
     probe_ = *cluster::ClusterProbe::create(cluster::kUntoldState, nodes_);
     count_nodes_down();
     if (found_.nodes_down == nodes_.size()) {
-      return Error{fmt::format("no node answers: {}", probe_->problem(0))};
+      return Error{fmt::format("no node responds: {}", probe_->problem(0))};
     }
-    notice_("who leads and what is applied stay unknown: " + reason);
+    notice_("leader detection and write verification are disabled: " + reason);
     TRY(admit(nullptr));
     return std::move(found_);
   }
@@ -122,7 +122,7 @@ class Search {
     found_.nodes_down = static_cast<std::uint32_t>(views.size()) - static_cast<std::uint32_t>(up);
     for (std::size_t node = 0; up > 0 && node < views.size(); ++node) {
       if (views[node].contact != Contact::kAnswers) {
-        notice_(fmt::format("node{} is missing, and the others are measured: {}", node,
+        notice_(fmt::format("node{} is unavailable; measuring the others: {}", node,
                             probe_->problem(static_cast<int>(node))));
       }
     }
@@ -143,7 +143,7 @@ class Search {
         text += fmt::format("names node{} of its cluster as leader, which --nodes does not have",
                             *outside);
       } else {
-        text += "answers, and knows no leader";
+        text += "responds, but knows no leader";
       }
     }
     if (const auto all = outside ? members_known_to(0) : std::vector<std::string>(); !all.empty()) {

@@ -18,8 +18,9 @@ Result<void> check_status_ports(const Plan& plan) {
   for (const net::Endpoint& node : plan.load.driver.nodes) {
     const int port = node.port + plan.status_port_offset;
     if (port < 1 || port > std::numeric_limits<std::uint16_t>::max()) {
-      return Error{fmt::format("--nodes '{}': {} tells its state at port {}, which does not exist",
-                               net::to_string(node), plan.system, port)};
+      return Error{
+          fmt::format("--nodes '{}': {} reports its status on port {}, which does not exist",
+                      net::to_string(node), plan.system, port)};
     }
   }
   return {};
@@ -48,8 +49,7 @@ Result<void> plan_addresses(std::string_view list, Plan& plan) {
 Result<void> plan_nodes(Options& options, Plan& plan) {
   if (const OptionSpec* local = options.first_given(
           [](const OptionSpec& spec) { return spec.scope == OptionSpec::Scope::kLocalCluster; })) {
-    return Error{
-        fmt::format("--{} belongs to a local cluster; --nodes names one that runs", local->name)};
+    return Error{fmt::format("--{} applies to a local cluster; omit it or --nodes", local->name)};
   }
   TRY(prefixed("--nodes: ", plan_addresses(options.text("nodes"), plan)));
   TRY(prefixed("--nodes: ", net::check_distinct(plan.load.driver.nodes)));

@@ -29,13 +29,11 @@ Result<void> plan_settings(const Options& options, const Descriptor& system, Pla
   TRY_ASSIGN(const auto given, parse_settings(options.text("set")));
   for (const auto& [name, knob] : system.knobs) {
     if (knob.is_access && !options.has_value("nodes") && given.contains(name)) {
-      return Error{fmt::format(
-          "--set {}: belongs to a cluster that runs already; example: --nodes 10.0.0.1:2379",
-          name)};
+      return Error{fmt::format("--set {}: requires --nodes; example: --nodes 10.0.0.1:2379", name)};
     }
     if (!knob.flag.empty() && options.has_value("nodes") && given.contains(name)) {
-      return Error{fmt::format(
-          "--set {}: belongs to a local cluster's servers; --nodes names one that runs", name)};
+      return Error{
+          fmt::format("--set {}: configures a local cluster's servers; omit it or --nodes", name)};
     }
   }
   TRY_ASSIGN(const auto knobs, prefixed("--set: ", cluster::resolve_knobs(system, given)));
@@ -115,8 +113,9 @@ Result<void> plan_leader(const Options& options, Plan& plan) {
     return {};
   }
   if (plan.status_protocol.is_untold()) {
-    return Error{fmt::format("--leader {}: {} does not tell who leads ([leader] find = \"none\")",
-                             leader, plan.system)};
+    return Error{
+        fmt::format("--leader {}: {} does not report its leader ([leader] find = \"none\")", leader,
+                    plan.system)};
   }
   const auto node = leader.starts_with("node") ? parse_count(leader.substr(4)) : Error{};
   if (!node || *node >= static_cast<std::uint64_t>(plan.nodes())) {
@@ -144,7 +143,7 @@ Result<void> plan_sim(Options& options, Plan& plan) {
   if (const OptionSpec* stray = options.first_given([](const OptionSpec& spec) {
         return spec.scope != OptionSpec::Scope::kLoad && spec.concerns_run() && spec.name != "set";
       })) {
-    return Error{fmt::format("--{}: sim is a simulated server, and no cluster", stray->name)};
+    return Error{fmt::format("--{}: needs a cluster, but sim is a simulated server", stray->name)};
   }
   plan.protocol = kSim;
   options.set_default("durability", "memory", "system");

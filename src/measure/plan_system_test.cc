@@ -16,7 +16,7 @@ TEST(PlanSession, RefusesWhatTheSimulatedServerWouldIgnore) {
     if (spec.scope != OptionSpec::Scope::kLoad && spec.concerns_run() && spec.name != "set") {
       const std::string flag = fmt::format("--{}", spec.name);
       EXPECT_EQ(error_of("sim", {flag, std::string(spec.type.example)}),
-                flag + ": sim is a simulated server, and no cluster");
+                flag + ": needs a cluster, but sim is a simulated server");
     }
   }
 }

@@ -18,7 +18,7 @@ void blame_refusal(load::LoadJudgement& judgement) {
   const auto failed = std::ranges::find(reasons, "failed", &load::Finding::code);
   if (failed != reasons.end()) {
     load::Finding refused = *failed;
-    refused.remedy = "the cluster refuses everything, at any rate: it says why, see `refused`";
+    refused.remedy = "the cluster refuses all requests at any rate; `refused` quotes its reply";
     reasons = {refused};
   }
 }

@@ -16,7 +16,7 @@ bool WriteCheck::needs_sole_use() const {
 }
 
 std::string_view WriteCheck::why_not_verified() const {
-  return state_.client_lost               ? "a client was lost, and its counts"
+  return state_.client_lost               ? "skipped: a client process failed"
          : !state_.plan.verify            ? "switched off"
          : !state_.has_cluster            ? "no cluster to ask"
          : footprint_.counts_other_keys() ? "the profile's keys do not start with raftperf/"

@@ -217,7 +217,7 @@ Result<FileDescriptor> connect_to(const Endpoint& endpoint, std::chrono::millise
     pollfd waiting{.fd = fd->get(), .events = POLLOUT, .revents = 0};
     const int ready = ::poll(&waiting, 1, static_cast<int>(std::max<long>(0, left.count())));
     if (ready <= 0) {
-      last_error = fmt::format("no answer within {} ms", timeout.count());
+      last_error = fmt::format("no response within {} ms", timeout.count());
       continue;
     }
     if (const int code = connect_error(fd->get()); code != 0) {

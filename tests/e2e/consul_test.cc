@@ -64,14 +64,16 @@ TEST_F(Consul, AShortDescriptionReadsWritesAndCleansUp) {
   EXPECT_EQ(record.counts.misses, 0U);
   describe("[leader]", "[leader]\nfind = 'none'");
   EXPECT_FALSE(expect_measured(mine()).cluster.leader_at_start);
+  describe("", "nodes = '" + nodes + "'\n");
+  expect_measured({"consul.toml"});
   expect_only_my_key();
 }
 
 TEST_F(Consul, IsComparedWithAShippedSystem) {
   start_servers(1);
-  describe("", "nodes = '" + nodes + "'\n");
-  const Ended ended = run({"bench", "./consul.toml", "sim", "--warmup", "0", "--measure", "150ms",
-                           "--precision", "50", "--threads", "10", "--out", out()});
+  const Ended ended =
+      run({"bench", "./consul.toml", "sim", "--nodes", nodes, "--warmup", "0", "--measure", "150ms",
+           "--precision", "50", "--threads", "10", "--out", out()});
   const std::string table = read_file(out() / "sweep.csv");
   EXPECT_TRUE(has(table, "\nconsul,") && has(table, "\nsim,")) << ended.out << ended.err << table;
 }

@@ -146,18 +146,19 @@ TEST_F(NoLeader, ASystemThatDoesNotTellItsStateIsMeasured) {
     const auto record = read_record();
     expect_books_close(record);
     EXPECT_EQ(record.books.ok, 500U);
-    EXPECT_EQ(counter(stub.counters(), "applied"), 500U);
+    EXPECT_EQ(counter(stub.counters(), "applied"), 501U) << "with the preflight's write";
     EXPECT_EQ(record.cluster.leader_at_start, std::nullopt);
     EXPECT_EQ(record.verification.status, VerificationStatus::kNotDone);
-    EXPECT_EQ(record.verification.detail, "the nodes do not tell what they applied");
+    EXPECT_EQ(record.verification.detail, "the nodes do not report a write count");
     EXPECT_NE(ended.out.find("leader unknown"), std::string::npos) << ended.out;
     EXPECT_EQ(counter(stub.counters(), "status_requests"), 0U);
     const Ended gone = run({"run", "untold", "--nodes", "127.0.0.1:" + port()}, extras);
     EXPECT_EQ(gone.status, 3);
-    EXPECT_EQ(gone.err.find("the others are measured"), std::string::npos) << gone.err;
+    EXPECT_EQ(gone.err.find("measuring the others"), std::string::npos) << gone.err;
     const Ended refused = run(command + Words{"--leader", "node0"}, extras);
     EXPECT_EQ(refused.status, 2) << refused.err;
-    EXPECT_NE(refused.err.find("untold does not tell who leads"), std::string::npos) << refused.err;
+    EXPECT_NE(refused.err.find("untold does not report its leader"), std::string::npos)
+        << refused.err;
     std::filesystem::remove_all(out());
   }
 }
@@ -166,8 +167,7 @@ TEST_F(NoLeader, AServiceWithoutAStatusPageIsToldWhatToDo) {
   stub::StubProcess stub = start_stub({});
   const Ended ended = run({"run", "openraft", "--nodes", to_string(stub.endpoint())});
   EXPECT_EQ(ended.status, 3) << ended.err;
-  EXPECT_NE(ended.err.find("[leader] find = \"none\" in systems/openraft/system.toml"),
-            std::string::npos)
+  EXPECT_NE(ended.err.find("[leader] find = \"none\" in its description"), std::string::npos)
       << ended.err;
   EXPECT_EQ(ended.err.find("within 15 s"), std::string::npos) << ended.err;
 }

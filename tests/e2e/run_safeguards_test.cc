@@ -89,7 +89,9 @@ http = { path = "/", headers = "Authorization: Bearer made-up-1" }
   const Words measure =
       Words{"run", "svc", "--nodes", node, "--threads", "1", "--set", "headers_file=headers"} +
       brief_;
-  const Ended ended = run(measure + Words{"--verbose", "--out", out()}, root);
+  const Ended refused = run(measure, root);
+  EXPECT_TRUE(has(refused.err, "HTTP 403: Bearer [redacted][redacted]")) << refused.err;
+  const Ended ended = run(measure + Words{"--preflight", "off", "--verbose", "--out", out()}, root);
   server.stop();
   EXPECT_TRUE(received) << ended.err;
   EXPECT_TRUE(has(read_file(out() / "run.json"), "Authorization: [redacted]"));

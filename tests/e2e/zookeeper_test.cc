@@ -127,7 +127,7 @@ TEST_F(Zookeeper, WhatIsNoZooKeeperIsNamed) {
   const stub::StubProcess stub = start_stub({});
   for (const auto& [node, part] :
        {std::pair(std::string("127.0.0.1:1"), "127.0.0.1:1: Connection refused"),
-        std::pair(to_string(stub.endpoint()), "is no ZooKeeper's port for clients")}) {
+        std::pair(to_string(stub.endpoint()), "is not a plaintext ZooKeeper client port")}) {
     const Ended ended = run({"run", "zookeeper", "--nodes", node, "--out", out()});
     EXPECT_EQ(ended.status, 3);
     EXPECT_NE(ended.err.find(part), std::string::npos) << ended.err;

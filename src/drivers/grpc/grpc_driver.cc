@@ -32,7 +32,7 @@ constexpr std::size_t kFrameMax = 32U << 10U;  // what a session puts out at a t
 /// Of a server's first bytes, where they are no HTTP/2.
 const char* other_protocol(std::span<const std::byte> input) noexcept {
   const std::string_view text(reinterpret_cast<const char*>(input.data()), input.size());
-  return text.starts_with("HTTP/1.")    ? "it answers in HTTP/1.1"
+  return text.starts_with("HTTP/1.")    ? "the server speaks HTTP/1.1"
          : text.starts_with("\x15\x03") ? "it speaks TLS"
                                         : nullptr;
 }
@@ -52,7 +52,7 @@ class GrpcDriver final : public MultiplexedDriver {
     TRY_ASSIGN(GrpcProfile profile, GrpcProfile::read(settings, config.operation));
     TRY_ASSIGN(auto login, GrpcLogin::create(credentials, profile));
     if (config.value_size > kValueSizeLimit) {
-      return Error{fmt::format("value size {}: the grpc driver carries up to {} bytes",
+      return Error{fmt::format("value size {}: the grpc driver supports up to {} bytes",
                                config.value_size, kValueSizeLimit)};
     }
     if (config.nodes.empty() || config.connections == 0) {

@@ -395,7 +395,7 @@ Result<GrpcProfile> GrpcProfile::read(const std::map<std::string, std::string>& 
     if (path->empty() && operation == OperationKind::kCompareAndSet) {
       return Error{
           fmt::format("grpc: {} is missing: a compare-and-set needs the numbers of the "
-                      "fields in which its answer says so; example: \"1.3\"",
+                      "response fields that hold its result; example: \"1.3\"",
                       name)};
     }
   }

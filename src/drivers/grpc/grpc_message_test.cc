@@ -60,7 +60,7 @@ TEST(MessageTemplate, SaysWhatIsWrong) {
                                           {R"(1: "open)", "'\"'"},
                                           {R"(1: "\)", "'\"'"},
                                           {R"(1: "{vlaue}")", "did you mean 'value'"},
-                                          {R"(1: "{expected}")", "belongs to a compare_and_set"},
+                                          {R"(1: "{expected}")", "requires compare_and_set"},
                                           {"1: {value}", "in quotes"}}) {
     const std::string mistake = encoded(description, {.kind = OperationKind::kSet});
     EXPECT_NE(mistake.find(part), std::string::npos) << mistake;

@@ -294,7 +294,7 @@ void GrpcSession::end(Call& call, std::uint32_t error_code) noexcept {
     words = percent_decoded(call.message);
   } else {
     reply.status = status_of_http(call.http_status);
-    words = call.http_status == kOk ? "an answer without grpc-status"
+    words = call.http_status == kOk ? "a response without grpc-status"
                                     : fmt::format("HTTP {}", call.http_status);
   }
   reply.message = words;

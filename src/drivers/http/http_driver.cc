@@ -37,7 +37,7 @@ class HttpDriver final : public TcpDriver {
     TRY_ASSIGN(auto tls, TlsClient::take(settings, "http/1.1"));
     TRY_ASSIGN(auto profile, HttpProfile::read(settings, config.operation));
     if (config.value_size > kValueSizeLimit) {
-      return Error{fmt::format("value size {}: the http driver carries up to {} bytes",
+      return Error{fmt::format("value size {}: the http driver supports up to {} bytes",
                                config.value_size, kValueSizeLimit)};
     }
     if (config.nodes.empty() || config.connections == 0) {
@@ -254,7 +254,7 @@ class HttpDriver final : public TcpDriver {
   bool take(std::size_t connection, std::string_view received, load::Arrival arrival) noexcept {
     Exchange& exchange = exchanges_[connection];
     if (!exchange.busy) {
-      break_protocol(connection, "a reply that nobody asked for");
+      break_protocol(connection, "unsolicited response");
       return false;
     }
     HttpReply reply;

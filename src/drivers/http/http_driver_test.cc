@@ -219,7 +219,7 @@ TEST_F(HttpDriverTest, EndsAConnectionThatSpeaksUnasked) {
   ask(kOk);
   probe_.expect_completion(Outcome::kOk, Reason::kOk);
   say(kOk);
-  expect_broken(probe_, "nobody asked");
+  expect_broken(probe_, "unsolicited");
   EXPECT_TRUE(probe_.completions.empty());
 }
 

@@ -54,7 +54,7 @@ Result<std::string> header_lines(std::string_view setting, std::string_view text
     for (const std::string_view own :
          {"host", "content-length", "content-type", "transfer-encoding", "connection"}) {
       if (name.size() == own.size() && ::strncasecmp(name.data(), own.data(), own.size()) == 0) {
-        return Error{fmt::format("http: {}: '{}' is the driver's own", setting, name)};
+        return Error{fmt::format("http: {}: '{}' is set by the driver; remove it", setting, name)};
       }
     }
     lines.append(line).append("\r\n");
@@ -66,15 +66,15 @@ Result<void> check_path(std::string_view key, const std::string& path) {
   if (!path.starts_with('/') ||
       path.find_first_of(std::string(kControls) + ' ') != std::string::npos) {
     return Error{
-        fmt::format("http: {} '{}': it begins with / and has no blanks; example: \"/write\"", key,
-                    path.substr(0, path.find('?')))};
+        fmt::format("http: {} '{}': must start with / and contain no spaces; example: \"/write\"",
+                    key, path.substr(0, path.find('?')))};
   }
   return {};
 }
 
 Result<void> check(const HttpProfile& profile, load::OperationKind operation) {
   if (!is_token(profile.method)) {
-    return Error{fmt::format("http: method '{}' is none; example: \"POST\"", profile.method)};
+    return Error{fmt::format("http: method '{}' is not valid; example: \"POST\"", profile.method)};
   }
   TRY(check_path("path", profile.path));
   if (!profile.read_path.empty()) {
@@ -130,8 +130,8 @@ Result<void> read_keys(std::string_view protocol,
   for (const auto& [name, value] : settings) {
     const auto key = keys.find(name);
     if (key == keys.end()) {
-      return Error{fmt::format("{}: there is no key '{}'{}", protocol, name,
-                               did_you_mean(name, keys_of(keys)))};
+      return Error{
+          fmt::format("{}: unknown key '{}'{}", protocol, name, did_you_mean(name, keys_of(keys)))};
     }
     *key->second = value;
   }
@@ -142,15 +142,15 @@ Result<Field> find_field(std::string_view name, OperationKind operation) {
   const auto* known = std::find(kPlaceholders.begin(), kPlaceholders.end(), name);
   if (known == kPlaceholders.end()) {
     return Error{
-        fmt::format("there is no placeholder '{{{}}}'{}", name, did_you_mean(name, kPlaceholders))};
+        fmt::format("unknown placeholder '{{{}}}'{}", name, did_you_mean(name, kPlaceholders))};
   }
   const auto field = static_cast<Field>(known - kPlaceholders.begin());
   if (field == Field::kExpected && operation != OperationKind::kCompareAndSet) {
-    return Error{fmt::format("'{{expected}}' belongs to a compare_and_set, not to {}",
-                             to_string(operation))};
+    return Error{
+        fmt::format("'{{expected}}' requires compare_and_set, not {}", to_string(operation))};
   }
   if (field == Field::kValue && operation == OperationKind::kGet) {
-    return Error{"'{value}' belongs to a write, not to a get"};
+    return Error{"'{value}' is not available in a read"};
   }
   return field;
 }

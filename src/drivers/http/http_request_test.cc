@@ -44,14 +44,15 @@ TEST(HttpProfile, EndsEachHeaderAsHttpDoes) {
 
 TEST(HttpProfile, SaysWhatIsWrong) {
   EXPECT_EQ(mistake({{"path", "/"}, {"metod", "PUT"}}),
-            "http: there is no key 'metod'; did you mean 'method'?");
-  EXPECT_EQ(mistake({}), "http: path '': it begins with / and has no blanks; example: \"/write\"");
+            "http: unknown key 'metod'; did you mean 'method'?");
+  EXPECT_EQ(mistake({}),
+            "http: path '': must start with / and contain no spaces; example: \"/write\"");
   EXPECT_NE(mistake({{"path", "/a b"}}), "");
   EXPECT_NE(mistake({{"path", "/a\r\nX: 1"}}), "");
   EXPECT_NE(mistake({{"path", "/"}, {"method", "PO ST"}}), "");
   EXPECT_NE(mistake({{"path", "/"}, {"headers", "no colon"}}), "");
   EXPECT_EQ(mistake({{"path", "/"}, {"headers", "Content-Length: 3"}}),
-            "http: headers: 'Content-Length' is the driver's own");
+            "http: headers: 'Content-Length' is set by the driver; remove it");
   EXPECT_NE(mistake({{"path", "/"}, {"leader_first_id", "one"}}), "");
   EXPECT_NE(mistake({{"path", "/"}}, OperationKind::kCompareAndSet).find("value is missing"),
             std::string::npos);
@@ -97,10 +98,8 @@ TEST(RequestTemplate, RefusesWhatItCannotFill) {
   const auto mistake = [](const std::string& body) {
     return RequestTemplate::create({.path = "/", .body = body}, kNode, OperationKind::kSet).error();
   };
-  EXPECT_EQ(mistake("{vlaue}"),
-            "http: body: there is no placeholder '{vlaue}'; did you mean 'value'?");
-  EXPECT_EQ(mistake("{expected}"),
-            "http: body: '{expected}' belongs to a compare_and_set, not to set");
+  EXPECT_EQ(mistake("{vlaue}"), "http: body: unknown placeholder '{vlaue}'; did you mean 'value'?");
+  EXPECT_EQ(mistake("{expected}"), "http: body: '{expected}' requires compare_and_set, not set");
 }
 
 // A reader recomputes a payload from the operation's value alone.

@@ -204,7 +204,7 @@ void MultiplexedDriver::read_all(std::size_t index, bool closing) noexcept {
 
 void MultiplexedDriver::break_protocol(std::size_t index, std::string_view why) {
   ++stats_.protocol_errors;
-  fail(index, fmt::format("not as the {} protocol has it: {}", name(), why));
+  fail(index, fmt::format("{} protocol error: {}", name(), why));
 }
 
 void MultiplexedDriver::fail(std::size_t index, std::string_view why) {

@@ -48,7 +48,7 @@ Result<void> TcpLinks::connect(load::CompletionSink& sink, const OnEvent& on_eve
   }
   report();
   if (std::none_of(nodes_.begin(), nodes_.end(), [](const Node& node) { return node.ready > 0; })) {
-    return Error{fmt::format("no node answers: {}", troubles())};
+    return Error{fmt::format("no node responds: {}", troubles())};
   }
   return {};
 }
@@ -190,7 +190,7 @@ void TcpLinks::expire(load::TimePoint now) {
       continue;
     }
     if (link.decide_by <= now) {
-      lose(i, fmt::format("no answer within {} ms", config_.connect_timeout.count()));
+      lose(i, fmt::format("no response within {} ms", config_.connect_timeout.count()));
     } else {
       first_expiry_ = std::min(first_expiry_, link.decide_by);
     }

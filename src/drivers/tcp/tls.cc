@@ -166,7 +166,7 @@ Result<std::unique_ptr<TlsClient>> TlsClient::take(std::map<std::string, std::st
                      "by, or system; example: tls_ca=/etc/etcd/ca.crt"};
   }
   if (certificate.empty() != key.empty()) {
-    return Error{"tls_cert and tls_key belong together: a client's certificate and its key"};
+    return Error{"tls_cert and tls_key must be given together (--cert and --key)"};
   }
   auto made = std::make_unique<TlsClient>();
   made->server_name_ = std::move(server_name);

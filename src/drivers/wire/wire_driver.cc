@@ -197,7 +197,7 @@ class WireDriver final : public MultiplexedDriver {
       return false;
     }
     if (frame.status != wire::Status::kOk) {
-      std::string text = fmt::format("hello was answered with {}", to_string(frame.status));
+      std::string text = fmt::format("hello returned {}", to_string(frame.status));
       if (frame.status == wire::Status::kError) {
         text += fmt::format(": {}", text_of(frame.body));
       }

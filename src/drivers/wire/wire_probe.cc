@@ -66,7 +66,7 @@ class WireProbe final : public StatusProbe {
     if (reply.status == wire::Status::kOk) {
       return {};
     }
-    return Error{fmt::format("{}: {} was answered {}{}{}", net::to_string(endpoint_), request,
+    return Error{fmt::format("{}: {} returned {}{}{}", net::to_string(endpoint_), request,
                              wire::to_string(reply.status), reply.error_text.empty() ? "" : ": ",
                              reply.error_text)};
   }

@@ -201,7 +201,7 @@ class ZookeeperProbe final : public StatusProbe {
     const auto size = static_cast<std::size_t>(number_at(length, 0));
     std::string bytes = size <= kAnswerMax ? connection.receive(size) : "";
     if (length.empty() || bytes.size() != size) {
-      return Error{address_ + ": a client's request was not answered"};
+      return Error{address_ + ": no response to a client request"};
     }
     return bytes;
   }
@@ -303,14 +303,14 @@ Result<NodeStatus> parse_zookeeper_state(std::string_view text, std::string_view
   }
   if (text.find("not in the whitelist") != std::string_view::npos) {
     return Error{fmt::format(
-        "{} does not tell its state: its zoo.cfg needs 4lw.commands.whitelist=srvr,mntr", address)};
+        "{} does not report its status: its zoo.cfg needs 4lw.commands.whitelist=srvr,mntr",
+        address)};
   }
   const std::string_view version = value_after(text, "Zookeeper version: ");
   const std::string_view mode = value_after(text, "\nMode: ");
   if (version.empty() || mode.empty()) {
-    return Error{
-        fmt::format("{} is no ZooKeeper's port for clients, or wants TLS: it answered srvr with {}",
-                    address, text.empty() ? "nothing" : '"' + beginning_of(text) + '"')};
+    return Error{fmt::format("{} is not a plaintext ZooKeeper client port: srvr returned {}",
+                             address, text.empty() ? "nothing" : '"' + beginning_of(text) + '"')};
   }
   if (mode == "observer") {
     return Error{fmt::format("{} is an observer, which has no vote: leave it out", address)};
