@@ -174,7 +174,7 @@ TEST_F(LocalClusterTest, ANodeThatIsNeverReadyEndsAtTheDeadline) {
   expect_in(failure(options), "printed no ready line in time");
   options = this->options("busy");
   options.ready_timeout = milliseconds(1500);
-  expect_in(failure(options), "append was answered busy");
+  expect_in(failure(options), "append returned busy");
 }
 
 TEST_F(LocalClusterTest, AnotherRunsServersAreNotMistakenForOurs) {
