@@ -14,10 +14,11 @@
 #include "base/nearest.h"
 #include "cli/aliases.h"
 #include "cli/manual.h"
+#include "cli/measure_plan_command.h"
 #include "cli/options.h"
 #include "cli/variables.h"
+#include "cluster/host_main.h"
 #include "engine/distributed/clients.h"
-#include "host/host.h"
 #include "net/socket.h"
 
 namespace raftperf::cli {
@@ -79,6 +80,9 @@ Result<void> take_make_variables(const Arguments& app, std::vector<std::string>&
     const std::size_t equals = variable.find('=');
     const bool is_optional = equals > 0 && variable[equals - 1] == '?';
     const std::string name = variable.substr(0, equals - (is_optional ? 1 : 0));
+    if (is_optional && is_common_name(name)) {
+      continue;
+    }
     std::string flag = "--" + name;
     std::transform(flag.begin(), flag.end(), flag.begin(), [](unsigned char c) {
       return c == '_' ? '-' : static_cast<char>(std::tolower(c));
@@ -139,8 +143,11 @@ int main(int argc, char** argv) {
   // A reader that closes its end (head, less) must not end a run before its record.
   std::signal(SIGPIPE, SIG_IGN);
   net::raise_descriptor_limit();
+  if (argc == 2 && std::string_view(argv[1]) == "measure-plan") {
+    return measure_plan_main(Place::find());
+  }
   const Arguments app("raftperf",
-                      "raftperf measures Raft implementations, and proves its own numbers");
+                      "raftperf benchmarks Raft clusters and validates each measurement");
   app.add_version(RAFTPERF_VERSION);
   // Both kinds of help fit 80 columns: the commands', and the list of commands with short names.
   app.set_help_column(24);

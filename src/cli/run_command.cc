@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "cli/run_command.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,8 +12,9 @@
 
 #include "analysis/findings.h"
 #include "base/json_text.h"
-#include "cli/live_numbers.h"
-#include "cli/measure.h"
+#include "cli/progress_line.h"
+#include "measure/make_plan.h"
+#include "measure/measurer.h"
 #include "report/numbers.h"
 
 namespace raftperf::cli {
@@ -86,15 +89,15 @@ bool print_result(const run::SessionResult& result, const Options& options,
 class RunCommand final : public Command {
  public:
   explicit RunCommand(const Arguments& root)
-      : Command(root, "run", "Measure one system once, and judge the measurement") {
+      : Command(root, "run", "Measure one system once, and validate the measurement") {
     arguments()
-        .add_option("system", system_, "a folder of systems/, or sim: a simulated server")
+        .add_option("system", system_, "system name, description file, or sim (simulated)")
         .required();
     arguments()
         .add_option("--config", config_file_, "TOML file with these options as keys")
         .type_name("FILE");
     arguments().add_flag("--json", json_, "print the record as JSON");
-    arguments().add_flag("--verbose", verbose_, "also print how the load generator did");
+    arguments().add_flag("--verbose", verbose_, "also print load generator diagnostics");
     options_.add_to(arguments());
     arguments().add_examples(
         {"raftperf run libraft --rate 5000             # 5,000 operations a second",
@@ -123,13 +126,13 @@ class RunCommand final : public Command {
 Result<int> run_once(Options& options, const std::string& system, const Place& place, Output output,
                      report::Detail detail) {
   TRY_ASSIGN(const auto target, target_of(options));
-  TRY_ASSIGN(const auto session, plan_session(options, system, place));
+  TRY_ASSIGN(const auto session, make_plan(options, system, place));
   ProgressLine progress(output);
   TRY(progress.set_up(options));
   run::Signals signals;
   const Interrupts interrupts(signals);
   const run::SessionResult result =
-      Measurer(place, signals).measure(session, progress.callbacks(session));
+      run::make_measurer(place, signals)->measure(session, progress.callbacks(session));
   progress.close();
   if (result.error) {
     say(stderr, "raftperf: {}\n", result.error->message);

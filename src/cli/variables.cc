@@ -10,29 +10,22 @@
 #include "base/nearest.h"
 #include "cli/command.h"
 #include "config/options.h"
+#include "measure/option_values.h"
 
 namespace raftperf::cli {
 namespace {
 
-constexpr std::string_view kPrefix = "RAFTPERF_";
+using run::upper_case_name;
+
+constexpr std::string_view kPrefix = run::kVariablePrefix;
 /// Shorter names are one keystroke from ordinary words: DATE and RATE, MODEL and MODE.
 constexpr std::size_t kDistinctiveLength = 6;
 
-std::string upper_case_name(std::string_view option) {
-  std::string name = record::option_key(option);
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  return name;
-}
-
 }  // namespace
 
-std::string environment_variable(std::string_view option) {
-  return std::string(kPrefix) + upper_case_name(option);
-}
-
 void warn_of_unknown_variables() {
-  std::vector<std::string> known{"ENV", "ROOT", "STATE_DIR", "PROGRAM", "KEEPERS", "RUN_TOKEN"};
+  std::vector<std::string> known{"ENV",     "ROOT",         "STATE_DIR",
+                                 "PROGRAM", "TEST_SERVERS", "RUN_TOKEN"};
   for (const record::OptionSpec& spec : record::all_options()) {
     known.push_back(upper_case_name(spec.name));
   }
@@ -47,6 +40,11 @@ void warn_of_unknown_variables() {
           one_line(name), meant.empty() ? "" : fmt::format("; did you mean {}{}?", kPrefix, meant));
     }
   }
+}
+
+bool is_common_name(std::string_view name) {
+  return name == "USER" || name == "KEY" || name == "CERT" || name == "CACERT" ||
+         name == "PASSWORD_FILE" || name == "CHECK";
 }
 
 Result<void> check_dotenv_name(const std::string& name, const Arguments& command) {

@@ -11,11 +11,11 @@
 
 namespace raftperf::cli {
 
-/// RAFTPERF_MAX_INFLIGHT for "max-inflight".
-std::string environment_variable(std::string_view option);
-
 /// Prints a warning for each RAFTPERF_* variable that nothing reads.
 void warn_of_unknown_variables();
+
+/// Whether other programs use this name so widely that it is not read from .env.
+bool is_common_name(std::string_view name);
 
 /// Checks a name in .env that is not an option. The file may hold settings of other programs, so
 /// only a name one keystroke from an option of `command` is an error; a similar one gets a warning.

@@ -11,9 +11,9 @@
 #include "base/table.h"
 #include "base/units.h"
 #include "host/directories.h"
+#include "host/host.h"
 #include "host/process.h"
-#include "host/push.h"
-#include "host/texts.h"
+#include "host/shell_text.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -131,18 +131,6 @@ using Weight = Difference::Weight;
 // A thousand connections and as much again for logs, libraries and what comes later.
 constexpr std::uint64_t kFilesMin = 4096;
 
-/// A function that notes what is not as it should be for one machine. Both must outlive it.
-auto notes_of(const Machine& machine, std::vector<Difference>& differences) {
-  return [&](const std::string& what, const std::string& expected, const std::string& found,
-             Weight weight = Weight::kError) {
-    differences.push_back({.machine = machine.name,
-                           .what = what,
-                           .expected = expected,
-                           .found = found.empty() ? "unknown" : found,
-                           .weight = weight});
-  };
-}
-
 }  // namespace
 
 std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts) {
@@ -178,7 +166,7 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
       note("open files", fmt::format(">= {}", kFilesMin), std::to_string(found.files_max));
     }
     if (found.ends_sessions) {
-      note("logind", "KillUserProcesses=no", "yes: ends our nodes with the login");
+      note("logind", "KillUserProcesses=no", "yes: nodes are killed at logout");
     }
     const std::uint64_t free_min = kFreeBytesMin >> 20U;
     if (found.home_free_mib < free_min) {
@@ -189,41 +177,14 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
   return differences;
 }
 
-std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts,
-                                const SystemDescriptor& system, const Bundle& bundle, bool runs) {
-  std::vector<Difference> differences = compare(inventory, facts);
-  const std::vector<Machine> machines = inventory.machines();
-  for (std::size_t i = 0; i < machines.size(); ++i) {
-    const Facts& found = facts[i];
-    if (!found.problem.empty()) {
-      continue;
-    }
-    const auto note = notes_of(machines[i], differences);
-    if (is_older(found.c_library, bundle.c_library)) {
-      note("GLIBC", bundle.c_library, found.c_library + "; `push` sends ours", Weight::kNote);
-    }
-    const auto build = found.builds.find(system.name);
-    if (build == found.builds.end() || build->second != bundle.id) {
-      note(system.name, "this build", build == found.builds.end() ? "not pushed" : "another build");
-    }
-    const bool is_node = i < inventory.nodes.size();
-    for (const auto& [name, port] : system.ports) {
-      const bool taken = std::ranges::find(found.ports, port) != found.ports.end();
-      if (is_node && !runs && taken) {
-        note(fmt::format("port {} ({})", port, name), "free", "taken");
-      }
-    }
-  }
-  return differences;
-}
-
 std::optional<std::string> disk_problem(const Facts& facts) {
   if (!facts.lacks_data_disk) {
     return std::nullopt;
   }
   return fmt::format(
-      "no disk is mounted at /data, and the data would go to the disk of the system{}: mount the "
-      "instance store there, or remove the folder /data if that disk is what you want to measure",
+      "no disk is mounted at /data, and the data would go to the root disk{}: mount the "
+      "instance store there, or remove the directory /data if that disk is what you want to "
+      "measure",
       facts.disk.empty() ? "" : fmt::format(" ({})", facts.disk));
 }
 
@@ -333,7 +294,7 @@ Result<Facts> ask_facts(Host& host, const Interrupted& interrupted) {
   TRY_ASSIGN(const auto text,
              host.output_of(questions(host.machine()), {.interrupted = interrupted}));
   Facts facts = read_facts(text);
-  return facts.home.empty() ? host.error("its shell does not answer as a POSIX shell does")
+  return facts.home.empty() ? host.error("the login shell is not a POSIX shell")
                             : Result<Facts>(std::move(facts));
 }
 

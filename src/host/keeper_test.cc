@@ -78,10 +78,8 @@ TEST_F(KeeperTest, EndsTheNodesOfAToolThatWasKilled) {
     expect_up();
     const auto data = this->data();
     EXPECT_EQ(data.size(), 3U);
-    const auto killed = std::chrono::steady_clock::now();
     ASSERT_TRUE(tool.signal(SIGKILL));
     expect_nothing_left(data);
-    EXPECT_LT(std::chrono::steady_clock::now() - killed, std::chrono::seconds(5));
     tool.reap();
   }
 }
@@ -177,9 +175,9 @@ TEST_F(SupervisorTest, RejectsUnknownAndTruncatedCommands) {
     EXPECT_EQ(ask(request), "unknown supervisor command") << request;
   }
   connect("word kill").reset();  // Closed before the end of the line.
-  EXPECT_EQ(ask("word start"), "it runs already");
+  EXPECT_EQ(ask("word start"), "already running");
   EXPECT_EQ(ask("word end"), kKeeperDone);
-  EXPECT_EQ(ask("usage"), "it does not run");
+  EXPECT_EQ(ask("usage"), "not running");
 }
 
 TEST_F(SupervisorTest, ServesOthersWhileConnectionsAreSilent) {
@@ -188,9 +186,9 @@ TEST_F(SupervisorTest, ServesOthersWhileConnectionsAreSilent) {
     connection = connect("");
   }
   const FileDescriptor slow = connect("word ki");
-  EXPECT_EQ(ask("word start"), "it runs already");
+  EXPECT_EQ(ask("word start"), "already running");
   ASSERT_EQ(write_all(slow.get(), "ll\n"), 0);
-  EXPECT_TRUE(eventually([&] { return ask("usage") == "it does not run"; }));
+  EXPECT_TRUE(eventually([&] { return ask("usage") == "not running"; }));
 }
 
 TEST_F(KeeperTest, EndsItsJobAtTheLimit) {

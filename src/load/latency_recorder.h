@@ -12,9 +12,9 @@
 #include <span>
 #include <vector>
 
+#include "load/counters.h"
 #include "load/histogram.h"
-#include "load/operation.h"
-#include "load/time.h"
+#include "workload/time.h"
 
 namespace raftperf::load {
 
@@ -38,6 +38,10 @@ class AnswerPauses {
   std::vector<Window> pauses_;
   Duration last_{0};
 };
+
+/// The times of at least `least` that are in a pause of every worker, in order.
+[[nodiscard]] std::vector<Window> common_pauses(std::span<const std::vector<Window>> workers,
+                                                Duration least);
 
 /// The longest time that is in a pause of every worker, if it reaches `least`. Each entry is
 /// one worker's, in order.
@@ -116,8 +120,6 @@ struct Interval : Tally {
   void reset(std::int64_t new_index) noexcept;
 };
 
-inline constexpr Duration kIntervalLength = std::chrono::seconds{1};
-
 /// The interval that an instant of the schedule falls into.
 [[nodiscard]] constexpr std::int64_t interval_index(Duration offset, Window window) noexcept {
   const auto since = (offset - window.start).count();
@@ -176,6 +178,11 @@ class LatencyRecorder {
   /// Books an ok completion on the axis of completion times.
   void completed_at(Duration offset) {
     pauses_.answered(offset);
+    count_completion(offset);
+  }
+
+  /// The same for a response that does not show that the cluster is in service.
+  void count_completion(Duration offset) noexcept {
     if (window_.contains(offset)) {
       ++completed_in_window_;
       completed_in_second_half_ += offset >= middle_ ? 1U : 0U;

@@ -17,17 +17,18 @@ namespace raftperf::run {
 class Footprint {
  public:
   /// Assigns the key prefix to `plan`. All arguments must outlive this object.
-  Footprint(const SessionOptions& options, RunPlan& plan, Signals& user,
-            const SessionCallbacks& callbacks);
+  Footprint(const Plan& options, RunPlan& plan, Signals& user, const SessionCallbacks& callbacks);
 
   /// Whether the nodes' write counts cover this session's keys only.
-  [[nodiscard]] bool has_prefix() const noexcept { return !prefix_.empty(); }
+  [[nodiscard]] bool has_prefix() const;
+  /// Whether they cover a prefix that this session does not write.
+  [[nodiscard]] bool counts_other_keys() const;
   /// For probes that count this session's writes.
-  [[nodiscard]] std::string status_protocol() const;
+  [[nodiscard]] cluster::StatusSource status_protocol() const;
 
   /// Before the first write, once the plan has its nodes. An Error refuses the run. `monitor` must
   /// live until `clean_up`.
-  Result<void> prepare(const cluster::Monitor& monitor);
+  Result<void> prepare(const cluster::Monitor* monitor);
 
   /// Every load on the cluster must obey these.
   Signals& signals() noexcept { return guard_ ? guard_->signals() : user_; }
@@ -40,9 +41,9 @@ class Footprint {
 
  private:
   /// Returns what stays in the cluster; empty if nothing does.
-  std::string remove_keys(const record::VerificationRecord& writes);
+  std::string remove_keys(const record::RunRecord& record);
 
-  const SessionOptions& options_;
+  const Plan& options_;
   const RunPlan& plan_;
   Signals& user_;
   const SessionCallbacks& callbacks_;

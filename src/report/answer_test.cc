@@ -2,6 +2,8 @@
 //
 // How the answer reads; what it is, analysis/answer_test.cc checks.
 
+#include "report/answer.h"
+
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -9,6 +11,7 @@
 
 #include "analysis/rows_for_test.h"
 #include "report/report.h"
+#include "report/sections.h"
 
 namespace raftperf::report {
 namespace {
@@ -55,7 +58,7 @@ TEST(Answer, BlamesTheMachineWhereItIsTheMachine) {
             "This machine cannot tell how much libraft sustains with p99 up to 10 ms: the no-op "
             "baseline misses that as well.");
   const std::string text = text_of(rows);
-  EXPECT_NE(text.find("one core of it would sustain"), std::string::npos) << text;
+  EXPECT_NE(text.find("limit of one leader core"), std::string::npos) << text;
   EXPECT_NE(text.find("89,000/s"), std::string::npos) << text;
 }
 

@@ -7,10 +7,15 @@
 #include <string_view>
 #include <vector>
 
+#include "base/escape.h"
 #include "base/json_text.h"
 #include "base/table.h"
+#include "report/answer.h"
+#include "report/failure_counts.h"
 #include "report/numbers.h"
-#include "report/report.h"
+#include "report/run_details.h"
+#include "report/terminal.h"
+#include "report/wrapping.h"
 
 namespace raftperf::report {
 namespace {
@@ -20,45 +25,6 @@ using record::FindingRecord;
 using record::JudgementRecord;
 using record::LatencyRecord;
 using record::RunRecord;
-
-constexpr std::size_t kColumns = 80;
-constexpr std::size_t kIndent = 12;
-
-/// Appends `part` at `column`, broken between words where it does not fit into 80 columns.
-void append_wrapped(std::string& text, std::size_t& column, std::string_view part,
-                    std::size_t indent) {
-  while (!part.empty()) {
-    const std::size_t length = std::min(part.find(' ', 1), part.size());
-    if (column + length > kColumns && column > indent) {
-      text += "\n" + std::string(indent, ' ');
-      column = indent;
-      part.remove_prefix(part.front() == ' ' ? 1 : 0);
-      continue;
-    }
-    text += part.substr(0, length);
-    column += length;
-    part.remove_prefix(length);
-  }
-}
-
-/// A label and its text, wrapped at 80 columns between the text's parts.
-std::string line(std::string_view label, const std::vector<std::string>& parts) {
-  std::string text = fmt::format("{:<{}} ", label, kIndent - 1);
-  std::size_t column = text.size();
-  bool first = true;
-  for (const std::string& part : parts) {
-    if (!first && column + 3 + part.size() > kColumns) {
-      text += "\n" + std::string(kIndent, ' ');
-      column = kIndent;
-    } else if (!first) {
-      text += "   ";
-      column += 3;
-    }
-    append_wrapped(text, column, part, kIndent);
-    first = false;
-  }
-  return text + "\n";
-}
 
 std::string findings(const std::vector<FindingRecord>& found) {
   std::string text;
@@ -101,30 +67,30 @@ std::string result_sentence(const RunRecord& record, const SweepRow& row,
       : !record.steps.empty()     ? changing_load_text(record)
                                   : fmt::format("the load of {} clients", record.option("threads"));
   if (record.load.status == LoadStatus::kFaulted) {
-    return fmt::format("{} had {} and a planned fault, {}: {} failed", record.system, offered,
-                       record.option("fault"), percent_text(failed_share(record.books)));
+    return fmt::format("{} at {} with {}: {} failed", record.system, offered,
+                       schedule_text(record.option("fault")),
+                       percent_text(failed_share(record.books)));
   }
   if (!record.steps.empty()) {
     return steps_sentence(record, target);
   }
   if (record.load.status == LoadStatus::kOverloaded) {
-    return fmt::format("{} did not carry {}: {} were answered and {} failed{}", record.system,
+    return fmt::format("{} did not sustain {}: {} succeeded and {} failed{}", record.system,
                        offered, offered_text(std::round(record.window.achieved_per_s)),
                        percent_text(failed_share(record.books)),
                        latencies.empty() ? "" : "; " + latencies);
   }
   const std::string carried =
       record.window.offered_per_s
-          ? fmt::format("{} carried {}", record.system, offered)
-          : fmt::format("{} answered {} clients {} times a second", record.system,
-                        record.option("threads"),
+          ? fmt::format("{} sustained {}", record.system, offered)
+          : fmt::format("{} served {} clients at {}/s", record.system, record.option("threads"),
                         count_text(static_cast<std::uint64_t>(record.window.achieved_per_s)));
   const bool slow = !analysis::tail_of(row).beyond(target).empty();
   const analysis::Tail floor{row.floor_p95_ns, row.floor_p99_ns, row.floor_p99_9_ns};
   return fmt::format("{}{}{}, {} the target of {}{}", carried, latencies.empty() ? "" : ": ",
                      latencies, slow ? "slower than" : "within", target_text(target),
                      slow && !floor.beyond(target).empty()
-                         ? ", which a server that does nothing misses on this machine as well"
+                         ? ", which the no-op baseline also misses on this machine"
                          : "");
 }
 
@@ -136,11 +102,12 @@ std::string sentence(const RunRecord& record, const SweepRow& row, const analysi
            "\n\n";
   }
   const RigStatus status = record.rig.status;
-  std::string text = fmt::format("{}. The measurement is {}",
-                                 status == RigStatus::kInvalid
-                                     ? fmt::format("This run says nothing about {}", record.system)
-                                     : result_sentence(record, row, target),
-                                 status);
+  std::string text =
+      fmt::format("{}. The measurement is {}",
+                  status == RigStatus::kInvalid
+                      ? fmt::format("This run gives no usable result for {}", record.system)
+                      : result_sentence(record, row, target),
+                  status);
   if (!record.rig.reasons.empty()) {
     const FindingRecord& reason = record.rig.reasons.front();
     text += fmt::format(", because {}: {}", load::words_of(reason.code), reason.remedy);
@@ -211,7 +178,7 @@ std::string counts(const RunRecord& record) {
   add("late replies", record.late_replies);
   add("protocol errors", record.client.protocol_errors);
   add("warm-up drops", record.warmup_books.dropped_total());
-  return line("also", parts);
+  return line("counters", parts);
 }
 
 /// Each value with a mark or a blank behind it, so that their digits stand under each other.
@@ -247,7 +214,7 @@ std::string responses(const RunRecord& record) {
   }
   Table table = latency_table("ms");
   add_latencies("response", record.response, millis_text, table);
-  if (record.reads && record.writes) {
+  if (record.reads && record.writes && record.writes->books.scheduled > 0) {
     add_latencies("- reads", record.reads->response, millis_text, table);
     add_latencies("- writes", record.writes->response, millis_text, table);
   }
@@ -264,7 +231,7 @@ std::string responses(const RunRecord& record) {
     text += fmt::format("{:{}}* fewer than ten samples beyond it\n", "", kIndent);
   }
   if (record.mode != "open") {
-    text += fmt::format("{:{}}closed loop: pauses are under-represented in these\n", "", kIndent);
+    text += fmt::format("{:{}}closed loop: pauses are under-represented\n", "", kIndent);
   }
   return text;
 }
@@ -286,7 +253,7 @@ std::string generator(const RunRecord& record) {
   add_latencies("lag", record.lag, micros_text, table);
   add_latencies("held", record.held, micros_text, table);
   add_latencies("read delay", record.read_delay, micros_text, table);
-  add_latencies("turn gap", record.turn_gap, micros_text, table);
+  add_latencies("loop gap", record.turn_gap, micros_text, table);
   return table.rows.empty() ? "" : to_text(table);
 }
 
@@ -303,7 +270,7 @@ std::string failures(const RunRecord& record, const SweepRow& row) {
   add_failures(row, &record, counts);
   std::vector<std::string> parts{failed_text(record.books) +
                                  (counts.empty() ? "" : ": " + failures_text(counts))};
-  if (record.reads && record.writes) {
+  if (record.reads && record.writes && record.writes->books.scheduled > 0) {
     parts.push_back("reads: " + failed_text(record.reads->books));
     parts.push_back("writes: " + failed_text(record.writes->books));
   }
@@ -326,7 +293,7 @@ std::string costs(const SweepRow& row) {
   add("follower", row.follower_cpu_us);
   add("client", row.client_cpu_us);
   if (!parts.empty()) {
-    parts.back() += " an operation";
+    parts.back() += " per operation";
   }
   return parts.empty() ? "" : line("CPU time", parts);
 }
@@ -334,7 +301,7 @@ std::string costs(const SweepRow& row) {
 std::string outage(const RunRecord& record) {
   const auto& outage = record.window.outage;
   return !outage ? std::string()
-                 : line("outage", {fmt::format("{:.2f} s without an ok answer, from {:.2f} s on",
+                 : line("outage", {fmt::format("{:.2f} s without service, starting at {:.2f} s",
                                                outage->length_s, outage->at_s)});
 }
 
@@ -392,12 +359,41 @@ std::string cluster(const RunRecord& record) {
 }
 
 std::string workload(const RunRecord& record) {
-  return line(
-      "workload",
+  std::vector<std::string> parts = workload_parts(record);
+  parts.insert(
+      parts.end(),
       {fmt::format("profile {}", record.profile),
-       record.request_bytes ? fmt::format("{} B a request", *record.request_bytes)
+       record.request_bytes ? fmt::format("{} B per request", *record.request_bytes)
                             : "request size unknown",
        fmt::format("durability {}", record.durability), fmt::format("driver {}", record.driver)});
+  return line("workload", parts);
+}
+
+std::string misses(const RunRecord& record) {
+  const std::string text = misses_text(record);
+  return text.empty() ? "" : line("misses", {text});
+}
+
+std::string network(const RunRecord& record) {
+  return record.network ? line("round trip", network_parts(record)) : "";
+}
+
+std::string faults(const RunRecord& record) {
+  return record.faults.empty() ? "" : to_text(fault_table(record)) + "\n";
+}
+
+std::string history(const RunRecord& record) {
+  const auto& check = record.linearizability;
+  if (!check) {
+    return "";
+  }
+  std::string text = line("history", {history_text(*check)});
+  for (const std::string& operation : check->witness) {
+    text += line("", {printable_text(operation)});
+  }
+  return check->visualization.empty()
+             ? text
+             : text + line("", {"see " + check->visualization + " in the results directory"});
 }
 
 std::string client(const RunRecord& record) {
@@ -405,17 +401,17 @@ std::string client(const RunRecord& record) {
   std::vector<std::string> parts{
       fmt::format("{} worker{}, {} busy", client.workers, client.workers == 1 ? "" : "s",
                   percent_text(client.busy_share)),
-      fmt::format("{:.2f} us CPU an operation", client.cpu_us_per_operation)};
+      fmt::format("{:.2f} us CPU per operation", client.cpu_us_per_operation)};
   if (client.connections_asked > 0) {
     parts.push_back(
         fmt::format("connections {}/{}", client.connections_at_end, client.connections_asked));
   }
   if (client.frames_per_send) {
-    parts.push_back(fmt::format("{:.1f} frames a send", *client.frames_per_send));
+    parts.push_back(fmt::format("{:.1f} frames per send", *client.frames_per_send));
   }
   parts.push_back("pace " + client.pace);
   if (!client.answers_dated_by.empty() && client.answers_dated_by != "kernel") {
-    parts.push_back("answers dated by " + client.answers_dated_by);
+    parts.push_back("receive timestamps: " + client.answers_dated_by);
   }
   if (record.environment && record.environment->contains("client_runtime")) {
     for (const auto& [name, value] : record.environment->at("client_runtime").items()) {
@@ -435,9 +431,9 @@ std::string floor(const RunRecord& record) {
   if (!record.floor.service_p50_ns || !record.floor.rate_max_per_s) {
     return {};
   }
-  return line("floor", {fmt::format("{} us service, {} against a server that does nothing",
-                                    micros_text(record.floor.service_p50_ns),
-                                    rate_text(*record.floor.rate_max_per_s))});
+  return line("baseline", {fmt::format("{} us service, {} against a no-op server",
+                                       micros_text(record.floor.service_p50_ns),
+                                       rate_text(*record.floor.rate_max_per_s))});
 }
 
 std::string safety(const RunRecord& record) {
@@ -451,22 +447,16 @@ double failed_share(const load::Books& books) {
   return due > 0 ? 1 - static_cast<double>(books.ok) / due : 0;
 }
 
-std::string wrapped(std::string_view text, std::size_t indent) {
-  std::string lines;
-  std::size_t column = 0;
-  append_wrapped(lines, column, text, indent);
-  return lines;
-}
-
 std::string run_summary(const RunRecord& record, const analysis::Target& target, Detail detail) {
   const bool is_full = detail == Detail::kFull;
   const bool is_valid = record.rig.status == RigStatus::kValid;
   const bool is_carried = record.load.status == LoadStatus::kCarried;
   const SweepRow row = analysis::sweep_row(record);
-  std::string text = sentence(record, row, target) + steps(record, target) + responses(record) +
-                     rates(record) + auto_warmup(record) + failures(record, row) +
-                     bottleneck(record, row, target, detail) + outage(record) + events(record) +
-                     costs(row) + workload(record) + cluster(record) + safety(record);
+  std::string text =
+      sentence(record, row, target) + faults(record) + steps(record, target) + responses(record) +
+      rates(record) + auto_warmup(record) + failures(record, row) + misses(record) +
+      bottleneck(record, row, target, detail) + outage(record) + events(record) + costs(row) +
+      workload(record) + cluster(record) + network(record) + safety(record) + history(record);
   if (is_full || !is_valid) {
     text += judgement("measurement", record.rig) + (is_full ? notes(record.rig) : "") +
             generator(record);
@@ -475,39 +465,6 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
     text += judgement("load", record.load);
   }
   return is_full ? text + books(record) + counts(record) + client(record) + floor(record) : text;
-}
-
-namespace {
-
-std::string load_of(const record::RunRecord& record) {
-  if (record.window.offered_per_s) {
-    return offered_text(*record.window.offered_per_s);
-  }
-  const std::string threads = record.option("threads");
-  return threads.empty() ? "closed" : threads + " clients";
-}
-
-}  // namespace
-
-Table run_table(const std::vector<record::RunRecord>& records) {
-  Table table{.columns = {{"system", Align::kText, 14},
-                          {"offered", Align::kNumber, 11},
-                          {"achieved", Align::kNumber, 9},
-                          {"p50 ms", Align::kNumber, 6},
-                          {"p99 ms", Align::kNumber, 6},
-                          {"failed", Align::kNumber, 6},
-                          {"verdict", Align::kText}}};
-  for (const record::RunRecord& record : records) {
-    const record::LatencyRecord& latency = record.response;
-    table.rows.push_back({record.system, load_of(record),
-                          offered_text(std::round(record.window.achieved_per_s)),
-                          millis_text(latency.at(load::kP50)), millis_text(latency.at(load::kP99)),
-                          percent_text(failed_share(record.books)),
-                          record.safety.status == SafetyStatus::kViolated
-                              ? "SAFETY VIOLATED"
-                              : fmt::format("{}, {}", record.rig.status, record.load.status)});
-  }
-  return table;
 }
 
 }  // namespace raftperf::report

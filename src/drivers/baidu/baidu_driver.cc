@@ -3,7 +3,9 @@
 
 #include <string_view>
 
+#include "drivers/baidu/braft_peer.h"
 #include "drivers/driver.h"
+#include "drivers/key_value.h"
 #include "drivers/tcp/multiplexed_driver.h"
 #include "net/baidu_std.h"
 
@@ -15,7 +17,6 @@ using load::OperationKind;
 using load::Outcome;
 using load::Reason;
 
-constexpr std::uint32_t kValueSizeMax = 1U << 20U;
 /// More than any answer to the operations that are measured, the text of an error included.
 constexpr std::size_t kAnswerSizeMax = std::size_t{64} * 1024;
 
@@ -39,6 +40,7 @@ load::Completion completion_of(const net::baidu::Answer& answer) noexcept {
   load::Completion completion{.id = load::OperationId(answer.correlation_id)};
   if (answer.error == 0 && answer.success) {
     completion.value = answer.new_value.value_or(0);
+    completion.missing = completion.value == 0;
     return completion;
   }
   if (answer.error == 0 && answer.old_value) {
@@ -71,22 +73,13 @@ load::Completion completion_of(const net::baidu::Answer& answer) noexcept {
   return completion;
 }
 
-/// `1.2.3.4:8300` of `1.2.3.4:8300:0:0`, braft's name of a peer.
-std::string_view address_of_peer(std::string_view peer) noexcept {
-  // The colons of an IPv6 address stand in brackets.
-  const std::size_t host_end = peer.find(':', peer.starts_with('[') ? peer.find(']') : 0);
-  const std::size_t port_end =
-      host_end == std::string_view::npos ? host_end : peer.find(':', host_end + 1);
-  return peer.substr(0, port_end);
-}
-
 /// Speaks baidu_std, the protocol of brpc servers: any number of calls of braft's example
 /// service outstanding on each connection, answered in any order.
 class BaiduDriver final : public MultiplexedDriver {
  public:
   /// Refuses operations that the service does not have.
   static Result<DriverPtr> create(const DriverConfig& config) {
-    TRY(check(config, "baidu", kValueSizeMax));
+    TRY(check(config, "baidu", kValueSizeLimit));
     return DriverPtr(new BaiduDriver(config));
   }
 
@@ -149,6 +142,7 @@ class BaiduDriver final : public MultiplexedDriver {
 
 }  // namespace
 
-const DriverFactory kBaiduDriver{.protocol = "baidu", .create = BaiduDriver::create};
+const DriverFactory kBaiduDriver{
+    .protocol = "baidu", .create = BaiduDriver::create, .key_value = true};
 
 }  // namespace raftperf::drivers

@@ -13,6 +13,7 @@
 
 #include "base/fork.h"
 #include "base/units.h"
+#include "engine/clock.h"
 #include "engine/distributed/client_messages.h"
 #include "engine/distributed/ranks.h"
 #include "host/process.h"
@@ -91,9 +92,7 @@ class Clients {
     output_ = std::move(output.read_end);
     ClientOrder order{
         .fingerprint = fingerprint(hosts_.program), .protocol = protocol, .plan = plan_};
-    Archive archive;
-    archive(order.fingerprint, order.protocol, order.plan);
-    tell(message(Kind::kPlan, archive.bytes()));
+    tell(message(Kind::kPlan, pack(order)));
     return {};
   }
 
@@ -146,9 +145,9 @@ class Clients {
       ++client;
     }
     const auto at = static_cast<std::size_t>(client);
-    return fmt::format("{} says nothing", at < hosts_.machines.size()
-                                              ? hosts_.machines[at]
-                                              : fmt::format("process {}", client));
+    return fmt::format("{} is not responding", at < hosts_.machines.size()
+                                                   ? hosts_.machines[at]
+                                                   : fmt::format("process {}", client));
   }
 
   void tell(const std::string& text) { (void)write_all(input_.get(), to_frame(0, text)); }
@@ -172,14 +171,14 @@ class Clients {
   }
 
   void take(const ClientFrame& frame) {
-    Archive body(std::string_view(frame.bytes).substr(1));
+    const std::string_view body = std::string_view(frame.bytes).substr(1);
     switch (static_cast<Kind>(frame.bytes.front())) {
       case Kind::kFailed:
         error_ = frame.bytes.substr(1);
         return;
       case Kind::kStarted: {
         Duration left;
-        body(left);
+        unpack(body, left);
         start_ = MonotonicClock().now() + left;
         return;
       }
@@ -187,27 +186,27 @@ class Clients {
         take_second(body);
         return;
       case Kind::kProgress:
-        body(progress_[frame.from]);
+        unpack(body, progress_[frame.from]);
         if (frame.from == 0 && progress_.size() == hosts_.count) {
           report_progress();
         }
         return;
       case Kind::kReport:
-        body(ends_[frame.from]);
+        unpack(body, ends_[frame.from]);
         return;
       default:
         return;
     }
   }
 
-  void take_second(Archive& body) {
+  void take_second(std::string_view body) {
     const auto reads = plan_.workload.read_percent > 0 ? load::Reads::kApart : load::Reads::kNone;
     auto interval = std::make_unique<load::Interval>(range_max_, reads);
     std::uint64_t ok = 0;
     std::optional<double> in_flight;
     int leader = load::kNoNode;
     std::uint64_t term = 0;
-    body(ok, in_flight, leader, term, *interval);
+    unpack(body, ok, in_flight, leader, term, *interval);
     Second& second = pending_[interval->index];
     second.ok_by_completion += ok;
     if (in_flight) {
@@ -378,7 +377,7 @@ Result<ClientHosts> ClientHosts::parse(const std::string& text) {
   ClientHosts hosts;
   if (const auto count = parse_count(text)) {
     if (*count < 1 || *count > kClientsMax) {
-      return Error{fmt::format("{} processes: 1 to {} are possible", *count, kClientsMax)};
+      return Error{fmt::format("{} processes: must be from 1 to {}", *count, kClientsMax)};
     }
     hosts.count = static_cast<std::uint32_t>(*count);
     return hosts;
@@ -387,7 +386,7 @@ Result<ClientHosts> ClientHosts::parse(const std::string& text) {
   for (std::string name; std::getline(names, name, ',');) {
     if (name.empty() || name.front() == '-' ||
         name.find_first_of(" \t/:;'\"") != std::string::npos) {
-      return Error{fmt::format("'{}' is no host name; example: client1,client2", name)};
+      return Error{fmt::format("'{}' is not a host name; example: client1,client2", name)};
     }
     hosts.machines.push_back(std::move(name));
   }

@@ -15,6 +15,7 @@
 #include "host/process.h"
 #include "load/judgement.h"
 #include "record/csv_lines.h"
+#include "record/histogram_log.h"
 #include "record/results_folder.h"
 #include "report/numbers.h"
 
@@ -157,7 +158,7 @@ std::vector<Check> judge_open_stall(const std::string& system, const Published& 
                        least == most ? std::to_string(most) : fmt::format("{} to {}", least, most),
                    .published = rate},
                   least == kRate && most == kRate, problem),
-          decided({.name = "stall, open: slowest answer",
+          decided({.name = "stall, open: slowest response",
                    .expected = "from 500 ms",
                    .measured = fmt::format("{} ms", max_ns / 1'000'000),
                    .published = max.empty() ? "" : max + " ms"},
@@ -198,13 +199,12 @@ Result<std::vector<Check>> check_stall(const std::string& system, const Publishe
                                        const Runner& run) {
   const std::string fault = fmt::format(
       "stop-leader@{}+{}", format_duration(kStalledSecond * 1s + 200ms), format_duration(kStop));
-  const std::vector<std::string> common{"--warmup", "1s", "--measure", "5s", "--fault", fault};
-  Step open{.name = "stall-open", .words = {"--mode", "open", "--rate", std::to_string(kRate)}};
-  Step closed{.name = "stall-closed",
-              .words = {"--mode", "closed", "--threads", std::to_string(kChains)}};
-  for (Step* step : {&open, &closed}) {
-    step->words.insert(step->words.end(), common.begin(), common.end());
-  }
+  const Step open{
+      .name = "stall-open",
+      .request = {
+          .rate_per_s = static_cast<double>(kRate), .warmup = 1s, .measure = 5s, .fault = fault}};
+  const Step closed{.name = "stall-closed",
+                    .request = {.clients = kChains, .warmup = 1s, .measure = 5s, .fault = fault}};
   TRY_ASSIGN(const auto in_open_loop, run(open));
   TRY_ASSIGN(const auto in_closed_loop, run(closed));
   std::vector<Check> checks = judge_open_stall(system, published, in_open_loop);
@@ -220,10 +220,9 @@ constexpr std::uint64_t kChainsOfMaximum = 100;
 constexpr double kApartMax = 0.15;
 constexpr double kLittleOffMax = 0.1;
 
-Step closed_step(std::uint64_t chains, const std::string& warmup, const std::string& measure) {
+Step closed_step(std::uint64_t chains, load::Duration warmup, load::Duration measure) {
   return {.name = fmt::format("closed-{}", chains),
-          .words = {"--mode", "closed", "--threads", std::to_string(chains), "--warmup", warmup,
-                    "--measure", measure}};
+          .request = {.clients = chains, .warmup = warmup, .measure = measure}};
 }
 
 /// The largest number of chains up to 28 that carries less than half of `maximum`, by
@@ -232,7 +231,7 @@ Result<std::uint64_t> chains_below_half(double maximum, const Runner& run) {
   std::uint64_t below = 0;
   std::uint64_t above = kChainsMax + 1;
   for (std::uint64_t chains = kChainsMax; above - below > 1; chains = (below + above) / 2) {
-    Step step = closed_step(chains, "500ms", "1s");
+    Step step = closed_step(chains, 500ms, 1s);
     step.name = "search-" + step.name;
     TRY_ASSIGN(const auto measured, run(step));
     (measured.record.window.achieved_per_s < maximum / 2 ? below : above) = chains;
@@ -256,7 +255,9 @@ std::string excuse(const Measured& closed, const Measured& open) {
     return fmt::format("the client was late: lag p50 {} us",
                        report::micros_text(open.record.lag.quantiles[0]));
   }
-  return open.core_of_its_own ? "" : "client and servers share the cores, and waking up is in p50";
+  return open.core_of_its_own
+             ? ""
+             : "client and servers share the cores, so p50 includes wake-up latency";
 }
 
 Check judge_agreement(const std::string& system, const Published& published, const Measured& closed,
@@ -264,7 +265,7 @@ Check judge_agreement(const std::string& system, const Published& published, con
   const auto difference =
       apart(open.record.response.quantiles[0], closed.record.response.quantiles[0]);
   const bool agree = difference && std::abs(*difference) <= kApartMax;
-  std::string undecided = difference ? "" : "nothing was answered";
+  std::string undecided = difference ? "" : "no operation succeeded";
   for (const Measured* measured : {&closed, &open}) {
     if (measured->record.rig.status == RigStatus::kInvalid) {
       undecided = fmt::format("{} loop: measurement INVALID: {}", measured->record.mode,
@@ -287,7 +288,7 @@ Check judge_little(const Measured& measured) {
   const bool fits = ratio && std::abs(*ratio - 1) <= kLittleOffMax;
   std::string undecided = ratio ? "" : "not measured";
   if (!fits && ratio < 1 && measured.record.mode == "closed" && !measured.core_of_its_own) {
-    undecided = "client and servers share the cores: chains wait for the client's turn";
+    undecided = "client and servers share the cores: closed-loop clients wait for the CPU";
   }
   return decided({.name = fmt::format("Little's ratio, {} loop", measured.record.mode),
                   .expected = "0.9 to 1.1",
@@ -302,7 +303,7 @@ std::vector<Check> judge_floor(const Measured& maximum, const Measured& closed) 
   const double highest = maximum.record.window.achieved_per_s;
   const auto p50 = closed.record.service.quantiles[0];
   const std::string none =
-      fmt::format("no server that does nothing speaks {}", maximum.record.driver);
+      fmt::format("there is no no-op baseline server for {}", maximum.record.driver);
   return {
       decided({.name = "driver alone: highest rate",
                .expected = "over " + report::rate_text(highest),
@@ -318,18 +319,16 @@ std::vector<Check> judge_floor(const Measured& maximum, const Measured& closed) 
 
 Result<ModesChecked> check_modes(const std::string& system, const Published& published,
                                  const Runner& run) {
-  TRY_ASSIGN(const auto maximum, run(closed_step(kChainsOfMaximum, "1s", "2s")));
+  TRY_ASSIGN(const auto maximum, run(closed_step(kChainsOfMaximum, 1s, 2s)));
   TRY_ASSIGN(const auto chains, chains_below_half(maximum.record.window.achieved_per_s, run));
   // Where one chain alone is above half, it is the lightest load that there is.
-  TRY_ASSIGN(const auto closed, run(closed_step(std::max<std::uint64_t>(1, chains), "1s", "5s")));
+  TRY_ASSIGN(const auto closed, run(closed_step(std::max<std::uint64_t>(1, chains), 1s, 5s)));
   if (closed.record.window.achieved_per_s <= 0) {
-    return Error{system + " answered nothing in a closed loop"};
+    return Error{system + " completed no operation in a closed loop"};
   }
-  const std::string rate = fmt::format("{:.3f}", closed.record.window.achieved_per_s);
-  TRY_ASSIGN(
-      const auto open,
-      run({.name = "open-at-the-same-rate",
-           .words = {"--mode", "open", "--rate", rate, "--warmup", "1s", "--measure", "5s"}}));
+  const double rate = std::round(closed.record.window.achieved_per_s * 1000) / 1000;
+  TRY_ASSIGN(const auto open, run({.name = "open-at-the-same-rate",
+                                   .request = {.rate_per_s = rate, .warmup = 1s, .measure = 5s}}));
   ModesChecked checked{.checks = {judge_agreement(system, published, closed, open),
                                   judge_little(closed), judge_little(open)},
                        .open = open};

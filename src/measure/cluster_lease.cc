@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/cluster_lease.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/say.h"
+#include "fault/emulated_network.h"
+#include "fault/schedule.h"
+#include "load/steady_state.h"
+
+namespace raftperf::run {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::chrono::seconds kAroundTheRun = 120s;  // Floor, leader, verification, record.
+
+}  // namespace
+
+std::chrono::seconds limit_of(const Plan& plan) {
+  const RunPlan& run = plan.load;
+  return std::chrono::ceil<std::chrono::seconds>(run.schedule.warmup + run.schedule.measure +
+                                                 run.drain + run.timeout) +
+         kAroundTheRun + (plan.auto_warmup ? load::kWarmupMax : 0s);
+}
+
+Result<void> ClusterLease::open(const Plan& plan) {
+  if (!cluster_ || cluster_->system().name != plan.system) {
+    release();
+    cluster_.reset();  // First: both would have the same names for their connections.
+    TRY_ASSIGN(
+        auto opened,
+        cluster::Cluster::open(
+            *plan.servers,
+            {.program = place_.executable, .build = place_.build, .fleet = plan.fleet},
+            plan.starts_nodes ? cluster::Cluster::Purpose::kStart : cluster::Cluster::Purpose::kUse,
+            interrupted()));
+    cluster_.emplace(std::move(opened));
+  }
+  return {};
+}
+
+Result<std::shared_ptr<fault::EmulatedNetwork>> ClusterLease::emulate_network(const Plan& plan) {
+  TRY(open(plan));
+  if (!network_) {
+    TRY_ASSIGN(const auto schedule, fault::parse_schedule(plan.faults.schedule));
+    TRY_ASSIGN(const auto round_trips, fault::parse_round_trips(plan.faults.rtt, plan.nodes()));
+    TRY_ASSIGN(network_, fault::EmulatedNetwork::create(
+                             {.nodes = plan.nodes(),
+                              .round_trips = round_trips,
+                              .adjustable = contains(schedule, fault::Fault::Kind::kSlowLink)}));
+  }
+  return network_;
+}
+
+Result<cluster::RunningNodes> ClusterLease::start_nodes(const Plan& plan,
+                                                        const SessionCallbacks& callbacks,
+                                                        cluster::EventLog* events) {
+  TRY(open(plan));
+  if (started_) {
+    return *started_;
+  }
+  callbacks.step(fmt::format("starting {} node{} of {} on {}", plan.nodes(),
+                             plan.nodes() == 1 ? "" : "s", plan.system,
+                             plan.fleet ? "the fleet" : "this machine"));
+  cluster::StartOptions start = plan.start;
+  if (plan.fleet) {  // Here the nodes end with this process.
+    start.limit += limit_of(plan) + kAroundTheRun;
+  }
+  for (int node = 0; network_ && node < plan.nodes(); ++node) {
+    start.namespaces.push_back(network_->space(node).path());
+    start.addresses.push_back(fault::EmulatedNetwork::address(node));
+  }
+  start.is_for_one_run = true;
+  start.notice = callbacks.notice;
+  start.step = callbacks.step;
+  start.events = events;
+  TRY_ASSIGN(started_, cluster_->start(start));
+  return *started_;
+}
+
+void ClusterLease::release() {
+  const auto network = std::exchange(network_, nullptr);  // Stays up while the nodes stop.
+  if (!std::exchange(started_, std::nullopt)) {
+    return;
+  }
+  for (const Result<std::string>& line : cluster_->stop()) {
+    if (!line) {
+      say(stderr, "raftperf: clean-up: {}\n", line.error());
+    }
+  }
+}
+
+}  // namespace raftperf::run
