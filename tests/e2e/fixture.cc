@@ -60,7 +60,9 @@ Words ToolTest::run_libraft(const Words& more) const {
 }
 
 Words ToolTest::run_against(const std::string& nodes, const Words& more) const {
-  return Words{"run", "libraft", "--nodes", nodes, "--leader", "any", "--out", out()} + more;
+  return Words{"run", "libraft",     "--nodes", nodes,   "--leader",
+               "any", "--preflight", "off",     "--out", out()} +
+         more;
 }
 
 record::RunRecord ToolTest::read_record() const {
