@@ -56,8 +56,7 @@ TEST(Words, AreThoseOfTheDocument) {
   std::size_t found = 0;
   bool is_section = false;
   for (std::string line; std::getline(file, line);) {
-    is_section =
-        line.starts_with("## ") ? line == "## Verdicts" || line == "## Judgements" : is_section;
+    is_section = line.starts_with("## ") ? line == "## Verdicts" : is_section;
     if (!is_section || !line.starts_with("| `")) {
       continue;
     }
@@ -67,7 +66,7 @@ TEST(Words, AreThoseOfTheDocument) {
         << line;
     ++found;
   }
-  EXPECT_EQ(found, 40U);
+  EXPECT_EQ(found, 41U);
 }
 
 /// A run in which nothing is wrong: 10,000 operations of 1 ms in 10 s.

@@ -5,6 +5,9 @@
 #include <sched.h>
 
 #include <algorithm>
+#include <limits>
+
+#include "load/history.h"
 
 namespace raftperf::run {
 namespace {
@@ -22,6 +25,9 @@ drivers::DriverConfig driver_config(const RunPlan& plan) {
   config.value_size = plan.workload.value_size;
   config.key_size = plan.workload.key_size;
   config.key_max = plan.workload.key_first + plan.key_count() - 1;
+  if (plan.history != nullptr) {
+    config.key_max = plan.history->first_key() + std::numeric_limits<std::uint32_t>::max();
+  }
   config.read_values = plan.check == HistoryCheck::kLinearizable;
   return config;
 }

@@ -47,6 +47,7 @@ std::string_view words_of(std::string_view code) noexcept {
       Words{"relay_overloaded", "the packet relay was overloaded"},
       Words{"relay_late", "the packet relay delivered late"},
       Words{"rtt_off_target", "the emulated round trip missed its target"},
+      Words{"access_denied", "the server denied access during the run"},
       Words{"failed", "operations failed"},
       Words{"dropped", "operations were never sent"},
       Words{"achieved", "the offered rate was not achieved"}};

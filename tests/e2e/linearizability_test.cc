@@ -3,6 +3,7 @@
 
 #include "host/process.h"
 #include "tests/e2e/fixture.h"
+#include "tests/e2e/namespaces.h"
 
 namespace raftperf::e2e {
 namespace {
@@ -85,7 +86,7 @@ TEST_F(Linearizability, SaysWhatIsCheckedWithoutReads) {
 }
 
 TEST_F(Linearizability, AnIsolatedEtcdLeaderServesStaleReadsOnlyIfSerializable) {
-  if (!cluster::find_program("etcd") || !cluster::output_of({"unshare", "-rn", "true"})) {
+  if (!cluster::find_program("etcd") || !can_emulate_network()) {
     GTEST_SKIP() << "needs etcd and user namespaces";
   }
   const Words isolated{"run",       "etcd", "--port-base",  port(),
