@@ -20,7 +20,7 @@ bool is_usable(const SweepRow& row) {
   constexpr std::array kLate{"rig_late", "rig_share_p50", "rig_share_p99"};
   constexpr std::array kBroken{"books",         "driver_stamps",      "few_scheduled",
                                "client_lost",   "histogram_overflow", "quota",
-                               "access_denied", "relay_overloaded"};
+                               "access_denied", "relay_overloaded",   "read_misses"};
   return unfit(row).empty() && row.safety != SafetyStatus::kViolated &&
          (row.rig != RigStatus::kInvalid ||
           (std::ranges::any_of(kLate, has) && std::ranges::none_of(kBroken, has)));
