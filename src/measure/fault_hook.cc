@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/fault_hook.h"
 
+#include <algorithm>
+
 #include "fault/emulated_network.h"
 #include "fault/impact.h"
 #include "fault/injector.h"
@@ -73,6 +75,9 @@ class FaultHook final : public SessionHook {
     std::vector<record::FaultRecord>& records = state_.record.faults;
     for (auto step = outcome.steps.begin(); step != outcome.steps.end(); ++step) {
       const double at_s = seconds(step->time - (result.start + result.summary.window.start));
+      if (step->record.healing && !step->record.confirmed) {
+        state_.callbacks.notice("cannot undo " + step->record.fault + ": " + step->record.evidence);
+      }
       if (step->record.healing && at_s >= service.length_s) {
         continue;  // No load was there to measure it.
       }
@@ -83,6 +88,11 @@ class FaultHook final : public SessionHook {
       records.back().elections = changes - std::min(changes, step->leader_changes);
     }
     fault::attribute_impact(service, records);
+    if (!records.empty() &&
+        std::ranges::none_of(service.seconds, &fault::Service::Second::within_target)) {
+      state_.callbacks.notice(
+          "no recovery time: no second of the run met the p99 target; raise --p99");
+    }
   }
 
   void judge(const RunResult& /*result*/, load::RigJudgement& rig,
