@@ -9,8 +9,8 @@
 
 #include "base/printable.h"
 #include "check/linearizability.h"
+#include "config/secrets.h"
 #include "engine/key_pass.h"
-#include "measure/refusal_hook.h"
 
 namespace raftperf::run {
 namespace {
@@ -63,7 +63,7 @@ class HistoryHook final : public SessionHook {
     pass.patience = std::max(pass.patience, 2 * plan.timeout);
     if (const auto read = visit_keys(plan, *state_.factory, state_.signals, pass); !read) {
       return "the final read failed: " +
-             cluster::printable(without_credentials(read.error(), plan.driver));
+             cluster::printable(record::without_credentials(read.error(), plan.driver.settings));
     }
     return plan.history->truncated()
                ? "later ones exceeded the history's size limit; shorten the run"

@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "base/printable.h"
+#include "config/secrets.h"
 #include "engine/preload.h"
 #include "load/history.h"
-#include "measure/refusal_hook.h"
 #include "report/numbers.h"
 
 namespace raftperf::run {
@@ -59,8 +59,8 @@ class PreloadHook final : public SessionHook {
       state_.refused = at_quota;
       return Error{"cannot preload the keys: " +
                    (at_quota ? "the database came close to its quota; lower --keys or --value-size"
-                             : cluster::printable(
-                                   without_credentials(unknown.error(), state_.load.driver)))};
+                             : cluster::printable(record::without_credentials(
+                                   unknown.error(), state_.load.driver.settings)))};
     }
     if (total > 0) {
       show(total);
