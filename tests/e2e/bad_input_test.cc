@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "tests/e2e/fixture.h"
+#include "tests/e2e/process_state.h"
 
 namespace raftperf::e2e {
 namespace {
@@ -392,7 +393,7 @@ TEST_F(BadOutput, AClusterThatIsNotThereIsStatusThree) {
 
 TEST_F(BadOutput, WaitingForALeaderCanBeInterrupted) {
   Process tool = start(run_against("127.0.0.1:" + port(), {"--warmup", "0s", "--measure", "1s"}));
-  std::this_thread::sleep_for(300ms);
+  ASSERT_TRUE(eventually([&] { return handles_signal(tool.pid(), SIGINT); }, kLong));
   const auto asked = std::chrono::steady_clock::now();
   tool.send_signal(SIGINT);
   EXPECT_EQ(tool.wait(kLong).status, 130);

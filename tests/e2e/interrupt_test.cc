@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "tests/e2e/fixture.h"
+#include "tests/e2e/process_state.h"
 
 namespace raftperf::e2e {
 namespace {
@@ -81,10 +82,9 @@ INSTANTIATE_TEST_SUITE_P(Signals, OtherSignal, ::testing::Values(SIGTERM, SIGHUP
 TEST_F(Interrupt, TwiceDoesNotWaitForAnswers) {
   // A leader that is stopped answers nothing: the drain would last its whole 60 s.
   Running running = start_long_run({"--timeout", "60s"});
-  ASSERT_EQ(::kill(running.nodes.front().pid, SIGSTOP), 0);
-  std::this_thread::sleep_for(100ms);
+  ASSERT_TRUE(pause_with_requests_in_flight(running.nodes.front().pid));
   running.tool.send_signal_to_group(SIGINT);
-  std::this_thread::sleep_for(50ms);
+  ASSERT_TRUE(eventually([&] { return !has_pending_signal(running.tool.pid(), SIGINT); }, kLong));
   running.tool.send_signal_to_group(SIGINT);
   expect_interrupted_record(running.tool.wait(40s));
   EXPECT_GT(read_record().books.unknown_total(), 0U);

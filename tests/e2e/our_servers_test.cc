@@ -83,14 +83,26 @@ TEST_P(OurServer, LeaderThatDiesIsReplaced) {
   expect_leader_is_replaced(run_system({"--set", "election_timeout=500ms"}), 300);
 }
 
+TEST_P(OurServer, ARestartOfAllNodesLosesNothing) {
+  const Ended ended = run(run_system({"--durability", "fsync", "--rate", "300", "--warmup", "0s",
+                                      "--measure", "6s", "--timeout", "2s", "--set",
+                                      "election_timeout=500ms", "--fault", "restart-all@1s"}));
+  const auto record = read_record();
+  SCOPED_TRACE(ended.out + ended.err);
+  EXPECT_GT(record.cluster.term_at_end, record.cluster.term_at_start);
+  EXPECT_GT(record.verification.acknowledged, 0U);
+  EXPECT_GE(record.verification.applied.value_or(0), record.verification.acknowledged);
+}
+
 INSTANTIATE_TEST_SUITE_P(
     Of, OurServer,
-    ::testing::Values(Served{"openraft", "raftperf-openraft-server"},
-                      Served{"openraft-wire", "raftperf-openraft-server"},
-                      Served{"hashicorp-raft",
-                             "raftperf-hashicorp-raft-server",
-                             {"--durability", "fsync", "--set", "log_store=wal"}},
-                      Served{"etcd-raft", "raftperf-etcd-raft-server", {"--durability", "fsync"}}),
+    ::testing::Values(
+        Served{"openraft", "raftperf-openraft-server", {"--durability", "page-cache"}},
+        Served{"openraft-wire", "raftperf-openraft-server", {"--durability", "fsync"}},
+        Served{"hashicorp-raft",
+               "raftperf-hashicorp-raft-server",
+               {"--durability", "fsync", "--set", "log_store=wal"}},
+        Served{"etcd-raft", "raftperf-etcd-raft-server", {"--durability", "fsync"}}),
     [](const auto& served) {
       std::string name = served.param.system;
       std::replace(name.begin(), name.end(), '-', '_');

@@ -2,9 +2,9 @@
 //
 // Nodes that die in the middle of a run: it ends by itself, with a whole record.
 #include <csignal>
-#include <thread>
 
 #include "tests/e2e/fixture.h"
+#include "tests/e2e/process_state.h"
 
 namespace raftperf::e2e {
 namespace {
@@ -22,8 +22,7 @@ std::vector<record::EventRecord> events_of(const record::RunRecord& record,
 
 /// Kills a node with operations on their way to it: it first stops reading.
 void kill_with_operations_outstanding(pid_t pid) {
-  ASSERT_EQ(::kill(pid, SIGSTOP), 0);
-  std::this_thread::sleep_for(50ms);
+  ASSERT_TRUE(pause_with_requests_in_flight(pid));
   ASSERT_EQ(::kill(pid, SIGKILL), 0);
 }
 

@@ -96,19 +96,16 @@ TEST_F(Output, ATargetThatWasAskedForHasAStatusOfItsOwn) {
   // Each answer takes 20 ms, on whatever machine.
   const Words slow{"run",      "sim", "--rate",    "200", "--set", "service_time=20ms",
                    "--warmup", "0s",  "--measure", "1s",  "--json"};
-  const auto status_of = [&](const Words& target, bool met) {
+  const auto expect_status = [&](const Words& target, bool met, int status) {
     const Ended ended = run(slow + target);
     const auto json = nlohmann::json::parse(ended.out, nullptr, false);
     EXPECT_EQ(json["target"]["met"], met) << ended.err;
     // A busy machine may make the measurement INVALID, which counts more.
-    return json["rig"]["status"] == "INVALID" && ended.status == 1 ? -1 : ended.status;
+    EXPECT_EQ(ended.status, json["rig"]["status"] == "INVALID" ? 1 : status);
   };
-  const int missed = status_of({"--p99", "10ms"}, false);
-  EXPECT_TRUE(missed == 5 || missed == -1) << missed;
-  const int kept = status_of({"--p99", "10m"}, true);
-  EXPECT_TRUE(kept == 0 || kept == -1) << kept;
-  const int not_asked = status_of({}, false);
-  EXPECT_TRUE(not_asked == 0 || not_asked == -1) << not_asked;
+  expect_status({"--p99", "10ms"}, false, 5);
+  expect_status({"--p99", "10m"}, true, 0);
+  expect_status({}, false, 0);
 }
 
 TEST_F(Output, ResultsGetAFolderOfTheirOwn) {
@@ -168,7 +165,6 @@ TEST_F(Output, SystemsAsText) {
   }
 }
 
-// Its verdict is on this machine, now; that it comes, and whole, is what is asked here.
 TEST_F(Output, SelftestAsJson) {
   const Ended ended = run({"selftest", "--json"});
   EXPECT_TRUE(ended.status == 0 || ended.status == 1) << ended.status;
@@ -177,8 +173,12 @@ TEST_F(Output, SelftestAsJson) {
   EXPECT_GT(checks.size(), 5U);
   bool failed = false;
   for (const auto& check : checks) {
-    for (const char* field : {"name", "expected", "measured", "outcome"}) {
+    for (const char* field : {"name", "expected", "measured", "outcome", "attempts"}) {
       EXPECT_TRUE(check.contains(field)) << field;
+    }
+    // Only this check compares two real-time runs; the others hold on any machine.
+    if (!check.value("name", "").ends_with("service p99")) {
+      EXPECT_NE(check.at("outcome"), "FAILED") << check;
     }
     failed = failed || check.at("outcome") == "FAILED";
   }

@@ -4,10 +4,12 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <csignal>
 #include <thread>
 
 #include "tests/e2e/fixture.h"
+#include "tests/e2e/process_state.h"
 
 namespace raftperf::e2e {
 namespace {
@@ -91,8 +93,8 @@ TEST_F(Surroundings, TooLittleMemoryIsALine) {
 TEST_F(Surroundings, AnInterruptedFloorIsNotSatOut) {
   stub::StubProcess stub = start_stub({});
   Process tool = start(run_against(to_string(stub.endpoint()), {"--timeout", "10m"}));
-  ASSERT_TRUE(eventually([&] { return !helpers().empty(); }, 30s));  // the floor's stub
-  std::this_thread::sleep_for(100ms);
+  const auto is_connected = [](pid_t baseline) { return unread_bytes(baseline).has_value(); };
+  ASSERT_TRUE(eventually([&] { return std::ranges::any_of(helpers(), is_connected); }, 30s));
   tool.send_signal_to_group(SIGINT);
   EXPECT_EQ(tool.wait(20s).status, 130);
   EXPECT_FALSE(fs::exists(out()));

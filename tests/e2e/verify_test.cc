@@ -15,10 +15,19 @@ class Verify : public LibraftTest {};
 TEST_F(Verify, StopsTheLeaderAsAPlannedFault) {
   const Ended ended = run({"verify", "libraft", "--only", "stall", "--port-base", port(), "--out",
                            out().string(), "--json"});
-  ASSERT_TRUE(ended.status == 0 || ended.status == 1) << ended.err;
+  SCOPED_TRACE(ended.out + ended.err);
   const auto json = nlohmann::json::parse(ended.out, nullptr, false);
   ASSERT_FALSE(json.is_discarded()) << ended.out;
-  EXPECT_EQ(json["checks"].size(), 5U);
+  const auto& checks = json["checks"];
+  ASSERT_EQ(checks.size(), 5U);
+  // The slowest response and the number of slow ones: a busy machine can only raise them.
+  for (const std::size_t i : {1U, 2U}) {
+    const bool invalid = checks[i].value("remark", "").find("INVALID") != std::string::npos;
+    EXPECT_EQ(checks[i]["outcome"], invalid ? "undecided" : "pass");
+  }
+  const bool failed = std::any_of(checks.begin(), checks.end(),
+                                  [](const auto& check) { return check["outcome"] == "FAIL"; });
+  EXPECT_EQ(ended.status, failed ? 1 : 0);
 
   const auto record = record::read_record(out() / "stall-open" / "run.json");
   ASSERT_TRUE(record) << record.error();

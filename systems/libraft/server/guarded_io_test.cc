@@ -148,6 +148,12 @@ class NoDelayTransportTest : public ::testing::Test {
   }
 
   ~NoDelayTransportTest() override {
+    if (listening) {
+      close();
+    }
+  }
+
+  void close() {
     for (uv_stream_t* stream : streams) {
       uv_close(reinterpret_cast<uv_handle_t*>(stream),
                [](uv_handle_t* handle) { raft_free(handle); });
@@ -242,6 +248,10 @@ TEST_F(NoDelayTransportTest, ARefusedConnectionIsReportedAndLeaksNothing) {
 TEST_F(NoDelayTransportTest, AConnectionUnderWayIsCancelledByClosing) {
   listen();
   connect();
+  ASSERT_FALSE(connect_done);
+  close();
+  EXPECT_TRUE(connect_done);
+  EXPECT_EQ(connect_status, RAFT_CANCELED);
 }
 
 TEST_F(NoDelayTransportTest, AnImpossibleAddressIsRefusedAtOnce) {
