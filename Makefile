@@ -35,7 +35,7 @@ test-root: TESTS := skipped
 test-root:
 	@$(call suites,root)
 test-deep:
-	@tools/install-packages build test-core deep
+	@tools/install-packages build $(if $(filter-out instructions,$(SUITES)),test-core deep,instructions)
 	@$(call suites,$(SUITES))
 
 ## make build        build/raftperf, the stub and the servers of SYSTEMS

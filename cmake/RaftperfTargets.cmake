@@ -48,9 +48,6 @@ function(raftperf_headers name option)
   target_precompile_headers(${name} PRIVATE <algorithm> <chrono> <filesystem> <functional> <map>
     <memory> <optional> <string> <vector> <fmt/format.h> <atomic> <condition_variable> <deque>
     <fstream> <mutex> <set> <span> <thread> <variant> ${ARGN})
-  if(name STREQUAL raftperf_fast_headers)
-    target_compile_options(${name} PRIVATE ${raftperf_fast})
-  endif()
 endfunction()
 
 # Sanitizer builds optimise only the path of an operation, which scenarios and fuzzers spend their time in.

@@ -18,7 +18,7 @@ export const FILTERS = {
   all: () => true,
   remaining: (status) => status === undefined || status === "skipped",
   skipped: (status) => status === "skipped",
-  failed: (status) => status === "failed",
+  failed: (status) => status === undefined || status === "failed",
 };
 
 /** @type {(title: string, command: string[], env?: NodeJS.ProcessEnv) => boolean} */

@@ -1,5 +1,7 @@
 # The scripts of tools/, against mock programs, and the documentation.
-foreach(name build install_packages lint docs)
+file(GLOB names RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.mjs)
+list(TRANSFORM names REPLACE "_test.mjs" "")
+foreach(name IN LISTS names)
   raftperf_tool_test(tools.${name}
     COMMAND ${CMAKE_COMMAND} -E env RAFTPERF=$<TARGET_FILE:raftperf> node --test ${name}_test.mjs)
 endforeach()

@@ -13,7 +13,7 @@ test("the command reference is current (update it with: make reference)", () => 
 });
 
 test("every link in the installed documentation leads to a file", () => {
-  const installed = box.run(["cmake", "--install", path.dirname(RAFTPERF), "--prefix", box.path]);
+  const installed = box.run(["cmake", "--install", path.dirname(RAFTPERF), "--prefix", box.path], { GOPROXY: "off" });
   assert.equal(installed.status, 0, installed.output);
   const pages = box.run(["find", "-L", "share/doc/raftperf", "-name", "*.md"]).output.trim().split("\n");
   assert.ok(pages.includes("share/doc/raftperf/docs/COMMANDS.md"));
@@ -21,6 +21,21 @@ test("every link in the installed documentation leads to a file", () => {
     [...fs.readFileSync(path.join(box.path, page), "utf8").matchAll(/\]\(([^\s:#)]+)[#)]/g)]
       .filter((link) => !fs.existsSync(path.join(box.path, path.dirname(page), link[1])))
       .map((link) => `${page}: ${link[1]}`),
+  );
+  assert.deepEqual(broken, []);
+});
+
+test("every link to a heading finds it", () => {
+  /** @param {string} page */
+  const anchors = (page) =>
+    [...fs.readFileSync(page, "utf8").matchAll(/^#+ (.*)/gm)].map((heading) =>
+      heading[1].toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-"));
+  const roots = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "deploy", "docs", "sweep", "systems", "wire"];
+  const pages = box.run(["find", ...roots.map((root) => ROOT + root), "-maxdepth", "2", "-name", "*.md"]);
+  const broken = pages.output.trim().split("\n").flatMap((page) =>
+    [...fs.readFileSync(page, "utf8").matchAll(/\]\(([^\s:#)]*)#([^)]+)\)/g)]
+      .filter(([, file, anchor]) => !anchors(file ? path.join(path.dirname(page), file) : page).includes(anchor))
+      .map(([link]) => `${page}: ${link}`),
   );
   assert.deepEqual(broken, []);
 });

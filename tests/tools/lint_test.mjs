@@ -49,3 +49,17 @@ test("a package's findings count unless all are in exempt files", () => {
     assert.equal(box.run(LINT).status, status, findings);
   }
 });
+
+test("sources are checked as a batch, and a finding is confirmed in its own file", () => {
+  const files = ["a.cc", "b.cc", "c.cc"];
+  const box = repository([]);
+  files.forEach((file) => box.write(file, "\n\n"));
+  box.write("build/compile_commands.json", JSON.stringify(files.map((file) => (
+    { directory: box.path, file: `${box.path}/${file}`, command: `c++ -o x.o -c ${file}` }))));
+  box.mock("clang-tidy", 'for f; do :; done; ! grep -Hn bad "$f" | sed "s/bad/1: error: bad/" | grep .');
+  assert.match(box.run(LINT).output, /^ok +clang-tidy( [abc]\.cc){3} \(\d+ s\)\n$/);
+  box.write("b.cc", "\nbad\n");
+  const { status, output } = box.run(LINT);
+  assert.equal(status, 1);
+  assert.match(output, /FAILED clang-tidy b.cc .*\nb.cc:2:1: error/);
+});

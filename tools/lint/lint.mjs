@@ -12,6 +12,7 @@ import { checksFor } from "./linters.mjs";
 
 /** @typedef {import("./linters.mjs").Check} Check */
 
+const env = { ...process.env, GLIBC_TUNABLES: "glibc.malloc.hugetlb=1" };
 const exempt = new Set(fs.readFileSync("tools/lint/exempt.txt", "utf8").split("\n"));
 
 /** @returns {string[]} */
@@ -40,12 +41,22 @@ function run(check) {
   const [program, ...args] = check.command;
   const start = Date.now();
   return new Promise((resolve) => {
-    execFile(program, args, { cwd: check.cwd, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
+    execFile(program, args, { cwd: check.cwd, env, maxBuffer: 1 << 26 }, async (error, stdout, stderr) => {
+      if (error && check.recheck) {
+        const results = [];
+        for (const part of check.recheck(stdout)) {
+          results.push(await run(part));
+        }
+        return resolve(results.every(Boolean));
+      }
       const ran = !error || typeof error.code === "number";
-      const passed = error ? ran && onlyExemptFindings(check, stdout + stderr) : !(check.mustBeSilent && stdout);
+      const output = stdout + stderr;
+      const passed = check.mustBeSilent
+        ? !error && (!output || onlyExemptFindings(check, output))
+        : !error || (ran && onlyExemptFindings(check, output));
       console.log(`${passed ? "ok    " : "FAILED"} ${check.name} (${Math.round((Date.now() - start) / 1000)} s)`);
       if (!passed) {
-        console.log(ran ? stdout + stderr : `cannot run ${program}: ${error.message}`);
+        console.log(ran ? output : `cannot run ${program}: ${error.message}`);
       }
       resolve(passed);
     });

@@ -5,6 +5,8 @@ import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
 
+import { cpp } from "./clang_tidy.mjs";
+
 /**
  * @typedef {object} Check
  * @property {string} name
@@ -12,6 +14,7 @@ import path from "node:path";
  * @property {string} [cwd]
  * @property {boolean} [readsExemptFiles] It checks a whole package, or follows imports.
  * @property {boolean} [mustBeSilent] It reports findings with exit status 0.
+ * @property {(output: string) => Check[]} [recheck] If it fails, these narrower checks decide.
  */
 /** @typedef {(files: string[], build: string) => Check[]} Linter */
 
@@ -26,29 +29,6 @@ function projects(files, manifest) {
     return directory === file || fs.existsSync(path.join(directory, manifest)) ? directory : above(directory);
   };
   return [...new Set(files.map(above))];
-}
-
-/** @type {Linter} */
-function cpp(files, build) {
-  // clang-tidy cannot read another compiler's precompiled headers.
-  const precompiled = / -Winvalid-pch| (-Xclang )?-include(-pch)? (-Xclang )?\S*cmake_pch\.hxx\S*/g;
-  const commands = read(`${build}/compile_commands.json`).replace(precompiled, "");
-  fs.writeFileSync(`${build}/lint/compile_commands.json`, commands);
-  const headers = files.filter((file) => file.endsWith(".h"));
-  const sources = files.filter((file) => file.endsWith(".cc"));
-  const text = sources.map(read).join("");
-  // A header is checked through the sources that include it, or else by itself.
-  const alone = headers.filter((file) => !text.includes(`#include "${file.replace(/^src\//, "")}"`));
-  const flags = ["-Wno-error", "-Wno-unknown-warning-option"];
-  // At full depth the analyzer spends its time on the branches inside GoogleTest's macros.
-  const shallow = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=10000"];
-  return [...sources, ...alone].map((file) => ({
-    name: `clang-tidy ${file}`,
-    command: [
-      "clang-tidy", "--quiet", "-p", `${build}/lint`, `--header-filter=/(${[file, ...headers].join("|")})$`,
-      ...[...flags, ...(file.endsWith("_test.cc") ? shallow : [])].map((flag) => `--extra-arg=${flag}`), file,
-    ],
-  }));
 }
 
 /** @type {Linter} */
@@ -89,9 +69,10 @@ const rust = (files, build) => [
     name: `clippy ${cwd}`,
     cwd,
     readsExemptFiles: true,
+    mustBeSilent: true, // With -D warnings, a finding in an exempt file would stop it early.
     command: [
       "cargo", "clippy", "--locked", "--all-targets", "--message-format=short",
-      "--target-dir", `${build}/lint/cargo`, "--", "-D", "warnings",
+      "--target-dir", `${build}/lint/cargo`, "--quiet",
     ],
   })),
 ];

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import test from "node:test";
+
+import { ROOT, Sandbox } from "./sandbox.mjs";
+
+/** @type {(code: string) => string} */
+const hidden = (code) => `namespace {\n${code}\n}  // namespace\n`;
+
+/** @type {(a: string, b: string) => string} */
+function plan(a, b) {
+  const box = new Sandbox();
+  box.write("a.cc", a);
+  box.write("b.cc", b);
+  box.write("src/row.h", "struct Row {};\n");
+  return box.run(["node", `${ROOT}tools/unity/plan.mjs`, "t|a.cc|b.cc"]).output;
+}
+
+test("files that could see each other's private names stay apart", () => {
+  assert.equal(plan(hidden("int half(int x);"), hidden("double half(double x);")), "");
+  assert.equal(plan(hidden("std::function<int(int)> f();"), "static int f(int);\n"), "");
+  assert.equal(plan(hidden("constexpr int kMax = 1'000;"), hidden("enum Limit { kMax };")), "");
+  assert.equal(plan(hidden("class Row final : Base {};"), '#include "row.h"\n'), "");
+  assert.equal(plan("#define A\n", "using namespace b;\n"), "");
+});
+
+test("a file comes before one whose private name it mentions", () => {
+  const [owner, user] = [hidden("int half(int x);"), "int g() { return half(1.0); }\n"];
+  assert.equal(plan(owner, user), "t|b.cc|a.cc");
+  assert.equal(plan(user, owner), "t|a.cc|b.cc");
+});
+
+test("a batch with a collision is compiled file by file, and a real error still fails", () => {
+  const box = new Sandbox();
+  box.write("a.cc", "static int n = 3; int a() { return n; }\n");
+  box.write("b.cc", "static int n = 4; int a(); int main() { return a() + n; }\n");
+  box.write("Unity/unity_a.cxx", `#include "${box.path}/a.cc"\n#include "${box.path}/b.cc"\n`);
+  const compile = [`${ROOT}tools/unity/compile`, ..."c++ -MD -MT u.o -MF u.o.d -o u.o -c ./Unity/unity_a.cxx".split(" ")];
+  assert.equal(box.run(compile).status, 0);
+  assert.equal(box.run(["sh", "-c", "c++ u.o && ./a.out"]).status, 7);
+  assert.match(box.run(["cat", "u.o.d"]).output, /a\.cc[^]*b\.cc/);
+  box.write("a.cc", "wrong\n");
+  assert.equal(box.run(compile).status, 1);
+});

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// clang-tidy spends most of its time in library headers, so sources with equal flags are checked
+// together. They are concatenated, because some checks look at the main file only.
+import fs from "node:fs";
+import path from "node:path";
+
+import { batches } from "../unity/batches.mjs";
+
+/** @typedef {import("./linters.mjs").Check} Check */
+/** @typedef {{directory: string, command: string, file: string}} Compilation */
+
+// clang-tidy cannot read another compiler's precompiled headers.
+const PRECOMPILED = / -Winvalid-pch| (-Xclang )?-include(-pch)? (-Xclang )?\S*cmake_pch\.hxx\S*/g;
+const FLAGS = ["-Wno-error", "-Wno-unknown-warning-option"];
+// At full depth the analyzer spends its time on the branches inside GoogleTest's macros.
+const SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=10000"];
+
+/** @type {(file: string) => string} */
+const read = (file) => fs.readFileSync(file, "utf8");
+/** @type {(entry: Compilation) => string} */
+const flagsOf = (entry) => entry.command.replace(/ -o .*/, "");
+/** @type {(entry: Compilation, file: string) => Compilation} */
+const appliedTo = (entry, file) => ({ ...entry, file, command: `${flagsOf(entry)} -c "${file}"` });
+
+/** @type {(build: string) => Compilation[]} One entry per source, also for a unity build. */
+function compilations(build) {
+  /** @type {Compilation[]} */
+  const entries = JSON.parse(read(`${build}/compile_commands.json`));
+  return entries
+    .filter((entry) => !entry.file.includes("cmake_pch"))
+    .map((entry) => ({ ...entry, command: entry.command.replace(PRECOMPILED, "") }))
+    .flatMap((entry) => entry.file.includes("/Unity/")
+      ? [...read(entry.file).matchAll(/^#include "(.*)"/gm)].map((match) => appliedTo(entry, match[1]))
+      : [entry]);
+}
+
+/** @type {import("./linters.mjs").Linter} */
+export function cpp(files, build) {
+  const database = compilations(build);
+  const headers = files.filter((file) => file.endsWith(".h"));
+  const sources = files.filter((file) => file.endsWith(".cc"));
+  const text = files.map(read).join("");
+  // A header is checked through the files that include it, or else like a source.
+  const alone = headers.filter((file) => !text.includes(`#include "${file.replace(/^src\//, "")}"`));
+  /** @type {(file: string) => Check} */
+  const check = (file) => ({
+    name: `clang-tidy ${file}`,
+    command: [
+      "clang-tidy", "--quiet", "--config-file=.clang-tidy", "-p", `${build}/lint`,
+      `--header-filter=/(${[file, ...headers].join("|")})$`,
+      ...[...FLAGS, ...(file.endsWith("_test.cc") ? SHALLOW : [])].map((flag) => `--extra-arg=${flag}`), file,
+    ],
+  });
+
+  const checks = alone.map(check);
+  /** @type {Map<string, {entry: Compilation, members: string[]}>} */
+  const groups = new Map();
+  for (const file of sources) {
+    const entry = database.find((each) => each.file === path.resolve(file));
+    if (entry) {
+      const key = `${file.endsWith("_test.cc")} ${path.dirname(file)} ${flagsOf(entry)}`;
+      groups.set(key, { entry, members: [...(groups.get(key)?.members ?? []), file] });
+    } else {
+      checks.push(check(file));
+    }
+  }
+  for (const { entry, members } of groups.values()) {
+    for (const batch of batches(members)) {
+      if (batch.length === 1) {
+        checks.push(check(batch[0]));
+        continue;
+      }
+      const joined = `${build}/lint/${batch[0].replaceAll("/", "-")}`;
+      fs.writeFileSync(joined, batch.map(read).join(""));
+      database.push(appliedTo(entry, joined));
+      checks.unshift({ ...check(joined), name: `clang-tidy ${batch.join(" ")}`,
+        recheck: (output) => suspects(batch, joined, output).map(check) });
+    }
+  }
+  fs.writeFileSync(`${build}/lint/compile_commands.json`, JSON.stringify(database));
+  return checks;
+}
+
+/**
+ * The files of a failed batch that its findings are in; all of them if that is not certain.
+ * @param {string[]} batch
+ * @param {string} joined
+ * @param {string} output
+ * @returns {string[]}
+ */
+function suspects(batch, joined, output) {
+  const findings = [...output.matchAll(/^(.+?):(\d+):\d+: error: /gm)];
+  if (findings.length === 0 || output.includes("clang-diagnostic-error") || findings.some((each) => each[1] !== joined)) {
+    return batch;
+  }
+  const fileOfLine = batch.flatMap((file) => read(file).split("\n").slice(1).map(() => file));
+  return [...new Set(findings.map((each) => fileOfLine[Number(each[2]) - 1]))];
+}
