@@ -17,6 +17,7 @@ bench: build
 ## make results      measure the figures of docs/RESULTS.md again, for SYSTEMS
 results: build
 	node bench/capacity.mjs $(BUILD)/raftperf $(systems)
+	node bench/faults.mjs $(BUILD)/raftperf $(systems)
 
 ## make test         unit, scenario and end-to-end tests of the tool and of SYSTEMS
 ## make test-all     also every other system, the fleet and the report in a browser
