@@ -9,6 +9,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync } from "node:fs";
 import process from "node:process";
 import { parseArgs } from "node:util";
+import { printTable } from "./markdown.mjs";
 
 /**
  * One entry of `answer.systems`.
@@ -56,12 +57,6 @@ const estimate = (result) => result?.range_per_s
 function goal(figure, met) {
   if (!met) process.exitCode = 1;
   return met ? figure : `**${figure}**`;
-}
-
-/** @param {string[]} head @param {string[][]} rows @returns {void} */
-function printTable(head, rows) {
-  const rule = head.map((_, i) => (i ? "---:" : "---"));
-  process.stdout.write(`${[head, rule, ...rows].map((row) => `| ${row.join(" | ")} |\n`).join("")}\n`);
 }
 
 /** @returns {Promise<void>} */
