@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 #include "analysis/findings.h"
 #include "experiment/search_runner.h"
@@ -65,11 +66,18 @@ Result<std::vector<SearchPlan>> plan_bench(const std::vector<std::string>& syste
   TRY_ASSIGN(const auto distinct, distinct_systems(systems, place));
   const std::string durability = distinct.size() > 1 ? common_durability(distinct, place) : "";
   std::vector<SearchPlan> plans;
+  std::set<std::string> protocols_at_nodes;
   for (const std::string& system : distinct) {
     Options own = options_for(system, distinct, options, place);
     const auto found = cluster::find_system(place.root, system);
     if (found && !is_service(*found) && !own.given("durability") && !own.has_value("nodes")) {
       own.replace("durability", durability);
+    }
+    if (found && own.has_value("nodes") && protocols_at_nodes.insert(found->protocol).second &&
+        protocols_at_nodes.size() > 1) {
+      return Error{
+          "--nodes names one cluster, but the systems use different protocols; set `nodes` in each "
+          "description instead"};
     }
     if (system == run::kSim && !own.given("profile")) {
       own.reset("profile");  // Only a cluster has profiles.

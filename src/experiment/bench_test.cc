@@ -97,6 +97,14 @@ TEST_F(Search, StopsItsClusterWhenInterrupted) {
   EXPECT_FALSE(measurer_.is_running);
 }
 
+TEST_F(Search, EndsWhenAccessIsRevoked) {
+  on_third_trial([](record::RunRecord& made) {
+    made.rig = {RigStatus::kInvalid, {{.code = "access_denied"}}};
+  });
+  EXPECT_EQ(search(), kNoCluster);
+  EXPECT_EQ(measurer_.plans.size(), 3U);
+}
+
 TEST_F(Search, StaysWithinItsTime) {
   measurer_.overhead = 30s;
   EXPECT_EQ(search(), kInvalid);
@@ -155,6 +163,13 @@ body = "{value}"
   EXPECT_EQ(measurer_.plans.front().durability, "unknown");
   EXPECT_TRUE(measurer_.plans.back().starts_nodes);
   EXPECT_EQ(measurer_.plans.back().nodes(), 5);
+}
+
+TEST_F(Bench, RefusesToSendTwoProtocolsToOneCluster) {
+  ASSERT_TRUE(options_.give("nodes", "127.0.0.1:1").ok());
+  const auto plans = plan_bench({"libraft", "openraft"}, options_, goal_, place_);
+  ASSERT_FALSE(plans.ok());
+  EXPECT_TRUE(plans.error().starts_with("--nodes names one cluster")) << plans.error();
 }
 
 TEST_F(Bench, RefusesTwoSystemsWithOneName) {

@@ -140,6 +140,8 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
     fail(kInvalid, "safety violated: " + row->safety_detail);
   } else if (const auto* quota = finding(record, "quota")) {
     fail(kInvalid, fmt::format("{}; {}", load::words_of(quota->code), quota->remedy));
+  } else if (const auto* denied = finding(record, "access_denied")) {
+    fail(kNoCluster, fmt::format("{}; {}", load::words_of(denied->code), denied->remedy));
   } else if (const std::string why = wear(run.session, record); !why.empty()) {
     context_.listener.notice(fmt::format("{}: {}; continuing on a new cluster", plan_.system, why));
     context_.measurer.release();

@@ -138,6 +138,11 @@ void SweepRunner::keep(const SweepRun& run, const run::SessionResult& result) {
     if (result.record.rig.reasons.front().code == "quota") {
       outcome_.cannot_go_on = "the cluster's database has no room for further points";
     }
+    if (std::ranges::count(result.record.rig.reasons, "access_denied",
+                           &record::FindingRecord::code) > 0) {
+      failures_[point.system] = kFailuresMax;
+      context_.listener.notice("skipping the remaining points of " + point.system);
+    }
   }
 }
 

@@ -65,6 +65,27 @@ TEST_F(Sweep, GivesUpOnASystemAfterThreeFailedStarts) {
   EXPECT_EQ(measurer_.runs_of("libraft"), 3);
 }
 
+TEST_F(Sweep, GivesUpOnASystemThatRevokesAccess) {
+  measurer_.change = [](const run::Plan& /*plan*/, run::SessionResult& result) {
+    result.record.rig = {RigStatus::kInvalid, {{.code = "access_denied"}}};
+  };
+  EXPECT_EQ(status_of(measure_plan("systems = ['libraft']\nrepeats = 5\n"), 0), kNoCluster);
+  EXPECT_EQ(measurer_.runs_of("libraft"), 1);
+}
+
+TEST_F(Sweep, ResumesAfterARunWasFittedToAConnectionLimit) {
+  measure_plan("systems = ['libraft']\nrate = 100\n");
+  const auto resume = [&] {
+    const auto runs = plan_sweep(folder() / "plan.toml", {}, options_, place_);
+    return sweep::find_progress({runs->front().planned}, results_.rows(), [](const std::string&) {
+      return Result(record::RunRecord{.options = {{"max_inflight", "150", "system"}}});
+    });
+  };
+  EXPECT_EQ(resume()->done.size(), 1U);
+  ASSERT_TRUE(options_.give("max-inflight", "1000").ok());
+  EXPECT_FALSE(resume().ok());
+}
+
 TEST_F(Sweep, VariesTheRoundTrip) {
   if (const auto able = fault::EmulatedNetwork::check(); !able) {
     GTEST_SKIP() << able.error();

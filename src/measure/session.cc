@@ -131,7 +131,10 @@ class Session {
 
   Result<void> try_hooks(Result<void> (SessionHook::*stage)()) {
     for (const auto& hook : hooks_) {
-      TRY((*hook.*stage)());
+      if (auto done = (*hook.*stage)(); !done) {
+        TRY(check_quota("preload"));  // The hook sees only that its load was stopped.
+        return done;
+      }
     }
     return {};
   }
@@ -198,9 +201,13 @@ class Session {
       state_.record.cluster.idle_p50_ns =
           wait_until_idle(state_.load, factory, *state_.plan.idle_p50, signals).count();
     }
+    return check_quota("warm-up");
+  }
+
+  [[nodiscard]] Result<void> check_quota(std::string_view phase) const {
     if (const auto quota = footprint_.quota_reached()) {
       return Error{
-          fmt::format("the warm-up was stopped because the database came close to its quota; {}",
+          fmt::format("the {} was stopped because the database came close to its quota; {}", phase,
                       quota->remedy)};
     }
     return {};

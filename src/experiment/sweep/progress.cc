@@ -29,7 +29,10 @@ std::string difference(const record::RunRecord& record, const PlannedPoint& plan
       continue;
     }
     for (const record::OptionRecord& then : record.options) {
-      if (then.name == now.name && then.value != now.value) {
+      // A run lowers the default to fit a server's connection limit.
+      const bool was_fitted = now.name == "max_inflight" && then.source == "system" &&
+                              (now.source == "default" || now.source == "system");
+      if (then.name == now.name && then.value != now.value && !was_fitted) {
         return fmt::format("{} was '{}' and is '{}' in the plan", now.name, then.value, now.value);
       }
     }
