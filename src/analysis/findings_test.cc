@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "analysis/rows_for_test.h"
+#include "check/validity.h"
 
 namespace raftperf::analysis {
 namespace {

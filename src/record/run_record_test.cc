@@ -5,6 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "check/validity.h"
+
 namespace raftperf::record {
 namespace {
 

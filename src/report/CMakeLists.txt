@@ -10,4 +10,4 @@ foreach(file IN LISTS page_files)
   configure_file(page/${file} ${CMAKE_BINARY_DIR}/report-page/${file} COPYONLY)
 endforeach()
 
-raftperf_test(report SOURCES ${tests} USES raftperf_report)
+raftperf_test(report SOURCES ${tests} USES raftperf_report raftperf_check)

@@ -44,7 +44,7 @@ TEST_F(Report, SaysWhatSpeaksAgainstTheGenerator) {
              "one,2000,2000,500,1000,0,30,1,INVALID,steal\n")});
   ASSERT_TRUE(inputs.ok()) << inputs.error();
   const std::string text = text_of(*inputs);
-  EXPECT_NE(text.find("1 INVALID, 1 SUSPECT"), std::string::npos) << text;
+  EXPECT_NE(text.find("1 SUSPECT, 1 INVALID"), std::string::npos) << text;
   EXPECT_NE(text.find("- p50 changed during the run in 1 of 2 measurements\n"), std::string::npos)
       << text;
   EXPECT_NE(text.find("- the hypervisor took CPU time in 2 of 2 measurements\n"), std::string::npos)

@@ -41,7 +41,9 @@ std::string findings(const std::vector<FindingRecord>& found) {
 
 template <typename Status>
 std::string judgement(std::string_view name, const JudgementRecord<Status>& judged) {
-  return fmt::format("{:<{}}{}\n", name, kIndent, judged.status) + findings(judged.reasons);
+  return fmt::format("{:<{}}{}\n", name, kIndent,
+                     judged.status == Status::kNone ? "not judged" : to_string(judged.status)) +
+         findings(judged.reasons);
 }
 
 std::string notes(const JudgementRecord<RigStatus>& judged) {
@@ -462,7 +464,9 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
             generator(record);
   }
   if (is_full || !is_carried) {
-    text += judgement("load", record.load);
+    // Failures are the expected result of a planned fault and need no remedy.
+    text += record.load.status == LoadStatus::kFaulted && !is_full ? line("load", {"FAULTED"})
+                                                                   : judgement("load", record.load);
   }
   return is_full ? text + books(record) + counts(record) + client(record) + floor(record) : text;
 }

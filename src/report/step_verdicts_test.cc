@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include "check/validity.h"
 #include "report/terminal.h"
 
 namespace raftperf::report {
