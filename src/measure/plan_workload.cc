@@ -22,17 +22,7 @@ constexpr std::uint32_t kHistoryReadPercent = 50;
 /// Refuses --value-size where no request would become longer by it.
 Result<void> check_value_size(const Options& options, const Plan& plan,
                               const drivers::DriverFactory& factory) {
-  if (!options.given("value-size")) {
-    return {};
-  }
-  const auto driver = make_driver(plan.load, factory);
-  if (!driver) {
-    return {};  // told by the run, or true of this machine only and not of a fleet's client
-  }
-  const load::Operation small{.kind = plan.load.workload.kind, .value_size = 64};
-  load::Operation large = small;
-  large.value_size = 4096;
-  return (*driver)->request_bytes(small) != (*driver)->request_bytes(large)
+  return !options.given("value-size") || has_payload(plan.load, factory)
              ? Result<void>()
              : Error{fmt::format("--value-size: the operation of {} in profile {} has no payload; "
                                  "example: --profile uniform --value-size 5000",
@@ -143,6 +133,17 @@ Result<void> check_driver(const RunPlan& plan, const drivers::DriverFactory& fac
 }
 
 }  // namespace
+
+bool has_payload(const RunPlan& plan, const drivers::DriverFactory& factory) {
+  const auto driver = make_driver(plan, factory);
+  if (!driver) {
+    return true;  // told by the run, or true of this machine only and not of a fleet's client
+  }
+  const load::Operation small{.kind = plan.workload.kind, .value_size = 64};
+  load::Operation large = small;
+  large.value_size = 4096;
+  return (*driver)->request_bytes(small) != (*driver)->request_bytes(large);
+}
 
 Result<void> plan_workload(Options& options, Plan& plan) {
   if (!plan.servers) {

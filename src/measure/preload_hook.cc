@@ -9,6 +9,7 @@
 #include "config/secrets.h"
 #include "engine/preload.h"
 #include "load/history.h"
+#include "measure/plan_workload.h"
 #include "report/numbers.h"
 
 namespace raftperf::run {
@@ -20,13 +21,13 @@ std::string progress_text(std::uint64_t done, std::uint64_t total) {
                      kWidth, report::count_text(done), report::count_text(total));
 }
 
-record::WorkloadRecord workload_of(const RunPlan& plan) {
+record::WorkloadRecord workload_of(const RunPlan& plan, const drivers::DriverFactory& factory) {
   const load::WorkloadOptions& options = plan.workload;
   record::WorkloadRecord workload{
       .operation = std::string(to_string(options.kind)),
       .read_percent = options.read_percent,
       .key_size = options.key_size > 0 ? std::optional(options.key_size) : std::nullopt,
-      .value_size = options.value_size,
+      .value_size = has_payload(plan, factory) ? options.value_size : 0,
       .preloaded = keys_to_preload(plan),
       .send_to = std::string(to_string(plan.send_to))};
   if (plan.history != nullptr) {
@@ -69,7 +70,9 @@ class PreloadHook final : public SessionHook {
     return {};
   }
 
-  void describe(const RunResult&) override { state_.record.workload = workload_of(state_.load); }
+  void describe(const RunResult&) override {
+    state_.record.workload = workload_of(state_.load, *state_.factory);
+  }
 
  private:
   SessionState& state_;
