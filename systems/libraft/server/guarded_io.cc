@@ -51,7 +51,14 @@ int GuardedIo::start(raft_io* io, unsigned msecs, raft_io_tick_cb tick_callback,
                      raft_io_recv_cb received) {
   GuardedIo& self = self_of(io);
   self.tick_ = tick_callback;
-  return self.start_(io, msecs, &GuardedIo::tick, received);
+  self.receive_ = received;
+  return self.start_(io, msecs, &GuardedIo::tick, &GuardedIo::receive);
+}
+
+void GuardedIo::receive(raft_io* io, raft_message* message) {
+  GuardedIo& self = self_of(io);
+  self.commits_.before_receive(*static_cast<raft*>(io->data), *message);
+  self.receive_(io, message);
 }
 
 void GuardedIo::tick(raft_io* io) {

@@ -3,11 +3,12 @@
 
 #include <cstdint>
 
+#include "systems/libraft/server/commit_guard.h"
 #include "systems/libraft/server/raft_c.h"
 
 namespace raftperf::libraft {
 
-/// A `raft_io` with two faults of libraft 0.15 kept away from it. Sits in front of
+/// A `raft_io` with three faults of libraft 0.15 kept away from it. Sits in front of
 /// the functions `send` and `start` of an initialised `raft_io`.
 ///
 /// 1. When disk or snapshot work of a follower ends after it has left its leader,
@@ -19,6 +20,7 @@ namespace raftperf::libraft {
 ///    deposed leader, or that leader never learns of the new term.
 /// 2. A follower that is installing a snapshot has an empty log, and becoming a
 ///    candidate then corrupts its state. Its election timer is held back meanwhile.
+/// 3. A busy leader does not commit: see CommitGuard.
 ///
 /// On the loop's thread. Must outlive the `raft_io` and stay where it is.
 class GuardedIo {
@@ -50,6 +52,7 @@ class GuardedIo {
   static int send(raft_io* io, raft_io_send* request, const raft_message* message,
                   raft_io_send_cb sent);
   static int start(raft_io* io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb received);
+  static void receive(raft_io* io, raft_message* message);
   static void tick(raft_io* io);
   [[nodiscard]] bool is_addressed(const raft_message& message) const noexcept;
 
@@ -58,6 +61,8 @@ class GuardedIo {
   decltype(raft_io::send) send_ = nullptr;
   decltype(raft_io::start) start_ = nullptr;
   raft_io_tick_cb tick_ = nullptr;
+  raft_io_recv_cb receive_ = nullptr;
+  CommitGuard commits_;
   std::uint64_t dropped_ = 0;
   std::uint64_t held_back_ = 0;
 };
