@@ -20,11 +20,9 @@ add_executable(raftperf-libraft-server server/main.cc)
 target_link_libraries(raftperf-libraft-server PRIVATE raftperf_libraft)
 raftperf_system(libraft TARGETS raftperf-libraft-server)
 
-raftperf_test(libraft
-  SOURCES
-    server/data_directory_test.cc server/guarded_io_test.cc server/options_test.cc
-    server/proposals_test.cc server/state_machine_test.cc
-  USES raftperf_libraft)
+file(GLOB tests CONFIGURE_DEPENDS server/*_test.cc)
+list(FILTER tests EXCLUDE REGEX "/process_test.cc$")
+raftperf_test(libraft SOURCES ${tests} USES raftperf_libraft)
 
 if(RAFTPERF_TESTS)
   target_sources(servers_test PRIVATE server/process_test.cc)
