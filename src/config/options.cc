@@ -412,11 +412,11 @@ std::string_view to_string(OptionGroup group) noexcept {
 }
 
 OptionGroup group_of(const OptionSpec& spec) noexcept {
-  return spec.advanced                  ? OptionGroup::kAdvanced
-         : spec.scope == Scope::kLoad   ? OptionGroup::kLoad
-         : spec.scope == Scope::kTarget ? OptionGroup::kTarget
-         : spec.scope == Scope::kOutput ? OptionGroup::kOutput
-                                        : OptionGroup::kCluster;
+  return spec.advanced                                 ? OptionGroup::kAdvanced
+         : spec.scope == Scope::kLoad || spec.workload ? OptionGroup::kLoad
+         : spec.scope == Scope::kTarget                ? OptionGroup::kTarget
+         : spec.scope == Scope::kOutput                ? OptionGroup::kOutput
+                                                       : OptionGroup::kCluster;
 }
 
 const OptionSpec* find_option(std::string_view name) noexcept {

@@ -385,6 +385,7 @@ Section closed_section(const Subject& subject) {
   });
   const auto label = [mixed](const SweepRow& row) {
     return row.system + (row.outstanding ? fmt::format(", {} clients", *row.outstanding) : "") +
+           (row.variant.empty() ? "" : ", " + row.variant) +
            (mixed && row.measurement_version
                 ? fmt::format(", measurement version {}", *row.measurement_version)
                 : "");

@@ -127,7 +127,8 @@ Table fault_table(const record::RunRecord& record) {
         {fault.healing ? "  healed" : "  injected", fmt::format("{:.2f}", fault.at_s),
          fault.outage_s > 0 ? fmt::format("{}{:.2f}", fault.outage_open ? "≥ " : "", fault.outage_s)
                             : "none",
-         fault.recovery_s ? Cell(fmt::format("{:.1f}", *fault.recovery_s)) : not_reached,
+         fault.recovery_s ? Cell(fmt::format("{:.1f}", *fault.recovery_s))
+                          : Cell(fault.outage_open ? "no service" : "over target", Tone::kDoubt),
          count_text(fault.elections), count_text(fault.failed),
          fault.catch_up_s ? Cell(fmt::format("{:.2f}", *fault.catch_up_s))
          : fault.healing  ? not_reached

@@ -114,7 +114,7 @@ TEST(RunDetails, AnUnfinishedOutageIsALowerBound) {
                           .evidence = "no reply",
                           .outage_s = 4,
                           .outage_open = true};
-  expect_summary(record, {"≥ 4.00  not reached", "NOT CONFIRMED: no reply"});
+  expect_summary(record, {"≥ 4.00   no service", "NOT CONFIRMED: no reply"});
   const analysis::SweepRow row = analysis::sweep_row(record);
   EXPECT_EQ(row.recovery, "unavailable");
   EXPECT_EQ(row.recovery_s, std::nullopt);

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "base/escape.h"
 #include "base/json_text.h"
 #include "report/failure_counts.h"
 #include "report/numbers.h"
@@ -41,7 +42,7 @@ std::string load_text(const Subject& subject, const SweepRow& row) {
   }
   const std::string apart = subject.cluster_text(row);
   text += (apart.empty() ? "" : ", ") + apart;
-  text += row.fault.empty() ? "" : ", " + row.fault;
+  text += row.fault.empty() ? "" : ", " + schedule_text(row.fault);
   return row.variant.empty() ? text : text + ", " + row.variant;
 }
 
@@ -272,7 +273,9 @@ Section with_timelines(Section section, const Subject& subject, bool (*wanted)(c
       Paragraph("Top: latency by scheduled second, with schedule lag in grey and faults and leader "
                 "changes in purple. Bottom: operations per second that were offered (line), "
                 "succeeded (grey) and failed (red)."));
-  section.add(std::move(shown));
+  for (Figure& figure : shown) {
+    section.add(Figures{std::move(figure)});  // at full width, for the labels of its events
+  }
   if (!folded.empty()) {
     const std::string title =
         fmt::format("{} more run{}", folded.size(), folded.size() == 1 ? "" : "s");
@@ -333,9 +336,7 @@ std::vector<std::vector<const Run*>> loads_of(const Subject& subject,
 }  // namespace
 
 Section reads_section(const Subject& subject) {
-  Table table{.columns = {{"system", Align::kText},
-                          {"load", Align::kText},
-                          {"type", Align::kText},
+  Table table{.columns = {{"type", Align::kText},
                           {"ops"},
                           {"failed, ops"},
                           {"p50, µs"},
@@ -347,15 +348,18 @@ Section reads_section(const Subject& subject) {
                          std::optional<std::uint64_t> ok, std::optional<std::int64_t> p50,
                          std::optional<std::int64_t> p99, std::optional<std::uint64_t> misses) {
       if (due.value_or(0) > 0 && ok) {
-        table.rows.push_back({system_cell(subject, row.system), load_text(subject, row), what,
-                              count_text(*due), count_text(*due - std::min(*due, *ok)),
+        table.rows.push_back({what, count_text(*due), count_text(*due - std::min(*due, *ok)),
                               micros_brief_text(p50), micros_brief_text(p99),
                               misses ? count_text(*misses) : "-"});
       }
     };
-    add("reads", row.reads_scheduled, row.reads_ok, row.reads_p50_ns, row.reads_p99_ns,
+    if (row.reads_scheduled) {
+      table.rows.push_back(
+          {Cell(wrapped(printable_text(row.system + ", " + load_text(subject, row)), 0))});
+    }
+    add("  reads", row.reads_scheduled, row.reads_ok, row.reads_p50_ns, row.reads_p99_ns,
         row.read_misses);
-    add("writes", row.writes_scheduled, row.writes_ok, row.writes_p50_ns, row.writes_p99_ns,
+    add("  writes", row.writes_scheduled, row.writes_ok, row.writes_p50_ns, row.writes_p99_ns,
         std::nullopt);
   }
   Section section{.title = "Reads and writes", .id = "reads"};

@@ -38,7 +38,7 @@ Cell outage_cell(const FaultScore& score) {
 
 Cell recovery_cell(const FaultScore& score) {
   if (score.not_recovered > 0) {
-    return {"not reached", Tone::kDoubt};
+    return {score.outage_open ? "no service" : "over target", Tone::kDoubt};
   }
   return score.recovery_s ? fmt::format("{:.1f}", score.recovery_s->median) : "-";
 }
@@ -63,7 +63,7 @@ std::string caveats(const FaultScore& score) {
   add(score.without_fault, "the fault did not take effect");
   add(score.invalid, "INVALID");
   add(score.suspect, "SUSPECT");
-  add(score.recovery_s ? score.not_recovered : 0, "no recovery");
+  add(score.recovery_s ? score.not_recovered : 0, "p99 stayed over the target");
   if (score.safety == SafetyStatus::kViolated && !score.safety_detail.empty()) {
     parts.push_back(score.safety_detail);
   }
@@ -156,7 +156,8 @@ std::vector<std::string> scorecard_notes(const Scorecard& card) {
       "the target again");
   if (std::ranges::count(card, SafetyStatus::kUndecided, &FaultScore::safety) > 0) {
     notes.emplace_back(
-        "undecided: no violation was found, but one cannot be ruled out; the column safety_detail "
+        "undecided: no violation was found, but one cannot be ruled out; the CSV column "
+        "safety_detail "
         "has the reason");
   }
   return notes;

@@ -73,7 +73,7 @@ TEST(Scorecard, ARunThatNeverRecoversIsNotHiddenByTheMedian) {
       {"a,FAULTED,f,1,recovered,2", "a,FAULTED,f,2,recovered,3", "a,FAULTED,f,8,unavailable,"});
   const auto row = scorecard_table(card).rows.at(0);
   EXPECT_EQ(row[2].text, "≥ 2.00 (1.00-8.00)");
-  EXPECT_EQ(row[3].text, "not reached");
+  EXPECT_EQ(row[3].text, "no service");
   const record::Json json = to_json(card).at(0);
   EXPECT_EQ(json["outage_s"].dump(), R"({"median":2.0,"min":1.0,"max":8.0})");
   EXPECT_EQ(json["recovery_s"]["median"], 2.5);

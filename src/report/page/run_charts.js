@@ -88,10 +88,10 @@ const runCharts = (() => {
     ];
   }
 
-  // Rules where something happened to the cluster. Labels stand above the plot in up to three
+  // Rules where something happened to the cluster. Labels stand above the plot in up to five
   // rows; one that finds no room is left to the pointer.
   function eventLayers(events, x, from, to, width) {
-    const free = [-Infinity, -Infinity, -Infinity]; // px up to which each row is taken
+    const free = Array(5).fill(-Infinity); // px up to which each row is taken
     const rows = events.map((event) => {
       const pixel = ((event.t - from) / (to - from)) * width;
       const length = 6.2 * event.text.length + 12;
@@ -103,11 +103,11 @@ const runCharts = (() => {
     });
     const top = (row) => -16 * (row + 1);
     const at = (row) => rows.filter((each) => each.row === row);
-    const rules = [-1, 0, 1, 2].map((row) => ({
+    const rules = [-1, ...free.keys()].map((row) => ({
       data: { values: at(row) }, encoding: { x, ...parts.tooltip },
       mark: { type: "rule", color: colour("event"), y: top(row), y2: "height" },
     }));
-    const labels = [0, 1, 2].flatMap((row) => [true, false].flatMap((left) => parts.labels(
+    const labels = [...free.keys()].flatMap((row) => [true, false].flatMap((left) => parts.labels(
       at(row).filter((each) => each.left === left), { x }, { value: colour("event") },
       { align: left ? "right" : "left", dx: left ? -5 : 5, baseline: "top", y: top(row),
         fontSize: 12 })));
@@ -166,8 +166,8 @@ const runCharts = (() => {
       encoding: { x, y },
     });
     return [
-      ...parts.target(target, "y", y),
       ...kLatencies.map(line),
+      ...parts.target(target, "y", y),
       ...parts.labels(parts.spread(ends, parts.places.log(domain), size.height), { x, y },
                       { value: colour("ink") }, { align: "left", dx: 6, fontSize: 12 }),
       parts.strips(seconds.map(({ t, end, tip }) => ({ from: t, to: end, tip })), x),
