@@ -91,7 +91,7 @@ TEST(OptionSources, ACommandOffersAPartOfTheTable) {
   const Arguments arguments("test", "");
   options.add_to(arguments);
   EXPECT_FALSE(arguments.has_option("--rate"));
-  EXPECT_NE(arguments.parse({"--help"})->text.find("length of the measurement [10s]"),
+  EXPECT_NE(arguments.parse({"--help"})->text.find("measurement duration [10s]"),
             std::string::npos);
   ASSERT_FALSE(arguments.parse({"--threads", "5", "--warmup", "10s"}));
   ASSERT_TRUE(options.resolve().ok());
@@ -164,9 +164,9 @@ TEST(OptionValues, ARangeIsNamed) {
   EXPECT_EQ(Resolved({"--measure", "0"}).error, "--measure '0': from 1ms to 86400s; example: 30s");
   EXPECT_EQ(Resolved({"--measure", "25h"}).error,
             "--measure '25h': from 1ms to 86400s; example: 30s");
-  for (const char* text : {"120%", "100%", "0", "80", "0.8", "-1%", "%", "80%%", "80% "}) {
+  for (const char* text : {"120%", "101%", "0", "80", "0.8", "-1%", "%", "80%%", "80% "}) {
     EXPECT_EQ(Resolved({"--reads", text}).error,
-              fmt::format("--reads '{}': from 0% to 99%; example: 80%", text));
+              fmt::format("--reads '{}': from 0% to 100%; example: 80%", text));
   }
   EXPECT_EQ(Resolved({"--reads", "80%"}).options.text("reads"), "80%");
 }

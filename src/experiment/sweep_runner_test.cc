@@ -95,7 +95,7 @@ TEST_F(Sweep, VariesTheRoundTrip) {
   ASSERT_EQ(measurer_.plans.size(), 4U);
   EXPECT_EQ(measurer_.plans[0].faults.rtt, "0");
   EXPECT_EQ(measurer_.plans[2].faults.rtt, "1ms,0-2:30ms");
-  EXPECT_EQ(results_.rows()[1].folder, "libraft-open-100-rtt-0.4ms-r1");
+  EXPECT_EQ(results_.rows()[1].folder, "libraft-open-100-rtt-0.4ms-r1-up");
   EXPECT_NE(results_.rows()[1].variant, results_.rows()[2].variant);
 }
 

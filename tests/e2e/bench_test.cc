@@ -67,9 +67,16 @@ TEST_F(Bench, RetriesAFailedStartAndThenKeepsOneCluster) {
 }
 
 TEST_F(Bench, FailsWithTheCauseWhenNothingSucceeds) {
-  const Ended ended = on_stub({"bench"}, "", "--error-every 1");
+  const Ended ended = on_stub({"bench", "--preflight", "off"}, "", "--error-every 1");
   EXPECT_EQ(ended.status, 1) << ended.err;
   expect_in(ended.out, "untold: no operation succeeded");
+}
+
+TEST_F(Bench, QuotesARefusedPreflightAndStartsNoOtherCluster) {
+  const Ended ended = on_stub({"bench"}, "", "--error-every 1");
+  EXPECT_EQ(ended.status, 3) << ended.err;
+  expect_in(ended.err, "untold: refused by --error-every");
+  EXPECT_EQ(read_file(here() / "untold-server.log"), "started\n");
 }
 
 TEST_F(Bench, StopsAtALostWriteAndLeadsWithIt) {

@@ -137,7 +137,7 @@ TEST_F(ClusterCommand, UpTwiceSaysSo) {
   const auto pids = servers();
   const Ended again = up();
   EXPECT_EQ(again.status, kNoCluster);
-  EXPECT_NE(again.err.find("up"), std::string::npos) << again.err;
+  EXPECT_NE(again.err.find("already running"), std::string::npos) << again.err;
   EXPECT_NE(again.err.find("cluster stop libraft"), std::string::npos) << again.err;
   EXPECT_EQ(servers(), pids);
 }
