@@ -1,2 +1,2 @@
 raftperf_layer(config USES raftperf_host raftperf_drivers raftperf_toml
-  TEST_USES raftperf_cluster_fixture)
+  TEST_USES raftperf_cluster_fixture raftperf_record)

@@ -133,7 +133,8 @@ TEST(ZookeeperState, IsReadOrSaysWhatToDo) {
   EXPECT_EQ(state_of("observer").error(), "a:1 is an observer, which has no vote: leave it out");
   for (const auto& [answer, part] :
        {std::pair("srvr is not executed because it is not in the whitelist.\n", "whitelist=srvr"),
-        std::pair("", "TLS"), std::pair("HTTP/1.1 400 Bad Request\r\n", "\"HTTP/1.1 400")}) {
+        std::pair("", "returned nothing"),
+        std::pair("HTTP/1.1 400 Bad Request\r\n", "\"HTTP/1.1 400")}) {
     const auto refused = parse_zookeeper_state(answer, "a:1");
     ASSERT_FALSE(refused.ok());
     EXPECT_NE(refused.error().find(part), std::string::npos) << refused.error();

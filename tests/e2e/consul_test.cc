@@ -72,8 +72,9 @@ TEST_F(Consul, AShortDescriptionReadsWritesAndCleansUp) {
 TEST_F(Consul, IsComparedWithAShippedSystem) {
   start_servers(1);
   const Ended ended =
-      run({"bench", "./consul.toml", "sim", "--nodes", nodes, "--warmup", "0", "--measure", "150ms",
-           "--precision", "50", "--threads", "10", "--out", out()});
+      start({"bench", "./consul.toml", "sim", "--nodes", nodes, "--warmup", "0", "--measure",
+             "150ms", "--precision", "50", "--threads", "10", "--within", "5s", "--out", out()})
+          .wait(3 * kLong);  // It begins with the selftest.
   const std::string table = read_file(out() / "sweep.csv");
   EXPECT_TRUE(has(table, "\nconsul,") && has(table, "\nsim,")) << ended.out << ended.err << table;
 }

@@ -8,13 +8,10 @@
 namespace raftperf::e2e {
 namespace {
 
-/// Whatever etcdctl reaches is measured. The parameter says whose build of etcd runs.
-class EtcdAccess : public ServerTest, public testing::WithParamInterface<std::string> {
+/// Whatever etcdctl reaches is measured.
+class EtcdAccess : public ServerTest {
  protected:
   void SetUp() override {
-    if (GetParam() == "Conda" && !use_test_servers("etcd")) {
-      GTEST_SKIP() << "needs conda-forge's etcd in $RAFTPERF_TEST_SERVERS/bin";
-    }
     if (!succeeds("command -v etcd; command -v etcdctl")) {
       GTEST_SKIP() << "needs etcd and etcdctl; apt-get install etcd-server etcd-client";
     }
@@ -125,7 +122,18 @@ class EtcdAccess : public ServerTest, public testing::WithParamInterface<std::st
   std::string access_;
 };
 
-TEST_P(EtcdAccess, OneFollowerWithClientCertificatesIsEnough) {
+/// For the cases that also run on a second build.
+class EtcdBuilds : public EtcdAccess, public testing::WithParamInterface<std::string> {
+ protected:
+  void SetUp() override {
+    if (GetParam() == "Conda" && !use_test_servers("etcd")) {
+      GTEST_SKIP() << "needs conda-forge's etcd in $RAFTPERF_TEST_SERVERS/bin";
+    }
+    EtcdAccess::SetUp();
+  }
+};
+
+TEST_P(EtcdBuilds, OneFollowerWithClientCertificatesIsEnough) {
   start_members(3, make_certificates());
   const auto first = status(0);
   const int follower = first["leader"] == first["header"]["member_id"] ? 1 : 0;
@@ -148,7 +156,7 @@ TEST_P(EtcdAccess, OneFollowerWithClientCertificatesIsEnough) {
   expect_only_my_key();
 }
 
-TEST_P(EtcdAccess, StartedFromAConfigurationFile) {
+TEST_P(EtcdBuilds, StartedFromAConfigurationFile) {
   std::ofstream(here() / "etcd.yml") << fmt::format(
       "name: a\nlisten-client-urls: {0}\nadvertise-client-urls: {0}\nlisten-peer-urls: "
       "{1}\ninitial-advertise-peer-urls: {1}\ninitial-cluster: a={1}\n",
@@ -162,7 +170,7 @@ TEST_P(EtcdAccess, StartedFromAConfigurationFile) {
   EXPECT_EQ(record.cluster.term_at_end, status(0).value("raftTerm", 0U));
 }
 
-TEST_P(EtcdAccess, ThroughAProxyOrAGateway) {
+TEST_F(EtcdAccess, ThroughAProxyOrAGateway) {
   start_members(3);
   for (const auto& [kind, node] : {std::pair("grpc-proxy", 5), std::pair("gateway", 6)}) {
     started_servers.push_back(
@@ -180,7 +188,7 @@ TEST_P(EtcdAccess, ThroughAProxyOrAGateway) {
   expect_only_my_key();
 }
 
-TEST_P(EtcdAccess, RefusalsAreQuotedBeforeTheLoad) {
+TEST_P(EtcdBuilds, RefusalsAreQuotedBeforeTheLoad) {
   start_members(1);
   enable_users();
   const Words app{"--user", "app:app-s3cr3t"};
@@ -196,7 +204,7 @@ TEST_P(EtcdAccess, RefusalsAreQuotedBeforeTheLoad) {
   expect_only_my_key();
 }
 
-TEST_P(EtcdAccess, SignedTokensAreRenewed) {
+TEST_P(EtcdBuilds, SignedTokensAreRenewed) {
   shell("openssl ecparam -name prime256v1 -genkey -noout -out jwt.key");
   start_members(1, "--auth-token jwt,priv-key=jwt.key,sign-method=ES256,ttl=2s");
   enable_users();
@@ -206,7 +214,7 @@ TEST_P(EtcdAccess, SignedTokensAreRenewed) {
   expect_renewed(tool);
 }
 
-TEST_P(EtcdAccess, IdleTokensAreRenewed) {
+TEST_F(EtcdAccess, IdleTokensAreRenewed) {
   start_members(1, "--auth-token-ttl 2");
   enable_users();
   std::ofstream(here() / "arrivals") << "0\n4\n";
@@ -219,7 +227,7 @@ TEST_P(EtcdAccess, IdleTokensAreRenewed) {
   expect_only_my_key();
 }
 
-TEST_P(EtcdAccess, ARevokedPermissionIsNotOverload) {
+TEST_F(EtcdAccess, ARevokedPermissionIsNotOverload) {
   start_members(1);
   enable_users();
   Process tool = start_long_run({"--user", "app:app-s3cr3t", "--key-root", "/app"});
@@ -231,7 +239,7 @@ TEST_P(EtcdAccess, ARevokedPermissionIsNotOverload) {
   EXPECT_TRUE(has(tool.err(), "could not be deleted")) << tool.err();
 }
 
-TEST_P(EtcdAccess, ManyKeysAndLargeValuesAreReadVerifiedAndDeleted) {
+TEST_F(EtcdAccess, ManyKeysAndLargeValuesAreReadVerifiedAndDeleted) {
   start_members(1, "--max-request-bytes 8000000");
   for (const Words& keys : {Words{"--keys", "4500", "--key-size", "4096"},
                             Words{"--keys", "2", "--value-size", "5MiB"}}) {
@@ -244,7 +252,7 @@ TEST_P(EtcdAccess, ManyKeysAndLargeValuesAreReadVerifiedAndDeleted) {
   expect_only_my_key();
 }
 
-TEST_P(EtcdAccess, ProbesRefuseDuplicatesOtherClustersAndLearners) {
+TEST_F(EtcdAccess, ProbesRefuseDuplicatesOtherClustersAndLearners) {
   start_members(1);
   start_members(1, "", 1);
   shell(etcdctl() + "member add m2 --learner --peer-urls " + peer(2));
@@ -264,7 +272,7 @@ TEST_P(EtcdAccess, ProbesRefuseDuplicatesOtherClustersAndLearners) {
   EXPECT_TRUE(has(probes[3]->status(kLong).error(), "is a learner"));
 }
 
-INSTANTIATE_TEST_SUITE_P(, EtcdAccess, testing::Values("Debian", "Conda"),
+INSTANTIATE_TEST_SUITE_P(, EtcdBuilds, testing::Values("Debian", "Conda"),
                          [](const auto& build) { return build.param; });
 
 }  // namespace

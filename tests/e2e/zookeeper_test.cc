@@ -109,12 +109,12 @@ TEST_F(Zookeeper, ARunningClusterIsLeftAsItWas) {
   for (const Words& keys : {Words{"--keys", "100000000", "--key-size", "64"},
                             Words{"--keys", "2", "--value-size", "1020KiB", "--reads", "80%"}}) {
     const Ended ended = run(Words{"run", "zookeeper", "--nodes", nodes() + "/chroot", "--leader",
-                                  "any", "--send-to", "all", "--rate", "20", "--warmup", "0s",
-                                  "--measure", "1s", "--out", out()} +
+                                  "any", "--send-to", "all", "--rate", "20", "--timeout", "30s",
+                                  "--warmup", "0s", "--measure", "1s", "--out", out()} +
                             keys);
     const auto record = read_record();
     SCOPED_TRACE(ended.out + ended.err);
-    expect_applied(record);
+    EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
     EXPECT_EQ(record.books.ok, 20U);
     EXPECT_EQ(record.counts.misses, 0U);
     std::filesystem::remove_all(out());

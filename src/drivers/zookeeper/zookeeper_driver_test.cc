@@ -206,7 +206,7 @@ TEST(ZookeeperDriver, RefusesWhatItCannotDo) {
                  "--value-size 0");
   expect_refused(
       raftperf_driver()->create({.operation = OperationKind::kSet, .value_size = 1U << 25U}),
-      "1000000");
+      "16777216");
   expect_refused(
       raftperf_driver()->create({.operation = OperationKind::kSet, .settings = {{"color", "red"}}}),
       "'color'");
