@@ -72,6 +72,15 @@ StepRecord full_step() {
 }
 
 /// Every field differs from its default and from its neighbours.
+void add_workload_and_faults(RunRecord& record) {
+  record.counts.misses = 55;
+  record.workload = {"set", 56, 57, "zipfian", 58, 59, 60, "all"};
+  record.linearizability = {SafetyStatus::kViolated, 61, 62, 63.5, {"read 1"}, "history.html"};
+  record.faults = {
+      {"cut-link@1s+1s", true, 2.5, {1, 2}, true, "dropped", 64.5, 65.5, true, 66.5, 67, 68, 69.5}};
+  record.network = {"relay", {{1, 2, 70.5, 71.5}}, RelayRecord{72.5, 0.5, 73, 74, 75.5, 76.5}};
+}
+
 RunRecord full() {
   RunRecord record;
   record.raftperf_version = "0.1.0";
@@ -132,6 +141,7 @@ RunRecord full() {
   record.safety = {.status = SafetyStatus::kViolated, .detail = "one is lost"};
   record.auto_warmup = {"settled", 3.5, 52, {53.5}, {54.5}};
   record.cluster = full_cluster();
+  add_workload_and_faults(record);
   record.verification = {.status = VerificationStatus::kFailed,
                          .detail = "one is missing",
                          .applied = 44,
@@ -251,7 +261,9 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/cluster/idle_p50_ns" || pointer == "/read_delay_ns" ||
          pointer == "/client/answers_dated_by" || pointer == "/reads" || pointer == "/writes" ||
          pointer == "/bottleneck" || pointer == "/steps" || pointer == "/steps/0/rig" ||
-         pointer == "/rig/notes" || pointer == "/safety" || pointer == "/auto_warmup";
+         pointer == "/rig/notes" || pointer == "/safety" || pointer == "/auto_warmup" ||
+         pointer == "/counts/misses" || pointer == "/workload" || pointer == "/linearizability" ||
+         pointer == "/faults" || pointer == "/network";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

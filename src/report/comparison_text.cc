@@ -63,10 +63,9 @@ std::string visible_text(Metric metric, double visible) {
 }
 
 std::string head_of(Metric metric) {
-  return fmt::format("{}{}", to_string(metric),
-                     is_latency(metric)          ? " ms"
-                     : metric == Metric::kFailed ? " %"
-                                                 : "/s");
+  return metric == Metric::kAchieved
+             ? "ok ops/s"
+             : fmt::format("{} {}", to_string(metric), is_latency(metric) ? "ms" : "%");
 }
 
 void add_effects(const Effects& effects, Table& table) {

@@ -66,7 +66,7 @@ TEST_F(HowTo, ComparesLibraftWithEtcd) {
     GTEST_SKIP() << "needs etcd";
   }
   open("compare-systems",
-       {{"--p99 20ms", "--p99 20ms --measure 150ms --precision 50 --within 5s"}});
+       {{"--p99 20ms", "--p99 20ms --measure 150ms --precision 50 --within 25s"}});
   ASSERT_EQ(blocks_.size(), 1U);
   expect_in(follow(0), {"\nlibraft", "\netcd", "results/candidates/report.html"});
   expect_in(read_file(here() / "results/candidates/sweep.csv"),

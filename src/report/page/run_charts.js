@@ -38,7 +38,9 @@ const runCharts = (() => {
     const ceiling = { x: { ...base.x, field: "to" }, y: { ...base.y, field: "us" } };
     const ends = series.map((each) => {
       const [x, y] = each.points.at(-1);
-      return { series: each.label, text: each.label, x, y };
+      // The margin holds about 16 characters; the key has the whole label.
+      const name = each.label.length > 16 ? each.label.split(", ")[0] : each.label;
+      return { series: each.label, text: name, x, y };
     });
     const every = Math.ceil(ends.length / (size.height / 16));
     return {
