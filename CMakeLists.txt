@@ -30,7 +30,7 @@ pkg_check_modules(HTTPLIB REQUIRED IMPORTED_TARGET cpp-httplib)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 
 target_link_libraries(raftperf_options INTERFACE fmt::fmt nlohmann_json::nlohmann_json)
-raftperf_headers(raftperf_headers "" <nlohmann/json.hpp>)
+raftperf_headers(raftperf_headers "${raftperf_light}" <nlohmann/json.hpp>)
 raftperf_headers(raftperf_fast_headers "${raftperf_fast}")
 
 enable_testing()

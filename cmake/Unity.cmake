@@ -2,18 +2,22 @@
 # so the presets compile sources in batches. tools/unity chooses them.
 option(RAFTPERF_UNITY "Compile sources in batches" OFF)
 
-# raftperf_unity(target source...): these sources of the target may be batched.
+# raftperf_unity(target): the target's sources may be batched.
 function(raftperf_unity target)
-  set(entry ${target})
-  foreach(source IN LISTS ARGN)
-    cmake_path(ABSOLUTE_PATH source NORMALIZE)
-    string(APPEND entry "|${source}")
-  endforeach()
-  set_property(GLOBAL APPEND PROPERTY raftperf_unity ${entry})
+  set_property(GLOBAL APPEND PROPERTY raftperf_unity ${target})
 endfunction()
 
 function(raftperf_assign_batches)
-  get_property(entries GLOBAL PROPERTY raftperf_unity)
+  get_property(targets GLOBAL PROPERTY raftperf_unity)
+  foreach(entry IN LISTS targets)
+    get_target_property(sources ${entry} SOURCES)
+    get_target_property(directory ${entry} SOURCE_DIR)
+    foreach(source IN LISTS sources)
+      cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY ${directory} NORMALIZE)
+      string(APPEND entry "|${source}")
+    endforeach()
+    list(APPEND entries ${entry})
+  endforeach()
   execute_process(COMMAND node tools/unity/plan.mjs ${entries} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     OUTPUT_VARIABLE batches COMMAND_ERROR_IS_FATAL ANY)
   foreach(batch IN LISTS batches)

@@ -1,1 +1,3 @@
 raftperf_layer(fault USES raftperf_cluster raftperf_record)
+# The relay handles every packet between nodes.
+set_source_files_properties(relay.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)

@@ -37,8 +37,8 @@ std::string encoded(std::string_view text) {
   return encoded(static_cast<std::int32_t>(text.size())).append(text);
 }
 
-/// 0 beyond the end. Inlined, it draws a false -Wmaybe-uninitialized from gcc 12.
-[[gnu::noinline]] std::int32_t number_at(std::string_view bytes, std::size_t at) {
+/// 0 beyond the end.
+std::int32_t number_at(std::string_view bytes, std::size_t at) {
   std::uint32_t value = 0;
   if (at + sizeof value <= bytes.size()) {
     std::memcpy(&value, bytes.data() + at, sizeof value);
