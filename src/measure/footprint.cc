@@ -53,8 +53,12 @@ Result<void> Footprint::prepare(const cluster::Monitor* monitor) {
     TRY_ASSIGN(guard_, QuotaGuard::start(options_.status_protocol, nodes, growth, *monitor, user_));
   }
   if (!prefix_.empty()) {
-    TRY_ASSIGN(auto probes,
-               cluster::make_probes(key_source(status_protocol(), options_.protocol), nodes));
+    cluster::StatusSource source = key_source(status_protocol(), options_.protocol);
+    if (plan_.check != HistoryCheck::kLinearizable) {  // A history chooses its keys as it runs.
+      source.settings["key_count"] = std::to_string(plan_.key_count());
+      source.settings["key_size"] = std::to_string(plan_.workload.key_size);
+    }
+    TRY_ASSIGN(auto probes, cluster::make_probes(source, nodes));
     RunKeys keys(std::move(probes));
     if (auto prepared = keys.prepare(); !prepared) {
       guard_.reset();

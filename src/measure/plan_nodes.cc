@@ -55,10 +55,10 @@ Result<void> plan_nodes(Options& options, Plan& plan) {
   TRY(prefixed("--nodes: ", net::check_distinct(plan.load.driver.nodes)));
   plan.running = cluster::find_cluster_here(plan.load.driver.nodes);
   plan.is_external = !plan.running.keepers.any();
-  if (plan.is_external) {
+  const bool as_given = options.text("send-to") == "given" && !options.has_value("fault");
+  if (plan.is_external || as_given) {
     options.set_default("leader", "any", "system");
-    plan.status_protocol.via_proxy =
-        options.text("send-to") == "given" && options.text("leader") == "any";
+    plan.status_protocol.via_proxy = as_given && options.text("leader") == "any";
   }
   if (!options.given("durability")) {
     const auto& started = plan.running.started;

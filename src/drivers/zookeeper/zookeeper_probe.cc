@@ -19,6 +19,7 @@
 #include "base/files.h"
 #include "base/random.h"
 #include "base/reply_text.h"
+#include "base/units.h"
 #include "drivers/zookeeper/key_paths.h"
 
 namespace raftperf::cluster {
@@ -80,10 +81,12 @@ class ZookeeperConnection {
 
 class ZookeeperProbe final : public StatusProbe {
  public:
-  ZookeeperProbe(net::Endpoint endpoint, bool counts, std::string parent)
+  ZookeeperProbe(net::Endpoint endpoint, const StatusSource& source, std::string parent)
       : endpoint_(std::move(endpoint)),
         address_(net::to_string(endpoint_)),
-        counts_(counts),
+        counts_(source.counts),
+        key_count_(parse_digits<std::uint64_t>(source.setting("key_count")).value_or(0)),
+        key_size_(parse_digits<std::uint32_t>(source.setting("key_size")).value_or(0)),
         parent_(std::move(parent)) {}
 
   Result<NodeStatus> status(Timeout timeout) override {
@@ -124,7 +127,8 @@ class ZookeeperProbe final : public StatusProbe {
         created_ancestors_.insert(created_ancestors_.begin(), paths[i]);
       }
     }
-    return expect({answers.back()}, kNodeExists, "created");
+    TRY(expect({answers.back()}, kNodeExists, "created"));
+    return key_count_ <= drivers::KeyPaths::kBucketKeys ? create_keys(timeout) : Result<void>();
   }
 
   Result<void> remove_keys(Timeout timeout) override {
@@ -221,6 +225,20 @@ class ZookeeperProbe final : public StatusProbe {
     return {};
   }
 
+  /// Empty, so that the first write to a key costs no more than later ones.
+  [[nodiscard]] Result<void> create_keys(Timeout timeout) const {
+    drivers::KeyPaths paths(parent_, {.size = key_size_});
+    for (std::uint64_t key = 0; key < key_count_;) {
+      std::vector<Request> requests;
+      while (key < key_count_ && requests.size() < kAskedAtOnce) {
+        requests.push_back(creation_of(paths.path(key++)));
+      }
+      TRY_ASSIGN(const auto answers, ask(requests, std::max(timeout, kCountTimeout)));
+      TRY(expect(answers, kNodeExists, "created"));
+    }
+    return {};
+  }
+
   using Names = std::vector<std::string>;
   using Visit = std::function<Result<void>(const Names&)>;
 
@@ -290,6 +308,8 @@ class ZookeeperProbe final : public StatusProbe {
   net::Endpoint endpoint_;
   std::string address_;
   bool counts_;
+  std::uint64_t key_count_;
+  std::uint32_t key_size_;
   std::string parent_;
   std::vector<std::string> created_ancestors_;   ///< Deepest first.
   std::optional<std::uint64_t> database_bytes_;  ///< 0: the server does not tell.
@@ -330,7 +350,7 @@ Result<NodeStatus> parse_zookeeper_state(std::string_view text, std::string_view
 Result<Probes> make_zookeeper_probes(const StatusSource& source, const Endpoints& endpoints) {
   const std::string parent =
       source.prefix.empty() ? kZookeeperParent : source.prefix.substr(0, source.prefix.size() - 1);
-  return make_each<ZookeeperProbe>(endpoints, source.counts, parent);
+  return make_each<ZookeeperProbe>(endpoints, source, parent);
 }
 
 }  // namespace raftperf::cluster
