@@ -46,11 +46,11 @@ endif()
 # Each layer may use only those before it (docs/ARCHITECTURE.md).
 set(layers base net workload load drivers stub host config engine cluster record fault check
   engine/distributed analysis report measure experiment cli)
-add_subdirectory(wire/cpp)
 add_subdirectory(wire/go)
 foreach(layer IN LISTS layers)
   add_subdirectory(src/${layer})
 endforeach()
+add_subdirectory(wire/cpp)
 string(JOIN , layers ${layers})
 add_custom_target(check-layers VERBATIM COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR}
   -DLAYERS=${layers} -P ${CMAKE_SOURCE_DIR}/cmake/CheckLayers.cmake)
