@@ -54,7 +54,8 @@ test("sources are checked as a batch, and a finding is confirmed in its own file
   const files = ["a.cc", "b.cc", "c.cc"];
   const box = repository([]);
   files.forEach((file) => box.write(file, "\n\n"));
-  box.write("build/compile_commands.json", JSON.stringify(files.map((file) => (
+  box.write("build/Unity/u.cxx", `#include "${box.path}/a.cc"\n#include "${box.path}/b.cc"\n`);
+  box.write("build/compile_commands.json", JSON.stringify(["build/Unity/u.cxx", "c.cc"].map((file) => (
     { directory: box.path, file: `${box.path}/${file}`, command: `c++ -o x.o -c ${file}` }))));
   box.mock("clang-tidy", 'for f; do :; done; ! grep -Hn bad "$f" | sed "s/bad/1: error: bad/" | grep .');
   assert.match(box.run(LINT).output, /^ok +clang-tidy( [abc]\.cc){3} \(\d+ s\)\n$/);

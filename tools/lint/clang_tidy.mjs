@@ -19,7 +19,7 @@ const SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nod
 /** @type {(file: string) => string} */
 const read = (file) => fs.readFileSync(file, "utf8");
 /** @type {(entry: Compilation) => string} */
-const flagsOf = (entry) => entry.command.replace(/ -o .*/, "");
+const flagsOf = (entry) => entry.command.replace(/ -[oc] .*/, "");
 /** @type {(entry: Compilation, file: string) => Compilation} */
 const appliedTo = (entry, file) => ({ ...entry, file, command: `${flagsOf(entry)} -c "${file}"` });
 
