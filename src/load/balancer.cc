@@ -8,6 +8,9 @@ namespace {
 
 // A follower that serves no reads is still asked, but rarely enough to cost nothing.
 constexpr Duration kRedirectPause = std::chrono::milliseconds{20};
+// Reads at a silent follower time out. A full share of them would keep p99 from recovering.
+constexpr Duration kSilentAfter = std::chrono::milliseconds{20};
+constexpr Duration kSilentPause = std::chrono::milliseconds{500};
 
 }  // namespace
 
@@ -16,6 +19,10 @@ Balancer::Balancer(const WorkerOptions& options)
       slots_(options.slots),
       prefers_leader_(options.send_to == SendTo::kLeader),
       next_(options.stripe.worker) {}
+
+bool Balancer::Node::wants_read(TimePoint now) const noexcept {
+  return resume_at <= now && (silent_since > now - kSilentAfter || now - asked_at >= kSilentPause);
+}
 
 std::uint32_t Balancer::share(const LeaderTracker& leaders) const noexcept {
   const auto count = static_cast<std::uint32_t>(nodes_.size());
@@ -40,8 +47,11 @@ int Balancer::take(const LeaderTracker& leaders, TimePoint now) noexcept {
       break;
     }
     Node& node = nodes_[index];
-    if (node.in_flight < limit && node.resume_at <= now && leaders.usable(candidate)) {
+    if (node.in_flight < limit && (!prefers_leader_ || node.wants_read(now)) &&
+        leaders.usable(candidate)) {
       ++node.in_flight;
+      node.silent_since = std::min(node.silent_since, now);
+      node.asked_at = now;
       return candidate;
     }
   }

@@ -18,7 +18,10 @@ class Balancer {
   /// The node for the next operation, or kNoNode to leave it to the leader.
   int take(const LeaderTracker& leaders, TimePoint now) noexcept;
   /// The attempt for which `take` returned `node` is over.
-  void release(std::uint32_t node) noexcept { --nodes_[node].in_flight; }
+  void release(std::uint32_t node) noexcept {
+    --nodes_[node].in_flight;
+    nodes_[node].silent_since = kNever;
+  }
   /// The driver accepts nothing for `node` now: the next operation goes elsewhere.
   void blocked(std::uint32_t node) noexcept { next_ = node + 1; }
   /// `node` responded that it does not lead.
@@ -28,6 +31,10 @@ class Balancer {
   struct Node {
     std::uint32_t in_flight = 0;
     TimePoint resume_at = TimePoint::min();
+    TimePoint silent_since = kNever;  ///< The first request since an attempt ended.
+    TimePoint asked_at;
+
+    [[nodiscard]] bool wants_read(TimePoint now) const noexcept;
   };
 
   [[nodiscard]] std::uint32_t share(const LeaderTracker& leaders) const noexcept;

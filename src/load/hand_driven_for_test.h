@@ -25,6 +25,8 @@ class HandDriven final : public TimeSource {
 
   TimePoint now() noexcept override { return now_; }
 
+  void pause(Duration length) noexcept { now_ += length; }
+
   void run(int turns, const Server& server) {
     for (int i = 0; i < turns; ++i) {
       worker.begin_turn(now_, std::chrono::milliseconds{1});

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "load/judgement.h"
 
+#include "load/achieved_limit.h"
+
 namespace raftperf::load {
 namespace {
 
@@ -31,10 +33,10 @@ LoadJudgement judge(const Carried& carried, const Surroundings& surroundings) {
           {"dropped", 100 * dropped, 100 * kFailedShareMax, "%", "lower the rate"});
     }
     const double due_per_s = static_cast<double>(books.scheduled) / carried.length_s;
-    if (books.scheduled >= kAchievedJudgedFrom &&
-        carried.achieved_per_s < kAchievedShareMin * due_per_s) {
-      judgement.reasons.push_back({"achieved", carried.achieved_per_s,
-                                   kAchievedShareMin * due_per_s, "/s", "lower the rate"});
+    const double least_per_s = achieved_share_min(static_cast<double>(books.scheduled)) * due_per_s;
+    if (carried.achieved_per_s < least_per_s) {
+      judgement.reasons.push_back(
+          {"achieved", carried.achieved_per_s, least_per_s, "/s", "lower the rate"});
     }
   }
   if (!judgement.reasons.empty()) {

@@ -96,6 +96,30 @@ TEST(Routing, FollowersThatRedirectAreStillReadNowAndThen) {
   EXPECT_NEAR(count_requests(load, 1000, only_node0)[2], 48, 4);
 }
 
+TEST(Routing, ASilentFollowerGetsTwoReadsASecond) {
+  HandDriven load({.slots = 1000,
+                   .workload = {.read_percent = 100},
+                   .nodes = 3,
+                   .leader = 1,
+                   .reads_on_every_node = true});
+  load.run(100, isolate_node0);
+  EXPECT_EQ(count_requests(load, 2000, isolate_node0)[0], 4);
+  load.run(500, serve);
+  EXPECT_EQ(count_requests(load, 300, serve)[0], 100);
+}
+
+TEST(Routing, DropsBehindASilentLeaderAreNotTheClientsLateness) {
+  for (const int turns : {497, 600}) {
+    HandDriven load({.slots = 500, .leader = 0});
+    load.run(turns, isolate_node0);
+    load.pause(10ms);
+    load.run(1, isolate_node0);
+    const Books books = load.finish().books;
+    EXPECT_GT(books.count(Drop::kInflightCap), 5U);
+    EXPECT_EQ(books.count(Drop::kRigLate), 0U);
+  }
+}
+
 }  // namespace
 
 }  // namespace raftperf::load

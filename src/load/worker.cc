@@ -211,7 +211,11 @@ Drop Worker::drop_at_cap(TimePoint intended, TimePoint now) const noexcept {
   // If the last slot was taken before this operation was due, punctuality would not have helped.
   const std::uint32_t newest = (table_.unsent().empty() ? table_.sent() : table_.unsent()).back();
   const bool had_room = table_[newest].first_attempt > intended;
-  return had_room && now - intended > kRigLate ? Drop::kRigLate : Drop::kInflightCap;
+  // Nor would it if the cluster has held the slots for far longer than the client was late.
+  const std::uint32_t oldest = (table_.sent().empty() ? table_.unsent() : table_.sent()).front();
+  const Duration held = now - table_[oldest].first_attempt;
+  return had_room && now - intended > std::max(kRigLate, held / 10) ? Drop::kRigLate
+                                                                    : Drop::kInflightCap;
 }
 
 std::span<const Operation> Worker::offer(TimePoint now) {
