@@ -109,13 +109,14 @@ FaultScore score_of(const Rows& repeats) {
   const SweepRow& first = *repeats.front();
   Rows faulted = repeats;
   std::erase_if(faulted, [](const SweepRow* row) { return !had_fault(row); });
-  FaultScore score{.system = first.system,
-                   .fault = first.fault,
-                   .conditions = joined({load_text(first), first.durability, first.variant}),
-                   .runs = repeats.size(),
-                   .without_fault = repeats.size() - faulted.size(),
-                   .elections = total(faulted, &SweepRow::elections),
-                   .unknown = total(faulted, &SweepRow::unknown)};
+  FaultScore score{
+      .system = first.system,
+      .fault = first.fault,
+      .conditions = joined({load_text(first), first.profile, first.durability, first.variant}),
+      .runs = repeats.size(),
+      .without_fault = repeats.size() - faulted.size(),
+      .elections = total(faulted, &SweepRow::elections),
+      .unknown = total(faulted, &SweepRow::unknown)};
   const auto scheduled = total(faulted, &SweepRow::scheduled);
   if (const auto ok = total(faulted, &SweepRow::ok); scheduled && ok) {
     score.failed = *scheduled - std::min(*scheduled, *ok);

@@ -84,6 +84,8 @@ TEST(Scorecard, KeepsConditionsApart) {
   const auto card = card_of("load,fault,variant", {"a,FAULTED,f,rtt=2ms", "a,FAULTED,f,rtt=30ms"});
   EXPECT_EQ(card.at(0).label, "a, rtt=2ms");
   EXPECT_EQ(card.at(1).label, "a, rtt=30ms");
+  EXPECT_EQ(scorecard_notes(card_of("fault,profile,durability", {"a,f,serializable,fsync"})).at(0),
+            "a: 500/s, serializable, fsync");
 }
 
 TEST(Scorecard, FitsEightyColumnsAndEscapesMarkdown) {

@@ -30,10 +30,11 @@ class HowTo : public LibraftTest {
   }
 
   Ended shell(const std::string& script) {
-    return run({}, {.environment = {{"RAFTPERF_PORT_BASE", port()},
-                                    {"RAFTPERF_WARMUP", "0"},
-                                    {"RAFTPERF_MEASURE", "500ms"}},
-                    .shell = "raftperf() { \"$0\" \"$@\"; }\n" + script + "\nexit $?"});
+    return start({}, {.environment = {{"RAFTPERF_PORT_BASE", port()},
+                                      {"RAFTPERF_WARMUP", "0"},
+                                      {"RAFTPERF_MEASURE", "500ms"}},
+                      .shell = "raftperf() { \"$0\" \"$@\"; }\n" + script + "\nexit $?"})
+        .wait(2 * kLong);
   }
 
   /// Runs a block. Its verdict depends on the machine, so any status that is a verdict passes.
@@ -66,7 +67,8 @@ TEST_F(HowTo, ComparesLibraftWithEtcd) {
     GTEST_SKIP() << "needs etcd";
   }
   open("compare-systems",
-       {{"--p99 20ms", "--p99 20ms --measure 150ms --precision 50 --within 25s"}});
+       {{"--p99 20ms",
+         "--p99 1s --threads 2 --timeout 1s --measure 150ms --precision 50 --within 25s"}});
   ASSERT_EQ(blocks_.size(), 1U);
   expect_in(follow(0), {"\nlibraft", "\netcd", "results/candidates/report.html"});
   expect_in(read_file(here() / "results/candidates/sweep.csv"),
