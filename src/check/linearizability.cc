@@ -88,6 +88,10 @@ HistoryVerdict check_history(const load::History& history, const CheckRequest& r
 
 record::SafetyRecord combine_safety(const record::SafetyRecord& counts,
                                     const HistoryVerdict& history) {
+  if (history.result.status == SafetyStatus::kViolated &&
+      counts.status != SafetyStatus::kViolated) {
+    return {.status = SafetyStatus::kViolated, .detail = history.detail};
+  }
   return {
       .status = counts.status == SafetyStatus::kViolated ? counts.status : history.result.status,
       .detail =

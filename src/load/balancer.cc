@@ -58,6 +58,11 @@ int Balancer::take(const LeaderTracker& leaders, TimePoint now) noexcept {
   return kNoNode;
 }
 
+bool Balancer::shows_service(const Slot& slot) noexcept {
+  awaits_write_ = awaits_write_ && slot.is_read;
+  return !prefers_leader_ || (!slot.balanced && !awaits_write_);
+}
+
 void Balancer::redirected(std::uint32_t node, TimePoint now) noexcept {
   if (prefers_leader_) {
     nodes_[node].resume_at = now + kRedirectPause;

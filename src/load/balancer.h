@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "load/in_flight_table.h"
 #include "load/leader_tracker.h"
 #include "load/worker_options.h"
 
@@ -27,6 +28,11 @@ class Balancer {
   /// `node` responded that it does not lead.
   void redirected(std::uint32_t node, TimePoint now) noexcept;
 
+  void write_offered() noexcept { awaits_write_ = true; }
+  /// Notes a success and returns whether it shows that the cluster is in service. An isolated node
+  /// may serve a history's reads, so these count only at the leader while its writes succeed too.
+  bool shows_service(const Slot& slot) noexcept;
+
  private:
   struct Node {
     std::uint32_t in_flight = 0;
@@ -43,6 +49,7 @@ class Balancer {
   std::uint32_t slots_;
   bool prefers_leader_;
   std::uint32_t next_;
+  bool awaits_write_ = false;
 };
 
 }  // namespace raftperf::load

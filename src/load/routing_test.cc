@@ -55,6 +55,22 @@ TEST(Routing, AnIsolatedLeadersOutageEndsWithTheElection) {
   }
 }
 
+TEST(Routing, StaleReadsOfAHistoryDoNotHideAnOutage) {
+  HandDriven load({.slots = 1000,
+                   .workload = {.read_percent = 50},
+                   .nodes = 3,
+                   .leader = 0,
+                   .reads_on_every_node = true});
+  load.run(500, serve);
+  load.run(1000, [](const Operation& operation) {
+    return operation.kind == OperationKind::kGet ? serve(operation) : Response();
+  });
+  load.run(500, serve);
+  const auto outages = load.finish().outages();
+  ASSERT_EQ(outages.size(), 1U);
+  EXPECT_LT(std::chrono::abs(outages[0].end - outages[0].start - 1s), 20ms);
+}
+
 TEST(Routing, RequestsAtAFormerLeaderAreKeptIfFewOrRecent) {
   HandDriven few({.slots = 1000, .nodes = 3, .leader = 0});
   few.run(400, isolate_node0);

@@ -262,6 +262,9 @@ void Worker::offer_balanced(int leader, std::size_t leader_limit, TimePoint now)
       if (!slot.balanced && leader_limit == 0) {
         break;
       }
+      if (!slot.is_read) {
+        balancer_->write_offered();
+      }
       leader_limit -= slot.balanced ? 0U : 1U;
       put_in_batch(index, slot.balanced ? node : leader);
       turn_busy_ = true;
@@ -544,8 +547,8 @@ void Worker::end_ok(std::uint32_t index, const Completion& completion,
   if (arrival.dated()) {
     tally.histograms.read_delay.record(arrival.read() - came);
   }
-  if (slot.balanced && options_.send_to == SendTo::kLeader) {
-    recorder_.count_completion(came - start_);  // An isolated node may serve this read.
+  if (balancer_ != nullptr && !balancer_->shows_service(slot)) {
+    recorder_.count_completion(came - start_);
   } else {
     leaders_.answered(slot.node, arrival.read());
     recorder_.completed_at(came - start_);
