@@ -26,7 +26,8 @@ const runner = new Runner(results, filter);
 
 /** @type {(...labels: string[]) => (test: Test) => boolean} */
 const labelled = (...labels) => (test) => test.labels.some((label) => labels.includes(label));
-const inRelease = labelled("unit", "scenario", "threaded", "e2e");
+/** @type {(test: Test) => boolean} A program that failed to build counts as a failed build. */
+const inRelease = (test) => !test.labels.includes("deep") && !test.name.endsWith("_NOT_BUILT");
 /** @type {(test: Test) => boolean} */
 const inCore = (test) => inRelease(test) && isCore(test, systems, known);
 const coreTargets = ["all", "core-tests", ...systems.map((system) => `system-${system}-tests`)];
