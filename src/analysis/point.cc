@@ -6,6 +6,7 @@
 #include <map>
 
 #include "analysis/comparison.h"
+#include "load/achieved_limit.h"
 #include "load/judgement.h"
 
 namespace raftperf::analysis {
@@ -133,9 +134,8 @@ std::optional<double> Point::p99_over_p50() const noexcept {
 
 std::vector<Failure> Point::overload() const {
   std::vector<Failure> found;
-  if (achieved_share < load::kAchievedShareMin &&
-      scheduled >= static_cast<double>(load::kAchievedJudgedFrom)) {
-    found.push_back({Criterion::kAchieved, achieved_share, load::kAchievedShareMin});
+  if (const double least = load::achieved_share_min(scheduled); achieved_share < least) {
+    found.push_back({Criterion::kAchieved, achieved_share, least});
   }
   if (dropped_share >= load::kFailedShareMax) {
     found.push_back({Criterion::kDropped, dropped_share, load::kFailedShareMax});

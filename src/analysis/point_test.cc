@@ -19,5 +19,14 @@ TEST(RateSearch, EachDemandFailsByItself) {      // C87
   EXPECT_EQ(failures(behind, {}).front().criterion, Criterion::kAchieved);
 }
 
+TEST(Point, AShortRunHasTheSameLimitAsItsVerdict) {
+  SweepRow row = comfortable(400);
+  row.measure_s = 1;
+  row.achieved_per_s = 321;
+  EXPECT_TRUE(failures(row, {}).empty());
+  row.achieved_per_s = 319;
+  EXPECT_EQ(failures(row, {}).at(0).criterion, Criterion::kAchieved);
+}
+
 }  // namespace
 }  // namespace raftperf::analysis
