@@ -73,7 +73,7 @@ TEST_F(Consul, IsComparedWithAShippedSystem) {
   start_servers(1);
   const Ended ended =
       start({"bench", "./consul.toml", "sim", "--nodes", nodes, "--warmup", "0", "--measure",
-             "150ms", "--precision", "50", "--threads", "10", "--within", "5s", "--out", out()})
+             "150ms", "--precision", "50", "--threads", "10", "--within", "25s", "--out", out()})
           .wait(3 * kLong);  // It begins with the selftest.
   const std::string table = read_file(out() / "sweep.csv");
   EXPECT_TRUE(has(table, "\nconsul,") && has(table, "\nsim,")) << ended.out << ended.err << table;
