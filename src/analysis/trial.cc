@@ -48,7 +48,7 @@ Trial judge_trial(const SweepRow& row, const Target& target) {
     return trial;
   }
   trial.failures = failures(row, target);
-  // A run does not judge the achieved rate of few operations.
+  // A run of few operations tolerates a larger shortfall.
   if (trial.failures.empty() && trial.saturated()) {
     trial.failures.push_back({Criterion::kAchieved, achieved_share(row), kSaturatedShare});
   }

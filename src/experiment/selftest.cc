@@ -152,7 +152,7 @@ void counts(std::vector<Check>& checks) {
   options = open_loop(1000, 10s);
   options.server.server.service_time = 1ms;
   options.server.error_every = 4;
-  checks.push_back(equal("every 4th response an error: rejected", 2'500,
+  checks.push_back(equal("every 4th answer an error: rejected", 2'500,
                          simulate(options)->summary.books.rejected));
 }
 
@@ -247,7 +247,7 @@ void compare_books(const StubRun& run, std::uint64_t scheduled, std::vector<Chec
   const load::Books& books = run.result.summary.books;
   checks.push_back(equal("stub: scheduled", scheduled, books.scheduled));
   checks.push_back(
-      check("stub: request counters reconcile", "yes",
+      check("stub: the books close", "yes",
             run.result.summary.imbalance.empty() ? "yes" : run.result.summary.imbalance,
             run.result.summary.imbalance.empty()));
   checks.push_back(equal("stub: sent = received by the stub", run.count("received"), books.sent));
@@ -273,7 +273,7 @@ void compare_arrivals(const StubRun& run, std::vector<Check>& checks) {
   const double median_us = static_cast<double>(late[late.size() / 2]) / 1e3;
   const auto lag = run.result.summary.histograms.lag.at(load::kP50);
   const auto response = run.result.summary.histograms.response.at(load::kP50);
-  checks.push_back(check("stub: no arrival before its scheduled time", ">= 0 us",
+  checks.push_back(check("stub: no arrival before its due instant", ">= 0 us",
                          fmt::format("{:.1f} us", static_cast<double>(late.front()) / 1e3),
                          late.front() >= 0));
   checks.push_back(check(

@@ -158,7 +158,7 @@ std::vector<Check> judge_open_stall(const std::string& system, const Published& 
                        least == most ? std::to_string(most) : fmt::format("{} to {}", least, most),
                    .published = rate},
                   least == kRate && most == kRate, problem),
-          decided({.name = "stall, open: slowest response",
+          decided({.name = "stall, open: slowest answer",
                    .expected = "from 500 ms",
                    .measured = fmt::format("{} ms", max_ns / 1'000'000),
                    .published = max.empty() ? "" : max + " ms"},
