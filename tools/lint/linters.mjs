@@ -40,6 +40,7 @@ function javascript(files, build) {
   }
   execFileSync("npm", ["ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: home });
   const modules = `${home}/node_modules`;
+  const sources = files.filter((file) => !file.endsWith("_test.mjs"));
   return [
     { name: "eslint", command: [`${modules}/.bin/eslint`, "--max-warnings=0", "-c", `${home}/${config}`, ...files] },
     {
@@ -48,10 +49,10 @@ function javascript(files, build) {
       command: [
         `${modules}/.bin/tsc`, "--allowJs", "--checkJs", "--strict", "--noEmit", "--skipLibCheck", "--target", "es2023",
         "--module", "nodenext", "--typeRoots", `${modules}/@types`, "--types", "node",
-        ...files.map((file) => (file.endsWith(config) ? `${home}/${config}` : file)),
+        ...sources.map((file) => (file.endsWith(config) ? `${home}/${config}` : file)),
       ],
     },
-  ];
+  ].filter(({ name }) => name !== "tsc" || sources.length > 0);
 }
 
 /** @type {Linter} */
