@@ -85,7 +85,7 @@ void find_throughput(const Trials& trials, Capacity& capacity) {
   // A system may complete less under overload than just below it. A trial shows that only if it
   // exceeds the peaks by more than they scatter; otherwise the machine was fast for a moment.
   const double best = peaks.empty() ? 0 : std::ranges::max(achieved);
-  const double by_chance = estimate > 0 ? best * best / estimate : 0;
+  const double by_chance = best > 0 ? best * best / std::ranges::min(achieved) : 0;
   for (const Trial& trial : trials) {
     if (!trial.saturated() && (peaks.empty() || trial.is_long() || trial.is(Purpose::kPeak)) &&
         trial.achieved_per_s() > by_chance) {

@@ -17,6 +17,7 @@ load::Summary late_in_second_step() {
     load::StepSummary& step = summary.steps.emplace_back(load::LoadStep{}, 60s);
     step.step.rate.from.count = step.step.rate.to.count = rate * load::MicroHertz::kPerHertz;
     step.length_s = 1;
+    step.achieved_per_s = static_cast<double>(rate);
     step.books = {.scheduled = rate, .sent = rate, .ok = rate};
     step.histograms.response.record(1ms);
     summary.books.add(step.books);
