@@ -104,6 +104,7 @@ TEST(ErrorRates, TheSameDriftIsSuspectInAQuietRunAndANoteInANoisyOne) {
     load::Summary summary(60s);
     summary.window = {.start = 0s, .end = 9s};
     summary.books = {.scheduled = 900, .sent = 900, .ok = 900};
+    summary.completed_in_window = 900;
     summary.p50_first_third = 2ms;
     summary.p50_last_third = 1ms;
     for (const double each : p50_ms) {

@@ -97,13 +97,21 @@ constexpr std::array kBans{
     Ban{"#include \"load/", "src/cluster/", "cluster never touches a latency", true},
 };
 
+/// Status probes and their blocking clients send no load, and need the clock for their deadlines.
+bool is_probe_deadline(const SourceFile& file, const Ban& ban) {
+  return ban.text == "steady_clock::now" && ban.where == "src/drivers/" &&
+         (file.name.ends_with("_probe.cc") || file.name == "src/drivers/grpc/grpc_client.cc" ||
+          file.name == "src/drivers/tcp/blocking_stream.cc");
+}
+
 TEST(Tidy, NoBannedWords) {
   for (const SourceFile& file : files()) {
     if (!file.is_cpp() || file.name == "tests/tidy/tidy_test.cc") {
       continue;
     }
     for (const Ban& ban : kBans) {
-      if (!file.name.starts_with(ban.where) || (file.is_test() && !ban.in_tests)) {
+      if (!file.name.starts_with(ban.where) || (file.is_test() && !ban.in_tests) ||
+          is_probe_deadline(file, ban)) {
         continue;
       }
       for (std::size_t i = 0; i < file.lines.size(); ++i) {
