@@ -229,8 +229,8 @@ TEST(HttpProbe, NobodyThereIsAnErrorAndLaterItIsNot) {
 }
 
 TEST(HttpProbe, ANodeThatNeverAnswersTakesTheWholeTimeout) {
-  HttpServer server;
   std::atomic<bool> over{false};
+  HttpServer server;
   server.routes().Get("/raftperf/status", [&](const httplib::Request&, httplib::Response&) {
     while (!over) {
       std::this_thread::yield();
