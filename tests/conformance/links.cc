@@ -163,7 +163,15 @@ void gives_up_on_a_black_hole(Harness& harness, bool full) {
 void gives_up_on_a_full_backlog(Harness& harness) { gives_up_on_a_black_hole(harness, true); }
 void gives_up_on_a_mute_listener(Harness& harness) { gives_up_on_a_black_hole(harness, false); }
 
-#ifndef __SANITIZE_ADDRESS__  // UBSan's check of a virtual call needs a descriptor itself
+#if defined(__SANITIZE_ADDRESS__)
+#define RAFTPERF_ASAN
+#elif defined(__has_feature)
+#if __has_feature(address_sanitizer)
+#define RAFTPERF_ASAN
+#endif
+#endif
+
+#ifndef RAFTPERF_ASAN  // UBSan's check of a virtual call needs a descriptor itself
 /// In a child with few descriptors: exit status 0 if the driver says what it has.
 int connect_with_few_descriptors(Harness& harness, const net::Endpoint& endpoint) {
   const int lowest_free = ::dup(STDIN_FILENO);
@@ -203,7 +211,7 @@ constexpr Case kCases[] = {
     {"fails_with_one_line_if_no_node_answers", fails_with_one_line_if_no_node_answers, kScripted},
     {"gives_up_on_a_full_backlog", gives_up_on_a_full_backlog, kScripted},
     {"gives_up_on_a_mute_listener", gives_up_on_a_mute_listener, kScripted | kGreets},
-#ifndef __SANITIZE_ADDRESS__
+#ifndef RAFTPERF_ASAN
     {"says_how_many_connections_it_has", says_how_many_connections_it_has, kScripted},
 #endif
 };
