@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,11 @@ class NullDriver final : public drivers::Driver {
   std::vector<load::OperationId> taken_;
 };
 
+/// etcd's Put, which the stub accepts like any gRPC call.
+inline std::map<std::string, std::string> grpc_put_settings() {
+  return {{"method", "etcdserverpb.KV/Put"}, {"request", R"(1: "raftperf/{key}" 2: "{value}")"}};
+}
+
 /// Runs the wire driver against the stub in another process, with the load generator around it, and
 /// prints what it measured beside its goals. Judges nothing: a number depends on what
 /// else the machine does, a ratio of two rows of one run much less. Returns whether the
@@ -61,7 +67,7 @@ bool print_scale_table();
 /// rates answered with it and without it, and their ratio. Takes two to three minutes.
 bool print_pace_table();
 
-/// Counts the instructions of one operation on the null path, over wire and over http, and compares
+/// Counts the instructions of one operation on the null path, wire, HTTP and gRPC, and compares
 /// them with bench/instructions.txt, or rewrites it. Needs valgrind. The exit status: 1 if one is
 /// more than 5 % above.
 int check_instructions(bool rewrite);

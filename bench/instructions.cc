@@ -36,18 +36,44 @@ constexpr double kMoreMax = 0.05;
 constexpr std::uint64_t kZipfianPercentMax = 110;  // Of the null path.
 constexpr int kBatches = 21;
 constexpr int kBatch = 200;
+constexpr std::chrono::milliseconds kRunMax = std::chrono::minutes{10};
+constexpr int kResponseWaitMs = 60'000;
 
-/// Real time, by two clocks whose distance stays the same to the ns. Under valgrind a read takes
-/// longer than a step of the wall clock that the load generator looks for.
+/// Real time, by two clocks whose distance stays the same to the ns. Under valgrind a read can take
+/// longer than the clock step that KernelStamps looks for, and it would then calibrate again for
+/// every response. So time is frozen until `run`, which makes the first calibration exact.
 class SteadyClocks final : public load::TimeSource {
  public:
-  load::TimePoint now() noexcept override { return last_ = clock_.now(); }
+  SteadyClocks() {
+    for (int i = 0; i < kReadings; ++i) {
+      const load::TimePoint before = clock_.now();
+      const load::Duration real = clock_.wall();
+      last_ = clock_.now();
+      if (last_ - before < error_) {
+        error_ = last_ - before;
+        distance_ = real - last_.time_since_epoch();
+      }
+    }
+  }
+
+  load::TimePoint now() noexcept override { return running_ ? last_ = clock_.now() : last_; }
   load::Duration wall() noexcept override { return last_.time_since_epoch() + distance_; }
+  void run() noexcept { running_ = true; }
+
+  /// Waits until no existing kernel timestamp can appear to be in the future.
+  void wait_out_error() noexcept {
+    for (const load::TimePoint end = clock_.now() + error_; clock_.now() < end;) {
+    }
+  }
 
  private:
+  static constexpr int kReadings = 100;
+
   run::MonotonicClock clock_;
   load::TimePoint last_;
-  load::Duration distance_ = clock_.wall() - clock_.now().time_since_epoch();
+  load::Duration distance_{0};  ///< Too small by at most `error_`, and never too large.
+  load::Duration error_ = load::Duration::max();
+  bool running_ = false;
 };
 
 struct Path {
@@ -66,7 +92,8 @@ const std::vector<Path>& paths() {
       {"http",
        {"--protocol", "http"},
        load::OperationKind::kEcho,
-       {{"method", "GET"}, {"path", "/"}}}};
+       {{"method", "GET"}, {"path", "/"}}},
+      {"grpc", {}, load::OperationKind::kSet, grpc_put_settings()}};
   return all;
 }
 
@@ -133,6 +160,15 @@ Result<std::uint64_t> count(const Path& path) {
   return totals[totals.size() / 2] / kBatch;
 }
 
+/// Only the turn is counted. Returns whether there is input for the next one.
+bool turn_and_wait(load::Worker& worker, drivers::Driver& driver, SteadyClocks& clock) {
+  run::turn(worker, driver, load::Duration{0});
+  pollfd input{.fd = driver.wait_descriptor(), .events = POLLIN};
+  const bool ready = input.fd < 0 || ::poll(&input, 1, kResponseWaitMs) == 1;
+  clock.wait_out_error();
+  return ready;
+}
+
 }  // namespace
 
 extern "C" [[gnu::noinline]] void raftperf_batch_ends() { asm volatile(""); }
@@ -146,28 +182,37 @@ bool run_counted(const std::string& name, const std::string& endpoint) {
   }
   SteadyClocks clock;
   load::Worker worker({.mode = load::LoadMode::kClosed,
-                       .window = {.start = {}, .end = std::chrono::minutes{10}},
+                       .window = {.start = {}, .end = kRunMax},
                        .workload = {.kind = path->operation,
                                     .keys = path->zipfian_keys,
                                     .distribution = load::KeyDistribution::kZipfian},
+                       .timeout = kRunMax,
                        .leader = 0},
                       nullptr, clock);
   load::CompletionSink sink(worker);
+  clock.run();
   const auto driver = make_driver(*path, *stub);
   if (!driver || !(*driver)->connect(sink)) {
     return false;
   }
   worker.start(clock.now());
+  // Turns that only finish the protocol's handshake fall into the first batch.
+  while (worker.facts().acknowledged == 0) {
+    if (!turn_and_wait(worker, **driver, clock) || worker.finished()) {
+      return false;
+    }
+  }
   for (int i = 0; i < kBatches * kBatch; ++i) {
-    run::turn(worker, **driver, load::Duration{0});
-    if (pollfd answer{.fd = (*driver)->wait_descriptor(), .events = POLLIN}; answer.fd >= 0) {
-      (void)::poll(&answer, 1, -1);
+    const std::uint64_t before = worker.facts().acknowledged;
+    if (!turn_and_wait(worker, **driver, clock) || worker.facts().acknowledged != before + 1) {
+      fmt::print(stderr, "{}: turn {} did not complete exactly one operation\n", name, i);
+      return false;
     }
     if ((i + 1) % kBatch == 0) {
       raftperf_batch_ends();
     }
   }
-  return worker.facts().acknowledged >= kBatches * kBatch - 1;
+  return worker.facts().bad_stamps == 0;
 }
 
 int check_instructions(bool rewrite) {
