@@ -1,9 +1,10 @@
 find_package(benchmark REQUIRED)
 
 add_executable(raftperf-microbench EXCLUDE_FROM_ALL
-  instructions.cc main.cc null_path_bench.cc peers.cc wire_bench.cc)
+  cost.cc instructions.cc main.cc minimal_client.cc null_path_bench.cc peer_tools.cc peers.cc
+  wire_bench.cc)
 target_link_libraries(raftperf-microbench PRIVATE
-  raftperf_cluster raftperf_measure raftperf_driver_grpc raftperf_driver_http raftperf_driver_sim
+  raftperf_cluster raftperf_distributed raftperf_driver_grpc raftperf_driver_http raftperf_driver_sim
   raftperf_stub raftperf_stub_process benchmark::benchmark)
 target_compile_definitions(raftperf-microbench PRIVATE
   RAFTPERF_SOURCE_DIR="${CMAKE_SOURCE_DIR}" RAFTPERF_BUILD_DIR="${CMAKE_BINARY_DIR}")

@@ -5,7 +5,8 @@
 // HOST:PORT` is one row of wire against a raftperf-stub that runs already, for a profiler. `peers`:
 // beside other load generators, on HTTP or on etcd. `instructions [--rewrite]`: how many an
 // operation takes, against bench/instructions.txt. `pace`: what real-time priority does to servers
-// on the same cores; `taskset` says which cores.
+// on the same cores; `taskset` says which cores. `cost [http | protocols]`: the tables of
+// docs/RESULTS.md.
 #include <benchmark/benchmark.h>
 
 #include <string>
@@ -23,6 +24,9 @@ int main(int argc, char** argv) {
     return (on_etcd ? raftperf::bench::print_etcd_peers() : raftperf::bench::print_http_peers())
                ? 0
                : 1;
+  }
+  if (what == "cost") {
+    return raftperf::bench::print_cost_tables(argc > 2 ? argv[2] : "") ? 0 : 1;
   }
   if (what == "scale") {
     return raftperf::bench::print_scale_table() ? 0 : 1;
