@@ -127,6 +127,10 @@ class Worker final {
   }
 
  private:
+  // How many operations one turn hands to the driver: enough for a send to carry many,
+  // few enough that answers are read again within microseconds.
+  static constexpr std::size_t kBatchMax = 256;
+
   void admit_scheduled(TimePoint now);
   void admit_chains(TimePoint now);
   void admit(std::uint64_t k, Duration offset, bool first_of_burst, TimePoint now);
@@ -142,7 +146,9 @@ class Worker final {
   void mark_sent(std::uint32_t slot) noexcept;
   void expire(TimePoint now);
   void finish_if_over(TimePoint now);
-  [[nodiscard]] bool schedule_over(TimePoint now) const noexcept;
+  [[nodiscard]] bool schedule_over(TimePoint now) const noexcept {
+    return stopped_ || (cursor_ ? cursor_->done() : now - start_ >= window_.end);
+  }
   [[nodiscard]] bool something_waits() const noexcept {
     return !retry_.empty() || !table_.unsent().empty();
   }

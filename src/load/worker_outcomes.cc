@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// How a worker's operations end: responses, redirects and timeouts.
+#include <algorithm>
+#include <utility>
+
+#include "load/balancer.h"
+#include "load/completion_sink.h"
+#include "load/operation_hook.h"
+#include "load/worker.h"
+
+namespace raftperf::load {
+namespace {
+
+// A former leader that is still connected to the cluster responds sooner than this.
+constexpr Duration kStrandedAfter = std::chrono::milliseconds{100};
+constexpr Duration kReviewEvery = std::chrono::milliseconds{10};
+
+Unknown unknown_by(Reason reason) noexcept {
+  switch (reason) {
+    case Reason::kTimeout:
+      return Unknown::kTimeout;
+    case Reason::kLost:
+      return Unknown::kConnectionLost;
+    default:
+      return Unknown::kAmbiguousReply;
+  }
+}
+
+}  // namespace
+
+void Worker::complete(const Completion& completion, const Arrival& arrival) noexcept {
+  turn_busy_ = true;
+  dated_ = arrival.dated();
+  const TimePoint now = arrival.read();
+  const std::uint32_t index = table_.find_sent(completion.id);
+  if (index == kNoSlot) {
+    ++facts_.late_replies;
+    if (completion.outcome == Outcome::kOk) {
+      leaders_.answered_late(now);
+    }
+    return;
+  }
+  Slot& slot = table_[index];
+  switch (completion.outcome) {
+    case Outcome::kOk:
+      end_ok(index, completion, arrival);
+      return;
+    case Outcome::kUnknown:
+      end_unknown(index, unknown_by(completion.reason), now);
+      return;
+    case Outcome::kRejected:
+      if (completion.reason != Reason::kNotLeader) {
+        if (completion.reason == Reason::kApplyFailed) {
+          leaders_.answered(slot.node, now);  // it came out of the log
+        }
+        end_rejected(index, completion.reason, now);
+        return;
+      }
+      redirect(index, completion.leader_hint, now);
+      return;
+  }
+}
+
+void Worker::redirect(std::uint32_t index, int hint, TimePoint now) noexcept {
+  Slot& slot = table_[index];
+  ++slot.tally->counts.redirects;
+  if (options_.send_to == SendTo::kGiven) {
+    end_rejected(index, Reason::kNotLeader, now);
+    return;
+  }
+  if (slot.balanced) {
+    balancer_->redirected(slot.node, now);
+    end_balancing(slot);
+  }
+  leaders_.rejected(slot.node, hint, now);
+  slot.state = Slot::State::kWaiting;
+  retry_.push_back(index);
+}
+
+void Worker::expire(TimePoint now) {
+  for (std::uint32_t slot = table_.sent().front(); slot != kNoSlot && table_[slot].deadline <= now;
+       slot = table_.sent().front()) {
+    if (table_[slot].state == Slot::State::kSent) {
+      leaders_.timed_out(table_[slot].node, table_[slot].handed_over, now);
+      end_unknown(slot, Unknown::kTimeout, now);
+    } else {
+      end_waiting(slot, now);
+    }
+  }
+  for (std::uint32_t slot = table_.unsent().front();
+       slot != kNoSlot && table_[slot].deadline <= now; slot = table_.unsent().front()) {
+    end_waiting(slot, now);
+  }
+}
+
+// An isolated leader keeps its connections and never responds. If its requests kept their slots
+// until the timeout, the new leader would get no load, and the outage would be our own.
+void Worker::give_up_stranded(TimePoint now) {
+  const int leader = leaders_.leader();
+  const auto is_elsewhere = [leader](const Slot& slot) {
+    return slot.state == Slot::State::kSent && !slot.balanced &&
+           static_cast<int>(slot.node) != leader;
+  };
+  const SlotList& sent = table_.sent();
+  std::uint32_t elsewhere = 0;
+  std::uint32_t stranded = 0;
+  for (std::uint32_t index = sent.front(); index != kNoSlot; index = sent.next(index)) {
+    if (is_elsewhere(table_[index])) {
+      ++elsewhere;
+      stranded += now - table_[index].handed_over >= kStrandedAfter ? 1U : 0U;
+    }
+  }
+  // Fewer leave room for the load, and may still get a definite response.
+  review_at_ = 2 * elsewhere >= table_.capacity() ? now + kReviewEvery : kNever;
+  if (leader == kNoNode || 2 * stranded < table_.capacity()) {
+    return;
+  }
+  for (std::uint32_t next = sent.front(); next != kNoSlot;) {
+    const std::uint32_t index = std::exchange(next, sent.next(next));
+    if (is_elsewhere(table_[index])) {
+      end_unknown(index, Unknown::kTimeout, now);
+    }
+  }
+}
+
+void Worker::end_ok(std::uint32_t index, const Completion& completion,
+                    const Arrival& arrival) noexcept {
+  Slot& slot = table_[index];
+  Tally& tally = *slot.tally;
+  ++tally.books.ok;
+  if (slot.is_read) {
+    tally.counts.misses += completion.missing ? 1U : 0U;
+  } else {
+    tally.counts.mismatches += completion.reason == Reason::kMismatch ? 1U : 0U;
+    slot.last_known = completion.value;
+  }
+  TimePoint came = arrival.time();
+  if (came < slot.handed_over) [[unlikely]] {
+    ++facts_.bad_stamps;
+    came = slot.handed_over;
+  }
+  // A client of a closed loop waits until it has the answer: what it waits for is no shorter
+  // because the load generator was late. That it was is judged by the read delay.
+  const Duration response = (cursor_ ? came : arrival.read()) - slot.intended_start;
+  tally.histograms.response.record(response);
+  tally.histograms.service.record(came - slot.handed_over);
+  if (arrival.dated()) {
+    tally.histograms.read_delay.record(arrival.read() - came);
+  }
+  if (balancer_ != nullptr && !balancer_->shows_service(slot)) {
+    recorder_.count_completion(came - start_);
+  } else {
+    leaders_.answered(slot.node, arrival.read());
+    recorder_.completed_at(came - start_);
+  }
+  latency_sum_ns_ += static_cast<std::uint64_t>(response.count());
+  ++facts_.acknowledged;
+  if (options_.hook != nullptr) {
+    options_.hook->ended(completion, slot.handed_over, arrival.read());
+  }
+  release(index, arrival.read());
+}
+
+void Worker::end_rejected(std::uint32_t index, Reason reason, TimePoint now) noexcept {
+  Tally& tally = *table_[index].tally;
+  ++tally.books.rejected;
+  ++tally.counts.rejected_by[static_cast<std::size_t>(reason)];
+  release_failed(index, Outcome::kRejected, reason, now);
+}
+
+void Worker::end_unknown(std::uint32_t index, Unknown kind, TimePoint now) noexcept {
+  ++table_[index].tally->books.unknown[static_cast<std::size_t>(kind)];
+  release_failed(index, Outcome::kUnknown, Reason::kAmbiguous, now);
+}
+
+void Worker::end_dropped(std::uint32_t index, Drop drop, TimePoint now) noexcept {
+  ++table_[index].tally->books.dropped[static_cast<std::size_t>(drop)];
+  release_failed(index, Outcome::kRejected, Reason::kBusy, now);
+}
+
+void Worker::end_waiting(std::uint32_t index, TimePoint now) noexcept {
+  if (table_[index].sent_once) {
+    retry_.remove(index);
+    end_rejected(index, Reason::kNotLeader, now);
+  } else {
+    end_dropped(index, leaders_.leader() == kNoNode ? Drop::kNoLeader : Drop::kNotAccepted, now);
+  }
+}
+
+void Worker::release_failed(std::uint32_t index, Outcome outcome, Reason reason,
+                            TimePoint now) noexcept {
+  if (options_.hook != nullptr) {
+    const Slot& slot = table_[index];
+    options_.hook->ended(
+        {.id = OperationId(index, slot.generation), .outcome = outcome, .reason = reason},
+        slot.handed_over, now);
+  }
+  release(index, now);
+}
+
+void Worker::release(std::uint32_t index, TimePoint now) noexcept {
+  Slot& slot = table_[index];
+  end_balancing(slot);
+  const Duration from = std::max(slot.intended_start - start_, window_.start);
+  // The client's own lateness counts in full, also where it lasts beyond the window.
+  const Duration end = std::max(window_.end, slot.first_attempt - start_);
+  if (slot.intended_start - start_ < window_.end) {
+    facts_.under_way += std::max(std::min(now - start_, end) - from, Duration{0});
+  }
+  recorder_.settle(*table_[index].interval);
+  table_.release(index);
+}
+
+void Worker::end_balancing(Slot& slot) noexcept {
+  if (slot.balanced) {
+    slot.balanced = false;
+    balancer_->release(slot.node);
+  }
+}
+
+}  // namespace raftperf::load
