@@ -55,6 +55,9 @@ set(raftperf_light $<$<CONFIG:Release>:-Og>)
 # Sanitizer builds optimise only the path of an operation, which scenarios and fuzzers spend their time in.
 if(RAFTPERF_SANITIZE MATCHES address)
   set(raftperf_fast -O1)
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # Otherwise -fPIC keeps gcc from inlining any exported function, even within its own file.
+  set(raftperf_fast -fno-semantic-interposition)
 endif()
 
 # An argument of the calling function that was not given.

@@ -54,6 +54,7 @@ WorkerThreadOptions options_of(const RunPlan& plan, load::Window window, std::ui
   options.driver.in_flight_max = slots;
   if (factory.connections == drivers::Connections::kOnePerSlot) {
     options.driver.connections = slots;
+    options.worker.connection_per_slot = true;
   }
   if (!plan.cpus.empty()) {
     options.cpu = plan.cpus[worker % plan.cpus.size()];

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "load/histogram.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <new>
@@ -22,6 +23,17 @@ Histogram::Histogram(Duration range_max) {
   }
   CHECK_EQ(code, 0);
   hdr_.reset(histogram);
+  CHECK_EQ(hdr_->sub_bucket_half_count_magnitude, int{kHalfBucketBits});
+}
+
+void Histogram::record_extreme(std::int64_t ns) noexcept {
+  if (ns > hdr_->highest_trackable_value) {
+    ++overflow_;
+    overflow_max_ = std::max(overflow_max_, ns);
+    return;
+  }
+  hdr_->max_value = std::max(hdr_->max_value, ns);
+  count_value(std::max<std::int64_t>(ns, 0));
 }
 
 void Histogram::add(const Histogram& other) noexcept {
@@ -29,7 +41,8 @@ void Histogram::add(const Histogram& other) noexcept {
   // would go through the values and is some hundred times slower.
   CHECK_EQ(hdr_->counts_len, other.hdr_->counts_len);
   if (other.hdr_->total_count > 0) {
-    for (std::int32_t i = 0; i < hdr_->counts_len; ++i) {
+    const std::uint64_t last = index_of(other.hdr_->max_value);
+    for (std::uint64_t i = 0; i <= last; ++i) {
       hdr_->counts[i] += other.hdr_->counts[i];
     }
     hdr_->total_count += other.hdr_->total_count;

@@ -57,27 +57,12 @@ class Histogram {
 
   /// A negative duration is a bug of the caller and is booked as 0.
   void record(Duration value) noexcept {
-    const std::int64_t ns = value.count() < 0 ? 0 : value.count();
-    if (ns > hdr_->highest_trackable_value) [[unlikely]] {
-      ++overflow_;
-      overflow_max_ = std::max(overflow_max_, ns);
-      return;
-    }
-    // The index that hdr_record_value computes (counts_index_for in hdr_histogram.c), written
-    // out: the call takes two to three times as long, four times an operation. histogram_test
-    // compares the two over the whole range.
-    const auto magnitude_mask = static_cast<std::uint64_t>(ns | hdr_->sub_bucket_mask);
-    const int bucket =
-        63 - std::countl_zero(magnitude_mask) - hdr_->sub_bucket_half_count_magnitude;
-    const auto index =
-        (static_cast<std::int64_t>(bucket) << hdr_->sub_bucket_half_count_magnitude) +
-        (ns >> bucket);
-    ++hdr_->counts[index];
-    ++hdr_->total_count;
-    sum_ += ns;
-    hdr_->max_value = std::max(hdr_->max_value, ns);
-    if (ns != 0) {
-      hdr_->min_value = std::min(hdr_->min_value, ns);
+    // Unsigned, so that one comparison finds a new maximum, an overflow and a negative value.
+    if (static_cast<std::uint64_t>(value.count()) > static_cast<std::uint64_t>(hdr_->max_value))
+        [[unlikely]] {
+      record_extreme(value.count());
+    } else {
+      count_value(value.count());
     }
   }
 
@@ -116,6 +101,30 @@ class Histogram {
     std::uint64_t overflow;
     std::int32_t counts_len, first, end;
   };
+
+  static constexpr unsigned kHalfBucketBits = 10;  ///< Follows from 3 significant digits.
+
+  /// The index that hdr_record_value computes (counts_index_for in hdr_histogram.c), written out:
+  /// the call takes several times as long. histogram_test compares the two over the whole range.
+  [[nodiscard]] static std::uint64_t index_of(std::int64_t ns) noexcept {
+    const auto bits = static_cast<std::uint64_t>(ns);
+    // x ^ 63 is 63 - x here, in the form that compiles to a single bit scan.
+    const auto bucket =
+        static_cast<unsigned>(std::countl_zero((bits >> kHalfBucketBits) | 1U) ^ 63);
+    return (bucket << kHalfBucketBits) + (bits >> bucket);
+  }
+
+  /// REQUIRES: 0 <= ns <= the maximum so far.
+  void count_value(std::int64_t ns) noexcept {
+    hdr_histogram& cells = *hdr_;
+    ++cells.counts[index_of(ns)];
+    ++cells.total_count;
+    sum_ += ns;
+    if (ns < cells.min_value && ns != 0) {
+      cells.min_value = ns;
+    }
+  }
+  [[gnu::cold]] void record_extreme(std::int64_t ns) noexcept;
 
   std::unique_ptr<hdr_histogram, Close> hdr_;
   std::int64_t sum_ = 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -91,12 +92,12 @@ class InFlightTable {
         rotating_(rotating) {
     CHECK(slots >= 1);
     CHECK(slots <= OperationId::kSlotsMax);
-    free_.reserve(slots);
+    free_.resize(slots);
     for (std::uint32_t slot = 0; slot < rotating; ++slot) {
       rotation_.push_back(slot);
     }
     for (std::uint32_t slot = slots; slot > rotating; --slot) {
-      free_.push_back(slot - 1);
+      free_[free_count_++] = slot - 1;
     }
   }
   InFlightTable(const InFlightTable&) = delete;
@@ -114,8 +115,7 @@ class InFlightTable {
     if (slot != kNoSlot) {
       rotation_.remove(slot);
     } else {
-      slot = free_.back();
-      free_.pop_back();
+      slot = free_[--free_count_];
     }
     ++size_;
     slots_[slot].state = Slot::State::kWaiting;
@@ -141,7 +141,7 @@ class InFlightTable {
     if (slot < rotating_) {
       rotation_.push_back(slot);
     } else {
-      free_.push_back(slot);
+      free_[free_count_++] = slot;
     }
   }
 
@@ -153,6 +153,12 @@ class InFlightTable {
     return sent ? slot : kNoSlot;
   }
 
+  /// The earliest deadline of all operations, or kNever.
+  [[nodiscard]] TimePoint next_deadline() const noexcept {
+    const TimePoint of_sent = sent_.empty() ? kNever : slots_[sent_.front()].deadline;
+    return unsent_.empty() ? of_sent : std::min(of_sent, slots_[unsent_.front()].deadline);
+  }
+
   /// Due and never sent, and sent and unanswered: each in the order of its deadlines.
   [[nodiscard]] const SlotList& unsent() const noexcept { return unsent_; }
   [[nodiscard]] const SlotList& sent() const noexcept { return sent_; }
@@ -162,7 +168,8 @@ class InFlightTable {
 
  private:
   std::vector<Slot> slots_;
-  std::vector<std::uint32_t> free_;
+  std::vector<std::uint32_t> free_;  ///< A stack of `free_count_` slots.
+  std::size_t free_count_ = 0;
   std::vector<SlotLink> links_;
   SlotList unsent_;
   SlotList sent_;

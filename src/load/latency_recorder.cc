@@ -197,6 +197,8 @@ std::vector<Window> common(const std::vector<Window>& a, const std::vector<Windo
 
 }  // namespace
 
+void AnswerPauses::add_until(Duration end) { pauses_.push_back({.start = last_, .end = end}); }
+
 std::vector<Window> AnswerPauses::inside(Window window) const {
   std::vector<Window> all = pauses_;
   all.push_back({.start = last_, .end = window.end});

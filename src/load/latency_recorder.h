@@ -26,7 +26,7 @@ class AnswerPauses {
  public:
   void answered(Duration at) {
     if (at - last_ >= kOutageMin) [[unlikely]] {
-      pauses_.push_back({.start = last_, .end = at});
+      add_until(at);
     }
     last_ = std::max(last_, at);
   }
@@ -35,6 +35,8 @@ class AnswerPauses {
   [[nodiscard]] std::vector<Window> inside(Window window) const;
 
  private:
+  void add_until(Duration end);
+
   std::vector<Window> pauses_;
   Duration last_{0};
 };
@@ -214,6 +216,9 @@ class LatencyRecorder {
     second_ = {};  // it may end earlier, too
   }
 
+  /// Of the window as it was planned.
+  [[nodiscard]] Duration middle() const noexcept { return middle_; }
+
   /// The largest value that the histograms hold.
   [[nodiscard]] Duration range_max() const noexcept { return range_max_; }
 
@@ -239,7 +244,7 @@ class LatencyRecorder {
   std::unique_ptr<Interval> empty_interval();
 
   Window window_;
-  Duration middle_;  ///< Of the window as it was planned.
+  Duration middle_;
   Duration range_max_;
   Reads reads_;
   std::vector<std::unique_ptr<Interval>> open_;  ///< By index; the last is the current one.

@@ -14,6 +14,10 @@ namespace {
 constexpr Duration kBackPressureRetry = std::chrono::microseconds{20};
 // "Not leader" may lie for so long as well, and adds to an outage.
 constexpr Duration kAnswersWaitMax = std::chrono::microseconds{250};
+// The same where the wait cannot change a timestamp: the shortest interval between leader probes.
+constexpr Duration kSeparateAnswersWaitMax = std::chrono::milliseconds{1};
+// Larger messages may not fit the socket buffers, and then need the worker to make progress.
+constexpr std::uint32_t kBufferedValueMax = 4096;
 // No turn is that long by itself: the worker was stopped, throttled, or had no core.
 constexpr Duration kPause = std::chrono::milliseconds{10};
 
@@ -46,7 +50,7 @@ Worker::Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, Ti
       retry_links_(options.slots),
       retry_(retry_links_) {
   options_.drain = std::max(options_.drain, options_.timeout);
-  batch_.reserve(kBatchMax);
+  batch_.resize(kBatchMax);
   CHECK_EQ(options.mode == LoadMode::kOpen, schedule != nullptr);
   if (schedule != nullptr) {
     cursor_.emplace(*schedule, options.stripe);
@@ -87,16 +91,15 @@ void Worker::note_pause(TimePoint now, Duration length) noexcept {
 
 void Worker::end_turn(TimePoint now) {
   recorder_.hand_over();
-  finish_if_over(now);
+  if (schedule_over(now) && !finished_) [[unlikely]] {
+    drain(now);
+  }
   published_in_flight_.store(table_.size(), std::memory_order_relaxed);
   published_ok_.store(facts_.acknowledged, std::memory_order_relaxed);
   published_latency_ns_.store(latency_sum_ns_, std::memory_order_relaxed);
 }
 
-void Worker::finish_if_over(TimePoint now) {
-  if (finished_ || !schedule_over(now)) {
-    return;
-  }
+void Worker::drain(TimePoint now) {
   if (drain_end_ == kNever) {
     drain_end_ = std::max(now, start_ + window_.end) + options_.drain;
   }
@@ -146,13 +149,10 @@ TimePoint Worker::next_wake() const noexcept {
       chain_operations_ < chain_operations_max_) {
     next = std::min(next, std::max(turn_start_, start_));
   }
-  for (const std::uint32_t slot : {table_.sent().front(), table_.unsent().front()}) {
-    if (slot != kNoSlot) {
-      next = std::min(next, table_[slot].deadline);
-    }
-  }
+  next = std::min(next, table_.next_deadline());
   const TimePoint end = start_ + window_.end;
-  return std::min({next, drain_end_, turn_start_ < end ? end : kNever});
+  next = std::min(next, drain_end_);
+  return turn_start_ < end ? std::min(next, end) : next;
 }
 
 WorkerTotals Worker::totals() const {
@@ -172,9 +172,17 @@ WorkerTotals Worker::totals() const {
 }
 
 bool Worker::answers_may_wait() const noexcept {
-  return dated_ && cursor_ && !cursor_->done() && !stopped_ && cursor_->burst() == 1 &&
-         leaders_.leader() != kNoNode && !something_waits() &&
-         start_ + cursor_->offset() - turn_start_ <= kAnswersWaitMax;
+  if (!dated_ || !cursor_ || cursor_->done() || stopped_ || leaders_.leader() == kNoNode ||
+      something_waits()) {
+    return false;
+  }
+  const Duration wait = start_ + cursor_->offset() - turn_start_;
+  // A history ends operations when they are read, so waiting longer would weaken its check.
+  if (options_.connection_per_slot && options_.hook == nullptr &&
+      options_.workload.value_size <= kBufferedValueMax) {
+    return wait <= kSeparateAnswersWaitMax;
+  }
+  return cursor_->burst() == 1 && wait <= kAnswersWaitMax;
 }
 
 }  // namespace raftperf::load

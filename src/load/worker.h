@@ -62,9 +62,8 @@ class Worker final {
   /// When there is something to do next, if no answer comes before.
   [[nodiscard]] TimePoint next_wake() const noexcept;
   /// Whether answers may lie until `next_wake`. An open loop that soon sends again anyway need not
-  /// wake up for them, where their latency does not depend on when they are read. Not in bursts:
-  /// answers of one burst come one after the other on one connection, and what is read together
-  /// has one date.
+  /// wake up for them, where their latency does not depend on when they are read. Not for bursts
+  /// on shared connections, since responses that are read together have one timestamp.
   [[nodiscard]] bool answers_may_wait() const noexcept;
   /// Everything scheduled has been handled, and answered or given up.
   [[nodiscard]] bool finished() const noexcept { return finished_; }
@@ -145,7 +144,7 @@ class Worker final {
   void put_in_batch(std::uint32_t slot, int node);
   void mark_sent(std::uint32_t slot) noexcept;
   void expire(TimePoint now);
-  void finish_if_over(TimePoint now);
+  void drain(TimePoint now);
   [[nodiscard]] bool schedule_over(TimePoint now) const noexcept {
     return stopped_ || (cursor_ ? cursor_->done() : now - start_ >= window_.end);
   }
@@ -173,8 +172,9 @@ class Worker final {
   Window window_;
 
   std::vector<SlotLink> retry_links_;
-  SlotList retry_;  ///< Rejected and to be sent again; go before the table's unsent.
-  std::vector<Operation> batch_;
+  SlotList retry_;                ///< Rejected and to be sent again; go before the table's unsent.
+  std::vector<Operation> batch_;  ///< Room for `kBatchMax`, of which `batch_size_` are offered.
+  std::size_t batch_size_ = 0;
   std::size_t batch_sent_ = 0;  ///< Those of it that the driver has taken.
   TimePoint handed_over_;       ///< The moment before the driver is offered what is left of it.
   std::uint32_t batch_number_ = 0;

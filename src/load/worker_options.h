@@ -53,6 +53,8 @@ struct WorkerOptions {
   SendTo send_to = SendTo::kLeader;
   bool reads_on_every_node = false;  ///< With SendTo::kLeader: followers get some of the reads.
   std::shared_ptr<OperationHook> hook{};  ///< For this worker alone; may be null.
+  /// Each operation in flight has its own connection, so responses never share a timestamp.
+  bool connection_per_slot = false;
 
   /// The longest latency that can occur when nothing goes wrong, doubled, since a client
   /// that is stopped for a while must still find its values recorded.

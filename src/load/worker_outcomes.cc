@@ -29,7 +29,8 @@ Unknown unknown_by(Reason reason) noexcept {
 
 }  // namespace
 
-void Worker::complete(const Completion& completion, const Arrival& arrival) noexcept {
+[[gnu::flatten]] void Worker::complete(const Completion& completion,
+                                       const Arrival& arrival) noexcept {
   turn_busy_ = true;
   dated_ = arrival.dated();
   const TimePoint now = arrival.read();
@@ -62,7 +63,7 @@ void Worker::complete(const Completion& completion, const Arrival& arrival) noex
   }
 }
 
-void Worker::redirect(std::uint32_t index, int hint, TimePoint now) noexcept {
+[[gnu::noinline]] void Worker::redirect(std::uint32_t index, int hint, TimePoint now) noexcept {
   Slot& slot = table_[index];
   ++slot.tally->counts.redirects;
   if (options_.send_to == SendTo::kGiven) {
@@ -188,8 +189,8 @@ void Worker::end_waiting(std::uint32_t index, TimePoint now) noexcept {
   }
 }
 
-void Worker::release_failed(std::uint32_t index, Outcome outcome, Reason reason,
-                            TimePoint now) noexcept {
+[[gnu::noinline]] void Worker::release_failed(std::uint32_t index, Outcome outcome, Reason reason,
+                                              TimePoint now) noexcept {
   if (options_.hook != nullptr) {
     const Slot& slot = table_[index];
     options_.hook->ended(
@@ -208,7 +209,7 @@ void Worker::release(std::uint32_t index, TimePoint now) noexcept {
   if (slot.intended_start - start_ < window_.end) {
     facts_.under_way += std::max(std::min(now - start_, end) - from, Duration{0});
   }
-  recorder_.settle(*table_[index].interval);
+  recorder_.settle(*slot.interval);
   table_.release(index);
 }
 

@@ -19,8 +19,11 @@ constexpr Duration kRigLate = std::chrono::milliseconds{1};
 
 }  // namespace
 
-std::span<const Operation> Worker::due(TimePoint now) {
-  expire(now);
+// Flattened, like the other entry points of every operation; rare work is marked noinline.
+[[gnu::flatten]] std::span<const Operation> Worker::due(TimePoint now) {
+  if (now >= table_.next_deadline()) [[unlikely]] {
+    expire(now);
+  }
   if (now >= review_at_) [[unlikely]] {
     give_up_stranded(now);
   }
@@ -67,7 +70,7 @@ void Worker::admit_chains(TimePoint now) {
   }
 }
 
-void Worker::note_window_start(TimePoint now) noexcept {
+[[gnu::noinline]] void Worker::note_window_start(TimePoint now) noexcept {
   facts_.unanswered_at_window_start = table_.size();
   // What became due in this very turn is about to be sent: that is no backlog.
   std::uint32_t unsent = 0;
@@ -85,7 +88,7 @@ void Worker::admit(std::uint64_t k, Duration offset, bool first_of_burst, TimePo
   const bool is_read = workload_.is_read(k);
   Tally& tally = interval.tally_of(is_read);
   ++tally.books.scheduled;
-  facts_.due_in_second_half += offset >= options_.window.middle() ? 1U : 0U;
+  facts_.due_in_second_half += offset >= recorder_.middle() ? 1U : 0U;
   const TimePoint intended = start_ + offset;
   if (table_.full()) {
     ++tally.counts.at_cap;
@@ -116,7 +119,7 @@ void Worker::admit(std::uint64_t k, Duration offset, bool first_of_burst, TimePo
   }
 }
 
-Drop Worker::drop_at_cap(TimePoint intended, TimePoint now) const noexcept {
+[[gnu::noinline]] Drop Worker::drop_at_cap(TimePoint intended, TimePoint now) const noexcept {
   if (leaders_.leader() == kNoNode) {
     return Drop::kNoLeader;
   }
@@ -131,7 +134,7 @@ Drop Worker::drop_at_cap(TimePoint intended, TimePoint now) const noexcept {
 }
 
 std::span<const Operation> Worker::offer(TimePoint now) {
-  batch_.clear();
+  batch_size_ = 0;
   batch_sent_ = 0;
   back_pressure_ = false;
   if (!something_waits()) {
@@ -145,26 +148,28 @@ std::span<const Operation> Worker::offer(TimePoint now) {
   }
   if (balancer_ != nullptr) {
     offer_balanced(node, node == kNoNode ? 0 : limit, now);
-    return batch_;
+    return {batch_.data(), batch_size_};
   }
   if (node == kNoNode) {
     return {};
   }
   ++batch_number_;
-  for (const SlotList* list : {&std::as_const(retry_), &table_.unsent()}) {
-    for (std::uint32_t slot = list->front(); slot != kNoSlot && batch_.size() < limit;
-         slot = list->next(slot)) {
+  const auto offer_from = [&](const SlotList& list) {
+    for (std::uint32_t slot = list.front(); slot != kNoSlot && batch_size_ < limit;
+         slot = list.next(slot)) {
       put_in_batch(slot, node);
     }
-  }
+  };
+  offer_from(retry_);
+  offer_from(table_.unsent());
   turn_busy_ = true;
-  return batch_;
+  return {batch_.data(), batch_size_};
 }
 
-void Worker::offer_balanced(int leader, std::size_t leader_limit, TimePoint now) {
+[[gnu::noinline]] void Worker::offer_balanced(int leader, std::size_t leader_limit, TimePoint now) {
   ++batch_number_;
   for (const SlotList* list : {&std::as_const(retry_), &table_.unsent()}) {
-    for (std::uint32_t index = list->front(); index != kNoSlot && batch_.size() < kBatchMax;
+    for (std::uint32_t index = list->front(); index != kNoSlot && batch_size_ < kBatchMax;
          index = list->next(index)) {
       Slot& slot = table_[index];
       const bool any_node = !slot.sent_once && (options_.send_to != SendTo::kLeader ||
@@ -191,28 +196,28 @@ void Worker::put_in_batch(std::uint32_t index, int node) {
   ++slot.generation;
   const std::uint64_t global_slot =
       std::uint64_t{index} * options_.stripe.workers + options_.stripe.worker;
-  Operation operation = workload_.operation(slot.k, global_slot, slot.last_known);
+  Operation& operation = batch_[batch_size_++];
+  operation = workload_.operation(slot.k, global_slot, slot.last_known);
   operation.id = OperationId(index, slot.generation);
   operation.node = slot.node;
   operation.lane = cursor_ ? batch_number_ : index;
-  batch_.push_back(operation);
   if (options_.hook != nullptr) {
-    options_.hook->prepare(batch_.back());
+    options_.hook->prepare(operation);
   }
 }
 
-void Worker::accepted_so_far(std::size_t count, TimePoint now) {
-  CHECK(count <= batch_.size() - batch_sent_);
+[[gnu::flatten]] void Worker::accepted_so_far(std::size_t count, TimePoint now) {
+  CHECK(count <= batch_size_ - batch_sent_);
   for (; count > 0; --count) {
     mark_sent(batch_[batch_sent_++].id.slot());
   }
   handed_over_ = now;
 }
 
-void Worker::accepted(std::size_t count) {
+[[gnu::flatten]] void Worker::accepted(std::size_t count) {
   accepted_so_far(count, handed_over_);
-  back_pressure_ = batch_sent_ < batch_.size();
-  for (std::size_t i = batch_sent_; i < batch_.size(); ++i) {
+  back_pressure_ = batch_sent_ < batch_size_;
+  for (std::size_t i = batch_sent_; i < batch_size_; ++i) {
     table_[batch_[i].id.slot()].state = Slot::State::kWaiting;
     end_balancing(table_[batch_[i].id.slot()]);
   }

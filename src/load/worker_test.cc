@@ -359,6 +359,23 @@ TEST(Worker, LetsNoAnswerWaitForLongNorInBurstsNorInAClosedLoop) {
   }
 }
 
+TEST(Worker, LetsSmallResponsesOnSeparateConnectionsWaitForOneMillisecond) {
+  const auto may_wait = [](const ArrivalSchedule& schedule, std::uint32_t value_size) {
+    WorkerOptions options = open(schedule, 20);
+    options.connection_per_slot = true;
+    options.workload.value_size = value_size;
+    Bench bench(options, &schedule);
+    const auto sent = bench.turn(kStart);
+    answer_dated(bench, sent.at(0), kStart + 50us, kStart + 60us);
+    bench.turn(kStart + 60us);
+    return bench.worker.answers_may_wait();
+  };
+  EXPECT_TRUE(may_wait(thousand_per_second(), 4096));
+  EXPECT_FALSE(may_wait(thousand_per_second(), 4097));
+  EXPECT_TRUE(may_wait(ten_thousand_per_second(10), 64));
+  EXPECT_FALSE(may_wait(ten_thousand_per_second(11), 64));
+}
+
 TEST(Worker, AbandonsWithClosedBooks) {
   const auto schedule = thousand_per_second(10);
   Bench bench(open(schedule, 100), &schedule);

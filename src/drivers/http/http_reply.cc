@@ -31,7 +31,7 @@ std::size_t find(std::string_view body, std::string_view text) noexcept {
                           : static_cast<std::size_t>(static_cast<const char*>(found) - body.data());
 }
 
-bool shows(const HttpReply& reply, const Sign& sign) noexcept {
+inline bool shows(const HttpReply& reply, const Sign& sign) noexcept {
   return sign.text.empty() ? sign.status != 0 && sign.status == reply.status
                            : find(reply.body, sign.text) != std::string_view::npos;
 }

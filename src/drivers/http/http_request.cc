@@ -340,6 +340,9 @@ std::size_t RequestTemplate::size_max(std::uint32_t value_size) const noexcept {
 }
 
 std::size_t RequestTemplate::write(const Operation& operation, char* out) const noexcept {
+  if (parts_.empty()) {
+    return text_.copy(out, text_.size());
+  }
   const Fields all = fields(operation);
   const bool has_payload = operation.kind != OperationKind::kCompareAndSet;
   char* at = out;

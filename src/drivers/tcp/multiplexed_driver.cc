@@ -47,7 +47,9 @@ void FrameStream::flush(TcpLinks& links, std::size_t link) noexcept {
 
 FrameStream::Received FrameStream::receive(TcpLinks& links, std::size_t link,
                                            std::span<std::byte> buffer) noexcept {
-  std::memcpy(buffer.data(), rest_.get(), kept_);
+  if (kept_ > 0) {
+    std::memcpy(buffer.data(), rest_.get(), kept_);
+  }
   const std::size_t room = buffer.size() - kept_;
   const net::Received got = links.receive(link, buffer.data() + kept_, room);
   if (got.size <= 0) {
@@ -65,7 +67,9 @@ bool FrameStream::keep(std::span<const std::byte> rest) noexcept {
   if (rest.size() > rest_max_) {
     return false;
   }
-  std::memcpy(rest_.get(), rest.data(), rest.size());
+  if (!rest.empty()) {
+    std::memcpy(rest_.get(), rest.data(), rest.size());
+  }
   kept_ = rest.size();
   return true;
 }

@@ -119,7 +119,7 @@ class WireDriver final : public MultiplexedDriver {
   std::size_t parse(std::size_t index, std::span<const std::byte> input,
                     load::Arrival arrival) noexcept override {
     std::size_t used = 0;
-    while (true) {
+    while (used < input.size()) {
       const std::byte* at = input.data() + used;
       const std::size_t left = input.size() - used;
       // Nearly every reply. What it skips is what parse_frame would find right.
@@ -146,6 +146,7 @@ class WireDriver final : public MultiplexedDriver {
         return used;
       }
     }
+    return used;
   }
 
   [[nodiscard]] bool put(std::size_t index, const Operation& operation) noexcept {
