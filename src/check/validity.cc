@@ -85,6 +85,7 @@ class RigJudge {
     misses();
     pauses();
     reading();
+    shared_timestamps();
     saturation();
     steadiness();
     little();
@@ -300,6 +301,23 @@ class RigJudge {
              kReadLateShareMax * micros(*whole), "us", "give the client a core of its own"},
             share_margin(summary_.by_second, &SecondLatency::p99) * micros(*whole));
     }
+  }
+
+  /// A pause that inflates service time hides from `rig_share_*` and from the read delay.
+  void shared_timestamps() {
+    const auto service = summary_.histograms.service.at(kP99);
+    const double error = micros(summary_.arrival_error_max);
+    if (!service || error <= kLatencyShareMargin * micros(*service)) {
+      return;
+    }
+    // On shared cores a short gap is usually a server's time slice, in which it wrote the batch.
+    const bool own_pause = surroundings_.core_of_its_own ||
+                           micros(summary_.paused) / 1e6 > kPausedShareMax * summary_.measure_s();
+    const double affected = share(summary_.uncertain_arrivals, summary_.books.ok);
+    const double margin = share_margin(summary_.by_second, &SecondLatency::p99);
+    weigh_if(own_pause && affected > kTailShare && error > margin * micros(*service),
+             {"shared_timestamps", 100 * affected, 100 * kTailShare, "%",
+              "give the client an undisturbed core, or add --connections"});
   }
 
   /// A busy client that keeps its schedule changes nothing, and lag shows when it does not.

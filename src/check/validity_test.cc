@@ -66,7 +66,7 @@ TEST(Words, AreThoseOfTheDocument) {
         << line;
     ++found;
   }
-  EXPECT_EQ(found, 41U);
+  EXPECT_EQ(found, 42U);
 }
 
 /// A run in which nothing is wrong: 10,000 operations of 1 ms in 10 s.
@@ -123,6 +123,22 @@ TEST(Judgement, AStampOutsideOfSendAndNowIsABugOfTheDriver) {
   const RigJudgement judged = judge_rig(summary, {});
   EXPECT_EQ(judged.status, RigStatus::kInvalid);
   EXPECT_EQ(codes(judged.reasons), "driver_stamps");
+}
+
+TEST(Judgement, ShortPausesWithSharedTimestampsAreSuspectOnADedicatedCore) {
+  Summary summary = good();
+  summary.uncertain_arrivals = 101;
+  summary.arrival_error_max = 300us;
+  Surroundings dedicated;
+  dedicated.core_of_its_own = true;
+  Surroundings shared;
+  shared.core_of_its_own = false;
+  EXPECT_EQ(codes(judge_rig(summary, dedicated).reasons), "shared_timestamps");
+  EXPECT_EQ(codes(judge_rig(summary, shared).notes), "shared_timestamps");
+  summary.paused = 101ms;
+  EXPECT_EQ(codes(judge_rig(summary, shared).reasons), "shared_timestamps");
+  summary.uncertain_arrivals = 100;
+  EXPECT_EQ(codes(judge_rig(summary, dedicated).notes), "shared_timestamps");
 }
 
 /// With bursts an operation waits for those before it in its burst, on purpose.

@@ -21,6 +21,7 @@ std::string_view words_of(std::string_view code) noexcept {
       Words{"lag_p99", "operations were sent late"},
       Words{"read_delay_p99", "responses were read late"},
       Words{"turn_gap_p99", "responses may have been read late"},
+      Words{"shared_timestamps", "client pauses may count as service time"},
       Words{"client_paused", "the load generator was paused"},
       Words{"client_bound", "the load generator was too busy"},
       Words{"client", "one client's measurement is unreliable"},

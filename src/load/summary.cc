@@ -319,6 +319,8 @@ Summary SummaryBuilder::finish(const std::vector<const WorkerTotals*>& workers) 
     summary_.under_way += facts.under_way;
     summary_.late_replies += facts.late_replies;
     summary_.bad_stamps += facts.bad_stamps;
+    summary_.uncertain_arrivals += facts.uncertain_arrivals;
+    summary_.arrival_error_max = std::max(summary_.arrival_error_max, facts.arrival_error_max);
     summary_.unanswered_at_window_start += facts.unanswered_at_window_start.value_or(0);
     summary_.unsent_at_window_start += facts.unsent_at_window_start.value_or(0);
     summary_.paused = std::max(summary_.paused, facts.paused);

@@ -100,6 +100,8 @@ struct Summary {
 
   std::uint64_t late_replies = 0;
   std::uint64_t bad_stamps = 0;
+  std::uint64_t uncertain_arrivals = 0;  ///< See Worker::Facts, as for the next.
+  Duration arrival_error_max{0};
   std::uint64_t acknowledged = 0;  ///< Writes answered ok, whole run, warm-up included.
   std::uint64_t unknown = 0;       ///< Writes, whole run.
   std::uint64_t unanswered_at_window_start = 0;

@@ -68,7 +68,8 @@ void Worker::start(TimePoint start) noexcept {
 }
 
 void Worker::begin_turn(TimePoint now, Duration waited) {
-  const Duration gap = now - turn_start_ - waited;
+  unwatched_since_ = turn_start_ + waited;
+  const Duration gap = now - unwatched_since_;
   if (gap >= kPause) [[unlikely]] {
     note_pause(now, gap);
   }

@@ -100,6 +100,9 @@ class Worker final {
     /// what lies inside the window.
     Duration under_way{0};
     std::uint64_t due_in_second_half = 0;  ///< Of the window.
+    /// Ok responses of the window whose shared timestamp may be much later than their arrival.
+    std::uint64_t uncertain_arrivals = 0;
+    Duration arrival_error_max{0};  ///< The most by which one of them can be late.
   };
   [[nodiscard]] const Facts& facts() const noexcept { return facts_; }
   /// All that is known beside the intervals. REQUIRES: `finished`.
@@ -136,6 +139,7 @@ class Worker final {
   [[nodiscard]] Drop drop_at_cap(TimePoint intended, TimePoint now) const noexcept;
   void note_window_start(TimePoint now) noexcept;
   void note_pause(TimePoint now, Duration length) noexcept;
+  void note_shared_stamp(const Slot& slot, TimePoint stamp) noexcept;
   std::span<const Operation> offer(TimePoint now);
   void offer_balanced(int leader, std::size_t leader_limit, TimePoint now);
   void end_balancing(Slot& slot) noexcept;
@@ -191,6 +195,8 @@ class Worker final {
   TimePoint drain_end_ = kNever;
   TimePoint last_arrival_;
   TimePoint turn_start_;
+  TimePoint unwatched_since_;  ///< The previous poll, plus the intentional wait after it.
+  TimePoint last_stamp_;       ///< The kernel timestamp of the latest ok response.
   Facts facts_;
   std::uint64_t latency_sum_ns_ = 0;
 

@@ -15,6 +15,8 @@ namespace {
 // A former leader that is still connected to the cluster responds sooner than this.
 constexpr Duration kStrandedAfter = std::chrono::milliseconds{100};
 constexpr Duration kReviewEvery = std::chrono::milliseconds{10};
+// Responses may wait this long on purpose, and a busy turn can take as long.
+constexpr Duration kArrivalErrorMin = std::chrono::microseconds{250};
 
 Unknown unknown_by(Reason reason) noexcept {
   switch (reason) {
@@ -148,6 +150,10 @@ void Worker::end_ok(std::uint32_t index, const Completion& completion,
   tally.histograms.service.record(came - slot.handed_over);
   if (arrival.dated()) {
     tally.histograms.read_delay.record(arrival.read() - came);
+    if (std::exchange(last_stamp_, came) == came && came - unwatched_since_ > kArrivalErrorMin)
+        [[unlikely]] {
+      note_shared_stamp(slot, came);
+    }
   }
   if (balancer_ != nullptr && !balancer_->shows_service(slot)) {
     recorder_.count_completion(came - start_);
@@ -161,6 +167,16 @@ void Worker::end_ok(std::uint32_t index, const Completion& completion,
     options_.hook->ended(completion, slot.handed_over, arrival.read());
   }
   release(index, arrival.read());
+}
+
+// TCP keeps only the newest timestamp of unread data. Of the responses that share it, all but one
+// may have arrived at any time since the worker last watched the connection.
+[[gnu::noinline]] void Worker::note_shared_stamp(const Slot& slot, TimePoint stamp) noexcept {
+  const Duration error = stamp - std::max(unwatched_since_, slot.handed_over);
+  if (error > kArrivalErrorMin && slot.interval->phase == Phase::kMeasurement) {
+    ++facts_.uncertain_arrivals;
+    facts_.arrival_error_max = std::max(facts_.arrival_error_max, error);
+  }
 }
 
 void Worker::end_rejected(std::uint32_t index, Reason reason, TimePoint now) noexcept {

@@ -119,6 +119,7 @@ std::string read_client(const Scenario& scenario, Setup& setup) {
   reader.read("gap", setup.run.gap, [](const auto& t) { return parse_duration(t); });
   reader.read("send", setup.run.send, [](const auto& t) { return parse_duration(t); });
   setup.run.server.dates_answers = reader.flag("dated");
+  setup.run.server.shares_dates = reader.flag("one-connection");
   const Duration end = setup.run.schedule.warmup + setup.run.schedule.measure;
   for (; length > Duration{0} && at < end; at += every) {
     setup.run.client_stalls.push_back({.at = at, .length = length});
@@ -170,6 +171,7 @@ std::string read_subject(const Scenario& scenario, const std::string& subject, S
     return options.error();
   }
   options->dates_answers = setup.run.server.dates_answers;
+  options->shares_dates = setup.run.server.shares_dates;
   setup.run.server = *options;
   return {};
 }

@@ -219,16 +219,17 @@ void SimDriver::poll() noexcept {
     return;
   }
   const load::Arrival arrival = sink_->arrived();
-  std::uint64_t completed = 0;
-  while (!answers_.empty() && answers_.top().at <= arrival.time()) {
-    sink_->complete(
-        answers_.top().completion,
-        options_.dates_answers ? sink_->received(answers_.top().at.time_since_epoch()) : arrival);
-    answers_.pop();
-    ++completed;
+  ready_.clear();
+  for (; !answers_.empty() && answers_.top().at <= arrival.time(); answers_.pop()) {
+    ready_.push_back(answers_.top());
   }
-  transport_.frames_received += completed;
-  transport_.receives += completed > 0 ? 1 : 0;
+  for (const Answer& answer : ready_) {
+    const TimePoint stamp = options_.shares_dates ? ready_.back().at : answer.at;
+    sink_->complete(answer.completion,
+                    options_.dates_answers ? sink_->received(stamp.time_since_epoch()) : arrival);
+  }
+  transport_.frames_received += ready_.size();
+  transport_.receives += ready_.empty() ? 0U : 1U;
 }
 
 void SimDriver::reconnect(std::uint32_t node) noexcept { sink_->link_up(node, sink_->arrived()); }

@@ -62,6 +62,7 @@ struct SimOptions {
   std::vector<SimPeriod> refused;    ///< The driver takes nothing: back pressure.
   std::vector<SimPeriod> circling;   ///< Nobody leads, and each node names the next one.
   bool dates_answers = false;        ///< As the kernel does for a driver over TCP.
+  bool shares_dates = false;         ///< Responses of one poll get the timestamp of the last.
   std::uint32_t leader = 0;          ///< Only this node answers; others name it.
   std::uint32_t nodes = 1;           ///< How many there are, for `circling`.
 };
@@ -111,6 +112,7 @@ class SimDriver : public Driver {
   load::TimePoint start_;
   std::optional<SimServer> server_;
   std::priority_queue<Answer, std::vector<Answer>, std::greater<>> answers_;
+  std::vector<Answer> ready_;  ///< Those of the current poll.
   std::unordered_map<std::uint64_t, std::uint64_t> values_;
   std::uint64_t received_ = 0;
   std::uint64_t applied_ = 0;

@@ -106,7 +106,7 @@ RAFTPERF_FIELDS(raftperf::load::Refusal, words, since, lasts)
 RAFTPERF_FIELDS(raftperf::load::InFlightSamples, count, sum, sum_of_squares, max_in_second_half)
 RAFTPERF_FIELDS(raftperf::load::Worker::Facts, late_replies, bad_stamps, unanswered_at_window_start,
                 unsent_at_window_start, acknowledged, busy, looped, paused, under_way,
-                due_in_second_half)
+                due_in_second_half, uncertain_arrivals, arrival_error_max)
 RAFTPERF_FIELDS(raftperf::load::WorkerTotals, facts, window, slots, completed_in_window,
                 completed_in_second_half, pauses, completions, completions_first, turn_gap)
 RAFTPERF_FIELDS(raftperf::drivers::TransportStats, connections_asked, connections_live, frames_sent,
