@@ -146,6 +146,7 @@ void TcpLinks::mark_ready(std::size_t index) {
   link.replacing = false;
   node.preferred = (link.first_address + link.addresses_tried - 1) % node.addresses.size();
   ++node.ready;
+  node.reachable = true;
   note_change(node);
 }
 
@@ -227,12 +228,28 @@ void TcpLinks::report_node(std::uint32_t index, load::Arrival at) {
 }
 
 void TcpLinks::reconnect(std::uint32_t node) {
-  const load::TimePoint now = sink_->arrived().time();
   note_change(nodes_[node]);
-  const std::size_t first = std::size_t{node} * config_.connections;
-  for (std::size_t i = first; i < first + config_.connections; ++i) {
-    if (links_[i].state == State::kClosed) {
-      begin(i, now);
+  nodes_[node].reachable = false;
+  nodes_[node].to_redial = config_.connections;
+  redial(node, sink_->arrived().time(), 1);
+}
+
+// Each dial ends in an event or in a report of its failure, so another poll follows.
+void TcpLinks::continue_redials(load::TimePoint now) {
+  constexpr int kDialsPerPoll = 4;
+  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
+    if (nodes_[node].reachable) {
+      redial(node, now, kDialsPerPoll);
+    }
+  }
+}
+
+void TcpLinks::redial(std::uint32_t node, load::TimePoint now, int dials_max) {
+  const std::size_t end = (std::size_t{node} + 1) * config_.connections;
+  for (std::uint32_t& left = nodes_[node].to_redial; left > 0 && dials_max > 0; --left) {
+    if (links_[end - left].state == State::kClosed) {
+      begin(end - left, now);
+      --dials_max;
     }
   }
 }

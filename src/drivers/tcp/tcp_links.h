@@ -61,11 +61,14 @@ class TcpLinks {
   /// changed. A node that ends loses all its connections at one moment: that is one event.
   void settle() {
     if (undecided_ > 0 || changed_) [[unlikely]] {
-      expire(sink_->arrived().time());
+      const load::TimePoint now = sink_->arrived().time();
+      expire(now);
+      continue_redials(now);
       report();
     }
   }
-  /// `Driver::reconnect`.
+  /// `Driver::reconnect`. One connection probes the node. Once it is ready, each `settle` dials a
+  /// few more: hundreds at once would delay the schedule by milliseconds.
   void reconnect(std::uint32_t node);
 
   [[nodiscard]] std::size_t size() const noexcept { return links_.size(); }
@@ -124,12 +127,16 @@ class TcpLinks {
     std::uint32_t ready = 0;      ///< Connections.
     std::uint32_t undecided = 0;  ///< Connections that are being made.
     std::uint32_t replacing = 0;  ///< Those of them that the server ended in good order.
+    std::uint32_t to_redial = 0;  ///< Its last connections, which `redial` has yet to visit.
+    bool reachable = false;       ///< A connection became ready since the last `reconnect`.
     bool reported_down = false;
     bool changed = false;  ///< To be reported.
     std::string trouble;   ///< Why a connection was lost or could not be made.
   };
 
   void begin(std::size_t link, load::TimePoint now);
+  void redial(std::uint32_t node, load::TimePoint now, int dials_max);
+  void continue_redials(load::TimePoint now);
   void try_next_address(std::size_t link, load::TimePoint now);
   void set_undecided(Link& link, bool undecided) noexcept;
   void note_change(Node& node) noexcept { node.changed = changed_ = true; }
