@@ -11,13 +11,13 @@ namespace raftperf::run {
 class MonotonicClock final : public load::TimeSource {
  public:
   load::TimePoint now() noexcept override {
-    timespec now{};
+    timespec now;
     ::clock_gettime(CLOCK_MONOTONIC, &now);
     return load::TimePoint{std::chrono::seconds{now.tv_sec} +
                            std::chrono::nanoseconds{now.tv_nsec}};
   }
   load::Duration wall() noexcept override {
-    timespec now{};
+    timespec now;
     ::clock_gettime(CLOCK_REALTIME, &now);
     return std::chrono::seconds{now.tv_sec} + std::chrono::nanoseconds{now.tv_nsec};
   }

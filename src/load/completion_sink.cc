@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "load/completion_sink.h"
 
-#include <algorithm>
 #include <chrono>
 
 namespace raftperf::load {
 namespace {
 
-// Two reads one after the other take 50 ns; a smaller step does no harm.
-constexpr Duration kPrecision = std::chrono::microseconds{1};
 constexpr int kReadingsMax = 10;
 // A worker polls every 10 ms, so by then it has read all that was stamped before the step.
 constexpr Duration kDoubtFor = std::chrono::seconds{1};
@@ -33,20 +30,12 @@ KernelStamps::Reading KernelStamps::read_both() const noexcept {
   return best;
 }
 
-std::optional<TimePoint> KernelStamps::to_monotonic(Duration stamp, TimePoint now) noexcept {
-  const Duration seems = clock_.wall() - now.time_since_epoch();
-  if (std::chrono::abs(seems - distance_) > kPrecision) [[unlikely]] {
-    const Reading reading = read_both();
-    if (std::chrono::abs(reading.distance - distance_) > kPrecision + reading.error) {
-      distance_ = reading.distance;
-      believed_from_ = now + kDoubtFor;
-    }
+void KernelStamps::calibrate(TimePoint now) noexcept {
+  const Reading reading = read_both();
+  if (std::chrono::abs(reading.distance - distance_) > kPrecision + reading.error) {
+    distance_ = reading.distance;
+    believed_from_ = now + kDoubtFor;
   }
-  const TimePoint at{stamp - distance_};
-  if (now < believed_from_ || at > now + kPrecision) {
-    return std::nullopt;
-  }
-  return std::min(at, now);
 }
 
 }  // namespace raftperf::load

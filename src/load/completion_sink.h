@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -41,14 +42,28 @@ class KernelStamps {
   explicit KernelStamps(TimeSource& clock) noexcept;
 
   /// The instant of `stamp`; none if it is not to be believed. `now` was read just before.
-  [[nodiscard]] std::optional<TimePoint> to_monotonic(Duration stamp, TimePoint now) noexcept;
+  [[nodiscard]] std::optional<TimePoint> to_monotonic(Duration stamp, TimePoint now) noexcept {
+    const Duration step = clock_.wall() - now.time_since_epoch() - distance_;
+    if (step < -kPrecision || step > kPrecision) [[unlikely]] {
+      calibrate(now);
+    }
+    const TimePoint at{stamp - distance_};
+    if (now < believed_from_ || at > now + kPrecision) [[unlikely]] {
+      return std::nullopt;
+    }
+    return std::min(at, now);
+  }
 
  private:
+  // Two reads one after the other take 50 ns; a smaller step does no harm.
+  static constexpr Duration kPrecision = std::chrono::microseconds{1};
+
   struct Reading {
     Duration distance;  ///< Wall clock - monotonic clock.
     Duration error;     ///< It may be off by so much.
   };
   [[nodiscard]] Reading read_both() const noexcept;
+  void calibrate(TimePoint now) noexcept;
 
   TimeSource& clock_;
   Duration distance_;

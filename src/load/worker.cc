@@ -18,8 +18,6 @@ constexpr Duration kAnswersWaitMax = std::chrono::microseconds{250};
 constexpr Duration kSeparateAnswersWaitMax = std::chrono::milliseconds{1};
 // Larger messages may not fit the socket buffers, and then need the worker to make progress.
 constexpr std::uint32_t kBufferedValueMax = 4096;
-// No turn is that long by itself: the worker was stopped, throttled, or had no core.
-constexpr Duration kPause = std::chrono::milliseconds{10};
 
 /// Where the key is the slot, reusing the latest free slot would give a fast system fewer keys.
 std::uint32_t rotating_slots(const WorkerOptions& options) noexcept {
@@ -67,37 +65,10 @@ void Worker::start(TimePoint start) noexcept {
   turn_start_ = start;
 }
 
-void Worker::begin_turn(TimePoint now, Duration waited) {
-  unwatched_since_ = turn_start_ + waited;
-  const Duration gap = now - unwatched_since_;
-  if (gap >= kPause) [[unlikely]] {
-    note_pause(now, gap);
-  }
-  if (window_.contains(now - start_)) {
-    recorder_.turn_gap().record(gap);
-    facts_.looped += now - turn_start_;
-    if (turn_busy_) {
-      facts_.busy += gap;
-    }
-  }
-  turn_start_ = now;
-  turn_busy_ = false;
-}
-
 void Worker::note_pause(TimePoint now, Duration length) noexcept {
   const Duration from = std::max(turn_start_ - start_, window_.start);
   const Duration to = std::min(now - start_, window_.end);
   facts_.paused += std::clamp(to - from, Duration{0}, length);
-}
-
-void Worker::end_turn(TimePoint now) {
-  recorder_.hand_over();
-  if (schedule_over(now) && !finished_) [[unlikely]] {
-    drain(now);
-  }
-  published_in_flight_.store(table_.size(), std::memory_order_relaxed);
-  published_ok_.store(facts_.acknowledged, std::memory_order_relaxed);
-  published_latency_ns_.store(latency_sum_ns_, std::memory_order_relaxed);
 }
 
 void Worker::drain(TimePoint now) {

@@ -132,6 +132,8 @@ class Worker final {
   // How many operations one turn hands to the driver: enough for a send to carry many,
   // few enough that answers are read again within microseconds.
   static constexpr std::size_t kBatchMax = 256;
+  // No turn is that long by itself: the worker was stopped, throttled, or had no core.
+  static constexpr Duration kPause = std::chrono::milliseconds{10};
 
   void admit_scheduled(TimePoint now);
   void admit_chains(TimePoint now);
@@ -146,6 +148,7 @@ class Worker final {
   void give_up_stranded(TimePoint now);
   void redirect(std::uint32_t slot, int hint, TimePoint now) noexcept;
   void put_in_batch(std::uint32_t slot, int node);
+  void take_back_rest() noexcept;
   void mark_sent(std::uint32_t slot) noexcept;
   void expire(TimePoint now);
   void drain(TimePoint now);
@@ -204,6 +207,34 @@ class Worker final {
   std::atomic<std::uint64_t> published_ok_{0};
   std::atomic<std::uint64_t> published_latency_ns_{0};
 };
+
+// Inline, since a spinning worker does little else.
+inline void Worker::begin_turn(TimePoint now, Duration waited) {
+  unwatched_since_ = turn_start_ + waited;
+  const Duration gap = now - unwatched_since_;
+  if (gap >= kPause) [[unlikely]] {
+    note_pause(now, gap);
+  }
+  if (window_.contains(now - start_)) {
+    recorder_.turn_gap().record(gap);
+    facts_.looped += now - turn_start_;
+    if (turn_busy_) {
+      facts_.busy += gap;
+    }
+  }
+  turn_start_ = now;
+  turn_busy_ = false;
+}
+
+inline void Worker::end_turn(TimePoint now) {
+  recorder_.hand_over();
+  if (schedule_over(now) && !finished_) [[unlikely]] {
+    drain(now);
+  }
+  published_in_flight_.store(table_.size(), std::memory_order_relaxed);
+  published_ok_.store(facts_.acknowledged, std::memory_order_relaxed);
+  published_latency_ns_.store(latency_sum_ns_, std::memory_order_relaxed);
+}
 
 /// What a finished worker knows beside its intervals.
 struct WorkerTotals {

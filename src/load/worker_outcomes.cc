@@ -46,9 +46,8 @@ Unknown unknown_by(Reason reason) noexcept {
   }
   Slot& slot = table_[index];
   switch (completion.outcome) {
-    case Outcome::kOk:
-      end_ok(index, completion, arrival);
-      return;
+    [[likely]] case Outcome::kOk : end_ok(index, completion, arrival);
+    return;
     case Outcome::kUnknown:
       end_unknown(index, unknown_by(completion.reason), now);
       return;
@@ -219,12 +218,14 @@ void Worker::end_waiting(std::uint32_t index, TimePoint now) noexcept {
 void Worker::release(std::uint32_t index, TimePoint now) noexcept {
   Slot& slot = table_[index];
   end_balancing(slot);
-  const Duration from = std::max(slot.intended_start - start_, window_.start);
-  // The client's own lateness counts in full, also where it lasts beyond the window.
-  const Duration end = std::max(window_.end, slot.first_attempt - start_);
-  if (slot.intended_start - start_ < window_.end) {
-    facts_.under_way += std::max(std::min(now - start_, end) - from, Duration{0});
+  const Duration from = slot.intended_start - start_;
+  Duration to = now - start_;
+  if (to > window_.end) [[unlikely]] {
+    // The client's own lateness counts in full, also where it lasts beyond the window.
+    to = std::min(to,
+                  from < window_.end ? std::max(window_.end, slot.first_attempt - start_) : from);
   }
+  facts_.under_way += std::max(to - std::max(from, window_.start), Duration{0});
   recorder_.settle(*slot.interval);
   table_.release(index);
 }

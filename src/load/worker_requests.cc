@@ -197,7 +197,7 @@ void Worker::put_in_batch(std::uint32_t index, int node) {
   const std::uint64_t global_slot =
       std::uint64_t{index} * options_.stripe.workers + options_.stripe.worker;
   Operation& operation = batch_[batch_size_++];
-  operation = workload_.operation(slot.k, global_slot, slot.last_known);
+  workload_.fill(operation, slot.k, global_slot, slot.last_known);
   operation.id = OperationId(index, slot.generation);
   operation.node = slot.node;
   operation.lane = cursor_ ? batch_number_ : index;
@@ -217,11 +217,17 @@ void Worker::put_in_batch(std::uint32_t index, int node) {
 [[gnu::flatten]] void Worker::accepted(std::size_t count) {
   accepted_so_far(count, handed_over_);
   back_pressure_ = batch_sent_ < batch_size_;
+  if (back_pressure_) [[unlikely]] {
+    take_back_rest();
+  }
+}
+
+[[gnu::noinline]] void Worker::take_back_rest() noexcept {
   for (std::size_t i = batch_sent_; i < batch_size_; ++i) {
     table_[batch_[i].id.slot()].state = Slot::State::kWaiting;
     end_balancing(table_[batch_[i].id.slot()]);
   }
-  if (back_pressure_ && balancer_ != nullptr) {
+  if (balancer_ != nullptr) {
     balancer_->blocked(batch_[batch_sent_].node);
   }
 }

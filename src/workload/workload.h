@@ -55,12 +55,18 @@ class Workload {
   [[nodiscard]] Operation operation(std::uint64_t k, std::uint64_t global_slot,
                                     std::uint64_t last_known) const noexcept {
     Operation operation;
+    fill(operation, k, global_slot, last_known);
+    return operation;
+  }
+
+  /// The same in place, which saves a copy.
+  void fill(Operation& operation, std::uint64_t k, std::uint64_t global_slot,
+            std::uint64_t last_known) const noexcept {
     operation.kind = is_read(k) ? OperationKind::kGet : options_.kind;
     operation.value_size = options_.value_size;
     operation.key = options_.key_first + (keys_ ? keys_->key(k) : global_slot);
     operation.expected = last_known;
     operation.value = value(k);
-    return operation;
   }
 
   [[nodiscard]] const WorkloadOptions& options() const noexcept { return options_; }

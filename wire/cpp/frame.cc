@@ -175,13 +175,6 @@ std::size_t put(std::byte* to, const HelloReply& hello) noexcept {
   return kHelloReplySize;
 }
 
-std::size_t put(std::byte* to, const CompareAndSet& request) noexcept {
-  store(to, request.key);
-  store(to + 8, request.expected);
-  store(to + 16, request.desired);
-  return kCompareAndSetSize;
-}
-
 std::size_t put(std::byte* to, const NodeStatus& status) noexcept {
   std::memset(to, 0, kNodeStatusSize);
   store(to, status.node);

@@ -141,7 +141,12 @@ inline void put_reply_header(std::byte* to, Kind kind, Status status, std::uint6
 // returns it; each `get_` REQUIRES a body that `parse_frame` accepted for its kind.
 std::size_t put(std::byte* to, const HelloRequest& hello) noexcept;
 std::size_t put(std::byte* to, const HelloReply& hello) noexcept;
-std::size_t put(std::byte* to, const CompareAndSet& request) noexcept;
+inline std::size_t put(std::byte* to, const CompareAndSet& request) noexcept {
+  store(to, request.key);
+  store(to + 8, request.expected);
+  store(to + 16, request.desired);
+  return kCompareAndSetSize;
+}
 std::size_t put(std::byte* to, const NodeStatus& status) noexcept;
 HelloRequest get_hello_request(std::span<const std::byte> body) noexcept;
 HelloReply get_hello_reply(std::span<const std::byte> body) noexcept;

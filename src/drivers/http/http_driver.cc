@@ -228,7 +228,7 @@ class HttpDriver final : public TcpDriver {
 
   // Edge-triggered, so a short read ends it: what comes later is an event of its own. A
   // hang-up that has been announced already is not, hence `closing`.
-  void receive(std::size_t connection, bool closing) noexcept {
+  [[gnu::always_inline]] void receive(std::size_t connection, bool closing) noexcept {
     while (true) {
       const net::Received got = links_.receive(connection, in_.data(), in_.size());
       ++stats_.receives;
@@ -251,7 +251,8 @@ class HttpDriver final : public TcpDriver {
   }
 
   /// Returns whether there may be more to receive on the same connection.
-  bool take(std::size_t connection, std::string_view received, load::Arrival arrival) noexcept {
+  [[gnu::always_inline]] bool take(std::size_t connection, std::string_view received,
+                                   load::Arrival arrival) noexcept {
     Exchange& exchange = exchanges_[connection];
     if (!exchange.busy) {
       break_protocol(connection, "unsolicited response");

@@ -244,7 +244,8 @@ Completion ReplyMeaning::read_completion(const HttpReply& reply) const noexcept 
   return done;
 }
 
-Completion ReplyMeaning::outcome(const HttpReply& reply, const Sign& ok) const noexcept {
+[[gnu::always_inline]] inline Completion ReplyMeaning::outcome(const HttpReply& reply,
+                                                               const Sign& ok) const noexcept {
   if (shows(reply, profile_.not_leader)) {
     Completion completion = rejected(Reason::kNotLeader);
     completion.leader_hint = node_at(after(reply.body, profile_.leader));

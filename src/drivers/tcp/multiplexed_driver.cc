@@ -118,15 +118,19 @@ Result<void> MultiplexedDriver::check(const DriverConfig& config, std::string_vi
 
 /// The first request since the last flush; or the buffer is full of those before it.
 std::byte* MultiplexedDriver::reserve_first(std::size_t index, std::size_t size) noexcept {
-  flush(index);
-  std::byte* room = streams_[index].reserve(size);
-  if (room != nullptr && std::find(touched_.begin(), touched_.end(), index) == touched_.end()) {
+  FrameStream& stream = streams_[index];
+  if (stream.has_output()) [[unlikely]] {
+    flush(index);
+  }
+  std::byte* room = stream.reserve(size);
+  if (room != nullptr &&
+      (touched_.empty() || std::find(touched_.begin(), touched_.end(), index) == touched_.end())) {
     touched_.push_back(index);
   }
   return room;
 }
 
-void MultiplexedDriver::flush_touched() noexcept {
+[[gnu::flatten]] void MultiplexedDriver::flush_touched() noexcept {
   for (const std::size_t index : touched_) {
     flush(index);
   }
@@ -143,7 +147,7 @@ void MultiplexedDriver::flush(std::size_t index) noexcept {
   broken_ = broken_ || streams_[index].broken();
 }
 
-void MultiplexedDriver::poll() noexcept {
+[[gnu::flatten]] void MultiplexedDriver::poll() noexcept {
   for (const epoll_event& event : links_.wait()) {
     on_event(event.data.u64, event.events);
   }
@@ -206,12 +210,12 @@ void MultiplexedDriver::read_all(std::size_t index, bool closing) noexcept {
   }
 }
 
-void MultiplexedDriver::break_protocol(std::size_t index, std::string_view why) {
+[[gnu::noinline]] void MultiplexedDriver::break_protocol(std::size_t index, std::string_view why) {
   ++stats_.protocol_errors;
   fail(index, fmt::format("{} protocol error: {}", name(), why));
 }
 
-void MultiplexedDriver::fail(std::size_t index, std::string_view why) {
+[[gnu::noinline]] void MultiplexedDriver::fail(std::size_t index, std::string_view why) {
   const bool was_ready = links_.state(index) == State::kReady;
   streams_[index].reset();
   links_.lose(index, why);

@@ -53,12 +53,6 @@ Result<void> TcpLinks::connect(load::CompletionSink& sink, const OnEvent& on_eve
   return {};
 }
 
-std::span<const epoll_event> TcpLinks::wait(int timeout_ms) noexcept {
-  const int ready =
-      ::epoll_wait(epoll_.get(), events_.data(), static_cast<int>(events_.size()), timeout_ms);
-  return std::span(events_).first(static_cast<std::size_t>(std::max(ready, 0)));
-}
-
 void TcpLinks::begin(std::size_t index, load::TimePoint now) {
   Link& link = links_[index];
   link.first_address = nodes_[link.node].preferred;
@@ -124,18 +118,6 @@ bool TcpLinks::established(std::size_t index) {
   }
   link.state = State::kGreeting;
   return true;
-}
-
-ssize_t TcpLinks::send(std::size_t index, const void* data, std::size_t size) noexcept {
-  Link& link = links_[index];
-  return link.tls != nullptr ? link.tls->send(data, size)
-                             : ::send(link.fd.get(), data, size, MSG_NOSIGNAL | MSG_DONTWAIT);
-}
-
-net::Received TcpLinks::receive(std::size_t index, void* data, std::size_t size) noexcept {
-  Link& link = links_[index];
-  return link.tls != nullptr ? link.tls->receive(data, size)
-                             : net::receive(link.fd.get(), data, size);
 }
 
 void TcpLinks::mark_ready(std::size_t index) {

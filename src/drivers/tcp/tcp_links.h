@@ -3,6 +3,7 @@
 
 #include <sys/epoll.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -157,6 +158,25 @@ class TcpLinks {
   load::TimePoint first_expiry_ = load::kNever;  ///< No connection is given up before it.
   bool changed_ = false;
 };
+
+// On the path of every operation.
+inline std::span<const epoll_event> TcpLinks::wait(int timeout_ms) noexcept {
+  const int ready =
+      ::epoll_wait(epoll_.get(), events_.data(), static_cast<int>(events_.size()), timeout_ms);
+  return std::span(events_).first(static_cast<std::size_t>(std::max(ready, 0)));
+}
+
+inline ssize_t TcpLinks::send(std::size_t index, const void* data, std::size_t size) noexcept {
+  Link& link = links_[index];
+  return link.tls != nullptr ? link.tls->send(data, size)
+                             : ::send(link.fd.get(), data, size, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+inline net::Received TcpLinks::receive(std::size_t index, void* data, std::size_t size) noexcept {
+  Link& link = links_[index];
+  return link.tls != nullptr ? link.tls->receive(data, size)
+                             : net::receive(link.fd.get(), data, size);
+}
 
 /// What all drivers have in common that stand on `TcpLinks`.
 class TcpDriver : public Driver {
