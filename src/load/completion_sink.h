@@ -147,6 +147,10 @@ class CompletionSink final {
     worker_.complete(completion, arrival);
   }
 
+  /// Operations make progress only while the driver is polled: a message may not fit the socket
+  /// buffers, or each needs a new connection. From now on responses get no extended wait.
+  void needs_polls() noexcept { worker_.driver_needs_polls(); }
+
   /// The latest refusal.
   [[nodiscard]] const Refusal& refusal() const noexcept { return refusal_; }
 

@@ -16,8 +16,6 @@ constexpr Duration kBackPressureRetry = std::chrono::microseconds{20};
 constexpr Duration kAnswersWaitMax = std::chrono::microseconds{250};
 // The same where the wait cannot change a timestamp: the shortest interval between leader probes.
 constexpr Duration kSeparateAnswersWaitMax = std::chrono::milliseconds{1};
-// Larger messages may not fit the socket buffers, and then need the worker to make progress.
-constexpr std::uint32_t kBufferedValueMax = 4096;
 
 /// Where the key is the slot, reusing the latest free slot would give a fast system fewer keys.
 std::uint32_t rotating_slots(const WorkerOptions& options) noexcept {
@@ -150,8 +148,9 @@ bool Worker::answers_may_wait() const noexcept {
   }
   const Duration wait = start_ + cursor_->offset() - turn_start_;
   // A history ends operations when they are read, so waiting longer would weaken its check.
-  if (options_.connection_per_slot && options_.hook == nullptr &&
-      options_.workload.value_size <= kBufferedValueMax) {
+  // With a balancer, redirects are routine.
+  if (options_.connection_per_slot && options_.hook == nullptr && balancer_ == nullptr &&
+      !driver_needs_polls_) {
     return wait <= kSeparateAnswersWaitMax;
   }
   return cursor_->burst() == 1 && wait <= kAnswersWaitMax;

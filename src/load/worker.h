@@ -80,6 +80,7 @@ class Worker final {
   void link_degraded(std::uint32_t node, TimePoint now) noexcept {
     leaders_.link_degraded(node, now);
   }
+  void driver_needs_polls() noexcept { driver_needs_polls_ = true; }
   void bad_stamp() noexcept { ++facts_.bad_stamps; }
   [[nodiscard]] TimeSource& clock() noexcept { return clock_; }
   [[nodiscard]] TimePoint last_arrival() const noexcept { return last_arrival_; }
@@ -187,6 +188,7 @@ class Worker final {
   std::uint32_t batch_number_ = 0;
   bool dated_ = false;          ///< The latest answer was: see Arrival.
   bool back_pressure_ = false;  ///< The driver did not take all of the last batch.
+  bool driver_needs_polls_ = false;
   bool turn_busy_ = false;
   bool stopped_ = false;
   bool finished_ = false;

@@ -360,20 +360,22 @@ TEST(Worker, LetsNoAnswerWaitForLongNorInBurstsNorInAClosedLoop) {
 }
 
 TEST(Worker, LetsSmallResponsesOnSeparateConnectionsWaitForOneMillisecond) {
-  const auto may_wait = [](const ArrivalSchedule& schedule, std::uint32_t value_size) {
+  const auto may_wait = [](const ArrivalSchedule& schedule, bool needs_polls = false) {
     WorkerOptions options = open(schedule, 20);
     options.connection_per_slot = true;
-    options.workload.value_size = value_size;
     Bench bench(options, &schedule);
+    if (needs_polls) {
+      bench.sink.needs_polls();
+    }
     const auto sent = bench.turn(kStart);
     answer_dated(bench, sent.at(0), kStart + 50us, kStart + 60us);
     bench.turn(kStart + 60us);
     return bench.worker.answers_may_wait();
   };
-  EXPECT_TRUE(may_wait(thousand_per_second(), 4096));
-  EXPECT_FALSE(may_wait(thousand_per_second(), 4097));
-  EXPECT_TRUE(may_wait(ten_thousand_per_second(10), 64));
-  EXPECT_FALSE(may_wait(ten_thousand_per_second(11), 64));
+  EXPECT_TRUE(may_wait(thousand_per_second()));
+  EXPECT_FALSE(may_wait(thousand_per_second(), /*needs_polls=*/true));
+  EXPECT_TRUE(may_wait(ten_thousand_per_second(10)));
+  EXPECT_FALSE(may_wait(ten_thousand_per_second(11)));
 }
 
 TEST(Worker, AbandonsWithClosedBooks) {

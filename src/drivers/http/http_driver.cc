@@ -21,6 +21,7 @@ using State = TcpLinks::State;
 
 constexpr std::size_t kNone = static_cast<std::size_t>(-1);
 constexpr std::size_t kInputSize = std::size_t{64} * 1024;
+constexpr std::size_t kLargeResponse = 4096;  // Linux's smallest TCP receive buffer.
 
 /// Speaks HTTP/1.1 with keep-alive to any service that `[profiles.NAME.http]` of a
 /// system.toml describes (systems/README.md): one outstanding request on a connection, and
@@ -207,6 +208,7 @@ class HttpDriver final : public TcpDriver {
       exchanges_[connection].broken = broken_ = true;
       return;
     }
+    sink_->needs_polls();
     exchanges_[connection].unsent = bytes.substr(sent > 0 ? static_cast<std::size_t>(sent) : 0);
   }
 
@@ -264,6 +266,9 @@ class HttpDriver final : public TcpDriver {
         answer(connection, reply, arrival);
         return links_.state(connection) == State::kReady;
       case ReplyReader::Result::kNeedMore:
+        if (received.size() >= kLargeResponse) {
+          sink_->needs_polls();
+        }
         return true;
       case ReplyReader::Result::kMalformed:
         break;
@@ -304,6 +309,7 @@ class HttpDriver final : public TcpDriver {
     if (reply.keep_alive && exchange.unsent.empty()) [[likely]] {
       make_idle(connection);
     } else {
+      sink_->needs_polls();
       clear(connection);
       links_.replace(connection);
     }
