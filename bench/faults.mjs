@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Measures the round-trip table and the fault scorecard of docs/RESULTS.md and prints them as
-// Markdown. Run it on an idle machine.
-//   node bench/faults.mjs build/raftperf [--only rtt|chaos] SYSTEM...
+// Measures the fault scorecard, the round-trip table and the cost of recording a history, for
+// docs/RESULTS.md, and prints them as Markdown. Run it on an idle machine.
+//   node bench/faults.mjs build/raftperf [--only chaos|rtt|history] SYSTEM...
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync } from "node:fs";
 import process from "node:process";
@@ -33,11 +33,28 @@ function medianLatency(system, roundTripMs) {
   return (response?.p50 / 1e6).toPrecision(3) + remarks.join("");
 }
 
-if (values.only !== "chaos") {
+/** @param {number} round @param {string} check @returns {number} */
+function clientCpuUs(round, check) {
+  const output = run(`history-${check}-${round}`, ["run", "libraft", "--check", check, "--json",
+    ..."--durability memory --rate 50000 --burst 10 --reads 50% --warmup 0 --measure 5s".split(" ")]);
+  return JSON.parse(output).client.cpu_us_per_operation;
+}
+
+/** @param {string} part @returns {boolean} */
+const selected = (part) => (values.only ?? part) === part;
+
+if (selected("chaos")) {
+  process.stdout.write(run("chaos", ["chaos", ...systems,
+    ..."--durability fsync --burst 4 --p99 50ms --markdown".split(" ")]));
+}
+if (selected("rtt")) {
   printTable(["p50, ms, at a round trip of", ...ROUND_TRIPS_MS.map((each) => `${each} ms`)],
     systems.map((system) => [system, ...ROUND_TRIPS_MS.map((each) => medianLatency(system, each))]));
   process.stdout.write("† The leader was not beside the client, which adds a round trip.\n\n");
 }
-if (values.only !== "rtt") {
-  process.stdout.write(run("chaos", ["chaos", ...systems, "--durability", "fsync", "--markdown"]));
+if (selected("history")) {
+  const ratios = Array.from({ length: 7 }, (_, round) => clientCpuUs(round, "linearizable") / clientCpuUs(round, "off"))
+    .sort((a, b) => a - b);
+  printTable(["client CPU per operation", "median", "lowest", "highest"],
+    [["with a history / without", ...[0.5, 0, 1].map((at) => ratios[at * (ratios.length - 1)].toFixed(2))]]);
 }
