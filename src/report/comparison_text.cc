@@ -10,6 +10,7 @@
 #include "config/options.h"
 #include "report/numbers.h"
 #include "report/terminal.h"
+#include "report/wrapping.h"
 
 namespace raftperf::report {
 namespace {
@@ -22,8 +23,6 @@ using analysis::Effects;
 using analysis::kMetrics;
 using analysis::Metric;
 using analysis::Verdict;
-
-constexpr std::size_t kColumns = 80;
 
 /// One line, or one for each side where it would be too long.
 std::string difference_text(std::string_view head, const Difference& difference) {

@@ -29,8 +29,8 @@ using record::RunRecord;
 std::string findings(const std::vector<FindingRecord>& found) {
   std::string text;
   for (const FindingRecord& finding : found) {
-    text += fmt::format("{:{}}{}: {}\n", "", kIndent, load::words_of(finding.code),
-                        finding_text(finding.measured, finding.limit, finding.unit));
+    text += line("", {fmt::format("{}: {}", load::words_of(finding.code),
+                                  finding_text(finding.measured, finding.limit, finding.unit))});
     text += std::string(kIndent + 2, ' ');
     std::size_t column = kIndent + 2;
     append_wrapped(text, column, finding.remedy, kIndent + 2);
@@ -250,13 +250,17 @@ std::string steps(const RunRecord& record, const analysis::Target& target) {
 
 /// How the load generator did.
 std::string generator(const RunRecord& record) {
-  Table table = latency_table("us");
-  add_latencies("service", record.service, micros_text, table);
-  add_latencies("lag", record.lag, micros_text, table);
-  add_latencies("held", record.held, micros_text, table);
-  add_latencies("read delay", record.read_delay, micros_text, table);
-  add_latencies("loop gap", record.turn_gap, micros_text, table);
-  return table.rows.empty() ? "" : to_text(table);
+  const auto in = [&record](const char* unit, const auto& text_of) {
+    Table table = latency_table(unit);
+    add_latencies("service", record.service, text_of, table);
+    add_latencies("lag", record.lag, text_of, table);
+    add_latencies("held", record.held, text_of, table);
+    add_latencies("read delay", record.read_delay, text_of, table);
+    add_latencies("loop gap", record.turn_gap, text_of, table);
+    return table.rows.empty() ? "" : to_text(table);
+  };
+  const std::string text = in("us", micros_text);
+  return text.find('\n') <= kColumns ? text : in("ms", millis_text);
 }
 
 /// "1 % of 150,000"

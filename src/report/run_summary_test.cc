@@ -328,6 +328,15 @@ TEST(RunSummary, ShowsNotesOnlyInFull) {
   EXPECT_NE(summary(record, Detail::kFull).find("quieter"), std::string::npos);
 }
 
+TEST(RunSummary, FitsATerminalAfterALongPause) {
+  record::RunRecord record = good();
+  record.rig = {RigStatus::kSuspect, {{"little", 350.3, 1.1, "", "use a dedicated core"}}};
+  record.response = record.service = latency(2'000'000, 150'000);
+  const std::string text = summary(record, Detail::kFull);
+  EXPECT_NE(text.find("350.3, limit\n            1.1\n"), std::string::npos) << text;
+  EXPECT_NE(text.find("service      2,000    4,000 "), std::string::npos) << text;
+}
+
 TEST(RunSummary, LongTextsAreWrapped) {
   record::RunRecord record = good();
   record.system = "a-system-with-a-long-name";

@@ -9,8 +9,6 @@
 
 namespace raftperf::report {
 
-constexpr std::size_t kColumns = 80;
-
 void append_wrapped(std::string& text, std::size_t& column, std::string_view part,
                     std::size_t indent) {
   while (!part.empty()) {

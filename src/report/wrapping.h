@@ -9,6 +9,8 @@
 
 namespace raftperf::report {
 
+inline constexpr std::size_t kColumns = 80;
+
 inline constexpr std::size_t kIndent = 12;
 
 /// Appends `part` at `column`, broken between words where it does not fit into 80 columns.
