@@ -192,7 +192,7 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
   rank_systems(answer);
   // Systems that offered rates, and of which no run can be used.
   for (const SweepRow& row : rows) {
-    if (row.offered_per_s && disturbance(row) == kInvalidRig) {
+    if (row.offered_per_s && row.fault.empty() && disturbance(row) == kInvalidRig) {
       answer.add_unmeasured(row.system,
                             fmt::format("{}: {}", kInvalidRig, fmt::join(reasons_of(row), ", ")));
     }

@@ -46,6 +46,15 @@ TEST(Answer, IsTheHighestRateWithinTheTarget) {
   EXPECT_EQ(only_system(rows, {.p99_max_ns = 100'000'000}).limit, Limit::kRange);
 }
 
+TEST(Answer, LeavesAnInvalidFaultRunToTheScorecard) {
+  SweepRow row = measured(500, 2);
+  row.rig = RigStatus::kInvalid;
+  EXPECT_EQ(only_system({row}).limit, Limit::kNotMeasured);
+  row.fault = "kill-follower@2s";
+  row.load = LoadStatus::kFaulted;
+  EXPECT_TRUE(answer({row}, kDefaultTarget).systems.empty());
+}
+
 TEST(Answer, WithoutOneTheNumbersAreThoseOfTheRateThatMissedFirst) {
   const SystemAnswer system = only_system({measured(2000, 30), measured(1000, 12)});
   EXPECT_EQ(system.rate_per_s, std::nullopt);
