@@ -8,6 +8,7 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { printTable } from "./markdown.mjs";
+import { printScorecard } from "./scorecard.mjs";
 
 const ROUND_TRIPS_MS = [0, 0.4, 2, 30];
 const { values, positionals } = parseArgs({ options: { only: { type: "string" } }, allowPositionals: true });
@@ -44,8 +45,9 @@ function clientCpuUs(round, check) {
 const selected = (part) => (values.only ?? part) === part;
 
 if (selected("chaos")) {
-  process.stdout.write(run("chaos", ["chaos", ...systems,
-    ..."--durability fsync --burst 4 --p99 50ms --markdown".split(" ")]));
+  run("chaos", ["chaos", ...systems, ..."--durability fsync --burst 4 --p99 50ms".split(" ")]);
+  const { stdout } = spawnSync(program, ["analyze", `${directory}/chaos`, "--json"], { encoding: "utf8" });
+  printScorecard(JSON.parse(stdout).scorecard);
 }
 if (selected("rtt")) {
   printTable(["p50, ms, at a round trip of", ...ROUND_TRIPS_MS.map((each) => `${each} ms`)],
