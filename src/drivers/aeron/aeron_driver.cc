@@ -14,6 +14,8 @@
 #include <vector>
 
 #include "base/files.h"
+#include "base/prefixed.h"
+#include "base/units.h"
 #include "drivers/aeron/java_client.h"
 #include "drivers/driver.h"
 #include "net/socket.h"
@@ -30,7 +32,7 @@ constexpr std::uint32_t kWord = sizeof(std::uint64_t);
 constexpr std::size_t kRequestMemory = 1U << 20U;
 constexpr std::size_t kBatchMax = 256;
 constexpr std::size_t kAnswersMax = 4096;
-/// An eighth of a term, which are of 1 MiB between client and cluster, less the session header.
+/// An eighth of the shortest term between client and cluster (1 MiB), less the session header.
 constexpr std::uint32_t kMessageMax = 128 * 1024 - 32;
 // Aeron's data header, the cluster's session header, and the grain of its log.
 constexpr std::uint32_t kHeaders = 32 + 32;
@@ -56,6 +58,14 @@ std::vector<fs::path> class_path(fs::path folder) {
 std::string setting(const DriverConfig& config, const char* name, const char* otherwise) {
   const auto found = config.settings.find(name);
   return found == config.settings.end() ? otherwise : found->second;
+}
+
+Result<std::uint64_t> window_bytes(const DriverConfig& config) {
+  constexpr ValueType kWindow{
+      .kind = ValueType::Kind::kSize, .min = 1 << 12, .max = 1 << 30, .example = "2MiB"};
+  const std::string text = setting(config, "window", "128KiB");
+  TRY(prefixed("--set window: ", check_value(kWindow, text)));
+  return parse_size(text);
 }
 
 /// A cluster's nodes in Aeron's notation: 0=host:port,1=host:port.
@@ -108,6 +118,7 @@ class AeronDriver final : public Driver {
     if (where != "worker" && where != "thread") {
       return Error{fmt::format("--set media_driver={}: must be worker or thread", where)};
     }
+    TRY(window_bytes(config));
     TRY_ASSIGN(const auto jvm, Jvm::start(setting(config, "java_home", ""),
                                           class_path(setting(config, "class_path", ""))));
     return DriverPtr(new AeronDriver(config, *jvm));
@@ -116,6 +127,7 @@ class AeronDriver final : public Driver {
   Result<void> connect(load::CompletionSink& sink) override {
     sink_ = &sink;
     TRY_ASSIGN(auto host, address_towards(config_.nodes.front()));
+    TRY_ASSIGN(const auto window, window_bytes(config_));
     TRY_ASSIGN(client_,
                JavaClient::create(jvm_, {.requests = std::as_writable_bytes(std::span(requests_)),
                                          .report = std::as_writable_bytes(std::span(report_)),
@@ -124,7 +136,8 @@ class AeronDriver final : public Driver {
                                          .egress_host = std::move(host),
                                          .token = random_token(),
                                          .driver_on_this_thread = driver_on_worker_,
-                                         .connect_timeout = config_.connect_timeout}));
+                                         .connect_timeout = config_.connect_timeout,
+                                         .window_bytes = window}));
     client_->connect();
     do {
       pollfd waiting{.fd = sockets_.get(), .events = POLLIN, .revents = 0};

@@ -60,10 +60,12 @@ std::string refusal(DriverConfig config) {
 TEST(AeronDriver, SaysWhatIsMissingOrWrong) {
   DriverConfig config = with_echo({});
   config.settings["java_home"] = "/nowhere";
-  EXPECT_NE(refusal(config).find("apt-get install openjdk-17-jre-headless"), std::string::npos);
+  EXPECT_NE(refusal(config).find("apt-get install default-jre-headless"), std::string::npos);
   config.value_size = 4;
   EXPECT_NE(refusal(config).find("--value-size 4"), std::string::npos);
   config = with_echo({});
+  config.settings["window"] = "1KiB";
+  EXPECT_NE(refusal(config).find("--set window"), std::string::npos);
   config.settings["media_driver"] = "both";
   EXPECT_NE(refusal(config).find("worker or thread"), std::string::npos);
   config.operation = load::OperationKind::kCompareAndSet;
@@ -110,6 +112,18 @@ TEST(AeronDriver, WorksWithAMediaDriverOnAThreadOfItsOwn) {
   ASSERT_TRUE(probe.submit_all(operations));
   ASSERT_TRUE(probe.until_completed(100));
   probe.expect_each_once(operations);
+}
+
+TEST(AeronDriver, PassesTheWindowToItsClient) {
+  AeronHarness harness;
+  Probe probe(harness);
+  DriverConfig config;
+  config.settings["window"] = "1GiB";  // Above the largest socket buffer that Linux can grant.
+  const auto& server = echo_server();
+  ::testing::internal::CaptureStderr();
+  EXPECT_TRUE(probe.connect_to(server, config));
+  const std::string warning = ::testing::internal::GetCapturedStderr();
+  EXPECT_NE(warning.find("net.core.rmem_max=1073741824"), std::string::npos) << warning;
 }
 
 TEST(AeronDriver, TellsWhatItCost) {

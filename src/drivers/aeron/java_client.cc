@@ -155,10 +155,11 @@ Result<Jvm*> Jvm::start(const std::string& java_home, const std::vector<fs::path
     started = new Jvm(*machine);
     return started;
   }
-  return Error{fmt::format(
-      "no Java virtual machine at {}: install one (apt-get install openjdk-17-jre-headless) or set "
-      "JAVA_HOME",
-      candidates.empty() ? "/usr/lib/jvm" : candidates.front().string())};
+  return Error{
+      fmt::format("no Java virtual machine at {}: install version 17 or later (apt-get install "
+                  "default-jre-headless) or set "
+                  "JAVA_HOME",
+                  candidates.empty() ? "/usr/lib/jvm" : candidates.front().string())};
 }
 
 JNIEnv* Jvm::environment() {
@@ -194,7 +195,7 @@ Result<void> JavaClient::find_methods(jclass type) {
     const char* signature;
   } wanted[] = {
       {constructor_, "<init>",
-       "(Ljava/nio/ByteBuffer;ILjava/nio/ByteBuffer;Ljava/lang/String;Ljava/lang/String;JZJ)V"},
+       "(Ljava/nio/ByteBuffer;ILjava/nio/ByteBuffer;Ljava/lang/String;Ljava/lang/String;JZJI)V"},
       {connect_, "connect", "()V"},
       {submit_, "submit", "(I)I"},
       {poll_, "poll", "()I"},
@@ -222,7 +223,7 @@ Result<void> JavaClient::construct(jclass type, const Options& options) {
       buffer(options.report), java_->NewStringUTF(options.ingress_endpoints.c_str()),
       java_->NewStringUTF(options.egress_host.c_str()), static_cast<jlong>(options.token),
       static_cast<jboolean>(options.driver_on_this_thread),
-      static_cast<jlong>(options.connect_timeout.count()));
+      static_cast<jlong>(options.connect_timeout.count()), static_cast<jint>(options.window_bytes));
   if (threw()) {
     return Error{fmt::format("Aeron's media driver did not start: {}", thrown_)};
   }

@@ -82,6 +82,7 @@ class JavaClient {
     std::uint64_t token = 0;
     bool driver_on_this_thread = true;
     std::chrono::nanoseconds connect_timeout{0};
+    std::uint64_t window_bytes = 0;
   };
 
   static Result<std::unique_ptr<JavaClient>> create(Jvm& jvm, const Options& options);

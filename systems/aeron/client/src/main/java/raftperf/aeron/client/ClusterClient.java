@@ -45,6 +45,7 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
    * @param token makes the name of the media driver's directory unique
    * @param driverOnThisThread else the media driver has a thread of its own
    * @param timeoutNs of connecting
+   * @param windowLength the receiver window in bytes
    */
   public ClusterClient(
       ByteBuffer requestMemory,
@@ -54,13 +55,17 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
       String egressHost,
       long token,
       boolean driverOnThisThread,
-      long timeoutNs)
+      long timeoutNs,
+      int windowLength)
       throws IOException {
     this.requests = new UnsafeBuffer(requestMemory);
     this.messageLength = messageLength;
     this.report = new Report(reportMemory);
+    final Window window = Window.of(windowLength);
+    window.warning().ifPresent(text -> System.err.println("Aeron client: " + text));
+    final String term = "term-length=" + window.termLength();
     this.directory = MediaDirectory.create("raftperf-aeron-client", token);
-    this.driver = new EmbeddedDriver(directory.path().toString(), driverOnThisThread);
+    this.driver = new EmbeddedDriver(directory.path().toString(), driverOnThisThread, window);
     this.context =
         new AeronCluster.Context()
             .aeron(driver.aeron())
@@ -68,9 +73,9 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
             // For the connection to a new leader it waits inside of a poll.
             .agentInvoker(driver.invoker())
             .idleStrategy(BusySpinIdleStrategy.INSTANCE)
-            .ingressChannel("aeron:udp?term-length=1m")
+            .ingressChannel("aeron:udp?" + term)
             .ingressEndpoints(ingressEndpoints)
-            .egressChannel("aeron:udp?endpoint=" + egressHost + ":0|term-length=1m")
+            .egressChannel("aeron:udp?endpoint=" + egressHost + ":0|" + term)
             .messageTimeoutNs(timeoutNs)
             .errorHandler(error -> {})
             .egressListener(this);

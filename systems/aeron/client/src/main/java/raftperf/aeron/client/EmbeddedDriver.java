@@ -10,13 +10,6 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 
 /** A media driver and an Aeron client of this worker's own. */
 public final class EmbeddedDriver implements AutoCloseable {
-  private static final int WINDOW_LENGTH = 128 * 1024;
-  /**
-   * What Linux allows by default. The kernel counts about a KiB for a datagram, however little is in
-   * it, so a buffer as long as the window loses small messages when its reader is late.
-   */
-  public static final int SOCKET_BUFFER_LENGTH = 208 * 1024;
-
   /**
    * A leader that died is noticed after this time without its status messages, of which there are
    * five a second; by default it would take 5 s, and all that was sent meanwhile would be lost.
@@ -32,7 +25,7 @@ public final class EmbeddedDriver implements AutoCloseable {
   private final AgentInvoker aeronInvoker;
 
   /** {@code onThisThread}: the media driver runs only inside {@link #run}. */
-  EmbeddedDriver(String directory, boolean onThisThread) {
+  EmbeddedDriver(String directory, boolean onThisThread, Window window) {
     final MediaDriver.Context context =
         new MediaDriver.Context()
             .aeronDirectoryName(directory)
@@ -42,12 +35,10 @@ public final class EmbeddedDriver implements AutoCloseable {
             .sharedIdleStrategy(new BackoffIdleStrategy(10, 10, 1_000, 50_000))
             .asyncExecutorEnabled(false)
             .termBufferSparseFile(true)
-            .initialWindowLength(WINDOW_LENGTH)
-            .socketRcvbufLength(SOCKET_BUFFER_LENGTH)
             .publicationConnectionTimeoutNs(CONNECTION_TIMEOUT_NS)
             .errorHandler(error -> {});
     transport.observe(context);
-    driver = MediaDriver.launch(context);
+    driver = MediaDriver.launch(window.configure(context));
     driverInvoker = driver.sharedAgentInvoker();
     final Aeron.Context client =
         new Aeron.Context()

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
-import raftperf.aeron.client.EmbeddedDriver;
+import raftperf.aeron.client.Window;
 
 /**
  * What the four parts of a node are told: media driver, archive, consensus module, service. Each
@@ -63,8 +63,8 @@ final class Contexts {
   }
 
   MediaDriver.Context driver() {
-    final int window = (int) options.size("window");
-    return new MediaDriver.Context()
+    return Window.of((int) options.size("window"))
+        .configure(new MediaDriver.Context())
         .aeronDirectoryName(mediaDirectory.toString())
         .dirDeleteOnStart(true)
         .dirDeleteOnShutdown(true)
@@ -76,8 +76,6 @@ final class Contexts {
         .termBufferSparseFile(true)
         .ipcTermBufferLength((int) options.size("term-buffer"))
         .publicationTermBufferLength((int) options.size("term-buffer"))
-        .initialWindowLength(window)
-        .socketRcvbufLength(Math.max(window, EmbeddedDriver.SOCKET_BUFFER_LENGTH))
         .spiesSimulateConnection(true)
         .errorHandler(errors);
   }

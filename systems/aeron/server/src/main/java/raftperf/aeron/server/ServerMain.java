@@ -3,8 +3,10 @@ package raftperf.aeron.server;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.StringJoiner;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import raftperf.aeron.client.Window;
 
 /**
  * The program. Exit status: 0 after SIGTERM or SIGINT, 1 if it could not start or a part failed
@@ -49,11 +51,11 @@ public final class ServerMain {
 
   /** In one write: errors go to the same log, and would end up in the middle of the line. */
   private static void sayReady(Options options) throws IOException {
-    final boolean isAppointed = options.number("appointed-leader") == options.number("node");
-    final String notice =
-        isAppointed
-            ? ",\"notice\":\"fail-over is off: nobody is elected in place of the appointed leader\""
-            : "";
+    final StringJoiner notice = new StringJoiner(". ", ",\"notice\":\"", "\"").setEmptyValue("");
+    if (options.number("appointed-leader") == options.number("node")) {
+      notice.add("fail-over is off: nobody is elected in place of the appointed leader");
+    }
+    Window.of((int) options.size("window")).warning().ifPresent(notice::add);
     final String line =
         String.format(
             "{\"event\":\"ready\",\"system\":\"aeron\",\"node\":%d,\"client\":\"%s\","

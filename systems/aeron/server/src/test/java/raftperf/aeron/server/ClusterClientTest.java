@@ -20,6 +20,8 @@ class ClusterClientTest {
   private static final int CONNECTED = 3;
   private static final int ANSWERS = 64;
   private static final int ANSWER_LENGTH = 24;
+  private static final int WINDOW = 2 * 1024 * 1024;
+  private static final long TIMEOUT_NS = 10_000_000_000L;
 
   private final ByteBuffer requests =
       ByteBuffer.allocateDirect(100 * LENGTH).order(ByteOrder.nativeOrder());
@@ -38,7 +40,7 @@ class ClusterClientTest {
       final String endpoints = "0=" + echo.endpoint();
       try (ClusterClient client =
           new ClusterClient(
-              requests, LENGTH, report, endpoints, "127.0.0.1", token, true, 10_000_000_000L)) {
+              requests, LENGTH, report, endpoints, "127.0.0.1", token, true, TIMEOUT_NS, WINDOW)) {
         client.connect();
         final long deadline = System.nanoTime() + 20_000_000_000L;
         while (report.getInt(0) != CONNECTED) {
