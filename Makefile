@@ -5,7 +5,7 @@ include common.mk
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench test test-all test-root test-stress test-deep deps-package deps deps-test build results reference lint package plan deploy destroy env node-rtt microbench pictures tidy-all format clean
+.PHONY: help bench test test-all test-root test-stress test-deep test-rehearsal test-debian-13 mpi deps-mpi deps-package deps deps-test build results reference lint package plan deploy destroy env node-rtt microbench pictures tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -18,6 +18,7 @@ bench: build
 results: build
 	node bench/capacity.mjs $(BUILD)/raftperf $(systems)
 	node bench/faults.mjs $(BUILD)/raftperf $(systems)
+	cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench && $(BUILD)/raftperf-microbench cost
 
 ## make test         unit, scenario and end-to-end tests of the tool and of SYSTEMS
 ## make test-all     also every other system, the fleet and the report in a browser
@@ -39,12 +40,27 @@ test-deep:
 	@tools/install-packages build $(if $(filter-out instructions,$(SUITES)),test-core deep,instructions)
 	@$(call suites,$(SUITES))
 
+## make test-rehearsal  with sudo, the AWS recipe on a local fleet of empty Debian 12 machines
+test-rehearsal:
+	@tools/install-packages test-core fleet
+	@$(MAKE) --no-print-directory build SYSTEMS=aeron,openraft
+	$(if $(filter 0,$(shell id -u)),,sudo -E) tests/fleet/rehearse $(BUILD)
+
+## make test-debian-13  as root, make bench and make test on an empty Debian 13
+test-debian-13:
+	@.ci/debian-13 '$(SYSTEMS)'
+
 ## make build        build/raftperf, the stub and the servers of SYSTEMS
 build: deps
 	@tools/stage Configuring $(BUILD)/configure.log cmake --preset release -B $(BUILD)
 	@tools/stage "Building raftperf and $(SYSTEMS)" $(BUILD)/build.log \
 	  env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 \
 	  cmake --build $(BUILD) -j $(JOBS) --target all $(systems:%=system-%) -- -k 0
+
+## make mpi          make build, with Open MPI for --client-hosts
+mpi: deps-mpi build
+deps-mpi:
+	@tools/install-packages mpi
 
 ## make package      build/raftperf_*.deb: the tool with the servers of SYSTEMS, for apt install
 package: deps-package build
@@ -59,14 +75,16 @@ deps-test:
 	@tools/install-packages build test
 
 ## make deploy       a fleet on AWS; plan shows it, destroy ends it (deploy/README.md)
-terraform := terraform -chdir=deploy
+terraform = $(or $(TERRAFORM),$(error neither terraform nor tofu is in PATH; install one, or set TERRAFORM=FILE)) -chdir=deploy
+# A failed init leaves deploy/.terraform behind, and the two programs install providers separately.
+initialized := deploy/.terraform/initialized-$(notdir $(TERRAFORM))
 # The topology is that of the fleet that runs, unless TOPOLOGY=multi_az or single_az says otherwise.
 TOPOLOGY = $(or $(filter multi_az single_az,$(shell $(terraform) output -raw topology 2>&1)),multi_az)
 # Region and account are always those of the fleet that runs, as the names of its resources have
 # them: elsewhere Terraform would find nothing of it, and forget it.
 place = $(shell $(terraform) state pull 2>/dev/null | sed -n \
   's/.*"arn:aws[^:]*:ec2:\([^:]*\):\([0-9][0-9]*\):.*/-var=region=\1 -var=account=\2/p' | head -n 1)
-plan deploy destroy: deploy/.terraform
+plan deploy destroy: $(initialized)
 plan:
 	$(terraform) plan -var-file=$(TOPOLOGY).tfvars $(place)
 deploy:
@@ -81,11 +99,14 @@ destroy:
 env:
 	@fleet=$$($(terraform) output -raw env); case $$fleet in FLEET=*) ;; \
 	  *) echo "Terraform knows of no fleet; make deploy makes one" >&2; exit 1 ;; esac; \
-	  echo "$$fleet" | tools/dotenv $(RAFTPERF_ENV) fleet && echo "$(RAFTPERF_ENV) has the fleet now:" && echo "$$fleet"
+	  printf '%s\n' "$$fleet" FLEET_MANAGED=1 | tools/dotenv $(RAFTPERF_ENV) fleet && \
+	  echo "$(RAFTPERF_ENV) has the fleet now:" && echo "$$fleet"
 node-rtt:
 	@tools/node-rtt
-deploy/.terraform:
+$(initialized):
+	@rm -f deploy/.terraform/initialized-*
 	$(terraform) init -input=false
+	@mkdir -p $(@D) && touch $@
 
 ## make microbench   the load generator's cost per operation, as ratios in one run
 microbench: build

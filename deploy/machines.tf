@@ -3,7 +3,7 @@ locals {
     "ubuntu-22.04" = { owner = "099720109477", name = "ubuntu/images/hvm-ssd/ubuntu-jammy-22.04-amd64-server-*", user = "ubuntu" }
     "debian-12"    = { owner = "136693071363", name = "debian-12-amd64-*", user = "admin" }
   }
-  image = local.images[var.image]
+  image = local.images[terraform_data.image.input]
 
   # The clients are always beside node 0, in its placement group. AWS keeps a cluster
   # placement group within one zone, so the other nodes are in it only if they are there too.
@@ -50,8 +50,14 @@ resource "aws_placement_group" "client" {
 }
 
 # A new release of the image must not replace machines that run; another image must.
+# The state keeps the image until var.image changes, so a new default affects only new fleets.
 resource "terraform_data" "image" {
-  input = var.image
+  input            = coalesce(var.image, "debian-12")
+  triggers_replace = var.image
+
+  lifecycle {
+    ignore_changes = [input]
+  }
 }
 
 resource "aws_instance" "machine" {
@@ -64,7 +70,7 @@ resource "aws_instance" "machine" {
   vpc_security_group_ids               = [aws_security_group.fleet.id]
   associate_public_ip_address          = true
   instance_initiated_shutdown_behavior = "terminate" # what first_boot.sh's timer does ends the bill
-  user_data                            = templatefile("${path.module}/first_boot.sh", { hours_max = var.hours_max })
+  user_data                            = templatefile("${path.module}/first_boot.sh", { minutes_max = ceil(var.hours_max * 60) })
   tags                                 = { Name = "${var.fleet}-${each.key}" }
 
   metadata_options {
@@ -77,7 +83,7 @@ resource "aws_instance" "machine" {
   }
   lifecycle {
     ignore_changes       = [ami, user_data]
-    replace_triggered_by = [terraform_data.image]
+    replace_triggered_by = [terraform_data.image.input]
     precondition {
       condition     = contains(data.aws_ec2_instance_type_offerings.zone[each.value.az].instance_types, each.value.type)
       error_message = "${each.value.type} is not offered in ${var.region}${each.value.az}: choose other letters in node_azs, or another instance type."

@@ -114,12 +114,12 @@ variable "client_instance_type" {
 }
 
 variable "image" {
-  description = "Operating system of all machines."
+  description = "Operating system of all machines. Null: debian-12 for a new fleet."
   type        = string
-  default     = "ubuntu-22.04"
+  default     = null
 
   validation {
-    condition     = contains(["ubuntu-22.04", "debian-12"], var.image)
+    condition     = var.image == null ? true : contains(["ubuntu-22.04", "debian-12"], var.image)
     error_message = "image must be ubuntu-22.04 or debian-12."
   }
 }

@@ -3,6 +3,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -27,37 +28,33 @@ type module struct {
 func newModule(t *testing.T) module {
 	root := t.TempDir()
 	folder := filepath.Join(root, "deploy")
-	for _, name := range []string{"deploy", "tools"} {
-		if err := os.CopyFS(filepath.Join(root, name), os.DirFS("../../"+name)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, name := range []string{"Makefile", "common.mk"} {
-		text, err := os.ReadFile("../../" + name)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(root, name), text, 0o600)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	// What belongs to the person who runs this test is not under test.
-	for _, private := range []string{".terraform", ".terraform.lock.hcl", "terraform.tfstate", "my.auto.tfvars"} {
-		os.RemoveAll(filepath.Join(folder, private))
+	// Only the module's own files: a user's state, variables or remote backend are not under test.
+	for _, name := range strings.Fields(`Makefile common.mk tools/dotenv deploy/first_boot.sh
+		deploy/machines.tf deploy/network.tf deploy/outputs.tf deploy/variables.tf deploy/versions.tf
+		deploy/multi_az.tfvars deploy/single_az.tfvars`) {
+		copyFile(t, "../../"+name, filepath.Join(root, name))
 	}
 	m := module{t, folder}
-	m.run("init", "-input=false", "-plugin-dir="+plugins)
+	m.run("init", "-input=false")
 	return m
 }
 
+func copyFile(t *testing.T, from, to string) {
+	t.Helper()
+	text, err := os.ReadFile(from)
+	if err = errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o700), os.WriteFile(to, text, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func (m module) try(arguments ...string) (string, error) {
-	return finish(exec.Command("terraform", append([]string{"-chdir=" + m.folder}, arguments...)...))
+	return finish(exec.Command(terraform, append([]string{"-chdir=" + m.folder}, arguments...)...))
 }
 
 // make runs a target of the Makefile and says yes to its question.
 func (m module) make(arguments ...string) string {
 	m.t.Helper()
-	command := exec.Command("make", append([]string{"-C", filepath.Dir(m.folder)}, arguments...)...)
+	command := exec.Command("make", append([]string{"-C", filepath.Dir(m.folder), "TERRAFORM=" + terraform}, arguments...)...)
 	command.Stdin = strings.NewReader("yes\n")
 	output, err := finish(command)
 	if err != nil {
@@ -67,7 +64,7 @@ func (m module) make(arguments ...string) string {
 }
 
 func finish(command *exec.Cmd) (string, error) {
-	command.Env = append(os.Environ(), "TF_CLI_CONFIG_FILE=/dev/null", "NO_COLOR=1", "RAFTPERF_ENV=")
+	command.Env = append(os.Environ(), "NO_COLOR=1", "RAFTPERF_ENV=")
 	output, err := command.CombinedOutput()
 	text := regexp.MustCompile(`\x1b\[[0-9;]*m`).ReplaceAllString(string(output), "")
 	// Messages are wrapped, and framed, to the width of a terminal.
@@ -83,9 +80,9 @@ func (m module) run(arguments ...string) string {
 	return output
 }
 
-func (m module) deploy(topology string) {
+func (m module) deploy(topology string, more ...string) {
 	m.t.Helper()
-	m.run(append([]string{"apply", "-auto-approve", "-var-file=" + topology + ".tfvars"}, own...)...)
+	m.run(slices.Concat([]string{"apply", "-auto-approve", "-var-file=" + topology + ".tfvars"}, own, more)...)
 }
 
 type resource struct {
@@ -126,7 +123,7 @@ func (m module) read(into any, arguments ...string) {
 func (m module) fleet() map[string]string {
 	m.t.Helper()
 	settings := map[string]string{}
-	output, _ := exec.Command("terraform", "-chdir="+m.folder, "output", "-raw", "env").Output()
+	output, _ := exec.Command(terraform, "-chdir="+m.folder, "output", "-raw", "env").Output()
 	for _, line := range strings.Split(string(output), "\n") {
 		name, value, _ := strings.Cut(line, "=")
 		settings[name] = value
@@ -143,7 +140,7 @@ func zones(fleet map[string]string) string {
 }
 
 func TestFormat(t *testing.T) {
-	if output, err := exec.Command("terraform", "fmt", "-check", "-diff", "-recursive", "../../deploy").CombinedOutput(); err != nil {
+	if output, err := exec.Command(terraform, "fmt", "-check", "-diff", "-recursive", "../../deploy").CombinedOutput(); err != nil {
 		t.Errorf("terraform fmt -recursive deploy\n%s", output)
 	}
 }
@@ -153,7 +150,7 @@ func TestTopologies(t *testing.T) {
 	m := newModule(t)
 	m.deploy("multi_az")
 	multi := m.fleet()
-	if multi["FLEET"] != "multi_az" || zones(multi) != "abca" || multi["SSH_USER"] != "ubuntu" {
+	if multi["FLEET"] != "multi_az" || zones(multi) != "abca" || multi["SSH_USER"] != "admin" {
 		t.Errorf("multi_az: %v", multi)
 	}
 	if again := m.planned("multi_az"); len(again) != 0 {
@@ -186,6 +183,53 @@ func TestTopologies(t *testing.T) {
 	}
 }
 
+// The states in testdata were written by each release's module with its default image.
+func TestReleasedFleetKeepsItsMachines(t *testing.T) {
+	for _, release := range []string{"050dc33", "b0910d5"} {
+		m := newModule(t)
+		copyFile(t, "testdata/"+release+".json", m.folder+"/terraform.tfstate")
+		m.expectReplaced(0)
+		m.expectReplaced(0, "-var=image=ubuntu-22.04")
+		m.expectReplaced(4, "-var=image=debian-12")
+		m.deploy("single_az") // The two new nodes must match the others.
+		m.expectImage("ubuntu", "ubuntu-jammy-22.04")
+	}
+}
+
+func TestImageChoice(t *testing.T) {
+	m := newModule(t)
+	m.deploy("multi_az")
+	m.expectImage("admin", "debian-12")
+	m.expectReplaced(0, "-var=image=debian-12")
+	m.deploy("multi_az", "-var=image=ubuntu-22.04")
+	m.expectImage("ubuntu", "ubuntu-jammy-22.04")
+	m.expectReplaced(0, "-var=image=ubuntu-22.04")
+}
+
+func (m module) expectReplaced(machines int, variables ...string) {
+	m.t.Helper()
+	changes := m.planned("multi_az", variables...)
+	delete(changes, "terraform_data.image")
+	if len(changes) != machines {
+		m.t.Errorf("%v changes %v", variables, slices.Collect(maps.Keys(changes)))
+	}
+}
+
+func (m module) expectImage(user, image string) {
+	m.t.Helper()
+	machines := regexp.MustCompile(`"ami": ?"[^"]*`+image).FindAllString(m.run("state", "pull"), -1)
+	if fleet := m.fleet(); fleet["SSH_USER"] != user || len(machines) != 4 {
+		m.t.Errorf("%d machines have %s: %v", len(machines), image, fleet)
+	}
+}
+
+func TestFractionalLifetime(t *testing.T) {
+	client := newModule(t).planned("multi_az", "-var=hours_max=1.5")[`aws_instance.machine["client"]`]
+	if script := client.Change.After["user_data"].(string); !strings.Contains(script, "shutdown -h +90\n") {
+		t.Error(script)
+	}
+}
+
 // A fleet belongs to a region and an account, whatever is said when it is planned or ended; and
 // .env describes it from `make env` to `make destroy`.
 func TestMakefile(t *testing.T) {
@@ -209,17 +253,19 @@ func TestMakefile(t *testing.T) {
 
 	withoutFleet := func() {
 		t.Helper()
-		output, err := finish(exec.Command("make", "-C", root, "env"))
+		output, err := finish(exec.Command("make", "-C", root, "TERRAFORM="+terraform, "env"))
 		if err == nil || !strings.Contains(output, "make deploy makes one") || settings() != "WARMUP=1s\n" {
 			t.Errorf("env without a fleet: %s\n%s", output, settings())
 		}
 	}
 	withoutFleet()
 	t.Setenv("TF_VAR_region", "eu-west-1")
-	m.make("deploy", "TOPOLOGY=single_az")
+	if output := m.make("deploy", "env", "TOPOLOGY=single_az"); !strings.Contains(settings(), "\nSSH_USER=admin\n") {
+		t.Errorf("deploy env: %s", output)
+	}
 	t.Setenv("TF_VAR_region", "us-west-2")
 	m.make("env")
-	for _, expected := range []string{"WARMUP=1s\n", "\nNODE3=198.51.100.", "\nCLIENT_ZONE=eu-west-1a\n", "\nSSH_KEY=\"/my keys/a.pem\"\n"} {
+	for _, expected := range []string{"WARMUP=1s\n", "\nFLEET_MANAGED=1\n", "\nNODE3=198.51.100.", "\nCLIENT_ZONE=eu-west-1a\n", "\nSSH_KEY=\"/my keys/a.pem\"\n"} {
 		if !strings.Contains(settings(), expected) {
 			t.Errorf("no %q in .env:\n%s", expected, settings())
 		}
@@ -272,7 +318,7 @@ func TestMachines(t *testing.T) {
 		}
 		script := exec.Command("sh", "-n")
 		script.Stdin = strings.NewReader(after["user_data"].(string))
-		if output, err := script.CombinedOutput(); err != nil || !strings.Contains(after["user_data"].(string), "shutdown -h +$(( 8 * 60 ))") {
+		if output, err := script.CombinedOutput(); err != nil || !strings.Contains(after["user_data"].(string), "shutdown -h +480\n") {
 			t.Errorf("%s: first boot: %v %s", address, err, output)
 		}
 	}
@@ -335,22 +381,26 @@ func TestEachBoot(t *testing.T) {
 	root := t.TempDir()
 	disks := filepath.Join(root, "dev/disk/by-id")
 	boots := filepath.Join(root, "var/lib/cloud/scripts/per-boot")
-	for _, folder := range []string{disks, boots, filepath.Join(root, "bin")} {
+	for _, folder := range []string{disks, boots, root + "/bin", root + "/etc/apt/apt.conf.d", root + "/etc/sysctl.d"} {
 		if err := os.MkdirAll(folder, 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for program, text := range map[string]string{
 		"shutdown":  "",
+		"sleep":     "",
+		"snap":      "exit 1",
+		"sysctl":    `cat "$3" >>` + root + `/calls; exit 1`,
+		"systemctl": `grep -q sleep ` + root + `/calls || echo activating; exit 3`,
 		"blkid":     `test -s "$1"`,
 		"mkfs.ext4": `for disk; do :; done; echo formatted >>"$disk"`,
 		"mount":     `test -s "$3" && echo "$3 at $4" >>` + root + `/mounts`,
 	} {
-		if err := os.WriteFile(filepath.Join(root, "bin", program), []byte("#!/bin/sh\n"+text+"\n"), 0o700); err != nil {
+		if err := os.WriteFile(filepath.Join(root, "bin", program), []byte("#!/bin/sh\necho "+program+` "$@" >>`+root+"/calls\n"+text+"\n"), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
-	script := strings.NewReplacer("${hours_max}", "8", "/dev/", root+"/dev/", "/data", root+"/data", "/var/", root+"/var/", root+"/dev/null", "/dev/null").Replace(string(text))
+	script := strings.NewReplacer("${minutes_max}", "480", "/etc/", root+"/etc/", "/dev/", root+"/dev/", "/data", root+"/data", "/var/", root+"/var/", root+"/dev/null", "/dev/null").Replace(string(text))
 	boot := func(arguments ...string) {
 		t.Helper()
 		command := exec.Command("sh", arguments...)
@@ -379,22 +429,58 @@ func TestEachBoot(t *testing.T) {
 	if mounted := disk + " at " + root + "/data\n"; content(root+"/mounts") != mounted+mounted || content(disk) != "formatted\n" {
 		t.Errorf("mounts:\n%sdisk: %s", content(root+"/mounts"), content(disk))
 	}
+	done := content(root+"/calls") + content(root+"/etc/apt/apt.conf.d/99raftperf")
+	for action, times := range map[string]int{"shutdown -h +480": 3, "lazy_itable_init=0,lazy_journal_init=0": 1,
+		"disable --now apt-daily.timer apt-daily-upgrade.timer": 1, `Periodic::Enable "0";`: 1, "snap refresh --hold": 1,
+		"sleep 1": 1, "net.core.rmem_max = 16777216\nnet.core.wmem_max = 16777216": 1} {
+		if strings.Count(done, action) != times {
+			t.Errorf("expected %q %d times:\n%s", action, times, done)
+		}
+	}
 }
 
-// Where the stand-in lies as Terraform wants to find a provider.
-var plugins string
+// The program under test: terraform or tofu.
+var terraform = os.Getenv("RAFTPERF_TEST_TERRAFORM")
+
+// isolate makes this test program the only provider that can be installed, so nothing contacts a
+// registry or AWS.
+func isolate(mirror string) error {
+	for _, variable := range os.Environ() {
+		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "TF_") || strings.HasPrefix(name, "AWS_") || name == "MAKEFLAGS" {
+			os.Unsetenv(name)
+		}
+	}
+	os.Setenv("CHECKPOINT_DISABLE", "1")
+	os.Setenv("TF_CLI_CONFIG_FILE", mirror+"/cli.tfrc")
+	self, err := os.Executable()
+	for _, registry := range []string{"registry.terraform.io", "registry.opentofu.org"} {
+		folder := filepath.Join(mirror, registry, "hashicorp/aws/5.100.0", runtime.GOOS+"_"+runtime.GOARCH)
+		// A script, because every command computes the provider's checksum.
+		script := fmt.Appendf(nil, "#!/bin/sh\nexec '%s' provider\n", self)
+		err = errors.Join(err, os.MkdirAll(folder, 0o700), os.WriteFile(folder+"/terraform-provider-aws_v5.100.0", script, 0o700))
+	}
+	settings := fmt.Appendf(nil, "provider_installation {\n  filesystem_mirror { path = %q }\n}\n", mirror)
+	return errors.Join(err, os.WriteFile(mirror+"/cli.tfrc", settings, 0o600))
+}
 
 func TestMain(m *testing.M) {
-	folder, err := os.MkdirTemp("", "raftperf-deploy-")
+	if slices.Equal(os.Args[1:], []string{"provider"}) {
+		main()
+		return
+	}
+	if terraform == "" {
+		terraform = "terraform"
+		if _, err := exec.LookPath(terraform); err != nil {
+			terraform = "tofu"
+		}
+	}
+	mirror, err := os.MkdirTemp("", "raftperf-deploy-")
 	if err != nil {
 		panic(err)
 	}
-	plugins = folder
-	program := filepath.Join(folder, "registry.terraform.io/hashicorp/aws/5.100.0", runtime.GOOS+"_"+runtime.GOARCH, "terraform-provider-aws_v5.100.0")
-	if output, err := exec.Command("go", "build", "-o", program, ".").CombinedOutput(); err != nil {
-		panic(string(output))
+	defer os.RemoveAll(mirror)
+	if err := isolate(mirror); err != nil {
+		panic(err)
 	}
-	status := m.Run()
-	os.RemoveAll(folder)
-	os.Exit(status)
+	m.Run()
 }

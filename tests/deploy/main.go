@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"regexp"
 	"strings"
 	"sync/atomic"
 
@@ -162,6 +163,9 @@ func (*provider) ReadDataSource(_ context.Context, request *tfprotov5.ReadDataSo
 		return nil, err
 	}
 	found["id"] = tftypes.NewValue(tftypes.String, "found")
+	if request.TypeName == "aws_ami" { // The id shows which image a machine got.
+		found["id"] = tftypes.NewValue(tftypes.String, regexp.MustCompile(`[\w.-]+\*`).FindString(found["filter"].String()))
+	}
 	list := tftypes.List{ElementType: tftypes.String}
 	if request.TypeName == "aws_ec2_instance_type_offerings" {
 		var names []tftypes.Value

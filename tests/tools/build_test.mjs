@@ -26,6 +26,22 @@ test("every released Make target exists", () => {
   }
 });
 
+test("deployment uses terraform or tofu, and repeats a failed init", () => {
+  const tree = new Sandbox();
+  tree.run(["sh", "-c", `mkdir bin && cp "$0/Makefile" "$0/common.mk" . && ln -s "$0/tools" . &&
+    for name in make nproc sed head rm mkdir touch; do ln -s "$(command -v $name)" bin; done`, ROOT]);
+  const plan = (/** @type {string[]} */ ...args) => tree.run(["make", "plan", ...args], { PATH: `${tree.path}/bin` }).output;
+  assert.match(plan(), /neither terraform nor tofu is in PATH/);
+  tree.mock("tofu", "mkdir -p deploy/.terraform; exit 1");
+  assert.doesNotMatch(plan(), /deploy plan/);
+  tree.mock("tofu", "");
+  assert.match(plan(), /^tofu .* init .*\ntofu .* plan /);
+  assert.match(plan(), /^tofu .* plan /);
+  tree.mock("terraform", "");
+  assert.match(plan(), /^terraform .* init .*\nterraform .* plan /);
+  assert.match(plan("TERRAFORM=tofu"), /^tofu .* init .*\ntofu .* plan /);
+});
+
 test("SYSTEMS is read from the environment", () => {
   assert.match(box.run([...dryRun, "bench"], { SYSTEMS: "openraft" }).output, /raftperf bench openraft\s*$/m);
 });
