@@ -87,4 +87,4 @@ if (positionals.length === 0 || !positionals.every((suite) => suite in SUITES)) 
 positionals.forEach((suite) => SUITES[suite]());
 process.stdout.write(results.details());
 fs.writeFileSync(`${build}/summary.txt`, results.summary());
-process.exitCode = results.having("failed").length > 0 ? 1 : 0;
+process.exitCode = results.hasNewFailures() ? 1 : 0;

@@ -11,6 +11,12 @@ export class Results {
     this.file = file;
     /** @type {Record<string, Outcome>} */
     this.outcomes = keep && fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, "utf8")) : {};
+    this.earlier = new Set(Object.values(this.outcomes));
+  }
+
+  /** @returns {boolean} Whether anything failed in this run, as opposed to one that it continues. */
+  hasNewFailures() {
+    return this.having("failed").some(([, outcome]) => !this.earlier.has(outcome));
   }
 
   save() {
@@ -22,11 +28,12 @@ export class Results {
     return Object.entries(this.outcomes).filter(([, outcome]) => outcome.status === status);
   }
 
-  /** @returns {string} Every skip with its reason, and every failure with its output. */
+  /** @returns {string} Every skip with its reason, and every failure; new ones with their output. */
   details() {
     return [
       ...this.having("skipped").map(([name, { detail }]) => `skipped: ${name}${detail && `: ${detail}`}\n`),
-      ...this.having("failed").map(([name, { detail }]) => `FAILED: ${name}\n${detail}\n`),
+      ...this.having("failed").map(([name, outcome]) =>
+        this.earlier.has(outcome) ? `failed in an earlier run: ${name}\n` : `FAILED: ${name}\n${outcome.detail}\n`),
     ].join("");
   }
 

@@ -39,7 +39,17 @@ test("CI's three passes drop no test and repeat only skipped ones", () => {
   const last = run("--tests", "skipped", "root");
   assert.deepEqual(last.ran, ["root"]);
   assert.match(last.output, /^skipped: root: needs <root>$/m);
-  assert.deepEqual([last.status, last.summary], [1, "5 passed, 1 failed, 1 skipped\n"]); // with two builds
+  assert.deepEqual([last.status, last.summary], [0, "5 passed, 1 failed, 1 skipped\n"]); // with two builds
+});
+
+test("a failure fails only the runs that execute it", () => {
+  const run = project({ bad: "echo cause; false", browser: "true" });
+  assert.equal(run("core").status, 1);
+  const later = run("--tests", "remaining", "all");
+  assert.equal(later.status, 0);
+  assert.match(later.output, /^failed in an earlier run: bad$/m);
+  assert.doesNotMatch(later.output, /cause/);
+  assert.equal(run("--tests", "failed", "all").status, 1);
 });
 
 test("a missing program and a skip without a reason fail", () => {

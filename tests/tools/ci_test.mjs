@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The totals and exit status of .ci/run, with every command that it starts replaced.
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import test from "node:test";
+
+import { ROOT, Sandbox } from "./sandbox.mjs";
+
+const BUILD = "ci/builder/home/tester/raftperf/build";
+const FAILING_SUITE = `echo cause; echo "9 passed, 2 failed, 0 skipped" | tee ${BUILD}/summary.txt; echo Error 1; exit 2`;
+
+/** @param {string} cases Branches of a shell `case` over the commands run on a fresh machine. */
+function runCi(cases) {
+  const box = new Sandbox();
+  box.write(".ci/run", fs.readFileSync(`${ROOT}.ci/run`, "utf8"));
+  box.write(".ci/fresh-machine", `#!/bin/sh\nmkdir -p ${BUILD} "$1/etc/dpkg/dpkg.cfg.d"\ncase $2 in ${cases} esac\n`);
+  box.write("tools/install-packages", "#!/bin/sh\n");
+  for (const program of ["apt-get", "cmake", "cp", "go", "micromamba", "setsid"]) {
+    box.mock(program, "");
+  }
+  box.mock("make", 'echo "skipped: $RAFTPERF_TEST_TERRAFORM"');
+  const { status, output } = box.run([".ci/run"], { CI_DIR: `${box.path}/ci` });
+  return { output, result: [status, Number(output.match(/(\d+) failed, \d+ skipped\n$/)?.[1])] };
+}
+
+test("a clean run passes, uses OpenTofu and lists the host's skips", () => {
+  const { output, result } = runCi("");
+  assert.deepEqual(result, [0, 0], output);
+  assert.match(output, /skipped: .*opentofu\/bin\/tofu\nstep machines passed/);
+});
+
+test("each failed test and each other failed step counts once", () => {
+  const suite = `*"make test "*) ${FAILING_SUITE} ;;`;
+  assert.deepEqual(runCi(suite).result, [1, 2]);
+  assert.deepEqual(runCi(`${suite} *"make bench" | *"make test-root") exit 2 ;;`).result, [1, 4]);
+});
+
+test("a failed step fails the run even if its totals are lost", () => {
+  assert.deepEqual(runCi(`*"make test "*) ${FAILING_SUITE} ;; *test-root) rm ${BUILD}/summary.txt ;;`).result, [1, 1]);
+});
