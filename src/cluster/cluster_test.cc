@@ -13,6 +13,7 @@
 #include "cluster/monitor.h"
 #include "host/directories.h"
 #include "tests/cluster/fixture.h"
+#include "cluster/local_clusters.h"
 
 namespace raftperf::cluster {
 namespace {

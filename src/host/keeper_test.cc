@@ -12,6 +12,7 @@
 
 #include "host/directories.h"
 #include "tests/cluster/fixture.h"
+#include "cluster/local_clusters.h"
 
 namespace raftperf::cluster {
 namespace {

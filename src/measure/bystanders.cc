@@ -7,6 +7,7 @@
 
 #include "measure/node_watch.h"
 #include "net/socket.h"
+#include "cluster/local_clusters.h"
 
 namespace raftperf::run {
 

@@ -9,6 +9,7 @@
 #include "drivers/protocol.h"
 #include "measure/run_keys.h"
 #include "net/socket.h"
+#include "cluster/local_clusters.h"
 
 namespace raftperf::run {
 namespace {

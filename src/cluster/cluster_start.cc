@@ -1,0 +1,304 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Cluster::start: prepares the machines, launches the nodes and waits for the first commit.
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <ctime>
+
+#include "cluster/cluster.h"
+#include "cluster/node_job.h"
+#include "cluster/push.h"
+#include "host/directories.h"
+#include "host/volatile_disk.h"
+
+namespace raftperf::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+using Clock = std::chrono::steady_clock;
+using namespace std::chrono_literals;
+using std::chrono::milliseconds;
+
+constexpr int kNodesMax = 99;
+constexpr milliseconds kCommitTimeout = 1s;  // Of one look whether the nodes still run.
+
+/// Whether whoever wanted a job has ended, or is this process: a connection was lost to it.
+bool is_left(const std::string& owner) {
+  const auto process = find_owner(owner);
+  return owner == this_owner() || (process && !is_alive(*process));
+}
+
+}  // namespace
+
+void Cluster::note(const StartOptions& options, std::optional<int> node, const std::string& text) {
+  if (options.events != nullptr) {
+    options.events->record(EventCode::kNote, node, text, EventOrigin::kPlanned);
+  }
+  options.notice(node ? fmt::format("node{}: {}", *node, text) : text);
+}
+
+Result<void> Cluster::prepare(const StartOptions& options) {
+  if (is_here()) {
+    if (options.nodes < 1 || options.nodes > kNodesMax) {
+      return Error{fmt::format("nodes = {} is not allowed; use 1 to {}", options.nodes, kNodesMax)};
+    }
+    TRY_ASSIGN(layout_, ClusterLayout::on_loopback(system_, options.nodes, options.port_base));
+    if (!options.addresses.empty()) {
+      layout_ = ClusterLayout::on_hosts(system_, options.addresses);
+    }
+    const Availability found = find_executable(system_, place_.build);
+    return found.built ? Result<void>() : Error{fmt::format("{}: {}", system_.name, found.remedy)};
+  }
+  TRY_ASSIGN(facts_, ask_facts(hosts_, interrupted_));
+  if (const auto error = first_error(compare(*place_.fleet, *facts_))) {
+    return Error{*error};
+  }
+  TRY(options.faults.packet_filter ? check_packet_filters() : Result<void>());
+  return bring_programs(options);
+}
+
+Result<void> Cluster::check_packet_filters() {
+  return first_error(at_once(static_cast<std::size_t>(nodes()), [&](std::size_t i) {
+    return hosts_[i]->output_of(
+        "nft=$(PATH=$PATH:/usr/sbin:/sbin; command -v nft) && "
+        "{ $nft list tables || sudo -n $nft list tables; } || { echo 'network faults need nft and "
+        "passwordless sudo: apt-get install nftables sudo' >&2; exit 1; }",
+        {.interrupted = interrupted_});
+  }));
+}
+
+JobSpec Cluster::with_fault_support(JobSpec spec, int node, const StartOptions& options) const {
+  if (!options.namespaces.empty()) {
+    spec.network = options.namespaces.at(static_cast<std::size_t>(node));
+    spec.listens.clear();  // Every port of a new namespace is free.
+  }
+  spec.faults = options.faults;
+  // Allowed wherever it leaves this machine's own network alone, also for later runs.
+  spec.faults.packet_filter =
+      is_here() ? !spec.network.empty() : !net::is_this_machine({.host = spec.address, .port = 1});
+  return spec;
+}
+
+Result<void> Cluster::bring_programs(const StartOptions& options) {
+  TRY_ASSIGN(const auto bundle, make_bundle(system_, place_.build));
+  auto there = check_pushed(hosts_, *facts_, system_.name, bundle);
+  if (there || !options.is_for_one_run) {
+    return there;
+  }
+  options.notice(fmt::format("copying {} to {} machines", system_.name, hosts_.size()));
+  return push(hosts_, *facts_, bundle,
+              {.system = system_.name,
+               .archive = place_.fleet->directory / "bundle.tgz",
+               .notice = options.notice,
+               .interrupted = interrupted_});
+}
+
+Result<fs::path> Cluster::data_of(int node, DataMedium medium, std::uint64_t run_token,
+                                  const StartOptions& options) {
+  const std::string name = fmt::format("raftperf-node{}-{}", node, token_text(run_token));
+  if (medium == DataMedium::kTmpfs) {
+    return fs::path("/dev/shm") / name;
+  }
+  if (is_here()) {
+    TRY_ASSIGN(const fs::path state, state_directory());
+    return state / "data" / name;
+  }
+  const Facts& found = (*facts_)[static_cast<std::size_t>(node)];
+  if (const auto problem = disk_problem(found)) {
+    return host_of(node).error(*problem);
+  }
+  if (!found.disk.empty()) {
+    options.notice(fmt::format("node{}: data on {}", node, found.disk));
+  }
+  return fs::path(found.has_data_disk ? "/data/raftperf" : remote_folder(found) + "/data") / name;
+}
+
+Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
+  TRY_ASSIGN(const std::string durability, resolve_durability(system_, options.durability));
+  TRY_ASSIGN(const auto knobs, resolve_knobs(system_, options.knobs));
+  const std::uint64_t run_token = new_run_token();
+  // The run token is no secret: the nodes tell it to any client.
+  const std::string word = token_text(new_run_token());
+  const DataMedium medium = system_.durability.at(durability).medium;
+  // Here several clusters may run, each for a run of its own.
+  name_ = system_.name + (is_here() && options.is_for_one_run ? "-" + token_text(run_token) : "");
+  std::vector<Json> jobs;
+  for (int node = 0; node < nodes(); ++node) {
+    SystemDescriptor system = system_;
+    StartContext context{.system = system,
+                         .layout = *layout_,
+                         .executable = find_executable(system_, place_.build).executable,
+                         .build = fs::absolute(place_.build),
+                         .durability = durability,
+                         .knobs = knobs,
+                         .run_token = run_token};
+    if (!is_here()) {
+      const std::string folder = remote_folder((*facts_)[static_cast<std::size_t>(node)]);
+      system.folder = fmt::format("{}/systems/{}", folder, system_.name);
+      context.executable = remote_executable(system_, place_.build, folder);
+      context.build = folder + "/bin";
+    }
+    TRY_ASSIGN(const fs::path data, data_of(node, medium, run_token, options));
+    TRY_ASSIGN(
+        auto command,
+        start_command(context, node,
+                      options.faults.volatile_disk ? VolatileDisk::mount_point(data) : data));
+    std::vector<std::string> listens;
+    for (const auto& [port, endpoints] : layout_->ports()) {
+      listens.push_back(net::to_string(endpoints[static_cast<std::size_t>(node)]));
+    }
+    const net::Endpoint& client = layout_->clients()[static_cast<std::size_t>(node)];
+    const JobSpec spec{.name = job_of(node),
+                       .run_token = run_token,
+                       .command = std::move(command.arguments),
+                       .environment = std::move(command.environment),
+                       .limit = options.limit,
+                       .grace = options.stop_grace,
+                       .patience = options.ready_timeout,
+                       .listens = std::move(listens),
+                       .data = data,
+                       .medium = medium,
+                       .address = client.host,
+                       .word = word,
+                       .owner = this_owner(),
+                       .about = {{"system", system_.name},
+                                 {"node", node},
+                                 {"nodes", nodes()},
+                                 {"port_base", layout_->lowest_port()},
+                                 {"client", net::to_string(client)},
+                                 {"durability", durability},
+                                 {"knobs", knobs},
+                                 {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
+                                                             fmt::gmtime(std::time(nullptr)))}}};
+    jobs.push_back(to_json(with_fault_support(spec, node, options)));
+  }
+  return jobs;
+}
+
+Result<void> Cluster::make_room(const StartOptions& options) {
+  const auto answers = at_once(
+      hosts_.size(), [&](std::size_t i) { return ask(*hosts_[i], "tidy", {}, interrupted_); });
+  TRY(first_error(answers));
+  // The client first: its run ends with a record while there are nodes.
+  for (std::size_t i = hosts_.size(); i-- > 0;) {
+    for (const std::string line : answers[i]->at("removed")) {
+      note(options, std::nullopt, line);
+    }
+    for (const Json& job : answers[i]->at("jobs")) {
+      const auto spec = job_from_json(job.at("spec"));
+      const std::string name = job.at("name");
+      const bool runs = node_runs(job);
+      // A fleet's machine is for one cluster; here several have room, each on its own ports.
+      const bool is_in_the_way =
+          spec &&
+          (!is_here() || (spec->owner.empty() && spec->about.value("system", "") == system_.name));
+      if (!is_in_the_way || (!runs && !spec->is_server())) {
+        continue;
+      }
+      if (runs && !is_left(spec->owner)) {
+        const int pid = job.value("pid", -1);
+        const std::string system = spec->about.value("system", name);
+        const std::string what =
+            spec->is_server()
+                ? fmt::format(
+                      "{0} is already running, since {1} (pid {2}); `raftperf cluster stop "
+                      "{0}{3}` ends it",
+                      system, spec->about.value("started_utc", ""), pid,
+                      is_here() ? "" : " --on fleet")
+                : fmt::format("another run is in progress (pid {})", pid);
+        return hosts_[i]->error(what);
+      }
+      note(options, std::nullopt, fmt::format("stopping {}, left over from an earlier run", name));
+      TRY(ask(*hosts_[i], "stop", {{"name", name}}, nullptr));
+    }
+  }
+  return {};
+}
+
+Result<RunningNodes> Cluster::start(const StartOptions& options) {
+  TRY(prepare(options));
+  TRY(make_room(options));
+  if (is_here() && !options.port_base && options.addresses.empty()) {
+    layout_->avoid_taken_ports(system_);
+  }
+  TRY_ASSIGN(const auto specs, describe_jobs(options));
+  if (const auto started = start_jobs(options, specs); !started) {
+    (void)stop();
+    return Error{started.error()};
+  }
+  return running();
+}
+
+Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<Json>& specs) {
+  // Many systems announce themselves once they have found a majority. So the first node that fails
+  // ends the wait for the others, and its reason is the one to tell.
+  std::atomic<bool> has_failed = false;
+  std::string reason;
+  const auto started = at_once(specs.size(), [&](std::size_t i) {
+    auto job = ask_node(static_cast<int>(i), "start", specs[i],
+                        [&] { return has_failed || (interrupted_ && interrupted_()); });
+    if (!job && !has_failed.exchange(true)) {
+      reason = job.error();
+    }
+    return job;
+  });
+  if (has_failed) {
+    return Error{reason};
+  }
+  for (int node = 0; node < nodes(); ++node) {
+    const Json& job = *started[static_cast<std::size_t>(node)];
+    const std::string pid = fmt::format("pid {}", job.value("pid", -1));
+    if (options.events != nullptr) {
+      options.events->record(EventCode::kNodeStarted, node, pid, EventOrigin::kPlanned);
+    }
+    if (const std::string notice = job.value("notice", ""); !notice.empty()) {
+      note(options, node, notice);
+    }
+    options.step(fmt::format("node{} is {} on {}", node, pid,
+                             job.at("/spec/about/client"_json_pointer).get<std::string>()));
+  }
+  TRY(await_commit(options, specs.front().at("run_token")));
+  return options.is_for_one_run
+             ? Result<void>()
+             : first_error(ask_nodes("order", {Json{{"order", "release"}}}, interrupted_));
+}
+
+Result<void> Cluster::await_commit(const StartOptions& options, std::uint64_t run_token) {
+  const auto deadline = Clock::now() + options.ready_timeout;
+  while (true) {
+    const auto left = std::chrono::ceil<milliseconds>(deadline - Clock::now());
+    const milliseconds timeout = std::clamp<milliseconds>(left, 1ms, kCommitTimeout);
+    TRY_ASSIGN(const auto answer, ask_about_cluster("await", {{"run_token", run_token},
+                                                              {"timeout_ms", timeout.count()}}));
+    if (answer.at("committed")) {
+      return {};
+    }
+    if (interrupted_ && interrupted_()) {
+      return Error{"interrupted while the cluster was starting"};
+    }
+    TRY(check_running());
+    if (Clock::now() >= deadline) {
+      return Error{
+          fmt::format("{} did not become ready within {} s: {}", system_.name,
+                      std::chrono::ceil<std::chrono::seconds>(options.ready_timeout).count(),
+                      answer.value("problem", ""))};
+    }
+  }
+}
+
+Result<void> Cluster::check_running() {
+  const auto all = jobs();
+  for (int node = 0; node < nodes(); ++node) {
+    const auto& job = all[static_cast<std::size_t>(node)];
+    if (job && job->is_object() && job->at("state") == "ended") {
+      return host_of(node).error(fmt::format("{} {} while the cluster was starting{}", job_of(node),
+                                             job->value("how", ""), job->value("said", "")));
+    }
+  }
+  return {};
+}
+
+}  // namespace raftperf::cluster
