@@ -373,6 +373,7 @@ Result<Json> Jobs::stop(const std::string& name) const {
   if (spec && spec->is_server()) {
     TRY(spec->data.empty() ? Result<void>() : remove_tree(spec->data));
     TRY(remove_tree(job.path()));
+    (void)remove_abandoned("/dev/shm");  // What a killed node had outside its data directory.
   }
   return answer;
 }
