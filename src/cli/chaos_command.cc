@@ -21,7 +21,8 @@ class ChaosCommand final : public Command {
 
   Result<int> execute(const Place& place) override {
     TRY(read_target(front_.options()));
-    TRY_ASSIGN(const auto plan, experiment::plan_chaos(systems_, front_.options(), place));
+    TRY_ASSIGN(const auto plan,
+               experiment::plan_chaos(systems_, front_.options(), front_.for_planning(place)));
     return front_.execute(plan, "faults", place);
   }
 

@@ -74,7 +74,7 @@ class ClusterCommand final : public Command {
     const bool starts = verb->act == &ClusterCommand::start;
     if (starts) {
       TRY(read_start());
-      TRY(check_built(system_, place));
+      TRY(check_built(system_, *options_, place));
     }
     cluster::ClusterPlace where{.program = place.executable, .build = place.build};
     if (options_->text("on") == "fleet") {

@@ -12,12 +12,14 @@
 #include "cli/command.h"
 #include "cli/options.h"
 #include "cluster/cluster.h"
+#include "cluster/provision.h"
 #include "cluster/push.h"
 #include "config/system_descriptor.h"
 #include "engine/worker_thread.h"
 #include "host/client_run.h"
 #include "host/fleet.h"
 #include "host/local_fleet.h"
+#include "host/shell_text.h"
 
 namespace raftperf::cli {
 namespace {
@@ -37,10 +39,15 @@ class FleetCommand final : public Command {
         local_(arguments().add_command("local", "a fleet of namespaces on this machine")) {
     const Arguments up =
         add(local_, "up", "create the fleet and write it to .env", &FleetCommand::local_up);
-    up.add_option("--limit", limit_, "time after which the fleet is stopped [8h]");
-    up.add_option("--home-mib", home_mib_, "size of each machine's disk [2048]");
-    up.add_option("--clients", clients_, "machines that share the load [1]");
-    up.add_option("--hide", hides_, "local file or directory to hide from the machines");
+    up.add_option("--limit", limit_, "time after which the fleet is stopped [8h]")
+        .type_name("TIME");
+    up.add_option("--home-mib", home_mib_, "size of each machine's disk [2048]").type_name("MIB");
+    up.add_option("--clients", clients_, "machines that share the load [1]").type_name("N");
+    up.add_option("--hide", hides_, "local file or directory to hide from the machines")
+        .type_name("PATH");
+    up.add_option("--image", image_,
+                  "root file system that the machines start from [this machine's]")
+        .type_name("DIR");
     add(local_, "down", "stop the fleet and everything that runs in it", &FleetCommand::local_down);
     add(arguments(), "check", "compare .env with the machines", &FleetCommand::check)
         .add_option("system", system_name_, "system whose programs and ports are checked, too");
@@ -105,6 +112,7 @@ class FleetCommand final : public Command {
                                                               .home_mib = home_mib_,
                                                               .clients = static_cast<int>(clients_),
                                                               .hides = hides_,
+                                                              .image = image_,
                                                               .interrupted = interrupted()}));
     for (const cluster::Machine& machine : inventory.machines()) {
       say(stdout, "{:<8} {}\n", machine.name, machine.address);
@@ -120,12 +128,18 @@ class FleetCommand final : public Command {
 
   Result<int> write_env(const Place& place) {
     const std::string deploy = "-chdir=" + (place.root / "deploy").string();
-    TRY_ASSIGN(const auto fleet, cluster::output_of({"terraform", deploy, "output", "-raw", "env"},
+    TRY_ASSIGN(const auto settings, cluster::output_of({place.root / "tools/dotenv", place.env}));
+    std::string program = cluster::read_settings(settings)["TERRAFORM"];
+    if (program.empty()) {
+      program = !cluster::find_program("terraform") && cluster::find_program("tofu") ? "tofu"
+                                                                                     : "terraform";
+    }
+    TRY_ASSIGN(const auto fleet, cluster::output_of({program, deploy, "output", "-raw", "env"},
                                                     {.interrupted = interrupted()}));
     if (!fleet.starts_with("FLEET=")) {
       return Error{"Terraform has no fleet; create one with `make deploy`"};
     }
-    TRY(cluster::write_fleet_part(place.env, place.root, fleet));
+    TRY(cluster::write_fleet_part(place.env, place.root, fleet + "\nFLEET_MANAGED=1"));
     say(stdout, "wrote the fleet to {}\n", place.env.string());
     return kDone;
   }
@@ -163,12 +177,9 @@ class FleetCommand final : public Command {
   }
 
   Result<int> provision(const Place& place) {
-    TRY_ASSIGN(const auto cluster, open(place));
-    std::vector<std::string> packages = system_->packages;
-    if (!inventory_->more_clients.empty()) {
-      packages.emplace_back("openmpi-bin");
-    }
-    TRY(cluster::provision(cluster.hosts(), packages, notice, interrupted()));
+    TRY_ASSIGN(auto cluster, open(place));
+    TRY(cluster.facts());  // Waits for cloud-init, which sets up apt's sources.
+    TRY(provisioner(cluster, place).install(notice));
     return kDone;
   }
 
@@ -192,6 +203,14 @@ class FleetCommand final : public Command {
     return kDone;
   }
 
+  [[nodiscard]] cluster::Provisioner provisioner(const cluster::Cluster& opened,
+                                                 const Place& place) const {
+    return {opened,
+            {.build = place.build, .fleet = inventory_},
+            {.network_faults = true, .several_clients = !inventory_->more_clients.empty()},
+            interrupted()};
+  }
+
   /// Connects to the machines for the system that was named.
   Result<cluster::Cluster> open(const Place& place) {
     return cluster::Cluster::open(
@@ -209,7 +228,10 @@ class FleetCommand final : public Command {
     TRY_ASSIGN(auto cluster, open(place));
     TRY_ASSIGN(const auto facts, cluster.facts());
     TRY_ASSIGN(const auto bundle, cluster::make_bundle(*system_, place.build));
-    return cluster::compare(*inventory_, facts, *system_, bundle, cluster.running().ok());
+    auto found = cluster::compare(*inventory_, facts, *system_, bundle, cluster.running().ok());
+    TRY_ASSIGN(const auto software, provisioner(cluster, place).check());
+    found.insert(found.end(), software.begin(), software.end());
+    return found;
   }
 
   [[nodiscard]] cluster::Interrupted interrupted() const {
@@ -223,6 +245,7 @@ class FleetCommand final : public Command {
   std::optional<cluster::SystemDescriptor> system_;
   std::optional<cluster::Inventory> inventory_;
   std::string limit_;
+  std::string image_;
   std::string c_library_ = "auto";
   std::vector<std::string> hides_;
   std::uint64_t home_mib_ = 2048;

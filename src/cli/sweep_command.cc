@@ -26,7 +26,8 @@ class SweepCommand final : public Command {
 
   Result<int> execute(const Place& place) override {
     TRY(read_target(front_.options()));
-    TRY_ASSIGN(auto runs, experiment::plan_sweep(plan_, systems_, front_.options(), place));
+    TRY_ASSIGN(auto runs, experiment::plan_sweep(plan_, systems_, front_.options(),
+                                                 front_.for_planning(place)));
     return front_.execute({.runs = std::move(runs)}, std::filesystem::path(plan_).stem(), place);
   }
 

@@ -16,6 +16,7 @@
 #include "cli/console.h"
 #include "cli/print_answer.h"
 #include "cli/violations.h"
+#include "experiment/fleet_estimate.h"
 #include "experiment/sweep/drift.h"
 #include "experiment/sweep_runner.h"
 #include "record/results_folder.h"
@@ -117,6 +118,19 @@ void print_omissions(std::FILE* stream, const std::vector<Omission>& left_out) {
   }
 }
 
+void print_fleet_estimate(const experiment::FleetEstimate& fleet) {
+  say(stdout, "{:.1f} instance-hours on {} machines{}, plus boot and installation\n",
+      fleet.instance_hours, fleet.machines,
+      fleet.is_deployed ? "" : " (the default of `make deploy`)");
+  for (const auto& [system, remedy] : fleet.not_built) {
+    say(stdout, "not built: {}: {}\n", system, remedy);
+  }
+  if (!fleet.not_built.empty()) {
+    say(stdout,
+        "the plan cannot start until these systems are built or left out (sweep --systems)\n");
+  }
+}
+
 void print_scorecard(const std::vector<analysis::SweepRow>& rows,
                      const std::vector<Omission>& left_out, Output output) {
   const analysis::Scorecard card = analysis::scorecard(rows);
@@ -174,12 +188,13 @@ Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const 
   TRY_ASSIGN(const auto rows, sweep::read_rows_of(folder));
   TRY_ASSIGN(const auto progress, progress_in(folder, plan.runs, rows));
   print_violations(stderr, rows);
-  print_schedule(plan, progress, folder);
+  print_schedule(plan, progress, folder, place);
   return kDone;
 }
 
 void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
-                                   const sweep::Progress& progress, const fs::path& folder) const {
+                                   const sweep::Progress& progress, const fs::path& folder,
+                                   const Place& place) const {
   const std::vector<SweepRun>& runs = plan.runs;
   const sweep::Timetable timetable;
   const auto total = expected_time(runs, progress.to_do, timetable);
@@ -191,17 +206,27 @@ void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
     points.push_back({{"name", name}, {"expected_s", Seconds(time).count()}});
     table.rows.push_back({name, sweep::rough_text(time)});
   }
+  const auto fleet = experiment::estimate_fleet(runs, total, place);
   if (json_) {
-    const Json json{{"folder", folder.string()},
-                    {"done", runs.size() - progress.to_do.size()},
-                    {"expected_s", Seconds(total).count()},
-                    {"to_do", points},
-                    {"left_out", omissions_json(plan.left_out)}};
+    Json json{{"folder", folder.string()},
+              {"done", runs.size() - progress.to_do.size()},
+              {"expected_s", Seconds(total).count()},
+              {"to_do", points},
+              {"left_out", omissions_json(plan.left_out)}};
+    if (fleet) {
+      json["fleet"] = {{"machines", fleet->machines},
+                       {"deployed", fleet->is_deployed},
+                       {"instance_hours", fleet->instance_hours},
+                       {"not_built", fleet->not_built}};
+    }
     say(stdout, "{}\n", json_text(json));
     return;
   }
   say(stdout, "{}{} of {} points to measure, about {}; results go to {}\n", to_text(table),
       progress.to_do.size(), runs.size(), sweep::rough_text(total), folder.string());
+  if (fleet) {
+    print_fleet_estimate(*fleet);
+  }
 }
 
 Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const fs::path& out,

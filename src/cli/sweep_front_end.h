@@ -17,13 +17,18 @@ class SweepFrontEnd {
   void add_to(const Arguments& arguments);
   Options& options() noexcept { return options_; }
 
+  [[nodiscard]] Place for_planning(Place place) const {
+    place.is_dry_run = dry_run_;
+    return place;
+  }
+
   /// Measures what results/`name`, or --out, does not hold yet. REQUIRES: resolved options.
   [[nodiscard]] Result<int> execute(const experiment::SweepSchedule& plan, const std::string& name,
                                     const Place& place) const;
 
  private:
   void print_schedule(const experiment::SweepSchedule& plan, const sweep::Progress& progress,
-                      const std::filesystem::path& folder) const;
+                      const std::filesystem::path& folder, const Place& place) const;
   [[nodiscard]] Result<int> measure(const experiment::SweepSchedule& plan,
                                     const std::filesystem::path& out,
                                     const analysis::Target& target, const Place& place) const;

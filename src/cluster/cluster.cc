@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
+#include "cluster/node_job.h"
 #include "cluster/queries.h"
 #include "host/job.h"
-#include "cluster/node_job.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -16,7 +16,6 @@ using namespace std::chrono_literals;
 using std::chrono::milliseconds;
 
 constexpr milliseconds kTransferTimeout = 5s;
-
 
 /// What became of a node that was to stop.
 std::string stop_line(int node, const Json& job) {

@@ -132,6 +132,7 @@ class Cluster {
 
   Result<void> find_nodes();  ///< Of the cluster that is up here.
   Result<void> prepare(const StartOptions& options);
+  Result<void> provision(const StartOptions& options);
   Result<void> check_packet_filters();
   /// Completes the job of a node with its network and what faults need.
   [[nodiscard]] JobSpec with_fault_support(JobSpec spec, int node,
@@ -163,6 +164,7 @@ class Cluster {
   std::string name_;
   std::optional<ClusterLayout> layout_;
   std::optional<std::vector<Facts>> facts_;
+  std::vector<std::string> installed_executables_;  ///< From `Provisioner::prepare`.
 };
 
 }  // namespace raftperf::cluster

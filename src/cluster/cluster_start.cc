@@ -10,6 +10,7 @@
 
 #include "cluster/cluster.h"
 #include "cluster/node_job.h"
+#include "cluster/provision.h"
 #include "cluster/push.h"
 #include "host/directories.h"
 #include "host/volatile_disk.h"
@@ -56,8 +57,26 @@ Result<void> Cluster::prepare(const StartOptions& options) {
   if (const auto error = first_error(compare(*place_.fleet, *facts_))) {
     return Error{*error};
   }
+  TRY(provision(options));
   TRY(options.faults.packet_filter ? check_packet_filters() : Result<void>());
   return bring_programs(options);
+}
+
+Result<void> Cluster::provision(const StartOptions& options) {
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    if (const std::string& problem = (*facts_)[i].boot_problem; !problem.empty()) {
+      options.notice(fmt::format("{}: cloud-init {}; see /var/log/cloud-init-output.log there",
+                                 hosts_[i]->machine().name, problem));
+    }
+  }
+  // Later runs on a persistent cluster may use any feature.
+  const bool prepares_all = !options.is_for_one_run && place_.fleet->is_managed;
+  const FleetFeatures features{.network_faults = options.faults.packet_filter || prepares_all,
+                               .several_clients = !place_.fleet->more_clients.empty() &&
+                                                  (options.is_for_one_run || prepares_all)};
+  TRY_ASSIGN(installed_executables_,
+             Provisioner(*this, place_, features, interrupted_).prepare(options.notice));
+  return {};
 }
 
 Result<void> Cluster::check_packet_filters() {
@@ -138,7 +157,9 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
     if (!is_here()) {
       const std::string folder = remote_folder((*facts_)[static_cast<std::size_t>(node)]);
       system.folder = fmt::format("{}/systems/{}", folder, system_.name);
-      context.executable = remote_executable(system_, place_.build, folder);
+      const std::string& installed = installed_executables_[static_cast<std::size_t>(node)];
+      context.executable =
+          installed.empty() ? remote_executable(system_, place_.build, folder) : installed;
       context.build = folder + "/bin";
     }
     TRY_ASSIGN(const fs::path data, data_of(node, medium, run_token, options));

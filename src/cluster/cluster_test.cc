@@ -10,10 +10,10 @@
 #include <fstream>
 #include <utility>
 
+#include "cluster/local_clusters.h"
 #include "cluster/monitor.h"
 #include "host/directories.h"
 #include "tests/cluster/fixture.h"
-#include "cluster/local_clusters.h"
 
 namespace raftperf::cluster {
 namespace {

@@ -14,7 +14,6 @@
 
 #include "base/files.h"
 #include "config/system_descriptor.h"
-#include "host/log_text.h"
 #include "host/shell_text.h"
 
 namespace raftperf::cluster {
@@ -178,8 +177,20 @@ std::string remote_executable(const SystemDescriptor& system, const fs::path& bu
                                 : local.string();
 }
 
+bool is_installed_on_nodes(const SystemDescriptor& system, const fs::path& build) {
+  return system.can_start() && system.build.empty() &&
+         system.executable.find('/') == std::string::npos && !is_program(build / system.executable);
+}
+
+Availability find_for_fleet(SystemDescriptor system, const fs::path& build) {
+  if (is_installed_on_nodes(system, build)) {
+    system.executable = "/bin/sh";  // Always present, so only the system's other files are checked.
+  }
+  return find_executable(system, build);
+}
+
 Result<Bundle> make_bundle(const SystemDescriptor& system, const fs::path& build) {
-  const auto found = find_executable(system, build);
+  const auto found = find_for_fleet(system, build);
   if (!found.built) {
     return Error{fmt::format("{} is not built: {}", system.name, found.remedy)};
   }
@@ -327,42 +338,6 @@ Result<void> check_pushed(const Hosts& hosts, const std::vector<Facts>& facts,
                                          found == facts[i].builds.end() ? "no" : "another build of",
                                          system, system));
     }
-  }
-  return {};
-}
-
-namespace {
-
-constexpr std::chrono::milliseconds kInstallTimeout{600'000};
-
-/// Prints what it installs. A fresh instance still runs its own apt: that lock is awaited.
-std::string install_command(const std::vector<std::string>& packages) {
-  return fmt::format(
-      "missing=; for p in {}; do dpkg-query -W -f '${{Status}}' \"$p\" 2>/dev/null | "
-      "grep -q 'ok installed' || missing=\"$missing $p\"; done; [ -n \"$missing\" ] || exit 0; "
-      "echo $missing; sudo=; [ \"$(id -u)\" = 0 ] || sudo='sudo -n'; "
-      "$sudo apt-get -q update >/dev/null && DEBIAN_FRONTEND=noninteractive $sudo apt-get "
-      "-o DPkg::Lock::Timeout=120 install -y -q --no-install-recommends $missing >/dev/null",
-      command_line(packages));
-}
-
-}  // namespace
-
-Result<void> provision(const Hosts& hosts, const std::vector<std::string>& packages,
-                       const Notice& notice, const Interrupted& interrupted) {
-  if (packages.empty()) {
-    notice("nothing to install: the system needs no packages");
-    return {};
-  }
-  const auto results = at_once(hosts.size(), [&](std::size_t i) {
-    return hosts[i]->output_of(install_command(packages),
-                               {.timeout = kInstallTimeout, .interrupted = interrupted});
-  });
-  for (std::size_t i = 0; i < hosts.size(); ++i) {
-    TRY(results[i]);
-    const std::string installed = last_line(*results[i]);
-    notice(fmt::format("{}: {}", hosts[i]->machine().name,
-                       installed.empty() ? "has all packages" : "installed " + installed));
   }
   return {};
 }

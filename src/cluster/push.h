@@ -37,6 +37,12 @@ struct Bundle {
   std::uint64_t bytes = 0;
 };
 
+/// Whether each node of a fleet has its own copy of the executable, such as a packaged etcd.
+bool is_installed_on_nodes(const SystemDescriptor& system, const std::filesystem::path& build);
+
+/// Whether this machine has everything that it must send to a fleet.
+Availability find_for_fleet(SystemDescriptor system, const std::filesystem::path& build);
+
 /// Finds what a system needs. An Error names what is not built, or which library is missing.
 Result<Bundle> make_bundle(const SystemDescriptor& system, const std::filesystem::path& build);
 
@@ -84,10 +90,5 @@ Result<void> check_pushed(const Hosts& hosts, const std::vector<Facts>& facts,
 /// the system runs there now, so that its ports are taken by itself.
 std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts,
                                 const SystemDescriptor& system, const Bundle& bundle, bool runs);
-
-/// Installs the Debian packages that a machine does not have, with apt and, where we are not
-/// root there, sudo without a password. Touches nothing where all of them are installed.
-Result<void> provision(const Hosts& hosts, const std::vector<std::string>& packages,
-                       const Notice& notice, const Interrupted& interrupted);
 
 }  // namespace raftperf::cluster

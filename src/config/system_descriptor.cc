@@ -81,6 +81,33 @@ void read_head(TomlReader& top, SystemDescriptor& system) {
   }
 }
 
+std::string read_version(TomlReader& reader, std::string_view key) {
+  std::string version = reader.text(key, "");
+  if (version.find_first_not_of("0123456789.") != std::string::npos) {
+    reader.fail(key, "is not a version; use numbers and dots, e.g. \"3.4\"");
+  }
+  return version;
+}
+
+void read_requirements(TomlReader& top, SystemDescriptor& system) {
+  auto all = top.table("requires");
+  if (!all) {
+    return;
+  }
+  for (const std::string& name : all->table_keys()) {
+    check_name(*all, name);
+    auto reader = *all->table(name);
+    system.requirements.push_back(
+        {.name = name,
+         .command = reader.required_text("command", "a shell command, e.g. \"java -version\""),
+         .minimum = read_version(reader, "minimum"),
+         .recommended = read_version(reader, "recommended"),
+         .on_clients = reader.one_of("on", {"nodes", "all"}, "nodes") == "all"});
+    reader.finish();
+  }
+  all->finish();
+}
+
 void read_ports(TomlReader& top, SystemDescriptor& system) {
   auto ports = top.table("ports");
   if (!ports && !top.has("start")) {
@@ -236,6 +263,13 @@ void read_knobs(TomlReader& top, const toml::table& file, SystemDescriptor& syst
     if (const auto checked = check_value(knob.type(), knob.default_value); !checked) {
       reader.fail("default", checked.error());
     }
+    knob.for_driver = reader.one_of("driver", {"true", "false"}, "false") == "true";
+    if (reader.has("fleet_default")) {
+      knob.fleet_default = knob_value(knob, reader.scalar("fleet_default"));
+      if (const auto checked = check_value(knob.type(), knob.fleet_default); !checked) {
+        reader.fail("fleet_default", checked.error());
+      }
+    }
     reader.finish();
     system.knobs.emplace(name, std::move(knob));
   }
@@ -295,7 +329,11 @@ Result<SystemDescriptor> load_system(const fs::path& file) {
   TomlReader::Mistakes mistakes;
   TomlReader top(table, file.string(), "", mistakes);
   read_name(top, file, system);
+  const bool is_shipped =
+      file.filename() == "system.toml" && system.folder.parent_path().filename() == "systems";
+  system.argument = is_shipped ? system.name : file.string();
   read_head(top, system);
+  read_requirements(top, system);
   read_ports(top, system);
   read_start(top, system);
   read_durability(top, system);

@@ -43,7 +43,9 @@ struct SystemDescriptor {
     ValueType range{};      ///< Kind, least and most; `type()` completes it.
     std::string less_than;  ///< Another knob of the same kind, or "other/2": half of it.
     std::string description;
-    bool is_access = false;  ///< Only for a cluster that runs already: how clients get in.
+    bool is_access = false;       ///< Only for a cluster that runs already: how clients get in.
+    bool for_driver = false;      ///< The client's driver gets it as well as the servers.
+    std::string fleet_default{};  ///< Replaces the default with `--on fleet`; "" for none.
 
     /// What `--set` may say. Valid as long as this knob.
     [[nodiscard]] ValueType type() const;
@@ -59,7 +61,17 @@ struct SystemDescriptor {
     bool has_reads = false;  ///< It writes keys, and says how to read them where that is needed.
   };
 
+  /// Software that must be installed on the machines of a fleet.
+  struct Requirement {
+    std::string name;
+    std::string command;        ///< For a shell: prints the version, or fails if it is missing.
+    std::string minimum{};      ///< An older version is an error.
+    std::string recommended{};  ///< An older version is a warning.
+    bool on_clients = false;    ///< The driver needs it too.
+  };
+
   std::filesystem::path folder;
+  std::string argument;  ///< How a command line names it: by name, or by the path of its file.
   std::string name;
   std::string title;
   std::string upstream;
@@ -75,6 +87,7 @@ struct SystemDescriptor {
   std::optional<std::int64_t>
       in_flight_max;  ///< Nothing, or 0 in the file: the load generator's default.
   std::map<std::string, std::uint16_t> ports;  ///< Base ports; "client" is always there.
+  std::vector<Requirement> requirements;
   std::vector<std::string> command;
   std::map<std::string, std::string> environment;
   std::string default_durability;

@@ -7,6 +7,7 @@
 
 #include "analysis/findings.h"
 #include "experiment/search_runner.h"
+#include "measure/plan_placement.h"
 #include "measure/plan_system.h"
 
 namespace raftperf::experiment {
@@ -43,7 +44,7 @@ Problems remove_missing(std::vector<std::string>& systems, const Options& option
         options_for(name, all, options, place).has_value("nodes")) {
       continue;
     }
-    if (const auto available = cluster::find_executable(*system, place.build); !available.built) {
+    if (const auto available = run::availability(*system, options, place); !available.built) {
       missing[system->name] = available.remedy;
       std::erase(systems, name);
     }

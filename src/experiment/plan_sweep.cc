@@ -38,7 +38,10 @@ Result<sweep::Plan> read_plan(const std::string& file, const std::vector<std::st
   // Broken ones too: what is wrong with them is said when their runs are planned.
   sweep::Vocabulary vocabulary{.systems = catalogue.names, .built = {}};
   for (const cluster::SystemDescriptor& system : catalogue.systems) {
-    if (!system.is_floor && cluster::find_executable(system, place.build).built) {
+    // Planning a run on a fleet does its own check.
+    const bool is_for_fleet =
+        flags.text("on") == "fleet" && std::ranges::count(wanted, system.name) > 0;
+    if (!system.is_floor && (is_for_fleet || cluster::find_executable(system, place.build).built)) {
       vocabulary.built.push_back(system.name);
     }
   }
@@ -79,7 +82,7 @@ Result<sweep::Plan> read_plan(const std::string& file, const std::vector<std::st
 
 /// Leaves in a plan only the systems that were asked for.
 Result<void> keep_systems(sweep::Plan& plan, const std::vector<std::string>& wanted,
-                          const Place& place) {
+                          const Options& flags, const Place& place) {
   std::vector<std::string> planned;
   for (const sweep::SystemPlan& system : plan.systems) {
     planned.push_back(system.system);
@@ -90,7 +93,7 @@ Result<void> keep_systems(sweep::Plan& plan, const std::vector<std::string>& wan
   for (const std::string& name : wanted) {
     if (!has(planned, name)) {
       if (const auto system = cluster::find_system(place.root, name)) {
-        TRY(run::check_built(*system, place));
+        TRY(run::check_built(*system, flags, place));
       }
       return Error{fmt::format("system {} is not in the plan, which has {}{}", in_quotes(name),
                                fmt::join(planned, ", "), did_you_mean(name, planned))};
@@ -182,7 +185,7 @@ Result<sweep::Plan> read_sweep(const std::string& file, const std::vector<std::s
   for (std::string& system : wanted) {
     system = name_of(system, place);
   }
-  TRY(keep_systems(plan, wanted, place));
+  TRY(keep_systems(plan, wanted, flags, place));
   return plan;
 }
 

@@ -7,7 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <sstream>
+#include <thread>
 
+#include "base/say.h"
 #include "base/table.h"
 #include "base/units.h"
 #include "host/directories.h"
@@ -19,6 +21,17 @@ namespace raftperf::cluster {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr std::chrono::minutes kBootTime{3};  // From `make env` until sshd accepts the key.
+constexpr std::chrono::minutes kCloudInitTimeout{20};
+
+std::chrono::steady_clock::time_point boot_deadline_of(const fs::path& env_file) {
+  std::error_code code;
+  const auto written = fs::last_write_time(env_file, code);
+  const auto now = fs::file_time_type::clock::now();
+  return std::chrono::steady_clock::now() + kBootTime -
+         (now - (code ? now : std::min(written, now)));
+}
 
 /// The reader that Make has as well, so that a line means the same to both.
 fs::path reader(const fs::path& root) { return root / "tools" / "dotenv"; }
@@ -101,11 +114,36 @@ Result<Inventory> read_inventory(const fs::path& env_file, const fs::path& root)
   }
   inventory.ssh_options = *std::move(options);
   inventory.directory = fleet_directory(env_file);
+  const std::string& managed = variables["FLEET_MANAGED"];
+  if (!managed.empty() && managed != "0" && managed != "1") {
+    return Error{
+        fmt::format("{}: invalid FLEET_MANAGED={}; use 1 or 0", env_file.string(), managed)};
+  }
+  inventory.is_managed = managed == "1";
+  if (inventory.is_managed) {
+    inventory.boot_deadline = boot_deadline_of(env_file);
+  }
   return inventory;
 }
 
+Result<Inventory> read_or_plan_inventory(const fs::path& env_file, const fs::path& root) {
+  auto inventory = read_inventory(env_file, root);
+  if (inventory) {
+    return inventory;
+  }
+  TRY_ASSIGN(const auto text, output_of({reader(root), env_file}));
+  if (!read_settings(text)["NODE1"].empty()) {
+    return inventory;
+  }
+  return Inventory{
+      .topology = kPlannedTopology,
+      .nodes = {{.inside = "127.0.0.1"}, {.inside = "127.0.0.2"}, {.inside = "127.0.0.3"}},
+      .client = {.inside = "127.0.0.4"}};
+}
+
 std::string to_text(const Inventory& inventory) {
-  std::string text = setting("FLEET", inventory.topology);
+  std::string text = setting("FLEET", inventory.topology) +
+                     setting_if_any("FLEET_MANAGED", inventory.is_managed ? "1" : "");
   for (std::size_t i = 0; i < inventory.nodes.size(); ++i) {
     text += describe(inventory.nodes[i], fmt::format("NODE{}", i + 1));
   }
@@ -143,6 +181,9 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
     if (!found.problem.empty()) {
       note("machine", "answers", "left out", Weight::kNote);
       continue;
+    }
+    if (!found.boot_problem.empty()) {
+      note("cloud-init", "done", found.boot_problem, Weight::kNote);
     }
     if (!machine.instance.empty() && found.instance != machine.instance) {
       note("instance", machine.instance, found.instance);
@@ -217,7 +258,13 @@ namespace {
 // cloud-init writes instance and zone where every user can read them; that spares a request
 // to the metadata service, which wants a token. A folder /data, or an instance store, where nothing
 // is mounted at /data, is what a machine has whose type was changed.
+// cloud-init updates status.json at each stage and writes result.json last. Its state is read
+// first, so that the other facts are final once it is done.
 constexpr const char* kQuestions = R"sh(
+boot=/run/cloud-init
+if [ -e $boot/result.json ]; then echo "boot_result=$(tr -d '\n' <$boot/result.json)"
+elif [ -n "$(find -L $boot/status.json -mmin -15)" ]; then echo boot=running
+elif [ -e $boot/status.json ]; then echo boot=stalled; fi
 echo "home=$HOME"
 echo "architecture=$(uname -m)"
 echo "kernel=$(uname -r)"
@@ -239,6 +286,28 @@ echo "cloud=$(tr -d '\n' </run/cloud-init/instance-data.json 2>/dev/null)"
 
 std::uint64_t number(const std::string& text, int base = 10) {
   return parse_digits<std::uint64_t>(text, base).value_or(0);
+}
+
+void read_boot(Settings& answers, Facts& facts) {
+  const auto result = nlohmann::json::parse(answers["boot_result"], nullptr, false);
+  facts.is_booting = answers["boot"] == "running";
+  if (answers["boot"] == "stalled") {
+    facts.boot_problem = "has not finished";
+  } else if (result.contains("/v1/errors/0"_json_pointer)) {
+    facts.boot_problem = "reported errors";
+  }
+}
+
+Result<std::vector<Facts>> ask_facts_once(const Hosts& hosts, const Interrupted& interrupted) {
+  auto answers = at_once(hosts.size(), [&](std::size_t i) {
+    const std::string& problem = hosts[i]->problem();
+    return problem.empty() ? ask_facts(*hosts[i], interrupted) : Facts{.problem = problem};
+  });
+  std::vector<Facts> facts;
+  for (Result<Facts>& answer : answers) {
+    TRY_ASSIGN(facts.emplace_back(), std::move(answer));
+  }
+  return facts;
 }
 
 void read_cloud(const std::string& text, Facts& facts) {
@@ -277,6 +346,7 @@ Facts read_facts(const std::string& text) {
               .files_max = number(answers["files_max"]),
               .processors = number(answers["processors"]),
               .ends_sessions = answers["ends_sessions"] == "yes"};
+  read_boot(answers, facts);
   read_cloud(answers["cloud"], facts);
   // "libraft/build-id:0123456789abcdef ..."
   std::istringstream builds(answers["builds"]);
@@ -299,15 +369,25 @@ Result<Facts> ask_facts(Host& host, const Interrupted& interrupted) {
 }
 
 Result<std::vector<Facts>> ask_facts(const Hosts& hosts, const Interrupted& interrupted) {
-  auto answers = at_once(hosts.size(), [&](std::size_t i) {
-    const std::string& problem = hosts[i]->problem();
-    return problem.empty() ? ask_facts(*hosts[i], interrupted) : Facts{.problem = problem};
-  });
-  std::vector<Facts> facts;
-  for (Result<Facts>& answer : answers) {
-    TRY_ASSIGN(facts.emplace_back(), std::move(answer));
+  const auto deadline = std::chrono::steady_clock::now() + kCloudInitTimeout;
+  for (bool is_first = true;; is_first = false) {
+    TRY_ASSIGN(auto facts, ask_facts_once(hosts, interrupted));
+    const auto booting = std::ranges::find_if(facts, &Facts::is_booting);
+    if (booting == facts.end()) {
+      return facts;
+    }
+    if (interrupted && interrupted()) {
+      return Error{"interrupted"};
+    }
+    if (std::chrono::steady_clock::now() >= deadline) {
+      return hosts[static_cast<std::size_t>(booting - facts.begin())]->error(
+          "cloud-init has not finished; see /var/log/cloud-init-output.log there");
+    }
+    if (is_first) {
+      say(stderr, "waiting for cloud-init to finish\n");
+    }
+    std::this_thread::sleep_for(std::chrono::seconds(1));
   }
-  return facts;
 }
 
 std::string remote_folder(const Facts& facts) { return facts.home + "/raftperf"; }

@@ -3,6 +3,7 @@
 // The machines of a fleet: as .env describes them, and as they are.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -40,6 +41,10 @@ struct Inventory {
   std::string ssh_key;                   ///< "": ssh's own choice.
   std::vector<std::string> ssh_options;  ///< More arguments for ssh.
   std::filesystem::path directory;       ///< Of what is kept about this fleet: .fleet/.
+  /// FLEET_MANAGED=1: the machines exist only for raftperf, which may install packages on them.
+  bool is_managed = false;
+  /// Until then, a machine that refuses SSH may still be booting.
+  std::chrono::steady_clock::time_point boot_deadline{};
 
   /// Nodes first, then the clients; the one that runs the measurement is the last.
   [[nodiscard]] std::vector<Machine> machines() const;
@@ -49,6 +54,12 @@ struct Inventory {
 /// read, or says that there is no fleet in it, or half of one.
 Result<Inventory> read_inventory(const std::filesystem::path& env_file,
                                  const std::filesystem::path& root);
+
+/// For a dry run. If .env names no machines yet, returns placeholders for the default fleet of
+/// `make deploy`, with the topology `kPlannedTopology`.
+Result<Inventory> read_or_plan_inventory(const std::filesystem::path& env_file,
+                                         const std::filesystem::path& root);
+inline constexpr const char* kPlannedTopology = "not deployed";
 
 /// The lines that `read_inventory` reads.
 std::string to_text(const Inventory& inventory);
@@ -82,6 +93,8 @@ struct Facts {
   std::uint64_t processors = 0;
   bool ends_sessions = false;        ///< logind kills what a session leaves behind.
   std::vector<std::uint16_t> ports;  ///< TCP and UDP, that somebody listens on.
+  bool is_booting = false;           ///< cloud-init is running, so the other facts may change.
+  std::string boot_problem;          ///< Why cloud-init did not succeed.
 };
 
 /// What a machine is asked, in plain shell, and how its answers are read. Without a home they are
@@ -93,7 +106,7 @@ Facts read_facts(const std::string& answers);
 Result<Facts> ask_facts(Host& host, const Interrupted& interrupted);
 
 /// Of several machines at once; the first error, if there is one. Of one that was left out
-/// there is its problem.
+/// there is its problem. Waits for cloud-init, and says so on standard error.
 Result<std::vector<Facts>> ask_facts(const Hosts& hosts, const Interrupted& interrupted);
 
 /// The folder of everything that we put on a machine.

@@ -11,10 +11,12 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <system_error>
+#include <thread>
 
 #include "base/files.h"
 #include "base/fork.h"
 #include "base/json_text.h"
+#include "base/say.h"
 #include "host/log_text.h"
 #include "host/requests.h"
 
@@ -194,6 +196,22 @@ Result<void> Host::reconnect() {
   return await(nullptr);
 }
 
+Result<void> Host::await_boot(Clock::time_point deadline, const Interrupted& interrupted) {
+  for (bool is_first = true;; is_first = false) {
+    auto ready = await(interrupted);
+    if (ready || ready.error().find("host key") != std::string::npos || Clock::now() >= deadline ||
+        (interrupted && interrupted())) {
+      return ready;
+    }
+    if (is_first) {
+      say(stderr, "{} (it may still be booting: retrying for {} s)\n", ready.error(),
+          std::chrono::ceil<std::chrono::seconds>(deadline - Clock::now()).count());
+    }
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+    TRY(start(kConnectTimeout));
+  }
+}
+
 std::string Host::explain(const std::string& ssh_said) const {
   const auto says = [&](std::string_view text) { return ssh_said.find(text) != std::string::npos; };
   if (says("Host key verification failed") || says("IDENTIFICATION HAS CHANGED")) {
@@ -242,8 +260,10 @@ Result<Hosts> connect(const Inventory& inventory, const std::vector<Machine>& ma
     TRY_ASSIGN(auto host, Host::begin(inventory, machine));
     hosts.push_back(std::move(host));
   }
+  const auto deadline =
+      unreached == Unreached::kIsAnError ? inventory.boot_deadline : Clock::time_point();
   for (const auto& host : hosts) {
-    if (auto ready = host->await(interrupted); !ready) {
+    if (auto ready = host->await_boot(deadline, interrupted); !ready) {
       if (unreached == Unreached::kIsAnError || (interrupted && interrupted())) {
         return Error{ready.error()};
       }

@@ -45,6 +45,10 @@ class Host {
   /// connection and is too busy to greet has a minute.
   Result<void> await(const Interrupted& interrupted);
 
+  /// Like `await`, but retries until `deadline`, and says so on standard error.
+  Result<void> await_boot(std::chrono::steady_clock::time_point deadline,
+                          const Interrupted& interrupted);
+
   /// Connects again, where the connection was lost.
   Result<void> reconnect();
 

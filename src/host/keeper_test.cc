@@ -10,9 +10,9 @@
 #include <fstream>
 #include <limits>
 
+#include "cluster/local_clusters.h"
 #include "host/directories.h"
 #include "tests/cluster/fixture.h"
-#include "cluster/local_clusters.h"
 
 namespace raftperf::cluster {
 namespace {

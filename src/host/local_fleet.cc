@@ -27,6 +27,7 @@
 #include "host/directories.h"
 #include "host/host.h"
 #include "host/job.h"
+#include "host/machine_image.h"
 #include "host/namespaces.h"
 #include "host/shell_text.h"
 #include "net/socket.h"
@@ -62,6 +63,7 @@ struct LocalMachine {
   std::uint64_t home_mib = 0;      ///< Size of its home file system.
   std::vector<std::string> hides;  ///< Files and folders that it does not have.
   fs::path keys;                   ///< Folder with its host key and who may log in.
+  fs::path image;                  ///< Its root file system; empty: the host's.
 };
 
 void print_ready() {
@@ -121,6 +123,8 @@ Result<void> furnish(const LocalMachine& machine) {
   }
   TRY_ASSIGN(const std::string keys, read_file(machine.keys / "login.pub"));
   TRY_ASSIGN(const std::string host_key, read_file(machine.keys / (machine.name + "_key")));
+  const bool has_image = !machine.image.empty();
+  TRY(has_image ? enter_image(machine.image, machine.keys) : Result<void>());
   for (const auto& [where, options] :
        {std::pair<const char*, std::string>{"/run", "mode=755"},
         {"/tmp", "mode=1777"},
@@ -142,8 +146,10 @@ Result<void> furnish(const LocalMachine& machine) {
   std::ofstream(kOwn / "etc" / "passwd", std::ios::app)
       << fmt::format("{0}:*:{1}:{1}::/home/{0}:/bin/sh\n", kUser, kUserId);
   // Network faults run nft through sudo, as on real machines. sudo resolves the host name.
-  write_text(kOwn / "etc/sudoers", fmt::format("{} ALL=(root) NOPASSWD: /usr/sbin/nft\n", kUser),
-             0440);
+  write_text(
+      kOwn / "etc/sudoers",
+      fmt::format("{} ALL=(root) NOPASSWD: {}\n", kUser, has_image ? "ALL" : "/usr/sbin/nft"),
+      0440);
   write_text(kOwn / "etc/hosts",
              fmt::format("127.0.0.1 localhost\n{} {}\n", machine.address, machine.name), 0644);
   write_text(
@@ -160,7 +166,7 @@ Result<void> furnish(const LocalMachine& machine) {
   for (const std::string& path : machine.hides) {
     TRY(hide(path));
   }
-  return {};
+  return has_image ? drop_host_capabilities() : Result<void>();
 }
 
 std::vector<std::string> sshd_command(const LocalMachine& machine) {
@@ -268,6 +274,7 @@ class LocalFleetStart {
  private:
   void describe() {
     inventory_.topology = kTopology;
+    inventory_.is_managed = !options_.image.empty();
     inventory_.directory = fleet_directory(options_.env_file);
     for (int i = 0; i < kNodes + options_.clients; ++i) {
       const std::string name = i < kNodes    ? fmt::format("node{}", i)
@@ -295,7 +302,12 @@ class LocalFleetStart {
     if (::getuid() != 0) {
       return Error{"a local fleet needs root: it makes network and process namespaces"};
     }
-    for (const char* program : {"sshd", "ssh", "ssh-keygen", "ip"}) {
+    if (options_.image.empty()) {
+      TRY(find_program("sshd"));
+    } else {
+      TRY(check_image(options_.image));
+    }
+    for (const char* program : {"ssh", "ssh-keygen", "ip"}) {
       TRY(find_program(program));
     }
     for (const std::string& path : options_.hides) {
@@ -367,12 +379,14 @@ class LocalFleetStart {
     }
     const std::vector<Machine> machines = inventory_.machines();
     TRY(first_error(at_once(machines.size(), [&](std::size_t i) {
-      return start_job(machines[i].name, "machine",
-                       {{"name", machines[i].name},
-                        {"address", machines[i].address},
-                        {"network", network.at("pid")},
-                        {"home_mib", options_.home_mib},
-                        {"hides", hides}});
+      return start_job(
+          machines[i].name, "machine",
+          {{"name", machines[i].name},
+           {"address", machines[i].address},
+           {"network", network.at("pid")},
+           {"home_mib", options_.home_mib},
+           {"image", options_.image.empty() ? "" : fs::absolute(options_.image).string()},
+           {"hides", hides}});
     })));
     TRY(write_fleet_part(options_.env_file, options_.root, to_text(inventory_)));
     return know_host_keys();
@@ -446,7 +460,8 @@ Result<int> local_fleet_process(const std::string& kind, const std::string& abou
                .network = spec.at("network"),
                .home_mib = spec.at("home_mib"),
                .hides = spec.at("hides"),
-               .keys = spec.at("keys").get<std::string>()};
+               .keys = spec.at("keys").get<std::string>(),
+               .image = spec.value("image", "")};
   } catch (const Json::exception&) {
     return Error{
         "raftperf: host machine: this is for `raftperf fleet local up`, which describes "

@@ -23,6 +23,7 @@ struct LocalFleetOptions {
   std::uint64_t home_mib = 0;      ///< Each machine's disk, in memory.
   int clients = 1;                 ///< Machines that share the load.
   std::vector<std::string> hides;  ///< Files and folders that the machines do not have.
+  std::filesystem::path image;     ///< Their root file system; empty: this machine's.
   Interrupted interrupted;
 };
 

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
+#include "cluster/local_clusters.h"
 #include "measure/node_watch.h"
 #include "net/socket.h"
-#include "cluster/local_clusters.h"
 
 namespace raftperf::run {
 

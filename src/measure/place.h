@@ -13,6 +13,8 @@ struct Place {
   std::filesystem::path root;   ///< Holds systems/; RAFTPERF_ROOT overrides it.
   /// .env in the source tree, or in the current folder if installed; RAFTPERF_ENV overrides it.
   std::filesystem::path env{};
+  /// Plans are only listed, so neither a fleet nor the servers for it need to exist.
+  bool is_dry_run = false;
 
   static Place find();
 };

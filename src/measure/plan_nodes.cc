@@ -6,10 +6,10 @@
 #include <limits>
 
 #include "base/prefixed.h"
+#include "cluster/local_clusters.h"
 #include "drivers/protocol.h"
 #include "measure/run_keys.h"
 #include "net/socket.h"
-#include "cluster/local_clusters.h"
 
 namespace raftperf::run {
 namespace {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "base/prefixed.h"
+#include "cluster/push.h"
 #include "net/socket.h"
 #include "record/environment.h"
 
@@ -24,8 +25,14 @@ std::uint64_t servers_here(const Plan& plan) {
 
 }  // namespace
 
-Result<void> check_built(const Descriptor& system, const Place& place) {
-  const auto available = cluster::find_executable(system, place.build);
+cluster::Availability availability(const Descriptor& system, const Options& options,
+                                   const Place& place) {
+  return options.text("on") == "fleet" ? cluster::find_for_fleet(system, place.build)
+                                       : cluster::find_executable(system, place.build);
+}
+
+Result<void> check_built(const Descriptor& system, const Options& options, const Place& place) {
+  const auto available = availability(system, options, place);
   return available.built
              ? Result<void>()
              : Error{fmt::format("{} cannot be started: {}", system.name, available.remedy)};
@@ -33,7 +40,7 @@ Result<void> check_built(const Descriptor& system, const Place& place) {
 
 Result<void> plan_cluster(Options& options, const Descriptor& system, const Place& place,
                           Plan& plan) {
-  TRY(check_built(system, place));
+  TRY(check_built(system, options, place));
   plan.starts_nodes = true;
   plan.version = system.version;
   plan.start.nodes = static_cast<int>(options.count("cluster-size"));
@@ -50,8 +57,12 @@ Result<void> plan_fleet(Options& options, const Descriptor& system, const Place&
       })) {
     return Error{fmt::format("--{}: --on fleet measures the machines of .env", stray->name)};
   }
-  TRY(check_built(system, place));
-  TRY_ASSIGN(plan.fleet, cluster::read_inventory(place.env, place.root));
+  if (place.is_dry_run && system.can_start()) {
+    TRY_ASSIGN(plan.fleet, cluster::read_or_plan_inventory(place.env, place.root));
+  } else {
+    TRY(check_built(system, options, place));
+    TRY_ASSIGN(plan.fleet, cluster::read_inventory(place.env, place.root));
+  }
   if (!plan.fleet->more_clients.empty()) {
     std::string clients = plan.fleet->client.inside;
     for (const cluster::Machine& machine : plan.fleet->more_clients) {
@@ -77,8 +88,11 @@ Result<void> plan_clients(const Options& options, const Place& place, Plan& plan
   hosts.program = place.executable;
   if (!can_have_clients(place.executable)) {
     return Error{
-        "--client-hosts: this raftperf was built without Open MPI; `apt-get install "
-        "libopenmpi-dev`, then build it again"};
+        "--client-hosts: this raftperf was built without Open MPI; in its source directory, "
+        "run: make mpi"};
+  }
+  if (!plan.fleet) {
+    TRY(prefixed("--client-hosts: ", cluster::find_program("mpirun")));
   }
   plan.load.clients = hosts.count;
   plan.stub_program.clear();  // The floor is that of one client.

@@ -10,7 +10,12 @@
 namespace raftperf::run {
 
 /// An error says that a system's programs are not on this machine, and what to do about it.
-Result<void> check_built(const cluster::SystemDescriptor& system, const Place& place);
+Result<void> check_built(const cluster::SystemDescriptor& system, const Options& options,
+                         const Place& place);
+
+/// Whether this machine has what it takes to start the system where `--on` says.
+cluster::Availability availability(const cluster::SystemDescriptor& system, const Options& options,
+                                   const Place& place);
 
 /// Nodes that are started on this machine.
 Result<void> plan_cluster(Options& options, const cluster::SystemDescriptor& system,

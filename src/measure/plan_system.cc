@@ -26,12 +26,13 @@ using Descriptor = cluster::SystemDescriptor;
 /// Shares out what `--set` gives: a knob without a flag is a setting of the driver, and may
 /// be chosen for a cluster that runs already.
 Result<void> plan_settings(const Options& options, const Descriptor& system, Plan& plan) {
-  TRY_ASSIGN(const auto given, parse_settings(options.text("set")));
+  TRY_ASSIGN(const auto given, chosen_settings(options, system));
   for (const auto& [name, knob] : system.knobs) {
     if (knob.is_access && !options.has_value("nodes") && given.contains(name)) {
       return Error{fmt::format("--set {}: requires --nodes; example: --nodes 10.0.0.1:2379", name)};
     }
-    if (!knob.flag.empty() && options.has_value("nodes") && given.contains(name)) {
+    if (!knob.flag.empty() && !knob.for_driver && options.has_value("nodes") &&
+        given.contains(name)) {
       return Error{
           fmt::format("--set {}: configures a local cluster's servers; omit it or --nodes", name)};
     }
@@ -39,7 +40,7 @@ Result<void> plan_settings(const Options& options, const Descriptor& system, Pla
   TRY_ASSIGN(const auto knobs, prefixed("--set: ", cluster::resolve_knobs(system, given)));
   for (const auto& [name, knob] : system.knobs) {
     const auto chosen = knobs.find(name);
-    if (!knob.flag.empty() || chosen == knobs.end()) {
+    if ((!knob.flag.empty() && !knob.for_driver) || chosen == knobs.end()) {
       continue;
     }
     plan.load.driver.settings[name] = chosen->second;

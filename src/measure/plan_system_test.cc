@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "measure/plan_for_test.h"
+#include "measure/settings.h"
 
 namespace raftperf::run {
 namespace {
@@ -77,6 +78,25 @@ TEST(PlanSession, ChecksEveryKnobOfEverySystem) {
       refusal("libraft", "heartbeat=2s"),
       "--set: heartbeat '2s': must be less than election_timeout, and election_timeout is 1s");
   EXPECT_NE(refusal("openraft", "heartbeat=500ms").find("election_timeout/2"), std::string::npos);
+}
+
+TEST(PlanSettings, AeronsWindowGrowsOnAFleetAndReachesTheDriver) {
+  Place place = kHere;
+  place.env = "no-such-env";
+  place.is_dry_run = true;
+  const auto on_fleet = plan_words("aeron", {"--on", "fleet"}, place);
+  const auto chosen = plan_words("aeron", {"--on", "fleet", "--set", "window=1MiB"}, place);
+  EXPECT_EQ(plan("aeron", {})->load.driver.settings.at("window"), "128KiB");
+  EXPECT_EQ(on_fleet->load.driver.settings.at("window"), "2MiB");
+  EXPECT_EQ(on_fleet->start.knobs.at("window"), "2MiB");
+  EXPECT_EQ(chosen->load.driver.settings.at("window"), "1MiB");
+
+  Options options;
+  const cluster::RunningNodes running{
+      .clients = on_fleet->load.driver.nodes,
+      .started = {{"durability", "memory"}, {"knobs", on_fleet->start.knobs}}};
+  ASSERT_TRUE(measure_started(options, *on_fleet->servers, running).ok());
+  EXPECT_EQ(options.text("set"), "window=2MiB");
 }
 
 }  // namespace

@@ -38,8 +38,19 @@ std::string to_text(const Settings& settings) {
   return text;
 }
 
+Result<Settings> chosen_settings(const Options& options, const cluster::SystemDescriptor& system) {
+  TRY_ASSIGN(auto chosen, parse_settings(options.text("set")));
+  for (const auto& [name, knob] : system.knobs) {
+    if (!knob.fleet_default.empty() && options.text("on") == "fleet" &&
+        !options.has_value("nodes")) {
+      chosen.emplace(name, knob.fleet_default);
+    }
+  }
+  return chosen;
+}
+
 Result<Settings> start_settings(const Options& options, const cluster::SystemDescriptor& system) {
-  TRY_ASSIGN(auto given, parse_settings(options.text("set")));
+  TRY_ASSIGN(auto given, chosen_settings(options, system));
   TRY(cluster::resolve_durability(system, options.text("durability")));
   TRY(cluster::resolve_knobs(system, given));
   return given;
@@ -47,7 +58,7 @@ Result<Settings> start_settings(const Options& options, const cluster::SystemDes
 
 Result<void> measure_started(Options& options, const cluster::SystemDescriptor& system,
                              const cluster::RunningNodes& started) {
-  constexpr const char* kOther = "{}: {} runs with {}; start it again with the other";
+  constexpr const char* kOther = "{}: {} runs with {}; restart the cluster to change it";
   const std::string durability = started.started.at("durability");
   const Settings knobs = started.started.at("knobs");
   if (options.given("durability") && options.text("durability") != durability) {
@@ -67,6 +78,11 @@ Result<void> measure_started(Options& options, const cluster::SystemDescriptor& 
           system.name, record::redact_setting(name, runs->second))};
     }
     settings.erase(given);
+  }
+  for (const auto& [name, knob] : system.knobs) {
+    if (knob.for_driver && knobs.contains(name) && knobs.at(name) != knob.default_value) {
+      settings[name] = knobs.at(name);
+    }
   }
   options.replace("set", to_text(settings));
   options.set_default("nodes", net::to_string(started.clients), "system");

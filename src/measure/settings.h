@@ -17,6 +17,9 @@ Result<Settings> parse_settings(std::string_view text);
 /// The same text again.
 std::string to_text(const Settings& settings);
 
+/// What `--set` gives, plus the fleet defaults if the cluster is about to start on a fleet.
+Result<Settings> chosen_settings(const Options& options, const cluster::SystemDescriptor& system);
+
 /// The servers' settings that `start` was given, checked before anything is started, as is its
 /// durability class.
 Result<Settings> start_settings(const Options& options, const cluster::SystemDescriptor& system);
