@@ -10,6 +10,7 @@
 #include <fstream>
 #include <utility>
 
+#include "cluster/local_clusters.h"
 #include "cluster/monitor.h"
 #include "host/directories.h"
 #include "tests/cluster/fixture.h"
