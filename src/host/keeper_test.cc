@@ -10,6 +10,7 @@
 #include <fstream>
 #include <limits>
 
+#include "cluster/local_clusters.h"
 #include "host/directories.h"
 #include "tests/cluster/fixture.h"
 

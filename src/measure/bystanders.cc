@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "cluster/local_clusters.h"
 #include "measure/node_watch.h"
 #include "net/socket.h"
 

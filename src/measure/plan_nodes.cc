@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "base/prefixed.h"
+#include "cluster/local_clusters.h"
 #include "drivers/protocol.h"
 #include "measure/run_keys.h"
 #include "net/socket.h"
