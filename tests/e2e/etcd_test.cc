@@ -240,7 +240,9 @@ TEST_F(SecuredEtcd, IsMeasuredWithCertificatesAndAPassword) {
   expect_refused("", "--cacert FILE");
   expect_refused(ca, "--cert");
   expect_refused(all + ",tls_server_name=other.example", "certificate");
-  expect_refused("tls_ca=nowhere", "tls_ca 'nowhere'");
+  expect_refused("tls_ca=nowhere", "tls_ca 'nowhere': No such file or directory");
+  expect_refused(ca + ",tls_cert=client.crt,tls_key=server.key", "not the private key of --cert");
+  expect_refused("tls_ca=names", "expected PEM format");
   expect_measured(all);
   start_server("");  // etcd's JSON API does not know users behind client certificates
   want_users();

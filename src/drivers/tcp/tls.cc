@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cerrno>
+#include <cstring>
 
 #include "base/check.h"
 
@@ -30,8 +31,17 @@ bool is_address(const std::string& host) {
 }
 
 Error refused(const char* setting, const std::string& file) {
-  return Error{
-      fmt::format("{} '{}': {}; a file in PEM format is needed", setting, file, take_error())};
+  const unsigned long code = ERR_peek_error();
+  if (ERR_GET_LIB(code) == ERR_LIB_SYS) {  // OpenSSL has no text for these.
+    ERR_clear_error();
+    return Error{fmt::format("{} '{}': {}", setting, file, std::strerror(ERR_GET_REASON(code)))};
+  }
+  if (ERR_GET_LIB(code) == ERR_LIB_X509 && ERR_GET_REASON(code) == X509_R_KEY_VALUES_MISMATCH) {
+    ERR_clear_error();
+    return Error{fmt::format("{} '{}': not the private key of --cert", setting, file)};
+  }
+  return Error{fmt::format("{} '{}': {}; expected PEM format in ASCII or UTF-8", setting, file,
+                           take_error())};
 }
 
 }  // namespace
@@ -161,9 +171,7 @@ Result<std::unique_ptr<TlsClient>> TlsClient::take(std::map<std::string, std::st
   if (ca.empty()) {
     return certificate.empty() && key.empty() && server_name.empty()
                ? Result<std::unique_ptr<TlsClient>>(std::unique_ptr<TlsClient>())
-               : Error{
-                     "tls_ca is missing: a file with the certificate that the servers' are signed "
-                     "by, or system; example: tls_ca=/etc/etcd/ca.crt"};
+               : Error{"tls_ca is missing; pass the servers' CA certificate with --cacert"};
   }
   if (certificate.empty() != key.empty()) {
     return Error{"tls_cert and tls_key must be given together (--cert and --key)"};
