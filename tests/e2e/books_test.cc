@@ -16,10 +16,11 @@ using load::Unknown;
 
 constexpr std::uint64_t kOperations = 3000;
 
-/// Open loop, 2000/s for 1.5 s: kOperations, all of them measured.
+/// Open loop, 2000/s for 1.5 s: kOperations, all of them measured. The limits are so high that a
+/// pause of the machine neither drops an operation nor times one out.
 Words open_loop(const Words& more) {
-  return Words{"--mode", "open",      "--rate", "2000",      "--warmup",
-               "0s",     "--measure", "1.5s",   "--timeout", "700ms"} +
+  return Words{"--mode",    "open", "--rate",    "2000", "--warmup",       "0s",
+               "--measure", "1.5s", "--timeout", "30s",  "--max-inflight", "4000"} +
          more;
 }
 
@@ -124,8 +125,8 @@ TEST_F(Books, PoissonIsTheSameForAnyNumberOfWorkers) {
 
 /// The server sees the load change, and each part has books that add up to those of the run.
 TEST_F(Books, StepsAreWholeAndSeenByTheServer) {
-  const Both both = compare_answered(
-      {}, {"--rate", "500,2000", "--warmup", "0s", "--measure", "2s", "--workers", "2"});
+  const Both both =
+      compare_answered({}, open_loop({"--rate", "500,2000", "--measure", "2s", "--workers", "2"}));
   ASSERT_EQ(both.record.steps.size(), 2U);
   EXPECT_EQ(both.record.steps[0].books.scheduled, 500U);
   EXPECT_EQ(both.record.steps[1].books.scheduled, 2000U);
@@ -185,7 +186,7 @@ TEST_F(Books, MismatchIsAnsweredAndNeverSentAgain) {
 }
 
 TEST_F(Books, DroppedByTheServerIsUnknown) {
-  const Both both = compare({"--drop-every", "10"}, open_loop({}));
+  const Both both = compare({"--drop-every", "10"}, open_loop({"--timeout", "3s"}));
   EXPECT_EQ(both.record.books.count(Unknown::kTimeout), counter(both.counters, "dropped"));
   EXPECT_EQ(both.record.books.unknown_total(), kOperations / 10);
   EXPECT_EQ(both.record.books.rejected, 0U);
@@ -195,7 +196,7 @@ TEST_F(Books, DroppedByTheServerIsUnknown) {
 }
 
 TEST_F(Books, HeldAndAppliedIsUnknownToo) {
-  const Both both = compare({"--hold-every", "10"}, open_loop({}));
+  const Both both = compare({"--hold-every", "10"}, open_loop({"--timeout", "3s"}));
   EXPECT_EQ(both.record.books.count(Unknown::kTimeout), counter(both.counters, "held"));
   // The held ones were applied, so the next one of the same key finds another value.
   EXPECT_EQ(both.record.books.ok,

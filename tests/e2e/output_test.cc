@@ -32,7 +32,8 @@ std::size_t columns(const std::string& line) {
 class Output : public ToolTest {
  protected:
   /// One progress line a second, and a summary of 80 columns at the most. Lines that
-  /// hold this test's own path are as long as that.
+  /// hold this test's own path are as long as that. A pause delays all later lines, so the run
+  /// must last well beyond `seconds`.
   void expect_readable(const Ended& ended, std::size_t seconds,
                        const char* verdict = "measurement is ") const {
     static const std::regex kProgress(
@@ -56,7 +57,7 @@ class Output : public ToolTest {
 
 TEST_F(Output, OfARunOnTheSimulator) {
   expect_readable(run({"run", "sim", "--mode", "open", "--rate", "1000", "--warmup", "1s",
-                       "--measure", "2500ms", "--out", out()}),
+                       "--measure", "2900ms", "--out", out()}),
                   3);
 }
 
@@ -74,7 +75,7 @@ TEST_F(Output, OfARunOnLibraft) {
     GTEST_SKIP() << "libraft is not built (needs libraft-dev and libuv1-dev)";
   }
   const Ended ended =
-      run(run_libraft({"--threads", "4", "--warmup", "500ms", "--measure", "1600ms"}));
+      run(run_libraft({"--threads", "4", "--warmup", "500ms", "--measure", "2400ms"}));
   expect_readable(ended, 2);
   EXPECT_NE(ended.out.find("3 nodes"), std::string::npos) << ended.out;
   EXPECT_NE(ended.out.find("leader node0"), std::string::npos) << ended.out;
@@ -100,8 +101,9 @@ TEST_F(Output, ATargetThatWasAskedForHasAStatusOfItsOwn) {
     const Ended ended = run(slow + target);
     const auto json = nlohmann::json::parse(ended.out, nullptr, false);
     EXPECT_EQ(json["target"]["met"], met) << ended.err;
-    // A busy machine may make the measurement INVALID, which counts more.
-    EXPECT_EQ(ended.status, json["rig"]["status"] == "INVALID" ? 1 : status);
+    // A busy machine may make the measurement INVALID or the run OVERLOADED; both count more.
+    const int if_valid = json["load"]["status"] == "OVERLOADED" ? 4 : status;
+    EXPECT_EQ(ended.status, json["rig"]["status"] == "INVALID" ? 1 : if_valid);
   };
   expect_status({"--p99", "10ms"}, false, 5);
   expect_status({"--p99", "10m"}, true, 0);

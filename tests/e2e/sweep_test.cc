@@ -45,17 +45,23 @@ TEST_F(Sweep, KilledInTheMiddleGoesOnWhereItEnded) {  // C75, C85
   killed.send_signal(SIGKILL);
   killed.wait(10s);
   const Rows before = rows();
-  ASSERT_EQ(before.size(), 2U);
+  // More points finish if this process is slow to send the signal.
+  ASSERT_GE(before.size(), 2U);
+  ASSERT_LT(before.size(), 6U);
+  const std::string left = std::to_string(6 - before.size());
 
-  // A row is valid or not as this machine is busy; here both shall stand.
+  // A row is valid or not as this machine is busy; here all shall stand.
   const auto invalid = std::count_if(
       before.begin(), before.end(), [](const auto& row) { return row.rig == RigStatus::kInvalid; });
   const Ended ended = run(sweep(kFive));
   if (invalid == 0) {
-    EXPECT_NE(ended.out.find("2 of 6 points are done"), std::string::npos) << ended.out;
-    EXPECT_NE(ended.out.find("[4/4]"), std::string::npos) << ended.out;
-    EXPECT_EQ(rows()[0], before[0]);
-    EXPECT_EQ(rows()[1], before[1]);
+    EXPECT_NE(ended.out.find(std::to_string(before.size()) + " of 6 points are done"),
+              std::string::npos)
+        << ended.out;
+    EXPECT_NE(ended.out.find("[" + left + "/" + left + "]"), std::string::npos) << ended.out;
+    Rows kept = rows();
+    kept.resize(before.size());
+    EXPECT_EQ(kept, before);
   }
   EXPECT_EQ(rows().size(), 6U);
   EXPECT_NE(ended.out.find("drift: sim-open-1000 "), std::string::npos) << ended.out;

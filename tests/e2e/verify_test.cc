@@ -25,9 +25,10 @@ TEST_F(Verify, StopsTheLeaderAsAPlannedFault) {
     const bool invalid = checks[i].value("remark", "").find("INVALID") != std::string::npos;
     EXPECT_EQ(checks[i]["outcome"], invalid ? "undecided" : "pass");
   }
-  const bool failed = std::any_of(checks.begin(), checks.end(),
-                                  [](const auto& check) { return check["outcome"] == "FAIL"; });
-  EXPECT_EQ(ended.status, failed ? 1 : 0);
+  // An undecided check, as after an INVALID run, also exits 1.
+  const bool passed = std::all_of(checks.begin(), checks.end(),
+                                  [](const auto& check) { return check["outcome"] == "pass"; });
+  EXPECT_EQ(ended.status, passed ? 0 : 1);
 
   const auto record = record::read_record(out() / "stall-open" / "run.json");
   ASSERT_TRUE(record) << record.error();
