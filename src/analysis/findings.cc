@@ -216,6 +216,10 @@ Selection select(const std::vector<SweepRow>& rows) {
       if (!row.trial.empty()) {
         continue;  // a capacity search uses these trials itself
       }
+      if (!row.fault.empty() && row.load == LoadStatus::kFaulted &&
+          row.rig != RigStatus::kInvalid && !row.is_violation()) {
+        continue;  // the scorecard counts it
+      }
       LeftOut& same = left_out[row.system + ": " + reason];
       ++same.rows;
       if (reason == kInvalidRig) {

@@ -120,6 +120,16 @@ TEST(Findings, LowRateSlowerThanTheMiddleMovesNoKnee) {  // C95
   EXPECT_EQ(series.p50_floor_per_s, 2000);
 }
 
+TEST(Findings, RunsInTheScorecardAreNotCalledLeftOut) {
+  SweepRow row = comfortable(1000);
+  row.load = LoadStatus::kFaulted;
+  row.fault = "kill-leader@1s";
+  EXPECT_TRUE(analyze({row}).series.empty());
+  EXPECT_TRUE(analyze({row}).notes.empty());
+  row.rig = RigStatus::kInvalid;
+  EXPECT_EQ(analyze({row}).notes.size(), 1U);
+}
+
 TEST(Findings, RowsThatSayNothingAreLeftOutAndNamed) {
   std::vector<SweepRow> rows(6, failing(2000));
   rows[0].rig = RigStatus::kInvalid;

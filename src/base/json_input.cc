@@ -53,7 +53,7 @@ Result<Json> parse_json_input(std::string_view text) {
     return Json::parse(text);
   } catch (const Json::parse_error& error) {
     if (error.byte > text.size()) {
-      return Error{"not whole JSON: was the run cut short?"};
+      return Error{"truncated JSON; was the run killed?"};
     }
     return error_at(text, error.byte - 1,
                     "invalid JSON; look for a trailing comma, a comment or a wrong quote");

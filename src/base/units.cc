@@ -255,7 +255,7 @@ Result<Rates> parse_rates(std::string_view text) {
   };
   const bool is_steady_change = text.find(kTo) != std::string_view::npos;
   if (is_steady_change && text.find(',') != std::string_view::npos) {
-    return mistake("either a steady change or steps");
+    return mistake("use either a ramp or steps");
   }
   Rates rates{.micro_hertz = {}, .is_steady_change = is_steady_change};
   const std::string_view mark = is_steady_change ? kTo : ",";
@@ -275,7 +275,7 @@ Result<Rates> parse_rates(std::string_view text) {
     rest.remove_prefix(more ? end + mark.size() : 0);
   }
   if (is_steady_change && rates.micro_hertz.size() != 2) {
-    return mistake("a steady change has two ends");
+    return mistake("a ramp takes exactly two rates");
   }
   if (is_steady_change && rates.micro_hertz.front() == rates.micro_hertz.back()) {
     return mistake("both ends are the same rate");

@@ -104,7 +104,7 @@ Result<void> ProgressLine::set_up(const Options& options) {
     metrics_ = std::make_unique<Metrics>();
     TRY_ASSIGN(const auto endpoint,
                prefixed("--metrics: ", metrics_->serve(options.text("metrics"))));
-    notice(fmt::format("live numbers are at http://{}/metrics", to_string(endpoint)));
+    notice(fmt::format("serving metrics at http://{}/metrics", to_string(endpoint)));
   }
   return {};
 }

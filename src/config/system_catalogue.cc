@@ -116,8 +116,8 @@ Availability find_executable(const SystemDescriptor& system, const fs::path& bui
                   is_in_path && missing == needed.begin() ? system.executable : missing->string());
   // An installed tool has the systems beside itself, and nothing that could be built.
   if (!is_in_path && system.folder == fs::absolute(build) / "systems" / system.name) {
-    found.remedy += fmt::format(
-        "; to have it, install a package from the source: make package SYSTEMS={}", system.name);
+    found.remedy +=
+        fmt::format("; build a package that includes it: make package SYSTEMS={}", system.name);
     return found;
   }
   if (!system.how_to_get.empty()) {

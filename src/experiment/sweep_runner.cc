@@ -113,7 +113,7 @@ void SweepRunner::note_failure(const SweepRun& run, const run::SessionError& err
     failures_[system] = kFailuresMax;
     text += fmt::format("; skipping the remaining points of {}", system);
   } else if (++failures_[system] >= kFailuresMax) {
-    text += fmt::format("; {} failed {} times in a row and is given up", system, kFailuresMax);
+    text += fmt::format("; {} failed {} times in a row and is skipped", system, kFailuresMax);
   }
   context_.listener.notice(text);
 }

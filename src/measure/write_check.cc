@@ -18,7 +18,7 @@ bool WriteCheck::needs_sole_use() const {
 std::string_view WriteCheck::why_not_verified() const {
   return state_.client_lost               ? "skipped: a client process failed"
          : !state_.plan.verify            ? "switched off"
-         : !state_.has_cluster            ? "no cluster to ask"
+         : !state_.has_cluster            ? "there is no cluster"
          : footprint_.counts_other_keys() ? "the profile's keys do not start with raftperf/"
                                           : "";
 }

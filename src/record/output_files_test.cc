@@ -277,7 +277,7 @@ TEST_F(Files, ATornRecordIsRecognised) {  // C83
     std::ofstream("torn.json") << whole.substr(0, length);
     const auto read = read_record("torn.json");
     ASSERT_FALSE(read.ok()) << length;
-    EXPECT_EQ(read.error(), "torn.json: not whole JSON: was the run cut short?");
+    EXPECT_EQ(read.error(), "torn.json: truncated JSON; was the run killed?");
   }
   EXPECT_EQ(read_record("missing.json").error(), "missing.json: No such file or directory");
 }

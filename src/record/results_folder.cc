@@ -74,7 +74,8 @@ Result<ResultsFolder> ResultsFolder::create(const std::optional<fs::path>& named
     std::error_code ignored;
     if (fs::exists(*named, ignored) &&
         (!fs::is_directory(*named, ignored) || !fs::is_empty(*named, ignored))) {
-      return Error{fmt::format("{}: exists and is not an empty directory", named->string())};
+      return Error{fmt::format("{}: exists and is not an empty directory; choose a new one",
+                               named->string())};
     }
     TRY_ASSIGN(auto made, make(*named));
     return ResultsFolder(*named, Naming::kUsers, std::move(made));

@@ -119,14 +119,14 @@ std::string_view other_kind(std::string_view text) {
     std::string_view message;
   };
   constexpr std::array kKinds{
-      Kind{"#[", "an HdrHistogram log (.hlog) and no table; name the folder of the run instead"},
+      Kind{"#[", "an HdrHistogram log (.hlog), not a table; pass the run's directory instead"},
       Kind{"Value",
            "a percentile table of HdrHistogram (.hgrm), which lacks the run's conditions; pass the "
            "run's directory instead"},
       Kind{"second,phase,", "a run's timeline, not a table of runs; pass its directory instead"},
       Kind{"PK", "a workbook (.xlsx, .ods) or an archive; save the sheet as CSV"},
-      Kind{"{", "JSON and no table; a record has to be named run.json"},
-      Kind{"<", "a web page and no table; name the results that it was made from"}};
+      Kind{"{", "JSON, not a table; a record must be named run.json"},
+      Kind{"<", "a web page, not a table; pass the results that it was made from"}};
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
   const auto kind = std::find_if(kKinds.begin(), kKinds.end(),
                                  [text](const Kind& each) { return text.starts_with(each.begin); });

@@ -128,7 +128,7 @@ Figures answer_chart(const Subject& subject) {
   if (subject.names.size() < 2) {
     return subject.names.empty() ? Figures() : Figures{system_figure(subject, 0)};
   }
-  return {{.title = "Response time over the offered rate",
+  return {{.title = "Latency by offered rate",
            .caption = "Solid: p50. Dashed: p99. Both axes are logarithmic. Squares: OVERLOADED "
                       "(failed operations have no latency). Rings: SUSPECT. Grey crosses: INVALID.",
            .kind = "latency",
@@ -245,8 +245,8 @@ Section generator_section(const Subject& subject) {
                 "generator's schedule lag."));
   section.add(Figures{
       {.title = "Share of the latency that the load generator caused",
-       .caption = "Solid lines at p50, dashed lines at p99. A run is suspect above 10 % and "
-                  "20 %, invalid above 25 % and 50 %, unless the lag is below 50 µs.",
+       .caption = "Solid: p50. Dashed: p99. A run is SUSPECT above 20 % or its own noise, and "
+                  "INVALID above 25 % (p50) or 50 % (p99), unless the lag is below 50 µs.",
        .kind = "share",
        .data = {{"series", known}}}});
   return section;

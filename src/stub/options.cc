@@ -137,17 +137,16 @@ Result<std::string> parse_path(std::string_view text) {
 
 std::vector<Row> fault_rows() {
   return {
-      {"--freeze", "AT:FOR",
-       "read and answer nothing for FOR, AT after the first operation; repeatable",
+      {"--freeze", "AT:FOR", "pause for FOR, AT after the first operation; repeatable",
        parsed(parse_window, [](Draft& d, Window w) { d.options.freezes.push_back(w); })},
-      {"--drop-every", "N", "every N-th operation: neither applied nor answered",
+      {"--drop-every", "N", "every N-th operation: not applied, no response",
        every(&FaultPlan::drop_every)},
-      {"--hold-every", "N", "every N-th operation: applied, answered only at SIGTERM",
+      {"--hold-every", "N", "every N-th operation: applied, response held until SIGTERM",
        every(&FaultPlan::hold_every)},
       {"--apply-then-close-every", "N",
-       "every N-th operation: applied, then its connection closed without an answer",
+       "every N-th operation: applied, then its connection closed without a response",
        every(&FaultPlan::apply_then_close_every)},
-      {"--ack-without-apply-every", "N", "every N-th operation: answered ok, not applied",
+      {"--ack-without-apply-every", "N", "every N-th operation: acknowledged, not applied",
        every(&FaultPlan::ack_without_apply_every)},
       {"--error-every", "N", "every N-th operation: status error", every(&FaultPlan::error_every)},
       {"--full-after", "N",
@@ -181,15 +180,15 @@ std::vector<Row> rows() {
        parsed(parse_node, [](Draft& d, std::int32_t n) { d.options.identity.node = n; })},
       {"--leader", "N", "the node that leads, -1: none (this one)",
        parsed(parse_node_or_none, [](Draft& d, std::int32_t n) { d.leader = n; })},
-      {"--run-token", "N", "token of this run, told by hello and status (0)",
+      {"--run-token", "N", "token of this run, reported by hello and status (0)",
        parsed(parse_count, [](Draft& d, std::uint64_t n) { d.options.identity.run_token = n; })},
-      {"--delay", "DURATION", "fixed latency of every answer (0)",
+      {"--delay", "DURATION", "fixed latency of every response (0)",
        parsed(parse_delay,
               [](Draft& d, std::chrono::nanoseconds t) { d.options.service.delay = t; })},
-      {"--capacity", "RATE", "one server in order of arrival, RATE a second, e.g. 100/s",
+      {"--capacity", "RATE", "single FIFO server with this capacity, e.g. 100/s",
        parsed(parse_capacity,
               [](Draft& d, std::uint64_t r) { d.options.service.capacity_micro_hertz = r; })},
-      {"--service", "exp|fixed", "one server in order of arrival, its service time's distribution",
+      {"--service", "exp|fixed", "single FIFO server with this service time distribution",
        parsed(parse_service, [](Draft& d, Service s) { d.options.service.service = s; })},
       {"--service-time", "DURATION", "the mean service time of --service",
        parsed(parse_service_time,
@@ -239,8 +238,7 @@ Result<Options> finish(Draft draft) {
 }  // namespace
 
 Result<std::optional<Options>> parse_options(int argc, const char* const* argv) {
-  const Arguments arguments("raftperf-stub",
-                            "A server without a cluster behind it, which misbehaves as told.");
+  const Arguments arguments("raftperf-stub", "A test server with configurable delays and faults.");
   const std::vector<Row> table = rows();
   std::vector<std::vector<std::string>> typed(table.size());
   for (std::size_t i = 0; i < table.size(); ++i) {

@@ -142,7 +142,7 @@ test("what failed and why, and how busy each node was", async () => {
 test("the pointer shows all systems at a rate, a key hides one", async () => {
   const { output } = await report(sweep("two.csv", [...curve("one"), ...curve("two")]));
   const { page, said, close } = await open(output);
-  const figure = page.locator("figure").filter({ hasText: "Response time over the offered rate" });
+  const figure = page.locator("figure").filter({ hasText: "Latency by offered rate" });
   const lines = () => figure.locator("g.mark-line path[d]:not([d=''])").count();
   const all = await lines();
   await figure.getByRole("button", { name: "one" }).click();

@@ -26,7 +26,7 @@ class Live : public ToolTest {
 
   /// host:port of the live numbers, as the tool tells it.
   static std::string address_of(const Process& tool) {
-    static const std::regex kAddress("live numbers are at http://(\\S+)/metrics");
+    static const std::regex kAddress("serving metrics at http://(\\S+)/metrics");
     std::string text;
     std::smatch found;
     const bool told = eventually(

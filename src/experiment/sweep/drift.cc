@@ -38,9 +38,10 @@ std::optional<Drift> find_drift(const std::vector<Point>& points,
 }
 
 std::string to_text(const Drift& drift) {
-  return fmt::format("drift: {} had a p50 of {} us at first and of {} us at last ({:+.1f} %)",
-                     drift.conditions, report::micros_text(drift.p50_first_ns),
-                     report::micros_text(drift.p50_last_ns), drift.change() * 100);
+  return fmt::format(
+      "drift: {} had a p50 of {} us in its first run and {} us in its last ({:+.1f} %)",
+      drift.conditions, report::micros_text(drift.p50_first_ns),
+      report::micros_text(drift.p50_last_ns), drift.change() * 100);
 }
 
 }  // namespace raftperf::sweep

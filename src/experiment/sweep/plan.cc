@@ -112,7 +112,11 @@ class PlanReader {
                                    kSystemsExample));
       }
       if (std::ranges::find(*systems_, *name) != systems_->end()) {
-        return mistake(each, "systems", fmt::format("{} is listed twice", *name));
+        return mistake(
+            each, "systems",
+            fmt::format(
+                "{} is listed twice{}", *name,
+                descriptions_.contains(*name) ? "; give each description its own `name`" : ""));
       }
       systems_->push_back(*name);
     }

@@ -278,9 +278,9 @@ TEST(Drift, HoldsTheLastPointAgainstTheFirst) {
   const auto drift = find_drift(points, rows);
   ASSERT_TRUE(drift);
   EXPECT_DOUBLE_EQ(drift->change(), 0.05);
-  EXPECT_EQ(
-      to_text(*drift),
-      "drift: libraft-open-1 had a p50 of 400.0 us at first and of 420.0 us at last (+5.0 %)");
+  EXPECT_EQ(to_text(*drift),
+            "drift: libraft-open-1 had a p50 of 400.0 us in its first run and 420.0 us in its last "
+            "(+5.0 %)");
 }
 
 }  // namespace
