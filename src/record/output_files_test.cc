@@ -213,7 +213,7 @@ TEST_F(Files, ANamedFolderIsNewOrEmpty) {
   std::ofstream("a/b/c/mine") << "x";
   const auto taken = ResultsFolder::create("a/b/c", "s", "w", kNow);
   ASSERT_FALSE(taken.ok());
-  EXPECT_EQ(taken.error(), "a/b/c: exists and is not an empty directory");
+  EXPECT_EQ(taken.error(), "a/b/c: exists and is not an empty directory; choose a new one");
   std::ofstream("file") << "x";
   EXPECT_FALSE(ResultsFolder::create("file", "s", "w", kNow).ok());
   EXPECT_FALSE(ResultsFolder::create("file/below", "s", "w", kNow).ok());

@@ -158,7 +158,7 @@ class SecuredEtcd : public Etcd {
         openssl x509 -req -days 2 -in $who.csr -CA ca.crt -CAkey ca.key -CAcreateserial \
           -extfile names -out $who.crt
       done
-      printf 'secret\n' >right; echo guess >wrong)";
+      printf 'secret\r\n  \r\n' >right; echo guess >wrong)";
     ASSERT_EQ(shell(make), 0) << read_file(here() / "shell.err");
   }
 

@@ -20,7 +20,9 @@ Result<Credentials> Credentials::take(std::map<std::string, std::string>& settin
   }
   if (!file.empty()) {
     TRY_ASSIGN(credentials.password, read_text_file(file));
-    credentials.password.erase(credentials.password.find_last_not_of("\r\n") + 1);
+    // Spaces on the password's own line are part of it.
+    std::string& text = credentials.password;
+    text = text.substr(0, text.find_first_of("\r\n", text.find_last_not_of(" \t\r\n") + 1));
   }
   return credentials;
 }
