@@ -69,6 +69,12 @@ TEST_F(Consul, AShortDescriptionReadsWritesAndCleansUp) {
   expect_only_my_key();
 }
 
+TEST_F(Consul, TheLeaderOfADevelopmentAgentIsFound) {
+  start_servers(1, "-dev -grpc-port=-1");
+  EXPECT_EQ(expect_measured(mine()).cluster.leader_at_start, 0);
+  EXPECT_EQ(expect_measured({"consul", "--nodes", nodes}).cluster.leader_at_start, 0);
+}
+
 TEST_F(Consul, IsComparedWithAShippedSystem) {
   start_servers(1);
   const Ended ended =
