@@ -142,6 +142,8 @@ class Search {
       } else if (outside && views[node].last->leader == *outside) {
         text += fmt::format("names node{} of its cluster as leader, which --nodes does not have",
                             *outside);
+      } else if (!options_.status_protocol.setting("is_leader").empty()) {
+        text += "its status page does not match is_leader of the description";
       } else {
         text += "responds, but knows no leader";
       }

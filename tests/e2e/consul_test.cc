@@ -75,6 +75,14 @@ TEST_F(Consul, TheLeaderOfADevelopmentAgentIsFound) {
   EXPECT_EQ(expect_measured({"consul", "--nodes", nodes}).cluster.leader_at_start, 0);
 }
 
+TEST_F(Consul, ALeaderPatternThatNeverMatchesIsNamed) {
+  start_servers(1);
+  describe("?pretty", "");
+  const Ended ended = measure(mine());
+  EXPECT_EQ(ended.status, 3);
+  EXPECT_TRUE(has(ended.err, "does not match is_leader")) << ended.err;
+}
+
 TEST_F(Consul, IsComparedWithAShippedSystem) {
   start_servers(1);
   const Ended ended =
