@@ -269,6 +269,9 @@ void read_leader(TomlReader& top, SystemDescriptor& system) {
   source.protocol = find == "protocol" || find == "none" ? "" : find;
   const drivers::Protocol& probe =
       drivers::protocol_named(source.protocol.empty() ? system.protocol : source.protocol);
+  if (probe.name.empty() && leader->has("status_path")) {
+    top.fail("protocol", fmt::format(R"('{}' has no status page; use "http")", system.protocol));
+  }
   for (const std::string_view key : probe.leader_keys) {
     if (std::string value = leader->text(key, ""); !value.empty()) {
       source.settings.emplace(key, std::move(value));

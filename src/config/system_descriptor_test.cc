@@ -69,6 +69,11 @@ TEST(Knobs, SizesKeepTheirReleasedSpellings) {
   EXPECT_FALSE(resolve_knobs(aeron, {{"heap", "1m"}}).ok());
 }
 
+TEST_F(SystemDescriptorTest, NamesAMisspelledProtocolAsTheCauseOfUnknownLeaderKeys) {
+  expect_mistake("protocol = ", "leader.status_path = '/'\nprotocol = 'HTTP'\n#",
+                 R"(protocol: 'HTTP' has no status page; use "http")");
+}
+
 TEST_F(SystemDescriptorTest, ReadsAWholeFile) {
   auto loaded = load_with("[profiles.uniform]", R"([leader]
 move = "none"
