@@ -213,7 +213,7 @@ TEST_F(Files, ANamedFolderIsNewOrEmpty) {
   std::ofstream("a/b/c/mine") << "x";
   const auto taken = ResultsFolder::create("a/b/c", "s", "w", kNow);
   ASSERT_FALSE(taken.ok());
-  EXPECT_EQ(taken.error(), "a/b/c: exists and is not an empty directory");
+  EXPECT_EQ(taken.error(), "a/b/c: exists and is not an empty directory; choose a new one");
   std::ofstream("file") << "x";
   EXPECT_FALSE(ResultsFolder::create("file", "s", "w", kNow).ok());
   EXPECT_FALSE(ResultsFolder::create("file/below", "s", "w", kNow).ok());
@@ -277,7 +277,7 @@ TEST_F(Files, ATornRecordIsRecognised) {  // C83
     std::ofstream("torn.json") << whole.substr(0, length);
     const auto read = read_record("torn.json");
     ASSERT_FALSE(read.ok()) << length;
-    EXPECT_EQ(read.error(), "torn.json: not whole JSON: was the run cut short?");
+    EXPECT_EQ(read.error(), "torn.json: truncated JSON; was the run killed?");
   }
   EXPECT_EQ(read_record("missing.json").error(), "missing.json: No such file or directory");
 }

@@ -69,6 +69,20 @@ TEST_F(Consul, AShortDescriptionReadsWritesAndCleansUp) {
   expect_only_my_key();
 }
 
+TEST_F(Consul, TheLeaderOfADevelopmentAgentIsFound) {
+  start_servers(1, "-dev -grpc-port=-1");
+  EXPECT_EQ(expect_measured(mine()).cluster.leader_at_start, 0);
+  EXPECT_EQ(expect_measured({"consul", "--nodes", nodes}).cluster.leader_at_start, 0);
+}
+
+TEST_F(Consul, ALeaderPatternThatNeverMatchesIsNamed) {
+  start_servers(1);
+  describe("?pretty", "");
+  const Ended ended = measure(mine());
+  EXPECT_EQ(ended.status, 3);
+  EXPECT_TRUE(has(ended.err, "does not match is_leader")) << ended.err;
+}
+
 TEST_F(Consul, IsComparedWithAShippedSystem) {
   start_servers(1);
   const Ended ended =
