@@ -119,7 +119,9 @@ Liveness liveness(const ProcessIdentity& identity) {
   const auto stat = read_process_stat(identity.pid);
   // A process that is ending gives its memory back first, and has no environment from then on.
   const auto environment = read_file(fmt::format("/proc/{}/environ", identity.pid));
-  const bool is_ending = environment && environment->empty();
+  // Opening that file may fail instead; the command line is then empty, or the process is gone.
+  const auto arguments = read_file(fmt::format("/proc/{}/cmdline", identity.pid));
+  const bool is_ending = environment ? environment->empty() : !arguments || arguments->empty();
   return stat && stat->alive() && !is_ending ? Liveness::kNotOurs : Liveness::kGone;
 }
 

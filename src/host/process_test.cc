@@ -191,6 +191,19 @@ TEST_F(ProcessTest, AnotherBootsProcessWithTheSamePidAndTicksIsNotOurs) {
   EXPECT_EQ(liveness(identity), Liveness::kGone);
 }
 
+TEST_F(ProcessTest, AnExitingProcessIsNeverMistakenForAnother) {
+  // Freeing its memory prolongs the exit.
+  auto process =
+      Process::start(shell("x=$(head -c 30000000 /dev/zero | tr '\\0' x); echo up; kill -STOP $$"));
+  ASSERT_TRUE(process.ok());
+  EXPECT_TRUE(eventually([&] { return read_file(directory_ / "log") == "up\n"; }));
+  ASSERT_TRUE(process->signal(SIGKILL));
+  while (!process->ended()) {
+    ASSERT_NE(liveness(process->identity()), Liveness::kNotOurs);
+  }
+  process->reap();
+}
+
 TEST_F(ProcessTest, EndsWithUsWhereThatIsWanted) {
   const pid_t parent = ::fork();
   if (parent == 0) {
