@@ -38,14 +38,15 @@ std::optional<Difference> unmet(const SystemDescriptor::Requirement& required,
 std::string version_in(std::string output) {
   std::ranges::transform(output, output.begin(),
                          [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  // Debian's ZooKeeper has the word only after its number.
-  std::size_t begin = output.find_first_of("0123456789");
-  if (const std::size_t word = output.find("version"); begin != 0 && word != std::string::npos) {
-    begin = output.find_first_of("0123456789", word);
+  const std::size_t word = output.find("version");
+  for (std::size_t i = word == std::string::npos ? 0 : word; i < output.size(); ++i) {
+    const auto before = static_cast<unsigned char>(i == 0 ? ' ' : output[i - 1]);
+    const bool is_inside_word = before != 'v' && std::isalnum(before) != 0;  // Such as "SLF4J".
+    if (output[i] >= '0' && output[i] <= '9' && !is_inside_word) {
+      return output.substr(i, output.find_first_not_of("0123456789.", i) - i);
+    }
   }
-  return begin == std::string::npos
-             ? ""
-             : output.substr(begin, output.find_first_not_of("0123456789.", begin) - begin);
+  return "";
 }
 
 Provisioner::Provisioner(const Cluster& cluster, const ClusterPlace& place, FleetFeatures features,

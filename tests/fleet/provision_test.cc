@@ -15,7 +15,7 @@ TEST(FleetVersions, AreFoundInAProgramsOutput) {
   using cluster::version_in;
   EXPECT_EQ(version_in("etcd Version: 3.3.25 Git SHA: none Go Version: go1.18.1"), "3.3.25");
   EXPECT_EQ(version_in("Picked up JAVA_TOOL_OPTIONS: -Xmx32g openjdk version \"21\" 2023"), "21");
-  EXPECT_EQ(version_in("3.4.13-6--1, built on Sun"), "3.4.13");
+  EXPECT_EQ(version_in("SLF4J: no logger 3.4.13-6--1, built on Sun"), "3.4.13");
   EXPECT_EQ(version_in("Consul v1.16.2"), "1.16.2");
   EXPECT_EQ(version_in("no version"), "");
 }
