@@ -127,7 +127,7 @@ int with_output(int status) {
   if (written || status != kDone) {
     return status;
   }
-  say(stderr, "raftperf: standard output could not be written: is its disk full?\n");
+  say(stderr, "raftperf: standard output could not be written (full disk or closed pipe)\n");
   return kInvalid;
 }
 

@@ -250,6 +250,20 @@ std::vector<std::string> answer_notes(const Answer& answer) {
   return notes;
 }
 
+/// The options that name the cluster, and those for which `bench` and `search` have other defaults.
+std::string search_options(const analysis::Conditions& conditions) {
+  std::string options = conditions.profile == "uniform" ? " --profile uniform" : "";
+  if (!conditions.cluster.empty()) {
+    std::string list = conditions.cluster;
+    std::ranges::replace(list, ' ', ',');
+    return options + " --nodes " + list;
+  }
+  for (const char* durability : {"memory", "page-cache", "fsync"}) {
+    options += conditions.durability == durability ? " --durability " + conditions.durability : "";
+  }
+  return options;
+}
+
 }  // namespace
 
 std::string listed(const std::vector<std::string>& parts) {
@@ -320,14 +334,12 @@ std::string answer_markdown(const Answer& answer) {
 
 std::string next_command(const Answer& answer, const std::string& folder) {
   std::vector<std::string> measured;
-  std::string nodes;  // of the first, if it ran already
+  std::string options;  // of the first
   for (const SystemAnswer& system : answer.systems) {
     const std::string& name = system.conditions.system;
     if (system.at.runs > 0 && std::find(measured.begin(), measured.end(), name) == measured.end()) {
-      if (measured.empty() && !system.conditions.cluster.empty()) {
-        std::string list = system.conditions.cluster;
-        std::replace(list.begin(), list.end(), ' ', ',');
-        nodes = " --nodes " + list;
+      if (measured.empty()) {
+        options = search_options(system.conditions);
       }
       measured.push_back(name);
     }
@@ -335,9 +347,9 @@ std::string next_command(const Answer& answer, const std::string& folder) {
   return measured.size() > 1 && !is_searched(answer)
              ? fmt::format("compare {} --between system={} system={}", folder, measured[0],
                            measured[1])
-         : measured.empty()
-             ? ""
-             : fmt::format("search {}{}   # longer trials, up to 10 min", measured[0], nodes);
+         : measured.empty() ? ""
+                            : fmt::format("search {}{}   # longer trials; add your other options",
+                                          measured[0], options);
 }
 
 Section answer_section(const Subject& subject) {

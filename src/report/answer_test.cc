@@ -84,10 +84,16 @@ TEST(Answer, HasNoColumnsForCpuTimeThatNobodyMeasured) {
 
 TEST(Answer, TheNextCommandMeasuresTheSameCluster) {
   SweepRow row = measured("etcd", 1000, 2);
+  row.durability.clear();
   EXPECT_TRUE(next_command(analysis::answer({row}), "results").starts_with("search etcd   #"));
   row.cluster = "10.0.0.1:2379 10.0.0.2:2379";
   EXPECT_TRUE(next_command(analysis::answer({row}), "results")
                   .starts_with("search etcd --nodes 10.0.0.1:2379,10.0.0.2:2379   #"));
+  row.cluster.clear();
+  row.profile = "uniform";
+  row.durability = "memory";
+  EXPECT_TRUE(next_command(analysis::answer({row}), "results")
+                  .starts_with("search etcd --profile uniform --durability memory   #"));
 }
 
 TEST(Answer, ANodeAloneIsNoNodes) {
