@@ -12,7 +12,7 @@ endforeach()
 find_path(LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp NO_DEFAULT_PATH)
 find_path(LLHTTP_INCLUDE_DIR llhttp.h PATHS /usr/share/include/llhttp NO_DEFAULT_PATH)
 if(NOT LLHTTP_SOURCE_DIR OR NOT LLHTTP_INCLUDE_DIR)
-  message(FATAL_ERROR "llhttp is missing.\nRun: make deps   (or: apt-get install node-llhttp)")
+  message(FATAL_ERROR "llhttp is missing.\nRun: make deps   (or: apt-get install libllhttp-dev; on Debian 12, node-llhttp)")
 endif()
 add_library(raftperf_llhttp STATIC
   ${LLHTTP_SOURCE_DIR}/api.c ${LLHTTP_SOURCE_DIR}/http.c ${LLHTTP_SOURCE_DIR}/llhttp.c)

@@ -20,7 +20,12 @@ if(CPACK_GENERATOR)
       list(APPEND needed ${packages})
     endif()
   endforeach()
+  if(EXISTS ${CPACK_RAFTPERF_BUILD}/raftperf-mpi.so)
+    list(APPEND needed openmpi-bin)  # for --client-hosts
+  endif()
   list(REMOVE_DUPLICATES needed)
+  # Debian 13 has only later versions.
+  list(TRANSFORM needed APPEND " | default-jre-headless (>= 2:1.17)" REGEX "^openjdk-17-jre-headless$")
   list(JOIN needed ", " CPACK_DEBIAN_PACKAGE_RECOMMENDS)
   return()
 endif()

@@ -117,7 +117,13 @@ std::string label_value(std::string_view value) {
 /// kPatience a client that does not.
 class Inline final : public httplib::TaskQueue {
  public:
-  void enqueue(std::function<void()> answer) override { answer(); }
+  /// void before cpp-httplib 0.15, then bool.
+  using Accepted = decltype(std::declval<httplib::TaskQueue&>().enqueue({}));
+
+  Accepted enqueue(std::function<void()> answer) override {
+    answer();
+    return static_cast<Accepted>(true);
+  }
   void shutdown() override {}
 };
 constexpr time_t kPatience = 1;  // s

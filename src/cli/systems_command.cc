@@ -8,6 +8,7 @@
 #include "base/say.h"
 #include "base/table.h"
 #include "cli/command.h"
+#include "config/built_version.h"
 #include "config/system_descriptor.h"
 #include "drivers/driver.h"
 #include "report/terminal.h"
@@ -48,13 +49,14 @@ class SystemsCommand final : public Command {
   }
 
   Result<int> execute(const Place& place) override {
-    TRY_ASSIGN(const auto catalogue, cluster::SystemCatalogue::scan(place.root));
+    TRY_ASSIGN(auto catalogue, cluster::SystemCatalogue::scan(place.root));
     record::Json json = record::Json::array();
     Table table{.columns = {{"system", Align::kText},
                             {"state", Align::kText},
                             {"description", Align::kText}}};
     std::string remedies;
-    for (const auto& system : catalogue.systems) {
+    for (auto& system : catalogue.systems) {
+      system.version = cluster::built_version(system, place.build);
       const auto available = cluster::find_executable(system, place.build);
       json.push_back(to_json(system, available));
       table.rows.push_back({system.name, available.built ? "built" : "missing",

@@ -9,6 +9,7 @@
 #include "base/nearest.h"
 #include "base/prefixed.h"
 #include "base/units.h"
+#include "config/built_version.h"
 #include "drivers/driver.h"
 #include "drivers/protocol.h"
 #include "drivers/sim/sim_driver.h"
@@ -165,11 +166,12 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
   if (system == kSim) {
     TRY(plan_sim(options, plan));
   } else {
-    const auto descriptor = cluster::find_system(place.root, system);
+    auto descriptor = cluster::find_system(place.root, system);
     if (!descriptor) {
       // The catalogue does not know of the one system that is no folder.
       return Error{descriptor.error() + did_you_mean(system, std::array{kSim})};
     }
+    descriptor->version = cluster::built_version(*descriptor, place.build);
     TRY(plan_described(options, *descriptor, place, plan));
     TRY(plan_access(options, plan));
   }

@@ -1,7 +1,7 @@
 # The cluster's nodes and the driver's Java half, built by Maven; the driver's other half.
 find_program(RAFTPERF_MAVEN mvn)
 if(NOT RAFTPERF_MAVEN OR NOT TARGET raftperf-driver-aeron)
-  raftperf_system(aeron NEEDS "a JDK and Maven: apt-get install openjdk-17-jdk-headless maven")
+  raftperf_system(aeron NEEDS "a JDK and Maven: make deps SYSTEMS=aeron")
   return()
 endif()
 

@@ -2,6 +2,7 @@
 # linking exception; linked dynamically.
 find_package(PkgConfig QUIET)
 if(PkgConfig_FOUND)
+  unset(libraft_FOUND CACHE)  # A cached version would outlive an upgrade of the library.
   pkg_check_modules(libraft QUIET IMPORTED_TARGET raft libuv)
 endif()
 if(NOT libraft_FOUND)
@@ -18,10 +19,21 @@ raftperf_library(libraft FAST
 
 add_executable(raftperf-libraft-server server/main.cc)
 target_link_libraries(raftperf-libraft-server PRIVATE raftperf_libraft)
+# The version that records report (src/config/built_version.h).
+set(version ${libraft_raft_VERSION})
+if(version VERSION_GREATER_EQUAL 0.19)
+  string(APPEND version " (cowsql fork)")
+endif()
+file(CONFIGURE OUTPUT version CONTENT "${version}\n")
+add_custom_command(TARGET raftperf-libraft-server POST_BUILD VERBATIM
+  COMMAND ${CMAKE_COMMAND} -E copy version $<TARGET_FILE:raftperf-libraft-server>.version)
 raftperf_system(libraft TARGETS raftperf-libraft-server)
 
 file(GLOB tests CONFIGURE_DEPENDS server/*_test.cc)
 list(FILTER tests EXCLUDE REGEX "/process_test.cc$")
+if(libraft_raft_VERSION VERSION_GREATER_EQUAL 0.16)  # It does not use that guard.
+  list(FILTER tests EXCLUDE REGEX "/commit_guard_test.cc$")
+endif()
 raftperf_test(libraft SOURCES ${tests} USES raftperf_libraft)
 
 if(RAFTPERF_TESTS)

@@ -14,7 +14,7 @@ class Clients : public LibraftTest {
   void SetUp() override {
     LibraftTest::SetUp();
     if (!std::filesystem::exists(program_folder() / "raftperf-mpi.so")) {
-      GTEST_SKIP() << "needs libopenmpi-dev";
+      GTEST_SKIP() << "needs Open MPI: make mpi";
     }
   }
 
@@ -43,9 +43,9 @@ class Clients : public LibraftTest {
       const std::string environment = read_file("/proc/" + std::to_string(pid) + "/environ");
       return environment.find(scratch().string()) == std::string::npos;
     });
-    // mpirun has the same words among its own.
+    // mpirun (prterun in Open MPI 5) has the same words among its own.
     std::erase_if(all, [](pid_t pid) {
-      return read_file("/proc/" + std::to_string(pid) + "/comm").starts_with("mpirun");
+      return !read_file("/proc/" + std::to_string(pid) + "/comm").starts_with("raftperf");
     });
     return all;
   }

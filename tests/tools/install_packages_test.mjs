@@ -16,6 +16,7 @@ function install({ systemd = true, aptStatus = 0, before = [] }) {
     fs.mkdirSync(`${box.path}/${directory}`, { recursive: true });
   }
   before.forEach((name) => box.write(`state/${name}`, ""));
+  box.write("etc/os-release", 'ID=debian\nVERSION_ID="12"\n');
   box.mock("sudo", 'exec "$@"');
   box.mock("apt-cache", "");
   box.mock("dpkg-query", '[ "$4" = openssh-server ] && [ ! -e state/installed ] || echo install ok installed');

@@ -63,24 +63,25 @@ struct ClientFrame {
   std::string bytes;
 };
 
+/// It ends in a newline, because Open MPI 5 holds back output until the end of a line.
 inline std::string to_frame(int from, const std::string& bytes) {
-  return pack(from, std::uint64_t{bytes.size()}) + bytes;
+  return pack(from, std::uint64_t{bytes.size()}) + bytes + '\n';
 }
 
 /// Takes the first whole frame from what was read.
 inline std::optional<ClientFrame> take_frame(std::string& read) {
   ClientFrame frame;
   std::uint64_t size = 0;
-  static const std::size_t kHead = to_frame(0, "").size();
+  static const std::size_t kHead = to_frame(0, "").size() - 1;
   if (read.size() < kHead) {
     return std::nullopt;
   }
   unpack(std::string_view(read).substr(0, kHead), frame.from, size);
-  if (read.size() - kHead < size) {
+  if (read.size() - kHead <= size) {
     return std::nullopt;
   }
   frame.bytes = read.substr(kHead, size);
-  read.erase(0, kHead + size);
+  read.erase(0, kHead + size + 1);
   return frame;
 }
 

@@ -13,6 +13,7 @@
 
 namespace raftperf::libraft {
 
+#if RAFTPERF_LIBRAFT_VERSION <= 1500
 void GuardedIo::install(unsigned server_count) noexcept {
   static_assert(std::is_standard_layout_v<Table> && offsetof(Table, io) == 0);
   CHECK(send_ == nullptr);
@@ -71,6 +72,7 @@ void GuardedIo::tick(raft_io* io) {
   }
   self.tick_(io);
 }
+#endif
 
 /// The request that libraft gave us, and the one that we give to its transport:
 /// `raft_uv_connect` has no other room for the two.
@@ -85,6 +87,9 @@ struct NoDelayTransport::Connecting {
 NoDelayTransport::NoDelayTransport(uv_loop_t* loop) {
   static_assert(std::is_standard_layout_v<Table> && offsetof(Table, transport) == 0);
   static_assert(std::is_standard_layout_v<Connecting> && offsetof(Connecting, own) == 0);
+#if RAFTPERF_LIBRAFT_VERSION > 1500
+  table_.transport.version = 1;
+#endif
   CHECK_EQ(raft_uv_tcp_init(&table_.transport, loop), 0);
   table_.self = this;
   tcp_listen_ = table_.transport.listen;

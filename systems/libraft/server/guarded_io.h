@@ -3,11 +3,15 @@
 
 #include <cstdint>
 
-#include "systems/libraft/server/commit_guard.h"
 #include "systems/libraft/server/raft_c.h"
+
+#if RAFTPERF_LIBRAFT_VERSION <= 1500
+#include "systems/libraft/server/commit_guard.h"
+#endif
 
 namespace raftperf::libraft {
 
+#if RAFTPERF_LIBRAFT_VERSION <= 1500
 /// A `raft_io` with three faults of libraft 0.15 kept away from it. Sits in front of
 /// the functions `send` and `start` of an initialised `raft_io`.
 ///
@@ -66,6 +70,18 @@ class GuardedIo {
   std::uint64_t dropped_ = 0;
   std::uint64_t held_back_ = 0;
 };
+#else
+/// Later versions have none of these faults.
+class GuardedIo {
+ public:
+  [[nodiscard]] raft_io* get() noexcept { return &io_; }
+  void install(unsigned /*server_count*/) noexcept {}
+  [[nodiscard]] std::uint64_t dropped() const noexcept { return 0; }
+
+ private:
+  raft_io io_{};
+};
+#endif
 
 /// libraft's TCP transport with TCP_NODELAY on every connection, in both directions.
 ///

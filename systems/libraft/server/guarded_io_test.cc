@@ -14,6 +14,7 @@
 namespace raftperf::libraft {
 namespace {
 
+#if RAFTPERF_LIBRAFT_VERSION <= 1500
 /// A `raft_io` that does what libraft's does with a message as far as it can crash:
 /// it reads the address.
 struct FakeIo {
@@ -128,6 +129,7 @@ TEST_F(GuardedIoTest, HoldsAnElectionBackWhileASnapshotIsInstalled) {
   EXPECT_EQ(FakeIo::ticks, 4) << "libraft's own tick always runs";
   EXPECT_EQ(io.held_back(), 1U);
 }
+#endif
 
 std::string free_address() {
   const auto fd = net::listen_on("127.0.0.1", 0);

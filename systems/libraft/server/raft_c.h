@@ -10,3 +10,10 @@ extern "C" {
 #include <raft.h>
 #include <raft/uv.h>
 }
+
+// 0.15 (Debian 12) has no version macro. Debian 13 has 0.22.1, of the cowsql fork.
+#ifdef RAFT_VERSION_NUMBER
+#define RAFTPERF_LIBRAFT_VERSION RAFT_VERSION_NUMBER
+#else
+#define RAFTPERF_LIBRAFT_VERSION 1500
+#endif

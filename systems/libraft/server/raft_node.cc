@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <cstring>
+#include <limits>
 #include <utility>
 
 #include "base/check.h"
@@ -112,6 +113,12 @@ Result<void> RaftNode::open(const DataDirectory& directory) {
   raft_set_snapshot_threshold(&raft_, options_.snapshot_threshold);
   raft_set_snapshot_trailing(&raft_, options_.snapshot_trailing);
   raft_set_pre_vote(&raft_, options_.pre_vote);
+#if RAFTPERF_LIBRAFT_VERSION >= 2201
+  // As in 0.15. The defaults allow 32 entries per round trip, and refuse writes until a majority
+  // has reported 4 MiB of preallocated log, which small segments never reach.
+  raft_set_max_inflight_entries(&raft_, std::numeric_limits<int>::max());
+  raft_set_capacity_threshold(&raft_, 0);
+#endif
   return {};
 }
 
@@ -175,6 +182,27 @@ int RaftNode::propose(std::span<const raft_buffer> entries) {
   if (!is_leader()) {
     return RAFT_NOTLEADER;
   }
+  if constexpr (RAFTPERF_LIBRAFT_VERSION <= 1500) {
+    return submit(entries);
+  }
+  submit_each(entries);
+  return 0;
+}
+
+// Despite its documentation, raft_apply of 0.22 ignores every entry but the first.
+void RaftNode::submit_each(std::span<const raft_buffer> entries) {
+  for (const raft_buffer& entry : entries) {
+    if (failure_ || closing_) {
+      raft_free(entry.base);
+    } else if (const int code = submit({&entry, 1}); code != 0) {
+      // Earlier entries may still commit, so the batch cannot be refused. The library may have
+      // freed this one.
+      fail(fmt::format("the log could not be written: {}: {}", raft_strerror(code), raft_.errmsg));
+    }
+  }
+}
+
+int RaftNode::submit(std::span<const raft_buffer> entries) {
   if (idle_requests_.empty()) {
     idle_requests_.push_back(std::make_unique<ApplyRequest>());
   }

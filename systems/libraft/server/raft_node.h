@@ -82,6 +82,8 @@ class RaftNode final : public Log {
   Result<void> bootstrap(const DataDirectory& directory);
   Result<void> check_configuration(const DataDirectory& directory) const;
   Error error_of(const char* what, int code) const;
+  int submit(std::span<const raft_buffer> entries);
+  void submit_each(std::span<const raft_buffer> entries);
   void add_barrier();
   void fail(std::string why);
 

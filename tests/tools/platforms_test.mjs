@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What differs between platforms: package names, library versions and Open MPI.
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import path from "node:path";
+import test from "node:test";
+
+import { RAFTPERF, ROOT, Sandbox } from "./sandbox.mjs";
+
+const SHORT_RUN = ["run", "libraft", "--rate", "100", "--warmup", "0", "--measure", "200ms"];
+
+/**
+ * Runs install-packages on a mock machine that has only the basic shell tools.
+ * @param {string} platform ID and version, as in os-release.
+ * @param {{lacks?: string, apt?: boolean, complete?: boolean}} machine `lacks` is a shell pattern.
+ */
+function install(platform, { lacks = "nothing", apt = true, complete = false }) {
+  const box = new Sandbox();
+  const [id, version] = platform.split(" ");
+  box.write("etc/os-release", `PRETTY_NAME="${platform}"\nID=${id}\nVERSION_ID="${version}"\n`);
+  box.write("usr/sbin/policy-rc.d", "");
+  box.write("installed", "");
+  box.mock("sudo", 'exec "$@"');
+  for (const tool of ["env", "grep", "id", "ls", "sed", "tr"]) {
+    fs.symlinkSync(`/usr/bin/${tool}`, `${box.path}/bin/${tool}`);
+  }
+  if (apt) {
+    box.mock("dpkg-query", complete ? "echo install ok installed" : "");
+    box.mock("apt-cache", `case $2 in ${lacks}) ;; *) echo "Package: $2" ;; esac`);
+    box.mock("apt-get", `for each; do case $each in ${lacks}) echo "E: no $each" >&2; exit 100 ;; esac; done
+      [ "$2" != -y ] || echo "$*" >installed`);
+  }
+  const result = box.run(["/bin/sh", "-c", '"$0" build aeron openraft mpi 2>&1', `${ROOT}tools/install-packages`],
+    { DPKG_ROOT: box.path, JAVA_HOME: box.path, PATH: `${box.path}/bin` });
+  return { ...result, installed: fs.readFileSync(`${box.path}/installed`, "utf8") };
+}
+
+test("each Debian release gets its own package names", () => {
+  const twelve = install("debian 12", { lacks: "libllhttp-dev" });
+  assert.match(twelve.installed, / node-llhttp .* openjdk-17-jdk-headless .* cargo-web .* openmpi-bin/);
+  const thirteen = install("debian 13", { lacks: "openjdk-17-*" });
+  assert.match(thirteen.installed, / libllhttp-dev .* default-jdk-headless /);
+  assert.doesNotMatch(twelve.output + thirteen.output, /not supported/);
+});
+
+test("an unsupported platform that has every package is told so first, and goes on", () => {
+  const { status, output, installed } = install("ubuntu 24.04", { lacks: "*-web" });
+  assert.equal(status, 0, output);
+  assert.match(output, /^ubuntu 24.04 is not supported/);
+  assert.match(installed, / cargo rustc /);
+  assert.deepEqual(install("ubuntu 24.04", { complete: true }), { status: 0, output: "", installed: "" });
+});
+
+test("nothing is installed where apt or a package is missing", () => {
+  for (const { status, output, installed } of
+    [install("fedora 42", { apt: false }), install("debian 11", { lacks: "libtomlplusplus-dev" })]) {
+    assert.equal(status, 1, output);
+    assert.match(output, /is not supported.*Nothing was installed.*Use Debian 12 or 13/s);
+    assert.equal(installed, "");
+  }
+});
+
+test("the catalogue and the record have the version of the installed libraft", () => {
+  const box = new Sandbox();
+  /** @type {{name: string, version: string}[]} */
+  const systems = JSON.parse(box.run([RAFTPERF, "systems", "--json"]).output);
+  const version = systems.find(({ name }) => name === "libraft")?.version;
+  assert.equal(version?.split(" ")[0], box.run(["pkg-config", "--modversion", "raft"]).output.trim());
+  const { output } = box.run([RAFTPERF, ...SHORT_RUN, "--out", "run"]);
+  assert.ok(fs.existsSync(`${box.path}/run/run.json`), output);
+  assert.equal(JSON.parse(fs.readFileSync(`${box.path}/run/run.json`, "utf8")).cluster.version, version);
+});
+
+test("--client-hosts names the command that enables it", () => {
+  const box = new Sandbox();
+  fs.copyFileSync(RAFTPERF, `${box.path}/raftperf`);
+  fs.symlinkSync(`${ROOT}systems`, `${box.path}/systems`);
+  fs.symlinkSync(`${path.dirname(RAFTPERF)}/raftperf-libraft-server`, `${box.path}/raftperf-libraft-server`);
+  const { status, output } = box.run([`${box.path}/raftperf`, ...SHORT_RUN, "--client-hosts", "2"]);
+  assert.equal(status, 2, output);
+  assert.match(output, /make\s+mpi/);
+});
