@@ -12,6 +12,13 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^1
   # gcc 12 warns about std::string's own memcpy (GCC bugs 105329 and 105651).
   target_compile_options(raftperf_options INTERFACE
     -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds)
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+  # These warnings are heuristic, and CI does not run these versions: a false one must not stop a
+  # user's build.
+  foreach(warning array-bounds dangling-reference free-nonheap-object maybe-uninitialized restrict
+      stringop-overflow stringop-overread)
+    target_compile_options(raftperf_options INTERFACE -Wno-error=${warning})
+  endforeach()
 endif()
 target_include_directories(raftperf_options INTERFACE
   ${CMAKE_SOURCE_DIR}/src ${CMAKE_SOURCE_DIR})
