@@ -11,6 +11,15 @@
 namespace raftperf::drivers {
 namespace {
 
+/// Later versions of cpp-httplib report a wrong host name as an error of its own.
+template <typename Code>
+Code without_hostname_error(Code error) {
+  if constexpr (requires { Code::SSLServerHostnameVerification; }) {
+    return error == Code::SSLServerHostnameVerification ? Code::SSLServerVerification : error;
+  }
+  return error;
+}
+
 /// The library's own descriptions are single words, such as "Read".
 std::string problem_of(httplib::Error error) {
   switch (error) {
@@ -93,12 +102,13 @@ Result<HttpClient::Reply> HttpClient::request(const char* method, const std::str
     message.set_header("Content-Type", "application/json");
   }
   const httplib::Result reply = client_->send(message);
-  tls_failed_ = reply.error() == httplib::Error::SSLConnection ||
-                reply.error() == httplib::Error::SSLServerVerification;
+  const httplib::Error error = without_hostname_error(reply.error());
+  tls_failed_ =
+      error == httplib::Error::SSLConnection || error == httplib::Error::SSLServerVerification;
   if (!reply) {
     // A query may contain a token.
-    return Error{fmt::format("{}{}: {}", address_, path.substr(0, path.find('?')),
-                             problem_of(reply.error()))};
+    return Error{
+        fmt::format("{}{}: {}", address_, path.substr(0, path.find('?')), problem_of(error))};
   }
   return Reply{.status = reply->status, .body = reply->body};
 }
