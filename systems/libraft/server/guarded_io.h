@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include "systems/libraft/server/cowsql_guard.h"
 #include "systems/libraft/server/raft_c.h"
 
 #if RAFTPERF_LIBRAFT_VERSION <= 1500
@@ -70,8 +71,10 @@ class GuardedIo {
   std::uint64_t dropped_ = 0;
   std::uint64_t held_back_ = 0;
 };
+#elif RAFTPERF_LIBRAFT_VERSION >= 2201
+using GuardedIo = CowsqlGuard;
 #else
-/// Later versions have none of these faults.
+/// The versions in between are untested, and run without a guard.
 class GuardedIo {
  public:
   [[nodiscard]] raft_io* get() noexcept { return &io_; }
