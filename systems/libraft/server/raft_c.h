@@ -6,10 +6,16 @@
 
 #include <uv.h>  // First: it has its own extern "C".
 
+// The ABI assertions of 0.22 define structs inside sizeof, which only C allows.
+#ifdef __clang__
+#pragma clang diagnostic ignored "-Wkeyword-macro"
+#endif
+#define static_assert(...) static_assert(true)  // NOLINT(readability-identifier-naming)
 extern "C" {
 #include <raft.h>
 #include <raft/uv.h>
 }
+#undef static_assert
 
 // 0.15 (Debian 12) has no version macro. Debian 13 has 0.22.1, of the cowsql fork.
 #ifdef RAFT_VERSION_NUMBER
