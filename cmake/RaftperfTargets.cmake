@@ -15,8 +15,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^1
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
   # These warnings are heuristic, and CI does not run these versions: a false one must not stop a
   # user's build.
-  foreach(warning array-bounds dangling-reference free-nonheap-object maybe-uninitialized restrict
-      stringop-overflow stringop-overread)
+  foreach(warning array-bounds dangling-pointer dangling-reference free-nonheap-object
+      maybe-uninitialized restrict stringop-overflow stringop-overread)
     target_compile_options(raftperf_options INTERFACE -Wno-error=${warning})
   endforeach()
 endif()
