@@ -70,6 +70,7 @@ TEST_F(Clients, OneThatDiesEndsTheRunWithItsName) {
   const Ended ended = tool.wait(kLong);
   EXPECT_EQ(ended.status, 1) << ended.err;
   EXPECT_NE(ended.err.find("a client was lost: process rank"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("(Killed)"), std::string::npos) << ended.err;
   const record::RunRecord record = read_record();
   EXPECT_EQ(record.rig.status, RigStatus::kInvalid);
   EXPECT_EQ(record.books.scheduled % 500, 0U) << "whole seconds of both";

@@ -334,7 +334,9 @@ class Clients {
     std::istringstream lines(text ? *text : "");
     for (std::string line; std::getline(lines, line);) {
       if (const auto at = line.find("process rank"); at != std::string::npos) {
-        return line.substr(at);
+        std::string rest;  // Open MPI 5 wraps the sentence.
+        const bool is_wrapped = line.ends_with(" on") && std::getline(lines, rest);
+        return line.substr(at) + (is_wrapped ? " " + rest : "");
       }
       if (line.find_first_not_of("- ") != std::string::npos) {
         last = line;
