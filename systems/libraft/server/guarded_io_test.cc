@@ -258,7 +258,10 @@ TEST_F(NoDelayTransportTest, AConnectionUnderWayIsCancelledByClosing) {
 
 TEST_F(NoDelayTransportTest, AnImpossibleAddressIsRefusedAtOnce) {
   request.data = this;
-  EXPECT_NE(connecting->get()->connect(connecting->get(), &request, 1, "no-such-host:1",
+  // Later versions resolve names in the background, unless they are too long.
+  const std::string impossible =
+      (RAFTPERF_LIBRAFT_VERSION <= 1500 ? "no-such-host" : std::string(2000, 'x')) + ":1";
+  EXPECT_NE(connecting->get()->connect(connecting->get(), &request, 1, impossible.c_str(),
                                        [](raft_uv_connect*, uv_stream_t*, int) { FAIL(); }),
             0);
 }
