@@ -219,7 +219,9 @@ Result<Bundle> make_bundle(const SystemDescriptor& system, const fs::path& build
     collector.add(ranks, "bin" / ranks.filename());
   }
   const fs::path folder = fs::path("systems") / system.name;
-  collector.add(system.folder / "system.toml", folder / "system.toml");
+  collector.add(
+      is_system_path(system.argument) ? fs::path(system.argument) : system.folder / "system.toml",
+      folder / "system.toml");
   TRY(add_files(system, build, collector));
   collector.finish();
   return bundle;
