@@ -45,8 +45,7 @@ class FleetCommand final : public Command {
     up.add_option("--clients", clients_, "machines that share the load [1]").type_name("N");
     up.add_option("--hide", hides_, "local file or directory to hide from the machines")
         .type_name("PATH");
-    up.add_option("--image", image_,
-                  "root file system that the machines start from [this machine's]")
+    up.add_option("--image", image_, "root file system of the machines [this machine's]")
         .type_name("DIR");
     add(local_, "down", "stop the fleet and everything that runs in it", &FleetCommand::local_down);
     add(arguments(), "check", "compare .env with the machines", &FleetCommand::check)

@@ -19,8 +19,9 @@ class FleetDryRun : public ToolTest {
 TEST_F(FleetDryRun, NeedsNeitherMachinesNorServers) {
   const Ended ended = plan({"sweep", "sweep/original.toml", "--dry-run"});
   EXPECT_EQ(ended.status, 0) << ended.err;
+  // 42 rates three times and the drift point, at 44 s each.
   for (const char* text :
-       {"126 points to measure, about 92 min", "6.2 instance-hours on 4 machines",
+       {"127 points to measure, about 93 min", "6.2 instance-hours on 4 machines",
         "not built: aeron", "not built: braft", "not built: openraft"}) {
     EXPECT_PRED_FORMAT2(::testing::IsSubstring, text, ended.out);
   }
