@@ -74,7 +74,7 @@ TEST_F(Bench, FailsWithTheCauseWhenNothingSucceeds) {
 
 TEST_F(Bench, QuotesARefusedPreflightAndStartsNoOtherCluster) {
   const Ended ended = on_stub({"bench"}, "", "--error-every 1");
-  EXPECT_EQ(ended.status, 3) << ended.err;
+  EXPECT_EQ(ended.status, 3) << ended.err << ended.out;
   expect_in(ended.err, "untold: refused by --error-every");
   EXPECT_EQ(read_file(here() / "untold-server.log"), "started\n");
 }
