@@ -308,8 +308,8 @@ Result<void> delayed(const std::filesystem::path& program, std::vector<Check>& c
 Result<void> stopped(const std::filesystem::path& program, std::vector<Check>& checks) {
   constexpr const load::Quantile& kP95 = load::kQuantiles[2];
   const auto measure = [&](Client client) -> Result<std::optional<ServiceTail>> {
-    TRY_ASSIGN(const auto run,
-               run_against(program, {"--delay", "5ms"}, 1s, load::LoadMode::kOpen, client));
+    TRY_ASSIGN(const auto run, run_against(program, {"--delay", fmt::format("{}ms", kStubDelayMs)},
+                                           1s, load::LoadMode::kOpen, client));
     const load::Histograms& histograms = run.result.summary.histograms;
     const ServiceTail tail{.p95_ms = micros(histograms.service.at(kP95)) / 1e3,
                            .p99_ms = micros(histograms.service.at(load::kP99)) / 1e3};

@@ -10,6 +10,9 @@
 
 namespace raftperf::run {
 
+/// The true service time.
+inline constexpr int kStubDelayMs = 5;
+
 enum class Client : std::uint8_t { kRuns, kIsStopped };
 
 struct ServiceTail {
@@ -22,7 +25,7 @@ using MeasureTail = std::function<Result<std::optional<ServiceTail>>(Client)>;
 
 /// Checks that pauses of the client do not count as service time. It compares the lowest values of
 /// up to six attempts: another program can delay one run, but a wrong timestamp is wrong every
-/// time.
+/// time. It is inconclusive if most runs without pauses miss the true service time too.
 Result<Check> check_stopped_client(const MeasureTail& measure);
 
 }  // namespace raftperf::run

@@ -30,6 +30,19 @@ TEST(StoppedClient, IsANoteWhereTheMachineCannotDecide) {
   EXPECT_EQ(outcome_with(1, std::nullopt), std::pair(Check::Outcome::kNoted, 1));
 }
 
+TEST(StoppedClient, BlamesTheMachineOnlyIfMostControlRunsAreSlowToo) {
+  const auto outcome = [](int slow_controls) {
+    const auto measure = [&](Client client) -> Result<std::optional<ServiceTail>> {
+      const bool is_slow = client == Client::kIsStopped || slow_controls-- > 0;
+      const double slow_ms = client == Client::kIsStopped ? 20 : 10;
+      return std::optional(is_slow ? ServiceTail{slow_ms, slow_ms} : ServiceTail{5, 5});
+    };
+    return check_stopped_client(measure)->outcome;
+  };
+  EXPECT_EQ(outcome(3), Check::Outcome::kFailed);
+  EXPECT_EQ(outcome(4), Check::Outcome::kNoted);
+}
+
 }  // namespace
 
 }  // namespace raftperf::run
