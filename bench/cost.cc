@@ -2,6 +2,7 @@
 //
 // The tables of "Load generator cost" in docs/RESULTS.md. docs/PEERS.md has the method.
 #include <fmt/format.h>
+#include <sched.h>
 
 #include <cstdlib>
 
@@ -22,6 +23,34 @@ struct Protocol {
   load::OperationKind operation;
   std::map<std::string, std::string> settings;
   unsigned open_rate;
+};
+
+/// Keeps this thread, and what it starts, off one core until destruction.
+class ReservedCore {
+ public:
+  ReservedCore() {
+    if (::sched_getaffinity(0, sizeof allowed_, &allowed_) != 0 || CPU_COUNT(&allowed_) < 2) {
+      return;
+    }
+    std::size_t last = CPU_SETSIZE - 1;
+    while (!CPU_ISSET(last, &allowed_)) {
+      --last;
+    }
+    cpu_set_t others = allowed_;
+    CPU_CLR(last, &others);
+    (void)::sched_setaffinity(0, sizeof others, &others);
+    cpus_.push_back(static_cast<int>(last));
+  }
+  ReservedCore(const ReservedCore&) = delete;
+  ReservedCore& operator=(const ReservedCore&) = delete;
+  ~ReservedCore() { (void)::sched_setaffinity(0, sizeof allowed_, &allowed_); }
+
+  /// Empty on a single core.
+  [[nodiscard]] const std::vector<int>& cpus() const { return cpus_; }
+
+ private:
+  cpu_set_t allowed_{};
+  std::vector<int> cpus_;
 };
 
 /// A whole number with thousands separators.
@@ -84,8 +113,11 @@ Result<Sample> run_protocol(const Protocol& protocol, unsigned rate) {
   if (is_http) {
     arguments.insert(arguments.end(), {"--protocol", "http"});
   }
+  const ReservedCore core;
   TRY_ASSIGN(const auto server, stub::StubProcess::start(arguments));
   run::RunPlan plan;
+  plan.cpus = core.cpus();
+  plan.schedule.warmup = rate > 0 ? 300ms : 0ms;
   plan.workload.kind = protocol.operation;
   plan.driver.settings = protocol.settings;
   plan.driver.connections = rate > 0 ? 1 : 4;
@@ -104,8 +136,8 @@ Result<void> print_protocol_table() {
   const std::vector<Protocol> protocols{
       {drivers::kWireDriver, Kind::kAppend, {}, 2'000'000},
       {drivers::kBaiduDriver, Kind::kAppend, {}, 1'000'000},
-      {drivers::kGrpcDriver, Kind::kSet, grpc_put_settings(), 200'000},
-      {drivers::kHttpDriver, Kind::kSet, {{"path", "/{key}"}, {"body", "{value}"}}, 100'000}};
+      {drivers::kGrpcDriver, Kind::kSet, grpc_put_settings(), 100'000},
+      {drivers::kHttpDriver, Kind::kSet, {{"path", "/{key}"}, {"body", "{value}"}}, 50'000}};
   std::vector<Tool> tools;
   for (const Protocol& each : protocols) {
     const std::string name = each.driver.protocol;

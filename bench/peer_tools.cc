@@ -156,7 +156,7 @@ Result<Sample> run_h2load(const Load& load) {
 
 /// The load generator in this process. `plan` has the server's kind and what is asked of it.
 Result<Sample> run_plan(const Load& load, run::RunPlan plan, const drivers::DriverFactory& driver) {
-  plan.schedule = {.warmup = 0s, .measure = load.length};
+  plan.schedule.measure = load.length;
   plan.outstanding = load.in_flight;
   if (load.rate > 0) {
     plan.mode = load::LoadMode::kOpen;
