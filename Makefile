@@ -16,9 +16,13 @@ bench: build
 
 ## make results      measure the figures of docs/RESULTS.md again, for SYSTEMS
 results: build
-	node bench/capacity.mjs $(BUILD)/raftperf $(systems)
-	node bench/faults.mjs $(BUILD)/raftperf $(systems)
-	cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench && $(BUILD)/raftperf-microbench cost
+	@$(MAKE) --no-print-directory build SYSTEMS=libraft,etcd-raft,etcd,zookeeper  # for verdicts.mjs
+	cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench
+	status=0; \
+	  node bench/capacity.mjs $(BUILD)/raftperf $(systems) || status=1; \
+	  node bench/verdicts.mjs $(BUILD)/raftperf || status=1; \
+	  node bench/faults.mjs $(BUILD)/raftperf $(systems) || status=1; \
+	  $(BUILD)/raftperf-microbench cost && exit $$status
 
 ## make test         unit, scenario and end-to-end tests of the tool and of SYSTEMS
 ## make test-all     also every other system, the fleet and the report in a browser
