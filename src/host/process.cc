@@ -19,6 +19,7 @@ extern "C" {
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <map>
 #include <optional>
 #include <sstream>
 #include <system_error>
@@ -63,11 +64,33 @@ void wait_for_an_exit(const std::vector<pid_t>& members, Clock::time_point until
   (void)::poll(waiting.data(), waiting.size(), static_cast<int>(bounded.count()));
 }
 
+/// Start times by pid.
+using KnownMembers = std::map<pid_t, std::uint64_t>;
+
+/// Includes members that were found before: an exiting process loses its run token before it has
+/// released its sockets and files.
+std::vector<pid_t> living_members(const ProcessIdentity& leader, KnownMembers& known) {
+  for (const pid_t pid : find_members(leader)) {
+    if (const auto stat = read_process_stat(pid)) {
+      known[pid] = stat->start_time;
+    }
+  }
+  std::vector<pid_t> members;
+  for (const auto& [pid, start_time] : known) {
+    const auto stat = read_process_stat(pid);
+    if (stat && stat->alive() && stat->start_time == start_time && stat->group == leader.pid) {
+      members.push_back(pid);
+    }
+  }
+  return members;
+}
+
 /// Waits until nothing is alive in the group; false if the time is over first.
-bool wait_until_gone(const ProcessIdentity& leader, std::chrono::milliseconds timeout) {
+bool wait_until_gone(const ProcessIdentity& leader, KnownMembers& known,
+                     std::chrono::milliseconds timeout) {
   const auto deadline = Clock::now() + timeout;
   while (true) {
-    const std::vector<pid_t> members = find_members(leader);
+    const std::vector<pid_t> members = living_members(leader, known);
     if (members.empty() || Clock::now() >= deadline) {
       return members.empty();
     }
@@ -256,17 +279,18 @@ bool Process::signal(int number) const {
 }
 
 StopOutcome stop_group(const Process& leader, std::chrono::milliseconds grace) {
-  if (find_members(leader.identity()).empty()) {
+  KnownMembers known;
+  if (living_members(leader.identity(), known).empty()) {
     return StopOutcome::kAlreadyGone;
   }
   leader.signal(SIGTERM);
   leader.signal(SIGCONT);
-  if (wait_until_gone(leader.identity(), grace)) {
+  if (wait_until_gone(leader.identity(), known, grace)) {
     return StopOutcome::kTerminated;
   }
   leader.signal(SIGKILL);
-  return wait_until_gone(leader.identity(), kKillPatience) ? StopOutcome::kKilled
-                                                           : StopOutcome::kStillAlive;
+  return wait_until_gone(leader.identity(), known, kKillPatience) ? StopOutcome::kKilled
+                                                                  : StopOutcome::kStillAlive;
 }
 
 std::string to_string(const ExitStatus& status) {
