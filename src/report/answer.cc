@@ -347,9 +347,10 @@ std::string next_command(const Answer& answer, const std::string& folder) {
   return measured.size() > 1 && !is_searched(answer)
              ? fmt::format("compare {} --between system={} system={}", folder, measured[0],
                            measured[1])
-         : measured.empty() ? ""
-                            : fmt::format("search {}{}   # longer trials; add your other options",
-                                          measured[0], options);
+         : measured.empty()
+             ? ""
+             : fmt::format("search {}{}\n            # longer trials; add your other options",
+                           measured[0], options);
 }
 
 Section answer_section(const Subject& subject) {

@@ -85,15 +85,15 @@ TEST(Answer, HasNoColumnsForCpuTimeThatNobodyMeasured) {
 TEST(Answer, TheNextCommandMeasuresTheSameCluster) {
   SweepRow row = measured("etcd", 1000, 2);
   row.durability.clear();
-  EXPECT_TRUE(next_command(analysis::answer({row}), "results").starts_with("search etcd   #"));
+  EXPECT_TRUE(next_command(analysis::answer({row}), "results").starts_with("search etcd\n"));
   row.cluster = "10.0.0.1:2379 10.0.0.2:2379";
   EXPECT_TRUE(next_command(analysis::answer({row}), "results")
-                  .starts_with("search etcd --nodes 10.0.0.1:2379,10.0.0.2:2379   #"));
+                  .starts_with("search etcd --nodes 10.0.0.1:2379,10.0.0.2:2379\n"));
   row.cluster.clear();
   row.profile = "uniform";
   row.durability = "memory";
   EXPECT_TRUE(next_command(analysis::answer({row}), "results")
-                  .starts_with("search etcd --profile uniform --durability memory   #"));
+                  .starts_with("search etcd --profile uniform --durability memory\n"));
 }
 
 TEST(Answer, ANodeAloneIsNoNodes) {

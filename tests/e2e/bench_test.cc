@@ -47,7 +47,7 @@ TEST_F(Bench, NamesAMissingSystemBesideTheOthersInEveryOutput) {
   ASSERT_EQ(ended.status, 3) << ended.err << ended.out;
   expect_in(ended.out, "max throughput");
   expect_in(ended.out, "\n- untold: untold-server is not there");
-  expect_in(ended.err, "\nnext        " RAFTPERF_PROGRAM " search sim ");
+  expect_in(ended.err, "\nnext        " RAFTPERF_PROGRAM " search sim\n");
   expect_in(read_file(out() / "report.html"), "untold: untold-server is not there");
   EXPECT_EQ("\n" + run({"analyze", out(), "--markdown"}).out, ended.out);
   const auto json = nlohmann::json::parse(run({"analyze", out(), "--json"}).out);
