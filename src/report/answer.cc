@@ -252,6 +252,9 @@ std::vector<std::string> answer_notes(const Answer& answer) {
 
 /// The options that name the cluster, and those for which `bench` and `search` have other defaults.
 std::string search_options(const analysis::Conditions& conditions) {
+  if (conditions.system == "sim") {
+    return "";  // It has no cluster, and refuses these options.
+  }
   std::string options = conditions.profile == "uniform" ? " --profile uniform" : "";
   if (!conditions.cluster.empty()) {
     std::string list = conditions.cluster;
