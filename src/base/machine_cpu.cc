@@ -4,55 +4,85 @@
 #include <sched.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <chrono>
 #include <ctime>
 #include <fstream>
 #include <sstream>
 #include <string>
+#include <vector>
 
 namespace raftperf {
 
-std::optional<MachineCpu> machine_cpu(const std::filesystem::path& root) {
+namespace {
+
+/// A CPU's line in /proc/stat, in clock ticks. User and system time are left out: most kernels
+/// sample them at each timer tick, which a periodic load can miss or hit every time. A tickless
+/// kernel measures idle time exactly, so busy time is taken to be the rest.
+struct CpuLine {
+  std::size_t cpu = 0;
+  std::uint64_t idle = 0;  ///< With iowait.
+  std::uint64_t interrupts = 0;
+  std::uint64_t stolen = 0;
+};
+
+/// Without lines of zeros, which some sandboxes report.
+std::vector<CpuLine> read_cpu_lines(const std::filesystem::path& root) {
   std::ifstream file(root / "proc/stat");
+  std::vector<CpuLine> cpus;
   std::string line;
-  if (!std::getline(file, line) || !line.starts_with("cpu ")) {
+  std::getline(file, line);  // The sum over all CPUs.
+  while (std::getline(file, line) && line.starts_with("cpu")) {
+    // proc(5): user nice system idle iowait irq softirq steal; guest time is in user.
+    std::istringstream fields(line.substr(3));
+    std::size_t cpu = 0;
+    std::array<std::uint64_t, 8> ticks{};
+    fields >> cpu;
+    for (std::uint64_t& tick : ticks) {
+      fields >> tick;
+    }
+    if (ticks != decltype(ticks){}) {
+      cpus.push_back({cpu, ticks[3] + ticks[4], ticks[5] + ticks[6], ticks[7]});
+    }
+  }
+  return cpus;
+}
+
+double ticks_per_s() { return static_cast<double>(::sysconf(_SC_CLK_TCK)); }
+
+}  // namespace
+
+double monotonic_s() {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
+}
+
+std::optional<MachineCpu> machine_cpu(const std::filesystem::path& root, double now_s) {
+  const std::vector<CpuLine> lines = read_cpu_lines(root);
+  if (lines.empty()) {
     return std::nullopt;
   }
-  // proc(5): user nice system idle iowait irq softirq steal; guest time is in user.
-  std::istringstream fields(line.substr(4));
-  std::uint64_t ticks[8] = {};
-  for (std::uint64_t& tick : ticks) {
-    fields >> tick;
-  }
   MachineCpu cpu;
-  for (const std::uint64_t tick : ticks) {
-    cpu.total += tick;
+  cpu.total = static_cast<std::uint64_t>(now_s * ticks_per_s() * static_cast<double>(lines.size()));
+  cpu.busy = cpu.total;
+  for (const CpuLine& line : lines) {
+    cpu.busy -= line.idle + line.stolen;
+    cpu.stolen += line.stolen;
   }
-  cpu.stolen = ticks[7];
-  cpu.busy = cpu.total - ticks[3] - ticks[4] - cpu.stolen;
   return cpu;
 }
 
-AllowedCpu allowed_cpu() {
-  const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
-  AllowedCpu reading{.at_s = now.count(),
-                     .own_s = static_cast<double>(std::clock()) / CLOCKS_PER_SEC};
+AllowedCpu allowed_cpu(const std::filesystem::path& root, double now_s) {
+  AllowedCpu reading{.at_s = now_s, .own_s = static_cast<double>(std::clock()) / CLOCKS_PER_SEC};
   cpu_set_t allowed;
   if (::sched_getaffinity(::getpid(), sizeof allowed, &allowed) != 0) {
     return reading;
   }
-  std::ifstream file("/proc/stat");
-  std::string line;
-  std::getline(file, line);  // The sum over all CPUs.
-  while (std::getline(file, line) && line.starts_with("cpu")) {
-    std::istringstream fields(line.substr(3));
-    std::size_t cpu = 0;
-    double user = 0;
-    double niced = 0;
-    double kernel = 0;
-    if (fields >> cpu >> user >> niced >> kernel && CPU_ISSET(cpu, &allowed)) {
+  for (const CpuLine& line : read_cpu_lines(root)) {
+    if (CPU_ISSET(line.cpu, &allowed)) {
       ++reading.cores;
-      reading.programs_s += (user + niced + kernel) / static_cast<double>(::sysconf(_SC_CLK_TCK));
+      reading.programs_s +=
+          now_s - static_cast<double>(line.idle + line.interrupts + line.stolen) / ticks_per_s();
     }
   }
   return reading;
@@ -66,8 +96,10 @@ std::optional<double> share_between(const std::optional<MachineCpu>& from,
   if (!from || !to || to->total <= from->total) {
     return std::nullopt;
   }
-  return static_cast<double>((*to).*part - (*from).*part) /
-         static_cast<double>(to->total - from->total);
+  // Rounding to ticks can make the busy time of an idle machine fall.
+  const auto ticks = static_cast<std::int64_t>((*to).*part - (*from).*part);
+  return std::clamp(static_cast<double>(ticks) / static_cast<double>(to->total - from->total), 0.0,
+                    1.0);
 }
 
 }  // namespace

@@ -7,7 +7,10 @@
 
 namespace raftperf {
 
-/// CPU time of the whole machine so far, in ticks of /proc/stat.
+/// CLOCK_MONOTONIC.
+double monotonic_s();
+
+/// CPU time of the whole machine so far, in ticks of /proc/stat. Only differences have a meaning.
 struct MachineCpu {
   std::uint64_t total = 0;
   std::uint64_t busy = 0;
@@ -15,7 +18,8 @@ struct MachineCpu {
 };
 
 /// `root` is the folder that holds proc.
-std::optional<MachineCpu> machine_cpu(const std::filesystem::path& root = "/");
+std::optional<MachineCpu> machine_cpu(const std::filesystem::path& root = "/",
+                                      double now_s = monotonic_s());
 
 /// One reading of the CPUs that this process may run on. Times are in seconds.
 struct AllowedCpu {
@@ -26,7 +30,7 @@ struct AllowedCpu {
 };
 
 /// `cores` is 0 if /proc/stat cannot be read.
-AllowedCpu allowed_cpu();
+AllowedCpu allowed_cpu(const std::filesystem::path& root = "/", double now_s = monotonic_s());
 
 /// Which share of the machine's CPU time the hypervisor took between two readings.
 std::optional<double> steal_share(const std::optional<MachineCpu>& from,
