@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
-#include "analysis/comparison.h"
 #include "analysis/trial.h"
 
 namespace raftperf::analysis {
@@ -17,6 +17,7 @@ constexpr double kHoverSpan = 1.25;
 // At this share of the throughput, busy CPUs are sending small batches and are not the limit.
 constexpr double kLightLoad = 0.1;
 constexpr double kDegradedShare = 0.8;
+constexpr double kFallingPairsMin = 0.9;
 
 template <typename Keep>
 Trials only(Trials trials, Keep keep) {
@@ -74,6 +75,28 @@ bool baseline_misses(const Trials& confirming, const Target& target) {
          });
 }
 
+/// The mean without the lowest and the highest fifth. It scatters less than a median where the
+/// machine's speed varies, and a trial with a rare pause still has no weight.
+double trimmed_mean(std::vector<double> values) {
+  std::ranges::sort(values);
+  const std::size_t cut = values.size() / 5;
+  const auto kept = std::span(values).subspan(cut, values.size() - 2 * cut);
+  return std::accumulate(kept.begin(), kept.end(), 0.0) / static_cast<double>(kept.size());
+}
+
+/// By the share of pairs in which the later value is lower, so that noise does not hide a trend.
+bool falls_steadily(std::span<const double> values) {
+  double pairs = 0;
+  double falling = 0;
+  for (std::size_t later = 1; later < values.size(); ++later) {
+    for (const double earlier : values.first(later)) {
+      pairs += 1;
+      falling += values[later] <= earlier ? 1 : 0;
+    }
+  }
+  return falling > kFallingPairsMin * pairs && values.back() < kDegradedShare * values.front();
+}
+
 void find_throughput(const Trials& trials, Capacity& capacity) {
   const Trials saturated = only(trials, &Trial::saturated);
   const Trials peaks = only(saturated, [](const Trial& each) { return each.is(Purpose::kPeak); });
@@ -81,7 +104,7 @@ void find_throughput(const Trials& trials, Capacity& capacity) {
   for (const Trial& trial : peaks.empty() ? saturated : peaks) {
     achieved.push_back(trial.achieved_per_s());
   }
-  double estimate = achieved.empty() ? 0 : median(achieved);
+  double estimate = achieved.empty() ? 0 : trimmed_mean(achieved);
   // A system may complete less under overload than just below it. A trial shows that only if it
   // exceeds the peaks by more than they scatter; otherwise the machine was fast for a moment.
   const double best = peaks.empty() ? 0 : std::ranges::max(achieved);
@@ -95,8 +118,7 @@ void find_throughput(const Trials& trials, Capacity& capacity) {
   if (estimate <= 0) {
     return;
   }
-  capacity.degrades = peaks.size() >= 3 && std::is_sorted(achieved.rbegin(), achieved.rend()) &&
-                      achieved.back() < kDegradedShare * achieved.front();
+  capacity.degrades = peaks.size() >= 3 && falls_steadily(achieved);
   achieved.push_back(estimate);
   const auto [low, high] = std::ranges::minmax(achieved);
   capacity.throughput = {.estimate_per_s = rounded_rate(estimate),

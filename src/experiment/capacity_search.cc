@@ -23,7 +23,8 @@ constexpr double kLongLength = 3;
 constexpr int kBracketTypical = 6;
 constexpr int kNarrow = 3;
 constexpr int kPeaks = 5;
-constexpr int kPeaksIfScattered = 9;
+constexpr int kPeaksMax = 15;
+constexpr int kUnsaturatedPeaksMax = 10;
 constexpr double kScattered = 1.15;  // The ratio of the highest peak to the lowest.
 constexpr int kConfirmMin = 4;
 constexpr std::size_t kUndecidedMax = 3;
@@ -121,13 +122,13 @@ class Phases {
         high = std::max(high, trial.achieved_per_s());
       }
     }
-    return high > kScattered * low ? kPeaksIfScattered : kPeaks;
+    return high > kScattered * low ? std::min(kPeaksMax, 2 * confirm_max(options_) + 1) : kPeaks;
   }
 
   /// Until `wanted` peak trials have saturated the system.
   [[nodiscard]] std::optional<double> peak(int wanted) const {
     const int done = count_if([](const Trial& t) { return t.is(Purpose::kPeak) && t.saturated(); });
-    return done < wanted && count(Purpose::kPeak) < 3 * kPeaks &&
+    return done < wanted && count(Purpose::kPeak) - done < kUnsaturatedPeaksMax &&
                    kOverload * most_achieved_ < kHighestPerS
                ? std::optional(kOverload * most_achieved_)
                : std::nullopt;

@@ -27,17 +27,26 @@ struct Model {
   double capacity_per_s = 10'000;
   double queueing_s = 0;  ///< Latency is 1 ms + queueing_s * u / (1 - u), plus the backlog.
   double noise = 0;       ///< Standard deviation of the speed from trial to trial.
+  double wander = 0;      ///< The same of a change of speed that lasts for seconds.
   double warmup_s = 0;    ///< Time constant of the climb from a fifth of the speed.
   double pause_s = 0;
   double pause_every_s = 1;
   std::uint64_t seed = 1;
   std::function<void(SweepRow&)> distort = [](SweepRow&) {};
   double now_s = 0;
+  double wandered = 0;
+  double wandered_at_s = -1000;
 
   double uniform() { return static_cast<double>(scramble(++seed) >> 11U) * 0x1p-53; }
+  double normal() { return 2 * (uniform() + uniform() + uniform() - 1.5); }
   double speed() {
+    if (wander > 0) {
+      const double kept = std::exp((wandered_at_s - now_s) / 4);
+      wandered = kept * wandered + std::sqrt(1 - kept * kept) * wander * normal();
+      wandered_at_s = now_s;
+    }
     const double warm = warmup_s > 0 ? 1 - 0.8 * std::exp(-now_s / warmup_s) : 1;
-    return capacity_per_s * warm * (1 + noise * 2 * (uniform() + uniform() + uniform() - 1.5));
+    return capacity_per_s * warm * (1 + noise * normal() + wandered);
   }
 
   SweepRow measure(double rate, double seconds) {
@@ -165,6 +174,24 @@ TEST(CapacitySearch, ScatteredSpeedNeitherInflatesThroughputNorGivesANarrowRange
   EXPECT_NEAR(mean, 10'000, 300);
 }
 
+/// As on a virtual machine whose cores are hardware threads beside other guests.
+TEST(CapacitySearch, ThroughputAveragesOverASpeedThatWanders) {
+  constexpr std::uint64_t kCases = 100;
+  double squares = 0;
+  int degrading = 0;
+  for (std::uint64_t i = 0; i < kCases; ++i) {
+    Model model{.queueing_s = 0.02, .noise = 0.1, .wander = 0.12, .seed = 1000 * i};
+    const Capacity found = capacity_of(trials_of(model), kBench.target);
+    squares += std::pow(found.throughput.value().estimate_per_s / model.capacity_per_s - 1, 2);
+    degrading += found.degrades ? 1 : 0;
+    EXPECT_LT(model.now_s, 120) << i;
+  }
+  const double error = std::sqrt(squares / kCases);
+  std::printf("root mean square error %.3f\n", error);
+  EXPECT_LT(error, 0.06) << "15 % must be 2.5 standard errors";
+  EXPECT_LE(degrading, 1);
+}
+
 TEST(CapacitySearch, ThroughputThatCollapsesUnderOverloadIsTakenBelowIt) {
   const Capacity found = search({.distort = [](SweepRow& row) {
     row.achieved_per_s = row.offered_per_s > 10'000 ? 7000 : row.achieved_per_s;
@@ -270,6 +297,14 @@ TEST(CapacitySearch, NoticesASystemThatSlowsDown) {
   EXPECT_FALSE(search(model).degrades);
   model.distort = [&model](SweepRow&) { model.capacity_per_s *= 0.97; };
   EXPECT_TRUE(capacity_of(trials_of(model), kBench.target).degrades);
+}
+
+TEST(CapacitySearch, NoiseDoesNotHideASystemThatSlowsDown) {
+  for (std::uint64_t i = 0; i < 10; ++i) {
+    Model model{.noise = 0.03, .seed = 1000 * i};
+    model.distort = [&model](SweepRow&) { model.capacity_per_s *= 0.98; };
+    EXPECT_TRUE(capacity_of(trials_of(model), kBench.target).degrades) << i;
+  }
 }
 
 TEST(CapacitySearch, ReferenceRatesStayWithinTheTarget) {
