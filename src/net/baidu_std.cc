@@ -256,7 +256,7 @@ const char* read(const Frame& frame, Answer& answer) noexcept {
     return "a head that cannot be read";
   }
   if (head.request || !head.correlation_id) {
-    return "no answer";
+    return "a frame that is not a response";
   }
   answer = {.correlation_id = *head.correlation_id};
   bool whole = read_fields(head.response, [&](const Field& field) {

@@ -32,26 +32,27 @@ struct Raw {
 void declare(const Arguments& app, Raw& raw, Options& options) {
   app.add_option("--node", options.node, "index of this node in --nodes, from 0").required();
   app.add_option("--nodes", raw.nodes, "host:port of every node, separated by commas").required();
-  app.add_option("--dir", options.directory, "folder of log, votes and snapshots").required();
+  app.add_option("--dir", options.directory, "directory of the log, votes and snapshots")
+      .required();
   const auto add = [&app](const char* name, auto& to, const char* help) {
     return app.add_option(name, to, help).capture_default_str();
   };
   add("--log", raw.log, "where entries are kept").one_of({"memory", "disk"});
   add("--sync", raw.sync, "fsync each append to a log on disk").one_of({"on", "off"});
-  add("--pipeline", raw.pipeline, "AppendEntries under way to each follower").in_range(1, 1024);
+  add("--pipeline", raw.pipeline, "AppendEntries in flight to each follower").in_range(1, 1024);
   add("--follower-cache", raw.follower_cache,
       "followers keep an AppendEntries that overtook another")
       .one_of({"on", "off"});
   add("--max-entries-size", raw.max_entries_size, "entries in one AppendEntries")
       .in_range(1, 1 << 20);
-  add("--apply-batch", raw.apply_batch, "requests that the leader appends in one go")
+  add("--apply-batch", raw.apply_batch, "requests that the leader appends in one batch")
       .in_range(1, 1 << 20);
   add("--threads", raw.threads, "brpc's worker threads").in_range(4, 1024);
   add("--election-timeout", raw.election_timeout,
       "a follower that hears nothing this long stands for election; heartbeats come ten times as "
       "often");
   add("--snapshot-interval", raw.snapshot_interval, "time between two snapshots; 0: none");
-  add("--keys-max", options.keys_max, "numbers that may exist; the same on every node");
+  add("--keys-max", options.keys_max, "key limit; the same on every node");
   add("--drain-timeout", raw.drain_timeout, "longest wait for open requests after SIGTERM");
   add("--flags", raw.flags, "more flags of braft and brpc: NAME=VALUE,...");
   add("--run-token", options.run_token, "number that the ready line and the status repeat");

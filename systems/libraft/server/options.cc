@@ -41,10 +41,10 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
   app.add_option("--nodes", raw.nodes, "raft addresses of all nodes: host:port,host:port,...")
       .required();
   app.add_option("--listen", raw.listen, "where clients connect (127.0.0.1:9100 + node)");
-  app.add_option("--dir", options.directory, "data directory, made if missing").required();
+  app.add_option("--dir", options.directory, "data directory, created if missing").required();
   app.add_flag("--bootstrap", options.bootstrap, "write the first configuration if DIR is empty");
   app.add_option("--election-timeout", raw.election_timeout, "1s; randomised to twice that");
-  app.add_option("--heartbeat", raw.heartbeat, "100ms; also the grain of every raft timer");
+  app.add_option("--heartbeat", raw.heartbeat, "100ms; also the resolution of Raft timers");
   app.add_option("--pre-vote", raw.pre_vote, "on or off").one_of({"on", "off"});
   app.add_option("--connect-retry", raw.connect_retry, "100ms between attempts to reach a peer");
   app.add_option("--snapshot-threshold", options.snapshot_threshold,
@@ -55,14 +55,14 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
       .in_range(0, 1'000'000'000);
   app.add_option("--segment-size", raw.segment_size, "bytes of a log file (8MiB)");
   app.add_option("--pending-max", options.pending_max,
-                 "requests without an answer above which a node says busy (65536)")
+                 "pending requests above which a node returns busy (65536)")
       .in_range(1, 1 << 24);
   app.add_option("--batch-max", options.batch_max, "entries in one proposal (4096)")
       .in_range(1, 1 << 20);
   app.add_option("--output-max", raw.output_max,
                  "unsent reply bytes above which a client is not read (1MiB)");
   app.add_option("--drain-timeout", raw.drain_timeout, "2s for the open requests at SIGTERM");
-  app.add_option("--run-token", options.run_token, "told to every client (0)");
+  app.add_option("--run-token", options.run_token, "sent to every client (0)");
   app.add_option("--incarnation", options.incarnation, "names this process in the log (random)");
 }
 
