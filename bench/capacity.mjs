@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Measures the capacity tables of docs/RESULTS.md and prints them as Markdown: `bench` against the
-// stub at known capacities, then five rounds of `bench` and one long `search` for each system.
-// Exits 1 if a goal is missed. Run it on an idle machine.
-//   node bench/capacity.mjs build/raftperf [--only stub|systems] [--within 10m] SYSTEM...
+// stub at known capacities, rounds of `bench` with logs in memory, a long `search` for the systems
+// that have a repeatability goal, and one `bench` with fsync. Exits 1 if a goal is missed. Run it on
+// an idle machine. With the same --out it measures only what is missing there.
+//   node bench/capacity.mjs build/raftperf [--only stub|memory|fsync] [--within 10m] [--out DIR] SYSTEM...
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { printTable } from "./markdown.mjs";
@@ -17,25 +18,46 @@ import { printTable } from "./markdown.mjs";
  * @property {string} system
  * @property {number | null} rate_per_s
  * @property {{low: number, high: number} | null} range_per_s
- * @property {{rate_per_s: number} | null} max_throughput
+ * @property {string} bound_by
+ * @property {{rate_per_s: number, range_per_s: {low: number, high: number}, bound_by: string} | null} max_throughput
  * @property {Record<string, number> | null} at_common_rate
  */
 
 const ROUNDS = 5;
+// Measured in every round and against a search; other systems are measured in every second round.
+const WITH_GOAL = ["libraft", "etcd-raft", "etcd", "zookeeper", "aeron"];
 const { values, positionals } = parseArgs({
-  options: { only: { type: "string" }, within: { type: "string" } },
+  options: { only: { type: "string" }, within: { type: "string" }, out: { type: "string" } },
   allowPositionals: true,
 });
 const [program, ...systems] = positionals;
 mkdirSync("results", { recursive: true });
-const directory = mkdtempSync("results/capacity-");
+const directory = values.out ?? mkdtempSync("results/capacity-");
+
+/** @param {string} name @param {string[]} args @returns {string} The results directory. */
+function runOnce(name, args) {
+  const out = `${directory}/${name}`;
+  if (!existsSync(out)) {
+    const unfinished = `${out}.unfinished`;
+    rmSync(unfinished, { recursive: true, force: true });
+    const { status } = spawnSync(program, [...args, "--out", unfinished], { stdio: ["ignore", 2, 2] });
+    if (status === null || status === 130) process.exit(130);
+    if (status !== 0) process.exitCode = 1;
+    if (existsSync(unfinished)) renameSync(unfinished, out);
+  }
+  return out;
+}
 
 /** @param {string} name @param {string[]} args @returns {Result[]} */
 function measure(name, args) {
-  const out = `${directory}/${name}`;
-  spawnSync(program, [...args, "--out", out], { stdio: ["ignore", 2, 2] });
-  const { stdout } = spawnSync(program, ["analyze", out, "--json"], { encoding: "utf8" });
+  const { stdout } = spawnSync(program, ["analyze", runOnce(name, args), "--json"], { encoding: "utf8" });
   return stdout ? JSON.parse(stdout).answer.systems : [];
+}
+
+/** The throughput of a server without Raft, which varies only with the machine. @param {number} round @returns {number} */
+function measureControl(round) {
+  const out = runOnce(`control-${round}`, "run static-http --cluster-size 1 --warmup 1s --measure 10s".split(" "));
+  return existsSync(`${out}/run.json`) ? JSON.parse(readFileSync(`${out}/run.json`, "utf8")).window.achieved_per_s : 0;
 }
 
 /** @param {number[]} numbers @returns {number} */
@@ -48,7 +70,7 @@ const text = (number) => number ? number.toLocaleString("en-US", { maximumSignif
 const spread = (numbers) =>
   `${text(median(numbers))} (${text(Math.min(...numbers))} to ${text(Math.max(...numbers))})`;
 
-/** @param {Result | undefined} result @returns {string} */
+/** @param {Pick<Result, "rate_per_s" | "range_per_s"> | undefined} result @returns {string} */
 const estimate = (result) => result?.range_per_s
   ? `${text(result.rate_per_s)} (${text(result.range_per_s.low)} to ${text(result.range_per_s.high)})`
   : "none";
@@ -77,17 +99,24 @@ async function measureStub() {
   printTable(["true capacity, /s", "estimate and range, /s", "error", "maximum throughput, /s"], rows);
 }
 
+/** @param {number[]} numbers @returns {number} In percent. */
+const deviation = (numbers) => 100 * Math.max(...numbers.map((each) => Math.abs(each / median(numbers) - 1)));
+
 /** @returns {void} */
-function measureSystems() {
+function measureInMemory() {
   const alike = ["--durability", "memory", "--profile", "uniform"];
   /** @type {Result[]} */
   const rounds = [];
   /** @type {Result[]} */
   const searches = [];
+  const controls = [];
+  const withGoal = systems.filter((system) => WITH_GOAL.includes(system));
   for (let round = 1; round <= ROUNDS; round++) {
-    rounds.push(...measure(`bench-${round}`, ["bench", ...systems, ...alike]));
+    const due = round % 2 === 1 ? systems : withGoal;
+    controls.push(measureControl(round));
+    rounds.push(...(due.length > 0 ? measure(`bench-${round}`, ["bench", ...due, ...alike]) : []));
     // Midway, so that a drift of the machine affects both sides alike.
-    for (const system of round === 2 ? systems : []) {
+    for (const system of round === 2 ? withGoal : []) {
       searches.push(...measure(`search-${system}`,
         ["search", system, "--within", values.within ?? "10m", ...alike]));
     }
@@ -103,10 +132,11 @@ function measureSystems() {
     const common = own.flatMap(({ at_common_rate: at }) => (at?.rate_per_s === commonRate ? [at] : []));
     cost.push([system, ...["p50_us", "p99_us", "leader_cpu_us", "follower_cpu_us"]
       .map((field) => spread(common.map((at) => at[field])))]);
+    if (!withGoal.includes(system)) continue;
     const search = searches.find((each) => each.system === system);
     const rate = search?.rate_per_s ?? 0;
     const held = own.filter(({ range_per_s: range }) => range && range.low <= rate && rate <= range.high);
-    const off = 100 * Math.max(...peaks.map((peak) => Math.abs(peak / median(peaks) - 1)));
+    const off = deviation(peaks);
     const width = median(own.map(({ range_per_s: range }) => (range ? range.high / range.low : 0)));
     agreement.push([system, estimate(search), goal(`${held.length} of ${ROUNDS}`, held.length >= ROUNDS - 1),
       width.toFixed(2), goal(`${off.toFixed(1)} %`, own.length === ROUNDS && off <= 15)]);
@@ -115,7 +145,17 @@ function measureSystems() {
   printTable([`at ${text(commonRate)}/s`, "p50, µs", "p99, µs", "leader CPU, µs", "follower CPU, µs"], cost);
   printTable(["system", "`search`: estimate and range, /s", "`bench` ranges that contain it",
     "median high / low", "largest deviation of throughput"], agreement);
+  printTable(["control", "throughput, /s", "largest deviation"],
+    [["static-http", spread(controls), `${deviation(controls).toFixed(1)} %`]]);
 }
 
-if (values.only !== "systems") await measureStub();
-if (values.only !== "stub") measureSystems();
+/** @returns {void} */
+function measureWithFsync() {
+  const rows = measure("fsync", ["bench", ...systems, "--durability", "fsync"])
+    .map((result) => [result.system, estimate(result), estimate(result.max_throughput ?? undefined)]);
+  printTable(["with fsync", "within the target, /s", "maximum throughput, /s"], rows);
+}
+
+if ((values.only ?? "stub") === "stub") await measureStub();
+if ((values.only ?? "memory") === "memory") measureInMemory();
+if ((values.only ?? "fsync") === "fsync") measureWithFsync();
