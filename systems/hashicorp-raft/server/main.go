@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 	boltdb "github.com/hashicorp/raft-boltdb/v2"
 	wal "github.com/hashicorp/raft-wal"
+	"go.etcd.io/bbolt"
 
 	"raftperf/wire"
 )
@@ -26,6 +27,7 @@ var (
 	batchMax          = flag.Int("batch-max", 1024, "entries in one write to the log and in one message to a follower")
 	batchApply        = flag.String("batch-apply", "on", "on or off: requests queue for the next write, up to --batch-max")
 	logStore          = flag.String("log-store", "boltdb", "boltdb or wal")
+	freelistSync      = flag.String("freelist-sync", "off", "on or off: BoltDB writes its list of free pages with each commit")
 	snapshotInterval  = flag.Duration("snapshot-interval", 5*time.Second, "between two looks at --snapshot-threshold")
 	snapshotThreshold = flag.Uint64("snapshot-threshold", 8192, "entries since the last snapshot that are worth one")
 	snapshotTrailing  = flag.Uint64("snapshot-trailing", 10240, "entries kept for followers that lag")
@@ -111,11 +113,22 @@ func id(node int) raft.ServerID { return raft.ServerID(strconv.Itoa(node)) }
 func openLog(dir string, logger hclog.Logger) (store, error) {
 	switch *logStore {
 	case "boltdb":
-		return boltdb.NewBoltStore(filepath.Join(dir, "raft.db"))
+		return boltdb.New(boltdb.Options{Path: filepath.Join(dir, "raft.db"), BoltOptions: boltOptions()})
 	case "wal":
 		return wal.Open(dir, wal.WithLogger(logger))
 	}
 	return nil, fmt.Errorf("--log-store: %q is neither boltdb nor wal", *logStore)
+}
+
+// boltOptions are Vault's. With BoltDB's own, every commit writes the list of free pages, and the
+// truncation after one burst of writes leaves that list long for good.
+func boltOptions() *bbolt.Options {
+	options := *bbolt.DefaultOptions
+	if *freelistSync == "off" {
+		options.NoFreelistSync = true
+		options.FreelistType = bbolt.FreelistMapType
+	}
+	return &options
 }
 
 func (n *node) Status() wire.NodeStatus {

@@ -3,12 +3,14 @@
 package main
 
 import (
+	"os"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+	boltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"raftperf/wire"
 )
@@ -59,5 +61,31 @@ func TestRequestsOfOneConnectionShareALogWrite(t *testing.T) {
 	}
 	if log.writes > 2 {
 		t.Errorf("1000 requests took %d log writes, want at most 2", log.writes)
+	}
+}
+
+func TestATruncatedBurstDoesNotEnlargeLaterWrites(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	opened, err := openLog(t.TempDir(), hclog.NewNullLogger())
+	must(err)
+	log := opened.(*boltdb.BoltStore)
+	defer log.Close()
+	const burst = 4000
+	entries := make([]*raft.Log, burst)
+	for i := range entries {
+		entries[i] = &raft.Log{Index: uint64(i + 1), Data: make([]byte, 4096)}
+	}
+	must(log.StoreLogs(entries))
+	must(log.DeleteRange(1, burst))
+
+	before := log.Stats().TxStats.PageAlloc
+	must(log.StoreLog(&raft.Log{Index: burst + 1}))
+	if pages := (log.Stats().TxStats.PageAlloc - before) / os.Getpagesize(); pages > 3 {
+		t.Errorf("one empty entry took %d pages, want at most 3", pages)
 	}
 }
