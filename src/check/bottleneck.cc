@@ -40,12 +40,18 @@ std::optional<Bottleneck> used_up(const NodeActivity& node, const std::string& n
                                             node.thread, name, percent(node.thread_share))};
   }
   const double machine = node.machine_busy_share.value_or(0);
-  if (machine >= kExhaustedShare || had_work(node) >= kExhaustedShare) {
+  if (machine >= kExhaustedShare) {
     return Bottleneck{
         "cores",
         fmt::format("the machine of {} had no core free: {} of its CPU time was used, and "
                     "thread \"{}\" waited for a core {} of the time",
                     name, percent(machine), node.thread, percent(node.thread_waiting_share))};
+  }
+  if (had_work(node) >= kExhaustedShare) {
+    return Bottleneck{
+        "cores",
+        fmt::format("thread \"{}\" of {} ran {} of the time and waited for a core {}", node.thread,
+                    name, percent(node.thread_share), percent(node.thread_waiting_share))};
   }
   if (node.disk_written_per_s > 0 && node.disk_wait_share.value_or(0) >= kDiskExhaustedShare) {
     return Bottleneck{

@@ -266,7 +266,9 @@ TEST(Bottleneck, IsTheCoresWhereAThreadWaitsForThem) {
             "used, and thread \"raft\" waited for a core 10 % of the time");
   surroundings.nodes[1]->machine_busy_share = 0.2;  // Under a quota.
   surroundings.nodes[1]->thread_waiting_share = 0.55;
-  EXPECT_TRUE(bottleneck(surroundings).starts_with("cores: "));
+  EXPECT_EQ(bottleneck(surroundings),
+            "cores: thread \"raft\" of node1 (leader) ran 40 % of the time and waited for a core "
+            "55 %");
 }
 
 TEST(Bottleneck, IsTheDiskOfANodeThatWrites) {

@@ -125,9 +125,13 @@ class Phases {
     return high > kScattered * low ? std::min(kPeaksMax, 2 * confirm_max(options_) + 1) : kPeaks;
   }
 
+  [[nodiscard]] int peaks_saturated() const {
+    return count_if([](const Trial& each) { return each.is(Purpose::kPeak) && each.saturated(); });
+  }
+
   /// Until `wanted` peak trials have saturated the system.
   [[nodiscard]] std::optional<double> peak(int wanted) const {
-    const int done = count_if([](const Trial& t) { return t.is(Purpose::kPeak) && t.saturated(); });
+    const int done = peaks_saturated();
     return done < wanted && count(Purpose::kPeak) - done < kUnsaturatedPeaksMax &&
                    kOverload * most_achieved_ < kHighestPerS
                ? std::optional(kOverload * most_achieved_)
@@ -207,9 +211,10 @@ double seconds_left(std::span<const SweepRow> rows, const SearchOptions& options
     return std::max(0, planned - phases.count(purpose));
   };
   const int locating = left(Purpose::kBracket, kBracketTypical) + left(Purpose::kNarrow, kNarrow);
-  return options.short_s * ((phases.count(Purpose::kConfirm) == 0 ? locating : 0) +
-                            kPeakLength * left(Purpose::kPeak, phases.peaks_planned()) +
-                            kLongLength * left(Purpose::kConfirm, confirm_max(options)));
+  const int peaks = std::max(0, phases.peaks_planned() - phases.peaks_saturated());
+  return options.short_s *
+         ((phases.count(Purpose::kConfirm) == 0 ? locating : 0) + kPeakLength * peaks +
+          kLongLength * left(Purpose::kConfirm, confirm_max(options)));
 }
 
 std::vector<TrialRequest> reference_trials(std::span<const SweepRow> rows,

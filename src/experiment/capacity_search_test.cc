@@ -307,6 +307,15 @@ TEST(CapacitySearch, NoiseDoesNotHideASystemThatSlowsDown) {
   }
 }
 
+TEST(CapacitySearch, TimeIsLeftUntilTheLastTrial) {
+  for (std::uint64_t i = 0; i < 10; ++i) {
+    Model model{.noise = 0.2, .seed = 1000 * i};
+    std::vector<SweepRow> rows = trials_of(model);
+    rows.pop_back();
+    EXPECT_GT(seconds_left(rows, kBench), 0) << i;
+  }
+}
+
 TEST(CapacitySearch, ReferenceRatesStayWithinTheTarget) {
   Model model{.capacity_per_s = 300'000, .queueing_s = 0.1};  // Meets the target up to 24,800/s.
   EXPECT_EQ(reference_trials(trials_of(model), kBench).at(0).rate_per_s, 10'000);
