@@ -19,7 +19,7 @@ Json range_json(const std::optional<RateRange>& range) {
 }
 
 Json bound_json(Bound bound) {
-  return enum_name(bound, {"system", "cores", "client", "baseline", "untried"});
+  return enum_name(bound, {"system", "cores", "client", "baseline", "interference", "untried"});
 }
 
 Json throughput_json(const Capacity& capacity) {

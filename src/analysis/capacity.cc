@@ -51,7 +51,10 @@ Bound bound_of(const Trials& failed) {
   if (failed.empty()) {
     return Bound::kUntried;
   }
-  // First: where no core is free, the client falls behind like everything else.
+  if (most(&Trial::disturbed)) {
+    return Bound::kInterference;
+  }
+  // Before the client: where no core is free, the client falls behind like everything else.
   if (most([](const Trial& each) {
         return each.row->bottleneck_code == "cores" && each.row->placement.starts_with("sharing");
       })) {
@@ -155,14 +158,15 @@ RateRange range_of(const Trials& trials, const Target& target, const RateRange& 
 }  // namespace
 
 Capacity capacity_of(std::span<const SweepRow> rows, const Target& target) {
-  Trials trials = decided_trials(rows, target);
+  Trials trials = counted_trials(rows, target);
   Capacity capacity;
+  capacity.left_out = decided_trials(rows, target).size() - trials.size();
   find_throughput(trials, capacity);
   std::ranges::stable_sort(trials, {}, &Trial::rate_per_s);
   const Trials confirming = only(trials, [](const Trial& t) { return t.is(Purpose::kConfirm); });
   const Trials passed = only(trials, &Trial::passed);
   Trials failed = only(trials, [](const Trial& each) { return !each.passed(); });
-  capacity.confirmed = confirming.size() >= 2;
+  capacity.confirmed = std::ssize(confirming) >= kConfirmingMin;
   const bool refuted = capacity.confirmed && !passed.empty() &&
                        std::ranges::none_of(passed, &Trial::is_long) &&
                        confirming[1].rate_per_s <= passed.front().rate_per_s;

@@ -3,6 +3,7 @@
 // What the trials of a capacity search say about one system; docs/CAPACITY.md has the method.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -20,10 +21,11 @@ struct RateRange {
 /// What kept a figure from being higher.
 enum class Bound : std::uint8_t {
   kSystem,
-  kCores,     ///< The CPUs that the client and the nodes share were saturated.
-  kClient,    ///< The load generator fell behind.
-  kBaseline,  ///< The no-op server missed the target too.
-  kUntried,   ///< No higher rate was measured.
+  kCores,         ///< The CPUs that the client and the nodes share were saturated.
+  kClient,        ///< The load generator fell behind.
+  kBaseline,      ///< The no-op server missed the target too.
+  kInterference,  ///< Other programs or guests took CPU time.
+  kUntried,       ///< No higher rate was measured.
 };
 
 /// Whether the system itself might do more on the same machine.
@@ -37,9 +39,10 @@ struct Capacity {
   // The trials next to the estimate.
   std::optional<double> passing_per_s;
   std::optional<double> failing_per_s;
-  bool confirmed = false;  ///< Enough long trials ran.
-  bool hovers = false;     ///< Latency stayed near the target over much of the range.
-  bool degrades = false;   ///< Throughput fell steadily during the search.
+  std::size_t left_out = 0;  ///< Disturbed trials that the figures do not rest on.
+  bool confirmed = false;    ///< Enough long trials ran.
+  bool hovers = false;       ///< Latency stayed near the target over much of the range.
+  bool degrades = false;     ///< Throughput fell steadily during the search.
 };
 
 /// A range leaves out this probability on each side.

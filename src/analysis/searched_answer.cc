@@ -64,7 +64,7 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
       searched.push_back(*row);
     }
   }
-  const std::vector<Trial> trials = decided_trials(searched, answer.target);
+  const std::vector<Trial> trials = counted_trials(searched, answer.target);
   if (trials.empty() || system.limit == Limit::kNotMeasured) {
     return;
   }

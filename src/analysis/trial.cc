@@ -12,11 +12,14 @@ namespace raftperf::analysis {
 namespace {
 
 constexpr double kSaturatedShare = 0.95;
+constexpr int kUndisturbedPeaksMin = 3;
+
+bool has_reason(const SweepRow& row, const std::string& code) {
+  return (" " + row.rig_reasons + " ").find(" " + code + " ") != std::string::npos;
+}
 
 bool is_usable(const SweepRow& row) {
-  const auto has = [codes = " " + row.rig_reasons + " "](const std::string& code) {
-    return codes.find(" " + code + " ") != std::string::npos;
-  };
+  const auto has = [&row](const char* code) { return has_reason(row, code); };
   constexpr std::array kLate{"rig_late", "rig_share_p50", "rig_share_p99"};
   constexpr std::array kBroken{"books",         "driver_stamps",      "few_scheduled",
                                "client_lost",   "histogram_overflow", "quota",
@@ -40,6 +43,8 @@ std::string_view to_string(Purpose purpose) noexcept {
 
 bool Trial::saturated() const { return achieved_share(*row) < kSaturatedShare; }
 
+bool Trial::disturbed() const { return has_reason(*row, "steal") || has_reason(*row, "neighbour"); }
+
 Tail Trial::baseline() const { return {row->floor_p95_ns, row->floor_p99_ns, row->floor_p99_9_ns}; }
 
 Trial judge_trial(const SweepRow& row, const Target& target) {
@@ -62,6 +67,25 @@ std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& 
     if (Trial trial = judge_trial(row, target); trial.outcome != Trial::Outcome::kInvalid) {
       trials.push_back(std::move(trial));
     }
+  }
+  return trials;
+}
+
+std::vector<Trial> counted_trials(std::span<const SweepRow> rows, const Target& target) {
+  std::vector<Trial> trials = decided_trials(rows, target);
+  int confirming = 0;
+  int peaks = 0;
+  for (const Trial& trial : trials) {
+    if (!trial.disturbed()) {
+      confirming += trial.is(Purpose::kConfirm) ? 1 : 0;
+      peaks += trial.is(Purpose::kPeak) && trial.saturated() ? 1 : 0;
+    }
+  }
+  if (confirming >= kConfirmingMin && peaks >= kUndisturbedPeaksMin) {
+    // Also those that passed: keeping only them would bias the estimate upwards.
+    std::erase_if(trials, [](const Trial& each) {
+      return each.disturbed() && !each.is(Purpose::kReference);
+    });
   }
   return trials;
 }

@@ -24,6 +24,9 @@ enum class Purpose : std::uint8_t {
 };
 std::string_view to_string(Purpose purpose) noexcept;
 
+/// With fewer confirming trials a figure is not confirmed.
+inline constexpr int kConfirmingMin = 2;
+
 struct Trial {
   enum class Outcome : std::uint8_t { kPassed, kFailed, kInvalid };
 
@@ -38,6 +41,8 @@ struct Trial {
   [[nodiscard]] double achieved_per_s() const { return row->achieved_per_s.value_or(0); }
   /// The system completed clearly less than it was offered.
   [[nodiscard]] bool saturated() const;
+  /// Other programs, or other guests of the hypervisor, took enough CPU time to change the result.
+  [[nodiscard]] bool disturbed() const;
   /// The tail of the same load against the no-op server; empty where it was not measured.
   [[nodiscard]] Tail baseline() const;
 };
@@ -49,6 +54,10 @@ Trial judge_trial(const SweepRow& row, const Target& target);
 
 /// The open-loop rows that passed or failed, in their order. `rows` must outlive the result.
 std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& target);
+
+/// The trials that the figures rest on: the decided ones, without those that were disturbed if the
+/// rest suffice for both figures. Reference trials always stay, as they are not repeated.
+std::vector<Trial> counted_trials(std::span<const SweepRow> rows, const Target& target);
 
 /// REQUIRES: at least one trial.
 EdgeFit fit_edge(std::span<const Trial> trials);

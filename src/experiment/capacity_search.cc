@@ -46,7 +46,7 @@ TrialRequest request(Purpose purpose, double rate, const SearchOptions& options)
 class Phases {
  public:
   Phases(std::span<const SweepRow> rows, const SearchOptions& options)
-      : options_(options), trials_(analysis::decided_trials(rows, options.target)) {
+      : options_(options), trials_(analysis::counted_trials(rows, options.target)) {
     for (const Trial& trial : trials_) {
       most_achieved_ = std::max(most_achieved_, trial.achieved_per_s());
       highest_passed_ = std::max(highest_passed_, trial.passed() ? trial.rate_per_s : 0);
@@ -160,7 +160,9 @@ class Phases {
 };
 
 bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
-  return rows.front().achieved_per_s.value_or(0) <= 0 ||
+  const auto left_out = std::ssize(analysis::decided_trials(rows, options.target)) -
+                        std::ssize(analysis::counted_trials(rows, options.target));
+  return rows.front().achieved_per_s.value_or(0) <= 0 || left_out / 2 >= confirm_max(options) ||
          rows.back().safety == SafetyStatus::kViolated ||
          (rows.size() > kUndecidedMax &&
           analysis::decided_trials(rows.last(kUndecidedMax), options.target).empty());

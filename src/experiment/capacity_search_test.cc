@@ -246,6 +246,42 @@ TEST(CapacitySearch, TheMachineIsNamedWhereTheBaselineMissesToo) {
   EXPECT_EQ(found.bound, Bound::kBaseline);
 }
 
+/// Something else takes half of the machine during `count` trials, from trial `first` on.
+Capacity search_disturbed(int first, int count, const char* code) {
+  return search({.distort = [=, trial = -1](SweepRow& row) mutable {
+    if (++trial >= first && trial < first + count) {
+      row.rig = RigStatus::kSuspect;
+      row.rig_reasons = code;
+      row.p99_ns = 30'000'000;
+      row.achieved_per_s = std::min(*row.achieved_per_s, 5000.0);
+    }
+  }});
+}
+
+TEST(CapacitySearch, DisturbedTrialsAreRepeatedAndNotCounted) {
+  for (int first = 0; first < 14; ++first) {
+    const Capacity found = search_disturbed(first, 3, "steal");
+    EXPECT_NEAR(found.within_target.value().estimate_per_s, 10'000, 1000) << first;
+    EXPECT_NEAR(found.throughput.value().estimate_per_s, 10'000, 100) << first;
+    EXPECT_EQ(found.bound, Bound::kSystem) << first;
+    EXPECT_EQ(found.left_out, 3U) << first;
+  }
+}
+
+TEST(CapacitySearch, ALastingDisturbanceGivesTheTruthOrIsNamed) {
+  for (int first = 0; first < 20; ++first) {
+    const Capacity found = search_disturbed(first, 1000, "neighbour");
+    const auto& range = found.within_target;
+    EXPECT_TRUE(found.confirmed) << first;
+    EXPECT_TRUE(found.bound == Bound::kInterference ||
+                (range && range->low_per_s <= 10'000 && 10'000 <= range->high_per_s))
+        << first;
+    EXPECT_TRUE(found.throughput_bound == Bound::kInterference ||
+                found.throughput.value().estimate_per_s > 9500)
+        << first;
+  }
+}
+
 TEST(CapacitySearch, SaturatedCoresExplainALateClientAndASlowBaseline) {
   const Capacity found = search({.distort = [](SweepRow& row) {
     row.rig = RigStatus::kInvalid;

@@ -23,8 +23,20 @@ using analysis::Answer;
 using analysis::SystemAnswer;
 using Limit = SystemAnswer::Limit;
 
-bool is_client_bound(const SystemAnswer& system) {
-  return system.capacity && system.capacity->bound == analysis::Bound::kClient;
+/// REQUIRES: the machine was the limit.
+analysis::Bound machine_bound(const SystemAnswer& system) {
+  return system.capacity ? system.capacity->bound : analysis::Bound::kBaseline;
+}
+
+const char* machine_cause(const SystemAnswer& system) {
+  switch (machine_bound(system)) {
+    case analysis::Bound::kClient:
+      return "the load generator fell behind";
+    case analysis::Bound::kInterference:
+      return "other programs or virtual machines took CPU time; measure again on an idle machine";
+    default:
+      return "the no-op baseline misses the target too";
+  }
 }
 
 bool is_searched(const Answer& answer) {
@@ -96,9 +108,7 @@ std::string system_note(const SystemAnswer& system) {
                        system.bottleneck);
   } else if (system.limit == Limit::kMachine) {
     text = fmt::format("at {} {}, and {}", offered_text(*system.missed_per_s),
-                       failure_text(system.missed.front()),
-                       is_client_bound(system) ? "the load generator fell behind"
-                                               : "the no-op baseline misses the target too");
+                       failure_text(system.missed.front()), machine_cause(system));
   } else if (system.limit == Limit::kRange) {
     text = "no higher rate was measured";
   }
@@ -297,7 +307,8 @@ std::string answer_sentence(const Answer& answer) {
   for (const SystemAnswer& system : answer.systems) {
     if (is_known(system)) {
       known.push_back(system.label + (known.empty() ? " sustains " : " ") + carried_text(system));
-    } else if (system.limit == Limit::kMachine && !is_client_bound(system)) {
+    } else if (system.limit == Limit::kMachine &&
+               machine_bound(system) == analysis::Bound::kBaseline) {
       unknown.push_back(system.label);
     }
   }

@@ -50,6 +50,8 @@ std::string capacity_caveats(const analysis::Answer& answer) {
       bound_by(Bound::kCores));
   add("The load generator was the limit for", bound_by(Bound::kClient));
   add("This machine's own latency was the limit for", bound_by(Bound::kBaseline));
+  add("CPU time taken by other programs or virtual machines was the limit for",
+      bound_by(Bound::kInterference));
   if (answer.systems.size() > 1) {
     add("The measurements do not decide the rank of",
         [](const SystemAnswer& each) { return !each.rank; });
@@ -84,6 +86,11 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
   }
   if (capacity.degrades) {
     remarks.emplace_back("it fell throughout the search, which suggests that state accumulates");
+  }
+  if (capacity.left_out > 0) {
+    remarks.push_back(fmt::format(
+        "{} trial{} not counted, because other programs or virtual machines took CPU time",
+        capacity.left_out, capacity.left_out == 1 ? " was" : "s were"));
   }
   if (system.unsettled) {
     remarks.emplace_back("the warm-up never settled, so the figures may be too low");

@@ -53,6 +53,22 @@ TEST(CapacityText, ALowerBoundIsNamedAndLeavesTheRanksAboveItOpen) {
   EXPECT_NE(sentence.find("The load generator was the limit for b."), std::string::npos);
 }
 
+TEST(CapacityText, MissesOnADisturbedMachineAreNotChargedToTheSystem) {
+  auto rows = searched({{"a", 50'000}});
+  for (SweepRow& row : rows) {
+    row.p99_ns = 25'000'000;
+    row.rig = RigStatus::kSuspect;
+    row.rig_reasons = "drift steal";
+  }
+  const auto answer = analysis::answer(rows);
+  EXPECT_EQ(answer_sentence(answer),
+            "No run gives a sustained rate. CPU time taken by other programs or virtual machines "
+            "was the limit for a.");
+  EXPECT_FALSE(answer.systems[0].rank);
+  EXPECT_EQ(to_json(answer)["systems"][0]["bound_by"], "interference");
+  EXPECT_EQ(answer_text(answer).find("baseline"), std::string::npos);
+}
+
 TEST(CapacityText, EveryFormHasTheSameFigures) {
   Inputs inputs{.rows = searched({{"a", 50'000}, {"b", 10'000}})};
   inputs.rows.front().auto_warmup = "unsettled";
