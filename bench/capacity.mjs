@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Measures the capacity tables of docs/RESULTS.md and prints them as Markdown: `bench` against the
-// stub at known capacities, rounds of `bench` with logs in memory, a long `search` for the systems
-// that have a repeatability goal, and one `bench` with fsync. Exits 1 if a goal is missed. Run it on
-// an idle machine. With the same --out it measures only what is missing there.
-//   node bench/capacity.mjs build/raftperf [--only stub|memory|fsync] [--within 10m] [--out DIR] SYSTEM...
+// stub at known capacities, five rounds of `bench` and one long `search` for the systems that have a
+// repeatability goal, and one `bench` for the others. Exits 1 if a goal is missed. Run it on an idle
+// machine. With the same --out it measures only what is missing there.
+//   node bench/capacity.mjs build/raftperf [--only stub|systems] [--within 10m] [--out DIR] SYSTEM...
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
@@ -24,7 +24,6 @@ import { printTable } from "./markdown.mjs";
  */
 
 const ROUNDS = 5;
-// Measured in every round and against a search; other systems are measured in every second round.
 const WITH_GOAL = ["libraft", "etcd-raft", "etcd", "zookeeper", "aeron"];
 const { values, positionals } = parseArgs({
   options: { only: { type: "string" }, within: { type: "string" }, out: { type: "string" } },
@@ -67,8 +66,8 @@ const median = (numbers) => [...numbers].sort((a, b) => a - b)[numbers.length >>
 const text = (number) => number ? number.toLocaleString("en-US", { maximumSignificantDigits: 3 }) : "none";
 
 /** @param {number[]} numbers @returns {string} */
-const spread = (numbers) =>
-  `${text(median(numbers))} (${text(Math.min(...numbers))} to ${text(Math.max(...numbers))})`;
+const spread = (numbers) => numbers.length < 2 ? text(numbers[0])
+  : `${text(median(numbers))} (${text(Math.min(...numbers))} to ${text(Math.max(...numbers))})`;
 
 /** @param {Pick<Result, "rate_per_s" | "range_per_s"> | undefined} result @returns {string} */
 const estimate = (result) => result?.range_per_s
@@ -99,63 +98,75 @@ async function measureStub() {
   printTable(["true capacity, /s", "estimate and range, /s", "error", "maximum throughput, /s"], rows);
 }
 
+/** @param {Result} result @returns {number} */
+const throughput = (result) => result.max_throughput?.rate_per_s ?? 0;
+
 /** @param {number[]} numbers @returns {number} In percent. */
 const deviation = (numbers) => 100 * Math.max(...numbers.map((each) => Math.abs(each / median(numbers) - 1)));
 
+/** @param {Result[]} runs @param {(result: Result) => string | undefined} bound @returns {string} */
+const mark = (runs, bound) =>
+  2 * runs.filter((each) => !["system", "cores"].includes(bound(each) ?? "")).length > runs.length ? "≥ " : "";
+
+/** A single run has its own ranges, and several have their spread. @param {Result[]} runs @returns {string[]} */
+function capacityCells(runs) {
+  const [rate, most] = runs.length === 1
+    ? [estimate(runs[0]), estimate(runs[0].max_throughput ?? undefined)]
+    : [spread(runs.map((each) => each.rate_per_s ?? 0)), spread(runs.map(throughput))];
+  return [String(runs.length), mark(runs, (each) => each.bound_by) + rate,
+    mark(runs, (each) => each.max_throughput?.bound_by) + most];
+}
+
+/** @param {Result[]} runs @param {Result | undefined} search @returns {string[]} */
+function agreementCells(runs, search) {
+  const rate = search?.rate_per_s ?? 0;
+  const held = runs.filter(({ range_per_s: range }) => range && range.low <= rate && rate <= range.high);
+  const off = deviation(runs.map(throughput));
+  const width = median(runs.map(({ range_per_s: range }) => (range ? range.high / range.low : 0)));
+  return [estimate(search), goal(`${held.length} of ${ROUNDS}`, held.length >= ROUNDS - 1),
+    width.toFixed(2), goal(`${off.toFixed(1)} %`, runs.length === ROUNDS && off <= 15)];
+}
+
 /** @returns {void} */
-function measureInMemory() {
+function measureSystems() {
   const alike = ["--durability", "memory", "--profile", "uniform"];
+  /** @param {string} name @param {string[]} some @returns {Result[]} */
+  const bench = (name, some) => some.length === 0 ? []
+    : measure(name, ["bench", ...some, ...alike]).filter((each) => some.includes(each.system));
+  const repeated = systems.filter((system) => WITH_GOAL.includes(system));
   /** @type {Result[]} */
-  const rounds = [];
+  const runs = [];
   /** @type {Result[]} */
   const searches = [];
   const controls = [];
-  const withGoal = systems.filter((system) => WITH_GOAL.includes(system));
   for (let round = 1; round <= ROUNDS; round++) {
-    const due = round % 2 === 1 ? systems : withGoal;
     controls.push(measureControl(round));
-    rounds.push(...(due.length > 0 ? measure(`bench-${round}`, ["bench", ...due, ...alike]) : []));
+    runs.push(...bench(`bench-${round}`, repeated));
     // Midway, so that a drift of the machine affects both sides alike.
-    for (const system of round === 2 ? withGoal : []) {
+    for (const system of round === 2 ? repeated : []) {
       searches.push(...measure(`search-${system}`,
         ["search", system, "--within", values.within ?? "10m", ...alike]));
     }
   }
-  const commonRate = median(rounds.map((each) => each.at_common_rate?.rate_per_s ?? 0));
-  const capacity = [];
-  const cost = [];
-  const agreement = [];
-  for (const system of systems) {
-    const own = rounds.filter((each) => each.system === system);
-    const peaks = own.map((each) => each.max_throughput?.rate_per_s ?? 0);
-    capacity.push([system, spread(own.map((each) => each.rate_per_s ?? 0)), spread(peaks)]);
-    const common = own.flatMap(({ at_common_rate: at }) => (at?.rate_per_s === commonRate ? [at] : []));
-    cost.push([system, ...["p50_us", "p99_us", "leader_cpu_us", "follower_cpu_us"]
-      .map((field) => spread(common.map((at) => at[field])))]);
-    if (!withGoal.includes(system)) continue;
-    const search = searches.find((each) => each.system === system);
-    const rate = search?.rate_per_s ?? 0;
-    const held = own.filter(({ range_per_s: range }) => range && range.low <= rate && rate <= range.high);
-    const off = deviation(peaks);
-    const width = median(own.map(({ range_per_s: range }) => (range ? range.high / range.low : 0)));
-    agreement.push([system, estimate(search), goal(`${held.length} of ${ROUNDS}`, held.length >= ROUNDS - 1),
-      width.toFixed(2), goal(`${off.toFixed(1)} %`, own.length === ROUNDS && off <= 15)]);
-  }
-  printTable(["system", "within the target, /s", "maximum throughput, /s"], capacity);
-  printTable([`at ${text(commonRate)}/s`, "p50, µs", "p99, µs", "leader CPU, µs", "follower CPU, µs"], cost);
-  printTable(["system", "`search`: estimate and range, /s", "`bench` ranges that contain it",
-    "median high / low", "largest deviation of throughput"], agreement);
+  runs.push(...bench("bench-others", systems.filter((system) => !repeated.includes(system))));
+  /** @param {string} system @returns {Result[]} */
+  const runsOf = (system) => runs.filter((each) => each.system === system);
+  const commonRate = median(runs.map((each) => each.at_common_rate?.rate_per_s ?? 0));
+  /** @param {string} system @returns {string[]} */
+  const costCells = (system) => {
+    const common = runsOf(system).flatMap(({ at_common_rate: at }) => (at?.rate_per_s === commonRate ? [at] : []));
+    return ["p50_us", "p99_us", "leader_cpu_us", "follower_cpu_us"].map((field) => spread(common.map((at) => at[field])));
+  };
+  printTable(["system", "runs", "within the target, /s", "maximum throughput, /s"],
+    systems.map((system) => [system, ...capacityCells(runsOf(system))]));
+  printTable([`at ${text(commonRate)}/s`, "p50, µs", "p99, µs", "leader CPU, µs", "follower CPU, µs"],
+    systems.map((system) => [system, ...costCells(system)]));
+  printTable(["system", "`search`: estimate and range, /s", "`bench` ranges that contain it", "median high / low",
+    "largest deviation of throughput"],
+  repeated.map((system) => [system, ...agreementCells(runsOf(system), searches.find((each) => each.system === system))]));
   printTable(["control", "throughput, /s", "largest deviation"],
     [["static-http", spread(controls), `${deviation(controls).toFixed(1)} %`]]);
 }
 
-/** @returns {void} */
-function measureWithFsync() {
-  const rows = measure("fsync", ["bench", ...systems, "--durability", "fsync"])
-    .map((result) => [result.system, estimate(result), estimate(result.max_throughput ?? undefined)]);
-  printTable(["with fsync", "within the target, /s", "maximum throughput, /s"], rows);
-}
-
-if ((values.only ?? "stub") === "stub") await measureStub();
-if ((values.only ?? "memory") === "memory") measureInMemory();
-if ((values.only ?? "fsync") === "fsync") measureWithFsync();
+if (values.only !== "systems") await measureStub();
+if (values.only !== "stub") measureSystems();
