@@ -10,6 +10,7 @@
 #include "analysis/comparison.h"
 #include "analysis/findings.h"
 #include "analysis/searched_answer.h"
+#include "analysis/trial.h"
 #include "config/options.h"
 
 namespace raftperf::analysis {
@@ -178,7 +179,10 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
         system.request_bytes = row->request_bytes;
         system.payload_bytes = row->payload_bytes;
       }
-      if (system.missed_per_s && row->offered_per_s == system.missed_per_s) {
+      // A search names its limit by several trials, and one of them may disagree.
+      const bool agrees = !system.capacity ||
+                          saturates_shared_cores(*row) == (system.capacity->bound == Bound::kCores);
+      if (system.missed_per_s && row->offered_per_s == system.missed_per_s && agrees) {
         system.bottleneck = row->bottleneck;
       }
     }

@@ -55,9 +55,7 @@ Bound bound_of(const Trials& failed) {
     return Bound::kInterference;
   }
   // Before the client: where no core is free, the client falls behind like everything else.
-  if (most([](const Trial& each) {
-        return each.row->bottleneck_code == "cores" && each.row->placement.starts_with("sharing");
-      })) {
+  if (most([](const Trial& each) { return saturates_shared_cores(*each.row); })) {
     return Bound::kCores;
   }
   const auto is_client = [](const Trial& each) {

@@ -61,6 +61,10 @@ Trial judge_trial(const SweepRow& row, const Target& target) {
   return trial;
 }
 
+bool saturates_shared_cores(const SweepRow& row) {
+  return row.bottleneck_code == "cores" && row.placement.starts_with("sharing");
+}
+
 std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& target) {
   std::vector<Trial> trials;
   for (const SweepRow& row : rows) {

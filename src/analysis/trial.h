@@ -52,6 +52,9 @@ struct Trial {
 /// `row` must outlive the result.
 Trial judge_trial(const SweepRow& row, const Target& target);
 
+/// Whether the run used up the CPUs that its client and its nodes share.
+bool saturates_shared_cores(const SweepRow& row);
+
 /// The open-loop rows that passed or failed, in their order. `rows` must outlive the result.
 std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& target);
 

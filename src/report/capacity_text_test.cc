@@ -69,6 +69,20 @@ TEST(CapacityText, MissesOnADisturbedMachineAreNotChargedToTheSystem) {
   EXPECT_EQ(answer_text(answer).find("baseline"), std::string::npos);
 }
 
+TEST(CapacityText, OneTrialsBottleneckIsQuotedOnlyIfItAgreesWithTheHeadline) {
+  for (const bool nearest_is_typical : {true, false}) {
+    auto rows = searched({{"a", 10'000}});
+    for (SweepRow& row : rows) {
+      row.placement = "sharing this machine with the client";
+      row.bottleneck_code = nearest_is_typical || row.offered_per_s > 10'500 ? "cores" : "none";
+      row.bottleneck = row.bottleneck_code;
+    }
+    const auto answer = analysis::answer(rows);
+    EXPECT_NE(answer_sentence(answer).find("This machine's CPUs"), std::string::npos);
+    EXPECT_EQ(answer.systems[0].bottleneck, nearest_is_typical ? "cores" : "");
+  }
+}
+
 TEST(CapacityText, EveryFormHasTheSameFigures) {
   Inputs inputs{.rows = searched({{"a", 50'000}, {"b", 10'000}})};
   inputs.rows.front().auto_warmup = "unsettled";
