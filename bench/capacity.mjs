@@ -60,7 +60,10 @@ function measureControl(round) {
 }
 
 /** @param {number[]} numbers @returns {number} */
-const median = (numbers) => [...numbers].sort((a, b) => a - b)[numbers.length >> 1];
+function median(numbers) {
+  const sorted = [...numbers].sort((a, b) => a - b);
+  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2;
+}
 
 /** @param {number | null | undefined} number @returns {string} */
 const text = (number) => number ? number.toLocaleString("en-US", { maximumSignificantDigits: 3 }) : "none";
@@ -108,8 +111,14 @@ const deviation = (numbers) => 100 * Math.max(...numbers.map((each) => Math.abs(
 const mark = (runs, bound) =>
   2 * runs.filter((each) => !["system", "cores"].includes(bound(each) ?? "")).length > runs.length ? "≥ " : "";
 
-/** A single run has its own ranges, and several have their spread. @param {Result[]} runs @returns {string[]} */
-function capacityCells(runs) {
+/**
+ * A single run has its own ranges, and several have their spread. A run that interference limited says little about
+ * the system, so it counts only against the repeatability goals.
+ * @param {Result[]} all @returns {string[]}
+ */
+function capacityCells(all) {
+  const undisturbed = all.filter((each) => each.bound_by !== "interference");
+  const runs = undisturbed.length > 0 ? undisturbed : all;
   const [rate, most] = runs.length === 1
     ? [estimate(runs[0]), estimate(runs[0].max_throughput ?? undefined)]
     : [spread(runs.map((each) => each.rate_per_s ?? 0)), spread(runs.map(throughput))];
