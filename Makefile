@@ -120,7 +120,7 @@ microbench: build
 pictures: build deps-test
 	$(RAFTPERF) report $(or $(OUT),results) -o $(BUILD)/picture.html
 	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,1290 \
-	  --virtual-time-budget=20000 --force-device-scale-factor=1.5 --screenshot=docs/charts/report.png $(BUILD)/picture.html
+	  --timeout=5000 --force-device-scale-factor=1.5 --screenshot=docs/charts/report.png $(BUILD)/picture.html
 
 ## make reference    generate docs/COMMANDS.md from the option definitions
 reference: build
