@@ -87,6 +87,9 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
     } else if (!trial.passed() && range && trial.rate_per_s < range->low_per_s) {
       system.missed_below_per_s.push_back(trial.rate_per_s);
     }
+  }
+  // Also a disturbed one, since it is not repeated.
+  for (const Trial& trial : decided_trials(searched, answer.target)) {
     if (trial.is(Purpose::kReference) && trial.rate_per_s == answer.common_per_s) {
       common.push_back(trial.row);
     }

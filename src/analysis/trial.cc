@@ -79,17 +79,17 @@ std::vector<Trial> counted_trials(std::span<const SweepRow> rows, const Target& 
   std::vector<Trial> trials = decided_trials(rows, target);
   int confirming = 0;
   int peaks = 0;
+  bool any_passed = false;
   for (const Trial& trial : trials) {
     if (!trial.disturbed()) {
       confirming += trial.is(Purpose::kConfirm) ? 1 : 0;
+      any_passed = any_passed || (trial.is(Purpose::kConfirm) && trial.passed());
       peaks += trial.is(Purpose::kPeak) && trial.saturated() ? 1 : 0;
     }
   }
-  if (confirming >= kConfirmingMin && peaks >= kUndisturbedPeaksMin) {
+  if (confirming >= kConfirmingMin && any_passed && peaks >= kUndisturbedPeaksMin) {
     // Also those that passed: keeping only them would bias the estimate upwards.
-    std::erase_if(trials, [](const Trial& each) {
-      return each.disturbed() && !each.is(Purpose::kReference);
-    });
+    std::erase_if(trials, [](const Trial& each) { return each.disturbed(); });
   }
   return trials;
 }

@@ -59,7 +59,7 @@ bool saturates_shared_cores(const SweepRow& row);
 std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& target);
 
 /// The trials that the figures rest on: the decided ones, without those that were disturbed if the
-/// rest suffice for both figures. Reference trials always stay, as they are not repeated.
+/// rest suffice for both figures.
 std::vector<Trial> counted_trials(std::span<const SweepRow> rows, const Target& target);
 
 /// REQUIRES: at least one trial.

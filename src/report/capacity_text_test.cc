@@ -83,6 +83,19 @@ TEST(CapacityText, OneTrialsBottleneckIsQuotedOnlyIfItAgreesWithTheHeadline) {
   }
 }
 
+TEST(CapacityText, APassOnADisturbedMachineStandsIfThereIsNoOther) {
+  auto rows = searched({{"a", 10'000}});
+  const SweepRow peak = rows.at(4);
+  rows.insert(rows.end(), 2, peak);
+  for (SweepRow& row : rows) {
+    row.rig_reasons = row.offered_per_s < 10'000 ? "steal" : "";
+    row.p99_ns = row.trial == "reference" ? 25'000'000 : row.p99_ns;
+  }
+  const auto answer = analysis::answer(rows);
+  EXPECT_NEAR(answer.systems[0].rate_per_s.value(), 10'000, 1000);
+  EXPECT_TRUE(answer.systems[0].common);
+}
+
 TEST(CapacityText, EveryFormHasTheSameFigures) {
   Inputs inputs{.rows = searched({{"a", 50'000}, {"b", 10'000}})};
   inputs.rows.front().auto_warmup = "unsettled";
