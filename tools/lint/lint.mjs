@@ -14,6 +14,8 @@ import { checksFor } from "./linters.mjs";
 
 const env = { ...process.env, GLIBC_TUNABLES: "glibc.malloc.hugetlb=1" };
 const exempt = new Set(fs.readFileSync("tools/lint/exempt.txt", "utf8").split("\n"));
+/** @type {string[]} Printed last, where the end of a CI log shows them. */
+const findings = [];
 
 /** @returns {string[]} */
 function newFiles() {
@@ -56,7 +58,7 @@ function run(check) {
         : !error || (ran && onlyExemptFindings(check, output));
       console.log(`${passed ? "ok    " : "FAILED"} ${check.name} (${Math.round((Date.now() - start) / 1000)} s)`);
       if (!passed) {
-        console.log(ran ? output : `cannot run ${program}: ${error.message}`);
+        findings.push(`FAILED ${check.name}\n${ran ? output : `cannot run ${program}: ${error.message}`}`);
       }
       resolve(passed);
     });
@@ -75,6 +77,7 @@ try {
     }
   };
   await Promise.all(Array.from({ length: os.availableParallelism() }, work));
+  findings.forEach((text) => console.log(text));
 } catch (error) {
   console.error(`lint: ${error instanceof Error ? error.message : error}`);
   process.exitCode = 1;
