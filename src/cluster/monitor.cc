@@ -58,6 +58,19 @@ LeaderView Monitor::current_leader() const {
   return published_;
 }
 
+Monitor::Subscription::Subscription(Monitor& monitor,
+                                    std::function<void(const LeaderView&)> listener)
+    : monitor_(monitor) {
+  const std::scoped_lock lock(monitor_.mutex_);
+  listener(monitor_.published_);
+  monitor_.listener_ = std::move(listener);
+}
+
+Monitor::Subscription::~Subscription() {
+  const std::scoped_lock lock(monitor_.mutex_);
+  monitor_.listener_ = nullptr;
+}
+
 std::uint64_t Monitor::leader_changes() const {
   const std::scoped_lock lock(mutex_);
   return changes_;
@@ -130,6 +143,9 @@ void Monitor::publish(const LeaderView& view) {
                 fmt::format("no leader is known; the highest term is {}", view.term));
   }
   published_ = view;
+  if (listener_) {
+    listener_(view);
+  }
   changed_.notify_all();
 }
 

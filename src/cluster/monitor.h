@@ -4,6 +4,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -47,6 +48,19 @@ class Monitor {
 
   [[nodiscard]] LeaderView current_leader() const;
 
+  /// While it lives, `listener` gets the current leader and then every change, on the monitor's
+  /// threads. The listener must neither block nor call the monitor. One at a time.
+  class Subscription {
+   public:
+    Subscription(Monitor& monitor, std::function<void(const LeaderView&)> listener);
+    Subscription(const Subscription&) = delete;
+    Subscription& operator=(const Subscription&) = delete;
+    ~Subscription();
+
+   private:
+    Monitor& monitor_;
+  };
+
   /// Changes of leader since the first one was seen; leaving and coming back are two. So is
   /// an election that the same node wins again: nobody led meanwhile.
   [[nodiscard]] std::uint64_t leader_changes() const;
@@ -72,11 +86,12 @@ class Monitor {
 
   mutable std::mutex mutex_;
   mutable std::condition_variable changed_;
-  bool stopping_ = false;                  // GUARDED_BY mutex_
-  std::vector<NodeView> views_;            // GUARDED_BY mutex_
-  LeaderView published_;                   // GUARDED_BY mutex_
-  std::uint64_t changes_ = 0;              // GUARDED_BY mutex_
-  std::optional<LeaderView> last_leader_;  // GUARDED_BY mutex_; the latest that was one.
+  bool stopping_ = false;                            // GUARDED_BY mutex_
+  std::vector<NodeView> views_;                      // GUARDED_BY mutex_
+  LeaderView published_;                             // GUARDED_BY mutex_
+  std::uint64_t changes_ = 0;                        // GUARDED_BY mutex_
+  std::optional<LeaderView> last_leader_;            // GUARDED_BY mutex_; the latest that was one.
+  std::function<void(const LeaderView&)> listener_;  // GUARDED_BY mutex_
   std::vector<std::thread> threads_;
 };
 

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
+
 #include "tests/cluster/fixture.h"
 
 namespace raftperf::cluster {
@@ -129,6 +131,22 @@ TEST_F(MonitorTest, FollowsATransferOfTheLeader) {
   EXPECT_EQ(count_events(log_, EventCode::kLeaderChanged), 1);
   EXPECT_EQ(count_events(log_, EventCode::kTermChanged), 1);
   EXPECT_TRUE(probe->write(milliseconds(1000)).ok());
+}
+
+TEST_F(MonitorTest, ASubscriberGetsTheCurrentLeaderAndEachChangeUntilItLeaves) {
+  auto probe = ClusterProbe::create("wire", clients_);
+  ASSERT_TRUE(probe.ok());
+  std::atomic<int> told = -1;
+  {
+    const Monitor::Subscription subscription(*monitor_,
+                                             [&](const LeaderView& view) { told = view.leader; });
+    EXPECT_EQ(told, 0);
+    ASSERT_TRUE(probe->transfer_leader(2, milliseconds(10'000)).ok());
+    EXPECT_TRUE(eventually([&] { return told == 2; }));
+  }
+  ASSERT_TRUE(probe->transfer_leader(1, milliseconds(10'000)).ok());
+  ASSERT_TRUE(eventually([&] { return monitor_->current_leader().leader == 1; }));
+  EXPECT_EQ(told, 2);
 }
 
 TEST_F(MonitorTest, AFrozenNodeIsSilentAndAnswersAgain) {

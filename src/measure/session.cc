@@ -225,10 +225,15 @@ class Session {
       call_hooks(&SessionHook::window_started);
     };
     observed.window_ended = [this] { call_hooks(&SessionHook::window_ended); };
-    observed.sampled = [this] {
-      pass_leader_on();
-      call_hooks(&SessionHook::sampled);
-    };
+    observed.sampled = [this] { call_hooks(&SessionHook::sampled); };
+    // Not through the observer: while it waits for a disk, an outage would grow.
+    std::optional<cluster::Monitor::Subscription> leader_changes;
+    if (state_.monitor) {
+      leader_changes.emplace(*state_.monitor,
+                             [&signals = footprint_.signals()](const cluster::LeaderView& view) {
+                               signals.tell_leader(view.leader, view.term);
+                             });
+    }
     return state_.plan.client_hosts
                ? execute_on_clients(observed)
                : execute(state_.load, *state_.factory, footprint_.signals(), observed);
@@ -245,13 +250,6 @@ class Session {
       state_.callbacks.notice("a client was lost: " + result.lost);
     }
     return std::move(result.run);
-  }
-
-  void pass_leader_on() {
-    if (state_.monitor) {
-      const cluster::LeaderView leader = state_.monitor->current_leader();
-      footprint_.signals().tell_leader(leader.leader, leader.term);
-    }
   }
 
   void judge(const RunResult& result) {
