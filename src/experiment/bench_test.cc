@@ -67,6 +67,25 @@ TEST_F(Search, FindsTheCapacityOnOneClusterAndStopsIt) {
   EXPECT_FALSE(measurer_.is_running);
 }
 
+TEST_F(Search, WarmsAJvmAgainAfterItsFirstSaturationAndNotAfterAPause) {
+  measurer_.change = [this](const run::Plan& plan, run::SessionResult& result) {
+    if (plan.auto_warmup) {
+      result.record.auto_warmup = {.status = "settled", .length_s = 30};
+    }
+    if (measurer_.plans.size() == 1) {
+      result.record.load.status = LoadStatus::kOverloaded;
+    }
+  };
+  ASSERT_EQ(search(), kDone) << notices_;
+  const auto rows = results_.rows();
+  const auto saturated = std::ranges::find_if(
+      rows, [&](const auto& row) { return analysis::judge_trial(row, goal_.target).saturated(); });
+  ASSERT_NE(saturated, rows.end());
+  EXPECT_TRUE(
+      measurer_.plans.at(static_cast<std::size_t>(saturated - rows.begin()) + 1).auto_warmup);
+  EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 2);
+}
+
 TEST_F(Search, ReplacesAClusterThatLostANode) {
   on_third_trial(
       [](record::RunRecord& made) { made.rig.reasons.push_back({.code = "node_exited"}); });

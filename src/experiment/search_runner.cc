@@ -128,8 +128,9 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
   }
   rows_.push_back(*row);
   // The first overload takes a JVM down new paths, and it discards compiled code.
-  const bool is_disturbed =
-      row->load == LoadStatus::kOverloaded && std::exchange(warms_again_, false);
+  const analysis::Trial judged = analysis::judge_trial(*row, plan_.search.target);
+  const bool is_disturbed = judged.outcome == analysis::Trial::Outcome::kFailed &&
+                            judged.saturated() && std::exchange(warms_again_, false);
   state_ = is_disturbed ? ClusterState::kCold : ClusterState::kWarm;
   report_last_row();
   refusal_.clear();

@@ -193,8 +193,8 @@ class Session {
   Result<void> prepare_load(const drivers::DriverFactory& factory) {
     const Signals& signals = footprint_.signals();
     if (state_.plan.auto_warmup) {
-      state_.record.auto_warmup =
-          warm_up(state_.load, factory, state_.running.keepers, signals, state_.callbacks.step);
+      state_.record.auto_warmup = warm_up(state_.load, factory, state_.running.keepers, signals,
+                                          state_.callbacks.step, [this] { writes_.rehearse(); });
     }
     if (state_.plan.idle_p50 && !state_.is_fresh_cluster() && state_.has_cluster &&
         !signals.stopping()) {

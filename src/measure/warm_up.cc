@@ -41,7 +41,8 @@ CpuUsed cpu_used(const cluster::Keepers& keepers) {
 
 record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& factory,
                                  const cluster::Keepers& keepers, const Signals& signals,
-                                 const cluster::Notice& step) {
+                                 const cluster::Notice& step,
+                                 const std::function<void()>& rehearse) {
   if (plan.mode == load::LoadMode::kOpen) {
     plan.outstanding = std::max(std::min(plan.outstanding, kClients), plan.workers);
   }
@@ -74,6 +75,9 @@ record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& fac
     if (load::is_steady(samples)) {
       record.status = "settled";
       break;
+    }
+    if (samples.size() == 1) {
+      rehearse();
     }
     if (samples.size() % kReportEvery == 0) {
       step(fmt::format("warming up: {:.0f}/s after {:.0f} s of at most {:.0f} s",

@@ -34,6 +34,12 @@ Result<void> WriteCheck::admit() const {
                                                  : Result<void>();
 }
 
+void WriteCheck::rehearse() const {
+  if (why_not_verified().empty()) {
+    (void)begin_verification();
+  }
+}
+
 Result<void> WriteCheck::begin() {
   if (why_not_verified().empty()) {
     verification_ = begin_verification();

@@ -19,6 +19,8 @@ class WriteCheck {
 
   /// Refuses a cluster whose other clients would falsify the counts. Before anything is written.
   [[nodiscard]] Result<void> admit() const;
+  /// Reads the counts as `begin` does, and discards them.
+  void rehearse() const;
   /// Reads the counts just before the load.
   Result<void> begin();
   /// Sets the record's `verification` and `safety`.
