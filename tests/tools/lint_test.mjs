@@ -64,3 +64,12 @@ test("sources are checked as a batch, and a finding is confirmed in its own file
   assert.equal(status, 1);
   assert.match(output, /FAILED clang-tidy b.cc .*\nb.cc:2:1: error/);
 });
+
+test("a file outside the build gets the flags of the end-to-end tests", () => {
+  const box = repository(["tests/fleet/plan_test.cc"]);
+  const entry = (file, flag) => ({ directory: box.path, file: `${box.path}/${file}`, command: `c++ ${flag} -c ${file}` });
+  box.write("build/compile_commands.json",
+    JSON.stringify([entry("src/base/plan_test.cc", "-Ifew"), entry("tests/e2e/run_test.cc", "-Iall")]));
+  box.mock("clang-tidy", "cat build/lint/compile_commands.json; exit 1");
+  assert.match(box.run(LINT).output, /c\+\+ -Iall [^}]*tests\/fleet\/plan_test\.cc/);
+});

@@ -38,15 +38,13 @@ function compilations(build) {
 /**
  * The flags for a file that this build does not compile: those of the end-to-end tests, which may include any header.
  * clang-tidy would take them from the file with the most similar name, so that adding one file could fail another.
- * @type {(database: Compilation[], file: string) => Compilation}
+ * @type {(database: Compilation[], file: string) => Compilation[]} None in a build without those tests.
  */
 function borrowed(database, file) {
   const entry = database.find((each) => /\/tests\/e2e\/\w+_test\.cc$/.test(each.file));
-  if (!entry) {
-    throw new Error(`${file} has no compile command; configure a build with tests`);
-  }
-  return { ...entry, file: path.resolve(file),
-    command: `${flagsOf(entry)} -x c++${file.endsWith(".h") ? "-header" : ""} -c "${path.resolve(file)}"` };
+  const language = file.endsWith(".h") ? "c++-header" : "c++";
+  const absolute = path.resolve(file);
+  return entry ? [{ ...entry, file: absolute, command: `${flagsOf(entry)} -x ${language} -c "${absolute}"` }] : [];
 }
 
 /** @type {import("./linters.mjs").Linter} */
@@ -68,7 +66,7 @@ export function cpp(files, build) {
   });
 
   const checks = alone.map(check);
-  database.push(...alone.map((file) => borrowed(database, file)));
+  database.push(...alone.flatMap((file) => borrowed(database, file)));
   /** @type {Map<string, {entry: Compilation, members: string[]}>} */
   const groups = new Map();
   for (const file of sources) {
@@ -77,7 +75,7 @@ export function cpp(files, build) {
       const key = `${file.endsWith("_test.cc")} ${path.dirname(file)} ${flagsOf(entry)}`;
       groups.set(key, { entry, members: [...(groups.get(key)?.members ?? []), file] });
     } else {
-      database.push(borrowed(database, file));
+      database.push(...borrowed(database, file));
       checks.push(check(file));
     }
   }

@@ -56,9 +56,11 @@ function run(check) {
       const passed = check.mustBeSilent
         ? !error && (!output || onlyExemptFindings(check, output))
         : !error || (ran && onlyExemptFindings(check, output));
-      console.log(`${passed ? "ok    " : "FAILED"} ${check.name} (${Math.round((Date.now() - start) / 1000)} s)`);
-      if (!passed) {
-        findings.push(`FAILED ${check.name}\n${ran ? output : `cannot run ${program}: ${error.message}`}`);
+      const title = `${check.name} (${Math.round((Date.now() - start) / 1000)} s)`;
+      if (passed) {
+        console.log(`ok     ${title}`);
+      } else {
+        findings.push(`FAILED ${title}\n${ran ? output : `cannot run ${program}: ${error.message}`}`);
       }
       resolve(passed);
     });
