@@ -13,6 +13,8 @@
 #include "cluster/local_clusters.h"
 #include "cluster/monitor.h"
 #include "host/directories.h"
+#include "host/job.h"
+#include "host/keeper_client.h"
 #include "tests/cluster/fixture.h"
 
 namespace raftperf::cluster {
@@ -309,6 +311,28 @@ TEST(StateDirectory, TakesItsPlaceFromTheEnvironment) {
   EXPECT_FALSE(state_directory().ok());
   ::unsetenv("RAFTPERF_STATE_DIR");
   ::setenv("HOME", home.c_str(), 1);  // for the tests that follow in this process
+}
+
+TEST_F(ClusterTest, ANodeThatIsStillExitingIsRestartedWhenItsFaultIsReleased) {
+  const auto running = open(Cluster::Purpose::kStart)->start(options());
+  ASSERT_TRUE(running.ok()) << running.error();
+  const net::Endpoint keeper = *running->keepers.nodes.at(1);
+  const std::string& token = running->keepers.word;
+  for (int round = 0; round < 20; ++round) {
+    auto connection = net::connect_to(keeper, std::chrono::seconds{20});
+    ASSERT_TRUE(connection.ok()) << connection.error();
+    ASSERT_TRUE(ask_keeper(keeper, *connection, "fault " + token + " restart-later",
+                           std::chrono::seconds{20})
+                    .ok());
+    const auto killed = find_program_here(keeper, token);
+    ASSERT_TRUE(killed && killed->signal(SIGKILL));
+    connection->reset();
+    ASSERT_TRUE(eventually([&] {
+      const auto next = find_program_here(keeper, token);
+      return next && next->identity().pid != killed->identity().pid;
+    })) << "round "
+        << round;
+  }
 }
 
 }  // namespace

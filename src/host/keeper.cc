@@ -107,6 +107,9 @@ class Keeper {
   }
 
   void restart() {
+    if (process_ && is_being_killed(process_->identity().pid)) {
+      end_program("told", EventOrigin::kPlanned);  // Its threads can take a while to exit.
+    }
     if (const auto started = process_ ? Result<void>() : start(); !started) {
       (void)fail(started.error());
     }

@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <random>
 #include <sstream>
@@ -15,6 +17,7 @@
 
 #include "base/enum_name.h"
 #include "base/files.h"
+#include "base/reply_text.h"
 #include "base/units.h"
 #include "host/proc_files.h"
 
@@ -56,6 +59,12 @@ std::optional<ProcessStat> read_process_stat(pid_t pid) {
   }
   fields >> stat.threads >> skipped >> stat.start_time;
   return fields ? std::optional(stat) : std::nullopt;
+}
+
+bool is_being_killed(pid_t pid) {
+  const std::string status = text_of(fmt::format("/proc/{}/status", pid));
+  const std::string pending(value_after(status, "\nShdPnd:\t"));
+  return (std::strtoull(pending.c_str(), nullptr, 16) & (1ULL << (SIGKILL - 1U))) != 0;
 }
 
 std::optional<std::uint64_t> read_run_token(pid_t pid) {

@@ -46,6 +46,9 @@ struct ProcessStat {
 /// Nothing if there is no such process.
 std::optional<ProcessStat> read_process_stat(pid_t pid);
 
+/// Whether it was sent SIGKILL and has not been reaped.
+bool is_being_killed(pid_t pid);
+
 /// The run token in the environment of a process, as it was when it was executed.
 /// Nothing if there is none, or if it is not ours to read.
 std::optional<std::uint64_t> read_run_token(pid_t pid);

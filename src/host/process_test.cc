@@ -102,6 +102,19 @@ TEST_F(ProcessTest, TellsHowItEnded) {
   killed->reap();
 }
 
+TEST_F(ProcessTest, IsKnownToBeKilledFromTheSignalUntilItIsReaped) {
+  auto process = Process::start(shell("exec sleep 100"));
+  ASSERT_TRUE(process.ok());
+  const pid_t pid = process->identity().pid;
+  process->signal(SIGSTOP);
+  EXPECT_FALSE(is_being_killed(pid));
+  process->signal(SIGKILL);
+  EXPECT_TRUE(is_being_killed(pid));
+  ASSERT_TRUE(eventually([&] { return process->ended(); }));
+  EXPECT_TRUE(is_being_killed(pid));
+  process->reap();
+}
+
 // A server with many threads was taken for gone while it still ended, and never reaped.
 TEST_F(ProcessTest, IsAliveUntilItsLastThreadHasEnded) {
   int end[2];
