@@ -56,6 +56,10 @@ Result<Json> await_commit(ClusterProbe& probe, std::uint64_t run_token, millisec
         return Error{fmt::format("another server is listening on the port of node{}", node)};
       }
       problem = last ? problem : probe.problem(static_cast<int>(node));
+      // A majority commits without it, but it may still refuse the clients' connections.
+      if (last && last->role == NodeStatus::Role::kCandidate && is_in_service(views)) {
+        problem = fmt::format("node{} has not joined the leader", node);
+      }
     }
     if (problem.empty()) {
       const auto written = probe.write(kCommitTimeout);

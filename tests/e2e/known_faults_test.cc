@@ -168,7 +168,9 @@ TEST_F(EtcdFaults, AStalledResultFileDoesNotLengthenAnOutage) {
   const FileDescriptor reader(::open(stalled.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   tool.wait(kLong);
   // An election takes 1 to 2 s; the file is stalled until 8 s after the fault.
-  EXPECT_LT(read_record().faults.at(0).outage_s, 7);
+  const double outage_s = read_record().faults.at(0).outage_s;
+  EXPECT_GT(outage_s, 0.5);
+  EXPECT_LT(outage_s, 7);
 }
 
 }  // namespace

@@ -15,8 +15,8 @@
 namespace raftperf::e2e {
 namespace {
 
-/// On a starved machine a living leader is silent for seconds.
-const Words kPatient{"--durability", "memory", "--set", "sync_limit=100"};
+/// On a starved machine a living leader is silent for seconds, and a new one opens its port late.
+const Words kPatient{"--durability", "memory", "--set", "sync_limit=100,leader_connect_delay=1000"};
 
 class Zookeeper : public ToolTest {
  protected:
@@ -73,9 +73,10 @@ TEST_F(Zookeeper, ReadsAndWritesAreBookedApart) {
 }
 
 TEST_F(Zookeeper, LeaderThatDiesIsReplaced) {
-  const Ended ended = run(
-      run_zookeeper({"--mode", "open", "--rate", "200", "--warmup", "300ms", "--measure", "10s",
-                     "--timeout", "4s", "--fault", "kill-leader@1s", "--durability", "memory"}));
+  const Ended ended =
+      run(run_zookeeper({"--mode", "open", "--rate", "200", "--warmup", "300ms", "--measure", "10s",
+                         "--timeout", "4s", "--fault", "kill-leader@1s"}) +
+          kPatient);
   const auto record = read_record();
   SCOPED_TRACE(ended.out + ended.err);
   expect_books_close(record);
