@@ -80,6 +80,10 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
   system.doubt = doubt_of(trials, capacity);
   std::vector<const SweepRow*> common;
   for (const Trial& trial : trials) {
+    // Saturated trials too: they have the largest batches, and so the lowest cost.
+    if (const double cost_us = trial.row->leader_cpu_us.value_or(0); cost_us > 0) {
+      system.core_per_s = std::max(system.core_per_s.value_or(0), 1e6 / cost_us);
+    }
     if (trial.passed() && trial.rate_per_s == capacity.passing_per_s) {
       system.at = points_of({trial.row}).front();
     } else if (!trial.passed() && trial.rate_per_s == capacity.failing_per_s) {

@@ -53,6 +53,14 @@ TEST(CapacityText, ALowerBoundIsNamedAndLeavesTheRanksAboveItOpen) {
   EXPECT_NE(sentence.find("The load generator was the limit for b."), std::string::npos);
 }
 
+TEST(CapacityText, TheLimitOfALeaderCoreIncludesSaturatedTrials) {
+  auto rows = searched({{"a", 50'000}});
+  for (SweepRow& row : rows) {
+    row.leader_cpu_us = row.trial == "peak" ? 10 : 40;
+  }
+  EXPECT_EQ(analysis::answer(rows).systems[0].core_per_s, 100'000);
+}
+
 TEST(CapacityText, MissesOnADisturbedMachineAreNotChargedToTheSystem) {
   auto rows = searched({{"a", 50'000}});
   for (SweepRow& row : rows) {
