@@ -4,7 +4,7 @@
 // stub at known capacities, five rounds of `bench` and one long `search` for the systems that have a
 // repeatability goal, and one `bench` for the others. Exits 1 if a goal is missed. Run it on an idle
 // machine. With the same --out it measures only what is missing there.
-//   node bench/capacity.mjs build/raftperf [--only stub|systems] [--within 10m] [--out DIR] SYSTEM...
+//   node bench/capacity.mjs build/raftperf [--only stub|systems] [--within 4m] [--out DIR] SYSTEM...
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
@@ -154,7 +154,7 @@ function measureSystems() {
     // Midway, so that a drift of the machine affects both sides alike.
     for (const system of round === 2 ? repeated : []) {
       searches.push(...measure(`search-${system}`,
-        ["search", system, "--within", values.within ?? "10m", ...alike]));
+        ["search", system, "--within", values.within ?? "4m", ...alike]));
     }
   }
   runs.push(...bench("bench-others", systems.filter((system) => !repeated.includes(system))));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Measures the fault scorecard, the round-trip table and the cost of recording a history, for
+// Measures the round-trip table, the fault scorecard and the cost of recording a history, for
 // docs/RESULTS.md, and prints them as Markdown. Run it on an idle machine.
-//   node bench/faults.mjs build/raftperf [--only chaos|rtt|history] SYSTEM...
+//   node bench/faults.mjs build/raftperf [--only rtt|chaos|history] SYSTEM...
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync } from "node:fs";
 import process from "node:process";
@@ -27,7 +27,7 @@ function run(name, args) {
 /** @param {string} system @param {number} roundTripMs @returns {string} */
 function medianLatency(system, roundTripMs) {
   const output = run(`${system}-${roundTripMs}ms`, ["run", system, "--rtt", `${roundTripMs}ms`, "--json",
-    ..."--durability memory --profile uniform --rate 200 --warmup 1s --measure 2s --p99 1s".split(" ")]);
+    ..."--durability memory --profile uniform --rate 200 --warmup auto --measure 5s --p99 1s".split(" ")]);
   if (!output) return "failed";
   const { response_ns: response, rig, cluster } = JSON.parse(output);
   const remarks = [rig.status === "VALID" ? "" : ` ${rig.status}`, cluster.leader_at_start === 0 ? "" : " †"];
@@ -44,15 +44,15 @@ function clientCpuUs(round, check) {
 /** @param {string} part @returns {boolean} */
 const selected = (part) => (values.only ?? part) === part;
 
-if (selected("chaos")) {
-  run("chaos", ["chaos", ...systems, ..."--durability fsync --burst 4 --p99 50ms".split(" ")]);
-  const { stdout } = spawnSync(program, ["analyze", `${directory}/chaos`, "--json"], { encoding: "utf8" });
-  printScorecard(JSON.parse(stdout).scorecard);
-}
 if (selected("rtt")) {
   printTable(["p50, ms, at a round trip of", ...ROUND_TRIPS_MS.map((each) => `${each} ms`)],
     systems.map((system) => [system, ...ROUND_TRIPS_MS.map((each) => medianLatency(system, each))]));
   process.stdout.write("† The leader was not beside the client, which adds a round trip.\n\n");
+}
+if (selected("chaos")) {
+  run("chaos", ["chaos", ...systems, ..."--durability fsync --burst 4 --p99 50ms".split(" ")]);
+  const { stdout } = spawnSync(program, ["analyze", `${directory}/chaos`, "--json"], { encoding: "utf8" });
+  printScorecard(JSON.parse(stdout).scorecard);
 }
 if (selected("history")) {
   const ratios = Array.from({ length: 7 }, (_, round) => clientCpuUs(round, "linearizable") / clientCpuUs(round, "off"))
