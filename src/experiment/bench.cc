@@ -5,6 +5,7 @@
 #include <limits>
 #include <set>
 
+#include "analysis/capacity.h"
 #include "analysis/findings.h"
 #include "experiment/search_runner.h"
 #include "measure/plan_placement.h"
@@ -28,6 +29,23 @@ void measure_references(const SearchPlan& plan, bool is_last, SearchRunner& runn
   trials.resize(is_last ? 1 : trials.size());
   for (const TrialRequest& trial : trials) {
     runner.measure(trial);
+  }
+}
+
+/// Why the trials say nothing about the rate within the target; empty if they do.
+std::string why_no_figure(const analysis::Capacity& capacity) {
+  if (capacity.within_target) {
+    return "";
+  }
+  switch (capacity.bound) {
+    case analysis::Bound::kClient:
+      return "the load generator fell behind";
+    case analysis::Bound::kBaseline:
+      return "this machine's own latency exceeds the target; raise the target";
+    case analysis::Bound::kInterference:
+      return "other programs or virtual machines took CPU time";
+    default:
+      return "";
   }
 }
 
@@ -102,6 +120,11 @@ ExitStatus run_bench(const std::vector<SearchPlan>& plans, const Context& contex
     if (!runner.problem().empty()) {
       problems[plans[i].system] = runner.problem();
       status = status == kInvalid ? kInvalid : runner.status();
+    } else if (const std::string why =
+                   why_no_figure(analysis::capacity_of(runner.rows(), plans[i].search.target));
+               !why.empty() && runner.status() == kDone) {
+      problems[plans[i].system] = "no usable figure, because " + why;
+      status = status == kDone ? kInvalid : status;
     }
   }
   if (context.signals.stopping() && analysis::violations_in(folder.rows()).empty()) {

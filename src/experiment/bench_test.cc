@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "analysis/capacity.h"
 #include "experiment/search_runner.h"
@@ -102,6 +103,18 @@ TEST_F(Search, ReplacesAClusterThatFillsTheMemory) {
   expect_new_cluster_after_third_trial("half of the free memory is used up");
 }
 
+TEST_F(Search, ReplacesAClusterThatFillsAMachineOfTheFleet) {
+  measurer_.change = [this](const run::Plan& /*plan*/, run::SessionResult& result) {
+    // The new cluster starts with less than half as much, and keeps it.
+    const int free = measurer_.plans.size() < 3 ? 3000 : measurer_.plans.size() == 3 ? 1400 : 1000;
+    const record::Json node{{"name", "node2"}, {"free_bytes", {{"shm", free}}}};
+    record::Json environment;
+    environment["fleet"]["machines"].push_back(node);
+    result.record.environment = std::make_shared<const record::Json>(environment);
+  };
+  expect_new_cluster_after_third_trial("half of the free space in /dev/shm on node2 is used up");
+}
+
 TEST_F(Search, EndsAtASafetyViolationAndKeepsItsRow) {
   on_third_trial([](record::RunRecord& made) { made.safety.status = SafetyStatus::kViolated; });
   EXPECT_EQ(search(), kInvalid);
@@ -164,6 +177,28 @@ TEST_F(Bench, MeasuresTheOtherSystemsAfterARefusal) {
   EXPECT_EQ(measurer_.runs_of("mine"), 1);
   EXPECT_EQ(problems_, (Problems{{"mine", "permission denied"}}));
   expect_capacity_of("libraft");
+}
+
+TEST_F(Bench, FailsIfInterferenceLeavesNoRateWithinTheTarget) {
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    if (plan.system == "mine") {
+      result.record.response.quantiles.fill(25'000'000);
+      result.record.rig = {RigStatus::kSuspect, {{.code = "steal"}}};
+    }
+  };
+  EXPECT_EQ(bench({describe("mine"), "libraft"}), kInvalid);
+  EXPECT_EQ(problems_.size(), 1U);
+  EXPECT_EQ(problems_["mine"],
+            "no usable figure, because other programs or virtual machines took CPU time");
+  expect_capacity_of("libraft");
+}
+
+TEST_F(Bench, ASystemThatIsTooSlowAtEveryRateIsAResult) {
+  measurer_.change = [](const run::Plan& /*plan*/, run::SessionResult& result) {
+    result.record.response.quantiles.fill(25'000'000);
+  };
+  EXPECT_EQ(bench({"libraft"}), kDone) << notices_;
+  EXPECT_FALSE(analysis::capacity_of(results_.rows(), goal_.target).within_target);
 }
 
 TEST_F(Bench, GivesNodesOnlyToTheServiceThatItCannotStart) {

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <nlohmann/json.hpp>
 
 #include "host/directories.h"
 
@@ -27,6 +28,23 @@ Headroom Headroom::read() {
   for (std::string word; meminfo >> word;) {
     if (std::uint64_t kibibytes = 0; word == "MemAvailable:" && meminfo >> kibibytes) {
       headroom.free_bytes["memory"] = kibibytes * 1024;
+    }
+  }
+  return headroom;
+}
+
+Headroom Headroom::of_fleet(const record::RunRecord& record) {
+  Headroom headroom;
+  if (!record.environment || !record.environment->contains("fleet")) {
+    return headroom;
+  }
+  for (const record::Json& machine : record.environment->at("fleet").at("machines")) {
+    const auto free = machine.value("free_bytes", record::Json::object());
+    for (const auto& [key, name] :
+         {std::pair("memory", "memory"), {"shm", "space in /dev/shm"}, {"disk", "disk space"}}) {
+      if (free.contains(key)) {
+        headroom.free_bytes[name + (" on " + machine.value("name", ""))] = free.at(key);
+      }
     }
   }
   return headroom;

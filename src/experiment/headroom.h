@@ -5,13 +5,18 @@
 #include <map>
 #include <string>
 
+#include "record/run_record.h"
+
 namespace raftperf::experiment {
 
-/// What is left on this machine of the resources that a long-lived cluster uses up.
+/// What is left of the resources that a long-lived cluster uses up.
 struct Headroom {
   std::map<std::string, std::uint64_t> free_bytes;  ///< By resource; without what is unreadable.
 
+  /// On this machine.
   static Headroom read();
+  /// On the nodes' machines before the run; empty if it was not on a fleet.
+  static Headroom of_fleet(const record::RunRecord& record);
 
   /// A resource of which less than half of `before` is left; empty if there is none.
   [[nodiscard]] std::string depleted_since(const Headroom& before) const;

@@ -127,6 +127,7 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
     idle_p50_ = load::Duration{record.cluster.idle_p50_ns.value_or(0)};
   }
   rows_.push_back(*row);
+  headroom_.free_bytes.merge(Headroom::of_fleet(record).free_bytes);  // A cluster's first stays.
   // The first overload takes a JVM down new paths, and it discards compiled code.
   const analysis::Trial judged = analysis::judge_trial(*row, plan_.search.target);
   const bool is_disturbed = judged.outcome == analysis::Trial::Outcome::kFailed &&
@@ -162,7 +163,9 @@ std::string SearchRunner::wear(const run::Plan& session, const record::RunRecord
       idle && !record::is_idle(*idle, idle_p50_.count())) {
     return "the cluster did not drain after an overload";
   }
-  const std::string resource = session.fleet ? "" : context_.headroom().depleted_since(headroom_);
+  const Headroom on_fleet = Headroom::of_fleet(record);
+  const Headroom left = on_fleet.free_bytes.empty() ? context_.headroom() : on_fleet;
+  const std::string resource = left.depleted_since(headroom_);
   return resource.empty() ? "" : fmt::format("half of the free {} is used up", resource);
 }
 

@@ -280,6 +280,9 @@ data=$HOME
 if grep -q '^[^ ]* /data ' /proc/mounts && [ -w /data ]; then echo has_data_disk=yes; data=/data
 elif [ -d /data ] || ls /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_* >/dev/null 2>&1; then echo lacks_data_disk=yes; fi
 echo "disk=$(lsblk -nso MODEL "$(df -P "$data" | awk 'NR == 2 {print $1}')" 2>/dev/null | grep . | tail -n 1)"
+echo "free_kib_memory=$(awk '$1 == "MemAvailable:" {print $2}' /proc/meminfo)"
+echo "free_kib_shm=$(df -Pk /dev/shm | awk 'NR == 2 {print $4}')"
+echo "free_kib_disk=$(df -Pk "$data" | awk 'NR == 2 {print $4}')"
 echo "ports=$(awk '$4 == "0A" || $4 == "07" {sub(".*:", "", $2); printf "%s ", $2}' /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6)"
 echo "cloud=$(tr -d '\n' </run/cloud-init/instance-data.json 2>/dev/null)"
 )sh";
@@ -346,6 +349,11 @@ Facts read_facts(const std::string& text) {
               .files_max = number(answers["files_max"]),
               .processors = number(answers["processors"]),
               .ends_sessions = answers["ends_sessions"] == "yes"};
+  for (const std::string name : {"memory", "shm", "disk"}) {
+    if (const auto kibibytes = parse_digits<std::uint64_t>(answers["free_kib_" + name], 10)) {
+      facts.free_bytes[name] = *kibibytes * 1024;
+    }
+  }
   read_boot(answers, facts);
   read_cloud(answers["cloud"], facts);
   // "libraft/build-id:0123456789abcdef ..."

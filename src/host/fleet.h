@@ -88,8 +88,9 @@ struct Facts {
   bool has_data_disk = false;                 ///< A disk is mounted at /data, and can be written.
   bool lacks_data_disk = false;  ///< None is, though there is a folder /data or an instance store.
   std::string disk;              ///< Model of the disk that the data of a node would be on.
-  std::uint64_t home_free_mib = 0;  ///< Of the home's file system.
-  std::uint64_t files_max = 0;      ///< The hard limit of open files.
+  std::uint64_t home_free_mib = 0;                  ///< Of the home's file system.
+  std::map<std::string, std::uint64_t> free_bytes;  ///< Of "memory", "shm" and "disk" for data.
+  std::uint64_t files_max = 0;                      ///< The hard limit of open files.
   std::uint64_t processors = 0;
   bool ends_sessions = false;        ///< logind kills what a session leaves behind.
   std::vector<std::uint16_t> ports;  ///< TCP and UDP, that somebody listens on.

@@ -71,6 +71,7 @@ TEST(Facts, TellAFolderFromADisk) {
   EXPECT_FALSE(without.home.empty());
   EXPECT_TRUE(without.inside == "127.0.0.1" || without.inside == "::1") << without.inside;
   EXPECT_FALSE(without.has_data_disk);
+  EXPECT_EQ(without.free_bytes.size(), 3U);
   EXPECT_FALSE(disk_problem(without));
   fs::create_directory(data);
   const Facts with_folder = facts_with(data, "");
@@ -80,6 +81,11 @@ TEST(Facts, TellAFolderFromADisk) {
   EXPECT_TRUE(with_disk.has_data_disk);
   EXPECT_FALSE(disk_problem(with_disk));
   fs::remove_all(folder);
+}
+
+TEST(Facts, HaveTheFreeMemoryAndSpace) {
+  EXPECT_EQ(read_facts("free_kib_memory=3\nfree_kib_shm=\nfree_kib_disk=0\n").free_bytes,
+            (std::map<std::string, std::uint64_t>{{"memory", 3072}, {"disk", 0}}));
 }
 
 TEST(Check, NamesWhatIsNotAsDescribed) {

@@ -52,7 +52,11 @@ Result<Json> describe_fleet(const Plan& plan, ClusterLease& lease,
   for (const std::string& problem : running.missing) {
     notice(problem + "; the others are measured");
   }
-  TRY_ASSIGN(const auto facts, lease.opened().facts());
+  // Nodes that serve several runs use up memory and space, so their machines are asked each time.
+  const bool watches_space = plan.starts_nodes && plan.reuses_nodes;
+  TRY_ASSIGN(const auto facts, watches_space
+                                   ? cluster::ask_facts(lease.opened().hosts(), lease.interrupted())
+                                   : lease.opened().facts());
   if (!plan.starts_nodes) {  // Else this was checked at their start.
     TRY_ASSIGN(const auto bundle, cluster::make_bundle(*plan.servers, lease.place().build));
     if (const auto error = cluster::first_error(
@@ -72,6 +76,9 @@ Result<Json> describe_fleet(const Plan& plan, ClusterLease& lease,
   const std::vector<cluster::Machine> machines = plan.fleet->machines();
   for (std::size_t i = 0; i < machines.size(); ++i) {
     fleet["machines"].push_back(machine_json(machines[i], facts[i]));
+    if (watches_space && i < plan.fleet->nodes.size()) {
+      fleet["machines"].back()["free_bytes"] = facts[i].free_bytes;
+    }
   }
   return fleet;
 }

@@ -69,6 +69,9 @@ class CommandsTest : public FleetTest {
       const record::RunRecord record = first_record_of(command, place);
       EXPECT_EQ(record.cluster.placement, placement) << command.front();
       EXPECT_EQ(record.cluster.nodes.size(), 3U) << command.front();
+      if (place.back() == "fleet" && command.front() == "search" && record.environment) {
+        EXPECT_EQ(record.environment->at("fleet").at("machines")[2].at("free_bytes").size(), 3U);
+      }
       const auto& events = record.cluster.events;
       EXPECT_EQ(std::any_of(events.begin(), events.end(),
                             [](const auto& event) { return event.code.starts_with("fault_"); }),

@@ -33,7 +33,7 @@ test("a clean run passes, uses OpenTofu and lists the host's skips", () => {
 test("each failed test and each other failed step counts once", () => {
   const suite = `*"make test "*) ${FAILING_SUITE} ;;`;
   assert.deepEqual(runCi(suite).result, [1, 2]);
-  assert.deepEqual(runCi(`${suite} *"make bench" | *"make test-root") exit 2 ;;`).result, [1, 4]);
+  assert.deepEqual(runCi(`${suite} *"make bench "* | *"make test-root") exit 2 ;;`).result, [1, 4]);
 });
 
 test("a failed step fails the run even if its totals are lost", () => {
