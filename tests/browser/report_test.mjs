@@ -45,6 +45,16 @@ test("every chart draws, nothing is cut off, said or asked for", async () => {
   }
 });
 
+test("systems that are overloaded at nearly the same point share one label", async () => {
+  const until = (system, offered) => [...curve(system).slice(0, 2),
+    { system, offered, p50: 40_000, p99: 90_000, dropped: 20_000 }];
+  const { output } = await report(
+    sweep("near.csv", [...until("one", 20_000), ...until("two", 21_000), ...until("three", 200_000)]));
+  const { page, close } = await open(output);
+  assert.equal(await page.locator("#answer .chart svg text", { hasText: /^overloaded$/ }).count(), 2);
+  await close();
+});
+
 test("the page opens with the answer of the terminal, and its chart", async () => {
   const { output, text } = await report(sweep("two.csv", [...curve("one"), ...curve("two")]));
   const { page, close } = await open(output);

@@ -10,6 +10,7 @@ const rateCharts = (() => {
   const kRateTitle = "offered, operations per second";
   const kEstimate = 1.3; // Vega without a canvas takes texts for wider than they are
   const kLabelled = 5; // beyond that many series squares say it alone
+  const kOverloaded = { width: 80, height: 18 }; // px that this label needs
   const kWide = 30; // such a range of rates needs a logarithmic axis
   const joined = { filter: "datum.state !== 'invalid'" };
   const present = { filter: "isValid(datum.y)" };
@@ -111,16 +112,20 @@ const rateCharts = (() => {
   }
 
   // The point from which on a system stays overloaded says so; once where two meet.
-  function overloadLabels(rows, field, base, color) {
+  function overloadLabels(rows, field, base, color, place, size) {
     const since = new Map();
     for (const row of rows) {
       if (row.field !== field || row.y === null || row.state === "invalid") continue;
       if (row.state !== "overloaded") since.delete(row.series);
       else if (!since.has(row.series)) since.set(row.series, row);
     }
-    const values = [...since.values()].map((row) => ({ ...row, text: "overloaded" }))
-      .filter((row, i, all) => !all.slice(0, i).some(
-        (other) => other.x === row.x && Math.abs(Math.log(other.y / row.y)) < Math.log(1.5)));
+    const across = places[base.x.scale.type](base.x.scale.domain);
+    const meet = (a, b) => size.width * Math.abs(across.at(a.x) - across.at(b.x)) < kOverloaded.width
+      && size.height * Math.abs(place.at(a.y) - place.at(b.y)) < kOverloaded.height;
+    const values = [];
+    for (const row of since.values()) {
+      if (!values.some((other) => meet(row, other))) values.push({ ...row, text: "overloaded" });
+    }
     return parts.labels(values, base, color,
                         { align: "right", dx: -8, dy: -8, fontSize: 12, fontStyle: "italic" });
   }
@@ -149,7 +154,7 @@ const rateCharts = (() => {
     const domain = parts.logDomain([...rows.map((row) => row.y), ...target.map(({ us }) => us)]);
     const base = { x: rateAxis(rows, size), y: parts.logAxis("y", domain, null, parts.microsLabel) };
     const over = series.length <= kLabelled
-      ? overloadLabels(rows, "p99", base, parts.coloured(series)) : [];
+      ? overloadLabels(rows, "p99", base, parts.coloured(series), places.log(domain), size) : [];
     return chart({ series, rows, base, size, place: places.log(domain),
                    columns: { p50: (point) => text.micros(point.p50),
                               p99: (point) => text.micros(point.p99) },
@@ -188,7 +193,7 @@ const rateCharts = (() => {
         ...parts.target(target, "y", base.y),
         line(base, color, "p99", dashed), line(base, color, "p50", thick),
         ...pointLayers(base, color, 30, "p50"),
-        ...overloadLabels(rows, "p99", base, color),
+        ...overloadLabels(rows, "p99", base, color, places.log(domain), size),
         ...parts.labels(parts.spread(ends, places.log(domain), size.height), base, color,
                         { align: "left", dx: 8, fontSize: 12.5, fontWeight: 600 }),
         tips([series], base.x,
