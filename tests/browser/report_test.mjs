@@ -51,7 +51,9 @@ test("systems that are overloaded at nearly the same point share one label", asy
   const { output } = await report(
     sweep("near.csv", [...until("one", 20_000), ...until("two", 21_000), ...until("three", 200_000)]));
   const { page, close } = await open(output);
-  assert.equal(await page.locator("#answer .chart svg text", { hasText: /^overloaded$/ }).count(), 2);
+  const places = await page.locator("#answer .chart svg text", { hasText: /^overloaded$/ })
+    .evaluateAll((all) => all.map((each) => each.getAttribute("transform")));
+  assert.equal(new Set(places).size, 2); // a label and its halo have one place
   await close();
 });
 
