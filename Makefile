@@ -16,6 +16,7 @@ bench: build
 
 ## make results      measure the figures of docs/RESULTS.md again, for SYSTEMS
 results: build
+	@tools/install-packages peers
 	@$(MAKE) --no-print-directory build SYSTEMS=libraft,etcd-raft,etcd,zookeeper  # for verdicts.mjs
 	cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench
 	status=0; \
@@ -119,7 +120,7 @@ microbench: build
 ## make pictures     the picture of README.md, from the report of a benchmark: make pictures OUT=results/NAME
 pictures: build deps-test
 	$(RAFTPERF) report $(or $(OUT),results) -o $(BUILD)/picture.html
-	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,1290 \
+	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,1240 \
 	  --timeout=5000 --force-device-scale-factor=1.5 --screenshot=docs/charts/report.png $(BUILD)/picture.html
 
 ## make reference    generate docs/COMMANDS.md from the option definitions

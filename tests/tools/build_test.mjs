@@ -42,6 +42,10 @@ test("deployment uses terraform or tofu, and repeats a failed init", () => {
   assert.match(plan("TERRAFORM=tofu"), /^tofu .* init .*\ntofu .* plan /);
 });
 
+test("make results installs the other load generators before it measures", () => {
+  assert.match(box.run([...dryRun, "results"]).output, /install-packages peers\n[^]*bench\/capacity\.mjs/);
+});
+
 test("SYSTEMS is read from the environment", () => {
   assert.match(box.run([...dryRun, "bench"], { SYSTEMS: "openraft" }).output, /raftperf bench openraft\s*$/m);
 });
