@@ -32,23 +32,6 @@ void measure_references(const SearchPlan& plan, bool is_last, SearchRunner& runn
   }
 }
 
-/// Why the trials say nothing about the rate within the target; empty if they do.
-std::string why_no_figure(const analysis::Capacity& capacity) {
-  if (capacity.within_target) {
-    return "";
-  }
-  switch (capacity.bound) {
-    case analysis::Bound::kClient:
-      return "the load generator fell behind";
-    case analysis::Bound::kBaseline:
-      return "this machine's own latency exceeds the target; raise the target";
-    case analysis::Bound::kInterference:
-      return "other programs or virtual machines took CPU time";
-    default:
-      return "";
-  }
-}
-
 }  // namespace
 
 Problems remove_missing(std::vector<std::string>& systems, const Options& options,
@@ -120,10 +103,10 @@ ExitStatus run_bench(const std::vector<SearchPlan>& plans, const Context& contex
     if (!runner.problem().empty()) {
       problems[plans[i].system] = runner.problem();
       status = status == kInvalid ? kInvalid : runner.status();
-    } else if (const std::string why =
-                   why_no_figure(analysis::capacity_of(runner.rows(), plans[i].search.target));
-               !why.empty() && runner.status() == kDone) {
-      problems[plans[i].system] = "no usable figure, because " + why;
+    } else if (const auto found = analysis::capacity_of(runner.rows(), plans[i].search.target);
+               runner.status() == kDone && !found.within_target && is_lower_bound(found.bound)) {
+      // The headline names the limit.
+      problems[plans[i].system] = "no usable figure: the machine or the client was the limit";
       status = status == kDone ? kInvalid : status;
     }
   }

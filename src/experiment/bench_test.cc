@@ -188,8 +188,7 @@ TEST_F(Bench, FailsIfInterferenceLeavesNoRateWithinTheTarget) {
   };
   EXPECT_EQ(bench({describe("mine"), "libraft"}), kInvalid);
   EXPECT_EQ(problems_.size(), 1U);
-  EXPECT_EQ(problems_["mine"],
-            "no usable figure, because other programs or virtual machines took CPU time");
+  EXPECT_EQ(problems_["mine"], "no usable figure: the machine or the client was the limit");
   expect_capacity_of("libraft");
 }
 
