@@ -15,6 +15,8 @@ const PRECOMPILED = / -Winvalid-pch| (-Xclang )?-include(-pch)? (-Xclang )?\S*cm
 const FLAGS = ["-Wno-error", "-Wno-unknown-warning-option"];
 // At full depth the analyzer spends its time on the branches inside GoogleTest's macros.
 const SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=10000"];
+// Following templates, it uses up each function's budget inside the standard library and never reaches most of our lines.
+const OWN_CODE = ["-Xclang", "-analyzer-config", "-Xclang", "c++-template-inlining=false"];
 
 /** @type {(file: string) => string} */
 const read = (file) => fs.readFileSync(file, "utf8");
@@ -61,7 +63,7 @@ export function cpp(files, build) {
     command: [
       "clang-tidy-22", "--quiet", "--config-file=.clang-tidy", "-p", `${build}/lint`,
       `--header-filter=/(${[file, ...headers].join("|")})$`,
-      ...[...FLAGS, ...(file.endsWith("_test.cc") ? SHALLOW : [])].map((flag) => `--extra-arg=${flag}`), file,
+      ...[...FLAGS, ...(file.endsWith("_test.cc") ? SHALLOW : OWN_CODE)].map((flag) => `--extra-arg=${flag}`), file,
     ],
   });
 
