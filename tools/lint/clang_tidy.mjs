@@ -15,7 +15,7 @@ const PRECOMPILED = / -Winvalid-pch| (-Xclang )?-include(-pch)? (-Xclang )?\S*cm
 const FLAGS = ["-Wno-error", "-Wno-unknown-warning-option"];
 // At full depth the analyzer spends its time on the branches inside GoogleTest's macros.
 const SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=10000"];
-// Following templates, it uses up each function's budget inside the standard library and never reaches most of our lines.
+// If it follows templates, it can use up a function's budget inside the standard library before it reaches the function's end.
 const OWN_CODE = ["-Xclang", "-analyzer-config", "-Xclang", "c++-template-inlining=false"];
 
 /** @type {(file: string) => string} */
