@@ -246,3 +246,17 @@ function(raftperf_system name)
     add_dependencies(e2e-tests system-${name}-tests)
   endif()
 endfunction()
+
+# raftperf_subdirectories(parent EXCEPT name...): adds every directory in parent that has a
+# CMakeLists.txt, in alphabetical order.
+function(raftperf_subdirectories parent)
+  cmake_parse_arguments(ARG "" "" "EXCEPT" ${ARGN})
+  get_filename_component(parent ${parent} ABSOLUTE)
+  file(GLOB lists CONFIGURE_DEPENDS RELATIVE ${parent} ${parent}/*/CMakeLists.txt)
+  list(TRANSFORM lists REPLACE "/CMakeLists.txt$" "" OUTPUT_VARIABLE names)
+  list(REMOVE_ITEM names ${ARG_EXCEPT})
+  list(SORT names)
+  foreach(name IN LISTS names)
+    add_subdirectory(${parent}/${name})
+  endforeach()
+endfunction()
