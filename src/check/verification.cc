@@ -65,6 +65,15 @@ std::size_t agreeing_with(std::uint64_t applied, const std::vector<NodeView>& vi
   return count;
 }
 
+/// How many nodes give a checksum at this count; 0 if any two differ.
+std::uint64_t checksums_at(std::uint64_t applied, const std::vector<NodeView>& views) {
+  const auto count = std::ranges::count_if(views, [applied](const NodeView& view) {
+    return view.contact == Contact::kAnswers && view.last && view.last->checksum &&
+           view.last->operation_count == applied;
+  });
+  return differ(views) ? 0 : static_cast<std::uint64_t>(count);
+}
+
 /// The nodes whose state is the same in both looks. Reading a checksum can take several requests,
 /// so that of a node which is still applying writes proves nothing.
 std::vector<NodeView> unchanged(const std::vector<NodeView>& before,
@@ -235,6 +244,8 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
   const std::string books = fmt::format("{} acknowledged, {} unknown, {} applied",
                                         record.acknowledged, record.unknown, during);
   const std::size_t agreeing = agreeing_with(*applied, views);
+  record.equal_checksums = checksums_at(*applied, views);
+  record.replicas_differ = replicas_differ;
   record.status = VerificationStatus::kFailed;
   if (*record.missing > 0) {
     record.detail = fmt::format("{} missing: {}", *record.missing, books);

@@ -16,7 +16,6 @@
 namespace raftperf::cli {
 namespace {
 
-using experiment::VerifyGroups;
 using verify::Check;
 
 std::string_view word(Check::Outcome outcome) {
@@ -52,8 +51,8 @@ void print(const std::vector<Check>& checks) {
       count(checks, Check::Outcome::kFailed), count(checks, Check::Outcome::kUndecided));
 }
 
-void print_json(const std::string& system, const std::vector<Check>& checks,
-                const std::string& folder) {
+void print_json(const std::string& system, const std::string& headline,
+                const std::vector<Check>& checks, const std::string& folder) {
   record::Json list = record::Json::array();
   for (const Check& check : checks) {
     list.push_back({{"name", check.name},
@@ -63,25 +62,25 @@ void print_json(const std::string& system, const std::vector<Check>& checks,
                     {"outcome", word(check.outcome)},
                     {"remark", check.remark}});
   }
-  const record::Json json = {{"system", system}, {"checks", list}, {"folder", folder}};
+  const record::Json json = {
+      {"system", system}, {"checks", list}, {"folder", folder}, {"headline", headline}};
   say(stdout, "{}\n", json_text(json));
 }
 
 /// `raftperf verify SYSTEM`: does the load generator measure this system, through this driver, as
-/// it claims to? The original's checks, with what they gave there.
+/// it claims to? The original's checks, with what they gave there, and the admission checks.
 class VerifyCommand final : public Command {
  public:
   explicit VerifyCommand(const Arguments& root)
-      : Command(root, "verify", "Check that a system is measured as claimed; takes minutes"),
+      : Command(root, "verify", "Check that a system is safe and measured fairly; takes minutes"),
         options_([](const OptionSpec& spec) {
           return spec.suits_many_loads() && spec.scope != OptionSpec::Scope::kLoad &&
                  !is_target(spec);
         }) {
     arguments().add_option("system", system_, "system name or description file").required();
     arguments()
-        .add_option("--only", only_, "checks: stall (a stopped leader) or modes (all others)")
-        .type_name("CHECKS")
-        .one_of({"stall", "modes"});
+        .add_option("--only", only_, "checks: stall, modes, admission, or single admission checks")
+        .type_name("CHECKS");
     arguments().add_flag("--json", json_, "print JSON");
     options_.add_to(arguments());
   }
@@ -90,14 +89,15 @@ class VerifyCommand final : public Command {
     TRY(options_.resolve());
     const std::string name = experiment::name_of(system_, place);
     const std::string out = out_of(options_, name + "-verify");
+    TRY_ASSIGN(const auto only, experiment::parse_verify_checks(only_));
     run::reserve_namespaces(options_);
+    if (only.empty() || only.contains("round-trip")) {
+      verify::reserve_admission_namespaces(options_);
+    }
     Console console(place, json_ ? Output::kJson : Output::kText, Console::Shows::kEverySecond);
     TRY(console.set_up(options_));
-    const VerifyGroups groups = only_.empty()      ? VerifyGroups::kAll
-                                : only_ == "stall" ? VerifyGroups::kStall
-                                                   : VerifyGroups::kModes;
-    const auto [checks, problem, status] = experiment::run_verify(
-        {.system = system_, .options = options_, .groups = groups, .out = out}, console.start());
+    const auto [checks, problem, status, headline] = experiment::run_verify(
+        {.system = system_, .options = options_, .only = only, .out = out}, console.start());
     if (!problem.empty()) {
       console.notice(problem);
     }
@@ -105,8 +105,9 @@ class VerifyCommand final : public Command {
       return status;
     }
     if (json_) {
-      print_json(name, checks, out);
+      print_json(name, headline, checks, out);
     } else {
+      say(stdout, "{}\n\n", headline);
       print(checks);
       say(stdout, "{}\n", out);
     }

@@ -45,6 +45,7 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
     {"profiles", "required without `[http]` or `[grpc]`", "[operations](#profilesname)"},
     {"leader", "", "[how the leader is found and moved](#leader)"},
     {"log_patterns", "", "[log lines that explain stalls](#log_patterns)"},
+    {"snapshots", "", "[how to cause and recognise a snapshot](#snapshots)"},
     {"metrics", "", "[Prometheus metrics](#metrics)"},
     {"http", "", "[HTTP requests](#http)"},
     {"grpc", "", "[gRPC requests](#grpc)"},
@@ -130,6 +131,15 @@ constexpr auto kLogPatternKeys = std::to_array<DescriptionKey>({
     {"disk_sync", "", "a slow sync"},
     {"snapshot_installed", "",
      "one line per [snapshot received from a leader](FAULTS.md#snapshots); it needs no time"},
+});
+
+constexpr auto kSnapshotKeys = std::to_array<DescriptionKey>({
+    {"file", "required",
+     "a POSIX extended regular expression for the path of a finished snapshot, from a `/` for the "
+     "data directory: `'\\.snap$'`"},
+    {"frequent", "",
+     "a table of knobs that cause a snapshot every 20 writes or so, or every second: "
+     "`{ snapshot_threshold = 20 }`"},
 });
 
 constexpr auto kMetricsKeys = std::to_array<DescriptionKey>({
@@ -278,6 +288,13 @@ POSIX extended regular expressions for [log lines](DIAGNOSIS.md#log-patterns). E
 line that reports its event.
 )md",
      .keys = kLogPatternKeys,
+     .remarks = ""},
+    {.path = "snapshots",
+     .introduction = R"md(
+The [admission check](ADDING_A_SYSTEM.md#admission) `power-loss` passes only if every node had
+written a snapshot. Without this table it can fail, but is otherwise undecided.
+)md",
+     .keys = kSnapshotKeys,
      .remarks = ""},
     {.path = "metrics",
      .introduction = R"md(

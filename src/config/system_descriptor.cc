@@ -33,6 +33,7 @@ using LeaderControl = SystemDescriptor::LeaderControl;
 
 constexpr TomlReader::Range kPort{.min = 1, .max = 65000};
 constexpr TomlReader::Range kInFlight{.min = 0, .max = 10'000'000};
+constexpr std::size_t kSnapshotFileMax = 200;  // It is part of a command to a supervisor.
 
 /// That of the directory for a system.toml, else that of the file.
 std::string default_name(const fs::path& file, const fs::path& folder) {
@@ -334,6 +335,32 @@ void read_leader(TomlReader& top, SystemDescriptor& system) {
   finish_table(*leader, "leader");
 }
 
+/// REQUIRES: the knobs have been read.
+void read_snapshots(TomlReader& top, const TomlReader::Mistakes& mistakes,
+                    SystemDescriptor& system) {
+  auto table = top.table("snapshots");
+  if (!table) {
+    return;
+  }
+  std::string& file = system.snapshots.file;
+  file = table->required_text("file", R"(a regular expression, e.g. '\.snap$')");
+  if (file.size() > kSnapshotFileMax || file.find('\n') != std::string::npos) {
+    table->fail("file", fmt::format("must be one line of at most {} bytes", kSnapshotFileMax));
+  } else if (const auto compiled = LogPattern::compile(file); !compiled) {
+    table->fail("file", compiled.error());
+  }
+  if (auto frequent = table->table("frequent")) {
+    system.snapshots.frequent = frequent->all_scalars();
+  }
+  if (table->has("frequent") &&
+      mistakes.report()) {  // Values cannot be held against knobs that have mistakes.
+    if (const auto knobs = resolve_knobs(system, system.snapshots.frequent); !knobs) {
+      table->fail("frequent", knobs.error());
+    }
+  }
+  finish_table(*table, "snapshots");
+}
+
 /// `table` has the inherited keys too.
 Result<void> read_description(const toml::table& table, const fs::path& file,
                               SystemDescriptor& system) {
@@ -354,6 +381,7 @@ Result<void> read_description(const toml::table& table, const fs::path& file,
   read_leader(top, system);
   system.metrics = read_metrics(top, system.ports);
   system.log_patterns = read_log_patterns(top);
+  read_snapshots(top, mistakes, system);
   top.text("extends", "");
   finish_table(top, "");
   return mistakes.report();

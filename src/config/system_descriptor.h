@@ -72,6 +72,12 @@ struct SystemDescriptor {
     bool on_clients = false;    ///< The driver needs it too.
   };
 
+  /// How a power loss is made to follow a snapshot.
+  struct Snapshots {
+    std::string file;  ///< An expression for the path of a finished one; empty: not known.
+    std::map<std::string, std::string> frequent;  ///< Knobs for one every few operations.
+  };
+
   /// What `--executable` and `--server-flags` have changed. Each is empty without its option.
   struct Choice {
     std::string executable;  ///< Absolute.
@@ -111,6 +117,7 @@ struct SystemDescriptor {
   std::string nodes;          ///< The default of `--nodes`; empty: none.
   MetricsSource metrics;
   std::map<std::string, std::string> log_patterns;  ///< By cause of a stall: log_pattern.h.
+  Snapshots snapshots;
 
   std::vector<std::string> server_flags;  ///< The last arguments of the start command.
   bool has_own_build = false;  ///< The executable is the user's, and a fleet gets a copy.

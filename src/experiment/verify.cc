@@ -2,9 +2,12 @@
 #include "experiment/verify.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <sstream>
 
+#include "base/units.h"
 #include "conclude/statements.h"
 
 namespace raftperf::experiment {
@@ -29,10 +32,29 @@ class Runs {
       add("bad_options");
       return Error{plan.error()};
     }
-    plan->out = common_.out / step.name;
-    plan->idle_p50 = idle_p50_;
+    return measure(step, *std::move(plan));
+  }
+
+  Result<std::vector<Check>> check_admission(const verify::CheckNames& wanted) {
+    if (const auto plan = this->plan({}); !plan) {
+      add("bad_options");
+      return Error{plan.error()};
+    }
+    return verify::check_admission(
+        {.system = common_.system,
+         .options = common_.options,
+         .place = context_.place,
+         .measure = [this](const Step& step,
+                           run::Plan plan) { return measure(step, std::move(plan)); },
+         .release = [this] { context_.measurer.release(); }},
+        wanted);
+  }
+
+  Result<Measured> measure(const Step& step, run::Plan plan) {
+    plan.out = common_.out / step.name;
+    plan.idle_p50 = plan.reuses_nodes ? std::nullopt : std::optional(idle_p50_);
     context_.listener.notice(fmt::format("{}: {}", step.name, to_text(step.request)));
-    run::SessionResult result = context_.measure(*plan);
+    run::SessionResult result = context_.measure(plan);
     if (result.record.safety.status == SafetyStatus::kViolated) {
       violations_.push_back({.name = "safety",
                              .expected = "ok",
@@ -66,7 +88,7 @@ class Runs {
     return Measured{.record = std::move(result.record),
                     .folder = std::move(result.folder),
                     .seconds = *std::move(seconds),
-                    .core_of_its_own = plan->load.core_of_its_own};
+                    .core_of_its_own = plan.load.core_of_its_own};
   }
 
   /// A failed check for each run that violated safety.
@@ -98,16 +120,17 @@ Result<std::vector<Check>> check_stall(const std::string& system,
                    "no leader could be stopped: " + plan.error())};
 }
 
-/// The checks of one group, or of both.
-Result<std::vector<Check>> check(const std::string& system, VerifyGroups only, const Place& place,
-                                 Runs& runs) {
+/// The checks of the load generator.
+Result<std::vector<Check>> check_measurement(const std::string& system,
+                                             const verify::CheckNames& wanted, const Place& place,
+                                             Runs& runs) {
   const verify::Published published(place.root / "sweep" / "published");
   const verify::Runner runner = [&runs](const Step& step) { return runs.run(step); };
   std::vector<Check> checks;
-  if (only != VerifyGroups::kModes) {
+  if (wanted.contains("stall")) {
     TRY_ASSIGN(checks, check_stall(system, published, runs, runner));
   }
-  if (only != VerifyGroups::kStall) {
+  if (wanted.contains("modes")) {
     const auto modes = verify::check_modes(system, published, runner);
     if (!modes && (checks.empty() || runs.was_interrupted())) {
       return Error{modes.error()};
@@ -124,11 +147,74 @@ Result<std::vector<Check>> check(const std::string& system, VerifyGroups only, c
   return checks;
 }
 
+bool is_admission(std::string_view name) {
+  return std::ranges::count(verify::kAdmissionChecks, name) > 0;
+}
+
+Result<std::vector<Check>> check(const std::string& system, const verify::CheckNames& wanted,
+                                 const Place& place, Runs& runs) {
+  TRY_ASSIGN(std::vector<Check> checks, check_measurement(system, wanted, place, runs));
+  if (std::ranges::none_of(wanted, is_admission)) {
+    return checks;
+  }
+  const auto admission = runs.check_admission(wanted);
+  if (runs.was_interrupted() || (!admission && checks.empty())) {
+    return Error{admission ? "interrupted" : admission.error()};
+  }
+  if (admission) {
+    checks.insert(checks.end(), admission->begin(), admission->end());
+  } else {
+    checks.push_back(verify::decided({.name = "admission", .expected = "runs", .measured = "-"},
+                                     false, admission.error()));
+  }
+  return checks;
+}
+
+std::string headline_of(const std::string& system, const std::vector<Check>& checks) {
+  const auto failure = std::ranges::find(checks, Check::Outcome::kFailed, &Check::outcome);
+  const auto count = [&checks](Check::Outcome outcome) {
+    return std::ranges::count(checks, outcome, &Check::outcome);
+  };
+  const std::string all = fmt::format("{} check{}", checks.size(), checks.size() == 1 ? "" : "s");
+  if (failure != checks.end()) {
+    const auto failed = count(Check::Outcome::kFailed);
+    return failure->name == "safety"
+               ? fmt::format("SAFETY VIOLATED by {}.", system)
+               : fmt::format("{} fails {} of {}: {}{}.", system, failed, all, failure->name,
+                             failed == 1 ? "" : fmt::format(" and {} more", failed - 1));
+  }
+  const auto open = count(Check::Outcome::kUndecided);
+  return fmt::format("{} passes {} of {}{}.", system, count(Check::Outcome::kPassed), all,
+                     open == 0 ? "" : fmt::format("; {} could not be decided", open));
+}
+
 }  // namespace
+
+Result<verify::CheckNames> parse_verify_checks(const std::string& text) {
+  std::vector<std::string_view> known{"stall", "modes", "admission"};
+  known.insert(known.end(), verify::kAdmissionChecks.begin(), verify::kAdmissionChecks.end());
+  verify::CheckNames names;
+  std::istringstream words(text.empty() ? "" : text + ",");
+  for (std::string word; std::getline(words, word, ',');) {
+    if (std::ranges::count(known, word) == 0) {
+      return Error{
+          fmt::format("--only {}: unknown check; use {}", in_quotes(word), fmt::join(known, ", "))};
+    }
+    for (const std::string_view name : known) {
+      if (name != "admission" && (name == word || (word == "admission" && is_admission(name)))) {
+        names.emplace(name);
+      }
+    }
+  }
+  return names;
+}
 
 VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context) {
   Runs runs(plan, context);
-  const auto checked = check(name_of(plan.system, context.place), plan.groups, context.place, runs);
+  const std::string system = name_of(plan.system, context.place);
+  const auto checked =
+      check(system, plan.only.empty() ? *parse_verify_checks("stall,modes,admission") : plan.only,
+            context.place, runs);
   VerifyOutcome outcome{.checks = runs.violations()};
   conclude::Statements statements = runs.statements();
   if (!outcome.checks.empty()) {
@@ -139,11 +225,17 @@ VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context) {
   } else {
     outcome.problem = checked.error();
   }
-  const auto passed = std::ranges::count(outcome.checks, Check::Outcome::kPassed, &Check::outcome);
-  if (checked ? passed < std::ssize(outcome.checks) : statements.empty()) {
+  // Most users have no root, and their scripts expect 0 of a system in which nothing is wrong.
+  const auto is_fine = [&plan](const Check& check) {
+    return check.outcome == Check::Outcome::kPassed ||
+           (check.outcome == Check::Outcome::kUndecided && plan.only.empty() &&
+            is_admission(check.name));
+  };
+  if (checked ? !std::ranges::all_of(outcome.checks, is_fine) : statements.empty()) {
     statements.push_back(conclude::statement("check_failed"));
   }
   outcome.status = conclusion_of(statements).status;
+  outcome.headline = outcome.checks.empty() ? "" : headline_of(system, outcome.checks);
   return outcome;
 }
 

@@ -10,8 +10,11 @@ namespace {
 
 class Verify : public ExperimentTest {
  protected:
-  VerifyOutcome check(VerifyGroups groups) {
-    return run_verify({.system = "libraft", .options = options_, .groups = groups, .out = folder()},
+  VerifyOutcome check(const std::string& only) {
+    return run_verify({.system = "libraft",
+                       .options = options_,
+                       .only = parse_verify_checks(only).value(),
+                       .out = folder()},
                       context_);
   }
 };
@@ -19,7 +22,7 @@ class Verify : public ExperimentTest {
 TEST_F(Verify, CombinesItsLoadWithTheUsersOptionsAndEndsAtARefusal) {
   ASSERT_TRUE(options_.give("cluster-size", "5").ok());
   fail_runs_of("libraft", run::SessionFailure::kRefused);
-  const VerifyOutcome outcome = check(VerifyGroups::kAll);
+  const VerifyOutcome outcome = check("");
   EXPECT_EQ(outcome.status, kNoCluster);
   EXPECT_EQ(outcome.problem, "permission denied");
   ASSERT_EQ(measurer_.plans.size(), 1U);
@@ -35,7 +38,7 @@ TEST_F(Verify, ReportsASafetyViolationEvenIfInterrupted) {
     result.record.safety.status = SafetyStatus::kViolated;
     signals_.stop();
   };
-  const VerifyOutcome outcome = check(VerifyGroups::kModes);
+  const VerifyOutcome outcome = check("modes");
   EXPECT_EQ(outcome.status, kInvalid);
   ASSERT_EQ(outcome.checks.size(), 1U);
   EXPECT_EQ(outcome.checks.front().name, "safety");
@@ -43,7 +46,7 @@ TEST_F(Verify, ReportsASafetyViolationEvenIfInterrupted) {
 
 TEST_F(Verify, CannotDecideTheStallOfAClusterThatItDidNotStart) {
   ASSERT_TRUE(options_.give("nodes", "127.0.0.1:1").ok());
-  const VerifyOutcome outcome = check(VerifyGroups::kStall);
+  const VerifyOutcome outcome = check("stall");
   EXPECT_EQ(outcome.status, kInvalid);
   EXPECT_EQ(outcome.checks.at(0).outcome, verify::Check::Outcome::kUndecided);
   EXPECT_TRUE(measurer_.plans.empty());

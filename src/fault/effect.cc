@@ -55,6 +55,7 @@ Result<std::uint64_t> Effect::undo_supervised() {
 Result<void> Effect::undo_and_confirm(std::string_view counted) {
   TRY_ASSIGN(const std::uint64_t affected, undo_supervised());
   injection_.confirmed = affected > 0;
+  injection_.affected = affected;
   injection_.evidence = fmt::format("{} {}", affected, counted);
   return {};
 }

@@ -32,6 +32,7 @@ struct Controls {
   cluster::StatusSource status{};
   std::vector<net::Endpoint> status_nodes{};
   SnapshotSource snapshots{};
+  std::string snapshot_file{};  ///< SystemDescriptor::Snapshots::file.
   /// Removes the run's credentials from a text.
   std::function<std::string(std::string)> redact = std::identity();
   /// Whether the run waits for a step no longer: it was interrupted, or its load ended long ago.

@@ -120,6 +120,10 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
     TRY(verb == "sync" ? disk_->sync() : disk_->discard_unsynced());
     return Undo();
   }
+  if (verb == "check-written" && command != verb && disk_) {
+    TRY(disk_->check_written(command.substr(verb.size() + 1)));
+    return Undo();
+  }
   return Error{"the node was not started with support for this fault"};
 }
 

@@ -25,6 +25,7 @@ namespace raftperf::cluster {
 ///   use-executable PATH      later starts of the node run this program; it is not undone
 ///   check-executable PATH    fails if `use-executable` would
 ///   sync, discard            write or lose the unsynced data of a volatile disk
+///   check-written PATTERN    fails unless a file there that matches was written after `sync`
 ///
 /// The response is "done" or an error. A fault lasts as long as its connection, so a client that is
 /// killed leaves none behind. A client that sends another line gets the number of packets or calls

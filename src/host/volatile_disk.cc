@@ -2,6 +2,7 @@
 #include "host/volatile_disk.h"
 
 #include <fcntl.h>
+#include <regex.h>
 #include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
@@ -73,9 +74,29 @@ Result<FileDescriptor> VolatileDisk::open_root() const {
   return root;
 }
 
-Result<void> VolatileDisk::sync() const {
+Result<void> VolatileDisk::sync() {
   TRY_ASSIGN(const auto root, open_root());
+  synced_ = std::filesystem::file_time_type::clock::now();
   return ::syncfs(root.get()) == 0 ? Result<void>() : system_error("syncfs");
+}
+
+Result<void> VolatileDisk::check_written(const std::string& pattern) const {
+  regex_t expression{};
+  if (::regcomp(&expression, pattern.c_str(), REG_EXTENDED | REG_NOSUB) != 0) {
+    return Error{"the pattern is no regular expression"};
+  }
+  const std::filesystem::path root = mount_point(directory_);
+  bool found = false;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator entry(root, error), end;
+       !found && !error && entry != end; entry.increment(error)) {
+    const std::string path = entry->path().string().substr(root.string().size());
+    std::error_code ignored;
+    found = ::regexec(&expression, path.c_str(), 0, nullptr, 0) == 0 &&
+            entry->last_write_time(ignored) > synced_;
+  }
+  ::regfree(&expression);
+  return found ? Result<void>() : Error{"no such file was written"};
 }
 
 Result<void> VolatileDisk::discard_unsynced() const {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 #include <utility>
 
 #include "base/files.h"
@@ -29,7 +30,10 @@ class VolatileDisk {
 
   /// Formats and mounts it. REQUIRES: the process has a single thread.
   Result<void> create() const;
-  Result<void> sync() const;
+  Result<void> sync();
+  /// An Error unless a file was written after the last `sync` whose path, from a slash for the
+  /// file system's root, matches this POSIX extended regular expression.
+  Result<void> check_written(const std::string& pattern) const;
   /// REQUIRES: no process uses the file system.
   Result<void> discard_unsynced() const;
 
@@ -40,6 +44,7 @@ class VolatileDisk {
   [[nodiscard]] Result<FileDescriptor> open_root() const;
 
   std::filesystem::path directory_;
+  std::filesystem::file_time_type synced_;
 };
 
 }  // namespace raftperf::cluster

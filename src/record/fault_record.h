@@ -42,6 +42,9 @@ struct FaultRecord {
   std::string action{};
   std::optional<int> exit_status{};  ///< Of the user's program; none: it did not exit by itself.
   std::string output{};              ///< The end of what it printed, without credentials.
+  std::optional<std::uint64_t> affected{};  ///< Packets dropped or syncs delayed, on all nodes.
+  /// Of a power loss: nodes that had written a snapshot during the load; none: unknown.
+  std::optional<std::uint64_t> nodes_with_snapshot{};
 };
 
 /// A failure of the system under test that nobody planned.

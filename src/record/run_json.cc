@@ -306,6 +306,8 @@ void list(const Fields& fields, VerificationRecord& verification) {
   fields("acknowledged", verification.acknowledged);
   fields("unknown", verification.unknown);
   fields("missing", verification.missing);
+  fields.later("equal_checksums", verification.equal_checksums);
+  fields.later("replicas_differ", verification.replicas_differ);
 }
 
 void list(const Fields& fields, StepRecord& step) {
@@ -368,6 +370,8 @@ void list(const Fields& fields, FaultRecord& fault) {
   fields.later("action", fault.action);
   fields.later("exit_status", fault.exit_status);
   fields.later("output", fault.output);
+  fields.later("affected", fault.affected);
+  fields.later("nodes_with_snapshot", fault.nodes_with_snapshot);
 }
 
 void list(const Fields& fields, LinkRecord& link) {

@@ -172,6 +172,8 @@ struct VerificationRecord {
   std::uint64_t acknowledged = 0;        ///< Writes of the whole run, warm-up included.
   std::uint64_t unknown = 0;
   std::optional<std::uint64_t> missing;  ///< Acknowledged and not applied.
+  std::uint64_t equal_checksums = 0;     ///< Nodes with the leader's count and checksum.
+  bool replicas_differ = false;          ///< Equal write counts with different checksums.
 };
 
 /// Whether the cluster kept its acknowledged writes, independent of the measurement's validity.

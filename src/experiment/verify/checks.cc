@@ -49,7 +49,9 @@ Result<std::vector<Second>> read_seconds(const fs::path& folder) {
       seconds.push_back({.scheduled = count("scheduled"),
                          .sent = count("sent"),
                          .ok_by_completion = count("ok_by_completion"),
-                         .slow = seconds.size() < slow.size() ? slow[seconds.size()] : 0});
+                         .slow = seconds.size() < slow.size() ? slow[seconds.size()] : 0,
+                         .ok = count("ok"),
+                         .p50_ns = parse_digits<std::int64_t>(row["p50_ns"])});
     }
   }
   if (seconds.size() != slow.size()) {

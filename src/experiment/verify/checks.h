@@ -15,7 +15,7 @@
 
 namespace raftperf::verify {
 
-/// One thing that has to hold if the load generator measures what it claims to.
+/// One thing that has to hold if the figures of a system are to be trusted.
 struct Check {
   enum class Outcome {
     kPassed,
@@ -28,7 +28,7 @@ struct Check {
   std::string measured;
   std::string published;  ///< By the original's rigs, for comparison; "" if it has none.
   Outcome outcome = Outcome::kUndecided;
-  std::string remark;  ///< Why it is undecided.
+  std::string remark;  ///< Why it is undecided or has failed, or what limits a pass.
 };
 
 /// The check with its outcome: undecided if there is a reason for that.
@@ -66,6 +66,8 @@ struct Second {
   std::uint64_t sent = 0;
   std::uint64_t ok_by_completion = 0;
   std::uint64_t slow = 0;  ///< Answers that took at least `kSlow`.
+  std::uint64_t ok = 0;    ///< Of those due in this second, as is the median.
+  std::optional<std::int64_t> p50_ns{};
 };
 
 /// Half of a leader's stop: an answer this slow must have waited for the stopped leader.

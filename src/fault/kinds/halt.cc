@@ -3,6 +3,8 @@
 // Faults that pause or kill a node's process.
 #include "fault/kinds/halt.h"
 
+#include <algorithm>
+
 namespace raftperf::fault {
 namespace {
 
@@ -30,9 +32,20 @@ class PowerLoss final : public Kill {
   using Kill::Kill;
   Result<void> inject() override {
     TRY(Kill::inject());
+    if (!controls_.snapshot_file.empty()) {  // Before the discard, which may take the file.
+      injection_.nodes_with_snapshot =
+          std::ranges::count_if(targets_, [this](int node) { return has_new_snapshot(node); });
+    }
     TRY(SupervisedFault::apply(controls_.nodes.keepers(), for_targets("discard")));
     injection_.evidence += ", unsynced data discarded";
     return {};
+  }
+
+ private:
+  [[nodiscard]] bool has_new_snapshot(int node) const {
+    return SupervisedFault::apply(controls_.nodes.keepers(),
+                                  {{node, "check-written " + controls_.snapshot_file}})
+        .ok();
   }
 };
 

@@ -130,6 +130,7 @@ class FaultHook final : public SessionHook {
                           .metrics = plan.metrics,
                           .clients = clients,
                           .access = plan.status_protocol},
+            .snapshot_file = plan.servers ? plan.servers->snapshots.file : "",
             .redact = [&plan](std::string text) {
               text = record::without_credentials(std::move(text), plan.load.driver.settings);
               return plan.servers

@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/verify/admission.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "base/units.h"
+#include "drivers/driver.h"
+#include "experiment/verify/admission_judges.h"
+#include "plan/plan_faults.h"
+#include "plan/settings.h"
+
+namespace raftperf::verify {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// A run in which too little happened is made again at twice the length, up to this factor.
+constexpr int kStretchMax = 8;
+constexpr std::uint64_t kOverloadClients = 5000;
+/// Where each needs its own connection: servers limit those, Consul to 200.
+constexpr std::uint64_t kOverloadConnections = 150;
+/// Bounds the writes of unknown outcome, which can hide lost ones from the write count.
+constexpr std::uint64_t kPowerLossInFlight = 16;
+
+/// A run of one check.
+struct Attempt {
+  run::LoadRequest request;
+  run::Settings options{};
+  bool keeps_cluster = false;
+};
+
+using Attempts = std::function<Attempt(int stretch)>;
+using Judge = std::function<Judged(const Measured&)>;
+
+std::string slow_leader(load::Duration at) {
+  return fmt::format("slow-leader:{}@{}", format_duration(kAddedRoundTrip), format_duration(at));
+}
+
+Attempt syncs_attempt(int stretch) {
+  const std::string fault = fmt::format("slow-disk-all:{}@0s+{}", format_duration(kAddedSync),
+                                        format_duration(stretch * 3s));
+  return {.request = {.rate_per_s = 500, .measure = stretch * 4s, .fault = fault},
+          .options = {{"durability", "fsync"}},
+          .keeps_cluster = true};
+}
+
+/// Runs the checks on as few clusters as possible, since a start can cost more than a run.
+class Examination {
+ public:
+  /// `base` is the plan of the user's options alone.
+  Examination(const Admission& admission, const CheckNames& wanted, run::Plan base)
+      : admission_(admission), wanted_(wanted), base_(std::move(base)) {}
+
+  Result<void> run() {
+    if (base_.starts_nodes) {
+      TRY(check_round_trip());
+      TRY(check_leader_kill());
+      release();
+      TRY(check_overload());  // First, so that it warms a JVM up for the next.
+      TRY(has_fsync() ? check("shared-syncs", syncs_attempt, judge_shared_syncs) : Result<void>());
+      release();
+      TRY(has_fsync() ? check_power_loss() : Result<void>());
+    }
+    return check_replicas();
+  }
+
+  [[nodiscard]] bool has_measured() const noexcept { return !runs_.empty(); }
+
+  /// `problem` is why `run` ended early; empty if it did not.
+  [[nodiscard]] Check result(std::string_view name, const std::string& problem) const {
+    const auto found = judged_.find(name);
+    const Judged judged = found != judged_.end() ? found->second
+                          : name == "replicas"   ? judge_replicas(runs_)
+                                                 : Judged{.remark = why_not_run(name, problem)};
+    return {.name = std::string(name),
+            .expected = expectation(name),
+            .measured = judged.measured,
+            .published = "",
+            .outcome = judged.outcome,
+            .remark = judged.remark};
+  }
+
+  void release() {
+    if (kept_) {
+      admission_.release();
+      kept_.reset();
+    }
+  }
+
+ private:
+  [[nodiscard]] bool has_fsync() const { return base_.servers->durability.contains("fsync"); }
+
+  [[nodiscard]] std::string why_not_run(std::string_view name, const std::string& problem) const {
+    if (!base_.starts_nodes) {
+      return "needs a cluster that raftperf starts for it; omit --nodes";
+    }
+    return (name == "power-loss" || name == "shared-syncs") && !has_fsync()
+               ? base_.system + " has no durability class fsync"
+               : problem;
+  }
+
+  /// The model of `--check` that the history must satisfy.
+  [[nodiscard]] std::string model() const {
+    const std::string& chosen = admission_.options.text("check");
+    return chosen != "off" ? chosen
+           : base_.servers ? base_.servers->profiles.at(base_.profile).consistency
+                           : "linearizable";
+  }
+
+  [[nodiscard]] std::string expectation(std::string_view name) const {
+    const std::map<std::string_view, std::string> texts{
+        {"replicas", "equal checksums"},
+        {"linearizable",
+         model() == "linearizable" ? "through a leader kill" : "writes, through a leader kill"},
+        {"power-loss", "no loss after a snapshot"},
+        {"shared-syncs", "more writes than syncs"},
+        {"round-trip", "about 1 per commit"},
+        {"overload", "no crash"}};
+    return texts.at(name);
+  }
+
+  [[nodiscard]] Result<run::Plan> plan(Attempt attempt) const {
+    run::Options options = admission_.options;
+    for (const char* name :
+         {"workload", "keys", "key-distribution", "key-size", "check", "rtt", "flamegraph"}) {
+      options.reset(name);
+    }
+    // Operations wait for an election or a restart, however long the machine needs for it.
+    attempt.options.insert({{"timeout", "60s"}, {"drain-timeout", "60s"}});
+    if (kept_ && !options.given("leader")) {
+      attempt.options.emplace("leader", "any");
+    }
+    for (const auto& [name, value] : attempt.options) {
+      TRY(options.give(name, value));
+    }
+    attempt.request.warmup = 0s;
+    TRY_ASSIGN(run::Plan plan,
+               run::plan_request(attempt.request, options, admission_.system, admission_.place));
+    plan.stub_program.clear();  // No check needs the no-op baseline.
+    plan.reuses_nodes = attempt.keeps_cluster;
+    if (kept_) {
+      plan.faults.round_trips = kept_->round_trips;  // The client joins the nodes' network.
+    }
+    return plan;
+  }
+
+  /// Makes longer runs until one decides the check. A failure is never tried again.
+  Result<void> check(const std::string& name, const Attempts& attempts, const Judge& judge) {
+    for (int stretch = 1; stretch <= kStretchMax && wanted_.contains(name); stretch *= 2) {
+      const Attempt attempt = attempts(stretch);
+      auto planned = plan(attempt);
+      if (!planned) {
+        judged_[name] = {.remark = planned.error()};
+        break;
+      }
+      planned->start.faults.sync_delay |= name == "overload" && will_delay_syncs();
+      TRY(measure({.name = stretch == 1 ? name : fmt::format("{}-x{}", name, stretch),
+                   .request = attempt.request},
+                  *std::move(planned)));
+      if (judged_[name] = judge(runs_.back()); !judged_[name].needs_longer_run) {
+        break;
+      }
+    }
+    return {};
+  }
+
+  Result<void> measure(const Step& step, run::Plan plan) {
+    kept_ = plan.reuses_nodes ? std::optional(plan.faults) : std::nullopt;
+    TRY_ASSIGN(Measured measured, admission_.measure(step, std::move(plan)));
+    // A write of unknown outcome could be applied during the next run, and count as a violation.
+    const record::RunRecord& record = measured.record;
+    if (!record.failures.empty() || record.verification.unknown > 0 ||
+        record.safety.status == SafetyStatus::kViolated) {
+      release();
+    }
+    runs_.push_back(std::move(measured));
+    return {};
+  }
+
+  [[nodiscard]] bool will_delay_syncs() const {
+    return wanted_.contains("shared-syncs") && plan(syncs_attempt(1)).ok();
+  }
+
+  /// Adds the history to the options of a run, or says why there can be none.
+  [[nodiscard]] std::string add_history(run::Settings& options) const {
+    if (!base_.servers->profiles.at(base_.profile).has_reads) {
+      return fmt::format("profile {} of {} has no reads", base_.profile, base_.system);
+    }
+    // Bursts, so that operations overlap.
+    const run::Settings history{{"check", model()}, {"burst", "4"}};
+    if (const auto planned = plan({.request = {.rate_per_s = 1}, .options = history}); !planned) {
+      return planned.error();
+    }
+    options.insert(history.begin(), history.end());
+    return "";
+  }
+
+  /// Without the disk's latency, unless the user chose a class.
+  [[nodiscard]] run::Settings quickest_class() const {
+    return !admission_.options.given("durability") && base_.servers->durability.contains("memory")
+               ? run::Settings{{"durability", "memory"}}
+               : run::Settings{};
+  }
+
+  Result<void> check_round_trip() {
+    // Several writes per round trip: a leader must commit while newer entries are on their way.
+    const auto attempts = [this](int stretch) {
+      return Attempt{.request = {.rate_per_s = 50,
+                                 .measure = stretch * 4s,
+                                 .fault = slow_leader(stretch * 1s)},
+                     .options = quickest_class(),
+                     .keeps_cluster = true};
+    };
+    return check("round-trip", attempts, judge_round_trip);
+  }
+
+  Result<void> check_leader_kill() {
+    run::Settings options = quickest_class();
+    const std::string no_history = add_history(options);
+    const auto attempts = [&options](int stretch) {
+      return Attempt{.request = {.rate_per_s = 200,
+                                 .measure = stretch * 4s,
+                                 .fault = "kill-leader@" + format_duration(stretch * 1s)},
+                     .options = options};
+    };
+    return check("linearizable", attempts, [&no_history](const Measured& measured) {
+      return judge_leader_kill(measured, no_history);
+    });
+  }
+
+  /// A closed loop, which saturates a cluster of any speed.
+  Result<void> check_overload() {
+    const auto driver = drivers::find_driver(base_.protocol, base_.plugin_dir);
+    const auto limit = static_cast<std::uint64_t>(base_.servers->in_flight_max.value_or(0));
+    const std::uint64_t clients =
+        limit > 0 ? std::min(limit, kOverloadClients)
+        : driver && (*driver)->connections == drivers::Connections::kOnePerSlot
+            ? kOverloadConnections
+            : kOverloadClients;
+    const auto attempts = [&](int stretch) {
+      return Attempt{
+          .request = {.clients = clients, .measure = stretch * 2s},
+          .options = has_fsync() ? run::Settings{{"durability", "fsync"}} : run::Settings{},
+          .keeps_cluster = true};
+    };
+    return check("overload", attempts, judge_overload);
+  }
+
+  Result<void> check_power_loss() {
+    TRY_ASSIGN(run::Settings knobs, run::parse_settings(admission_.options.text("set")));
+    knobs.insert(base_.servers->snapshots.frequent.begin(),
+                 base_.servers->snapshots.frequent.end());
+    run::Settings options{{"durability", "fsync"}};
+    if (!knobs.empty()) {
+      options["set"] = run::to_text(knobs);
+    }
+    (void)add_history(options);  // The write count serves otherwise.
+    const auto attempts = [&options](int stretch) {
+      return Attempt{.request = {.rate_per_s = 100,
+                                 .measure = stretch * 5s,
+                                 .fault = "power-loss@" + format_duration(stretch * 3s),
+                                 .in_flight = kPowerLossInFlight},
+                     .options = options};
+    };
+    return check("power-loss", attempts, judge_power_loss);
+  }
+
+  /// Needs a run of its own only if the others have not settled it.
+  Result<void> check_replicas() {
+    const auto attempts = [](int stretch) {
+      return Attempt{.request = {.rate_per_s = 100, .measure = stretch * 1s}};
+    };
+    return judge_replicas(runs_).needs_longer_run
+               ? check("replicas", attempts, [this](const auto&) { return judge_replicas(runs_); })
+               : Result<void>();
+  }
+
+  const Admission& admission_;
+  const CheckNames& wanted_;
+  const run::Plan base_;
+  std::optional<fault::FaultPlan> kept_;  ///< Of the run whose cluster is still up.
+  std::vector<Measured> runs_;
+  std::map<std::string, Judged, std::less<>> judged_;
+};
+
+}  // namespace
+
+void reserve_admission_namespaces(run::Options options) {
+  if (options.give("fault", slow_leader(1s))) {
+    run::reserve_namespaces(options);
+  }
+}
+
+Result<std::vector<Check>> check_admission(const Admission& admission, const CheckNames& wanted) {
+  TRY_ASSIGN(run::Plan base,
+             run::plan_request({}, admission.options, admission.system, admission.place));
+  Examination examination(admission, wanted, std::move(base));
+  const auto ran = examination.run();
+  examination.release();
+  if (!ran && !examination.has_measured()) {
+    return Error{ran.error()};
+  }
+  std::vector<Check> checks;
+  for (const std::string_view name : kAdmissionChecks) {
+    if (wanted.contains(name)) {
+      checks.push_back(examination.result(name, ran ? "" : ran.error()));
+    }
+  }
+  return checks;
+}
+
+}  // namespace raftperf::verify

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The checks that a system is safe, and that its server does not hold its library back.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "experiment/verify/checks.h"
+
+namespace raftperf::verify {
+
+/// The names of the checks, those of safety first.
+inline constexpr std::array<std::string_view, 6> kAdmissionChecks{
+    "replicas", "linearizable", "power-loss", "shared-syncs", "round-trip", "overload"};
+
+using CheckNames = std::set<std::string, std::less<>>;
+
+/// What the checks work with.
+struct Admission {
+  std::string system;
+  run::Options options;  ///< The user's. The checks replace those that shape the load.
+  run::Place place;
+  /// Does the run of this plan. An error ends the checks: no cluster, or an interrupt.
+  std::function<Result<Measured>(const Step&, run::Plan)> measure;
+  /// Stops the nodes that a plan with `reuses_nodes` left running.
+  std::function<void()> release;
+};
+
+/// Must precede the first thread of a process that checks `round-trip`, as `reserve_namespaces`.
+void reserve_admission_namespaces(run::Options options);
+
+/// Those of `kAdmissionChecks` that are `wanted`, in that order. If a run cannot be done, the
+/// checks that are still open are undecided; an Error if it was the first.
+Result<std::vector<Check>> check_admission(const Admission& admission, const CheckNames& wanted);
+
+}  // namespace raftperf::verify

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the runs of the admission checks show. A slow machine can leave a check undecided, but it
+// must not make one pass or fail.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "experiment/verify/checks.h"
+
+namespace raftperf::verify {
+
+/// Added to the round trip of the leader's links. It is below the usual heartbeat interval of
+/// 100 ms, which some libraries take as the time limit of a message.
+inline constexpr load::Duration kAddedRoundTrip = std::chrono::milliseconds{80};
+/// Added to each sync.
+inline constexpr load::Duration kAddedSync = std::chrono::milliseconds{100};
+
+struct Judged {
+  Check::Outcome outcome = Check::Outcome::kUndecided;
+  std::string measured = "-";
+  std::string remark{};
+  bool needs_longer_run = false;  ///< It is undecided because too little happened.
+};
+
+/// Over all runs of a verification.
+Judged judge_replicas(std::span<const Measured> runs);
+
+/// The run killed its leader. `no_history` is why it has no history; empty if it has one.
+Judged judge_leader_kill(const Measured& measured, const std::string& no_history);
+
+Judged judge_power_loss(const Measured& measured);
+
+/// The run delayed all syncs by `kAddedSync`, and went on without the delay.
+Judged judge_shared_syncs(const Measured& measured);
+
+/// The run began without a delay, and then had `kAddedRoundTrip` until its end.
+Judged judge_round_trip(const Measured& measured);
+
+Judged judge_overload(const Measured& measured);
+
+}  // namespace raftperf::verify
