@@ -1,31 +1,41 @@
-# The wire protocol for servers in Go, and how these are built: raftperf_go_system(NAME) makes
-# raftperf-NAME-server of systems/NAME/server, with the versions of its go.sum.
+# The kit for servers in Go. raftperf_go_system(NAME [PROGRAM file] [TARGETS ...]) builds
+# systems/NAME/server as raftperf-NAME-server, with the versions of its go.sum.
 # Internal cache entries are also seen where the function is called.
-set(RAFTPERF_GO_NEEDED 1.19 CACHE INTERNAL "") # Debian 12's
+set(RAFTPERF_GO_NEEDED 1.19 CACHE INTERNAL "") # Debian 12's; tools/go fetches the servers' with it
 find_program(RAFTPERF_GO go HINTS /usr/local/go/bin)
 if(RAFTPERF_GO)
   execute_process(COMMAND ${RAFTPERF_GO} version OUTPUT_VARIABLE go_version ERROR_QUIET)
   string(REGEX MATCH "[0-9][0-9.]+" go_version "${go_version}")
 endif()
 if(NOT RAFTPERF_GO OR go_version VERSION_LESS RAFTPERF_GO_NEEDED)
+  unset(RAFTPERF_GO_COMMAND CACHE)
   function(raftperf_go_system name)
     raftperf_system(${name} NEEDS "go ${RAFTPERF_GO_NEEDED} or newer: apt-get install golang-go")
   endfunction()
   return()
 endif()
 
-# Without cgo a program is linked statically.
-set(RAFTPERF_GO_COMMAND ${CMAKE_COMMAND} -E env CGO_ENABLED=0 GOTOOLCHAIN=local
-  "GOFLAGS=-mod=readonly -buildvcs=false -trimpath" ${RAFTPERF_GO} CACHE INTERNAL "")
+# The scripts use the Go that was found here, whatever the PATH of a later build or test is.
+set(RAFTPERF_GO_ENV ${CMAKE_COMMAND} -E env RAFTPERF_GO=${RAFTPERF_GO} CACHE INTERNAL "")
+# For the kit and the linearizability checker, which need no newer toolchain.
+set(RAFTPERF_GO_COMMAND ${RAFTPERF_GO_ENV} ${CMAKE_SOURCE_DIR}/tools/go --installed CACHE INTERNAL "")
 raftperf_tool_test(wire.go LABEL unit COMMAND ${RAFTPERF_GO_COMMAND} test -count=1 .)
 
 function(raftperf_go_system name)
-  set(program raftperf-${name}-server)
+  cmake_parse_arguments(ARG "" "PROGRAM" "TARGETS" ${ARGN})
+  raftperf_default(PROGRAM raftperf-${name}-server)
+  set(source "")
+  if(name IN_LIST RAFTPERF_SOURCE_SYSTEMS)
+    set(source ${RAFTPERF_SOURCE})
+  endif()
   # Always asked: go knows best what has changed.
-  add_custom_target(${program}
-    COMMAND ${RAFTPERF_GO_COMMAND} build -ldflags=-s -o ${CMAKE_BINARY_DIR}/${program}
-    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/server USES_TERMINAL VERBATIM)
-  raftperf_system(${name} TARGETS ${program})
-  raftperf_tool_test(${name}.go TIMEOUT 900
-    COMMAND ${CMAKE_COMMAND} -E chdir server ${RAFTPERF_GO_COMMAND} test -vet=off -count=1 .)
+  add_custom_target(raftperf-${name}-server
+    COMMAND ${RAFTPERF_GO_ENV} ${CMAKE_SOURCE_DIR}/wire/go/build ${CMAKE_CURRENT_SOURCE_DIR}/server
+      ${CMAKE_BINARY_DIR}/${ARG_PROGRAM} ${CMAKE_BINARY_DIR}/go ${source}
+    USES_TERMINAL VERBATIM)
+  raftperf_system(${name} TARGETS raftperf-${name}-server ${ARG_TARGETS})
+  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/server/main_test.go)
+    raftperf_tool_test(${name}.go TIMEOUT 900
+      COMMAND ${RAFTPERF_GO_ENV} ${CMAKE_SOURCE_DIR}/tools/go -C server test -vet=off -count=1 .)
+  endif()
 endfunction()

@@ -21,6 +21,8 @@ type Options struct {
 	Node  int
 	Nodes []string // host:port, at which the nodes reach each other
 	Dir   string   // is there, and empty at a node's first start
+
+	ElectionTimeout time.Duration
 }
 
 // Run is the program: it reads the options, those that the caller has added to package flag too,
@@ -31,6 +33,8 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 	nodes := flag.String("nodes", "", "host:port of every node, for the others")
 	listen := flag.String("listen", "", "host:port for clients")
 	flag.StringVar(&options.Dir, "dir", "", "folder of this node's data")
+	flag.DurationVar(&options.ElectionTimeout, "election-timeout", time.Second,
+		"a follower that hears nothing this long stands for election")
 	runToken := flag.Uint64("run-token", 0, "number that is repeated to clients")
 	pendingMax := flag.Int("pending-max", 1<<16, "requests without an answer above which clients are told busy")
 	drain := flag.Duration("drain-timeout", 2*time.Second, "how long SIGTERM waits for the open requests")
@@ -67,6 +71,11 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 func fail(status int, err error) {
 	fmt.Fprintf(os.Stderr, "%s: %v\n", filepath.Base(os.Args[0]), err)
 	os.Exit(status)
+}
+
+// TimedEvent is an Event that can explain a stall: raftperf needs its time for that.
+func TimedEvent(event string, fields ...any) {
+	Event(event, append(fields, "unix_ms", time.Now().UnixMilli())...)
 }
 
 // Event writes a line of JSON to standard error: names and their values, in turn.

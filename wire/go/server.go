@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"sync"
 	"time"
@@ -18,7 +19,8 @@ type Raft interface {
 	// wait for Server.Apply.
 	Status() NodeStatus
 	// Propose puts entries into the log, in their order; it may keep and not change them. It may
-	// wait until the library takes them. Each ends in Server.Apply, Refuse or Abandon.
+	// wait until the library takes them. Each ends in Server.Apply, Refuse, Abandon or
+	// AbandonAll.
 	Propose(entries [][]byte)
 	// Confirm returns nil once a quorum has said after the call that this node leads, and all that
 	// was acknowledged before the call has been applied. There is one call at a time.
@@ -26,6 +28,9 @@ type Raft interface {
 	// TransferLeader starts it at least.
 	TransferLeader(to int) error
 }
+
+// ErrNotLeader is an error for Raft.Confirm.
+var ErrNotLeader = errors.New("this node does not lead")
 
 // Entry is a committed log entry. Data is one that Propose was given, or empty for the library's own.
 type Entry struct {
@@ -293,16 +298,37 @@ func (s *Server) refuse(ticket uint64) {
 	}
 }
 
-// Abandon closes the connections whose writes are in the log without being committed: this node
-// lost its leadership, and another one decides about them.
-func (s *Server) Abandon() {
+// Abandon closes the connections that wait for these entries, which may or may not be committed:
+// the protocol has no reply for an unknown outcome.
+func (s *Server) Abandon(entries ...[]byte) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	count := 0
+	tickets := make([]uint64, len(entries))
+	for i, entry := range entries {
+		tickets[i] = little.Uint64(entry[8:])
+	}
+	s.abandon(tickets)
+}
+
+// AbandonAll abandons every open write: this node lost its leadership, and another one decides
+// about them.
+func (s *Server) AbandonAll() {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	var tickets []uint64
 	for ticket, request := range s.pending {
 		if request.kind != kindGet {
+			tickets = append(tickets, ticket)
+		}
+	}
+	s.abandon(tickets)
+}
+
+func (s *Server) abandon(tickets []uint64) {
+	count := 0
+	for _, ticket := range tickets {
+		if request, ok := s.take(ticket); ok {
 			request.from.close()
-			s.take(ticket)
 			count++
 		}
 	}
@@ -315,7 +341,7 @@ func (s *Server) Abandon() {
 func (s *Server) Snapshot() []byte {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	Event("snapshot", "index", s.appliedIndex, "unix_ms", time.Now().UnixMilli())
+	TimedEvent("snapshot", "index", s.appliedIndex)
 	return s.state.snapshot(s.appliedIndex)
 }
 
@@ -327,6 +353,22 @@ func (s *Server) Restore(snapshot []byte) (err error) {
 		Event("restored", "index", s.appliedIndex)
 	}
 	return err
+}
+
+// RestoreFrom is Restore for a library that streams its snapshots.
+func (s *Server) RestoreFrom(from io.Reader) error {
+	snapshot, err := io.ReadAll(from)
+	if err != nil {
+		return err
+	}
+	return s.Restore(snapshot)
+}
+
+// AppliedIndex is that of the last entry or snapshot. Raft.Status must not call it.
+func (s *Server) AppliedIndex() uint64 {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.appliedIndex
 }
 
 // drain answers what is open, as long as timeout, and closes all connections.

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/fileutil"
-	"go.etcd.io/etcd/raft/v3"
-	"go.etcd.io/etcd/raft/v3/raftpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/snap"
-	"go.etcd.io/etcd/server/v3/wal"
-	"go.etcd.io/etcd/server/v3/wal/walpb"
+	"go.etcd.io/etcd/server/v3/storage/wal"
+	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 
 	"raftperf/wire"
@@ -40,10 +40,10 @@ func (n *node) openLog(dir string, logger *zap.Logger) error {
 	if err != nil {
 		return err
 	}
-	if err := n.restore(*snapshot); err != nil {
+	if err := n.restore(snapshot); err != nil {
 		return err
 	}
-	state, entries, err := n.readLog(logDir, mark(*snapshot), logger)
+	state, entries, err := n.readLog(logDir, mark(snapshot), logger)
 	if err != nil {
 		return err
 	}
@@ -60,19 +60,20 @@ func (n *node) createLog(dir string, logger *zap.Logger) (err error) {
 	if n.log, err = wal.Create(logger, dir, nil); err != nil {
 		return err
 	}
-	first := raftpb.SnapshotMetadata{ConfState: n.members, Index: 1, Term: 1}
-	if err := n.save(raftpb.Snapshot{Metadata: first}); err != nil {
+	one := new(uint64(1))
+	first := &raftpb.SnapshotMetadata{ConfState: n.members, Index: one, Term: one}
+	if err := n.save(&raftpb.Snapshot{Metadata: first}); err != nil {
 		return err
 	}
-	if err := n.log.Save(raftpb.HardState{Term: 1, Commit: 1}, nil); err != nil {
+	if err := n.log.Save(&raftpb.HardState{Term: one, Commit: one}, nil); err != nil {
 		return err
 	}
 	return n.log.Close()
 }
 
 // readLog repairs a log whose last record was cut off, as etcd does.
-func (n *node) readLog(dir string, from walpb.Snapshot, logger *zap.Logger) (
-	state raftpb.HardState, entries []raftpb.Entry, err error,
+func (n *node) readLog(dir string, from *walpb.Snapshot, logger *zap.Logger) (
+	state *raftpb.HardState, entries []*raftpb.Entry, err error,
 ) {
 	for isRepaired := false; ; isRepaired = true {
 		if n.log, err = wal.Open(logger, dir, from); err != nil {
@@ -87,13 +88,13 @@ func (n *node) readLog(dir string, from walpb.Snapshot, logger *zap.Logger) (
 	}
 }
 
-func mark(snapshot raftpb.Snapshot) walpb.Snapshot {
+func mark(snapshot *raftpb.Snapshot) *walpb.Snapshot {
 	at := snapshot.Metadata
-	return walpb.Snapshot{Index: at.Index, Term: at.Term, ConfState: &at.ConfState}
+	return &walpb.Snapshot{Index: at.Index, Term: at.Term, ConfState: at.ConfState}
 }
 
 // save puts a snapshot on the disk.
-func (n *node) save(snapshot raftpb.Snapshot) error {
+func (n *node) save(snapshot *raftpb.Snapshot) error {
 	if err := n.snapshots.SaveSnap(snapshot); err != nil {
 		return err
 	}
@@ -117,16 +118,16 @@ func (n *node) persist(ready raft.Ready) error {
 	if err := n.log.Sync(); err != nil {
 		return err
 	}
-	if err := n.log.ReleaseLockTo(ready.Snapshot.Metadata.Index); err != nil {
+	if err := n.log.ReleaseLockTo(ready.Snapshot.Metadata.GetIndex()); err != nil {
 		return err
 	}
-	wire.Event("snapshot_installed", "index", ready.Snapshot.Metadata.Index)
+	wire.Event("snapshot_installed", "index", ready.Snapshot.Metadata.GetIndex())
 	return n.restore(ready.Snapshot)
 }
 
 // restore continues from a snapshot.
-func (n *node) restore(snapshot raftpb.Snapshot) error {
-	n.snapshotAt = snapshot.Metadata.Index
+func (n *node) restore(snapshot *raftpb.Snapshot) error {
+	n.snapshotAt = snapshot.Metadata.GetIndex()
 	if err := n.memory.ApplySnapshot(snapshot); err != nil || len(snapshot.Data) == 0 {
 		return err
 	}

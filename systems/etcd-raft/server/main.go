@@ -6,7 +6,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"flag"
 	"log"
 	"math"
@@ -18,12 +17,12 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/types"
-	"go.etcd.io/etcd/raft/v3"
-	"go.etcd.io/etcd/raft/v3/raftpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/rafthttp"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/snap"
 	stats "go.etcd.io/etcd/server/v3/etcdserver/api/v2stats"
-	"go.etcd.io/etcd/server/v3/wal"
+	"go.etcd.io/etcd/server/v3/storage/wal"
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 
 	"raftperf/wire"
@@ -31,7 +30,6 @@ import (
 
 var (
 	heartbeat         = flag.Duration("heartbeat", 100*time.Millisecond, "between two heartbeats of the leader")
-	electionTimeout   = flag.Duration("election-timeout", time.Second, "a follower that hears nothing this long stands for election")
 	snapshotThreshold = flag.Uint64("snapshot-threshold", 100000, "entries between two snapshots")
 	snapshotTrailing  = flag.Uint64("snapshot-trailing", 5000, "entries kept for followers that lag")
 )
@@ -44,7 +42,7 @@ type node struct {
 	server  *wire.Server
 	calls   chan func()
 	status  atomic.Pointer[raft.BasicStatus]
-	members raftpb.ConfState
+	members *raftpb.ConfState
 
 	proposed  [][]byte // not yet with the library
 	reads     uint64
@@ -66,6 +64,7 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	}
 	n := &node{server: server, calls: make(chan func(), 1024), memory: raft.NewMemoryStorage()}
 	id := uint64(options.Node + 1)
+	n.members = &raftpb.ConfState{}
 	for i := range options.Nodes {
 		n.members.Voters = append(n.members.Voters, uint64(i+1))
 	}
@@ -74,7 +73,7 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	}
 	// What the library has no default for is as in etcd.
 	n.RawNode, err = raft.NewRawNode(&raft.Config{
-		ID: id, Storage: n.memory, HeartbeatTick: 1, ElectionTick: int(*electionTimeout / *heartbeat),
+		ID: id, Storage: n.memory, HeartbeatTick: 1, ElectionTick: int(options.ElectionTimeout / *heartbeat),
 		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 512, CheckQuorum: true, PreVote: true,
 		// A follower refuses what a client asks for.
 		DisableProposalForwarding: true,
@@ -136,11 +135,11 @@ func (n *node) propose() {
 	if len(n.proposed) == 0 {
 		return
 	}
-	entries := make([]raftpb.Entry, len(n.proposed))
+	entries := make([]*raftpb.Entry, len(n.proposed))
 	for i, data := range n.proposed {
-		entries[i].Data = data
+		entries[i] = &raftpb.Entry{Data: data}
 	}
-	if n.Step(raftpb.Message{Type: raftpb.MsgProp, From: n.status.Load().ID, Entries: entries}) != nil {
+	if n.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(n.status.Load().ID), Entries: entries}) != nil {
 		n.server.Refuse(n.proposed...)
 	}
 	n.proposed = nil
@@ -152,7 +151,8 @@ func (n *node) handle(ready raft.Ready) error {
 	if isLeader { // it writes while the others do
 		n.peers.Send(ready.Messages)
 	}
-	appliesFirst := canApplyBeforeSave(ready)
+	// What is committed is on the disks of a majority, so its clients need not wait for this write.
+	appliesFirst := raft.IsEmptySnap(ready.Snapshot)
 	if appliesFirst {
 		n.apply(ready)
 	}
@@ -175,20 +175,12 @@ func (n *node) handle(ready raft.Ready) error {
 	return nil
 }
 
-// canApplyBeforeSave reports whether all committed entries are in this node's log already, so that
-// their clients need not wait for the sync of newer ones. A single node commits unsaved entries.
-func canApplyBeforeSave(ready raft.Ready) bool {
-	committed, unsaved := ready.CommittedEntries, ready.Entries
-	overlap := len(committed) > 0 && len(unsaved) > 0 && committed[len(committed)-1].Index >= unsaved[0].Index
-	return !overlap && raft.IsEmptySnap(ready.Snapshot)
-}
-
 // apply replies to committed writes, then to confirmed reads.
 func (n *node) apply(ready raft.Ready) {
 	if len(ready.CommittedEntries) > 0 {
 		entries := make([]wire.Entry, len(ready.CommittedEntries))
 		for i, entry := range ready.CommittedEntries {
-			entries[i] = wire.Entry{Index: entry.Index, Data: entry.Data}
+			entries[i] = wire.Entry{Index: entry.GetIndex(), Data: entry.Data}
 		}
 		n.server.Apply(entries)
 	}
@@ -200,16 +192,16 @@ func (n *node) apply(ready raft.Ready) {
 }
 
 // snapshotIfDue must follow Save: a restart ignores a snapshot beyond the saved commit index.
-func (n *node) snapshotIfDue(committed []raftpb.Entry) error {
+func (n *node) snapshotIfDue(committed []*raftpb.Entry) error {
 	if len(committed) == 0 {
 		return nil
 	}
-	last := committed[len(committed)-1].Index
+	last := committed[len(committed)-1].GetIndex()
 	if last-n.snapshotAt < *snapshotThreshold || !n.saving.TryLock() {
 		return nil
 	}
 	n.snapshotAt = last
-	snapshot, err := n.memory.CreateSnapshot(last, &n.members, n.server.Snapshot())
+	snapshot, err := n.memory.CreateSnapshot(last, n.members, n.server.Snapshot())
 	if err != nil {
 		return err
 	}
@@ -233,13 +225,11 @@ func (n *node) publish() {
 	now := n.BasicStatus()
 	before := n.status.Swap(&now)
 	if before != nil && before.RaftState == raft.StateLeader &&
-		(now.RaftState != raft.StateLeader || now.Term != before.Term) {
-		n.server.Abandon()
-		n.confirm(errNotLeader)
+		(now.RaftState != raft.StateLeader || now.GetTerm() != before.GetTerm()) {
+		n.server.AbandonAll()
+		n.confirm(wire.ErrNotLeader)
 	}
 }
-
-var errNotLeader = errors.New("this node does not lead")
 
 func (n *node) confirm(err error) {
 	if n.confirmed != nil {
@@ -257,7 +247,7 @@ func (n *node) Status() wire.NodeStatus {
 		role = wire.Candidate
 	}
 	// Its ids are ours plus 1, and 0 stands for nobody.
-	return wire.NodeStatus{Role: role, Leader: int(status.Lead) - 1, Term: status.Term, CommitIndex: status.Commit}
+	return wire.NodeStatus{Role: role, Leader: int(status.Lead) - 1, Term: status.GetTerm(), CommitIndex: status.GetCommit()}
 }
 
 func (n *node) Propose(entries [][]byte) {
@@ -269,7 +259,7 @@ func (n *node) Confirm() error {
 	n.calls <- func() {
 		n.confirmed = done
 		if n.BasicStatus().RaftState != raft.StateLeader {
-			n.confirm(errNotLeader)
+			n.confirm(wire.ErrNotLeader)
 			return
 		}
 		n.reads++

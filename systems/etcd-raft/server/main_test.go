@@ -7,28 +7,33 @@ import (
 	"path/filepath"
 	"testing"
 
-	"go.etcd.io/etcd/raft/v3"
-	"go.etcd.io/etcd/raft/v3/raftpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/snap"
-	"go.etcd.io/etcd/server/v3/wal"
+	"go.etcd.io/etcd/server/v3/storage/wal"
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 
 	"raftperf/wire"
 )
 
-// appliedBeforeSave handles ready with a closed log, so only what precedes the write happens.
-func appliedBeforeSave(t *testing.T, ready raft.Ready) bool {
-	n := &node{server: &wire.Server{}, memory: raft.NewMemoryStorage(), snapshots: snap.New(nil, t.TempDir())}
-	err := n.createLog(filepath.Join(t.TempDir(), "wal"), zap.NewNop())
-	if err != nil {
-		t.Fatal(err)
-	}
-	n.RawNode, err = raft.NewRawNode(&raft.Config{
-		ID: 1, Storage: n.memory, HeartbeatTick: 1, ElectionTick: 10, MaxInflightMsgs: 1,
+func newRawNode(t *testing.T, storage raft.Storage) *raft.RawNode {
+	n, err := raft.NewRawNode(&raft.Config{
+		ID: 1, Storage: storage, HeartbeatTick: 1, ElectionTick: 10, MaxInflightMsgs: 1,
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return n
+}
+
+// appliedBeforeSave handles ready with a closed log, so only what precedes the write happens.
+func appliedBeforeSave(t *testing.T, ready raft.Ready) bool {
+	n := &node{server: &wire.Server{}, members: members(), memory: raft.NewMemoryStorage()}
+	n.snapshots = snap.New(nil, t.TempDir())
+	if err := n.createLog(filepath.Join(t.TempDir(), "wal"), zap.NewNop()); err != nil {
+		t.Fatal(err)
+	}
+	n.RawNode = newRawNode(t, n.memory)
 	before := n.server.Snapshot()
 	if n.handle(ready) == nil {
 		t.Fatal("a closed log was written")
@@ -36,40 +41,74 @@ func appliedBeforeSave(t *testing.T, ready raft.Ready) bool {
 	return !bytes.Equal(before, n.server.Snapshot())
 }
 
-func TestCommittedEntriesWaitOnlyForTheirOwnSync(t *testing.T) {
-	entries := []raftpb.Entry{{Term: 1, Index: 5}, {Term: 1, Index: 6}, {Term: 1, Index: 7}}
-	ready := raft.Ready{CommittedEntries: entries[:2], Entries: entries[2:]}
+func entry(index uint64) *raftpb.Entry { return &raftpb.Entry{Term: new(uint64(1)), Index: &index} }
+
+func snapshotAt(index uint64) *raftpb.Snapshot {
+	at := &raftpb.SnapshotMetadata{ConfState: members(), Term: new(uint64(1)), Index: &index}
+	return &raftpb.Snapshot{Metadata: at}
+}
+
+func members() *raftpb.ConfState { return &raftpb.ConfState{Voters: []uint64{1}} }
+
+func TestCommittedEntriesDoNotWaitForTheSyncOfNewerOnes(t *testing.T) {
+	ready := raft.Ready{CommittedEntries: []*raftpb.Entry{entry(5), entry(6)}, Entries: []*raftpb.Entry{entry(7)}}
 	if !appliedBeforeSave(t, ready) {
 		t.Error("saved entries waited for the sync of a newer one")
 	}
-	if appliedBeforeSave(t, raft.Ready{CommittedEntries: entries[:2], Entries: entries[1:]}) {
-		t.Error("an unsaved entry was acknowledged")
-	}
-	ready.Snapshot.Metadata = raftpb.SnapshotMetadata{Term: 1, Index: 4}
+	ready.Snapshot = snapshotAt(4)
 	if appliedBeforeSave(t, ready) {
 		t.Error("entries were applied before the snapshot that precedes them")
 	}
 }
 
+// handle relies on this. Before 3.6 the library committed them at once.
+func TestASingleNodeCommitsOnlySavedEntries(t *testing.T) {
+	memory := raft.NewMemoryStorage()
+	if err := memory.ApplySnapshot(snapshotAt(1)); err != nil {
+		t.Fatal(err)
+	}
+	n := newRawNode(t, memory)
+	if err := n.Campaign(); err != nil {
+		t.Fatal(err)
+	}
+	committed := 0
+	for n.HasReady() {
+		ready := n.Ready()
+		saved, _ := memory.LastIndex()
+		for _, entry := range ready.CommittedEntries {
+			if committed++; entry.GetIndex() > saved {
+				t.Errorf("entry %d is committed, and the log ends at %d", entry.GetIndex(), saved)
+			}
+		}
+		if err := memory.Append(ready.Entries); err != nil {
+			t.Fatal(err)
+		}
+		n.Advance(ready)
+	}
+	if committed == 0 {
+		t.Error("the leader's first entry was not committed")
+	}
+}
+
 func TestTheLeadersSnapshotIsOnDiskBeforeItIsAcknowledged(t *testing.T) {
 	dir := t.TempDir()
-	n := &node{server: &wire.Server{}, memory: raft.NewMemoryStorage()}
+	n := &node{server: &wire.Server{}, members: members(), memory: raft.NewMemoryStorage()}
 	if err := n.openLog(dir, zap.NewNop()); err != nil {
 		t.Fatal(err)
 	}
 	defer n.log.Close()
-	ready := raft.Ready{HardState: raftpb.HardState{Term: 1, Commit: 2}}
+	ready := raft.Ready{HardState: &raftpb.HardState{Term: new(uint64(1)), Commit: new(uint64(2))}}
 	if err := n.persist(ready); err != nil {
 		t.Fatal(err)
 	}
-	ready.Commit = 90
-	ready.Snapshot.Metadata = raftpb.SnapshotMetadata{Term: 1, Index: 90}
+	ready.HardState = &raftpb.HardState{Term: new(uint64(1)), Commit: new(uint64(90))}
+	ready.Snapshot = snapshotAt(90)
 	if err := n.persist(ready); err != nil {
 		t.Fatal(err)
 	}
 	// What a restart would find: the log is still open, so its buffer is not included.
 	known, err := wal.ValidSnapshotEntries(zap.NewNop(), filepath.Join(dir, "wal"))
-	if err != nil || known[len(known)-1].Index != 90 {
+	if err != nil || known[len(known)-1].GetIndex() != 90 {
 		t.Fatalf("%v, %v", known, err)
 	}
 }

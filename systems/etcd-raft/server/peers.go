@@ -5,13 +5,13 @@ package main
 import (
 	"context"
 
-	"go.etcd.io/etcd/raft/v3"
-	"go.etcd.io/etcd/raft/v3/raftpb"
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
 )
 
 // What the connections to the other nodes tell. The library ignores what it does not expect.
 
-func (n *node) Process(_ context.Context, message raftpb.Message) error {
+func (n *node) Process(_ context.Context, message *raftpb.Message) error {
 	n.calls <- func() { _ = n.Step(message) }
 	return nil
 }

@@ -23,7 +23,6 @@ import (
 )
 
 var (
-	electionTimeout   = flag.Duration("election-timeout", time.Second, "a follower that hears nothing this long stands for election")
 	batchMax          = flag.Int("batch-max", 1024, "entries in one write to the log and in one message to a follower")
 	batchApply        = flag.String("batch-apply", "on", "on or off: requests queue for the next write, up to --batch-max")
 	logStore          = flag.String("log-store", "boltdb", "boltdb or wal")
@@ -57,12 +56,12 @@ type proposal struct {
 
 // newConfig buffers applyCh by default. Unbuffered, a log write takes one entry per goroutine that
 // is blocked in Apply, and this server has only one goroutine per connection.
-func newConfig(node int, logger hclog.Logger) *raft.Config {
+func newConfig(options wire.Options, logger hclog.Logger) *raft.Config {
 	config := raft.DefaultConfig()
-	config.LocalID = id(node)
+	config.LocalID = id(options.Node)
 	config.Logger = logger
-	config.HeartbeatTimeout, config.ElectionTimeout = *electionTimeout, *electionTimeout
-	config.LeaderLeaseTimeout = *electionTimeout / 2
+	config.HeartbeatTimeout, config.ElectionTimeout = options.ElectionTimeout, options.ElectionTimeout
+	config.LeaderLeaseTimeout = options.ElectionTimeout / 2
 	config.MaxAppendEntries = *batchMax
 	config.BatchApplyCh = *batchApply == "on"
 	config.SnapshotInterval = *snapshotInterval
@@ -73,7 +72,7 @@ func newConfig(node int, logger hclog.Logger) *raft.Config {
 
 func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	logger := hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Info, JSONFormat: true})
-	config := newConfig(options.Node, logger)
+	config := newConfig(options, logger)
 
 	log, err := openLog(options.Dir, logger)
 	if err != nil {
@@ -160,7 +159,7 @@ func (n *node) watchProposals() {
 			case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress):
 				n.server.Refuse(proposal.entries[i])
 			default:
-				n.server.Abandon()
+				n.server.AbandonAll()
 			}
 		}
 	}
@@ -222,11 +221,7 @@ func (n *node) Snapshot() (raft.FSMSnapshot, error) { return snapshot(n.server.S
 
 func (n *node) Restore(from io.ReadCloser) error {
 	defer from.Close()
-	bytes, err := io.ReadAll(from)
-	if err != nil {
-		return err
-	}
-	return n.server.Restore(bytes)
+	return n.server.RestoreFrom(from)
 }
 
 type snapshot []byte

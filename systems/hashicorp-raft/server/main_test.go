@@ -32,12 +32,12 @@ func (s *gatedStore) StoreLogs(logs []*raft.Log) error {
 }
 
 func TestRequestsOfOneConnectionShareALogWrite(t *testing.T) {
-	*electionTimeout = 20 * time.Millisecond
+	config := newConfig(wire.Options{ElectionTimeout: 20 * time.Millisecond}, hclog.NewNullLogger())
 	log := &gatedStore{InmemStore: raft.NewInmemStore()}
 	address, transport := raft.NewInmemTransport("")
 	n := &node{server: &wire.Server{}, proposals: make(chan proposal, 1)}
 	var err error
-	n.Raft, err = raft.NewRaft(newConfig(0, hclog.NewNullLogger()), n, log, log, raft.NewInmemSnapshotStore(), transport)
+	n.Raft, err = raft.NewRaft(config, n, log, log, raft.NewInmemSnapshotStore(), transport)
 	if err != nil {
 		t.Fatal(err)
 	}
