@@ -22,8 +22,8 @@ const runs = Number(values.runs ?? 10);
 const port = Number(values["port-base"] ?? 26500);
 const BRIEF = "--rate 2000 --warmup 0.3s --measure 1.7s";
 const ETCD = "etcd --durability memory --rate 500 --warmup 2.5s --measure 4s --verify off";
-// By default etcd compacts in batches that are too short to be stalls.
-process.env.ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT = "1000000";
+// By default etcd compacts in batches that are too short to be stalls. The variable needs etcd 3.6 or later.
+process.env.ETCD_COMPACTION_BATCH_LIMIT = "1000000";
 // The collector of a small machine; without the optimising compiler the JVM warms up sooner.
 process.env.JAVA_TOOL_OPTIONS = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmn2m";
 let directory = "";

@@ -1,7 +1,7 @@
-# Nothing is built here: the program is looked for each time that it is needed.
+# raftperf looks for etcd in the build directory, then in PATH.
 find_program(RAFTPERF_ETCD etcd)
-if(RAFTPERF_ETCD)
+if(RAFTPERF_ETCD AND NOT RAFTPERF_GO_COMMAND AND NOT etcd IN_LIST RAFTPERF_SOURCE_SYSTEMS)
   raftperf_system(etcd TARGETS raftperf-stub)
 else()
-  raftperf_system(etcd NEEDS "etcd in PATH: apt-get install etcd-server")
+  raftperf_go_system(etcd PROGRAM etcd TARGETS raftperf-stub)
 endif()

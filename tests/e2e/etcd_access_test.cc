@@ -124,12 +124,16 @@ class EtcdAccess : public ServerTest {
   std::string access_;
 };
 
-/// For the cases that also run on a second build.
+/// For the cases that run on both the etcd in PATH and the one that we build.
 class EtcdBuilds : public EtcdAccess, public testing::WithParamInterface<std::string> {
  protected:
   void SetUp() override {
-    if (GetParam() == "Conda" && !use_test_servers("etcd")) {
-      GTEST_SKIP() << "needs conda-forge's etcd in $RAFTPERF_TEST_SERVERS/bin";
+    if (GetParam() == "Built") {
+      const auto build = std::filesystem::path(RAFTPERF_PROGRAM).parent_path();
+      if (!std::filesystem::exists(build / "etcd")) {
+        GTEST_SKIP() << "etcd is not built; make build SYSTEMS=etcd";
+      }
+      path_setup = fmt::format("PATH='{}':$PATH", build.string());
     }
     EtcdAccess::SetUp();
   }
@@ -288,7 +292,7 @@ TEST_F(EtcdAccess, ProbesRefuseDuplicatesOtherClustersAndLearners) {
   EXPECT_TRUE(has(probes[3]->status(kLong).error(), "is a learner"));
 }
 
-INSTANTIATE_TEST_SUITE_P(, EtcdBuilds, testing::Values("Debian", "Conda"),
+INSTANTIATE_TEST_SUITE_P(, EtcdBuilds, testing::Values("Debian", "Built"),
                          [](const auto& build) { return build.param; });
 
 }  // namespace

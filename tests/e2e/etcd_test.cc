@@ -9,6 +9,7 @@
 #include <atomic>
 #include <thread>
 
+#include "host/process.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {
@@ -70,6 +71,19 @@ TEST_F(Etcd, WhatWasAcknowledgedWasApplied) {
       std::filesystem::remove_all(out());
     }
   }
+}
+
+// Every knob is always passed, and etcd refuses a flag that it does not know.
+TEST_F(Etcd, TheOneInPathTakesTheSameKnobsAndNamesItsVersion) {
+  ASSERT_EQ(shell("etcd --version | sed -n 's/^etcd Version: /etcd /p'"), 0);
+  const std::string version = read_file(here() / "shell.out");
+  const Ended ended =
+      run(run_etcd({"--executable", *cluster::find_program("etcd"), "--threads", "4", "--warmup",
+                    "0s", "--measure", "1s", "--durability", "page-cache"}));
+  const auto record = read_record();
+  SCOPED_TRACE(ended.out + ended.err);
+  expect_applied(record);
+  EXPECT_EQ(record.cluster.version + '\n', version);
 }
 
 TEST_F(Etcd, ReadsAndWritesAreBookedApart) {
