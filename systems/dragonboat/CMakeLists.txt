@@ -1,0 +1,1 @@
+raftperf_go_system(dragonboat)

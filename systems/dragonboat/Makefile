@@ -1,0 +1,2 @@
+SYSTEM := dragonboat
+include ../../common.mk

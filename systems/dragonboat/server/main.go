@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// raftperf-dragonboat-server is one Raft group of dragonboat behind the wire protocol, with the
+// library's own log and transport.
+package main
+
+import (
+	"errors"
+	"flag"
+	"sync/atomic"
+	"time"
+
+	"github.com/lni/dragonboat/v3"
+	"github.com/lni/dragonboat/v3/client"
+	"github.com/lni/dragonboat/v3/config"
+	"github.com/lni/dragonboat/v3/logger"
+	"github.com/lni/dragonboat/v3/statemachine"
+
+	"raftperf/wire"
+)
+
+var (
+	heartbeat         = flag.Duration("heartbeat", 100*time.Millisecond, "between two heartbeats of the leader")
+	snapshotThreshold = flag.Uint64("snapshot-threshold", 100000, "entries between two snapshots")
+	snapshotTrailing  = flag.Uint64("snapshot-trailing", 5000, "entries kept for followers that lag")
+)
+
+const (
+	group = 1
+	// The library wants a timeout for each request. Clients have shorter ones of their own.
+	requestTimeout = time.Minute
+)
+
+func main() { wire.Run("dragonboat", start) }
+
+// node is the server's Raft. The library's ids are ours plus 1, and 0 stands for nobody.
+type node struct {
+	id        uint64
+	server    *wire.Server
+	host      *dragonboat.NodeHost
+	session   *client.Session
+	term      atomic.Pointer[term]
+	committed atomic.Uint64 // the last index that the state machine was given
+	proposals chan proposal
+}
+
+func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
+	if *heartbeat < time.Millisecond {
+		return nil, errors.New("--heartbeat is below the library's resolution; use 1ms or more")
+	}
+	tick := heartbeat.Truncate(time.Millisecond)
+	logger.GetLogger("raft").SetLevel(logger.ERROR)
+	logger.GetLogger("rsm").SetLevel(logger.WARNING)
+	logger.GetLogger("transport").SetLevel(logger.WARNING)
+
+	n := &node{
+		id: uint64(options.Node + 1), server: server,
+		proposals: make(chan proposal, 1<<16),
+	}
+	n.term.Store(newTerm(0, 0))
+	// A group uses one shard of the log, and each of the other 15 would reserve space.
+	expert := config.GetDefaultExpertConfig()
+	expert.LogDB.Shards = 1
+	var err error
+	n.host, err = dragonboat.NewNodeHost(config.NodeHostConfig{
+		NodeHostDir: options.Dir, RaftAddress: options.Nodes[options.Node],
+		RTTMillisecond: uint64(tick.Milliseconds()), Expert: expert,
+		RaftEventListener: n, SystemEventListener: events{},
+	})
+	if err != nil {
+		return nil, err
+	}
+	n.session = n.host.GetNoOPSession(group)
+	members := map[uint64]dragonboat.Target{}
+	for i, address := range options.Nodes {
+		members[uint64(i+1)] = address
+	}
+	create := func(uint64, uint64) statemachine.IConcurrentStateMachine { return &stateMachine{node: n} }
+	err = n.host.StartConcurrentCluster(members, false, create, config.Config{
+		ClusterID: group, NodeID: n.id, CheckQuorum: true,
+		HeartbeatRTT: 1, ElectionRTT: uint64((options.ElectionTimeout + tick - 1) / tick),
+		SnapshotEntries: *snapshotThreshold, CompactionOverhead: *snapshotTrailing,
+	})
+	if err != nil {
+		return nil, err
+	}
+	go n.watchProposals()
+	return n, nil
+}
+
+// Status lacks what the library does not tell: whether this node is a candidate, and its commit
+// index. A new leader that may have entries left to apply claims one more than it has seen.
+func (n *node) Status() wire.NodeStatus {
+	now := n.term.Load()
+	isSettled := now.isSettled.Load()
+	status := wire.NodeStatus{Leader: int(now.leader) - 1, Term: now.number, CommitIndex: n.committed.Load()}
+	if now.leader == n.id {
+		status.Role = wire.Leader
+		if !isSettled {
+			status.CommitIndex++
+		}
+	}
+	return status
+}
+
+func (n *node) Confirm() error {
+	now := n.term.Load()
+	if now.leader != n.id {
+		return wire.ErrNotLeader
+	}
+	request, err := n.host.ReadIndex(group, requestTimeout)
+	if err != nil {
+		return err
+	}
+	if now.await(request) != completed {
+		return wire.ErrNotLeader
+	}
+	return nil
+}
+
+func (n *node) TransferLeader(to int) error {
+	return n.host.RequestLeaderTransfer(group, uint64(to+1))
+}
