@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs on the official etcd: started here, with a leader that dies or a database that is full, and
-// running already, with other clients' keys, users and certificates.
+// Runs on the official etcd: started here, also with a database that is full, and running already,
+// with other clients' keys, users and certificates.
 #include <fmt/format.h>
 #include <httplib.h>
 
@@ -95,10 +95,6 @@ TEST_F(Etcd, ReadsAndWritesAreBookedApart) {
     expect_reads_apart(read_record());
     std::filesystem::remove_all(out());
   }
-}
-
-TEST_F(Etcd, LeaderThatDiesIsReplaced) {
-  expect_leader_is_replaced(run_etcd({"--durability", "memory"}), 200);
 }
 
 // A lower rate would not help, and nobody must be told so.

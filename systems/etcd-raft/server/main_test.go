@@ -18,7 +18,7 @@ import (
 
 func newRawNode(t *testing.T, storage raft.Storage) *raft.RawNode {
 	n, err := raft.NewRawNode(&raft.Config{
-		ID: 1, Storage: storage, HeartbeatTick: 1, ElectionTick: 10, MaxInflightMsgs: 1,
+		ID: 1, Storage: storage, HeartbeatTick: 1, ElectionTick: 10, MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 1,
 	})
 	if err != nil {
 		t.Fatal(err)
