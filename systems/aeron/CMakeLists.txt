@@ -1,16 +1,20 @@
 # The cluster's nodes and the driver's Java half, built by Maven; the driver's other half.
-find_program(RAFTPERF_MAVEN mvn)
+# wire/java finds Maven.
 if(NOT RAFTPERF_MAVEN OR NOT TARGET raftperf-driver-aeron)
   raftperf_system(aeron NEEDS "a JDK and Maven: make deps SYSTEMS=aeron")
   return()
 endif()
 
 set(output ${CMAKE_BINARY_DIR}/aeron)
-set(maven ${RAFTPERF_MAVEN} --batch-mode --quiet --file ${CMAKE_CURRENT_SOURCE_DIR}/pom.xml
-  -Doutput=${output})
+set(maven ${RAFTPERF_MAVEN_COMMAND} --file ${CMAKE_CURRENT_SOURCE_DIR}/pom.xml -Doutput=${output})
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS pom.xml)
+file(STRINGS pom.xml version REGEX "<aeron.version>")
+string(REGEX REPLACE ".*>(.+)<.*" "\\1" version "${version}")
+file(CONFIGURE OUTPUT ${output}/version CONTENT "${version}\n")
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS pom.xml *.java)
 add_custom_command(OUTPUT ${output}/built
   COMMAND ${maven} package -DskipTests
+  COMMAND ${CMAKE_COMMAND} -E copy ${output}/version ${CMAKE_BINARY_DIR}/raftperf-aeron-server.version
   COMMAND ${CMAKE_COMMAND} -E touch ${output}/built
   DEPENDS ${sources} VERBATIM)
 add_custom_target(raftperf-aeron-jars DEPENDS ${output}/built)

@@ -1,0 +1,2 @@
+SYSTEM := ratis
+include ../../common.mk

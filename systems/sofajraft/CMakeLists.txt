@@ -1,0 +1,1 @@
+raftperf_java_system(sofajraft)

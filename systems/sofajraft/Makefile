@@ -1,0 +1,2 @@
+SYSTEM := sofajraft
+include ../../common.mk

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package raftperf.sofajraft;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
+import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.commons.io.FileUtils;
+import org.rocksdb.NativeLibraryLoader;
+import raftperf.wire.Events;
+import raftperf.wire.Options;
+import raftperf.wire.Program;
+import raftperf.wire.Raft;
+import raftperf.wire.Server;
+
+/** raftperf-sofajraft-server: SOFAJRaft behind the wire protocol. */
+public final class JRaftNode implements Raft {
+  private final Server server;
+  private final Machine machine;
+  private final List<PeerId> peers;
+  private final Node node;
+
+  public static void main(String[] arguments) throws InterruptedException {
+    Program.run("sofajraft", arguments, Settings::read, JRaftNode::new);
+  }
+
+  private JRaftNode(Server server, Options options, NodeOptions settings) throws IOException {
+    this.server = server;
+    machine = new Machine(server);
+    peers = options.nodes().stream().map(each -> new PeerId(each.host(), each.port())).toList();
+    settings.setFsm(machine);
+    settings.setInitialConf(new Configuration(peers));
+    settings.setLogUri(options.dir().resolve("log").toString());
+    settings.setRaftMetaUri(options.dir().resolve("meta").toString());
+    settings.setSnapshotUri(options.dir().resolve("snapshot").toString());
+    loadRocksDb();
+    node = new RaftGroupService(
+        "raftperf", peers.get(options.node()), settings, rpcServer(options.address())).start();
+  }
+
+  /** Left to itself, RocksDB unpacks its native code to a file that SIGKILL leaves behind. */
+  private static void loadRocksDb() throws IOException {
+    Path directory = Files.createTempDirectory("raftperf-rocksdb");
+    try {
+      NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+    } finally {
+      FileUtils.deleteDirectory(directory.toFile());
+    }
+  }
+
+  /** As the library's factory makes it, except that it listens on one address and not on all. */
+  private static RpcServer rpcServer(Options.Address address) {
+    boolean manageConnections = true;
+    RpcServer rpc = new BoltRpcServer(
+        new com.alipay.remoting.rpc.RpcServer(address.host(), address.port(), manageConnections));
+    RaftRpcServerFactory.addRaftRequestProcessors(rpc);
+    return rpc;
+  }
+
+  @Override
+  public Status status() {
+    State state = node.getNodeState();
+    if (!state.isActive()) {
+      return Status.UNAVAILABLE;
+    }
+    Role role = switch (state) {
+      case STATE_LEADER -> machine.isLeading() ? Role.LEADER : Role.CANDIDATE;
+      case STATE_TRANSFERRING -> Role.LEADER;
+      case STATE_CANDIDATE -> Role.CANDIDATE;
+      default -> Role.FOLLOWER;
+    };
+    PeerId leader = node.getLeaderId();
+    try {
+      return new Status(role, leader == null ? NO_NODE : peers.indexOf(leader), machine.term(),
+          node.getLastCommittedIndex(), node.getLastAppliedLogIndex());
+    } catch (IllegalStateException e) { // it has just failed
+      return Status.UNAVAILABLE;
+    }
+  }
+
+  @Override
+  public boolean isLeader() {
+    return machine.isLeading() && node.getNodeState() == State.STATE_LEADER;
+  }
+
+  @Override
+  public void propose(List<byte[]> entries) {
+    for (byte[] entry : entries) {
+      node.apply(new Task(ByteBuffer.wrap(entry), failure -> fail(entry, failure)));
+    }
+  }
+
+  /**
+   * EPERM is the code both of a task that was refused and of one that a deposed leader has in its
+   * log. Only the text tells them apart, so any other text counts as unknown.
+   */
+  private void fail(byte[] entry, com.alipay.sofa.jraft.Status failure) {
+    RaftError code = failure.getRaftError();
+    if (code == RaftError.EBUSY && isLeader()) {
+      server.refuseAsBusy(entry);
+    } else if (code == RaftError.EBUSY
+        || (code == RaftError.EPERM && "Is not leader.".equals(failure.getErrorMsg()))) {
+      server.refuse(entry);
+    } else {
+      server.abandon(entry, failure);
+    }
+  }
+
+  @Override
+  public Future<Boolean> confirm() {
+    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+    node.readIndex(new byte[0], new ReadIndexClosure() {
+      @Override
+      public void run(com.alipay.sofa.jraft.Status status, long index, byte[] context) {
+        confirmed.complete(status.isOk());
+      }
+    });
+    return confirmed;
+  }
+
+  @Override
+  public void transferLeader(int to) {
+    var status = node.transferLeadershipTo(peers.get(to));
+    if (!status.isOk()) {
+      Events.log("transfer_failed", "to", to, "reason", status);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package raftperf.sofajraft;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Iterator;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.StateMachineAdapter;
+import com.alipay.sofa.jraft.entity.LeaderChangeContext;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import raftperf.wire.Durable;
+import raftperf.wire.Events;
+import raftperf.wire.Server;
+import raftperf.wire.Threads;
+
+/** The library's state machine. It also notes the term, which a Node does not tell. */
+final class Machine extends StateMachineAdapter {
+  private static final String FILE = "state";
+
+  private final Server server;
+  private final Executor snapshots = Threads.executor("snapshot");
+  private volatile long term;
+  private volatile boolean isLeading;
+
+  Machine(Server server) {
+    this.server = server;
+  }
+
+  /** Of the last leader that this node has followed or been. */
+  long term() {
+    return term;
+  }
+
+  /** True once a new leader has applied all that earlier terms committed. */
+  boolean isLeading() {
+    return isLeading;
+  }
+
+  /** The server answers its clients itself, so a task's closure runs only if the task fails. */
+  @Override
+  public void onApply(Iterator entries) {
+    for (; entries.hasNext(); entries.next()) {
+      server.apply(entries.getIndex(), entries.getData());
+    }
+    server.flush();
+  }
+
+  @Override
+  public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+    byte[] state = server.snapshot();
+    snapshots.execute(() -> {
+      try {
+        Durable.write(Path.of(writer.getPath(), FILE), state);
+      } catch (IOException e) {
+        done.run(new Status(RaftError.EIO, "%s", e));
+        return;
+      }
+      done.run(writer.addFile(FILE) ? Status.OK() : new Status(RaftError.EIO, "file not added"));
+    });
+  }
+
+  @Override
+  public boolean onSnapshotLoad(SnapshotReader reader) {
+    try {
+      byte[] state = Files.readAllBytes(Path.of(reader.getPath(), FILE));
+      server.restore(reader.load().getLastIncludedIndex(), state);
+      return true;
+    } catch (IOException e) {
+      Events.log("restore_failed", "reason", e);
+      return false;
+    }
+  }
+
+  @Override
+  public void onLeaderStart(long newTerm) {
+    term = newTerm;
+    isLeading = true;
+  }
+
+  @Override
+  public void onLeaderStop(Status status) {
+    isLeading = false;
+  }
+
+  @Override
+  public void onStartFollowing(LeaderChangeContext leader) {
+    term = leader.getTerm();
+  }
+
+  /** The node has stopped for good, as after a failed write to its log. */
+  @Override
+  public void onError(RaftException error) {
+    Events.log("failed", "reason", error.getStatus());
+    Runtime.getRuntime().halt(1);
+  }
+}
