@@ -17,6 +17,8 @@
 #include "report/conclusion_text.h"
 #include "report/report.h"
 #include "report/value_text.h"
+#include "report/versions.h"
+#include "report/wrapping.h"
 
 namespace raftperf::cli {
 namespace {
@@ -99,7 +101,9 @@ int print_answer(const Place& place, const sweep::SweepFolder& folder,
     return conclusion_of(answer.statements).status;
   }
   std::FILE* stream = news_of(output);
-  say(stream, "\ncharts      {}\n", page.string());
+  const std::string versions = printable_text(report::versions_text(folder.rows()));
+  say(stream, "\n{}charts      {}\n", versions.empty() ? "" : report::line("versions", {versions}),
+      page.string());
   if (const std::string next =
           report::next_command(answer, cluster::shell_word(folder.path().string()), arguments);
       !next.empty() && !only_values) {

@@ -12,6 +12,7 @@
 #include "cluster/node_job.h"
 #include "cluster/provision.h"
 #include "cluster/push.h"
+#include "config/built_version.h"
 #include "config/secrets.h"
 #include "host/directories.h"
 #include "host/system_argument.h"
@@ -215,6 +216,7 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
                                  {"knobs", knobs},
                                  {"executable", system_.choice.executable},
                                  {"executable_checksum", system_.choice.checksum},
+                                 {"version", built_version(system_, place_.build)},
                                  {"server_flags", system_.choice.flags},
                                  {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
                                                              fmt::gmtime(std::time(nullptr)))}},

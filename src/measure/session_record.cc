@@ -31,6 +31,22 @@ std::string placement(const SessionState& state) {
   return fmt::format("{} of them sharing this machine with the client", here);
 }
 
+/// What the nodes report, or else the version of the build that they were started from. Only the
+/// build knows which checkout it was made of, and adds that in parentheses.
+std::string version_measured(const SessionState& state) {
+  const auto& started = state.running.started;
+  const std::string built =
+      started.is_object() ? started.value("version", state.plan.version) : state.plan.version;
+  std::string version = built;
+  for (const cluster::NodeView& node :
+       state.monitor ? state.monitor->nodes() : std::vector<cluster::NodeView>()) {
+    if (node.last && !node.last->version.empty()) {
+      version = node.last->version + built.substr(std::min(built.find(" ("), built.size()));
+    }
+  }
+  return version;
+}
+
 }  // namespace
 
 void describe_leader(SessionState& state, load::Surroundings& surroundings) {
@@ -94,13 +110,7 @@ void describe_run(SessionState& state, const RunResult& result) {
                                state.load.driver.nodes.size(), state.members.size(),
                                fmt::join(state.members, ", "))});
   }
-  state.record.cluster.version = state.plan.version;
-  for (const cluster::NodeView& node :
-       state.monitor ? state.monitor->nodes() : std::vector<cluster::NodeView>()) {
-    if (node.last && !node.last->version.empty()) {
-      state.record.cluster.version = node.last->version;
-    }
-  }
+  state.record.cluster.version = version_measured(state);
   record::Json environment = record::capture_environment();
   if (state.running.started.is_object()) {
     environment["settings"]["cluster"] = state.running.started.at("knobs");

@@ -20,6 +20,7 @@
 #include "report/scorecard.h"
 #include "report/sections.h"
 #include "report/value_text.h"
+#include "report/versions.h"
 
 namespace raftperf::report {
 namespace {
@@ -154,7 +155,9 @@ std::string shared_text(const Inputs& inputs) {
   if (const auto seconds = shared(rows, &SweepRow::measure_s)) {
     parts.push_back(fmt::format("{:g} s per run", *seconds));
   }
-  return fmt::format("{}: {}.", rows.size() == 1 ? "The run" : "All runs", fmt::join(parts, "; "));
+  const std::string versions = versions_text(rows);
+  return fmt::format("{}: {}.{}", rows.size() == 1 ? "The run" : "All runs", fmt::join(parts, "; "),
+                     versions.empty() ? "" : " Measured: " + versions + ".");
 }
 
 /// The answer as a page shows it: systems in their colours, rates as bars, and the chart that all

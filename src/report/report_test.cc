@@ -35,6 +35,19 @@ TEST_F(Report, ShowsJudgementsAndTheComfortZone) {
   EXPECT_NE(text.find("Durability differs"), std::string::npos) << text;
 }
 
+TEST_F(Report, NamesEachVersionMeasuredOnce) {
+  const auto inputs = read_inputs(
+      {write("sweep.csv",
+             "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,version\n"
+             "one,1000,1000,400,800,0,30,1,1.0 (commit 1a2b3c4)\n"
+             "one,2000,2000,500,1000,0,30,1,1.0 (commit 1a2b3c4)\n"
+             "two,1000,1000,400,800,0,30,1,two 3.7\n"
+             "three,1000,1000,400,800,0,30,1,\n")});
+  ASSERT_TRUE(inputs.ok()) << inputs.error();
+  const std::string conditions = make_report(*inputs).conditions;
+  EXPECT_TRUE(conditions.ends_with(". Measured: one 1.0 (commit 1a2b3c4); two 3.7.")) << conditions;
+}
+
 TEST_F(Report, SaysWhatSpeaksAgainstTheGenerator) {
   const auto inputs = read_inputs(
       {write("sweep.csv",

@@ -284,7 +284,9 @@ std::string cluster(const RunRecord& record) {
   } else if (!record.cluster.nodes.empty()) {
     parts.emplace_back("leader unknown");
   }
-  return line("cluster", parts);
+  const std::string& version = record.cluster.version;
+  return line("cluster", parts) +
+         (version.empty() ? "" : line("version", {printable_text(version)}));
 }
 
 std::string workload(const RunRecord& record) {

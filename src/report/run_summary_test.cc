@@ -86,6 +86,13 @@ safety      ok: 200,000 acknowledged, all of them applied
 )");
 }
 
+TEST(RunSummary, NamesTheVersionMeasured) {
+  record::RunRecord record = good();
+  record.cluster.version = "0.10.2 (commit 1a2b3c4, modified)";
+  EXPECT_NE(summary(record).find("term 2\nversion     0.10.2 (commit 1a2b3c4, modified)\n"),
+            std::string::npos);
+}
+
 TEST(RunSummary, ShowsReadsAndWritesApart) {
   record::RunRecord record = good();
   record.reads = {.books = {.scheduled = 120'000, .sent = 120'000, .ok = 120'000},

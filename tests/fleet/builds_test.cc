@@ -21,6 +21,7 @@ start.command = ["{system}/launch", "{executable}", "--protocol", "http",
 )";
   std::ofstream(here() / "mine.toml") << "extends = 'team/base.toml'\n";
   std::filesystem::copy_file(RAFTPERF_PROGRAM "-stub", here() / "branch");
+  std::ofstream(here() / "branch.version") << "1.0 (commit 1a2b3c4)\n";
   up();
   expect(0, {"start", "mine.toml", "--executable", "./branch", "--server-flags",
              "--reply token=made-up"});
@@ -30,6 +31,7 @@ start.command = ["{system}/launch", "{executable}", "--protocol", "http",
                              "300ms", "--out", out()});
   const record::RunRecord record = read_record();
   EXPECT_TRUE(std::string(record.option("executable")).ends_with("/branch")) << ended.err;
+  EXPECT_EQ(record.cluster.version, "1.0 (commit 1a2b3c4)");
   EXPECT_EQ(record.option("server_flags"), "--reply token=[redacted]");
   EXPECT_EQ(read_file(out() / "run.json").find("made-up"), std::string::npos);
 }
