@@ -24,7 +24,7 @@ endif
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench bench-causes bench-comparison bench-diagnosis bench-build test test-all test-root test-stress test-deep test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
+.PHONY: help bench bench-branch bench-causes bench-comparison bench-diagnosis bench-build test test-all test-root test-stress test-deep test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -57,11 +57,15 @@ bench-comparison:
 	@$(MAKE) --no-print-directory build SYSTEMS=libraft,openraft,aeron,etcd
 	node bench/comparison.mjs $(BUILD)/raftperf
 
+## make bench-branch whether a library with a delay of 1 ms is reported as worse, and a copy is not; resumes; QUICK=1
+bench-branch:
+	node bench/branch.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)
+
 ## make bench-diagnosis BASELINE=PROGRAM  the cost of the diagnosis, against an older raftperf
 bench-diagnosis: build
 	node bench/diagnosis_cost.mjs $(BUILD)/raftperf $(BASELINE)
-	@$(install) etcd
-	node bench/diagnosis_cost.mjs $(BUILD)/raftperf $(BASELINE) --system etcd
+	@$(MAKE) --no-print-directory build SYSTEMS=etcd
+	PATH=$(abspath $(BUILD)):$$PATH node bench/diagnosis_cost.mjs $(BUILD)/raftperf $(BASELINE) --system etcd
 
 ## make bench-build BASELINE=COMMIT  the time of a first build, against that of another commit; resumes
 bench-build: PAIRS := 1
@@ -85,13 +89,13 @@ test-root: TESTS := skipped
 test-root:
 	@$(call suites,root)
 test-deep:
-	@$(install) build $(if $(filter-out instructions,$(SUITES)),test-core deep,instructions)
+	@$(install) build $(if $(filter-out instructions lint-servers,$(SUITES)),test-core deep,$(SUITES))
 	@$(call suites,$(SUITES))
 
 ## make test-rehearsal  with sudo, the AWS recipe on a local fleet of empty Debian 12 machines
 test-rehearsal:
 	@$(install) test-core fleet
-	@$(MAKE) --no-print-directory build SYSTEMS=aeron,openraft
+	@$(MAKE) --no-print-directory build SYSTEMS=aeron,openraft,etcd
 	$(if $(filter 0,$(shell id -u)),,sudo -E) tests/fleet/rehearse $(BUILD)
 
 ## make test-debian-13  as root, make bench and make test on an empty Debian 13
@@ -106,12 +110,16 @@ test-conda:
 test-arm64:
 	@.ci/arm64 $(TESTS)
 
-## make build        build/raftperf, the stub and the servers of SYSTEMS
+## make build        build/raftperf, the stub and the servers of SYSTEMS; with SOURCE=DIR, against that checkout of the library
+# Without SOURCE, every server that was built against a checkout gets its released library again.
 build: deps
-	@tools/stage Configuring $(BUILD)/configure.log cmake --preset release -B $(BUILD)
+	@tools/stage Configuring $(BUILD)/configure.log cmake --preset release -B $(BUILD) \
+	  $(if $(SOURCE),-DRAFTPERF_SOURCE=$(source) -DRAFTPERF_SOURCE_SYSTEMS=$(systems))
 	@tools/stage "Building raftperf and $(SYSTEMS)" $(BUILD)/build.log \
 	  env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 \
-	  cmake --build $(BUILD) -j $(JOBS) --target all $(systems:%=system-%) -- -k 0
+	  cmake --build $(BUILD) -j $(JOBS) --target all $(systems:%=system-%) \
+	  $(if $(SOURCE),,$$(tools/source-build targets $(BUILD))) -- -k 0
+	$(if $(SOURCE),@tools/source-build keep $(source) $(BUILD) $(systems))
 
 ## make mpi          make build, with Open MPI for --client-hosts
 mpi: deps-mpi build
@@ -134,6 +142,7 @@ endif
 
 ## make deps         install the packages that SYSTEMS need, with apt or with TOOLCHAIN=conda
 deps:
+	$(if $(SOURCE),@tools/source-build check $(source) $(systems))
 	$(if $(default_note),@echo '$(default_note)')
 	@$(install) build $(systems)
 deps-package:

@@ -4,6 +4,7 @@ override RAFTPERF_ENV := $(abspath $(or $(RAFTPERF_ENV),$(ROOT).env))
 export RAFTPERF_ENV
 comma := ,
 quote := '
+shell_word = '$(subst $(quote),$(quote)\$(quote)$(quote),$1)'
 set_by = $(foreach v,$(.VARIABLES),$(if $(filter $1,$(firstword $(origin $v))),$v))
 
 # Settings of Make. Its command line and .env change them; the environment does not, where
@@ -11,13 +12,16 @@ set_by = $(foreach v,$(.VARIABLES),$(if $(filter $1,$(firstword $(origin $v))),$
 BUILD := build
 JOBS := $(shell nproc)
 SYSTEMS := $(SYSTEMS)
+SOURCE :=
+# A relative SOURCE starts where the command was typed, also with make -C.
+source = $(call shell_word,$(shell $(ROOT)tools/source-build locate $(call shell_word,$(SOURCE)) $(call shell_word,$(PWD))))
 TOOLCHAIN :=
 TESTS := all
-SUITES := build-asan build-tsan asan tsan fuzz instructions lint
+SUITES := build-asan build-tsan asan tsan fuzz instructions lint lint-servers
 TERRAFORM := $(notdir $(shell command -v terraform || command -v tofu))
 NODE1 :=
 own := $(foreach i,1 2 3 4 5 6 7 8 9,NODE$i%) CLIENT% SSH_% FLEET FLEET_MANAGED # of a fleet
-own := $(own) BUILD JOBS SYSTEMS TESTS SUITES TOOLCHAIN WERROR TOPOLOGY TERRAFORM RAFTPERF_ENV $(call set_by,file override)
+own := $(own) BUILD JOBS SYSTEMS SOURCE TESTS SUITES TOOLCHAIN WERROR TOPOLOGY TERRAFORM RAFTPERF_ENV $(call set_by,file override)
 # tools/dotenv reads .env for Make and for the tool.
 define newline
 
@@ -29,10 +33,17 @@ $(eval $(subst <end>,$(newline),$(shell $(ROOT)tools/dotenv $(RAFTPERF_ENV) make
 # Every other variable is an option of raftperf: RATE=5000 is --rate 5000. The tool knows which
 # options a command has; RATE?=5000, from .env, is for those that have it.
 in_env := $(filter-out $(own),$(call set_by,file))
-option = '$1$2=$(subst $(quote),$(quote)\$(quote)$(quote),$($1))'
+option = $(call shell_word,$1$2=$($1))
 given := $(foreach v,$(filter-out $(own),$(call set_by,command)),$(call option,$v)) \
   $(foreach v,$(in_env),$(call option,$v,?))
 OPTIONS := $(if $(strip $(given)),--make$(if $(word 2,$(MAKECMDGOALS)),-chain) $(strip $(given)))
+
+# Any other target would silently use the released library, or whatever was built last.
+ifeq ($(origin SOURCE)$(if $(SOURCE),, empty),command line)
+ifeq ($(filter build bench deps mpi package,$(or $(MAKECMDGOALS),build)),)
+$(error SOURCE has no effect on $(MAKECMDGOALS); use it with make build or make bench)
+endif
+endif
 
 .NOTPARALLEL: # `push start client` is an order; builds use JOBS.
 # From the root: there are results/, and what OUT names.
@@ -43,9 +54,9 @@ PLACE := $(if $(NODE1),--on fleet)
 
 ifneq ($(SYSTEM),)
 .PHONY: build help run provision push start init-cluster status logs client transfer-leader stop
-## build             build the tool and this system (what make does without a target)
+## build             build the tool and this system (what make does without a target); SOURCE=DIR uses a checkout of its library
 build:
-	$(MAKE) -C $(ROOT) build SYSTEMS=$(SYSTEM)
+	$(MAKE) -C $(ROOT) build SYSTEMS=$(SYSTEM)$(if $(SOURCE), SOURCE=$(source))
 help:
 	@echo 'make -C systems/$(SYSTEM) TARGET'; sed -n 's/^## /  /p' $(ROOT)common.mk
 ## run               start a cluster, measure it, stop it: make run RATE=5000, ON=fleet for the fleet

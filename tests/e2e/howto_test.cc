@@ -189,13 +189,19 @@ TEST_F(HowTo, MeasuresBothSidesOfAChange) {
 
 TEST_F(HowTo, ChecksABranch) {
   const std::string brief = " --repeats 2 --threads 2 --measure 300ms";
-  open("check-your-branch", {{"--out results/branch\n", "--out results/branch" + brief + "\n"},
-                             {" --markdown", brief + " --markdown"}});
+  const std::string ab = "libraft ./old ./new --out results/branch" + brief;
+  open("check-your-branch",
+       {{"openraft $old $new --out results/branch\n", ab + "\n"},
+        {"openraft $old $new --out results/branch --margin", ab + " --margin"},
+        {"executable=$old executable=$new", "executable=./old executable=./new"}});
   ASSERT_EQ(blocks_.size(), 3U);
   for (const char* name : {"old", "new"}) {
     std::filesystem::copy_file(RAFTPERF_PROGRAM "-libraft-server", here() / name);
   }
+  std::ofstream(here() / "new.version") << "1.0 (commit 5d6e7f8)\n";
   const std::string table = follow(0);
+  expect_in(table, {"\nversions    libraft 1.0 (commit 5d6e7f8)\n"});
+  expect_in(read_file(here() / "results/branch/report.html"), {"libraft 1.0 (commit 5d6e7f8)"});
   const std::string rows = read_file(here() / "results/branch/sweep.csv");
   expect_in(rows,
             {",executable=./old executable_checksum=", ",executable=./new executable_checksum="});
