@@ -20,6 +20,7 @@ if((EXISTS ${jar} AND EXISTS ${library}) OR NOT MAVEN OR NOT platform_${PROCESSO
 endif()
 
 file(MAKE_DIRECTORY ${dir})
+set(ENV{MAVEN_OPTS} "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC $ENV{MAVEN_OPTS}")  # It runs for seconds.
 execute_process(WORKING_DIRECTORY ${dir} OUTPUT_VARIABLE output ERROR_VARIABLE output
   COMMAND ${MAVEN} --batch-mode --quiet dependency:copy -DoutputDirectory=${dir}
     -Dartifact=tools.profiler:async-profiler:${version})

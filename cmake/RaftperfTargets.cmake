@@ -202,11 +202,12 @@ endfunction()
 # raftperf_tool_test(name COMMAND ... [LABEL e2e] [TIMEOUT seconds]): a test that another
 # tool runs (cargo, Maven, node); counts as one.
 function(raftperf_tool_test name)
-  if(NOT RAFTPERF_TESTS)
-    return()
-  endif()
   cmake_parse_arguments(ARG "" "LABEL;TIMEOUT" "COMMAND" ${ARGN})
   raftperf_default(LABEL e2e)
+  # A unit test in another language has no code to sanitize, and would only repeat `make test`.
+  if(NOT RAFTPERF_TESTS OR (RAFTPERF_SANITIZE AND ARG_LABEL STREQUAL unit))
+    return()
+  endif()
   raftperf_default(TIMEOUT 300)
   add_test(NAME ${name} COMMAND ${ARG_COMMAND} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES LABELS ${ARG_LABEL} TIMEOUT ${ARG_TIMEOUT})

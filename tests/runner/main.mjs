@@ -71,7 +71,10 @@ const SUITES = {
   },
   lint() {
     runner.check("clang-format", ["cmake", "-P", "tests/clang_format.cmake"]);
-    runner.check("linters", ["node", "tools/lint/lint.mjs", "--build", "build-asan"]);
+    runner.check("linters", ["node", "tools/lint/lint.mjs", "--build", "build-asan", "--part", "others"]);
+  },
+  "lint-servers"() {
+    runner.check("linters of the servers", ["node", "tools/lint/lint.mjs", "--build", build, "--part", "servers"]);
   },
 };
 

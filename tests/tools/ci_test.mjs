@@ -46,6 +46,12 @@ test("a failed step fails the run even if its totals are lost", () => {
   assert.deepEqual(runCi(`*"make test "*) ${FAILING_SUITE} ;; *test-root) rm ${BUILD}/summary.txt ;;`).result, [1, 1]);
 });
 
+test("the servers are linted where they were built, and a finding fails the run", () => {
+  const { output, result } = runCi('*SUITES=lint-servers*) exit 2 ;;');
+  assert.deepEqual(result, [1, 1], output);
+  assert.match(output, /step test-all passed[^]*\nstep lint-servers FAILED/);
+});
+
 test("the archive is built after the tests, and a failure on the old system fails the run", () => {
   const { output, result } = runCi("", 'echo "old system: $*"; exit 1');
   assert.deepEqual(result, [1, 1], output);

@@ -45,9 +45,20 @@ test("a package's findings count unless all are in exempt files", () => {
   box.mock("gofmt", "");
   const cases = { "./old.go:1:1: x": 0, "./old.go:1:1: x\n./new.go:1:1: x": 1, "cannot load module": 1 };
   for (const [findings, status] of Object.entries(cases)) {
-    box.mock("go", `echo '${findings}'; exit 1`);
+    box.mock("go", `[ $1 != version ] || exec echo go version go1.99; echo '${findings}'; exit 1`);
     assert.equal(box.run(LINT).status, status, findings);
   }
+});
+
+test("the two parts that CI runs are together the whole", () => {
+  const box = repository(["a.sh", "systems/x/go.mod", "systems/x/a.go", "tests/y/go.mod", "tests/y/a.go", "wire/java/A.java"]);
+  ["gofmt", "mvn", "shellcheck"].forEach((program) => box.mock(program, ""));
+  box.mock("go", "echo go version go1.99");
+  const checks = (/** @type {string[]} */ ...args) => box.run([...LINT, ...args]).output.match(/(?<=^ok +)\S.*(?= \()/gm).sort();
+  const servers = checks("--part", "servers");
+  assert.deepEqual(servers, ["go vet systems/x", "javac -Xlint wire/java"]);
+  assert.deepEqual([...servers, ...checks("--part", "others")].sort(), checks());
+  assert.match(box.run([...LINT, "--part", "some"]).output, /--part some: unknown part/);
 });
 
 test("sources are checked as a batch, and a finding is confirmed in its own file", () => {

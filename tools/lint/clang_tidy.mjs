@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// clang-tidy takes seconds to parse the library headers, so sources with equal flags are checked
+// clang-tidy takes seconds to parse the library headers, so the sources of a target are checked
 // together. They are concatenated, because some checks look at the main file only.
 import fs from "node:fs";
 import path from "node:path";
@@ -8,7 +8,7 @@ import path from "node:path";
 import { batches } from "../unity/batches.mjs";
 
 /** @typedef {import("./linters.mjs").Check} Check */
-/** @typedef {{directory: string, command: string, file: string}} Compilation */
+/** @typedef {{directory: string, command: string, file: string, target?: string}} Compilation */
 
 // clang-tidy cannot read another compiler's precompiled headers.
 const PRECOMPILED = / -Winvalid-pch| (-Xclang )?-include(-pch)? (-Xclang )?\S*cmake_pch\.hxx\S*/g;
@@ -31,7 +31,7 @@ function compilations(build) {
   const entries = JSON.parse(read(`${build}/compile_commands.json`));
   return entries
     .filter((entry) => !entry.file.includes("cmake_pch"))
-    .map((entry) => ({ ...entry, command: entry.command.replace(PRECOMPILED, "") }))
+    .map((entry) => ({ ...entry, command: entry.command.replace(PRECOMPILED, ""), target: entry.command.match(/ -o (\S+\.dir)\//)?.[1] }))
     .flatMap((entry) => entry.file.includes("/Unity/")
       ? [...read(entry.file).matchAll(/^#include "(.*)"/gm)].map((match) => appliedTo(entry, match[1]))
       : [entry]);
@@ -46,7 +46,7 @@ function borrowed(database, file) {
   const entry = database.find((each) => /\/tests\/e2e\/\w+_test\.cc$/.test(each.file));
   const language = file.endsWith(".h") ? "c++-header" : "c++";
   const absolute = path.resolve(file);
-  return entry ? [{ ...entry, file: absolute, command: `${flagsOf(entry)} -x ${language} -c "${absolute}"` }] : [];
+  return entry ? [{ directory: entry.directory, file: absolute, command: `${flagsOf(entry)} -x ${language} -c "${absolute}"` }] : [];
 }
 
 /** @type {import("./linters.mjs").Linter} */
@@ -72,12 +72,13 @@ export function cpp(files, build) {
   /** @type {Map<string, {entry: Compilation, members: string[]}>} */
   const groups = new Map();
   for (const file of sources) {
-    const entry = database.find((each) => each.file === path.resolve(file));
+    const find = () => database.find((each) => each.file === path.resolve(file));
+    database.push(...(find() ? [] : borrowed(database, file)));
+    const entry = find();
     if (entry) {
-      const key = `${file.endsWith("_test.cc")} ${path.dirname(file)} ${flagsOf(entry)}`;
+      const key = `${file.endsWith("_test.cc")} ${entry.target ?? path.dirname(file)} ${flagsOf(entry)}`;
       groups.set(key, { entry, members: [...(groups.get(key)?.members ?? []), file] });
     } else {
-      database.push(...borrowed(database, file));
       checks.push(check(file));
     }
   }
@@ -94,7 +95,7 @@ export function cpp(files, build) {
         recheck: (output) => suspects(batch, joined, output).map(check) });
     }
   }
-  fs.writeFileSync(`${build}/lint/compile_commands.json`, JSON.stringify(database));
+  fs.writeFileSync(`${build}/lint/compile_commands.json`, JSON.stringify(database, ["directory", "command", "file"]));
   return checks;
 }
 

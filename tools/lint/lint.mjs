@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Lints the named files, or every file that exempt.txt does not list. Needs no git history.
-//   node tools/lint/lint.mjs [--build DIR] [FILE...]      (from the repository's root)
+//   node tools/lint/lint.mjs [--build DIR] [--part all|servers|others] [FILE...]      (from the repository's root)
 import { execFile, execFileSync } from "node:child_process";
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 
-import { checksFor } from "./linters.mjs";
+import { checksFor, PARTS } from "./linters.mjs";
 
 /** @typedef {import("./linters.mjs").Check} Check */
 
-const env = { ...process.env, GLIBC_TUNABLES: "glibc.malloc.hugetlb=1" };
+// A short-lived Maven would spend more time in the optimising compiler than that saves.
+const env = { MAVEN_OPTS: "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC", ...process.env, GLIBC_TUNABLES: "glibc.malloc.hugetlb=1" };
 const exempt = new Set(fs.readFileSync("tools/lint/exempt.txt", "utf8").split("\n"));
 /** @type {string[]} Printed last, where the end of a CI log shows them. */
 const findings = [];
@@ -67,10 +68,14 @@ function run(check) {
   });
 }
 
-const { values, positionals } = parseArgs({ options: { build: { type: "string" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({ options: { build: { type: "string" }, part: { type: "string" } }, allowPositionals: true });
 try {
+  const { build = "build", part = "all" } = values;
+  if (!Object.hasOwn(PARTS, part)) {
+    throw new Error(`--part ${part}: unknown part; use one of ${Object.keys(PARTS).join(", ")}`);
+  }
   const files = positionals.length > 0 ? positionals.map((file) => path.relative(".", file)) : newFiles();
-  const queue = checksFor(files, path.resolve(values.build ?? "build")).values();
+  const queue = checksFor(files, path.resolve(build), part).values();
   const work = async () => {
     for (const check of queue) {
       if (!(await run(check))) {

@@ -4,6 +4,7 @@
 import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
+import { fileURLToPath } from "node:url";
 
 import { cpp } from "./clang_tidy.mjs";
 
@@ -17,6 +18,8 @@ import { cpp } from "./clang_tidy.mjs";
  * @property {(output: string) => Check[]} [recheck] If it fails, these narrower checks decide.
  */
 /** @typedef {(files: string[], build: string) => Check[]} Linter */
+
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 /** @type {(file: string) => string} */
 const read = (file) => fs.readFileSync(file, "utf8");
@@ -57,12 +60,12 @@ function javascript(files, build) {
 }
 
 /** @type {Linter} */
-const go = (files) => [
-  { name: "gofmt", command: ["gofmt", "-d", ...files], mustBeSilent: true },
-  ...projects(files, "go.mod").map((cwd) => ({
-    name: `go vet ${cwd}`, command: ["go", "vet", "./..."], cwd, readsExemptFiles: true,
-  })),
-];
+const gofmt = (files) => [{ name: "gofmt", command: ["gofmt", "-d", ...files], mustBeSilent: true }];
+
+/** @type {(go: string) => Linter} It compiles every dependency, unless the same `go` has built it before. */
+const vetWith = (go) => (files) =>
+  projects(files, "go.mod").map((cwd) => ({ name: `go vet ${cwd}`, command: [go, "vet", "./..."], cwd, readsExemptFiles: true }));
+const [vet, vetOfTests] = [vetWith(`${ROOT}tools/go`), vetWith("go")];
 
 /** @type {Linter} */
 const rust = (files, build) => [
@@ -79,30 +82,56 @@ const rust = (files, build) => [
   })),
 ];
 
-/** @type {Linter} Maven supplies the class path, and each system's pom.xml sets -Xlint and -Werror. */
-const java = (files, build) =>
-  projects(files, "system.toml").map((cwd) => ({
-    name: `javac -Xlint ${cwd}`,
-    cwd,
-    command: ["mvn", "--batch-mode", "--quiet", `-Doutput=${build}/lint/maven`, "test-compile"],
-  }));
+/**
+ * Every pom.xml sets -Xlint and -Werror, so compiling is the check. The kit and its servers use the
+ * directories of the build, which has often done the work already.
+ * @type {Linter}
+ */
+function java(files, build) {
+  const maven = ["mvn", "--batch-mode", "--quiet"];
+  return [...new Set(files.map((file) => file.split("/").slice(0, 2).join("/")))].map((directory) => {
+    const name = `javac -Xlint ${directory}`;
+    if (directory === "wire/java") {
+      return { name, cwd: directory, command: [...maven, "-Ptests", `-Draftperf.output=${build}/java/kit`, "test-compile"] };
+    }
+    if (fs.existsSync(`${directory}/server/pom.xml`) && !fs.existsSync(`${directory}/pom.xml`)) {
+      const program = `${build}/lint/${path.basename(directory)}`;
+      return { name, command: [`${ROOT}wire/java/build`, `${directory}/server`, program, `${build}/java`] };
+    }
+    return { name, command: [...maven, "--file", `${directory}/pom.xml`, `-Doutput=${build}/lint/maven`, "test-compile"] };
+  });
+}
 
 /** @type {Linter} */
 const shell = (files) => [{ name: "shellcheck", command: ["shellcheck", ...files] }];
 
-/** @type {Record<string, Linter>} */
+/** @type {Record<string, Linter[]>} */
 const BY_EXTENSION = {
-  ".cc": cpp, ".h": cpp, ".js": javascript, ".mjs": javascript, ".go": go, ".rs": rust, ".java": java, ".sh": shell,
+  ".cc": [cpp], ".h": [cpp], ".js": [javascript], ".mjs": [javascript], ".go": [gofmt, vet], ".rs": [rust], ".java": [java], ".sh": [shell],
 };
 
-/** @type {Linter} Throws if a linter cannot be set up. */
-export function checksFor(files, build) {
+/** @type {(file: string) => Linter[]} */
+function lintersOf(file) {
+  if (/^#!.*\b(ba)?sh\b/.test(read(file))) {
+    return [shell];
+  }
+  return /^tests\/.*\.go$/.test(file) ? [gofmt, vetOfTests] : BY_EXTENSION[path.extname(file)] ?? [];
+}
+
+/** @type {Record<string, (linter: Linter) => boolean>} `servers` is cheap where the servers have been built. */
+export const PARTS = {
+  all: () => true,
+  servers: (linter) => linter === vet || linter === java,
+  others: (linter) => !PARTS.servers(linter),
+};
+
+/** @type {(files: string[], build: string, part: string) => Check[]} Throws if a linter cannot be set up. */
+export function checksFor(files, build, part) {
   fs.mkdirSync(`${build}/lint`, { recursive: true });
   /** @type {Map<Linter, string[]>} */
   const groups = new Map();
   for (const file of files) {
-    const linter = /^#!.*\b(ba)?sh\b/.test(read(file)) ? shell : BY_EXTENSION[path.extname(file)];
-    if (linter) {
+    for (const linter of lintersOf(file).filter(PARTS[part])) {
       groups.set(linter, [...(groups.get(linter) ?? []), file]);
     }
   }
