@@ -3,8 +3,8 @@
 # a link. CMake runs this file twice: as part of the build's description, and as CPack's
 # configuration, when the servers have been built.
 if(CPACK_GENERATOR)
-  # Packages that the servers need and no library tells of, as a Java runtime. Not those of programs that
-  # are no part of it, as etcd: Debian starts a service with them.
+  # Packages that the servers need and no library tells of, as a Java runtime. Not those that only
+  # provide another project's program, as etcd: Debian starts a service with them.
   execute_process(COMMAND ${CPACK_RAFTPERF_BUILD}/raftperf systems --json OUTPUT_VARIABLE systems
     COMMAND_ERROR_IS_FATAL ANY)
   string(JSON count LENGTH "${systems}")
@@ -15,8 +15,8 @@ if(CPACK_GENERATOR)
     string(JSON packages GET "${systems}" ${i} packages)
     string(JSON executable GET "${systems}" ${i} executable)
     string(REGEX MATCHALL "[a-z0-9][a-z0-9.+| -]*" packages "${packages}")
-    cmake_path(IS_PREFIX CPACK_RAFTPERF_BUILD "${executable}" is_ours)
-    if(built AND is_ours)
+    string(FIND "${executable}" "${CPACK_RAFTPERF_BUILD}/raftperf-" ours_at)
+    if(built AND ours_at EQUAL 0)
       list(APPEND needed ${packages})
     endif()
   endforeach()
@@ -34,7 +34,7 @@ set(home lib/raftperf)
 install(CODE "set(build ${CMAKE_BINARY_DIR})\nset(home ${home})")
 install(CODE [[
   set(usr ${CMAKE_INSTALL_PREFIX})
-  file(GLOB programs ${build}/raftperf ${build}/raftperf-*)
+  file(GLOB programs ${build}/raftperf ${build}/raftperf-* ${build}/etcd ${build}/etcd.version)
   list(FILTER programs EXCLUDE REGEX microbench)
   if(EXISTS ${build}/aeron/lib)
     file(INSTALL ${build}/aeron/lib DESTINATION ${usr}/${home}/aeron)

@@ -56,6 +56,16 @@ Provisioner::Provisioner(const Cluster& cluster, const ClusterPlace& place, Flee
       is_managed_(place.fleet->is_managed),
       interrupted_(std::move(interrupted)) {
   Software node{.packages = system_.packages, .requirements = system_.requirements};
+  // A program that usually comes from a package, such as etcd, is pushed instead if it is built
+  // here.
+  const bool is_pushed = system_.executable.find('/') == std::string::npos &&
+                         !is_installed_on_nodes(system_, place.build);
+  const auto checks_executable = [](const auto& each) {
+    return each.command.find("EXECUTABLE") != std::string::npos;
+  };
+  if (is_pushed && std::erase_if(node.requirements, checks_executable) > 0) {
+    node.packages.clear();
+  }
   Software client = node;
   std::erase_if(client.requirements, [](const auto& each) { return !each.on_clients; });
   if (is_installed_on_nodes(system_, place.build)) {

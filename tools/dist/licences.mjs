@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Copies the licences of the third-party code in an archive, each into a directory of its own.
+import { execFileSync } from "node:child_process";
 import fs from "node:fs";
+import os from "node:os";
 import path from "node:path";
 
 import { output } from "./programs.mjs";
@@ -46,11 +48,8 @@ export function copyFetchedLicences(deps, to) {
 export function copyGoLicences(program, to) {
   const cache = output("go", "env", "GOMODCACHE").trim();
   // A module that is replaced by a directory is our own.
-  for (const [, name, version] of output("go", "version", "-m", program).matchAll(/^\t(?:dep|=>)\t(\S+)\t(\S+)\th1:/gm)) {
+  for (const [, name, version] of output("go", "version", "-m", program).matchAll(/^\t(?:mod|dep|=>)\t(\S+)\t(\S+)\th1:/gm)) {
     const escaped = `${name}@${version}`.replace(/[A-Z]/g, (letter) => `!${letter.toLowerCase()}`);
-    if (!fs.existsSync(`${cache}/${escaped}`)) {
-      output("go", "mod", "download", `${name}@${version}`); // The program came built, as etcd does.
-    }
     copy(`${cache}/${escaped}`, `${to}/${name}`);
     output("chmod", "-R", "u+w", `${to}/${name}`);
   }
@@ -69,6 +68,36 @@ export function copyCrateLicences(manifest, to) {
     } else {
       copy(from, own);
     }
+  }
+}
+
+/**
+ * Of the jars in a server on the Java kit: the licence that each one's pom declares, and the texts
+ * and notices that it contains. Most are under Apache-2.0, and many leave out its text.
+ * @type {(pom: string, apache: string, to: string) => void}
+ */
+export function copyMavenLicences(pom, apache, to) {
+  const work = fs.mkdtempSync(`${os.tmpdir()}/raftperf-licences-`);
+  try {
+    execFileSync("mvn", [
+      "--batch-mode", "--quiet", "--file", pom, `-Draftperf.output=${work}`,
+      "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies", "-DincludeScope=runtime", `-DoutputDirectory=${work}/jars`,
+      "org.codehaus.mojo:license-maven-plugin:2.4.0:add-third-party", "-Dlicense.excludedScopes=test,provided",
+      "-Dlicense.failOnMissing=true", `-Dlicense.outputDirectory=${to}`,
+    ], { stdio: ["ignore", 2, 2] });
+    fs.copyFileSync(apache, `${to}/Apache-2.0.txt`);
+    for (const name of fs.readdirSync(`${work}/jars`)) {
+      const jar = `${work}/jars/${name}`;
+      const members = output("jar", "tf", jar).split("\n")
+        .filter((member) => !/(\/|\.class)$/.test(member) && member.split("/").some((part) => LICENCE.test(part)));
+      if (members.length > 0) {
+        const own = `${to}/${path.basename(name, ".jar")}`;
+        fs.mkdirSync(own);
+        execFileSync("jar", ["xf", jar, ...members], { cwd: own });
+      }
+    }
+  } finally {
+    fs.rmSync(work, { recursive: true });
   }
 }
 

@@ -7,7 +7,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 
 import {
-  copyCondaLicences, copyCrateLicences, copyFetchedLicences, copyGoLicences, writeJavaLicences,
+  copyCondaLicences, copyCrateLicences, copyFetchedLicences, copyGoLicences, copyMavenLicences, writeJavaLicences,
 } from "./licences.mjs";
 import { checkGlibc, isElf, isInGo, neededLibraries, output } from "./programs.mjs";
 
@@ -35,23 +35,26 @@ function bundleLibraries(programs, to) {
 function addServers(home, licences) {
   const names = fs.readdirSync(home);
   const packages = ["go"];
+  /** @type {string[]} */
+  const jars = names.filter((each) => each === PROFILER);
   for (const name of names.filter((each) => each.endsWith("-server"))) {
-    if (name === "raftperf-openraft-server") {
-      copyCrateLicences(`${SOURCE}systems/openraft/server/Cargo.toml`, licences);
+    const system = name.replace(/^raftperf-|-server$/g, "");
+    const kit = output(`${SOURCE}tools/system-kit`, system).trim();
+    if (kit === "rust") {
+      copyCrateLicences(`${SOURCE}systems/${system}/server/Cargo.toml`, licences);
       packages.push("rust");
+    } else if (kit === "java") {
+      copyMavenLicences(`${SOURCE}systems/${system}/server/pom.xml`, `${SOURCE}LICENSE`, `${licences}/${system}`);
+      console.error(`${system} needs Java 17 or newer on the machine that runs the archive`);
     } else if (name === "raftperf-aeron-server") {
-      const profiler = names.filter((each) => each === PROFILER);
-      writeJavaLicences([...fs.readdirSync(`${home}/aeron/lib`), ...profiler], `${SOURCE}LICENSE`, licences);
+      jars.push(...fs.readdirSync(`${home}/aeron/lib`));
       console.error("aeron needs Java 17 or newer on the machine that runs the archive");
     } else if (!isInGo(`${home}/${name}`)) {
       throw new Error(`the licences of ${name} cannot be collected; remove it from ${build}, and its system from SYSTEMS`);
     }
   }
-  if (fs.existsSync(`${prefix}/bin/etcd`)) {
-    fs.copyFileSync(`${prefix}/bin/etcd`, `${home}/etcd`);
-    checkGlibc(`${home}/etcd`, OLDEST_GLIBC);
-    copyGoLicences(`${home}/etcd`, `${licences}/etcd/modules`);
-    packages.push("etcd");
+  if (jars.length > 0) {
+    writeJavaLicences(jars, `${SOURCE}LICENSE`, licences);
   }
   if (fs.existsSync(`${prefix}/bin/consul`)) {
     console.error("Consul is not open source, so the archive leaves it out; it needs consul in PATH");
@@ -64,7 +67,7 @@ function assemble(root) {
   const [home, licences] = [`${root}/lib/raftperf`, `${root}/share/doc/raftperf/licences`];
   output("cmake", "--install", build, "--prefix", root);
   const packages = addServers(home, licences);
-  const files = fs.readdirSync(home).filter((name) => name.startsWith("raftperf")).map((name) => `${home}/${name}`);
+  const files = fs.readdirSync(home).filter((name) => name.startsWith("raftperf") || name === "etcd").map((name) => `${home}/${name}`);
   const programs = files.filter(isElf);
   const inGo = programs.filter(isInGo);
   const linked = programs.filter((program) => !inGo.includes(program) && path.basename(program) !== PROFILER);
