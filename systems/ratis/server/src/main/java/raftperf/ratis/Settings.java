@@ -30,6 +30,7 @@ record Settings(RaftProperties knobs, boolean readsUseLog) {
         knobs, flags.count("--inflight-messages", 1));
     Log.setForceSyncNum(knobs, flags.count("--sync-batch", 1));
     Log.setLogMetadataEnabled(knobs, flags.choice("--log-metadata", "on", "off").equals("on"));
+    Log.setReadLockEnabled(knobs, flags.choice("--log-read-lock", "on", "off").equals("on"));
     Log.setSegmentSizeMax(knobs, SizeInBytes.valueOf(flags.count("--segment-size", 1)));
     Snapshot.setAutoTriggerThreshold(knobs, flags.count("--snapshot-threshold", 1));
     Log.setPurgePreservationLogNum(knobs, flags.count("--snapshot-trailing", 0));
