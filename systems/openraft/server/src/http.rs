@@ -13,16 +13,17 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
-use openraft::error::{Infallible, RaftError};
-use openraft::BasicNode;
+use openraft::async_runtime::WatchReceiver;
+use openraft::errors::{Infallible, RaftError};
+use openraft::{BasicNode, ReadPolicy};
+use raftperf_wire::{NodeId, Raft, Role, Stop};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use tokio::net::TcpStream;
-use tokio_util::sync::CancellationToken;
 
-use crate::node::{Node, Role, Written};
-use crate::types::{Command, NodeId, ReadError};
+use crate::node::Node;
+use crate::types::{Command, TypeConfig};
 
 const BODY_MAX: usize = 2 << 20;
 
@@ -47,14 +48,14 @@ struct Transfer {
 
 /// Serves one connection until its client closes it, or until `stop` and the request that is
 /// open then is answered.
-pub async fn serve(stream: TcpStream, node: Arc<Node>, stop: CancellationToken) {
+pub async fn serve(stream: TcpStream, node: Arc<Node>, mut stop: Stop) {
     let service = service_fn(|request| answer(&node, request));
     let connection = http1::Builder::new().serve_connection(TokioIo::new(stream), service);
     let mut connection = std::pin::pin!(connection);
     // What breaks a connection is its client's business; there is nobody to tell.
     tokio::select! {
         _ = connection.as_mut() => return,
-        () = stop.cancelled() => connection.as_mut().graceful_shutdown(),
+        () = stop.requested() => connection.as_mut().graceful_shutdown(),
     }
     let _ = connection.await;
 }
@@ -88,13 +89,13 @@ async fn route(node: &Arc<Node>, request: Request<Incoming>) -> Result<Reply, Fa
         (Method::POST, "/read") => Ok(read(node, &parse::<String>(&body)?)),
         (Method::POST, "/consistent_read") => {
             let key = parse::<String>(&body)?;
-            match node.raft.ensure_linearizable().await {
+            match node.raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
                 Ok(_) => Ok(read(node, &key)),
-                Err(error) => Ok(ok(&Err::<(), ReadError>(error))),
+                Err(error) => Ok(ok(&Err::<(), _>(error))),
             }
         }
         (Method::GET, "/metrics") => {
-            let metrics = node.metrics.borrow().clone();
+            let metrics = node.metrics.borrow_watched().clone();
             Ok(ok(&Ok::<_, Infallible>(metrics)))
         }
         (Method::POST, "/init") => {
@@ -112,9 +113,8 @@ async fn route(node: &Arc<Node>, request: Request<Incoming>) -> Result<Reply, Fa
         (Method::GET, "/raftperf/status") => Ok(ok(&status(node))),
         (Method::POST, "/raftperf/write") => probe(node).await,
         (Method::POST, "/raftperf/transfer-leader") => {
-            let target = parse::<Transfer>(&body)?.node;
-            let begun = node.transfer_leader(target);
-            begun.map(|()| ok(&json!({}))).map_err(unavailable)
+            transfer_leader(node, parse::<Transfer>(&body)?.node).await.map_err(unavailable)?;
+            Ok(ok(&json!({})))
         }
         (method, path) => {
             Err(Failure::Refused(StatusCode::NOT_FOUND, format!("there is no {method} {path}")))
@@ -124,10 +124,17 @@ async fn route(node: &Arc<Node>, request: Request<Incoming>) -> Result<Reply, Fa
 
 /// As upstream: 200 whatever came of it; the body says.
 async fn write(node: &Node, command: Command) -> Result<Reply, Failure> {
-    match node.write(command).await {
-        Written::Done(response) => Ok(ok(&Ok::<_, Infallible>(response))),
-        Written::Refused(error) => Ok(ok(&Err::<(), _>(RaftError::APIError::<NodeId, _>(error)))),
-        Written::Unknown => Err(Failure::Unknown),
+    let written = node.write(command).await.ok_or(Failure::Unknown)?;
+    Ok(ok(&written.map_err(RaftError::<TypeConfig, _>::APIError)))
+}
+
+async fn transfer_leader(node: &Node, to: NodeId) -> Result<(), String> {
+    let status = node.status();
+    match (status.role, status.leader) {
+        (Role::Leader, _) if to == node.id => Ok(()),
+        (Role::Leader, _) => node.transfer_leader(to).await,
+        (_, Some(leader)) => Err(format!("node {} does not lead; node {leader} does", node.id)),
+        (_, None) => Err("no leader is known".to_owned()),
     }
 }
 
@@ -147,12 +154,7 @@ fn status(node: &Node) -> serde_json::Value {
     let status = node.status();
     json!({
         "node": status.node,
-        "role": match status.role {
-            Role::Follower => "follower",
-            Role::Candidate => "candidate",
-            Role::Leader => "leader",
-            Role::Unavailable => "unavailable",
-        },
+        "role": status.role,
         "leader": status.leader,
         "term": status.term,
         "commit_index": status.commit_index,
@@ -165,9 +167,9 @@ fn status(node: &Node) -> serde_json::Value {
 
 async fn probe(node: &Node) -> Result<Reply, Failure> {
     match node.write(Command::Append { payload: Bytes::from_static(&[0; 8]) }).await {
-        Written::Done(_) => Ok(ok(&json!({}))),
-        Written::Refused(error) => Err(unavailable(error.to_string())),
-        Written::Unknown => Err(Failure::Unknown),
+        Some(Ok(_)) => Ok(ok(&json!({}))),
+        Some(Err(error)) => Err(unavailable(error.to_string())),
+        None => Err(Failure::Unknown),
     }
 }
 

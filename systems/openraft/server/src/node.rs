@@ -1,211 +1,173 @@
 // SPDX-License-Identifier: Apache-2.0
 //! One node: openraft with its log, its state and its peers, as the client protocols see it.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::future::Future;
+use std::pin::Pin;
 use std::sync::Arc;
+use std::task::{Context, Poll};
 use std::time::Duration;
 
-use openraft::error::ForwardToLeader;
-use openraft::{BasicNode, Config, RaftMetrics, ServerState, SnapshotPolicy};
-use tokio::sync::{oneshot, watch};
+use openraft::async_runtime::WatchReceiver;
+use openraft::errors::ForwardToLeader;
+use openraft::impls::ProgressResponder;
+use openraft::type_config::alias::{OneshotReceiverOf, WatchReceiverOf};
+use openraft::{Config, RaftMetrics, ReadPolicy, ServerState, SnapshotPolicy};
+use raftperf_wire::{disk, NodeId, Operation, Refusal, Status, Stop, Written};
+use tokio::net::TcpStream;
 
-use crate::disk;
-use crate::group_commit::GroupCommit;
 use crate::log_store::LogStore;
-use crate::options::{Durability, Options, Pin};
-use crate::peers::Peers;
+use crate::options::{self, Options, Protocol};
+use crate::peers::{self, Peers};
 use crate::state_machine::StateMachine;
-use crate::types::{Command, NodeId, Raft, WriteError, WriteResponse};
+use crate::types::{Command, Raft, TypeConfig, WriteError, WriteResult};
+use crate::{http, leadership};
 
 pub struct Node {
-    pub(crate) id: NodeId,
+    pub id: NodeId,
     /// Where its clients connect.
-    pub(crate) address: String,
-    pub(crate) raft: Raft,
-    pub(crate) state: StateMachine,
-    pub(crate) peers: Peers,
+    pub address: String,
+    pub raft: Raft,
+    pub state: StateMachine,
     /// openraft's own view of itself; read without asking its task.
-    pub(crate) metrics: watch::Receiver<RaftMetrics<NodeId, BasicNode>>,
-    /// How long the others hold on to a leader that they do not hear.
-    pub(crate) lease: Duration,
-    /// While leadership is handed over writes are refused.
-    pub(crate) is_handing_over: AtomicBool,
-    /// From SIGTERM on likewise.
-    is_closed: AtomicBool,
-    log: LogStore,
-    group_commit: Option<GroupCommit>,
+    pub metrics: WatchReceiverOf<TypeConfig, RaftMetrics<TypeConfig>>,
+    protocol: Protocol,
     run_token: u64,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Role {
-    Follower,
-    Candidate,
-    Leader,
-    Unavailable,
-}
-
-/// What a node knows of itself, from memory.
-#[derive(Clone, Debug)]
-pub struct Status {
-    pub node: NodeId,
-    pub role: Role,
-    pub leader: Option<NodeId>,
-    pub term: u64,
-    pub commit_index: u64,
-    pub applied_index: u64,
-    pub operation_count: u64,
-    pub checksum: u64,
-    pub run_token: u64,
-}
-
-/// How a write ended for its client.
-pub enum Written {
-    Done(WriteResponse),
-    /// Certainly not applied.
-    Refused(WriteError),
-    /// It was in the log and may be applied yet: nothing can be said.
-    Unknown,
-}
-
 /// A write on its way through the log.
-pub struct Proposal {
-    answer: oneshot::Receiver<Result<WriteResponse, WriteError>>,
-    truncations: u64,
-}
+pub struct Proposal(OneshotReceiverOf<TypeConfig, WriteResult>);
 
 impl Node {
-    pub async fn start(options: &Options, peers: Peers) -> Result<Self, String> {
+    pub async fn start(options: &Options) -> Result<Arc<Self>, String> {
+        let common = &options.common;
         let config = Arc::new(config(options)?);
-        let (log, state) = match (options.durability, &options.dir) {
-            (Durability::Memory, _) => Default::default(),
-            (_, None) => return Err("--durability needs a data directory; add --dir PATH".into()),
-            (_, Some(directory)) => disk::open(directory, options)
-                .map_err(|error| format!("cannot open {}: {error}", directory.display()))?,
-        };
-        let raft = Raft::new(options.node, config, peers.clone(), log.clone(), state.clone())
+        let mut recovered = disk::open::<TypeConfig>(common, options.group_max.into())?;
+        let state = StateMachine::recover(&mut recovered);
+        let peers = Peers::new(common.clone(), options.election_timeout);
+        let log = LogStore::recover(recovered);
+        let raft = Raft::new(common.node, config, peers.clone(), log, state.clone())
             .await
             .map_err(|error| error.to_string())?;
-        Ok(Self {
-            id: options.node,
-            address: options.nodes[options.node as usize].clone(),
+        tokio::spawn(leadership::watch(raft.clone()));
+        if options.bootstrap && common.node == 0 {
+            tokio::spawn(leadership::bootstrap(raft.clone(), peers, common.nodes.clone()));
+        }
+        Ok(Arc::new(Self {
+            id: common.node,
+            address: common.nodes[common.node as usize].clone(),
             metrics: raft.metrics(),
-            group_commit: (options.durability != Durability::Memory)
-                .then(|| GroupCommit::start(raft.clone(), options.group_max.into())),
             raft,
             state,
-            peers,
-            lease: options.election_timeout,
-            is_handing_over: AtomicBool::new(false),
-            is_closed: AtomicBool::new(false),
-            log,
-            run_token: options.run_token,
-        })
+            protocol: options.protocol,
+            run_token: common.run_token,
+        }))
     }
 
-    pub fn status(&self) -> Status {
-        let progress = self.state.progress();
-        let metrics = self.metrics.borrow();
-        Status {
-            node: self.id,
-            role: match metrics.state {
-                ServerState::Leader => Role::Leader,
-                ServerState::Candidate => Role::Candidate,
-                ServerState::Follower | ServerState::Learner => Role::Follower,
-                ServerState::Shutdown => Role::Unavailable,
-            },
-            leader: metrics.current_leader,
-            term: metrics.current_term,
-            // Applied may be read after committed was.
-            commit_index: self.log.committed().max(progress.applied_index),
-            applied_index: progress.applied_index,
-            operation_count: progress.operation_count,
-            checksum: progress.checksum,
-            run_token: self.run_token,
+    /// `None` if the write may or may not be applied; an error if it certainly is not.
+    pub async fn write(&self, command: Command) -> Option<WriteResult> {
+        match self.submit(command).await {
+            Ok(proposal) => definite(proposal.0.await.ok()),
+            Err(refusal) => Some(Err(WriteError::ForwardToLeader(refusal))),
         }
-    }
-
-    /// The refusal of a node that takes no writes now, without asking openraft; nothing if
-    /// it leads and takes them.
-    fn refusal(&self) -> Option<ForwardToLeader<NodeId, BasicNode>> {
-        if self.is_closed.load(Ordering::Acquire) || self.is_handing_over.load(Ordering::Acquire) {
-            return Some(ForwardToLeader::empty());
-        }
-        let metrics = self.metrics.borrow();
-        if metrics.state == ServerState::Leader {
-            return None;
-        }
-        let leader = metrics.current_leader.filter(|leader| *leader != self.id);
-        let membership = metrics.membership_config.membership();
-        Some(ForwardToLeader {
-            leader_id: leader,
-            leader_node: leader.and_then(|id| membership.get_node(&id)).cloned(),
-        })
     }
 
     /// Puts a command into the log. Commands are taken in the order of the calls.
-    pub async fn propose(&self, command: Command) -> Result<Proposal, WriteError> {
+    async fn submit(&self, command: Command) -> Result<Proposal, ForwardToLeader<TypeConfig>> {
         if let Some(refusal) = self.refusal() {
-            return Err(WriteError::ForwardToLeader(refusal));
+            return Err(refusal);
         }
-        let truncations = self.log.truncations();
-        let answer = match &self.group_commit {
-            Some(group_commit) => group_commit.propose(command),
-            None => self.raft.client_write_ff(command).await.ok(),
-        };
-        match answer {
-            Some(answer) => Ok(Proposal { answer, truncations }),
-            None => Err(WriteError::ForwardToLeader(ForwardToLeader::empty())),
+        let (responder, result) = ProgressResponder::complete_only();
+        match self.raft.client_write_ff(command, Some(responder)).await {
+            Ok(()) => Ok(Proposal(result)),
+            Err(_) => Err(ForwardToLeader::empty()),
         }
     }
 
-    pub async fn write(&self, command: Command) -> Written {
-        match self.propose(command).await {
-            Ok(mut proposal) => proposal.wait(self).await,
-            Err(refused) => Written::Refused(refused),
+    /// A follower refuses at once: openraft's refusal would wait behind a connection's open writes.
+    fn refusal(&self) -> Option<ForwardToLeader<TypeConfig>> {
+        let metrics = self.metrics.borrow_watched();
+        if metrics.state == ServerState::Leader {
+            return None;
         }
-    }
-
-    /// Waits until openraft stops, as it does after a storage error, and returns the reason.
-    pub async fn failure(&self) -> String {
-        // These metrics change rarely, and their channel closes when openraft's task ends.
-        let _ = self.raft.server_metrics().wait_for(|_| false).await;
-        match &self.metrics.borrow().running_state {
-            Err(error) => error.to_string(),
-            Ok(()) => "openraft stopped".to_owned(),
-        }
-    }
-
-    /// Takes no more writes.
-    pub fn close(&self) {
-        self.is_closed.store(true, Ordering::Release);
+        let mut refusal = ForwardToLeader::empty();
+        refusal.leader_id = metrics.current_leader.filter(|leader| *leader != self.id);
+        let node = refusal.leader_id.and_then(|id| metrics.membership_config.get_node(&id));
+        refusal.leader_node = node.cloned();
+        Some(refusal)
     }
 }
 
-impl Proposal {
-    /// May be dropped and called again until it has returned.
-    pub async fn wait(&mut self, node: &Node) -> Written {
-        let answer = (&mut self.answer).await;
-        self.judge(answer.ok(), node)
-    }
+/// Another node may still commit an entry that this one has discarded.
+fn definite(result: Option<WriteResult>) -> Option<WriteResult> {
+    result.filter(|result| matches!(result, Ok(_) | Err(WriteError::ForwardToLeader(_))))
+}
 
-    /// The end if it is there already.
-    pub fn poll(&mut self, node: &Node) -> Option<Written> {
-        match self.answer.try_recv() {
-            Ok(answer) => Some(self.judge(Some(answer), node)),
-            Err(oneshot::error::TryRecvError::Empty) => None,
-            Err(oneshot::error::TryRecvError::Closed) => Some(Written::Unknown),
+impl Future for Proposal {
+    type Output = Written;
+
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context) -> Poll<Written> {
+        Pin::new(&mut self.0).poll(context).map(|result| match definite(result.ok()) {
+            Some(Ok(response)) => {
+                Written::Applied { index: response.log_id.index, compared: response.data.compared }
+            }
+            Some(Err(WriteError::ForwardToLeader(to))) => {
+                Written::Refused(Refusal::NotLeader(to.leader_id))
+            }
+            _ => Written::Unknown,
+        })
+    }
+}
+
+impl raftperf_wire::Raft for Node {
+    type Proposal = Proposal;
+
+    fn status(&self) -> Status {
+        let replica = self.state.status();
+        let metrics = self.metrics.borrow_watched();
+        let committed = metrics.local_committed.map_or(0, |id| id.index);
+        Status {
+            node: self.id,
+            role: leadership::role(metrics.state),
+            leader: metrics.current_leader,
+            term: metrics.current_term,
+            commit_index: committed.max(replica.applied_index), // The metrics may lag.
+            run_token: self.run_token,
+            ..replica
         }
     }
 
-    fn judge(&self, answer: Option<Result<WriteResponse, WriteError>>, node: &Node) -> Written {
-        match answer {
-            Some(Ok(response)) => Written::Done(response),
-            // See LogStore::truncations.
-            Some(Err(refused)) if node.log.truncations() == self.truncations => {
-                Written::Refused(refused)
+    async fn propose(&self, operation: Operation) -> Result<Proposal, Refusal> {
+        self.submit(operation.into()).await.map_err(|to| Refusal::NotLeader(to.leader_id))
+    }
+
+    async fn confirm(&self) -> Result<(), Refusal> {
+        match self.raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
+            Ok(_) => Ok(()),
+            Err(error) => {
+                Err(Refusal::NotLeader(error.forward_to_leader().and_then(|to| to.leader_id)))
             }
-            _ => Written::Unknown,
+        }
+    }
+
+    fn value(&self, key: u64) -> u64 {
+        self.state.value(key)
+    }
+
+    async fn transfer_leader(&self, to: NodeId) -> Result<(), String> {
+        if !self.raft.voter_ids().any(|id| id == to) {
+            return Err(format!("node {to} is not a voter in this cluster"));
+        }
+        self.raft.trigger().transfer_leader(to).await.map_err(|error| error.to_string())
+    }
+
+    async fn serve_peer(self: Arc<Self>, stream: TcpStream) {
+        let _ = peers::serve(stream, &self.raft).await; // The peer notices, and connects again.
+    }
+
+    async fn serve_client(self: Arc<Self>, stream: TcpStream, stop: Stop) {
+        match self.protocol {
+            Protocol::Http => http::serve(stream, self, stop).await,
+            Protocol::Wire => raftperf_wire::serve(stream, self, stop).await,
         }
     }
 }
@@ -225,7 +187,12 @@ fn config(options: &Options) -> Result<Config, String> {
         max_in_snapshot_log_to_keep: options.snapshot_trailing,
         // Above it a follower counts as lagging; it must not be sooner than a purge.
         replication_lag_threshold: options.snapshot_threshold + options.snapshot_trailing,
-        enable_elect: options.pin_leader == Pin::Off || options.node == 0,
+        enable_elect: options.pin_leader == options::Pin::Off || options.common.node == 0,
+        enable_pre_vote: Some(true),
+        // In memory, a restarted node has an empty log.
+        allow_log_reversion: Some(true),
+        // The commit index is not stored, so a leader that resumed could serve stale reads.
+        enable_leader_restore: Some(false),
         ..Config::default()
     }
     .validate()

@@ -3,40 +3,32 @@
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::{io, mem};
 
-use openraft::storage::{RaftStateMachine, Snapshot};
-use openraft::{
-    BasicNode, EntryPayload, OptionalSend, RaftSnapshotBuilder, SnapshotMeta, StorageIOError,
-    StoredMembership,
-};
+use futures_util::{Stream, StreamExt};
+use openraft::storage::{EntryResponder, RaftStateMachine};
+use openraft::type_config::alias::{SnapshotMetaOf, StoredMembershipOf};
+use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
+use raftperf_wire::checksum::hash;
+use raftperf_wire::disk::{Recovered, SnapshotFile};
+use raftperf_wire::{events, Operation, Status};
 use serde::{Deserialize, Serialize};
 
-use crate::checksum;
-use crate::disk::SnapshotFile;
-use crate::types::{Applied, Command, Compared, Entry, LogId, NodeId, StorageError, TypeConfig};
+use crate::types::{Applied, Command, Entry, LogId, Snapshot, TypeConfig};
 
-type Meta = SnapshotMeta<NodeId, BasicNode>;
-type Membership = StoredMembership<NodeId, BasicNode>;
+type Meta = SnapshotMetaOf<TypeConfig>;
+type Membership = StoredMembershipOf<TypeConfig>;
 
-/// What all replicas agree on.
+/// A set's kind in the checksum. The wire protocol has no such operation.
+const SET: u64 = 0x100;
+
+/// What all replicas agree on. Snapshots store the fields in this order.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct State {
     last_applied: Option<LogId>,
     membership: Membership,
     texts: HashMap<Arc<str>, Arc<str>>,
-    numbers: HashMap<u64, u64>,
-    /// Clients' writes applied, mismatches included.
-    operation_count: u64,
-    /// Equal on replicas that applied the same operations (wire/SPEC.md, section 5).
-    checksum: u64,
-}
-
-/// How far a replica has come.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Progress {
-    pub applied_index: u64,
-    pub operation_count: u64,
-    pub checksum: u64,
+    common: raftperf_wire::State,
 }
 
 impl State {
@@ -44,71 +36,76 @@ impl State {
         self.last_applied
     }
 
+    pub fn into_snapshot(self) -> Snapshot {
+        Snapshot { meta: self.meta(), snapshot: self }
+    }
+
+    fn applied_index(&self) -> u64 {
+        self.last_applied.map_or(0, |id| id.index)
+    }
+
     fn apply(&mut self, entry: Entry) -> Applied {
         self.last_applied = Some(entry.log_id);
         match entry.payload {
             EntryPayload::Blank => Applied::default(),
             EntryPayload::Membership(membership) => {
-                self.membership = StoredMembership::new(Some(entry.log_id), membership);
+                self.membership = Membership::new(Some(entry.log_id), membership);
                 Applied::default()
             }
-            EntryPayload::Normal(command) => self.execute(&command),
+            EntryPayload::Normal(command) => self.execute(command),
         }
     }
 
-    fn execute(&mut self, command: &Command) -> Applied {
-        let applied = match command {
-            Command::Group(commands) => {
-                let group = commands.iter().map(|command| self.execute(command)).collect();
-                return Applied { group, ..Applied::default() };
-            }
-            Command::Append { .. } => Applied::default(),
-            Command::Set { key, value } => {
-                self.texts.insert(key.clone(), value.clone());
-                Applied { value: Some(value.clone()), ..Applied::default() }
-            }
+    fn execute(&mut self, command: Command) -> Applied {
+        let operation = match command {
+            Command::Append { payload } => Operation::Append { payload },
             Command::CompareAndSet { key, expected, desired } => {
-                let number = self.numbers.entry(*key).or_default();
-                let is_equal = number == expected;
-                if is_equal {
-                    *number = *desired;
+                Operation::CompareAndSet { key, expected, desired }
+            }
+            Command::Set { key, value } => {
+                self.common.count(hash(hash(SET, key.as_bytes()), value.as_bytes()));
+                self.texts.insert(key, value.clone());
+                return Applied { value: Some(value), compared: None };
+            }
+            Command::Group(commands) => {
+                for command in commands.iter() {
+                    self.execute(command.clone());
                 }
-                let compared = Some(Compared { value: *number, is_equal });
-                Applied { compared, ..Applied::default() }
+                return Applied::default();
             }
         };
-        self.operation_count += 1;
-        self.checksum = self.checksum.wrapping_add(checksum::mix(command, &applied));
-        applied
+        Applied { value: None, compared: self.common.apply(&operation) }
     }
 
     fn meta(&self) -> Meta {
-        Meta {
-            last_log_id: self.last_applied,
-            last_membership: self.membership.clone(),
-            snapshot_id: self.last_applied.map_or("empty".to_owned(), |id| id.to_string()),
-        }
+        Meta { last_log_id: self.last_applied, last_membership: self.membership.clone() }
     }
 }
 
 /// A handle; its clones are the same replica.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub struct StateMachine {
     state: Arc<Mutex<State>>,
-    file: Option<SnapshotFile>,
+    file: Option<SnapshotFile<TypeConfig>>,
 }
 
 impl StateMachine {
-    pub fn recover(state: State, file: SnapshotFile) -> Self {
-        Self { state: Arc::new(Mutex::new(state)), file: Some(file) }
+    /// Takes the snapshot out of `recovered`.
+    pub fn recover(recovered: &mut Recovered<TypeConfig>) -> Self {
+        Self {
+            state: Arc::new(Mutex::new(mem::take(&mut recovered.snapshot))),
+            file: recovered.disk.as_ref().map(|disk| disk.snapshots.clone()),
+        }
     }
 
-    pub fn progress(&self) -> Progress {
+    /// Only the fields that say how far this replica has come.
+    pub fn status(&self) -> Status {
         let state = self.state();
-        Progress {
-            applied_index: state.last_applied.map_or(0, |id| id.index),
-            operation_count: state.operation_count,
-            checksum: state.checksum,
+        Status {
+            applied_index: state.applied_index(),
+            operation_count: state.common.operation_count,
+            checksum: state.common.checksum,
+            ..Status::default()
         }
     }
 
@@ -118,8 +115,8 @@ impl StateMachine {
     }
 
     /// Likewise; 0 for a key that was never written.
-    pub fn number(&self, key: u64) -> u64 {
-        self.state().numbers.get(&key).copied().unwrap_or_default()
+    pub fn value(&self, key: u64) -> u64 {
+        self.state().common.value(key)
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -128,60 +125,58 @@ impl StateMachine {
 }
 
 impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
+    type SnapshotData = State;
+
     /// Without a file this only marks how far the log may be purged: a follower that needs a
     /// snapshot gets the state as it is by then (`get_current_snapshot`).
-    async fn build_snapshot(&mut self) -> Result<Snapshot<TypeConfig>, StorageError> {
+    async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
         let meta = self.state().meta();
         if let Some(file) = &self.file {
             let state = self.state().clone();
-            file.save(state).await.map_err(|error| StorageIOError::write_snapshot(None, &error))?;
+            events::snapshot(state.applied_index());
+            file.save(state).await;
         }
-        Ok(Snapshot { meta, snapshot: Box::default() })
+        Ok(Snapshot { meta, snapshot: State::default() })
     }
 }
 
 impl RaftStateMachine<TypeConfig> for StateMachine {
+    type SnapshotData = State;
     type SnapshotBuilder = Self;
 
-    async fn applied_state(&mut self) -> Result<(Option<LogId>, Membership), StorageError> {
+    async fn applied_state(&mut self) -> io::Result<(Option<LogId>, Membership)> {
         let state = self.state();
         Ok((state.last_applied, state.membership.clone()))
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Result<Vec<Applied>, StorageError>
+    async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>
     where
-        I: IntoIterator<Item = Entry> + OptionalSend,
-        I::IntoIter: OptionalSend,
+        S: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + OptionalSend,
     {
-        let mut state = self.state();
-        Ok(entries.into_iter().map(|entry| state.apply(entry)).collect())
+        while let Some((entry, responder)) = entries.next().await.transpose()? {
+            let applied = self.state().apply(entry);
+            if let Some(responder) = responder {
+                responder.send(applied);
+            }
+        }
+        Ok(())
     }
 
     async fn get_snapshot_builder(&mut self) -> Self {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Result<Box<State>, StorageError> {
-        Ok(Box::default())
-    }
-
-    async fn install_snapshot(
-        &mut self,
-        _meta: &Meta,
-        snapshot: Box<State>,
-    ) -> Result<(), StorageError> {
+    async fn install_snapshot(&mut self, _meta: &Meta, state: State) -> io::Result<()> {
         if let Some(file) = &self.file {
-            let state = State::clone(&snapshot);
-            file.save(state).await.map_err(|error| StorageIOError::write_snapshot(None, &error))?;
+            file.save(state.clone()).await;
         }
-        *self.state() = *snapshot;
+        events::snapshot_installed(state.applied_index());
+        *self.state() = state;
         Ok(())
     }
 
-    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<TypeConfig>>, StorageError> {
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
         let state = self.state();
-        Ok(state
-            .last_applied
-            .map(|_| Snapshot { meta: state.meta(), snapshot: Box::new(state.clone()) }))
+        Ok(state.last_applied.map(|_| state.clone().into_snapshot()))
     }
 }

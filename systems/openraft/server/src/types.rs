@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //! What this server puts into openraft: its commands, their results, its state.
 
+use std::fmt;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use openraft::error::{CheckIsLeaderError, ClientWriteError, RaftError};
-use openraft::BasicNode;
+use openraft::type_config::alias::{EntryOf, LogIdOf, SnapshotOf, VoteOf};
+use raftperf_wire::disk::Format;
+use raftperf_wire::{Compared, Operation};
 use serde::{Deserialize, Serialize};
 
-use crate::state_machine::State;
+use crate::state_machine::{State, StateMachine};
 
 openraft::declare_raft_types!(
     /// Nodes are named by their index in the cluster's list, from 0; their address is the one
@@ -16,25 +18,48 @@ openraft::declare_raft_types!(
     pub TypeConfig:
         D = Command,
         R = Applied,
-        SnapshotData = State,
 );
 
-pub type NodeId = u64;
-pub type Raft = openraft::Raft<TypeConfig>;
-pub type Entry = openraft::Entry<TypeConfig>;
-pub type LogId = openraft::LogId<NodeId>;
-pub type StorageError = openraft::StorageError<NodeId>;
-pub type WriteError = ClientWriteError<NodeId, BasicNode>;
-pub type WriteResponse = openraft::raft::ClientWriteResponse<TypeConfig>;
-pub type ReadError = RaftError<NodeId, CheckIsLeaderError<NodeId, BasicNode>>;
+pub type Raft = openraft::Raft<TypeConfig, StateMachine>;
+pub type Entry = EntryOf<TypeConfig>;
+pub type LogId = LogIdOf<TypeConfig>;
+pub type Vote = VoteOf<TypeConfig>;
+pub type Snapshot = SnapshotOf<TypeConfig, State>;
+pub type WriteError = openraft::errors::ClientWriteError<TypeConfig>;
+pub type WriteResult = openraft::raft::ClientWriteResult<TypeConfig>;
+
+impl Format for TypeConfig {
+    type Id = LogId;
+    type Entry = Entry;
+    type Vote = Vote;
+    type Snapshot = State;
+
+    fn index(id: &LogId) -> u64 {
+        id.index
+    }
+
+    fn covered(state: &State) -> Option<u64> {
+        state.last_applied().map(|id| id.index)
+    }
+}
 
 /// A client's request as it stands in the log. Cloned for each follower and for the state
 /// machine, so its texts and payloads are shared, not copied.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Command {
-    Set { key: Arc<str>, value: Arc<str> },
-    Append { payload: Bytes },
-    CompareAndSet { key: u64, expected: u64, desired: u64 },
+    Set {
+        key: Arc<str>,
+        value: Arc<str>,
+    },
+    Append {
+        payload: Bytes,
+    },
+    CompareAndSet {
+        key: u64,
+        expected: u64,
+        desired: u64,
+    },
+    /// Never proposed, but found in logs that the server wrote with openraft 0.9.
     Group(Arc<[Command]>),
 }
 
@@ -51,6 +76,23 @@ impl Command {
     }
 }
 
+impl From<Operation> for Command {
+    fn from(operation: Operation) -> Self {
+        match operation {
+            Operation::Append { payload } => Self::Append { payload },
+            Operation::CompareAndSet { key, expected, desired } => {
+                Self::CompareAndSet { key, expected, desired }
+            }
+        }
+    }
+}
+
+impl fmt::Display for Command {
+    fn fmt(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        fmt::Debug::fmt(self, formatter)
+    }
+}
+
 /// What applying an entry gave. Its JSON is that of upstream's example: `{"value":"bar"}`.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Applied {
@@ -59,15 +101,4 @@ pub struct Applied {
     /// How a compare-and-set went.
     #[serde(skip)]
     pub compared: Option<Compared>,
-    /// The result of each command of a group.
-    #[serde(skip)]
-    pub group: Vec<Applied>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Compared {
-    /// What the key has now.
-    pub value: u64,
-    /// Whether it had what was expected, and so has what was desired.
-    pub is_equal: bool,
 }

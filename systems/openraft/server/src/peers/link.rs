@@ -1,97 +1,124 @@
 // SPDX-License-Identifier: Apache-2.0
-use std::collections::VecDeque;
+//! The calling side of a connection.
+
 use std::io;
-use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
-use bytes::BytesMut;
-use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
-use tokio::net::TcpStream;
-use tokio::sync::oneshot;
-use tokio::task::JoinHandle;
+use futures_util::{Stream, StreamExt};
+use raftperf_wire::peers::{connect, Reader, Writer};
+use tokio::time::{sleep_until, Instant};
 
-use super::{read_frame, write_frame, Reply, Request};
+use super::{push, receive, Reply, Request};
 
-/// A peer that owes this many answers is tried on a new connection.
-const UNANSWERED_MAX: usize = 64;
+/// Unsent bytes above which no further request is taken.
+const BACKLOG_MAX: usize = 1 << 20;
 
-/// The connection to one peer, shared by all that call it. Opened by the first call, and
-/// again by the first one after it was lost.
+/// A connection to one peer. Opened by the first request, and again by the first one after it was
+/// lost. A caller may give up at any point; the connection stays.
 pub struct Link {
     address: String,
-    connection: tokio::sync::Mutex<Option<Connection>>,
+    /// How long a peer that owes a reply may be silent.
+    pub patience: Duration,
+    connection: Option<Connection>,
 }
 
-type Waiting = Arc<Mutex<VecDeque<oneshot::Sender<Reply>>>>;
-
 struct Connection {
-    stream: OwnedWriteHalf,
-    output: Vec<u8>,
-    waiting: Waiting,
-    reader: JoinHandle<()>,
+    reader: Reader,
+    writer: Writer,
+    unanswered: usize,
+    /// How many of those belong to callers that gave up.
+    abandoned: usize,
+    silent_since: Instant,
 }
 
 impl Link {
-    pub fn new(address: String) -> Self {
-        Self { address, connection: tokio::sync::Mutex::default() }
+    pub fn new(address: String, patience: Duration) -> Self {
+        Self { address, patience, connection: None }
     }
 
-    pub fn address(&self) -> &str {
-        &self.address
+    pub(super) async fn call(&mut self, request: Request) -> io::Result<Reply> {
+        self.begin(&request).await?;
+        let reply = self.next(&mut None::<futures_util::stream::Empty<Request>>).await?;
+        Ok(reply.expect("a request is open"))
     }
 
-    /// Sends a request and waits for its reply. Callers wait at the same time, and may give
-    /// up at any point.
-    pub async fn call(&self, request: &Request) -> io::Result<Reply> {
-        let reply = self.send(request).await?;
-        reply.await.map_err(|_| io::ErrorKind::ConnectionReset.into())
-    }
-
-    async fn send(&self, request: &Request) -> io::Result<oneshot::Receiver<Reply>> {
-        let mut place = self.connection.lock().await;
-        // Out of its place while it is written to: a caller that gives up in the middle of a
-        // frame takes the connection with it.
-        let mut connection = match place.take().filter(Connection::is_usable) {
+    /// Starts an exchange with its first request. Replies to earlier ones will be dropped.
+    pub(super) async fn begin(&mut self, request: &Request) -> io::Result<()> {
+        let connection = match &mut self.connection {
             Some(connection) => connection,
-            None => Connection::open(&self.address).await?,
+            none => {
+                let (reader, writer) = connect(&self.address, self.patience).await?;
+                let silent_since = Instant::now();
+                none.insert(Connection {
+                    reader,
+                    writer,
+                    unanswered: 0,
+                    abandoned: 0,
+                    silent_since,
+                })
+            }
         };
-        let (sender, receiver) = oneshot::channel();
-        connection.waiting.lock().expect("no panic in there").push_back(sender);
-        write_frame(&mut connection.stream, &mut connection.output, request).await?;
-        *place = Some(connection);
-        Ok(receiver)
+        connection.abandoned = connection.unanswered;
+        connection.send(request);
+        Ok(())
+    }
+
+    /// The exchange's next reply, or `None` after the last. Meanwhile it sends `requests`, and sets
+    /// them to `None` at their end.
+    pub(super) async fn next(
+        &mut self,
+        requests: &mut Option<impl Stream<Item = Request> + Unpin>,
+    ) -> io::Result<Option<Reply>> {
+        let connection = self.connection.as_mut().ok_or(io::ErrorKind::NotConnected)?;
+        let reply = connection.next(requests, self.patience).await;
+        if reply.is_err() {
+            self.connection = None;
+        }
+        reply
     }
 }
 
 impl Connection {
-    async fn open(address: &str) -> io::Result<Self> {
-        let stream = TcpStream::connect(address).await?;
-        stream.set_nodelay(true)?;
-        let (read, write) = stream.into_split();
-        let waiting = Waiting::default();
-        let reader = tokio::spawn(read_replies(read, waiting.clone()));
-        Ok(Self { stream: write, output: Vec::new(), waiting, reader })
+    fn send(&mut self, request: &Request) {
+        if self.unanswered == 0 {
+            self.silent_since = Instant::now();
+        }
+        self.unanswered += 1;
+        push(&mut self.writer, request);
     }
 
-    fn is_usable(&self) -> bool {
-        let unanswered = self.waiting.lock().expect("no panic in there").len();
-        !self.reader.is_finished() && unanswered < UNANSWERED_MAX
+    async fn next(
+        &mut self,
+        requests: &mut Option<impl Stream<Item = Request> + Unpin>,
+        patience: Duration,
+    ) -> io::Result<Option<Reply>> {
+        while requests.is_some() || self.unanswered > 0 {
+            let backlog = self.writer.backlog();
+            let takes_more = requests.is_some() && backlog < BACKLOG_MAX;
+            tokio::select! {
+                biased;
+                request = async { requests.as_mut()?.next().await }, if takes_more => {
+                    match request {
+                        Some(request) => self.send(&request),
+                        None => *requests = None,
+                    }
+                }
+                flushed = self.writer.flush(), if backlog > 0 => flushed?,
+                reply = receive(&mut self.reader) => {
+                    let reply = reply?;
+                    let left = self.unanswered.checked_sub(1);
+                    self.unanswered = left.ok_or(io::ErrorKind::InvalidData)?;
+                    self.silent_since = Instant::now();
+                    match self.abandoned {
+                        0 => return Ok(Some(reply)),
+                        _ => self.abandoned -= 1,
+                    }
+                }
+                () = sleep_until(self.silent_since + patience), if self.unanswered > 0 => {
+                    return Err(io::ErrorKind::TimedOut.into());
+                }
+            }
+        }
+        Ok(None)
     }
-}
-
-impl Drop for Connection {
-    fn drop(&mut self) {
-        self.reader.abort();
-        // Ends the calls that wait: their answers will not come.
-        self.waiting.lock().expect("no panic in there").clear();
-    }
-}
-
-async fn read_replies(mut stream: OwnedReadHalf, waiting: Waiting) {
-    let mut buffer = BytesMut::new();
-    while let Ok(reply) = read_frame(&mut stream, &mut buffer).await {
-        let caller = waiting.lock().expect("no panic in there").pop_front();
-        let Some(caller) = caller else { break };
-        let _ = caller.send(reply); // It may have given up.
-    }
-    waiting.lock().expect("no panic in there").clear();
 }

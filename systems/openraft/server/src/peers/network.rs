@@ -1,152 +1,176 @@
 // SPDX-License-Identifier: Apache-2.0
 //! openraft's view of the other nodes.
 
-use std::collections::HashMap;
 use std::future::Future;
 use std::io;
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use openraft::error::{
-    Fatal, NetworkError, RPCError, RaftError, ReplicationClosed, StreamingError, Unreachable,
+use futures_util::{stream, Stream, StreamExt};
+use openraft::base::{BoxFuture, BoxStream};
+use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
+use openraft::network::{
+    Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote, RPCOption,
+    RaftNetworkFactory,
 };
-use openraft::network::{Backoff, RPCOption, RaftNetwork, RaftNetworkFactory};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
+    SnapshotResponse, StreamAppendResult as AppendResult, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
-use openraft::{BasicNode, OptionalSend, Snapshot, Vote};
+use openraft::{BasicNode, OptionalSend};
+use raftperf_wire::{NodeId, Options};
 
 use super::link::Link;
 use super::{Reply, Request};
-use crate::types::{NodeId, TypeConfig};
+use crate::state_machine::State;
+use crate::types::{Snapshot, TypeConfig, Vote};
 
-type RpcError = RPCError<NodeId, BasicNode, RaftError<NodeId>>;
+type Rpc<T> = Result<T, RPCError<TypeConfig>>;
 
-/// Where a peer that could not be reached is tried again.
+/// When a peer that could not be reached is tried again.
 const RETRY: Duration = Duration::from_millis(100);
 
-/// The links to all other nodes, one for each. A handle: its clones share them.
+/// Makes links to other nodes. openraft asks for one each for replication, heartbeats and a
+/// snapshot, so none waits behind another.
 #[derive(Clone)]
 pub struct Peers {
-    /// From a node's client port to its raft port, the same on every node: members are known
-    /// by the address that clients use, as in upstream's example.
-    port_offset: i32,
-    links: Arc<Mutex<HashMap<String, Arc<Link>>>>,
+    options: Options,
+    patience: Duration,
 }
 
 impl Peers {
-    pub fn new(port_offset: i32) -> Self {
-        Self { port_offset, links: Arc::default() }
+    /// `patience` is how long a peer that owes a reply may be silent.
+    pub fn new(options: Options, patience: Duration) -> Self {
+        Self { options, patience }
     }
 
-    /// One request to the node whose clients use `address`.
-    pub async fn call(&self, address: &str, request: &Request) -> io::Result<Reply> {
-        self.link(address).call(request).await
-    }
-
-    fn link(&self, address: &str) -> Arc<Link> {
-        let mut links = self.links.lock().expect("no panic in there");
-        let raft_address = self.raft_address(address);
-        links.entry(address.to_owned()).or_insert_with(|| Arc::new(Link::new(raft_address))).clone()
-    }
-
-    /// An address that has no port stays as it is: connecting to it says what is wrong.
-    fn raft_address(&self, address: &str) -> String {
-        let port =
-            address.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
-        match port {
-            Some((host, port)) => format!("{host}:{}", i32::wrapping_add(port, self.port_offset)),
-            None => address.to_owned(),
+    /// `None` if the node does not answer.
+    pub async fn is_initialized(&self, address: &str) -> Option<bool> {
+        match self.link(address).call(Request::IsInitialized).await {
+            Ok(Reply::IsInitialized(is_initialized)) => Some(is_initialized),
+            _ => None,
         }
+    }
+
+    /// Members are known by the address that clients use, as in upstream's example. One that has
+    /// no port stays as it is: connecting to it says what is wrong.
+    fn link(&self, address: &str) -> Link {
+        let address = self.options.raft_address(address).unwrap_or_else(|_| address.to_owned());
+        Link::new(address, self.patience)
     }
 }
 
 impl RaftNetworkFactory<TypeConfig> for Peers {
-    type Network = Peer;
+    type Network = Link;
 
-    async fn new_client(&mut self, _target: NodeId, node: &BasicNode) -> Peer {
-        Peer(self.link(&node.addr))
+    async fn new_client(&mut self, _target: NodeId, node: &BasicNode) -> Link {
+        self.link(&node.addr)
     }
 }
 
-pub struct Peer(Arc<Link>);
-
-impl Peer {
-    async fn call(&self, request: Request) -> Result<Reply, RpcError> {
-        self.0.call(&request).await.map_err(|error| match error.kind() {
-            // Only these make openraft wait before it tries again.
-            io::ErrorKind::ConnectionRefused | io::ErrorKind::ConnectionReset => {
-                RPCError::Unreachable(Unreachable::new(&error))
-            }
-            _ => RPCError::Network(NetworkError::new(&error)),
-        })
-    }
+/// This error makes openraft wait before it tries again.
+fn failed<T>(reply: io::Result<Reply>) -> Rpc<T> {
+    let error = reply.err().unwrap_or(io::Error::other("the reply is not one to this request"));
+    Err(Unreachable::new(&error).into())
 }
 
-fn unexpected() -> NetworkError {
-    NetworkError::new(&io::Error::other("the reply is not one to this request"))
-}
+// From 0.10.2 on, openraft::raft has an `AppendResult` with another error type. Inside this block
+// it shadows the import above, so that the server compiles against either.
+const _: () = {
+    use openraft::raft::*;
 
-impl RaftNetwork<TypeConfig> for Peer {
-    async fn append_entries(
-        &mut self,
-        rpc: AppendEntriesRequest<TypeConfig>,
-        _option: RPCOption,
-    ) -> Result<AppendEntriesResponse<NodeId>, RpcError> {
-        match self.call(Request::Append(rpc)).await? {
-            Reply::Append(reply) => Ok(reply),
-            _ => Err(unexpected().into()),
+    impl NetStreamAppend<TypeConfig> for Link {
+        /// Pipelined: a request is sent without waiting for the replies to earlier ones.
+        fn stream_append<'s, S>(
+            &'s mut self,
+            input: S,
+            _option: RPCOption,
+        ) -> BoxFuture<'s, Rpc<BoxStream<'s, Rpc<AppendResult<TypeConfig>>>>>
+        where
+            S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
+        {
+            Box::pin(async move {
+                // openraft backs off inside `input`, so connecting must wait for a request.
+                let mut requests = input.map(Request::Append);
+                let Some(first) = requests.next().await else {
+                    return Ok(stream::empty().boxed());
+                };
+                self.begin(&first).await.or_else(|error| failed(Err(error)))?;
+                let results = stream::unfold(Some((self, Some(requests))), |state| async {
+                    let (link, mut requests) = state?;
+                    let result = match link.next(&mut requests).await.transpose()? {
+                        #[allow(clippy::useless_conversion)]
+                        Ok(Reply::Append(result)) => Ok(result.map_err(Into::into)),
+                        other => failed(other),
+                    };
+                    let goes_on = matches!(result, Ok(Ok(_)));
+                    Some((result, goes_on.then_some((link, requests))))
+                });
+                Ok(results.boxed())
+            })
         }
     }
+};
 
+impl NetVote<TypeConfig> for Link {
     async fn vote(
         &mut self,
-        rpc: VoteRequest<NodeId>,
+        rpc: VoteRequest<TypeConfig>,
         _option: RPCOption,
-    ) -> Result<VoteResponse<NodeId>, RpcError> {
-        match self.call(Request::Vote(rpc)).await? {
-            Reply::Vote(reply) => Ok(reply),
-            _ => Err(unexpected().into()),
+    ) -> Rpc<VoteResponse<TypeConfig>> {
+        match self.call(Request::Vote(rpc)).await {
+            Ok(Reply::Vote(reply)) => Ok(reply),
+            other => failed(other),
         }
     }
+
+    async fn pre_vote(
+        &mut self,
+        rpc: VoteRequest<TypeConfig>,
+        _option: RPCOption,
+    ) -> Rpc<VoteResponse<TypeConfig>> {
+        match self.call(Request::PreVote(rpc)).await {
+            Ok(Reply::Vote(reply)) => Ok(reply),
+            other => failed(other),
+        }
+    }
+}
+
+impl NetSnapshot<TypeConfig> for Link {
+    type SnapshotData = State;
 
     async fn full_snapshot(
         &mut self,
-        vote: Vote<NodeId>,
-        snapshot: Snapshot<TypeConfig>,
+        vote: Vote,
+        snapshot: Snapshot,
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         option: RPCOption,
-    ) -> Result<SnapshotResponse<NodeId>, StreamingError<TypeConfig, Fatal<NodeId>>> {
-        let request = Request::Snapshot { vote, meta: snapshot.meta, state: snapshot.snapshot };
-        // On a connection of its own, so that heartbeats do not wait behind it.
-        let link = Link::new(self.0.address().to_owned());
-        let answered = tokio::select! {
-            answered = tokio::time::timeout(option.hard_ttl(), link.call(&request)) => answered,
-            closed = cancel => return Err(closed.into()),
-        };
-        match answered {
-            Ok(Ok(Reply::Snapshot(reply))) => Ok(reply),
-            Ok(Ok(_)) => Err(unexpected().into()),
-            Ok(Err(error)) => Err(Unreachable::new(&error).into()),
-            Err(late) => Err(Unreachable::new(&late).into()),
+    ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
+        self.patience = option.hard_ttl();
+        tokio::select! {
+            reply = self.call(Request::Snapshot(vote, Box::new(snapshot.snapshot))) => match reply {
+                Ok(Reply::Snapshot(reply)) => Ok(reply),
+                other => Ok(failed(other)?),
+            },
+            closed = cancel => Err(closed.into()),
         }
-    }
-
-    fn backoff(&self) -> Backoff {
-        Backoff::new(std::iter::repeat(RETRY))
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+impl NetTransferLeader<TypeConfig> for Link {
+    async fn transfer_leader(
+        &mut self,
+        request: TransferLeaderRequest<TypeConfig>,
+        _option: RPCOption,
+    ) -> Rpc<TransferLeaderResponse<TypeConfig>> {
+        match self.call(Request::TransferLeader(request)).await {
+            Ok(Reply::TransferLeader(reply)) => Ok(reply),
+            other => failed(other),
+        }
+    }
+}
 
-    #[test]
-    fn the_raft_port_lies_at_the_same_distance_everywhere() {
-        let peers = Peers::new(1000);
-        assert_eq!(peers.raft_address("127.0.0.1:21001"), "127.0.0.1:22001");
-        assert_eq!(peers.raft_address("[::1]:21001"), "[::1]:22001");
-        assert_eq!(Peers::new(-5).raft_address("node-1.example:10"), "node-1.example:5");
-        assert_eq!(peers.raft_address("nonsense"), "nonsense");
+impl NetBackoff<TypeConfig> for Link {
+    fn backoff(&self) -> Option<Backoff> {
+        Some(Backoff::new(std::iter::repeat(RETRY)))
     }
 }

@@ -1,39 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
-use std::io;
+//! The answering side of a connection.
+//!
+//! Pipelined appends are concurrent calls of `Raft::append_entries`. `Raft::stream_append` keeps
+//! only 64 open, which would limit a follower to 64 messages, however small, for each sync.
 
-use bytes::BytesMut;
-use openraft::Snapshot;
+use std::error::Error;
+
+use futures_util::stream::{FuturesOrdered, StreamExt};
+use openraft::raft::StreamAppendError;
+use raftperf_wire::peers::split;
 use tokio::net::TcpStream;
+use tokio::task::unconstrained;
 
-use super::{read_frame, write_frame, Reply, Request};
-use crate::types::Raft;
+use super::{push, receive, Appended, Reply, Request};
+use crate::types::{LogId, Raft, TypeConfig};
+
+/// Requests without a reply above which the connection is not read.
+const OPEN_MAX: usize = 1 << 14;
+
+type Ended = Box<dyn Error + Send + Sync>;
 
 /// Answers one peer until it closes the connection, or until this node's raft has stopped.
-pub async fn serve(mut stream: TcpStream, raft: Raft) -> io::Result<()> {
-    stream.set_nodelay(true)?;
-    let (mut read, mut write) = stream.split();
-    let (mut input, mut output) = (BytesMut::new(), Vec::new());
+pub async fn serve(stream: TcpStream, raft: &Raft) -> Result<(), Ended> {
+    let (mut reader, mut writer) = split(stream);
+    let mut open = FuturesOrdered::new();
     loop {
-        let request = read_frame(&mut read, &mut input).await?;
-        let reply = answer(&raft, request).await.map_err(io::Error::other)?;
-        write_frame(&mut write, &mut output, &reply).await?;
+        let is_flushed = writer.backlog() == 0;
+        tokio::select! {
+            biased;
+            Some(reply) = open.next() => {
+                let reply: Result<Reply, Ended> = reply;
+                push(&mut writer, &reply?);
+            }
+            flushed = writer.flush(), if !is_flushed => flushed?,
+            // Without Tokio's budget each call reaches openraft when it is first polled, in order.
+            request = receive(&mut reader), if is_flushed && open.len() < OPEN_MAX => {
+                open.push_back(unconstrained(answer(raft, request?)));
+            }
+        }
     }
 }
 
-type Stopped = Box<dyn std::error::Error + Send + Sync>;
-
-async fn answer(raft: &Raft, request: Request) -> Result<Reply, Stopped> {
+async fn answer(raft: &Raft, request: Request) -> Result<Reply, Ended> {
     Ok(match request {
-        Request::Append(rpc) => Reply::Append(raft.append_entries(rpc).await?),
+        Request::Append(rpc) => {
+            let previous = rpc.prev_log_id;
+            let last = rpc.entries.last().map(|entry| entry.log_id).or(previous);
+            Reply::Append(raft.append_entries(rpc).await?.into_stream_result(previous, last))
+        }
         Request::Vote(rpc) => Reply::Vote(raft.vote(rpc).await?),
-        Request::Snapshot { vote, meta, state } => {
-            let snapshot = Snapshot { meta, snapshot: state };
-            Reply::Snapshot(raft.install_full_snapshot(vote, snapshot).await?)
+        Request::PreVote(rpc) => Reply::Vote(raft.pre_vote(rpc).await?),
+        Request::Snapshot(vote, state) => {
+            Reply::Snapshot(raft.install_full_snapshot(vote, state.into_snapshot()).await?)
+        }
+        Request::TransferLeader(request) => {
+            Reply::TransferLeader(raft.handle_transfer_leader(request).await?)
         }
         Request::IsInitialized => Reply::IsInitialized(raft.is_initialized().await?),
-        Request::Elect => {
-            raft.trigger().elect().await?;
-            Reply::Elect
-        }
     })
+}
+
+/// In 0.10.2 `append_entries` returns a `Result`, which lacks this method of the pinned version's
+/// response. With it, the server compiles against either.
+#[allow(dead_code)]
+trait IntoStreamResult {
+    fn into_stream_result(self, previous: Option<LogId>, last: Option<LogId>) -> Appended;
+}
+
+impl<E: Into<StreamAppendError<TypeConfig>>> IntoStreamResult for Result<Option<LogId>, E> {
+    fn into_stream_result(self, _: Option<LogId>, _: Option<LogId>) -> Appended {
+        self.map_err(Into::into)
+    }
 }

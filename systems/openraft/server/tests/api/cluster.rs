@@ -2,9 +2,7 @@
 //! Three real nodes over HTTP: upstream's API to the letter, leadership, a follower that comes
 //! back with nothing.
 
-mod nodes;
-
-use nodes::{eventually, Cluster};
+use crate::nodes::{eventually, Cluster};
 use serde_json::{json, Value};
 
 fn set(key: &str, value: &str) -> String {
@@ -27,7 +25,7 @@ fn speaks_upstreams_json() {
     eventually("followers know the leader", || cluster.agree());
     let address = cluster.address(0);
     let expected = format!(
-        r#"{{"Err":{{"APIError":{{"ForwardToLeader":{{"leader_id":0,"leader_node":{{"addr":"{address}"}}}}}}}}}}"#
+        r#"{{"Err":{{"APIError":{{"ForwardToLeader":{{"leader_id":0,"leader_node":{{"addr":"{address}"}},"reason":"NotLeader"}}}}}}}}"#
     );
     assert_eq!(cluster.post(1, "/write", &set("foo", "bar")), (200, expected));
     let bar = (200, r#"{"Ok":"bar"}"#.to_owned());

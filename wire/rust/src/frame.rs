@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+//! The codec of wire/SPEC.md.
+
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 
-use crate::node::{Role, Status};
-use crate::types::{Command, NodeId};
+use crate::{NodeId, Operation, Role, Status};
 
 const HEADER_BYTES: usize = 16;
 const BODY_MAX: usize = 1 << 20;
@@ -28,7 +29,7 @@ pub struct Tag {
 pub enum Request {
     /// The versions that the client speaks, the lowest and the highest.
     Hello(u16, u16),
-    Write(Command),
+    Write(Operation),
     Get(u64),
     Status,
     TransferLeader(i32),
@@ -96,8 +97,8 @@ fn parse(kind: u8, mut body: Bytes) -> Result<Request, &'static str> {
     Ok(match kind {
         HELLO if body.get_u64_le() != MAGIC => return Err("hello with a wrong magic"),
         HELLO => Request::Hello(body.get_u16_le(), body.get_u16_le()),
-        APPEND => Request::Write(Command::Append { payload: body }),
-        COMPARE_AND_SET => Request::Write(Command::CompareAndSet {
+        APPEND => Request::Write(Operation::Append { payload: body }),
+        COMPARE_AND_SET => Request::Write(Operation::CompareAndSet {
             key: body.get_u64_le(),
             expected: body.get_u64_le(),
             desired: body.get_u64_le(),
@@ -207,10 +208,10 @@ mod tests {
                 assert_eq!(u64::from(lowest), vector.number("version_min"));
                 assert_eq!(u64::from(highest), vector.number("version_max"));
             }
-            Request::Write(Command::Append { payload }) => {
+            Request::Write(Operation::Append { payload }) => {
                 assert_eq!(payload, vector.bytes("payload"));
             }
-            Request::Write(Command::CompareAndSet { key, expected, desired }) => {
+            Request::Write(Operation::CompareAndSet { key, expected, desired }) => {
                 assert_eq!(key, vector.number("key"));
                 assert_eq!(expected, vector.number("expected"));
                 assert_eq!(desired, vector.number("desired"));
@@ -218,7 +219,6 @@ mod tests {
             Request::Get(key) => assert_eq!(key, vector.number("key")),
             Request::TransferLeader(node) => assert_eq!(node, vector.number("node") as i32),
             Request::Status => assert_eq!(vector.text("kind"), "status"),
-            Request::Write(Command::Set { .. } | Command::Group(_)) => panic!("not in wire"),
         }
     }
 

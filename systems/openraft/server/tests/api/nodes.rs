@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 //! Real nodes on free ports, spoken to over HTTP, and stopped with the test.
-#![allow(dead_code)] // Each test program uses its part.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -9,18 +8,13 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use tempfile::TempDir;
 
-/// CMake names the release build, so that the tests themselves need no optimisation.
-pub const PROGRAM: &str = match option_env!("RAFTPERF_OPENRAFT_SERVER") {
-    Some(program) => program,
-    None => env!("CARGO_BIN_EXE_raftperf-openraft-server"),
-};
+pub const PROGRAM: &str = env!("CARGO_BIN_EXE_raftperf-openraft-server");
 const PATIENCE: Duration = Duration::from_secs(30);
 
 pub struct Cluster {
     nodes: Vec<Node>,
-    data: TempDir,
+    data: PathBuf,
 }
 
 struct Node {
@@ -78,31 +72,27 @@ impl Drop for Node {
     }
 }
 
+impl Drop for Cluster {
+    fn drop(&mut self) {
+        self.nodes.clear();
+        let _ = std::fs::remove_dir_all(&self.data);
+    }
+}
+
 impl Cluster {
     pub fn start(nodes: u16, arguments: &[&str]) -> Self {
         let first = free_ports(nodes);
         let address = |i: u16| format!("127.0.0.1:{}", first + i);
         let all = (0..nodes).map(address).collect::<Vec<_>>().join(",");
-        let data = tempfile::tempdir().unwrap();
+        let data = std::env::temp_dir().join(format!("raftperf-{}-{first}", std::process::id()));
         let start = |i: u16| {
             let (node, raft) = (i.to_string(), address(nodes + i));
-            let dir = data.path().join(&node).display().to_string();
+            let dir = data.join(&node).display().to_string();
             let own = ["--node", &node, "--nodes", &all, "--raft-listen", &raft, "--dir", &dir];
             let command = own.iter().chain(arguments).map(|word| (*word).to_owned()).collect();
             Node::start(command, address(i))
         };
         Self { nodes: (0..nodes).map(start).collect(), data }
-    }
-
-    pub fn directory(&self, node: usize) -> PathBuf {
-        self.data.path().join(node.to_string())
-    }
-
-    /// The error message of a node that must refuse to start.
-    pub fn failed_restart(&self, node: usize) -> String {
-        let output = Command::new(PROGRAM).args(&self.nodes[node].command).output().unwrap();
-        assert_eq!(output.status.code(), Some(1));
-        String::from_utf8(output.stderr).unwrap()
     }
 
     pub fn address(&self, node: usize) -> &str {
@@ -136,8 +126,14 @@ impl Cluster {
         self.request(node, "GET", path, "").unwrap()
     }
 
+    /// If the machine has stood still, a leader takes no writes until it hears its followers again.
     pub fn post(&self, node: usize, path: &str, body: &str) -> (u16, String) {
-        self.request(node, "POST", path, body).unwrap()
+        let mut reply = (0, String::new());
+        eventually("the leader's lease", || {
+            reply = self.request(node, "POST", path, body).unwrap();
+            !reply.1.contains("LeaseExpired")
+        });
+        reply
     }
 
     pub fn status(&self, node: usize) -> Value {

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //! The program as raftperf starts and stops it.
 
-mod nodes;
-
 use std::net::TcpListener;
 use std::process::Command;
 
-use nodes::{Cluster, PROGRAM};
+use crate::nodes::{Cluster, PROGRAM};
 
 fn refusal(arguments: &[&str]) -> (i32, String) {
     let output = Command::new(PROGRAM).args(arguments).output().unwrap();

@@ -7,7 +7,7 @@ use std::path::Path;
 pub struct Vector(Vec<(String, String)>);
 
 pub fn read(file: &str) -> Vec<Vector> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../wire/vectors");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../vectors");
     let text = std::fs::read_to_string(folder.join(file)).expect("the vectors are there");
     let mut vectors = vec![Vector(Vec::new())];
     for line in text.lines().filter(|line| !line.starts_with('#')) {

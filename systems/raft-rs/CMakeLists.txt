@@ -1,0 +1,1 @@
+raftperf_rust_system(raft-rs)

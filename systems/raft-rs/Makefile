@@ -1,0 +1,2 @@
+SYSTEM := raft-rs
+include ../../common.mk

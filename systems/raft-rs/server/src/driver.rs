@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+//! The task that owns the `RawNode`: it steps all waiting events, then handles one `Ready`. As in
+//! TiKV, it goes on while the log is synced, and reports that with `on_persist_ready`.
+
+use std::collections::VecDeque;
+use std::mem;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use protobuf::Message as _;
+use raft::eraftpb::{Entry, Message, MessageType};
+use raft::{Config, RawNode, SnapshotStatus, StateRole};
+use raftperf_wire::events::Roles;
+use raftperf_wire::peers::Outbox;
+use raftperf_wire::{Refusal, Role, Written};
+use tokio::sync::mpsc;
+use tokio::time::MissedTickBehavior;
+
+use crate::node::{node_id, Shared};
+use crate::options::Options;
+use crate::requests::{Reader, Reads, Writer, Writes};
+use crate::storage::{Id, Store};
+
+pub enum Event {
+    /// With the entry's data.
+    Write(Bytes, Writer),
+    Read(Reader),
+    Transfer(u64),
+    Message(Box<Message>),
+    /// The `Ready` of this number and all before it are stored.
+    Stored(u64),
+}
+
+/// A `Ready` whose changes, or an earlier one's, are not yet stored.
+struct Unstored {
+    number: u64,
+    /// False if it only waits for earlier ones.
+    has_changes: bool,
+    messages: Vec<Message>,
+}
+
+pub struct Driver {
+    raw: RawNode<Store>,
+    shared: Shared,
+    events: mpsc::UnboundedSender<Event>,
+    /// By node; none for this one.
+    outboxes: Vec<Option<Arc<Outbox>>>,
+    unstored: VecDeque<Unstored>,
+    new_writes: Vec<(Bytes, Writer)>,
+    writes: Writes,
+    reads: Reads,
+    roles: Roles,
+    /// The term in which this node leads.
+    led_term: Option<u64>,
+    ticks_since_led: usize,
+    tick: Duration,
+    last_snapshot: u64,
+    snapshot_threshold: u64,
+    snapshot_trailing: u64,
+}
+
+impl Driver {
+    pub fn new(
+        options: &Options,
+        store: Store,
+        shared: Shared,
+        events: mpsc::UnboundedSender<Event>,
+    ) -> Result<Self, String> {
+        let applied = shared.lock().replica.applied.index;
+        let config = Config { applied, ..options.config()? };
+        let logger = slog::Logger::root(slog::Discard, slog::o!());
+        let mut outboxes = Vec::new();
+        for (node, address) in (0..).zip(&options.common.nodes) {
+            let address = options.common.raft_address(address)?;
+            let is_peer = node != options.common.node;
+            outboxes.push(is_peer.then(|| Outbox::open(address, options.election_timeout)));
+        }
+        Ok(Self {
+            raw: RawNode::new(&config, store, &logger).map_err(|error| error.to_string())?,
+            shared,
+            events,
+            outboxes,
+            unstored: VecDeque::new(),
+            new_writes: Vec::new(),
+            writes: Writes::default(),
+            reads: Reads::default(),
+            roles: Roles::default(),
+            led_term: None,
+            ticks_since_led: 0,
+            tick: options.tick(),
+            last_snapshot: applied,
+            snapshot_threshold: options.snapshot_threshold,
+            snapshot_trailing: options.snapshot_trailing,
+        })
+    }
+
+    pub async fn run(mut self, mut queue: mpsc::UnboundedReceiver<Event>) {
+        let mut ticks = tokio::time::interval(self.tick);
+        // After a pause, a burst of ticks would start an election before any message is read.
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+        let mut events = Vec::new();
+        loop {
+            tokio::select! {
+                biased;
+                _ = ticks.tick() => self.tick(),
+                _ = queue.recv_many(&mut events, usize::MAX) => {
+                    events.drain(..).for_each(|event| self.handle(event));
+                }
+            }
+            self.propose();
+            while self.start_reads() || self.raw.has_ready() {
+                self.handle_ready().await;
+            }
+            self.publish();
+        }
+    }
+
+    fn leads(&self) -> bool {
+        self.raw.raft.state == StateRole::Leader
+    }
+
+    fn tick(&mut self) {
+        self.raw.tick();
+        self.ticks_since_led = if self.leads() { 0 } else { self.ticks_since_led + 1 };
+        // The next leader's first commit decides the open writes. Without it they stay unknown.
+        if self.ticks_since_led > self.raw.raft.election_timeout() {
+            self.writes.abandon();
+        }
+    }
+
+    fn handle(&mut self, event: Event) {
+        match event {
+            Event::Write(data, writer) => self.new_writes.push((data, writer)),
+            Event::Read(reader) => self.reads.add(reader),
+            Event::Transfer(to) => self.raw.transfer_leader(to),
+            // An error is a message from a stranger, or one that must not come from the network.
+            Event::Message(message) => _ = self.raw.step(*message),
+            Event::Stored(number) => self.stored(number),
+        }
+    }
+
+    /// All new writes in one proposal, so that they share a message to each follower.
+    fn propose(&mut self) {
+        if self.new_writes.is_empty() {
+            return;
+        }
+        let raft = &self.raw.raft;
+        let first = Id { term: raft.term, index: raft.raft_log.last_index() + 1 };
+        let hint = node_id(raft.leader_id).filter(|_| !self.leads());
+        let entries = self.new_writes.iter_mut();
+        let proposal = Message {
+            msg_type: MessageType::MsgPropose,
+            from: raft.id,
+            entries: entries
+                .map(|(data, _)| Entry { data: mem::take(data), ..Entry::default() })
+                .collect(),
+            ..Message::default()
+        };
+        // A follower would forward it. A leader drops it during a transfer.
+        let is_in_log = self.leads() && self.raw.step(proposal).is_ok();
+        let writers = self.new_writes.drain(..).map(|(_, writer)| writer);
+        if is_in_log {
+            self.writes.add(first, writers);
+        } else {
+            writers.for_each(|writer| writer.end(Written::Refused(Refusal::NotLeader(hint))));
+        }
+    }
+
+    /// Asks for one `ReadIndex` for all new reads. Returns whether it did.
+    fn start_reads(&mut self) -> bool {
+        // raft-rs forgets its rounds when a leadership ends, and ignores them until the next one
+        // has committed an entry.
+        let led_term = self.leads().then_some(self.raw.raft.term);
+        if mem::replace(&mut self.led_term, led_term) != led_term || led_term.is_none() {
+            self.reads.refuse();
+        }
+        if led_term.is_none() || !self.raw.raft.commit_to_current_term() {
+            return false;
+        }
+        self.reads.start_round().map(|context| self.raw.read_index(context)).is_some()
+    }
+
+    async fn handle_ready(&mut self) {
+        let mut ready = self.raw.ready();
+        let number = ready.number();
+        // Only a leader has these. It sends its entries while it writes them.
+        let messages = ready.take_messages();
+        let store = self.raw.mut_store();
+        if let Some(hard_state) = ready.hs() {
+            store.save_vote(hard_state).await;
+        }
+        let has_snapshot = !ready.snapshot().is_empty();
+        if has_snapshot {
+            store.install(ready.snapshot()).await;
+            self.last_snapshot = ready.snapshot().get_metadata().index;
+            self.writes.abandon();
+        }
+        let events = self.events.clone();
+        let done = move || _ = events.send(Event::Stored(number));
+        let has_changes = ready.must_sync() && store.save(ready.take_entries(), done).await;
+        // raft-rs must not hear that a snapshot is applied before it hears that it is stored.
+        if has_snapshot {
+            store.stored().await;
+        }
+        let unstored = Unstored { number, has_changes, messages: ready.take_persisted_messages() };
+        for read in ready.take_read_states() {
+            self.reads.confirmed(&read.request_ctx, read.index);
+        }
+        let committed = ready.take_committed_entries();
+        // Nothing else may step the node between `ready` and this.
+        self.raw.advance_append_async(ready);
+        messages.into_iter().for_each(|message| self.send(message));
+        self.unstored.push_back(unstored);
+        self.stored(if has_snapshot { number } else { 0 });
+        self.apply(committed);
+    }
+
+    /// Completes every `Ready` up to `number`, and those behind them that changed nothing.
+    fn stored(&mut self, number: u64) {
+        while self
+            .unstored
+            .front()
+            .is_some_and(|ready| ready.number <= number || !ready.has_changes)
+        {
+            let ready = self.unstored.pop_front().expect("there is a front");
+            self.raw.on_persist_ready(ready.number);
+            ready.messages.into_iter().for_each(|message| self.send(message));
+        }
+    }
+
+    fn send(&mut self, message: Message) {
+        let node = node_id(message.to).and_then(|node| self.outboxes.get(node as usize));
+        let Some(Some(outbox)) = node else { return };
+        let is_sent = outbox.send(|buffer| message.write_to_vec(buffer).expect("it encodes"));
+        if !is_sent {
+            self.raw.report_unreachable(message.to);
+        }
+        // Later messages queue behind a snapshot. If it is lost, the follower rejects them.
+        if message.msg_type == MessageType::MsgSnapshot {
+            let status = if is_sent { SnapshotStatus::Finish } else { SnapshotStatus::Failure };
+            self.raw.report_snapshot(message.to, status);
+        }
+    }
+
+    fn apply(&mut self, entries: Vec<Entry>) {
+        let applied = {
+            let replica = &mut self.shared.lock().replica;
+            for entry in &entries {
+                replica.applied = Id::of(entry);
+                let compared = match &entry.data[..] {
+                    [] => None, // A new leader's first entry.
+                    data => replica.state.apply(&postcard::from_bytes(data).expect("an operation")),
+                };
+                self.writes.applied(replica.applied, compared);
+            }
+            replica.applied.index
+        };
+        self.raw.advance_apply_to(applied);
+        self.reads.applied(applied);
+        if applied - self.last_snapshot >= self.snapshot_threshold && !self.raw.store().is_saving()
+        {
+            self.last_snapshot = applied;
+            self.raw.mut_store().compact(self.snapshot_trailing);
+        }
+    }
+
+    fn publish(&mut self) {
+        let raft = &self.raw.raft;
+        let status = &mut self.shared.lock().status;
+        status.role = match raft.state {
+            StateRole::Follower => Role::Follower,
+            StateRole::PreCandidate | StateRole::Candidate => Role::Candidate,
+            StateRole::Leader => Role::Leader,
+        };
+        status.leader = node_id(raft.leader_id);
+        status.term = raft.term;
+        status.commit_index = raft.raft_log.committed;
+        self.roles.observe(status.role, status.term, status.leader);
+    }
+}

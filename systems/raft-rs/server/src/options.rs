@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+use std::time::Duration;
+
+use clap::{value_parser, Parser};
+use raft::Config;
+
+/// As in TiKV and in the library's defaults.
+const HEARTBEAT_TICKS: u32 = 2;
+
+/// One node of a raft-rs cluster.
+#[derive(Clone, Debug, Parser)]
+#[command(name = "raftperf-raft-rs-server", version, args_override_self = true)]
+#[command(mut_arg("nodes", |nodes| nodes.default_value("127.0.0.1:9800")))]
+#[command(mut_arg("raft_listen", |address| address.default_value("127.0.0.1:10800")))]
+pub struct Options {
+    #[command(flatten)]
+    pub common: raftperf_wire::Options,
+    /// Heartbeat interval; half of it is the resolution of all Raft timers
+    #[arg(long, value_parser = humantime::parse_duration, default_value = "100ms")]
+    pub heartbeat: Duration,
+    /// Election timeout, randomised up to twice this
+    #[arg(long, value_parser = humantime::parse_duration, default_value = "1s")]
+    pub election_timeout: Duration,
+    /// Messages with entries in flight to one follower
+    #[arg(long, value_parser = value_parser!(u16).range(1..), default_value = "256")]
+    pub inflight_messages: u16,
+    /// Applied entries between two compactions of the log
+    #[arg(long, value_parser = value_parser!(u64).range(1..), default_value = "10000")]
+    pub snapshot_threshold: u64,
+    /// Entries kept for followers that lag
+    #[arg(long, default_value_t = 10_000)]
+    pub snapshot_trailing: u64,
+    /// Writes in flight above which the leader returns busy
+    #[arg(long, value_parser = value_parser!(u32).range(1..), default_value = "65536")]
+    pub pending_max: u32,
+}
+
+impl Options {
+    pub fn tick(&self) -> Duration {
+        self.heartbeat / HEARTBEAT_TICKS
+    }
+
+    /// TiKV's settings, but for its timers.
+    pub fn config(&self) -> Result<Config, String> {
+        if self.heartbeat < Duration::from_millis(2) || self.election_timeout < 2 * self.heartbeat {
+            return Err("--heartbeat must be between 2ms and half of --election-timeout".into());
+        }
+        Ok(Config {
+            id: crate::node::raft_id(self.common.node),
+            heartbeat_tick: HEARTBEAT_TICKS as usize,
+            election_tick: (self.election_timeout.as_nanos() / self.tick().as_nanos()) as usize,
+            max_size_per_msg: 1 << 20,
+            max_inflight_msgs: self.inflight_messages.into(),
+            max_committed_size_per_ready: 16 << 20,
+            check_quorum: true,
+            pre_vote: true,
+            skip_bcast_commit: true,
+            ..Config::default()
+        })
+    }
+}

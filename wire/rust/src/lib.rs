@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//! What the servers in Rust share. A server implements [`Raft`] for its library, keeps a [`State`]
+//! and calls [`run`]; [`disk`] and [`peers`] supply the storage and transport that it may lack.
+
+pub mod checksum;
+pub mod disk;
+pub mod events;
+mod frame;
+mod options;
+pub mod peers;
+mod raft;
+mod run;
+mod session;
+mod state;
+#[cfg(test)]
+mod vectors;
+
+pub use options::{Durability, Options};
+pub use raft::{NodeId, Raft, Refusal, Role, Status, Written};
+pub use run::{fail, run, Stop};
+pub use session::serve;
+pub use state::{Compared, Operation, State};

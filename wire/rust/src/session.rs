@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+//! The server's side of one connection of the wire protocol.
+
+use std::collections::VecDeque;
+use std::future::{poll_fn, Future};
+use std::mem;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+
+use bytes::{Buf, BytesMut};
+use serde_json::json;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::task::{unconstrained, JoinSet};
+
+use crate::frame::{decode, Reply, Request, Tag, VERSION};
+use crate::{events, Compared, NodeId, Operation, Raft, Refusal, Role, Stop, Written};
+
+const INPUT_BYTES: usize = 64 << 10;
+/// Requests without an answer above which a connection is told *busy*.
+const OPEN_MAX: usize = 1 << 16;
+/// Unsent bytes of replies above which a connection is not read.
+const OUTPUT_MAX: usize = 1 << 20;
+
+/// Each get with its key.
+type Gets = Vec<(Tag, u64)>;
+
+/// One client's connection.
+struct Session<R: Raft> {
+    node: Arc<R>,
+    is_greeted: bool,
+    is_stopping: bool,
+    /// Writes in the log, in its order, which is that of their answers.
+    writes: VecDeque<(Tag, R::Proposal)>,
+    /// Gets that arrived together share one confirmation.
+    new_gets: Gets,
+    confirmations: JoinSet<(Gets, Result<(), Refusal>)>,
+    open_gets: usize,
+    output: BytesMut,
+}
+
+/// Why a connection is closed: by a reason for the log, or without one.
+type Closed = Option<&'static str>;
+
+/// Serves one connection until its client closes it, it is malformed, or a write's end cannot
+/// be known; or until `stop` and all that is open then is answered.
+pub async fn serve<R: Raft>(stream: TcpStream, node: Arc<R>, stop: Stop) {
+    let peer = stream.peer_addr();
+    let session = Session {
+        node,
+        is_greeted: false,
+        is_stopping: false,
+        writes: VecDeque::new(),
+        new_gets: Gets::new(),
+        confirmations: JoinSet::new(),
+        open_gets: 0,
+        output: BytesMut::new(),
+    };
+    if let Some(reason) = session.converse(stream, stop).await {
+        let peer = peer.map_or("a client".to_owned(), |peer| peer.to_string());
+        events::log("closed", json!({"peer": peer, "reason": reason}));
+    }
+}
+
+/// Moves all writes that have ended from the front of `writes` to `ended`. Ready if there are any.
+fn take_ended<P: Future<Output = Written> + Unpin>(
+    writes: &mut VecDeque<(Tag, P)>,
+    ended: &mut Vec<(Tag, Written)>,
+    context: &mut Context,
+) -> Poll<()> {
+    while let Some((tag, proposal)) = writes.front_mut() {
+        let Poll::Ready(written) = Pin::new(proposal).poll(context) else { break };
+        ended.push((*tag, written));
+        writes.pop_front();
+    }
+    if ended.is_empty() {
+        Poll::Pending
+    } else {
+        Poll::Ready(())
+    }
+}
+
+impl<R: Raft> Session<R> {
+    async fn converse(mut self, mut stream: TcpStream, mut stop: Stop) -> Closed {
+        let (mut read, mut write) = stream.split();
+        let mut input = BytesMut::with_capacity(INPUT_BYTES);
+        let mut ended = Vec::new();
+        let closed = loop {
+            let is_idle = self.open() == 0 && self.output.is_empty();
+            if is_idle && stop.is_requested() {
+                return None;
+            }
+            // Tokio's budget would cut a batch of replies into writes of 128.
+            let some_ended =
+                unconstrained(poll_fn(|context| take_ended(&mut self.writes, &mut ended, context)));
+            tokio::select! {
+                biased;
+                written = write.write(&self.output), if !self.output.is_empty() => match written {
+                    Ok(bytes) if bytes > 0 => self.output.advance(bytes),
+                    _ => return None,
+                },
+                () = some_ended => {
+                    if !ended.drain(..).all(|(tag, written)| self.answer_write(tag, written)) {
+                        break None;
+                    }
+                }
+                Some(Ok((gets, confirmed))) = self.confirmations.join_next() => {
+                    self.answer_gets(gets, confirmed);
+                }
+                received = read.read_buf(&mut input), if self.output.len() < OUTPUT_MAX => {
+                    if !received.is_ok_and(|bytes| bytes > 0) {
+                        return None;
+                    }
+                    self.is_stopping = stop.is_requested();
+                    if let Err(closed) = self.consume(&mut input).await {
+                        break closed;
+                    }
+                    input.reserve(INPUT_BYTES / 4);
+                }
+                () = stop.requested(), if is_idle => return None,
+            }
+        };
+        let _ = write.write_all(&self.output).await;
+        closed
+    }
+
+    fn open(&self) -> usize {
+        self.writes.len() + self.open_gets
+    }
+
+    /// Handles all whole frames of `input`.
+    async fn consume(&mut self, input: &mut BytesMut) -> Result<(), Closed> {
+        while let Some((tag, request)) = decode(input, !self.is_greeted).map_err(Some)? {
+            match request {
+                Request::Write(_) | Request::Get(_) if self.is_stopping => {
+                    self.refuse(tag, Refusal::NotLeader(None));
+                }
+                Request::Write(_) | Request::Get(_) if self.open() >= OPEN_MAX => {
+                    self.refuse(tag, Refusal::Busy);
+                }
+                Request::Write(operation) => self.write(tag, operation).await,
+                Request::Get(key) => {
+                    self.new_gets.push((tag, key));
+                    self.open_gets += 1;
+                }
+                Request::Hello(lowest, highest) if !(lowest..=highest).contains(&VERSION) => {
+                    self.reply(tag, Reply::Error("this server speaks version 1"));
+                    return Err(None);
+                }
+                Request::Hello(..) => {
+                    self.is_greeted = true;
+                    let status = self.node.status();
+                    let (node, run_token) = (status.node, status.run_token);
+                    self.reply(tag, Reply::Hello { node, run_token });
+                }
+                Request::Status => {
+                    let status = self.node.status();
+                    self.reply(tag, Reply::Status(&status));
+                }
+                Request::TransferLeader(to) => self.transfer_leader(tag, to).await,
+            }
+        }
+        if !self.new_gets.is_empty() {
+            let (node, gets) = (self.node.clone(), mem::take(&mut self.new_gets));
+            self.confirmations.spawn(async move { (gets, node.confirm().await) });
+        }
+        Ok(())
+    }
+
+    fn reply(&mut self, tag: Tag, reply: Reply) {
+        reply.encode(tag, &mut self.output);
+    }
+
+    fn refuse(&mut self, tag: Tag, refusal: Refusal) {
+        match refusal {
+            Refusal::NotLeader(hint) => self.reply(tag, Reply::NotLeader(hint)),
+            Refusal::Busy => self.reply(tag, Reply::Busy),
+        }
+    }
+
+    async fn write(&mut self, tag: Tag, operation: Operation) {
+        match self.node.propose(operation).await {
+            Ok(proposal) => self.writes.push_back((tag, proposal)),
+            Err(refusal) => self.refuse(tag, refusal),
+        }
+    }
+
+    async fn transfer_leader(&mut self, tag: Tag, to: i32) {
+        let status = self.node.status();
+        if status.role != Role::Leader {
+            return self.reply(tag, Reply::NotLeader(status.leader));
+        }
+        let started = match NodeId::try_from(to) {
+            Ok(to) if to == status.node => Ok(()),
+            Ok(to) => self.node.transfer_leader(to).await,
+            Err(_) => Err(format!("there is no node {to}")),
+        };
+        match started {
+            Ok(()) => self.reply(tag, Reply::Started),
+            Err(reason) => self.reply(tag, Reply::Error(&reason)),
+        }
+    }
+
+    /// False if nothing true can be said.
+    fn answer_write(&mut self, tag: Tag, written: Written) -> bool {
+        match written {
+            Written::Applied { index, compared } => {
+                let reply = match compared {
+                    None => Reply::Number(index),
+                    Some(Compared { value, is_equal: true }) => Reply::Number(value),
+                    Some(Compared { value, is_equal: false }) => Reply::Mismatch(value),
+                };
+                self.reply(tag, reply);
+            }
+            Written::Refused(refusal) => self.refuse(tag, refusal),
+            Written::Unknown => return false,
+        }
+        true
+    }
+
+    fn answer_gets(&mut self, gets: Gets, confirmed: Result<(), Refusal>) {
+        self.open_gets -= gets.len();
+        for (tag, key) in gets {
+            match confirmed {
+                Ok(()) => self.reply(tag, Reply::Number(self.node.value(key))),
+                Err(refusal) => self.refuse(tag, refusal),
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

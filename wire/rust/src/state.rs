@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+//! The replicated state machine of wire/SPEC.md.
+
+use std::collections::HashMap;
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+
+use crate::checksum;
+
+/// A client's write.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Operation {
+    Append { payload: Bytes },
+    CompareAndSet { key: u64, expected: u64, desired: u64 },
+}
+
+/// The result of a compare-and-set.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Compared {
+    /// What the key has now.
+    pub value: u64,
+    /// Whether it had what was expected, and so has what was desired.
+    pub is_equal: bool,
+}
+
+/// What all replicas agree on. Snapshots store the fields in this order.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct State {
+    values: HashMap<u64, u64>,
+    /// Clients' writes applied, mismatches included.
+    pub operation_count: u64,
+    /// Equal on replicas that applied the same operations.
+    pub checksum: u64,
+}
+
+impl State {
+    /// Returns nothing for an append.
+    pub fn apply(&mut self, operation: &Operation) -> Option<Compared> {
+        match *operation {
+            Operation::Append { ref payload } => {
+                self.count(checksum::of_append(payload));
+                None
+            }
+            Operation::CompareAndSet { key, expected, desired } => {
+                let held = self.values.entry(key).or_default();
+                let is_equal = *held == expected;
+                if is_equal {
+                    *held = desired;
+                }
+                let value = *held;
+                self.count(checksum::of_compare_and_set([key, expected, desired, value]));
+                Some(Compared { value, is_equal })
+            }
+        }
+    }
+
+    /// Counts one write, also of a kind that only one server knows. `mix` is its checksum.
+    pub fn count(&mut self, mix: u64) {
+        self.operation_count += 1;
+        self.checksum = self.checksum.wrapping_add(mix);
+    }
+
+    /// 0 for a key that was never written.
+    pub fn value(&self, key: u64) -> u64 {
+        self.values.get(&key).copied().unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mismatch_is_counted_and_changes_no_value() {
+        let mut state = State::default();
+        let mut swap = |expected, desired| {
+            state.apply(&Operation::CompareAndSet { key: 7, expected, desired })
+        };
+        assert_eq!(swap(0, 5), Some(Compared { value: 5, is_equal: true }));
+        assert_eq!(swap(0, 6), Some(Compared { value: 5, is_equal: false }));
+        assert_eq!(state.apply(&Operation::Append { payload: "x".into() }), None);
+        assert_eq!((state.value(7), state.value(8), state.operation_count), (5, 0, 3));
+        let sum = checksum::of_compare_and_set([7, 0, 5, 5])
+            .wrapping_add(checksum::of_compare_and_set([7, 0, 6, 5]))
+            .wrapping_add(checksum::of_append(b"x"));
+        assert_eq!(state.checksum, sum);
+    }
+}
