@@ -23,6 +23,8 @@ var (
 	heartbeat         = flag.Duration("heartbeat", 100*time.Millisecond, "between two heartbeats of the leader")
 	snapshotThreshold = flag.Uint64("snapshot-threshold", 100000, "entries between two snapshots")
 	snapshotTrailing  = flag.Uint64("snapshot-trailing", 5000, "entries kept for followers that lag")
+	writeBuffer       = flag.Uint64("write-buffer", config.GetDefaultLogDBConfig().KVWriteBufferSize,
+		"bytes of a Pebble memtable; each of its log files reserves as many")
 )
 
 const (
@@ -58,9 +60,8 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 		proposals: make(chan proposal, 1<<16),
 	}
 	n.term.Store(newTerm(0, 0))
-	// A group uses one shard of the log, and each of the other 15 would reserve space.
 	expert := config.GetDefaultExpertConfig()
-	expert.LogDB.Shards = 1
+	expert.LogDB.KVWriteBufferSize = *writeBuffer
 	var err error
 	n.host, err = dragonboat.NewNodeHost(config.NodeHostConfig{
 		NodeHostDir: options.Dir, RaftAddress: options.Nodes[options.Node],
