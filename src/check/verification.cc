@@ -186,7 +186,9 @@ Verification::FinalState Verification::await_convergence(std::uint64_t complete)
         applied && (applied == complete || applied == applied_by_leader(before)) &&
         agreeing_with(*applied, state.views) == static_cast<std::size_t>(running) &&
         differ(state.views) == state.replicas_differ;
-    if (converged || (Clock::now() >= deadline && !before.empty())) {
+    // The first look finds a restarted node gone, because it uses the old connection.
+    const bool is_certain = !before.empty() || running == std::ssize(state.views);
+    if ((converged && is_certain) || (Clock::now() >= deadline && !before.empty())) {
       return state;
     }
     std::this_thread::sleep_for(applied == complete ? kCatchUpStep : kRestStep);

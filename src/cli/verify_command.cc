@@ -39,6 +39,13 @@ void print(const std::vector<Check>& checks) {
                           check.published.empty() ? "-" : check.published,
                           std::string(word(check.outcome))});
   }
+  if (std::ranges::all_of(checks, [](const Check& check) { return check.published.empty(); })) {
+    constexpr std::ptrdiff_t kPublished = 3;
+    table.columns.erase(table.columns.begin() + kPublished);
+    for (auto& row : table.rows) {
+      row.erase(row.begin() + kPublished);
+    }
+  }
   say(stdout, "{}", to_text(table));
   for (const Check& check : checks) {
     if (!check.remark.empty()) {

@@ -81,6 +81,14 @@ TEST_F(SystemDescriptorTest, ANumberInQuotesIsNamedAsSuch) {
                  "in_flight_max: is a string; remove the quotes");
 }
 
+TEST_F(SystemDescriptorTest, SnapshotsNeedAnExpressionAndKnownKnobs) {
+  expect_mistake("protocol = ", "snapshots.file = '('\nprotocol = ", "snapshots.file: ");
+  expect_mistake("protocol = ", "snapshots.frequent = {}\nprotocol = ", "snapshots.file: ");
+  expect_mistake("protocol = ", "snapshots = { file = 'a', frequent.often = 1 }\nprotocol = ",
+                 "snapshots.frequent: ");
+  EXPECT_EQ(find_system(".", "libraft").value().snapshots.frequent.at("snapshot_threshold"), "20");
+}
+
 TEST_F(SystemDescriptorTest, ReadsAWholeFile) {
   auto loaded = load_with("[profiles.uniform]", R"([leader]
 move = "none"

@@ -3,7 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <fstream>
+
 #include "experiment/simulation_for_test.h"
+#include "record/histogram_log.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -50,6 +53,65 @@ TEST_F(Verify, CannotDecideTheStallOfAClusterThatItDidNotStart) {
   EXPECT_EQ(outcome.status, kInvalid);
   EXPECT_EQ(outcome.checks.at(0).outcome, verify::Check::Outcome::kUndecided);
   EXPECT_TRUE(measurer_.plans.empty());
+}
+
+/// Gives the simulated runs the files that verify reads, without any seconds.
+void write_empty_run(const run::SessionResult& result) {
+  std::filesystem::create_directories(result.folder);
+  std::ofstream(result.folder / "timeline.csv") << "second,phase\n";
+  ASSERT_TRUE(record::HistogramLog::create(result.folder / "run.hlog", {}));
+}
+
+TEST_F(Verify, NamesTheChecksThatOnlyTakes) {
+  EXPECT_EQ(parse_verify_checks("admission,stall")->size(), 7U);
+  EXPECT_TRUE(parse_verify_checks("")->empty());
+  for (const char* text : {"overlord", "stall,", ","}) {
+    EXPECT_NE(parse_verify_checks(text).error().find("unknown check; use stall, modes, admission"),
+              std::string::npos);
+  }
+}
+
+TEST_F(Verify, ChecksOverloadAndSyncsOnOneClusterAndLengthensWhatIsUndecided) {
+  measurer_.change = [](const run::Plan& /*plan*/, run::SessionResult& result) {
+    write_empty_run(result);
+  };
+  const VerifyOutcome outcome = check("overload,shared-syncs");
+  EXPECT_EQ(outcome.headline, "libraft passes 1 of 2 checks; 1 could not be decided.");
+  EXPECT_EQ(outcome.status, kInvalid);
+  ASSERT_EQ(measurer_.plans.size(), 5U) << outcome.problem;
+  EXPECT_EQ(measurer_.clusters, 1);
+  EXPECT_FALSE(measurer_.is_running());
+  EXPECT_EQ(measurer_.plans.front().durability, "fsync");
+  EXPECT_TRUE(measurer_.plans.front().start.faults.sync_delay);
+  EXPECT_EQ(measurer_.plans.back().load.schedule.measure, 32s);
+  EXPECT_EQ(measurer_.plans.back().out, folder() / "shared-syncs-x8");
+}
+
+TEST_F(Verify, NeitherRepeatsAFailureNorReusesItsCluster) {
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    write_empty_run(result);
+    if (plan.faults.schedule.empty()) {
+      result.record.failures = {{.code = "node_exited", .detail = "node1 exited"}};
+    }
+  };
+  const VerifyOutcome outcome = check("overload,shared-syncs");
+  EXPECT_EQ(outcome.headline, "libraft fails 1 of 2 checks: overload.");
+  EXPECT_EQ(outcome.status, kOverloaded);
+  EXPECT_EQ(measurer_.cluster_of_run, (std::vector{1, 2, 2, 2, 2}));
+}
+
+TEST_F(Verify, OnlyComparesTheReplicasOfAClusterThatItDidNotStart) {
+  ASSERT_TRUE(options_.give("nodes", "127.0.0.1:1,127.0.0.1:2").ok());
+  measurer_.change = [](const run::Plan& /*plan*/, run::SessionResult& result) {
+    write_empty_run(result);
+    result.record.cluster.nodes.resize(2);
+    result.record.verification.equal_checksums = 2;
+  };
+  const VerifyOutcome outcome = check("admission");
+  EXPECT_EQ(outcome.headline, "libraft passes 1 of 6 checks; 5 could not be decided.");
+  EXPECT_TRUE(outcome.checks.back().remark.ends_with("omit --nodes"));
+  ASSERT_EQ(measurer_.plans.size(), 1U);
+  EXPECT_TRUE(measurer_.plans.front().faults.schedule.empty());
 }
 
 }  // namespace

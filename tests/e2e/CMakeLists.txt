@@ -14,6 +14,9 @@ raftperf_test(e2e
   USES raftperf_e2e_fixture raftperf_stub $<TARGET_NAME_IF_EXISTS:raftperf_fault> PkgConfig::HTTPLIB
   LABELS e2e)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/scheduling.cmake)
+# Its list of tests is made after linking, and has admission for each system.
+file(GLOB descriptions CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/systems/*/system.toml)
+set_property(TARGET e2e_test APPEND PROPERTY LINK_DEPENDS ${descriptions})
 add_dependencies(e2e_test raftperf raftperf-stub raftperf-fake-server)
 if(TARGET raftperf-mpi)
   add_dependencies(e2e_test raftperf-mpi)

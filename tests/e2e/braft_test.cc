@@ -20,15 +20,6 @@ class Braft : public ToolTest {
   }
 };
 
-TEST_F(Braft, NativeProfileInAClosedLoop) {
-  const Ended ended = run(run_braft({"--threads", "10", "--warmup", "0s", "--measure", "1s"}));
-  SCOPED_TRACE(ended.out + ended.err);
-  const auto record = read_record();
-  expect_passed(record);
-  EXPECT_EQ(record.driver, "baidu");
-  expect_no_servers(2s);
-}
-
 TEST_F(Braft, UniformProfileInAnOpenLoopWithALogOnDisk) {
   const Ended ended =
       run(run_braft({"--mode", "open", "--rate", "200", "--warmup", "0s", "--measure", "1s",
@@ -37,6 +28,8 @@ TEST_F(Braft, UniformProfileInAnOpenLoopWithALogOnDisk) {
   const auto record = read_record();
   expect_passed(record);
   EXPECT_EQ(record.books.scheduled, 200U);
+  EXPECT_EQ(record.driver, "baidu");
+  expect_no_servers(2s);
 }
 
 TEST_F(Braft, WhatTheStateRefusesIsRejectedAndNotSentAgain) {
@@ -49,13 +42,6 @@ TEST_F(Braft, WhatTheStateRefusesIsRejectedAndNotSentAgain) {
   EXPECT_EQ(record.books.unknown_total(), 0U);
 }
 
-TEST_F(Braft, ReadsAndWritesAreBookedApart) {
-  const Ended ended =
-      run(run_braft({"--reads", "50%", "--rate", "300", "--warmup", "0s", "--measure", "1s"}));
-  SCOPED_TRACE(ended.out + ended.err);
-  expect_reads_apart(read_record());
-}
-
 TEST_F(Braft, ClusterMovesItsLeaderAndLogsNoWarnings) {
   const Ended started = run({"cluster", "start", "braft", "--port-base", port()});
   ASSERT_EQ(started.status, 0) << started.err;
@@ -66,8 +52,6 @@ TEST_F(Braft, ClusterMovesItsLeaderAndLogsNoWarnings) {
   EXPECT_EQ(logs.out.find("\nW"), std::string::npos) << logs.out;
   EXPECT_EQ(run({"cluster", "stop", "braft"}).status, 0);
 }
-
-TEST_F(Braft, LeaderThatDiesIsReplaced) { expect_leader_is_replaced(run_braft({}), 500); }
 
 }  // namespace
 }  // namespace raftperf::e2e

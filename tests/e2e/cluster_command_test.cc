@@ -224,9 +224,9 @@ TEST_F(ClusterCommand, InterruptedUpLeavesNothing) {
 }
 
 TEST_F(ClusterCommand, AMissingProgramIsNoClusterThatFailed) {
-  const Ended ended = run({"cluster", "start", "etcd"}, {.environment = {{"PATH", "/no-such"}}});
+  const Ended ended = run({"cluster", "start", "consul"}, {.environment = {{"PATH", "/no-such"}}});
   EXPECT_EQ(ended.status, kUsage);
-  EXPECT_NE(ended.err.find("etcd cannot be started: "), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("consul cannot be started: "), std::string::npos) << ended.err;
 }
 
 TEST_F(ClusterCommand, WhatAnotherVersionStartedIsNamed) {

@@ -160,15 +160,8 @@ TEST_F(Consul, AnOutageIsNotBlamedOnTheRate) {
   }
 }
 
-TEST_F(Consul, TheShippedDescriptionStartsAClusterAndLosesItsLeader) {
-  const Ended ended =
-      run({"run", "consul", "--port-base", port(), "--durability", "memory", "--threads", "2",
-           "--warmup", "0", "--measure", "1s", "--fault", "kill-leader@500ms", "--out", out()},
-          {.shell = path_setup});
-  SCOPED_TRACE(ended.out + ended.err);
-  const auto record = read_record();
-  EXPECT_GT(record.books.ok, 0U);
-  EXPECT_EQ(record.load.status, LoadStatus::kFaulted);
+TEST_F(Consul, TheShippedDescriptionRecordsTheVersion) {
+  const auto record = expect_measured({"consul", "--port-base", port(), "--cluster-size", "1"});
   EXPECT_TRUE(has(shell("consul version"), "Consul v" + record.cluster.version));
 }
 

@@ -130,15 +130,6 @@ Ended ToolTest::expect_takeover(Process& tool, int killed, std::uint64_t rate) c
   return ended;
 }
 
-void ToolTest::expect_leader_is_replaced(const Words& run, std::uint64_t rate) {
-  Process tool = start(run + Words{"--mode", "open", "--rate", std::to_string(rate), "--warmup",
-                                   "300ms", "--measure", "200s", "--timeout", "4s"});
-  const auto nodes = nodes_of(tool, 3);
-  ASSERT_TRUE(tool.says(" s at qps=", 60s)) << tool.err();
-  ASSERT_EQ(::kill(nodes.front().pid, SIGKILL), 0);
-  expect_takeover(tool, 0, rate);
-}
-
 std::vector<pid_t> ToolTest::servers() const {
   // Every node is told where all of them listen for each other; node 0's is unique.
   std::vector<pid_t> all =

@@ -81,8 +81,6 @@ class ToolTest : public ::testing::Test {
   /// For an open loop with a long window whose leader was killed: another node takes over, the
   /// schedule is kept, and nothing that was acknowledged is lost. Ends the run.
   Ended expect_takeover(Process& tool, int killed, std::uint64_t rate) const;
-  /// Runs such a loop, and kills the leader, node 0 of three.
-  void expect_leader_is_replaced(const Words& run, std::uint64_t rate);
 
   /// Fails the test if a server of this test's ports is still there after `limit`.
   void expect_no_servers(std::chrono::milliseconds limit) const;

@@ -53,15 +53,6 @@ TEST_F(EtcdFaults, AReturningFollowerForcesNoElectionWithPreVote) {
   EXPECT_EQ(elections_after_a_follower_returns("true"), 0U);
 }
 
-TEST_F(EtcdFaults, APowerLossLosesAcknowledgedWritesWithoutFsync) {
-  if (::geteuid() != 0 || ::access("/dev/loop-control", W_OK) != 0) {
-    GTEST_SKIP() << "needs root and loop devices";
-  }
-  const auto cached = measure(etcd("page-cache", {"--measure", "3s", "--fault", "power-loss@2s"}));
-  EXPECT_GT(cached.verification.missing, 0U) << cached.verification.detail;
-  EXPECT_EQ(cached.safety.status, SafetyStatus::kViolated);
-}
-
 using Times = std::vector<Clock::time_point>;
 
 /// When a write through etcd's HTTP gateway was acknowledged.

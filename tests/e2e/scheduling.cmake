@@ -2,10 +2,14 @@
 foreach(test IN LISTS e2e_test_TESTS fleet_e2e_test_TESTS)
   # A core has room for three tests of libraft or the stub. Other servers and a fleet's ssh need more,
   # and three JVMs that start need more than a core. Starved clusters hold elections that no test expects.
-  if(test MATCHES "[Zz]ookeeper|[Aa]eron")
+  if(test MATCHES "[Zz]ookeeper|[Aa]eron|sofajraft|ratis")
     set_tests_properties("${test}" PROPERTIES PROCESSORS 4)
-  elseif(test MATCHES "^fleet_e2e|[Ee]tcd|[Cc]onsul|openraft|hashicorp")
+  elseif(test MATCHES "^fleet_e2e|[Ee]tcd|[Cc]onsul|openraft|hashicorp|dragonboat|raft_rs")
     set_tests_properties("${test}" PROPERTIES PROCESSORS 2)
+  endif()
+  # On a starved machine the admission checks lengthen their runs.
+  if(test MATCHES "Admission")
+    set_tests_properties("${test}" PROPERTIES TIMEOUT 900)
   endif()
   # The load of other tests would hide the pauses that these look for. They mostly wait, so they run
   # first, beside each other only.

@@ -232,7 +232,8 @@ TEST_F(EtcdStall, IsACompaction) {
   const Ended started =
       run({"cluster", "start", "etcd", "--port-base", port(), "--durability", "memory", "--set",
            "history_retention=0,election_timeout=2000"},
-          {.environment = {{"ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", "1000000"}}});
+          {.environment = {{"ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", "1000000"},  // 3.4
+                           {"ETCD_COMPACTION_BATCH_LIMIT", "1000000"}}});
   ASSERT_EQ(started.status, 0) << started.err;
   httplib::Client etcd("127.0.0.1", ports().base());
   etcd.set_read_timeout(kLong);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs on the official ZooKeeper with its official client: started here, with a leader that dies,
-// and running already.
+// Runs on the official ZooKeeper with its official client, where admission does not reach.
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -20,10 +19,6 @@ const Words kPatient{"--durability", "memory", "--set", "sync_limit=100,leader_c
 
 class Zookeeper : public ToolTest {
  protected:
-  [[nodiscard]] Words run_zookeeper(const Words& more) const {
-    return Words{"run", "zookeeper", "--port-base", port(), "--out", out()} + more;
-  }
-
   [[nodiscard]] std::string nodes() const {
     const int base = ports().base();
     return fmt::format("127.0.0.1:{},127.0.0.1:{},127.0.0.1:{}", base, base + 1, base + 2);
@@ -47,40 +42,6 @@ class Zookeeper : public ToolTest {
   }
 };
 
-TEST_F(Zookeeper, WhatWasAcknowledgedWasApplied) {
-  for (const char* profile : {"native", "versioned"}) {
-    for (const Words& load : {Words{"--threads", "10"}, Words{"--mode", "open", "--rate", "300"}}) {
-      const Ended ended =
-          run(run_zookeeper({"--warmup", "300ms", "--measure", "1s", "--profile", profile}) +
-              kPatient + load);
-      const auto record = read_record();
-      SCOPED_TRACE(ended.out + ended.err);
-      expect_books_close(record);
-      expect_applied(record);
-      EXPECT_GE(record.cluster.leader_at_start.value_or(-1), 0);
-      EXPECT_EQ(record.cluster.version.rfind("zookeeper 3.", 0), 0U) << record.cluster.version;
-      std::filesystem::remove_all(out());
-    }
-  }
-}
-
-TEST_F(Zookeeper, ReadsAndWritesAreBookedApart) {
-  const Ended ended = run(
-      run_zookeeper({"--threads", "10", "--reads", "50%", "--warmup", "0s", "--measure", "1s"}) +
-      kPatient);
-  SCOPED_TRACE(ended.out + ended.err);
-  expect_reads_apart(read_record());
-}
-
-TEST_F(Zookeeper, LeaderThatDiesIsReplaced) {
-  Process tool =
-      start(run_zookeeper({"--mode", "open", "--rate", "200", "--warmup", "300ms", "--measure",
-                           "200s", "--timeout", "4s", "--fault", "kill-leader@1s"}) +
-            kPatient);
-  ASSERT_TRUE(eventually([this] { return !seconds_so_far().empty(); }, 2 * kLong)) << tool.err();
-  expect_takeover(tool, static_cast<int>(seconds_so_far().at(0).number("leader")), 200);
-}
-
 TEST_F(Zookeeper, ARunningClusterIsLeftAsItWas) {
   const Ended started =
       run(Words{"cluster", "start", "zookeeper", "--port-base", port()} + kPatient);
@@ -93,10 +54,19 @@ TEST_F(Zookeeper, ARunningClusterIsLeftAsItWas) {
     SCOPED_TRACE(ended.out + ended.err);
     expect_books_close(record);
     expect_applied(record);
+    EXPECT_GE(record.cluster.leader_at_start.value_or(-1), 0);
+    EXPECT_EQ(record.cluster.version.rfind("zookeeper 3.", 0), 0U) << record.cluster.version;
     std::filesystem::remove_all(out());
     // The root, /raftperf of the start, and /zookeeper with what a server keeps there.
     EXPECT_EQ(state("Node count"), "Node count: 6");
   }
+  const Ended versioned =
+      run({"run",       "zookeeper", "--nodes", nodes(),    "--leader", "any",       "--rate",
+           "300",       "--timeout", "30s",     "--warmup", "0s",       "--measure", "1s",
+           "--profile", "versioned", "--reads", "50%",      "--out",    out()});
+  SCOPED_TRACE(versioned.out + versioned.err);
+  expect_reads_apart(read_record());
+  std::filesystem::remove_all(out());
   // Buckets of keys, and responses that exceed a socket's buffer; all below a chroot.
   for (const Words& keys : {Words{"--keys", "100000000", "--key-size", "64"},
                             Words{"--keys", "2", "--value-size", "1020KiB", "--reads", "80%"}}) {

@@ -20,6 +20,7 @@ using namespace std::chrono_literals;
 
 /// A run in which too little happened is made again at twice the length, up to this factor.
 constexpr int kStretchMax = 8;
+constexpr int kReplicasStretchMax = 2;  // More load does not help a replica that lags.
 constexpr std::uint64_t kOverloadClients = 5000;
 /// Where each needs its own connection: servers limit those, Consul to 200.
 constexpr std::uint64_t kOverloadConnections = 150;
@@ -150,7 +151,8 @@ class Examination {
 
   /// Makes longer runs until one decides the check. A failure is never tried again.
   Result<void> check(const std::string& name, const Attempts& attempts, const Judge& judge) {
-    for (int stretch = 1; stretch <= kStretchMax && wanted_.contains(name); stretch *= 2) {
+    const int most = name == "replicas" ? kReplicasStretchMax : kStretchMax;
+    for (int stretch = 1; stretch <= most && wanted_.contains(name); stretch *= 2) {
       const Attempt attempt = attempts(stretch);
       auto planned = plan(attempt);
       if (!planned) {

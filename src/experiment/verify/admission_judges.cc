@@ -95,8 +95,17 @@ double round_trips_of(const Second& second) {
              : kNever;
 }
 
+/// When the leader first changed after `from_s`; `kNever` if it did not.
+double next_leader_change(const RunRecord& record, double from_s) {
+  const auto found = std::ranges::find_if(record.cluster.events, [from_s](const auto& event) {
+    return event.at_s >= from_s && (event.code == "leader_changed" || event.code == "leader_lost" ||
+                                    event.code == "term_changed");
+  });
+  return found == record.cluster.events.end() ? kNever : found->at_s;
+}
+
 std::string round_trips_text(double count) {
-  return count == kNever ? "no commit" : fmt::format("{:.2f} round trips", count);
+  return count == kNever ? "-" : fmt::format("{:.2f} round trips", count);
 }
 
 }  // namespace
@@ -204,7 +213,9 @@ Judged judge_shared_syncs(const Measured& measured) {
     return too_short("writes and syncs are about as many");
   }
   // Whether the cluster is quick enough to have passed, with room to spare.
-  if (static_cast<double>(measured.seconds.back().ok_by_completion) <= 4 * syncs_per_s) {
+  const Second& undelayed = measured.seconds.back();
+  if (static_cast<double>(undelayed.ok_by_completion) <= 4 * syncs_per_s &&
+      4 * undelayed.p50_ns.value_or(kAddedSync.count()) >= kAddedSync.count()) {
     return too_short("too few writes succeed even without the delay");
   }
   return failed(text, "some node syncs each write; let waiting writes share one sync");
@@ -218,27 +229,30 @@ Judged judge_round_trip(const Measured& measured) {
   if (record.faults.empty() || !record.faults.front().confirmed) {
     return too_short("the leader's links could not be delayed");
   }
-  if (record.cluster.leader_changes > 0) {
-    return too_short("the leader changed");
-  }
   const double at_s = record.faults.front().at_s;
+  const double change_s = next_leader_change(record, at_s);  // The next leader has a quick link.
   const auto before = between(measured, 0, at_s);
-  const auto delayed = between(measured, at_s + kInjectionS, kNever);
-  if (before.empty() || delayed.size() < 2) {
-    return too_short("the delay began too late");
-  }
-  // A busy machine only adds latency, so the best second is the nearest to the truth.
-  double best = round_trips_of(delayed.back());
-  if (best < kRoundTripsMin) {
-    return failed(round_trips_text(best), "writes are acknowledged before a follower has them");
-  }
+  const auto delayed = between(measured, at_s + kInjectionS, change_s);
+  // A busy machine only adds latency, so the best second is the nearest to the truth. One that is
+  // too good may have preceded the delay.
+  double best = kNever;
   for (const Second& second : delayed) {
     if (const double count = round_trips_of(second); count >= kRoundTripsMin) {
       best = std::min(best, count);
     }
   }
-  if (best < kRoundTripsMax) {
+  const double last = delayed.empty() ? kNever : round_trips_of(delayed.back());
+  if (best < kRoundTripsMax && last >= kRoundTripsMin) {
     return passed(round_trips_text(best));
+  }
+  if (change_s != kNever) {
+    return too_short("the leader changed");
+  }
+  if (before.empty() || delayed.size() < 2) {
+    return too_short("the delay began too late");
+  }
+  if (last < kRoundTripsMin) {
+    return failed(round_trips_text(last), "writes are acknowledged before a follower has them");
   }
   // Without the delay the cluster must be quick, or its own latency may be what varies.
   const double own = round_trips_of(before.back());
@@ -246,7 +260,9 @@ Judged judge_round_trip(const Measured& measured) {
     return too_short("the cluster is too slow even without the delay");
   }
   return failed(round_trips_text(best),
-                "a write waits for more than one exchange with a follower, or for a timer");
+                best == kNever
+                    ? "most writes fail while the leader's links are slow"
+                    : "a write waits for more than one exchange with a follower, or for a timer");
 }
 
 Judged judge_overload(const Measured& measured) {

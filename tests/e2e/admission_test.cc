@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Every shipped system passes the admission checks, and a server with a fault does not.
+#include <algorithm>
+#include <fstream>
+#include <regex>
+
+#include "config/system_descriptor.h"
+#include "host/volatile_disk.h"
+#include "tests/e2e/namespaces.h"
+#include "tests/e2e/server_test_base.h"
+
+namespace raftperf::e2e {
+namespace {
+
+/// The outcome of each check, by its name.
+using CheckOutcomes = std::map<std::string, std::string>;
+
+/// On a starved machine the checks lengthen their runs. scheduling.cmake allows for it.
+constexpr auto kAdmissionTime = 800s;
+
+class AdmissionTest : public ServerTest {
+ protected:
+  /// Why the checks that need no root cannot all be decided here; empty if they can.
+  static std::string missing_tools() {
+    return !can_emulate_network()         ? kNeedsNamespaces
+           : !cluster::find_program("go") ? "needs Go"
+                                          : "";
+  }
+
+  /// How to get the system; empty if it can be started.
+  std::string remedy_for(const std::string& name) {
+    if (name == "consul") {
+      use_test_servers(name);
+    }
+    const Ended listed = run({"systems", "--json"}, {.shell = path_setup});
+    for (const auto& system : nlohmann::json::parse(listed.out)) {
+      if (system.at("name") == name && system.at("built") == false) {
+        return system.at("remedy").get<std::string>();
+      }
+    }
+    return "";
+  }
+
+  CheckOutcomes verify(const Words& arguments) {
+    // In runs this short, a JVM's optimising compiler would take half of its CPU time.
+    const Extras extras{
+        .environment = {{"JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"}},
+        .shell = path_setup};
+    ended = start(Words{"verify"} + arguments + Words{"--json", "--out", out()}, extras)
+                .wait(kAdmissionTime);
+    const auto json = nlohmann::json::parse(ended.out, nullptr, false);
+    CheckOutcomes outcomes;
+    if (json.is_object()) {
+      for (const auto& check : json.at("checks")) {
+        outcomes[check.at("name").get<std::string>()] = check.at("outcome").get<std::string>();
+      }
+    }
+    return outcomes;
+  }
+
+  [[nodiscard]] std::string output() const { return ended.out + ended.err; }
+
+  Ended ended;
+};
+
+std::vector<std::string> consensus_systems() {
+  const auto catalogue = cluster::SystemCatalogue::scan(".");
+  std::vector<std::string> names;
+  if (catalogue) {
+    names = catalogue->names;  // With those whose description has a mistake.
+    for (const cluster::SystemDescriptor& system : catalogue->systems) {
+      if (system.is_floor) {
+        std::erase(names, system.name);
+      }
+    }
+  }
+  return names;
+}
+
+class Admission : public AdmissionTest, public ::testing::WithParamInterface<std::string> {
+ protected:
+  void SetUp() override {
+    if (const std::string remedy = remedy_for(GetParam()); !remedy.empty()) {
+      GTEST_SKIP() << remedy;
+    }
+  }
+
+  /// A pass, unless the README says "`CHECK` is undecided" or "`CHECK` fails".
+  static std::string documented_outcome(const std::string& check) {
+    const std::string readme = read_file("systems/" + GetParam() + "/README.md");
+    std::smatch found;
+    if (!std::regex_search(readme, found,
+                           std::regex('`' + check + R"(`\s+(is\s+undecided|fails))"))) {
+      return "pass";
+    }
+    return found[1] == "fails" ? "FAIL" : "undecided";
+  }
+
+  void expect_documented(const Words& checks) {
+    const auto system = cluster::find_system(".", GetParam());
+    ASSERT_TRUE(system) << system.error();
+    const auto [lowest, highest] = std::ranges::minmax_element(
+        system->ports, {}, [](const auto& port) { return port.second; });
+    const PortBlock block(highest->second - lowest->second);
+    std::string only;
+    CheckOutcomes expected;
+    for (const std::string& check : checks) {
+      only += (only.empty() ? "" : ",") + check;
+      expected[check] = documented_outcome(check);
+    }
+    // On a starved machine its leader is silent for seconds, and a new one opens its port late.
+    const Words patience = GetParam() == "zookeeper"
+                               ? Words{"--set", "sync_limit=100,leader_connect_delay=1000"}
+                               : Words{};
+    const CheckOutcomes outcomes = verify(
+        Words{GetParam(), "--only", only, "--port-base", std::to_string(block.base())} + patience);
+    EXPECT_EQ(outcomes, expected) << output();
+    const bool passes =
+        std::ranges::all_of(expected, [](const auto& check) { return check.second == "pass"; });
+    EXPECT_EQ(ended.status, passes ? 0 : 1) << output();
+  }
+};
+
+TEST_P(Admission, WithoutRoot) {
+  if (const std::string missing = missing_tools(); !missing.empty()) {
+    GTEST_SKIP() << missing;
+  }
+  expect_documented({"replicas", "linearizable", "shared-syncs", "round-trip", "overload"});
+}
+
+TEST_P(Admission, PowerLoss) {
+  if (const auto possible = cluster::VolatileDisk::check(); !possible) {
+    GTEST_SKIP() << possible.error();
+  }
+  expect_documented({"power-loss"});
+}
+
+INSTANTIATE_TEST_SUITE_P(Of, Admission, ::testing::ValuesIn(consensus_systems()),
+                         [](const auto& system) {
+                           std::string name = system.param;
+                           std::ranges::replace(name, '-', '_');
+                           return name;
+                         });
+
+class AdmissionFails : public AdmissionTest {
+ protected:
+  void SetUp() override {
+    if (const std::string missing = missing_tools() + remedy_for("libraft"); !missing.empty()) {
+      GTEST_SKIP() << missing;
+    }
+  }
+};
+
+TEST_F(AdmissionFails, ForNodesThatDoNotReplicate) {
+  std::ofstream(here() / "alone.toml") << R"(protocol = "wire"
+executable = "{build}/raftperf-stub"
+ports.client = 9100
+start.command = [
+  "{executable}", "--listen", "{address.client}", "--node", "{node}", "--run-token", "{run_token}",
+]
+durability = { default = "memory", memory.data_dir = "tmpfs" }
+profiles.native.operation = "compare_and_set"
+leader.move = "none"
+)";
+  EXPECT_EQ(verify({"./alone.toml", "--only", "linearizable,shared-syncs,round-trip", "--port-base",
+                    port()}),
+            (CheckOutcomes{{"safety", "FAIL"},
+                           {"linearizable", "FAIL"},
+                           {"shared-syncs", "undecided"},
+                           {"round-trip", "FAIL"}}))
+      << output();
+  EXPECT_TRUE(has(ended.out, "SAFETY VIOLATED by alone.")) << output();
+  EXPECT_TRUE(has(ended.out, "acknowledged before a follower has them")) << output();
+  EXPECT_EQ(ended.status, 1);
+}
+
+TEST_F(AdmissionFails, ForReplicasThatAppliedDifferentWrites) {
+  const auto leader = start_stub({});
+  const auto first = start_stub({"--node", "1"});
+  const auto second = start_stub({"--node", "2"});
+  for (const auto& [follower, profile] :
+       {std::pair(&first, "native"), std::pair(&second, "uniform")}) {
+    run(run_against(to_string(follower->endpoint()),
+                    {"--profile", profile, "--rate", "1", "--warmup", "0", "--measure", "1s",
+                     "--timeout", "30s"}));
+    ASSERT_EQ(read_record().verification.applied, 1U);
+    std::filesystem::remove_all(out());
+  }
+  const std::string nodes =
+      net::to_string({leader.endpoint(), first.endpoint(), second.endpoint()});
+  EXPECT_EQ(verify({"libraft", "--nodes", nodes, "--only", "replicas,overload"}),
+            (CheckOutcomes{{"safety", "FAIL"}, {"replicas", "FAIL"}, {"overload", "undecided"}}))
+      << output();
+}
+
+TEST_F(AdmissionFails, ForAServerThatTakesOneWriteAtATime) {
+  EXPECT_EQ(verify({"libraft", "--only", "shared-syncs,round-trip", "--set", "pending_max=1",
+                    "--port-base", port()}),
+            (CheckOutcomes{{"shared-syncs", "FAIL"}, {"round-trip", "FAIL"}}))
+      << output();
+  EXPECT_EQ(ended.status, 1);
+}
+
+TEST_F(AdmissionFails, ForANodeThatDiesUnderLoad) {
+  const std::filesystem::path server =
+      std::filesystem::path(RAFTPERF_PROGRAM).replace_filename("raftperf-libraft-server");
+  std::ofstream(here() / "fragile") << fmt::format(R"(#!/bin/sh
+[ "$2" = 2 ] || exec '{0}' "$@"
+'{0}' "$@" 2>'{1}' &
+until grep -qs '"snapshot' '{1}'; do sleep 0.02; done
+kill -9 $!
+exit 1
+)",
+                                                   server.string(), (here() / "log").string());
+  std::filesystem::permissions(here() / "fragile", std::filesystem::perms::owner_all);
+  EXPECT_EQ(verify({"libraft", "--only", "overload", "--executable", "./fragile", "--set",
+                    "snapshot_threshold=1000", "--port-base", port()}),
+            (CheckOutcomes{{"overload", "FAIL"}}))
+      << output();
+  EXPECT_EQ(ended.status, 4);
+}
+
+TEST_F(AdmissionFails, ForAnEtcdThatDoesNotSync) {
+  if (const auto possible = cluster::VolatileDisk::check(); !possible) {
+    GTEST_SKIP() << possible.error();
+  }
+  if (const std::string remedy = remedy_for("etcd"); !remedy.empty()) {
+    GTEST_SKIP() << remedy;
+  }
+  // Without a snapshot it comes back, and the checks need not wait for it.
+  EXPECT_EQ(verify({"etcd", "--only", "power-loss", "--server-flags=--unsafe-no-fsync", "--set",
+                    "snapshot_count=100000", "--port-base", port()}),
+            (CheckOutcomes{{"safety", "FAIL"}, {"power-loss", "FAIL"}}))
+      << output();
+  EXPECT_TRUE(has(ended.out, " missing: ")) << output();
+}
+
+}  // namespace
+}  // namespace raftperf::e2e
