@@ -12,7 +12,7 @@ dependencies:
   - cmake>=3.22
   - ninja
   - pkg-config
-  - go-nocgo
+  - go-nocgo>=1.26
   - nodejs>=20
   - pip  # fetches llhttp, which conda-forge may not have
   - setuptools

@@ -49,17 +49,17 @@ test("the environment is created once, from conda-forge alone, and grows with th
   const { box, make } = machine("fedora 42", "micromamba");
   assert.match(make("deps").output, /the default system is etcd-raft/);
   assert.doesNotMatch(make("deps", "SYSTEMS=hashicorp-raft").output, /default system|installing/);
-  assert.match(make("deps", "SYSTEMS=etcd").output, /installing with micromamba .*: etcd\n/);
+  assert.match(make("deps", "SYSTEMS=etcd,openraft,raft-rs,ratis").output, /installing with micromamba .*: rust>=1\.\d+ openjdk maven\n/);
   const calls = fs.readFileSync(`${box.path}/calls`, "utf8");
-  assert.match(calls, /^create .* --override-channels --channel conda-forge gcc .*\ninstall .* sysroot_linux-64=2.28 .* etcd\n$/);
+  assert.match(calls, /^create .* --override-channels --channel conda-forge gcc .*\ninstall .* sysroot_linux-64=2.28 .* maven\n$/);
 });
 
 test("pixi gets a workspace in the build directory, whose environment is the prefix", () => {
   const { box, make } = machine("fedora 42");
   box.mock("pixi", `echo "$*" >>${box.path}/calls; mkdir -p "$(dirname "$3")/.pixi/envs/default/conda-meta"`);
   assert.match(make("deps").output, /installing with pixi /);
-  assert.equal(make("deps", "SYSTEMS=etcd").status, 0);
-  assert.match(fs.readFileSync(`${box.path}/calls`, "utf8"), /^add --manifest-path \S*build\/pixi\/pixi.toml gcc .*\nadd .* etcd\n$/);
+  assert.equal(make("deps", "SYSTEMS=consul").status, 0);
+  assert.match(fs.readFileSync(`${box.path}/calls`, "utf8"), /^add --manifest-path \S*build\/pixi\/pixi.toml gcc .*\nadd .* consul\n$/);
   assert.ok(fs.existsSync(`${box.path}/build/pixi/.pixi/envs/default/toolchain.cmake`));
 });
 

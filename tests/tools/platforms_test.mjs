@@ -14,15 +14,17 @@ const SHORT_RUN = ["--rate", "100", "--warmup", "0", "--measure", "200ms"];
 /**
  * Runs install-packages on a mock machine that has only the basic shell tools.
  * @param {string} platform ID and version, as in os-release.
- * @param {{lacks?: string, apt?: boolean, complete?: boolean}} machine `lacks` is a shell pattern.
+ * @param {{lacks?: string, apt?: boolean, complete?: boolean, cargo?: Record<string, string>, systems?: string}} machine
+ *   `lacks` is a shell pattern, and `cargo` has the version of each program.
  */
-function install(platform, { lacks = "nothing", apt = true, complete = false }) {
+function install(platform, { lacks = "nothing", apt = true, complete = false, cargo = {}, systems = "aeron openraft mpi" }) {
   const box = new Sandbox();
   const [id, version] = platform.split(" ");
   box.write("etc/os-release", `PRETTY_NAME="${platform}"\nID=${id}\nVERSION_ID="${version}"\n`);
   box.write("usr/sbin/policy-rc.d", "");
   box.write("installed", "");
   box.mock("sudo", 'exec "$@"');
+  Object.entries(cargo).forEach(([file, version]) => box.write(file, `#!/bin/sh\necho cargo ${version}\n`));
   for (const tool of ["env", "grep", "id", "ls", "sed", "tr"]) {
     fs.symlinkSync(`/usr/bin/${tool}`, `${box.path}/bin/${tool}`);
   }
@@ -32,7 +34,7 @@ function install(platform, { lacks = "nothing", apt = true, complete = false }) 
     box.mock("apt-get", `for each; do case $each in ${lacks}) echo "E: no $each" >&2; exit 100 ;; esac; done
       [ "$2" != -y ] || echo "$*" >installed`);
   }
-  const result = box.run(["/bin/sh", "-c", '"$0" build aeron openraft mpi 2>&1', `${ROOT}tools/install-packages`],
+  const result = box.run(["/bin/sh", "-c", `"$0" build ${systems} 2>&1`, `${ROOT}tools/install-packages`],
     { DPKG_ROOT: box.path, JAVA_HOME: box.path, PATH: `${box.path}/bin` });
   return { ...result, installed: fs.readFileSync(`${box.path}/installed`, "utf8") };
 }
@@ -51,6 +53,23 @@ test("an unsupported platform that has every package is told so first, and goes 
   assert.match(output, /^ubuntu 24.04 is not supported/);
   assert.match(installed, / cargo rustc /);
   assert.deepEqual(install("ubuntu 24.04", { complete: true }), { status: 0, output: "", installed: "" });
+});
+
+test("a system gets the packages of its kit, and etcd Debian's server only for tests", () => {
+  const { installed } = install("debian 12", { systems: "raft-rs sofajraft etcd" });
+  assert.match(installed, / cargo-web rustc-web openjdk-17-jdk-headless maven jattach( golang-go)?\n/);
+  assert.match(install("debian 12", { systems: "test-core etcd" }).installed, / etcd-server etcd-client\n/);
+});
+
+test("an old Rust is upgraded if it is Debian's, and named if apt cannot help", () => {
+  const debian = install("debian 12", { complete: true, cargo: { "bin/cargo": "1.85.0" } });
+  assert.match(debian.installed, /--no-install-recommends cargo-web rustc-web\n/);
+  assert.match(debian.output, /is version 1.85, .* need 1\.\d+ or newer; upgrading it\n[^]*apt has no newer one/);
+  const rustup = install("debian 12", { cargo: { "bin/cargo": "1.999.0", ".cargo/bin/cargo": "1.63.0" } });
+  assert.deepEqual([rustup.status, rustup.installed], [1, ""]);
+  assert.match(rustup.output, /^\S+\.cargo\/bin\/cargo is version 1.63, .*rustup update stable.*\n$/);
+  assert.equal(install("debian 12", { complete: true, cargo: { "bin/cargo": "1.999.0" } }).installed, "");
+  assert.equal(install("debian 12", { complete: true, cargo: { "bin/cargo": "1.63.0" }, systems: "etcd-raft" }).installed, "");
 });
 
 test("nothing is installed where apt or a package is missing", () => {
