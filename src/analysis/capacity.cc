@@ -130,6 +130,7 @@ void find_throughput(const Trials& trials, const InFlightDemand& demand, Capacit
   if (estimate <= 0) {
     return;
   }
+  capacity.has_quiet_peaks = std::ranges::none_of(peaks, &Trial::disturbed);
   capacity.degrades = peaks.size() >= 3 && falls_steadily(achieved);
   achieved.push_back(estimate);
   const auto [low, high] = std::ranges::minmax(achieved);

@@ -51,9 +51,10 @@ struct Capacity {
   std::optional<double> failing_per_s;
   std::optional<double> passed_above_per_s;  ///< The highest pass, if it is well above the figure.
   std::optional<std::uint64_t> in_flight_limit;  ///< The highest that held a trial back.
-  std::size_t left_out = 0;   ///< Disturbed trials that the figures do not rest on.
-  bool confirmed = false;     ///< Enough long trials ran, and one passed if there is a figure.
-  bool lacks_hold = false;    ///< The search was to confirm its figure by holds, but did not.
+  std::size_t left_out = 0;      ///< Disturbed trials that the figures do not rest on.
+  bool has_quiet_peaks = false;  ///< The maximum throughput rests on undisturbed trials only.
+  bool confirmed = false;        ///< Enough long trials ran, and one passed if there is a figure.
+  bool lacks_hold = false;       ///< The search was to confirm its figure by holds, but did not.
   bool rough = false;         ///< Its short trials were under a second, so its holds are brief too.
   bool contradicted = false;  ///< By `passed_above_per_s`, and no hold explains it.
   bool hovers = false;        ///< Latency stayed near the target over much of the range.

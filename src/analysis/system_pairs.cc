@@ -40,7 +40,7 @@ Turns turns_of(const std::vector<SweepRow>& rows, const SystemAnswer& a, const S
     turns.count += std::exchange(last, own) == own ? 0U : 1U;
     const Trial trial = judge_trial(row, target);
     if (!trial.is(Purpose::kPeak) || trial.outcome == Trial::Outcome::kInvalid ||
-        !trial.saturated() || (trial.disturbed() && own->capacity->left_out > 0)) {
+        !trial.saturated() || (trial.disturbed() && own->capacity->has_quiet_peaks)) {
       continue;
     }
     std::vector<double>& peaks = own == &a ? turns.peaks_a : turns.peaks_b;

@@ -32,6 +32,29 @@ double achieved_share(const SweepRow& row) {
   return *row.achieved_per_s / due_per_s;
 }
 
+/// A burst of two seconds sets the p99 of a long trial, whose mean steal time stays below the limit
+/// of the finding. The trials that passed show how much of it is harmless on this machine.
+void mark_bursts(std::vector<Trial>& trials) {
+  constexpr double kUnreportedPercent = 1;
+  constexpr double kTimesUsual = 2;
+  std::vector<double> harmless;
+  for (const Trial& trial : trials) {
+    if (trial.passed() && !trial.disturbed()) {
+      harmless.push_back(trial.row->steal_percent.value_or(kUnreportedPercent));
+    }
+  }
+  if (harmless.empty()) {
+    return;
+  }
+  std::ranges::sort(harmless);
+  const double usual = harmless[harmless.size() / 2];
+  for (Trial& trial : trials) {
+    // Searches without `tail_excess` did not repeat such trials.
+    trial.met_burst = trial.is_long() && !trial.passed() && !trial.saturated() &&
+                      trial.row->tail_excess && trial.row->steal_percent > kTimesUsual * usual;
+  }
+}
+
 }  // namespace
 
 std::string_view to_string(Purpose purpose) noexcept {
@@ -41,7 +64,9 @@ std::string_view to_string(Purpose purpose) noexcept {
 
 bool Trial::saturated() const { return achieved_share(*row) < kSaturatedShare; }
 
-bool Trial::disturbed() const { return has_reason(*row, conclude::InSearch::kDisturbs); }
+bool Trial::disturbed() const {
+  return met_burst || has_reason(*row, conclude::InSearch::kDisturbs);
+}
 
 Tail Trial::baseline() const { return {row->floor_p95_ns, row->floor_p99_ns, row->floor_p99_9_ns}; }
 
@@ -70,6 +95,7 @@ std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& 
       trials.push_back(std::move(trial));
     }
   }
+  mark_bursts(trials);
   return trials;
 }
 
@@ -85,13 +111,10 @@ std::vector<Trial> counted_trials(std::span<const SweepRow> rows, const Target& 
       peaks += trial.is(Purpose::kPeak) && trial.saturated() ? 1 : 0;
     }
   }
-  if (confirming >= kConfirmingMin && any_passed && peaks >= kUndisturbedPeaksMin) {
-    // Also those that passed: keeping only them would bias the estimate upwards. Holds are below
-    // the edge, and too long to repeat without need.
-    std::erase_if(trials, [](const Trial& each) {
-      return each.disturbed() && !(each.is(Purpose::kHold) && each.passed());
-    });
-  }
+  std::erase_if(trials, [&](const Trial& each) {
+    return each.is_spoiled() && (each.is_overload() ? peaks >= kUndisturbedPeaksMin
+                                                    : confirming >= kConfirmingMin && any_passed);
+  });
   return trials;
 }
 

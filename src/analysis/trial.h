@@ -37,6 +37,8 @@ struct Trial {
   double rate_per_s = 0;
   Outcome outcome = Outcome::kInvalid;
   std::vector<Failure> failures{};
+  /// A long miss with much more steal time than trials that passed. Set by `decided_trials`.
+  bool met_burst = false;
 
   [[nodiscard]] bool is(Purpose purpose) const { return row->trial == to_string(purpose); }
   /// Long enough to contain several of a system's periodic stalls.
@@ -48,8 +50,13 @@ struct Trial {
   [[nodiscard]] double achieved_per_s() const { return row->achieved_per_s.value_or(0); }
   /// The system completed clearly less than it was offered.
   [[nodiscard]] bool saturated() const;
+  /// It tells of the maximum throughput rather than of the edge.
+  [[nodiscard]] bool is_overload() const { return saturated() && !is_long(); }
   /// Other programs, or other guests of the hypervisor, took enough CPU time to change the result.
   [[nodiscard]] bool disturbed() const;
+  /// Disturbed, and no hold that passed. Other passes go too, since keeping only them would bias
+  /// the estimate upwards; holds are below the edge, and too long to repeat without need.
+  [[nodiscard]] bool is_spoiled() const { return disturbed() && !(is(Purpose::kHold) && passed()); }
   /// The tail of the same load against the no-op server; empty where it was not measured.
   [[nodiscard]] Tail baseline() const;
 };
@@ -65,8 +72,8 @@ bool saturates_shared_cores(const SweepRow& row);
 /// The open-loop rows that passed or failed, in their order. `rows` must outlive the result.
 std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& target);
 
-/// The trials that the figures rest on: the decided ones, without those that were disturbed if the
-/// rest suffice for both figures. A hold that passed always counts.
+/// The trials that the figures rest on: the decided ones, without the spoiled ones where the rest
+/// suffice for their figure.
 std::vector<Trial> counted_trials(std::span<const SweepRow> rows, const Target& target);
 
 /// REQUIRES: at least one trial.

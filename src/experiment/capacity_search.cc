@@ -33,6 +33,7 @@ constexpr int kPeaksBeforeHolds = 3;
 constexpr int kConfirmMin = 4;
 constexpr int kHoldsMax = 8;
 constexpr int kHoldsReserved = 5;  // With time for fewer, the shorter trials give way.
+constexpr double kHoldsWaitedMax = 2;
 constexpr std::size_t kUndecidedMax = 3;
 
 int confirm_max(const SearchOptions& options) {
@@ -48,11 +49,36 @@ TrialRequest request(Purpose purpose, double rate, const SearchOptions& options)
       .measure_s = length * options.short_s};
 }
 
+/// The trials that choose the next one. A spoiled trial is left out, and so repeated, if another
+/// shows that the machine can be quiet: otherwise a burst would lead the search far down. A
+/// disturbance that lasts is accepted, so that the time suffices for a lower bound.
+std::vector<Trial> guiding_trials(std::span<const SweepRow> rows, const SearchOptions& options) {
+  std::vector<Trial> trials = analysis::decided_trials(rows, options.target);
+  double waited_s = 0;
+  bool was_quiet = false;
+  bool was_quiet_at_peak = false;  // A machine may disturb only saturated trials, or only others.
+  for (const Trial& trial : trials) {
+    if (trial.disturbed()) {
+      waited_s += trial.row->measure_s.value_or(0);
+    } else {
+      was_quiet = true;
+      was_quiet_at_peak = was_quiet_at_peak || trial.saturated();
+      waited_s = trial.saturated() ? waited_s : 0;
+    }
+  }
+  if (waited_s <= kHoldsWaitedMax * options.hold_s || !trials.back().disturbed()) {
+    std::erase_if(trials, [&](const Trial& each) {
+      return each.is_spoiled() && (each.is_overload() ? was_quiet_at_peak : was_quiet);
+    });
+  }
+  return trials;
+}
+
 /// The phases of a search. Each returns its next rate, or none when it is complete.
 class Phases {
  public:
   Phases(std::span<const SweepRow> rows, const SearchOptions& options)
-      : options_(options), trials_(analysis::counted_trials(rows, options.target)) {
+      : options_(options), trials_(guiding_trials(rows, options)) {
     for (const Trial& trial : trials_) {
       most_achieved_ = std::max(most_achieved_, trial.achieved_per_s());
       highest_passed_ = std::max(highest_passed_, trial.passed() ? trial.rate_per_s : 0);
@@ -179,6 +205,12 @@ class Phases {
     return (highest_passed_ == 0 || count(Purpose::kConfirm) > 1) && count_if(clears_machine) == 0;
   }
 
+  /// Whether the last trial was a miss that is left out.
+  [[nodiscard]] bool is_in_burst(std::span<const SweepRow> rows) const {
+    return trials_.back().row != &rows.back() &&
+           analysis::judge_trial(rows.back(), options_.target).outcome == Trial::Outcome::kFailed;
+  }
+
  private:
   template <typename Holds>
   [[nodiscard]] int count_if(Holds holds) const {
@@ -207,15 +239,16 @@ std::optional<TrialRequest> next_hold(std::span<const SweepRow> rows, const Phas
   if (!rate) {
     return std::nullopt;
   }
+  if (phases.is_in_burst(rows) && left_s > length_s + 2 * options.short_s) {
+    return request(Purpose::kNarrow, *rate, options);  // A cheaper way to learn that it is over.
+  }
   TrialRequest trial = request(Purpose::kHold, *rate, options);
   trial.measure_s = length_s;
   return trial;
 }
 
 bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
-  const auto left_out = std::ssize(analysis::decided_trials(rows, options.target)) -
-                        std::ssize(analysis::counted_trials(rows, options.target));
-  return rows.front().achieved_per_s.value_or(0) <= 0 || left_out / 2 >= confirm_max(options) ||
+  return rows.front().achieved_per_s.value_or(0) <= 0 ||
          rows.back().safety == SafetyStatus::kViolated ||
          (rows.size() > kUndecidedMax &&
           count_rows(rows.last(kUndecidedMax), Purpose::kLimited) == 0 &&
@@ -242,7 +275,9 @@ std::optional<TrialRequest> next_trial(std::span<const SweepRow> rows, const Sea
   }
   // Peak trials are spread over the search, so that they show a system that slows down.
   const int confirming = phases.count(Purpose::kConfirm);
-  if (const auto rate = phases.peak(std::min(kPeaksBeforeHolds, 1 + confirming / 2))) {
+  // Where too many are left out, the rest wait for the time that the holds leave.
+  if (const auto rate = phases.peak(std::min(kPeaksBeforeHolds, 1 + confirming / 2));
+      rate && count_rows(rows, Purpose::kPeak) - phases.count(Purpose::kPeak) < kPeaks) {
     return request(Purpose::kPeak, *rate, options);
   }
   if (const auto rate = phases.descend()) {
@@ -257,7 +292,8 @@ std::optional<TrialRequest> next_trial(std::span<const SweepRow> rows, const Sea
   if (confirming >=
       (hurries || phases.count(Purpose::kHold) > 0 ? analysis::kConfirmingMin : kConfirmMin)) {
     const auto hold = next_hold(rows, phases, options, left_s);
-    const bool has_time = !hold || left_s > (phases.holds_left() + 1) * hold->measure_s;
+    const bool has_time =
+        !hold || left_s > (phases.holds_left() + 1) * hold_length_s(rows, options);
     const int due =
         hold ? phases.peaks_between_holds() : 1 + (peaks - 1) * confirming / confirm_max(options);
     if (const auto rate = has_time ? phases.peak(std::min(due, peaks)) : std::nullopt) {

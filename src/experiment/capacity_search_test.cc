@@ -347,6 +347,47 @@ TEST(CapacitySearch, ALastingDisturbanceGivesTheTruthOrIsNamed) {
   }
 }
 
+TEST(CapacitySearch, ABurstDoesNotLeadTheSearchDown) {
+  for (int first = 0; first < 14; ++first) {
+    const Capacity found = search_disturbed(first, 12, "steal");
+    EXPECT_GT(found.held.value_or(analysis::HeldRate{}).rate_per_s, 8000) << first;
+    EXPECT_EQ(found.bound, Bound::kSystem) << first;
+  }
+}
+
+TEST(CapacitySearch, SteadyStealTimeLeavesTimeForAConfirmedRate) {
+  for (const bool at_peak : {false, true}) {
+    const Capacity found = search({.distort = [at_peak](SweepRow& row) {
+      if ((row.achieved_per_s < 0.95 * *row.offered_per_s) == at_peak) {
+        row.rig = RigStatus::kSuspect;
+        row.rig_reasons = "steal";
+      }
+    }});
+    EXPECT_GT(found.held.value_or(analysis::HeldRate{}).rate_per_s, 8000) << at_peak;
+  }
+}
+
+/// Every trial has `usual` per cent of steal time, but the first hold has 6 and misses.
+Capacity search_with_a_stolen_hold(double usual) {
+  return search({.distort = [usual, holds = 0](SweepRow& row) mutable {
+    row.steal_percent = usual;
+    if (row.measure_s == kBench.hold_s && holds++ == 0) {
+      row.steal_percent = 6;
+      row.p99_ns = 30'000'000;
+      row.tail_excess = 5;
+    }
+  }});
+}
+
+TEST(CapacitySearch, AHoldIsRepeatedOnlyIfItsStealTimeWasUnusual) {
+  const Capacity quiet = search_with_a_stolen_hold(2);
+  EXPECT_EQ(quiet.left_out, 1U);
+  EXPECT_GT(quiet.held.value().rate_per_s, 8500);
+  const Capacity steady = search_with_a_stolen_hold(4);
+  EXPECT_EQ(steady.left_out, 0U);
+  EXPECT_LT(steady.held.value().rate_per_s, 8000);
+}
+
 TEST(CapacitySearch, SaturatedCoresExplainALateClientAndASlowBaseline) {
   const Capacity found = search({.distort = [](SweepRow& row) {
     row.rig = RigStatus::kInvalid;

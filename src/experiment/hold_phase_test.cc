@@ -32,10 +32,46 @@ double uniform_from(std::uint64_t& seed) {
   return static_cast<double>(scramble(++seed) >> 11U) * 0x1p-53;
 }
 
+/// Takes the CPU in bursts of 2 to 30 s, a fifth of the time. In a burst, it takes a quarter of the
+/// time in slices of 4 to 24 ms.
+class Hypervisor {
+ public:
+  explicit Hypervisor(std::uint64_t seed) : seed_(seed) {
+    while (burst_ends_s_ < 0) {
+      draw_burst();
+    }
+  }
+
+  /// How long the CPU is still away. REQUIRES: time does not go back.
+  double away_s(double now_s) {
+    while (slice_ends_s_ <= now_s) {
+      slice_from_s_ = slice_ends_s_ + 0.084 * uniform_from(seed_);
+      if (slice_from_s_ > burst_ends_s_) {
+        draw_burst();
+      }
+      slice_ends_s_ = slice_from_s_ + 0.004 + 0.02 * uniform_from(seed_);
+    }
+    return now_s < slice_from_s_ ? 0 : slice_ends_s_ - now_s;
+  }
+
+ private:
+  void draw_burst() {
+    slice_ends_s_ = slice_from_s_ = burst_ends_s_ - 64 * std::log(1 - uniform_from(seed_));
+    burst_ends_s_ = slice_from_s_ + 2 + 28 * uniform_from(seed_);
+  }
+
+  std::uint64_t seed_;
+  double burst_ends_s_ = -300;
+  double slice_from_s_ = 0;
+  double slice_ends_s_ = 0;
+};
+
 /// Its speed drifts by 5 % either way, over one to four minutes.
 struct Machine {
   explicit Machine(std::uint64_t seed)
       : period_s(60 + 180 * uniform_from(seed)), phase(uniform_from(seed)) {}
+
+  double away_s() { return hypervisor ? hypervisor->away_s(now_s) : 0; }
 
   [[nodiscard]] double speed() const {
     return 1 + 0.05 * std::sin(2 * std::numbers::pi * (now_s / period_s + phase));
@@ -44,6 +80,7 @@ struct Machine {
   double period_s;
   double phase;
   double now_s = 10;  ///< After the warm-up.
+  std::optional<Hypervisor> hypervisor;
 };
 
 /// Latencies from 1 to 300 ms, and true rates from 1,000/s to 200,000/s.
@@ -111,9 +148,12 @@ class Server {
     std::vector<double> waits(ticks / 100 + 1);
     double backlog = 0;
     double dropped = 0;
+    double stolen_s = 0;
     for (std::size_t i = 0; i < ticks; ++i) {
       pass(kTick, rate);
-      const double paused = std::clamp(resumes_at_s_ - machine_.now_s, 0.0, pause_s_);
+      const double away_s = machine_.away_s();
+      stolen_s += std::min(away_s, kTick);
+      const double paused = std::max(away_s, std::min(resumes_at_s_ - machine_.now_s, pause_s_));
       const double wait = paused + backlog / speed;
       if (wait > 0) {
         waits.push_back(wait);
@@ -134,6 +174,13 @@ class Server {
     row.p99_ns = std::llround((latency_s_ + waits[ticks / 100]) * 1e9);
     const auto slow = std::ranges::count_if(waits, [this](double wait) { return wait > slack_s_; });
     row.tail_excess = 100 * static_cast<double>(slow) / static_cast<double>(ticks);
+    if (stolen_s > (*row.achieved_per_s < 0.95 * rate ? 0.05 : 0.1) * seconds) {
+      row.rig = RigStatus::kSuspect;
+      row.rig_reasons = "steal";
+    }
+    if (stolen_s > 0.01 * seconds) {
+      row.steal_percent = 100 * stolen_s / seconds;
+    }
     return row;
   }
 
@@ -200,6 +247,29 @@ TEST(ConfirmedRate, HoldsOnADriftingMachine) { expect_confirmed_rates(Pauses::kN
 TEST(ConfirmedRate, HoldsWithPausesByTime) { expect_confirmed_rates(Pauses::kByTime); }
 
 TEST(ConfirmedRate, HoldsWithPausesByOperationCount) { expect_confirmed_rates(Pauses::kByCount); }
+
+TEST(ConfirmedRate, OutlastsBurstsOfStealTime) {
+  constexpr std::uint64_t kCases = 90;
+  std::vector<double> shares;
+  for (std::uint64_t i = 0; i < kCases; ++i) {
+    const Case given(3 * i);
+    Machine machine(1000 * i + 500);
+    machine.hypervisor.emplace((i + 1) << 32U);
+    Server server(machine, static_cast<Pauses>(i % 3), given, 1000 * i);
+    const auto found = search(server, machine, given.options());
+    shares.push_back(found.held ? found.held->rate_per_s / given.truth_per_s : 0);
+  }
+  std::ranges::sort(shares);
+  const auto above = std::ranges::count_if(shares, [](double share) { return share > 1; });
+  const auto none = std::ranges::count(shares, 0.0);
+  const auto low = std::ranges::count_if(shares, [](double share) { return share < 0.5; }) - none;
+  std::printf("of the truth: median %.2f; %td above it, %td below half of it, %td unconfirmed\n",
+              shares[kCases / 2], above, low, none);
+  EXPECT_LE(above, std::ssize(shares) / 20);
+  EXPECT_LE(low, std::ssize(shares) / 20);
+  EXPECT_LE(none, std::ssize(shares) / 5) << "bursts hit four holds in ten";
+  EXPECT_GE(shares[kCases / 2], 0.8);
+}
 
 TEST(ConfirmedRate, AHoldGrowsToThreeKnownPeriodsAndAtMostDoubles) {
   std::vector<SweepRow> rows(2);

@@ -158,6 +158,7 @@ inline constexpr std::array kColumns{
     Column{"snapshots", &SweepRow::snapshots},
     Column{"catch_up_p99_us", &SweepRow::catch_up_p99_us},
     Column{"tail_excess", &SweepRow::tail_excess},
+    Column{"steal_percent", &SweepRow::steal_percent},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

@@ -63,6 +63,17 @@ std::string variant(const record::RunRecord& record) {
   return text;
 }
 
+std::optional<double> measured(const record::JudgementRecord<RigStatus>& rig,
+                               std::string_view code) {
+  for (const auto* findings : {&rig.reasons, &rig.notes}) {
+    const auto found = std::ranges::find(*findings, code, &record::FindingRecord::code);
+    if (found != findings->end()) {
+      return found->measured;
+    }
+  }
+  return std::nullopt;
+}
+
 std::string codes(const std::vector<record::FindingRecord>& findings) {
   std::string text;
   for (const record::FindingRecord& reason : findings) {
@@ -296,6 +307,7 @@ SweepRow sweep_row(const record::RunRecord& record) {
   row.fault = record.option("fault");
   row.thin = fmt::format("{}", fmt::join(record.response.thin, " "));
   row.rig_reasons = codes(record.rig.reasons);
+  row.steal_percent = measured(record.rig, "steal");
   row.load_reasons = codes(record.load.reasons);
   row.findings = codes(record.findings);
   take_failures(record.failures, row);

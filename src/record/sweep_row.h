@@ -173,6 +173,7 @@ struct SweepRow : Conditions {
 
   /// Of a trial: the operations slower than its target's limit, as a multiple of those allowed.
   std::optional<double> tail_excess;
+  std::optional<double> steal_percent;  ///< Absent where it is too small for a finding.
 
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }

@@ -44,6 +44,15 @@ TEST(SweepRow, HasTheResponseAndWhatWasOffered) {
   EXPECT_EQ(row.rig_reasons, "steal little");
 }
 
+TEST(SweepRow, HasTheStealTimeOfAReasonOrANote) {
+  record::RunRecord record;
+  EXPECT_FALSE(sweep_row(record).steal_percent);
+  record.rig.notes = {{.code = "steal", .measured = 4}};
+  EXPECT_EQ(sweep_row(record).steal_percent, 4);
+  record.rig = {.status = RigStatus::kSuspect, .reasons = {{.code = "steal", .measured = 12}}};
+  EXPECT_EQ(sweep_row(record).steal_percent, 12);
+}
+
 TEST(SweepRow, HasReadsAndWritesApart) {
   record::RunRecord record = open_run();
   EXPECT_EQ(sweep_row(record).reads_ok, std::nullopt) << "all are writes";
