@@ -70,6 +70,10 @@ const SUITES = {
     runner.check("instructions per operation", [`${build}/raftperf-microbench`, "instructions"]);
   },
   lint() {
+    SUITES["lint-others"]();
+    SUITES["lint-servers"]();
+  },
+  "lint-others"() {
     runner.check("clang-format", ["cmake", "-P", "tests/clang_format.cmake"]);
     runner.check("linters", ["node", "tools/lint/lint.mjs", "--build", "build-asan", "--part", "others"]);
   },
