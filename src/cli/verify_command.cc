@@ -86,7 +86,7 @@ class VerifyCommand final : public Command {
         }) {
     arguments().add_option("system", system_, "system name or description file").required();
     arguments()
-        .add_option("--only", only_, "checks: stall, modes, admission, or single admission checks")
+        .add_option("--only", only_, "stall, modes, admission, or single admission checks")
         .type_name("CHECKS");
     arguments().add_flag("--json", json_, "print JSON");
     options_.add_to(arguments());

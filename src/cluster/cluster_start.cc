@@ -42,6 +42,14 @@ std::string from_anywhere(const std::string& argument) {
                                   : argument;
 }
 
+std::vector<std::string> listens_of(const ClusterLayout& layout, int node) {
+  std::vector<std::string> listens;
+  for (const auto& [port, endpoints] : layout.ports()) {
+    listens.push_back(net::to_string(endpoints[static_cast<std::size_t>(node)]));
+  }
+  return listens;
+}
+
 /// The likely mistake in a description whose server answers, but not on raftperf's status route.
 const char* advice_for(const std::string& problem) {
   return problem.find("status returned 404") == std::string::npos
@@ -188,10 +196,6 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
         auto command,
         start_command(context, node,
                       options.faults.volatile_disk ? VolatileDisk::mount_point(data) : data));
-    std::vector<std::string> listens;
-    for (const auto& [port, endpoints] : layout_->ports()) {
-      listens.push_back(net::to_string(endpoints[static_cast<std::size_t>(node)]));
-    }
     const net::Endpoint& client = layout_->clients()[static_cast<std::size_t>(node)];
     const JobSpec spec{.name = job_of(node),
                        .run_token = run_token,
@@ -200,7 +204,7 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
                        .limit = options.limit,
                        .grace = options.stop_grace,
                        .patience = options.ready_timeout,
-                       .listens = std::move(listens),
+                       .listens = listens_of(*layout_, node),
                        .data = data,
                        .medium = medium,
                        .address = client.host,

@@ -104,6 +104,8 @@ void add_workload_and_faults(RunRecord& record) {
   record.faults[0].action = "started";
   record.faults[0].exit_status = 3;
   record.faults[0].output = "no such pod";
+  record.faults[0].affected = 79;
+  record.faults[0].nodes_with_snapshot = 2;
   record.flamegraphs = {{"leader", 1, "leader.folded", "perf", 1001, 80, true, "no symbols"}};
   record.findings = {{"changed", 2, 1, "us", "none", "result"}};
   record.change = {"p50_us", 1, 2, 3, 4};
@@ -190,7 +192,9 @@ RunRecord full() {
                          .applied = 44,
                          .acknowledged = 45,
                          .unknown = 46,
-                         .missing = 47};
+                         .missing = 47,
+                         .equal_checksums = 2,
+                         .replicas_differ = true};
   record.environment =
       std::make_shared<const Json>(Json{{"kernel", "Linux 6"}, {"cpu", {{"usable", 2}}}});
   return record;
@@ -312,7 +316,9 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/faults/0/outcome" || pointer == "/faults/0/returned" ||
          pointer == "/faults/0/action" || pointer == "/faults/0/exit_status" ||
          pointer == "/faults/0/output" || pointer.ends_with("ended_by_timeout") ||
-         pointer == "/faults/0/catch_up_unknown";
+         pointer == "/faults/0/catch_up_unknown" || pointer == "/faults/0/affected" ||
+         pointer == "/faults/0/nodes_with_snapshot" || pointer == "/verification/equal_checksums" ||
+         pointer == "/verification/replicas_differ";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {
