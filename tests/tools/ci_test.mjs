@@ -36,6 +36,12 @@ test("a clean run passes, uses OpenTofu and lists the host's skips", () => {
   assert.match(output, /skipped: .*opentofu\/bin\/tofu\nstep machines passed/);
 });
 
+test("only braft may be left unbuilt", () => {
+  const skipping = (system) => runCi(`*"make test-all"*) echo "-- skipped: ${system} (needs a tool)" ;;`).result;
+  assert.deepEqual(skipping("braft"), [0, 0]);
+  assert.deepEqual(skipping("raft-rs"), [1, 1]);
+});
+
 test("each failed test and each other failed step counts once", () => {
   const suite = `*"make test "*) ${FAILING_SUITE} ;;`;
   assert.deepEqual(runCi(suite).result, [1, 2]);

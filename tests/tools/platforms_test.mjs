@@ -32,6 +32,7 @@ function install(platform, { lacks = "nothing", apt = true, complete = false, ca
     box.mock("dpkg-query", complete ? "echo install ok installed" : "");
     box.mock("apt-cache", `case $2 in ${lacks}) ;; *) echo "Package: $2" ;; esac`);
     box.mock("apt-get", `for each; do case $each in ${lacks}) echo "E: no $each" >&2; exit 100 ;; esac; done
+      [ "$1" != update ] || echo "lists updated"
       [ "$2" != -y ] || echo "$*" >installed`);
   }
   const result = box.run(["/bin/sh", "-c", `"$0" build ${systems} 2>&1`, `${ROOT}tools/install-packages`],
@@ -59,6 +60,10 @@ test("a system gets the packages of its kit, and etcd Debian's server only for t
   const { installed } = install("debian 12", { systems: "raft-rs sofajraft etcd" });
   assert.match(installed, / cargo-web rustc-web openjdk-17-jdk-headless maven jattach( golang-go)?\n/);
   assert.match(install("debian 12", { systems: "test-core etcd" }).installed, / etcd-server etcd-client\n/);
+});
+
+test("Rust is installed from current package lists", () => {
+  assert.match(install("debian 12", { systems: "openraft" }).output, /lists updated\n[^]*installing .* cargo-web/);
 });
 
 test("an old Rust is upgraded if it is Debian's, and named if apt cannot help", () => {
