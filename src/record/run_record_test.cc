@@ -71,6 +71,17 @@ StepRecord full_step() {
           .load = {LoadStatus::kOverloaded, {{"failed", 69, 70, "%", "look at it"}}}};
 }
 
+void add_verification(RunRecord& record) {
+  record.verification = {.status = VerificationStatus::kFailed,
+                         .detail = "one is missing",
+                         .applied = 44,
+                         .acknowledged = 45,
+                         .unknown = 46,
+                         .missing = 47,
+                         .equal_checksums = 2,
+                         .replicas_differ = true};
+}
+
 /// Every field differs from its default and from its neighbours.
 void add_workload_and_faults(RunRecord& record) {
   record.counts.misses = 55;
@@ -187,14 +198,7 @@ RunRecord full() {
   record.auto_warmup = {"settled", 3.5, 52, {53.5}, {54.5}};
   record.cluster = full_cluster();
   add_workload_and_faults(record);
-  record.verification = {.status = VerificationStatus::kFailed,
-                         .detail = "one is missing",
-                         .applied = 44,
-                         .acknowledged = 45,
-                         .unknown = 46,
-                         .missing = 47,
-                         .equal_checksums = 2,
-                         .replicas_differ = true};
+  add_verification(record);
   record.environment =
       std::make_shared<const Json>(Json{{"kernel", "Linux 6"}, {"cpu", {{"usable", 2}}}});
   return record;
