@@ -96,7 +96,7 @@ TEST(CapacityText, OfSystemsThatMayRankFirstTheHighestConfirmedRateLeads) {
   const auto answer = analysis::answer(rows);
   ASSERT_EQ(answer.systems[0].label, "a");
   EXPECT_EQ(answer_sentence(answer),
-            "With p99 up to 10 ms b sustains 9,000/s, more than all but a.");
+            "With p99 up to 10 ms b sustains 9,000/s, ahead of 1 of the other 2 systems.");
 }
 
 TEST(CapacityText, AnEstimateWithoutTwoPassingHoldsIsNotConfirmed) {
@@ -169,7 +169,7 @@ TEST(CapacityText, ATieAtTheTopLeavesTheOtherRanksAndOneShortSentence) {
     EXPECT_EQ(answer.systems[i].rank, i + 1);
   }
   const std::string sentence = answer_sentence(answer);
-  EXPECT_TRUE(sentence.ends_with(", more than all but b.")) << sentence;
+  EXPECT_TRUE(sentence.ends_with(", ahead of 4 of the other 5 systems.")) << sentence;
   EXPECT_LT(sentence.size(), 100U);
   EXPECT_EQ(pair_table(answer).value().rows.size(), 5U);
   EXPECT_NE(answer_text(answer).find("tie: 1.02 ("), std::string::npos) << answer_text(answer);
@@ -203,7 +203,7 @@ TEST(CapacityText, ALowerBoundIsNamedAndLeavesTheRanksAboveItOpen) {
   const auto answer = analysis::answer(rows);
   EXPECT_FALSE(answer.systems[0].rank || answer.systems[1].rank);
   EXPECT_EQ(answer.systems[2].rank, 3U);
-  EXPECT_TRUE(answer_sentence(answer).ends_with(", more than all but b."));
+  EXPECT_TRUE(answer_sentence(answer).ends_with(", ahead of 1 of the other 2 systems."));
   EXPECT_EQ(capacity_caveats(answer).at(0), "The load generator was the limit for b.");
   const auto pairs = to_json(answer)["pairs"];
   EXPECT_TRUE(pairs[0]["low"].is_null() && pairs[2]["high"].is_null()) << pairs;

@@ -69,12 +69,7 @@ std::string lead_clause(const analysis::Answer& answer) {
   if (tied == 0 || tied == others) {
     return (tied == 0 ? ", more than " : ", not clearly more than ") + all;
   }
-  const auto tie = std::ranges::find_if(answer.pairs, [leader](const analysis::SystemPair& pair) {
-    return (pair.a == leader || pair.b == leader) && !(pair.capacity && pair.capacity->decided());
-  });
-  return tied == 1 && tie != answer.pairs.end()
-             ? fmt::format(", more than all but {}", answer.systems[tie->a + tie->b - leader].label)
-             : fmt::format(", clearly more than {} of {}", others - tied, all);
+  return fmt::format(", ahead of {} of {}", others - tied, all);
 }
 
 std::string rank_text(const SystemAnswer& system) {
