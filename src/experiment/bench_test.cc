@@ -87,6 +87,17 @@ TEST_F(Search, WarmsAJvmAgainAfterItsFirstSaturationAndNotAfterAPause) {
   EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 2);
 }
 
+TEST_F(Search, DoesNotRepeatAWarmupThatDidNotSettle) {
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    if (plan.auto_warmup) {
+      result.record.auto_warmup = {.status = "unsettled", .length_s = 120};
+    }
+  };
+  ASSERT_EQ(search(), kDone) << notices_;
+  expect_capacity_of("libraft");
+  EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 1);
+}
+
 TEST_F(Search, ReplacesAClusterThatLostANode) {
   on_third_trial([](record::RunRecord& made) { made.findings.push_back({.code = "node_exited"}); });
   expect_new_cluster_after_third_trial("a node is down");

@@ -175,7 +175,7 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
   if (const auto& warmup = record.auto_warmup) {
     context_.listener.warmed_up(*warmup);
     if (rows_.empty() && seconds(warmup->length_s) > kLongWarmup) {
-      warms_again_ = true;
+      warms_again_ = warmup->status == "settled";  // Otherwise another would leave no time.
       left_ += plan_.is_bench ? load::kWarmupMax : 0s;
     }
   }
