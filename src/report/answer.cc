@@ -86,6 +86,9 @@ Cell carried_cell(const SystemAnswer& system) {
   if (!headline_rate(system)) {
     return {"< " + offered_text(missed_rate(system)), Tone::kStrong};
   }
+  if (system.capacity && system.capacity->lacks_hold) {
+    return {"not confirmed", Tone::kDoubt};
+  }
   return {(system.limit == Limit::kSystem ? "" : "≥ ") + offered_text(*headline_rate(system)),
           Tone::kStrong};
 }

@@ -106,6 +106,13 @@ TEST(CapacityText, AnEstimateWithoutTwoPassingHoldsIsNotConfirmed) {
   EXPECT_NE(answer.systems[0].doubt, "");
 }
 
+TEST(CapacityText, TheTableHasOnlyConfirmedRates) {
+  const std::string unconfirmed = answer_markdown(with_holds({{9000, true}}));
+  EXPECT_NE(unconfirmed.find("| not confirmed |"), std::string::npos) << unconfirmed;
+  const std::string confirmed = answer_markdown(with_holds({{9000, true}, {9000, true}}));
+  EXPECT_EQ(confirmed.find("not confirmed"), std::string::npos) << confirmed;
+}
+
 TEST(CapacityText, ARateThatMissedItsHoldNeverLeads) {
   EXPECT_EQ(answer_sentence(with_holds({{9000, false}, {6490, false}, {5410, true}})),
             "With p99 up to 10 ms a sustains about 5,410/s (not confirmed).");
