@@ -18,11 +18,26 @@ constexpr double kChancePass = 0.002;
 constexpr double kMisledShare = 0.3;
 constexpr double kMisledDistance = 0.3;
 
-/// The probability of being beyond an edge that lies `distance` below the rate.
-double beyond(double distance, double width) {
+/// Calls `visit` for each edge of the grid, with the probability that the rate `at` is beyond it.
+template <typename Visit>
+void for_each_edge(double at, int positions, Visit visit) {
   constexpr double kSaturated = 12;
-  const double x = distance / width;
-  return x > kSaturated ? 1 : x < -kSaturated ? 0 : 1 / (1 + std::exp(-x));
+  for (const double width : kWidths) {
+    int i = 0;
+    for (; i < positions && at - i * kStep > kSaturated * width; ++i) {
+      visit(1.0);
+    }
+    // The odds against it grow by a constant factor from one position to the next.
+    const double growth = std::exp(kStep / width);
+    double odds = std::exp((i * kStep - at) / width);
+    for (; i < positions && at - i * kStep >= -kSaturated * width; ++i) {
+      visit(1 / (1 + odds));
+      odds *= growth;
+    }
+    for (; i < positions; ++i) {
+      visit(0.0);
+    }
+  }
 }
 
 void normalize(std::vector<double>& weights) {
@@ -57,13 +72,10 @@ EdgeFit::EdgeFit(std::span<const Observation> observations) {
 void EdgeFit::update(const Observation& observation) {
   const double at = std::log(observation.rate_per_s / lowest_per_s_);
   double* weight = posterior_.data();
-  for (const double width : kWidths) {
-    for (int i = 0; i < positions_; ++i) {
-      const double miss =
-          kChanceMiss + (1 - kChanceMiss - kChancePass) * beyond(at - i * kStep, width);
-      *weight++ *= observation.passed ? 1 - miss : miss;
-    }
-  }
+  for_each_edge(at, positions_, [&](double beyond) {
+    const double miss = kChanceMiss + (1 - kChanceMiss - kChancePass) * beyond;
+    *weight++ *= observation.passed ? 1 - miss : miss;
+  });
   normalize(posterior_);
 }
 
@@ -87,11 +99,7 @@ double EdgeFit::rate_failing(double probability) const {
     const double at = (low + high) / 2;
     const double* weight = posterior_.data();
     double sum = 0;
-    for (const double width : kWidths) {
-      for (int i = 0; i < positions_; ++i) {
-        sum += *weight++ * beyond(at - i * kStep, width);
-      }
-    }
+    for_each_edge(at, positions_, [&](double beyond) { sum += *weight++ * beyond; });
     (sum < probability ? low : high) = at;
   }
   return lowest_per_s_ * std::exp((low + high) / 2);

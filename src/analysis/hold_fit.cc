@@ -115,14 +115,19 @@ HoldFit::HoldFit(std::span<const Trial> trials, const Target& target)
   }
   const EdgePrior prior(trials, throughput_per_s_);
   const double usual = usual_noise(trials);
+  auto shares = kExcessNoises;
+  std::ranges::transform(kExcessNoises, shares.begin(), [usual](double noise) {
+    return logistic_density(std::log(noise / usual), kNoiseSpread);
+  });
   const double span = std::log(kBelowLowestHold * throughput_per_s_ / lowest_per_s);
   for (auto step = static_cast<int>(span / std::log(kEdgeStep)); step >= 0; --step) {
     const double edge_per_s = throughput_per_s_ / std::pow(kEdgeStep, step);
+    const Load at_edge = load_at(edge_per_s);
     for (const double exponent : kExponents) {
       const double weight = prior.at(edge_per_s, exponent);
-      for (const double noise : kExcessNoises) {
-        const double share = logistic_density(std::log(noise / usual), kNoiseSpread);
-        models_.push_back({edge_per_s, exponent, noise, weight * share});
+      for (std::size_t i = 0; i < shares.size(); ++i) {
+        models_.push_back({edge_per_s, exponent, at_edge.log_tail(exponent), kExcessNoises[i],
+                           weight * shares[i]});
       }
     }
   }
@@ -133,12 +138,14 @@ HoldFit::HoldFit(std::span<const Trial> trials, const Target& target)
   }
 }
 
-std::pair<double, double> HoldFit::expected(const Model& model, double rate_per_s) const {
+HoldFit::Load HoldFit::load_at(double rate_per_s) const {
   const double used = std::min(rate_per_s / throughput_per_s_, kUsedMax);
-  const double used_at_edge = std::min(model.edge_per_s / throughput_per_s_, kUsedMax);
-  const double mean = model.exponent * std::log(rate_per_s / model.edge_per_s) +
-                      std::log((1 - used_at_edge) / (1 - used));
-  const double by_speed = kSpeedNoise * (model.exponent + std::min(used / (1 - used), 20.0));
+  return {std::log(rate_per_s), std::log(1 - used), std::min(used / (1 - used), 20.0)};
+}
+
+std::pair<double, double> HoldFit::expected(const Model& model, const Load& load) {
+  const double mean = load.log_tail(model.exponent) - model.log_tail_at_edge;
+  const double by_speed = kSpeedNoise * (model.exponent + load.busy_per_idle);
   return {mean, kLogisticScale * std::sqrt(model.noise * model.noise + by_speed * by_speed)};
 }
 
@@ -148,16 +155,19 @@ void HoldFit::update(const Trial& held, const Target& target) {
   const bool is_known = excess && (*excess <= 1) == held.passed();
   const bool has_tail = is_known && *excess > kExcessMin;
   const bool is_exact = has_tail && *excess < kExcessMax;
+  const double log_excess = std::log(std::clamp(excess.value_or(1), kExcessMin, kExcessMax));
+  const bool passed = held.passed();
+  const Load load = load_at(held.rate_per_s);
   double sum = 0;
   for (Model& model : models_) {
-    const auto [mean, scale] = expected(model, held.rate_per_s);
+    const auto [mean, scale] = expected(model, load);
     // A queue's latency has no tail until just below the edge.
     const bool tells = has_tail || (is_known && is_of_stalls(model.exponent));
-    const double at = tells ? std::log(std::clamp(*excess, kExcessMin, kExcessMax)) : 0;
-    const double likelihood = is_exact        ? logistic_density(at - mean, scale)
-                              : held.passed() ? logistic((at - mean) / scale)
-                                              : logistic((mean - at) / scale);
-    model.weight *= likelihood + (held.passed() ? kOutlierPass : kOutlierMiss);
+    const double at = tells ? log_excess : 0;
+    const double likelihood = is_exact ? logistic_density(at - mean, scale)
+                              : passed ? logistic((at - mean) / scale)
+                                       : logistic((mean - at) / scale);
+    model.weight *= likelihood + (passed ? kOutlierPass : kOutlierMiss);
     sum += model.weight;
   }
   for (Model& model : models_) {
@@ -188,10 +198,11 @@ double HoldFit::rate_failing(double probability) const {
   double high = throughput_per_s_;
   while (high > kEdgeStep * low) {
     const double rate_per_s = std::sqrt(low * high);
+    const Load load = load_at(rate_per_s);
     double failing = 0;
     for (const Model& model : models_) {
       if (model.weight > kNegligible) {
-        const auto [mean, scale] = expected(model, rate_per_s);
+        const auto [mean, scale] = expected(model, load);
         failing += model.weight * logistic(mean / scale);
       }
     }

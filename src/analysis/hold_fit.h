@@ -38,15 +38,27 @@ class HoldFit {
   struct Model {
     double edge_per_s = 0;
     double exponent = 0;
+    double log_tail_at_edge = 0;
     double noise = 0;
     double weight = 0;
   };
 
+  /// What all models need to know of a rate.
+  struct Load {
+    /// The logarithm of the excess, apart from a constant.
+    [[nodiscard]] double log_tail(double exponent) const { return exponent * log_rate - log_idle; }
+
+    double log_rate = 0;
+    double log_idle = 0;
+    double busy_per_idle = 0;
+  };
+
+  [[nodiscard]] Load load_at(double rate_per_s) const;
   /// The rate at which one more hold misses the target with this probability.
   [[nodiscard]] double rate_failing(double probability) const;
   void update(const Trial& held, const Target& target);
   /// The mean and the logistic scale of the logarithm of the excess.
-  [[nodiscard]] std::pair<double, double> expected(const Model& model, double rate_per_s) const;
+  [[nodiscard]] static std::pair<double, double> expected(const Model& model, const Load& load);
 
   double throughput_per_s_ = 0;
   std::vector<Model> models_;  ///< By rising edge; the weights sum to 1.

@@ -163,7 +163,8 @@ class Server {
       backlog = std::min(backlog, queue_max);
     }
     pass(0.4 + 0.2 * uniform(), rate / 2);
-    std::ranges::sort(waits, std::greater<>());
+    std::nth_element(waits.data(), &waits[ticks / 100], waits.data() + waits.size(),
+                     std::greater<>());
     SweepRow row;
     row.offered_per_s = rate;
     row.achieved_per_s = rate - (backlog + dropped) / seconds;
