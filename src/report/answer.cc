@@ -317,8 +317,12 @@ std::string rate_sentence(const Answer& answer, const std::vector<const SystemAn
       parts.push_back(system->label + " " + carried_text(*system));
     }
   }
-  return fmt::format("With {} {}{}.", target_text(answer.target), listed(parts),
-                     first.capacity && first.capacity->rough ? " (a rough result)" : "");
+  std::string text = listed(parts);
+  if (first.capacity && first.capacity->rough) {
+    text = text.ends_with(')') ? text.substr(0, text.size() - 1) + "; a rough result)"
+                               : text + " (a rough result)";
+  }
+  return fmt::format("With {} {}.", target_text(answer.target), text);
 }
 
 /// The options that name the cluster, and those for which `bench` and `search` have other defaults.

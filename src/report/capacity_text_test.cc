@@ -199,7 +199,10 @@ TEST(CapacityText, TrialsUnderASecondGiveARoughResult) {
   auto rows = searched({{"a", 10'000}});
   rows.front().measure_s = 0.4;
   store_target(analysis::kDefaultTarget, rows.front());
-  EXPECT_TRUE(answer_sentence(analysis::answer(rows)).ends_with(" (a rough result)."));
+  EXPECT_TRUE(
+      answer_sentence(analysis::answer(rows)).ends_with("/s (not confirmed; a rough result)."));
+  rows.insert(rows.end(), 2, trial("hold", 9000, true));
+  EXPECT_TRUE(answer_sentence(analysis::answer(rows)).ends_with(" 9,000/s (a rough result)."));
 }
 
 TEST(CapacityText, ALowerBoundIsNamedAndLeavesTheRanksAboveItOpen) {
