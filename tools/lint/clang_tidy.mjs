@@ -2,16 +2,18 @@
 //
 // clang-tidy takes seconds to parse the library headers, so the sources of a target are checked
 // together. They are concatenated, because some checks look at the main file only.
+import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
 
 import { batches } from "../unity/batches.mjs";
 
 /** @typedef {import("./linters.mjs").Check} Check */
-/** @typedef {{directory: string, command: string, file: string, target?: string}} Compilation */
+/** @typedef {{directory: string, command: string, file: string, target?: string, headers?: string}} Compilation */
 
 // clang-tidy cannot read another compiler's precompiled headers.
-const PRECOMPILED = / -Winvalid-pch| (-Xclang )?-include(-pch)? (-Xclang )?\S*cmake_pch\.hxx\S*/g;
+const PRECOMPILED = / -Winvalid-pch| -fpch-codegen| -Xclang -building-pch-with-obj| (-Xclang )?-include(-pch)? (-Xclang )?\S*cmake_pch\.hxx\S*/g;
+const PRECOMPILE_FROM = 3;
 const FLAGS = ["-Wno-error", "-Wno-unknown-warning-option"];
 // At full depth the analyzer spends its time on the branches inside GoogleTest's macros.
 const SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=10000"];
@@ -31,7 +33,12 @@ function compilations(build) {
   const entries = JSON.parse(read(`${build}/compile_commands.json`));
   return entries
     .filter((entry) => !entry.file.includes("cmake_pch"))
-    .map((entry) => ({ ...entry, command: entry.command.replace(PRECOMPILED, ""), target: entry.command.match(/ -o (\S+\.dir)\//)?.[1] }))
+    .map((entry) => ({
+      ...entry,
+      command: entry.command.replace(PRECOMPILED, ""),
+      target: entry.command.match(/ -o (\S+\.dir)\//)?.[1],
+      headers: entry.command.match(/\S*cmake_pch\.hxx/)?.[0],
+    }))
     .flatMap((entry) => entry.file.includes("/Unity/")
       ? [...read(entry.file).matchAll(/^#include "(.*)"/gm)].map((match) => appliedTo(entry, match[1]))
       : [entry]);
@@ -47,6 +54,25 @@ function borrowed(database, file) {
   const language = file.endsWith(".h") ? "c++-header" : "c++";
   const absolute = path.resolve(file);
   return entry ? [{ directory: entry.directory, file: absolute, command: `${flagsOf(entry)} -x ${language} -c "${absolute}"` }] : [];
+}
+
+/**
+ * Precompiles the build's headers again with clang-tidy's own compiler, if enough checks share them.
+ * @param {Compilation[]} checked Their commands are changed to use the result.
+ * @param {Compilation[]} database
+ * @param {string} build
+ * @returns {void}
+ */
+function precompile(checked, database, build) {
+  for (const owner of database.filter((entry) => entry.headers?.endsWith(`/${entry.target}/cmake_pch.hxx`))) {
+    const users = checked.filter((entry) => entry.headers === owner.headers);
+    if (users.length >= PRECOMPILE_FROM) {
+      const output = `${build}/lint/${path.basename(owner.file, ".cc")}.pch`;
+      const command = flagsOf(owner).replace(/^\S+/, "clang++-22");
+      execFileSync("sh", ["-c", `${command} -w -fpch-instantiate-templates -x c++-header "$0" -o "$1"`, `${owner.headers}`, output]);
+      users.forEach((entry) => (entry.command += ` -include-pch "${output}"`));
+    }
+  }
 }
 
 /** @type {import("./linters.mjs").Linter} */
@@ -95,6 +121,8 @@ export function cpp(files, build) {
         recheck: (output) => suspects(batch, joined, output).map(check) });
     }
   }
+  const mains = new Set(checks.map(({ command }) => path.resolve(command[command.length - 1])));
+  precompile(database.filter((entry) => mains.has(entry.file)), database, build);
   fs.writeFileSync(`${build}/lint/compile_commands.json`, JSON.stringify(database, ["directory", "command", "file"]));
   return checks;
 }
