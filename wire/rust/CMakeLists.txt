@@ -20,8 +20,8 @@ endif()
 # raftperf_cargo_test(NAME SYSTEM DIRECTORY): the tests of the package in DIRECTORY, which are built
 # with SYSTEM's. They have the servers' settings, so that no dependency compiles again.
 function(raftperf_cargo_test name system directory)
-  set(test ${RAFTPERF_CARGO} test --release --locked --quiet
-    --config ${CMAKE_SOURCE_DIR}/wire/rust/config.toml --target-dir ${CMAKE_BINARY_DIR}/cargo
+  set(test ${CMAKE_COMMAND} -E env CARGO=${RAFTPERF_CARGO} ${CMAKE_SOURCE_DIR}/wire/rust/cargo
+    test --release --locked --quiet --target-dir ${CMAKE_BINARY_DIR}/cargo
     --manifest-path ${directory}/Cargo.toml ${ARGN})
   if(NOT TARGET ${name}-build)
     add_custom_target(${name}-build COMMAND ${test} --no-run USES_TERMINAL VERBATIM)
