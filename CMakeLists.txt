@@ -31,6 +31,7 @@ pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 
 target_link_libraries(raftperf_options INTERFACE fmt::fmt nlohmann_json::nlohmann_json)
 raftperf_headers(raftperf_headers "${raftperf_light}" <nlohmann/json.hpp>)
+raftperf_share_templates(raftperf_headers)
 raftperf_headers(raftperf_fast_headers "${raftperf_fast}")
 
 enable_testing()
@@ -41,6 +42,7 @@ if(RAFTPERF_TESTS)
   include(GoogleTest)
   raftperf_headers(raftperf_test_headers -O0 <nlohmann/json.hpp> <regex> <gtest/gtest.h>)
   target_link_libraries(raftperf_test_headers PRIVATE GTest::gtest)
+  raftperf_share_templates(raftperf_test_headers)
 endif()
 
 # Each layer may use only those before it (docs/ARCHITECTURE.md).

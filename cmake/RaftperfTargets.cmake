@@ -42,25 +42,20 @@ if(RAFTPERF_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
 endif()
 
 include(Unity)
-find_program(RAFTPERF_MOLD mold)
+include(PrecompiledHeaders)
 
-# Headers that nearly every file reads, compiled once: they were half of a build's time. Sources
-# still include what they use, and the preset fuzz, which has none of this, holds them to it.
-# One kind of position-independent code, so that libraries and programs can share them.
-set(CMAKE_CXX_COMPILE_OPTIONS_PIE -fPIC)
-function(raftperf_headers name option)
-  file(CONFIGURE OUTPUT ${name}.cc CONTENT "")
-  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
-  target_link_libraries(${name} PRIVATE raftperf_options)
-  target_compile_options(${name} PRIVATE ${option})
-  target_precompile_headers(${name} PRIVATE <algorithm> <chrono> <filesystem> <functional> <map>
-    <memory> <optional> <string> <vector> <fmt/format.h> <atomic> <condition_variable> <deque>
-    <fstream> <mutex> <set> <span> <thread> <variant> ${ARGN})
-endfunction()
+# mold links what is never shipped: tests, and everything with a sanitizer.
+find_program(RAFTPERF_MOLD mold)
+if(RAFTPERF_MOLD AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER 12)
+  set(raftperf_quick_link -fuse-ld=mold)
+  if(RAFTPERF_SANITIZE)
+    target_link_options(raftperf_options INTERFACE ${raftperf_quick_link})
+  endif()
+endif()
 
 # What is on the path of an operation is optimised. All else compiles in two thirds of the time.
 set(raftperf_light $<$<CONFIG:Release>:-Og>)
-# Sanitizer builds optimise only the path of an operation, which scenarios and fuzzers spend their time in.
+# ASan optimises only that path, in which scenarios and fuzzers spend their time. TSan runs neither.
 if(RAFTPERF_SANITIZE MATCHES address)
   set(raftperf_fast -O1)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
@@ -88,17 +83,14 @@ function(raftperf_library name)
   cmake_parse_arguments(ARG "FAST;FOR_TESTS" "" "SOURCES;USES" ${ARGN})
   add_library(raftperf_${name} STATIC ${ARG_SOURCES})
   target_link_libraries(raftperf_${name} PUBLIC raftperf_options ${ARG_USES})
-  if(ARG_FAST)
-    target_precompile_headers(raftperf_${name} REUSE_FROM raftperf_fast_headers)
-    target_compile_options(raftperf_${name} PRIVATE ${raftperf_fast})
+  if(ARG_FAST AND NOT RAFTPERF_SANITIZE STREQUAL thread)
+    raftperf_compile_with(raftperf_${name} raftperf_fast_headers)
   elseif(ARG_FOR_TESTS)
     target_link_libraries(raftperf_${name} PUBLIC GTest::gtest)
-    target_compile_options(raftperf_${name} PRIVATE -O0)
-    target_precompile_headers(raftperf_${name} REUSE_FROM raftperf_test_headers)
+    raftperf_compile_with(raftperf_${name} raftperf_test_headers)
     set_target_properties(raftperf_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
   else()
-    target_compile_options(raftperf_${name} PRIVATE ${raftperf_light})
-    target_precompile_headers(raftperf_${name} REUSE_FROM raftperf_headers)
+    raftperf_compile_with(raftperf_${name} raftperf_headers)
   endif()
   # Batches affect inlining, and the cost of an operation must not depend on them.
   if(RAFTPERF_SANITIZE OR NOT ARG_FAST)
@@ -137,13 +129,10 @@ function(raftperf_test name)
   add_executable(${name}_test EXCLUDE_FROM_ALL ${ARG_SOURCES})
   target_link_libraries(${name}_test PRIVATE raftperf_options ${ARG_USES} GTest::gtest_main)
   raftperf_unity(${name}_test)
-  if(RAFTPERF_MOLD AND NOT RAFTPERF_SANITIZE AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER 12)
-    target_link_options(${name}_test PRIVATE -fuse-ld=mold)
-  endif()
+  target_link_options(${name}_test PRIVATE ${raftperf_quick_link})
   # What is tested is optimised; a test itself then costs half as much to compile, and a third
   # with sanitizers.
-  target_compile_options(${name}_test PRIVATE -O0)
-  target_precompile_headers(${name}_test REUSE_FROM raftperf_test_headers)
+  raftperf_compile_with(${name}_test raftperf_test_headers)
   set_target_properties(${name}_test PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   gtest_discover_tests(${name}_test

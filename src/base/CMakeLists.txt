@@ -5,6 +5,5 @@ raftperf_library(base FAST SOURCES ${sources})
 raftperf_library(arguments SOURCES arguments.cc USES CLI11::CLI11)
 raftperf_test(base SOURCES ${tests} USES raftperf_base)
 
-add_library(raftperf_toml STATIC toml_reader.cc)
+raftperf_library(toml SOURCES toml_reader.cc USES tomlplusplus::tomlplusplus raftperf_base)
 target_compile_definitions(raftperf_toml PUBLIC TOML_HEADER_ONLY=0)
-target_link_libraries(raftperf_toml PUBLIC tomlplusplus::tomlplusplus raftperf_base)

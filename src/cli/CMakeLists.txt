@@ -7,6 +7,7 @@ set_source_files_properties(metrics.cc PROPERTIES COMPILE_DEFINITIONS
 
 add_executable(raftperf main.cc)
 target_link_libraries(raftperf PRIVATE raftperf_cli)
+raftperf_compile_with(raftperf raftperf_headers)
 target_compile_definitions(raftperf PRIVATE RAFTPERF_VERSION="${PROJECT_VERSION}")
 # A driver plug-in uses symbols of the load generator.
 set_target_properties(raftperf PROPERTIES ENABLE_EXPORTS ON)

@@ -27,7 +27,7 @@ using namespace std::chrono_literals;
 using std::chrono::milliseconds;
 
 constexpr int kNodesMax = 99;
-constexpr milliseconds kCommitTimeout = 1s;  // Of one look whether the nodes still run.
+constexpr milliseconds kFirstCommitTimeout = 1s;  // Of one look whether the nodes still run.
 
 /// Whether whoever wanted a job has ended, or is this process: a connection was lost to it.
 bool is_left(const std::string& owner) {
@@ -322,7 +322,7 @@ Result<void> Cluster::await_commit(const StartOptions& options, std::uint64_t ru
   const auto deadline = Clock::now() + options.ready_timeout;
   while (true) {
     const auto left = std::chrono::ceil<milliseconds>(deadline - Clock::now());
-    const milliseconds timeout = std::clamp<milliseconds>(left, 1ms, kCommitTimeout);
+    const milliseconds timeout = std::clamp<milliseconds>(left, 1ms, kFirstCommitTimeout);
     TRY_ASSIGN(const auto answer, ask_about_cluster("await", {{"run_token", run_token},
                                                               {"timeout_ms", timeout.count()}}));
     if (answer.at("committed")) {

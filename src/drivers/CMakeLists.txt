@@ -35,6 +35,7 @@ if(RAFTPERF_TESTS)
       ${CMAKE_SOURCE_DIR}/tests/conformance/plugin.cc)
     target_compile_definitions(plugin_${plugin}_for_test PRIVATE PLUGIN_${upper})
     target_link_libraries(plugin_${plugin}_for_test PRIVATE raftperf_driver_sim)
+    raftperf_compile_with(plugin_${plugin}_for_test raftperf_headers)
     set_target_properties(plugin_${plugin}_for_test PROPERTIES
       PREFIX "" OUTPUT_NAME raftperf-driver-${plugin} LIBRARY_OUTPUT_DIRECTORY ${plugin_dir})
     list(APPEND plugins plugin_${plugin}_for_test)

@@ -14,7 +14,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::chrono::seconds kTimeout{3};
+constexpr std::chrono::seconds kPingTimeout{3};
 
 struct Socket {
   FileDescriptor descriptor;
@@ -44,7 +44,7 @@ Result<Socket> open_socket(const PingEnd& end) {
 /// Until the kernel's receive timestamp, which leaves out this thread's wait for a core.
 std::optional<std::chrono::nanoseconds> one_way(const Socket& from, const Socket& to, int number) {
   const auto wall = [] { return std::chrono::system_clock::now().time_since_epoch(); };
-  const auto deadline = Clock::now() + kTimeout;
+  const auto deadline = Clock::now() + kPingTimeout;
   const auto sent = wall();
   (void)::sendto(from.descriptor.get(), &number, sizeof number, 0,
                  reinterpret_cast<const sockaddr*>(&to.address.storage), to.address.length);

@@ -14,7 +14,7 @@ namespace {
 // Status probes and the first write take up to three round trips, within a timeout of 500 ms.
 constexpr std::chrono::milliseconds kRoundTripMax{150};
 
-Error invalid(const std::string& problem) {
+Error invalid_rtt(const std::string& problem) {
   return Error{problem + " (examples: 0.4ms or 0.4ms,0-2:30ms,1-2:30ms)"};
 }
 
@@ -23,7 +23,7 @@ Result<Link> parse_link(std::string_view text, int nodes) {
   const Link link = link_between(parse_digits<int>(text.substr(0, dash)).value_or(-1),
                                  parse_digits<int>(text.substr(dash + 1)).value_or(-1));
   if (link.first < 0 || link.first == link.second || link.second >= nodes) {
-    return invalid(
+    return invalid_rtt(
         fmt::format("{} is not a pair of the nodes 0 to {}", in_quotes(text), nodes - 1));
   }
   return link;
@@ -39,15 +39,15 @@ Result<RoundTrips> parse_round_trips(std::string_view text, int nodes) {
     const std::size_t colon = entry.find(':');
     const auto time = parse_duration(colon == std::string::npos ? entry : entry.substr(colon + 1));
     if (!time || *time > kRoundTripMax) {
-      return invalid("expected a round trip from 0 to " + format_duration(kRoundTripMax));
+      return invalid_rtt("expected a round trip from 0 to " + format_duration(kRoundTripMax));
     }
     if (colon != std::string::npos) {
       TRY_ASSIGN(const Link link, parse_link(entry.substr(0, colon), nodes));
       if (!trips.emplace(link, *time).second) {
-        return invalid(fmt::format("the pair {}-{} is given twice", link.first, link.second));
+        return invalid_rtt(fmt::format("the pair {}-{} is given twice", link.first, link.second));
       }
     } else if (std::exchange(others, *time)) {
-      return invalid("only one value can apply to all pairs");
+      return invalid_rtt("only one value can apply to all pairs");
     }
   }
   for (int a = 0; a < nodes; ++a) {

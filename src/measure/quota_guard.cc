@@ -26,18 +26,18 @@ constexpr double kSizeLagS = 0.3;
 // With room for fewer writes, one interval of the regular monitor could use up the margin.
 constexpr double kFewWrites = 20'000;
 constexpr auto kTick = 10ms;
-constexpr auto kAskTimeout = 2s;
+constexpr auto kSizeTimeout = 2s;
 
 constexpr std::string_view kAlarm =
     "etcd has the NOSPACE alarm and refuses all writes (database space exceeded); repair it with "
     "`etcdctl compact REVISION`, `etcdctl defrag --cluster` and `etcdctl alarm disarm`";
 
-double limit_of(const Storage& storage) {
+double quota_limit_of(const Storage& storage) {
   return static_cast<double>(storage.quota_bytes) * kLimitPercent / 100;
 }
 
 double room_in(const Storage& storage) {
-  return limit_of(storage) - static_cast<double>(storage.bytes);
+  return quota_limit_of(storage) - static_cast<double>(storage.bytes);
 }
 
 std::string usage_of(const Storage& storage) {
@@ -159,7 +159,7 @@ Result<std::unique_ptr<QuotaGuard>> QuotaGuard::start(const cluster::StatusSourc
   }
   TRY(check_room(*storage, growth));
   guard->before_ = *storage;
-  const double margin = static_cast<double>(storage->quota_bytes) - limit_of(*storage);
+  const double margin = static_cast<double>(storage->quota_bytes) - quota_limit_of(*storage);
   if (margin < std::min(kFewWrites * growth.per_write, 256 * kMiB)) {
     TRY_ASSIGN(guard->fast_monitor_,
                cluster::Monitor::start(source, nodes, guard->unused_events_, {.interval = kTick}));
@@ -180,7 +180,7 @@ Result<std::optional<Storage>> QuotaGuard::read_storage() {
     if (views[i].contact == NodeView::Contact::kSilent && !all_silent) {
       continue;
     }
-    const auto read = probes_[i]->storage(kAskTimeout);
+    const auto read = probes_[i]->storage(kSizeTimeout);
     if (!read) {
       problem = read.error();
     } else if (const std::optional<Storage>& node = *read) {
@@ -207,7 +207,8 @@ void QuotaGuard::watch(const std::stop_token& stop, const GrowthEstimate& growth
     if (const auto sample = sample_of(monitor.nodes(), now_s)) {
       forecast.add(*sample);
     }
-    if (const double bytes = forecast.bytes_at(now_s); !tripped() && bytes >= limit_of(before_)) {
+    if (const double bytes = forecast.bytes_at(now_s);
+        !tripped() && bytes >= quota_limit_of(before_)) {
       tripped_at_bytes_ = bytes;
     }
     if (user.abandoning()) {

@@ -4,6 +4,8 @@ add_executable(raftperf-fake-server fake_server.cc)
 target_link_libraries(raftperf-fake-server PRIVATE raftperf_wire)
 add_executable(raftperf-cluster-tool tool.cc)
 target_link_libraries(raftperf-cluster-tool PRIVATE raftperf_cluster)
+raftperf_compile_with(raftperf-fake-server raftperf_headers)
+raftperf_compile_with(raftperf-cluster-tool raftperf_headers)
 set_target_properties(raftperf-fake-server raftperf-cluster-tool PROPERTIES
   EXCLUDE_FROM_ALL ON RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 

@@ -14,10 +14,6 @@ namespace {
 constexpr const char* kUserKey = R"({"key":"cmFmdHBlcmYvbWluZQ=="})";  // raftperf/mine
 constexpr const char* kAllKeys = R"({"key":"AA==","range_end":"AA==","count_only":true})";
 
-bool has(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 class ExternalEtcd : public ToolTest {
  protected:
   void SetUp() override {

@@ -19,6 +19,10 @@
 
 namespace raftperf::e2e {
 
+inline bool has(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
+}
+
 using namespace std::chrono_literals;
 
 inline constexpr std::int64_t kMillisecond = 1'000'000;  ///< In ns.

@@ -15,10 +15,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool has(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 /// The words from behind `start` to the first of `ends`.
 Words words_after(const std::string& text, const std::string& start, const char* ends) {
   const std::size_t at = text.find(start);

@@ -14,10 +14,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool has(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 class RunSafeguards : public ToolTest {
  protected:
   /// Describes the stub as the system `svc`; `rest` completes the file.

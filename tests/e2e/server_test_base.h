@@ -84,10 +84,6 @@ class ServerTest : public ToolTest {
     EXPECT_TRUE(!has(ended.err, "TLS") || has(fix, "cert"));
   }
 
-  static bool has(const std::string& text, const std::string& part) {
-    return text.find(part) != std::string::npos;
-  }
-
   /// The contents of the first code block in `page` that starts with `start`.
   static std::string documented(const std::string& page, const std::string& start) {
     const std::string text = read_file(page);

@@ -14,7 +14,7 @@ const std::string kHeader =
     "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst";
 const std::string kRecord = "s/sim-open-20-r1/run.json";
 
-testing::AssertionResult has(const std::string& text, const std::string& part) {
+testing::AssertionResult shows(const std::string& text, const std::string& part) {
   return testing::AssertionResult(text.find(part) != std::string::npos) << text;
 }
 
@@ -43,7 +43,7 @@ class UserFiles : public ToolTest {
   void expect_refusal(const Words& words, const std::string& message) {
     const Ended ended = run(words);
     EXPECT_EQ(ended.status, 2) << message;
-    EXPECT_TRUE(has(ended.err, message));
+    EXPECT_TRUE(shows(ended.err, message));
   }
 };
 
@@ -63,7 +63,7 @@ TEST_F(UserFiles, ChartsReplaceOnlyCharts) {
   const fs::path chart = fs::path(*fs::directory_iterator(here() / "c")).replace_extension("svg");
   put(chart, "mine");
   const std::string err = run(report).err;
-  EXPECT_TRUE(has(err, "not a raftperf chart"));
+  EXPECT_TRUE(shows(err, "not a raftperf chart"));
   EXPECT_EQ(err.find("not a raftperf"), err.rfind("not a raftperf")) << "the others are replaced";
   EXPECT_EQ(get(chart), "mine");
 }
@@ -73,11 +73,12 @@ TEST_F(UserFiles, ARepeatedPointKeepsEverything) {
   const std::string first = get(kRecord);
   put("s/report.html", "my page");
   put("s/unmeasured.json", "my notes");
-  EXPECT_TRUE(has(sweep().out, "kept in s/superseded"));
+  EXPECT_TRUE(shows(sweep().out, "kept in s/superseded"));
   EXPECT_EQ(get("s/superseded/1-sim-open-20-r1/run.json"), first);
   EXPECT_EQ(get("s/superseded/1-report.html"), "my page");
   EXPECT_EQ(get("s/superseded/1-unmeasured.json"), "my notes");
-  EXPECT_TRUE(has(run({"analyze", "s"}).err, "1 row left out")) << "the earlier one is not counted";
+  EXPECT_TRUE(shows(run({"analyze", "s"}).err, "1 row left out"))
+      << "the earlier one is not counted";
 }
 
 TEST_F(UserFiles, AResumeRefusesOtherVersionsAndChangesNothing) {
@@ -100,8 +101,8 @@ TEST_F(UserFiles, AViolationSurvivesAResumeEvenWithoutItsRow) {
   put("s/sweep.csv", kHeader + "\n");
   const Ended ended = sweep();
   EXPECT_EQ(ended.status, 1);
-  EXPECT_TRUE(has(ended.out, "1 of 1 points are done"));
-  EXPECT_TRUE(has(ended.out, "SAFETY VIOLATED: sim (sim-open-20-r1): 6 missing"));
+  EXPECT_TRUE(shows(ended.out, "1 of 1 points are done"));
+  EXPECT_TRUE(shows(ended.out, "SAFETY VIOLATED: sim (sim-open-20-r1): 6 missing"));
   EXPECT_EQ(get(kRecord), evidence);
 }
 
@@ -134,9 +135,9 @@ TEST_F(UserFiles, MixedMeasurementVersionsAreLabelled) {
   const std::string text = run({"analyze", "t.csv", "--markdown"}).out;
   for (const char* label :
        {"a, measurement version 2", "a, measurement version 4", "b, measurement version 4"}) {
-    EXPECT_TRUE(has(text, label));
+    EXPECT_TRUE(shows(text, label));
   }
-  EXPECT_TRUE(has(run({"report", "t.csv"}).out, "Measurement versions 2, 4 are mixed"));
+  EXPECT_TRUE(shows(run({"report", "t.csv"}).out, "Measurement versions 2, 4 are mixed"));
 }
 
 TEST_F(UserFiles, SavedTablesGiveTheRightRate) {
@@ -150,8 +151,8 @@ TEST_F(UserFiles, SavedTablesGiveTheRightRate) {
     EXPECT_EQ(json["answer"]["systems"].size(), 1U) << name;
     EXPECT_EQ(json["answer"]["systems"][0]["rate_per_s"], rate) << name;
   }
-  EXPECT_TRUE(has(run({"analyze", sample("total-row")}).err, "line 4: 'Total'"));
-  EXPECT_TRUE(has(run({"analyze", sample("empty-p99"), "--markdown"}).out, "no p99_us"));
+  EXPECT_TRUE(shows(run({"analyze", sample("total-row")}).err, "line 4: 'Total'"));
+  EXPECT_TRUE(shows(run({"analyze", sample("empty-p99"), "--markdown"}).out, "no p99_us"));
 }
 
 TEST_F(UserFiles, AmbiguousOrBrokenInputIsNamed) {
@@ -161,7 +162,7 @@ TEST_F(UserFiles, AmbiguousOrBrokenInputIsNamed) {
   put("run.json", "{\n\"a\": 1,}\n");
   expect_refusal({"analyze", "run.json"}, "line 2: invalid JSON");
   put("d/T.CSV", kHeader + "\na,9,9,1,2,0,30,1\nA,9,9,1,2,0,30,1\n");
-  EXPECT_TRUE(has(run({"analyze", "d"}).out, "A and a count as different systems"));
+  EXPECT_TRUE(shows(run({"analyze", "d"}).out, "A and a count as different systems"));
   // Two steps do not fit into the window, so nothing runs.
   expect_refusal({"run", "sim", "--rate", "12,500", "--measure", "1s"},
                  "12/s then 500/s; for one rate of 12,500/s write 12500");
@@ -169,9 +170,9 @@ TEST_F(UserFiles, AmbiguousOrBrokenInputIsNamed) {
 
 TEST_F(UserFiles, NamesStayTextInMarkdown) {
   const std::string text = run({"analyze", sample("names"), "--markdown"}).out;
-  EXPECT_TRUE(has(text, "| \\<!-- a\\|b |"));
-  EXPECT_TRUE(has(text, "| two lines |"));
-  EXPECT_FALSE(has(text, "><img"));
+  EXPECT_TRUE(shows(text, "| \\<!-- a\\|b |"));
+  EXPECT_TRUE(shows(text, "| two lines |"));
+  EXPECT_FALSE(shows(text, "><img"));
 }
 
 TEST_F(UserFiles, ArrivalsMayHaveAByteOrderMark) {
@@ -182,7 +183,7 @@ TEST_F(UserFiles, ArrivalsMayHaveAByteOrderMark) {
 
 TEST_F(UserFiles, APlanTakesAutomaticWarmUp) {
   put("plan.toml", "systems = ['sim']\nrate = 20\nwarmup = 'auto'\n");
-  EXPECT_TRUE(has(run({"sweep", "plan.toml", "--dry-run"}).out, "1 of 1 points to measure"));
+  EXPECT_TRUE(shows(run({"sweep", "plan.toml", "--dry-run"}).out, "1 of 1 points to measure"));
 }
 
 TEST_F(UserFiles, InputPastALimitIsRefused) {
@@ -208,7 +209,7 @@ TEST_F(UserFiles, InputPastALimitIsRefused) {
   for (const char* message :
        {"run.json: line 1: nested deeper", "unmeasured.json: line 1: nested deeper",
         "long.csv: line 1: longer", "1024 columns", "50000 rows"}) {
-    EXPECT_TRUE(has(ended.err, message));
+    EXPECT_TRUE(shows(ended.err, message));
   }
 }
 

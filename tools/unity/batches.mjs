@@ -7,8 +7,8 @@ import fs from "node:fs";
 
 // Half of the code in a small batch is templates that other batches compile too. Tests are longer
 // and change more often, so their batches are smaller.
-const BATCH_MAX = 40;
-const TEST_BATCH_MAX = 12;
+const BATCH_MAX = 48;
+const TEST_BATCH_MAX = 24;
 const LITERAL_OR_COMMENT = /R"(\w*)\([^]*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\.\w*|[^'\\\n])'|\/\/.*|\/\*[^]*?\*\//g;
 const ANONYMOUS_NAMESPACE = /^namespace \{$[^]*?^\} {2}\/\/ namespace$/gm;
 const AFFECTS_LATER_FILES = /^#(define|undef|pragma)|^using namespace (?!\S*literals;)/m;

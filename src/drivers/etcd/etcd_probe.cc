@@ -24,7 +24,7 @@ using Role = NodeStatus::Role;
 // Field numbers of rpc.proto.
 enum StatusResponse : std::uint32_t {
   kHeader = 1,
-  kVersion = 2,
+  kServerVersion = 2,
   kDbSize = 3,
   kLeaderId = 4,
   kRaftIndex = 5,
@@ -80,7 +80,7 @@ class EtcdProbe final : public StatusProbe {
                      .term = find_field(reply, kRaftTerm).value,
                      .commit_index = find_field(reply, kRaftIndex).value,
                      .applied_index = find_field(reply, kRaftAppliedIndex).value,
-                     .version = "etcd " + printable(find_field(reply, kVersion).text()),
+                     .version = "etcd " + printable(find_field(reply, kServerVersion).text()),
                      .database_bytes = find_field(reply, kDbSize).value,
                      .cluster_id = header_field(reply, kClusterId),
                      .member_id = header_field(reply, kMemberId)};

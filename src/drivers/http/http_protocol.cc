@@ -9,7 +9,7 @@
 namespace raftperf::drivers {
 namespace {
 
-constexpr auto kAccess = tls_settings_and(
+constexpr auto kHttpAccess = tls_settings_and(
     AccessSetting{"headers_file", "file", "file of further request headers, one per line"});
 
 Baseline http_baseline(const SettingMap& request) {
@@ -25,7 +25,8 @@ Baseline http_baseline(const SettingMap& request) {
   return baseline;
 }
 
-Result<void> check_key(const std::string& key, const std::string& value, OperationKind operation) {
+Result<void> check_http_key(const std::string& key, const std::string& value,
+                            OperationKind operation) {
   SettingMap settings{{"path", "/"}, {"value", "="}};
   settings[key] = value;
   TRY_ASSIGN(const HttpProfile profile, HttpProfile::read(settings, operation));
@@ -34,9 +35,10 @@ Result<void> check_key(const std::string& key, const std::string& value, Operati
   return {};
 }
 
-constexpr RequestSyntax kRequests{.write_key = "path", .read_key = "read_path", .check = check_key};
+constexpr RequestSyntax kHttpRequests{
+    .write_key = "path", .read_key = "read_path", .check = check_http_key};
 
-bool is_denial(std::string_view words) {
+bool is_http_denial(std::string_view words) {
   return words.starts_with("HTTP 401") || words.starts_with("HTTP 403");
 }
 
@@ -56,9 +58,9 @@ extern constexpr Protocol kHttpProtocol{.name = "http",
                                         .make_probes = cluster::make_http_probes,
                                         .baseline = http_baseline,
                                         .parse_addresses = parse_urls,
-                                        .access = kAccess,
-                                        .requests = &kRequests,
-                                        .denies_access = is_denial,
+                                        .access = kHttpAccess,
+                                        .requests = &kHttpRequests,
+                                        .denies_access = is_http_denial,
                                         .confine_keys = set_prefix,
                                         .leader_keys = cluster::kLeaderPageKeys,
                                         .check_leader_key = cluster::check_leader_page_key};

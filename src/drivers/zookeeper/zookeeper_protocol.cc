@@ -22,7 +22,7 @@ Result<Addresses> parse_connect_string(std::string_view list) {
   return addresses;
 }
 
-bool is_denial(std::string_view words) { return words == "not authenticated"; }
+bool is_zookeeper_denial(std::string_view words) { return words == "not authenticated"; }
 
 std::string set_parent(const std::string& prefix, SettingMap& driver) {
   std::string path = prefix.starts_with('/') ? prefix : '/' + prefix;
@@ -35,7 +35,7 @@ std::string set_parent(const std::string& prefix, SettingMap& driver) {
 extern constexpr Protocol kZookeeperProtocol{.name = "zookeeper",
                                              .make_probes = cluster::make_zookeeper_probes,
                                              .parse_addresses = parse_connect_string,
-                                             .denies_access = is_denial,
+                                             .denies_access = is_zookeeper_denial,
                                              .confine_keys = set_parent,
                                              .counts_by_prefix = true,
                                              .always_reports_state = true};
