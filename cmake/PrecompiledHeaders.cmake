@@ -22,6 +22,8 @@ function(raftperf_share_templates headers)
   if(RAFTPERF_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
     target_precompile_headers(${headers} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/common_templates.h)
     target_compile_options(${headers} PRIVATE -fpch-codegen "SHELL:-Xclang -building-pch-with-obj")
+    # Unused inline functions must be dropped: some call functions that their library does not export.
+    target_link_options(${headers} INTERFACE LINKER:--gc-sections,--exclude-libs=lib${headers}.a)
   endif()
 endfunction()
 
