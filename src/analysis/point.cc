@@ -205,7 +205,7 @@ std::string unfit(const SweepRow& row) {
 }
 
 std::vector<Failure> failures(const SweepRow& row, const Target& target) {
-  std::vector<Failure> found = points_of({&row}).front().failures(target);
+  std::vector<Failure> found = point_of(row).failures(target);
   if (!row.trial.empty() && (row.catch_up == "not_reached" || row.catch_up == "after_load")) {
     found.push_back({Criterion::kCatchUp, 0, 1});
   }
