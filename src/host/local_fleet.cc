@@ -178,6 +178,8 @@ std::vector<std::string> sshd_command(const LocalMachine& machine) {
       fmt::format("AllowUsers={}", kUser),
       "PasswordAuthentication=no",
       "UsePAM=no",
+      // The post-quantum default costs far more CPU time, and this traffic never leaves the host.
+      "KexAlgorithms=curve25519-sha256",
       "StrictModes=no",
       "PidFile=none",
       "MaxSessions=64",
