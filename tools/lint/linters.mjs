@@ -62,10 +62,11 @@ function javascript(files, build) {
 /** @type {Linter} */
 const gofmt = (files) => [{ name: "gofmt", command: ["gofmt", "-d", ...files], mustBeSilent: true }];
 
-/** @type {(go: string) => Linter} It compiles every dependency, unless the same `go` has built it before. */
-const vetWith = (go) => (files) =>
-  projects(files, "go.mod").map((cwd) => ({ name: `go vet ${cwd}`, command: [go, "vet", "./..."], cwd, readsExemptFiles: true }));
-const [vet, vetOfTests] = [vetWith(`${ROOT}tools/go`), vetWith("go")];
+/** @type {Linter} It compiles every dependency that tools/go has not built before. */
+const vet = (files) =>
+  projects(files, "go.mod").map((cwd) => ({ name: `go vet ${cwd}`, command: [`${ROOT}tools/go`, "vet", "./..."], cwd, readsExemptFiles: true }));
+/** @type {Linter} The same, in another of the PARTS. */
+const vetOfTests = (files, build) => vet(files, build);
 
 /** @type {Linter} */
 const rust = (files, build) => [
