@@ -69,19 +69,20 @@ const vet = (files) =>
 const vetOfTests = (files, build) => vet(files, build);
 
 /** @type {Linter} */
-const rust = (files, build) => [
-  { name: "rustfmt", command: ["rustfmt", "--check", "--edition", "2021", ...files] },
-  ...projects(files, "Cargo.toml").map((cwd) => ({
+const rustfmt = (files) => [{ name: "rustfmt", command: ["rustfmt", "--check", "--edition", "2021", ...files] }];
+
+/** @type {Linter} With the settings and the directory of the build, whose macros and build scripts it reuses. */
+const clippy = (files, build) =>
+  projects(files, "Cargo.toml").map((cwd) => ({
     name: `clippy ${cwd}`,
     cwd,
     readsExemptFiles: true,
     mustBeSilent: true, // With -D warnings, a finding in an exempt file would stop it early.
     command: [
-      "cargo", "clippy", "--locked", "--all-targets", "--message-format=short",
-      "--target-dir", `${build}/lint/cargo`, "--quiet",
+      `${ROOT}wire/rust/cargo`, "clippy", "--release", "--locked", "--all-targets", "--message-format=short",
+      "--target-dir", `${build}/cargo`, "--quiet",
     ],
-  })),
-];
+  }));
 
 /**
  * Every pom.xml sets -Xlint and -Werror, so compiling is the check. The kit and its servers use the
@@ -108,7 +109,8 @@ const shell = (files) => [{ name: "shellcheck", command: ["shellcheck", ...files
 
 /** @type {Record<string, Linter[]>} */
 const BY_EXTENSION = {
-  ".cc": [cpp], ".h": [cpp], ".js": [javascript], ".mjs": [javascript], ".go": [gofmt, vet], ".rs": [rust], ".java": [java], ".sh": [shell],
+  ".cc": [cpp], ".h": [cpp], ".js": [javascript], ".mjs": [javascript], ".go": [gofmt, vet],
+  ".rs": [rustfmt, clippy], ".java": [java], ".sh": [shell],
 };
 
 /** @type {(file: string) => Linter[]} */
@@ -122,7 +124,7 @@ function lintersOf(file) {
 /** @type {Record<string, (linter: Linter) => boolean>} `servers` is cheap where the servers have been built. */
 export const PARTS = {
   all: () => true,
-  servers: (linter) => linter === vet || linter === java,
+  servers: (linter) => [vet, clippy, java].includes(linter),
   others: (linter) => !PARTS.servers(linter),
 };
 
