@@ -171,6 +171,7 @@ Result<void> furnish(const LocalMachine& machine) {
 
 std::vector<std::string> sshd_command(const LocalMachine& machine) {
   std::vector<std::string> command{"/usr/sbin/sshd", "-D", "-e", "-f", "/dev/null"};
+  // The default, post-quantum key exchange costs far more CPU time. This traffic stays on the host.
   const std::vector<std::string> options{
       fmt::format("ListenAddress={}:{}", machine.address, kSshPort),
       fmt::format("HostKey={}/host_key", kOwn.string()),
@@ -178,7 +179,6 @@ std::vector<std::string> sshd_command(const LocalMachine& machine) {
       fmt::format("AllowUsers={}", kUser),
       "PasswordAuthentication=no",
       "UsePAM=no",
-      // The post-quantum default costs far more CPU time, and this traffic never leaves the host.
       "KexAlgorithms=curve25519-sha256",
       "StrictModes=no",
       "PidFile=none",
