@@ -177,6 +177,10 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
     const auto& own = by_conditions[series.conditions];
     take_search(own, answer, system);
     system.unsettled = unsettled.contains(series.conditions.system);
+    if (system.unsettled) {
+      system.doubt += system.doubt.empty() ? "" : "; ";
+      system.doubt += "SUSPECT: the warm-up never settled, so the figures may be too low";
+    }
     const auto held = system.capacity ? system.capacity->held : std::nullopt;
     const auto sustained = held ? held->rate_per_s : system.rate_per_s;
     for (const SweepRow* row : own) {

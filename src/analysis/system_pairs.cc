@@ -68,14 +68,19 @@ PairRatio ratio_of_intervals(const RateRange& a, const RateRange& b) {
           ratio * std::exp(std::hypot(up(a), down(b)))};
 }
 
-/// A figure that is only a lower bound leaves one end of the interval open. Other programs disturb
-/// interleaved systems alike.
-PairRatio opened(PairRatio pair, Bound a, Bound b, bool interleaved) {
-  const auto is_open = [interleaved](Bound bound) {
-    return is_lower_bound(bound) && !(interleaved && bound == Bound::kInterference);
+/// A figure that is only a lower bound leaves one end of the interval open, and so does one of a
+/// system that was still warming up. Other programs disturb interleaved systems alike.
+std::optional<PairRatio> opened(std::optional<PairRatio> pair, const SystemAnswer& a,
+                                const SystemAnswer& b, Bound Capacity::*limit, bool interleaved) {
+  const auto is_open = [&](const SystemAnswer& system) {
+    const Bound bound = (*system.capacity).*limit;
+    return system.unsettled ||
+           (is_lower_bound(bound) && !(interleaved && bound == Bound::kInterference));
   };
-  pair.low = is_open(b) ? 0 : pair.low;
-  pair.high = is_open(a) ? HUGE_VAL : pair.high;
+  if (pair) {
+    pair->low = is_open(b) ? 0 : pair->low;
+    pair->high = is_open(a) ? HUGE_VAL : pair->high;
+  }
   return pair;
 }
 
@@ -84,10 +89,9 @@ std::optional<PairRatio> capacity_ratio(const Capacity& a, const Capacity& b, bo
     return std::nullopt;
   }
   const RateRange none{.high_per_s = b.failing_per_s.value_or(HUGE_VAL)};
-  return opened(interleaved && a.edge && b.edge
-                    ? ratio_of_intervals(*a.edge, *b.edge)
-                    : ratio_of_ranges(*a.within_target, b.within_target.value_or(none)),
-                a.bound, b.bound, interleaved);
+  return interleaved && a.edge && b.edge
+             ? ratio_of_intervals(*a.edge, *b.edge)
+             : ratio_of_ranges(*a.within_target, b.within_target.value_or(none));
 }
 
 std::optional<PairRatio> throughput_ratio(const Capacity& a, const Capacity& b,
@@ -101,7 +105,7 @@ std::optional<PairRatio> throughput_ratio(const Capacity& a, const Capacity& b,
   }
   pair.low = std::min(pair.low, pair.ratio / kResolution);
   pair.high = std::max(pair.high, pair.ratio * kResolution);
-  return opened(pair, a.throughput_bound, b.throughput_bound, turns.interleaved());
+  return pair;
 }
 
 void rank_by_pairs(Answer& answer) {
@@ -142,11 +146,14 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
       }
       const Turns turns = turns_of(rows, a, b, answer.target);
       const bool interleaved = turns.interleaved();
-      answer.pairs.push_back({.a = i,
-                              .b = j,
-                              .interleaved = interleaved,
-                              .capacity = capacity_ratio(*a.capacity, *b.capacity, interleaved),
-                              .throughput = throughput_ratio(*a.capacity, *b.capacity, turns)});
+      const auto capacity = capacity_ratio(*a.capacity, *b.capacity, interleaved);
+      const auto throughput = throughput_ratio(*a.capacity, *b.capacity, turns);
+      answer.pairs.push_back(
+          {.a = i,
+           .b = j,
+           .interleaved = interleaved,
+           .capacity = opened(capacity, a, b, &Capacity::bound, interleaved),
+           .throughput = opened(throughput, a, b, &Capacity::throughput_bound, interleaved)});
     }
   }
   rank_by_pairs(answer);

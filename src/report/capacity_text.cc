@@ -156,9 +156,6 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
         "{} trial{} not counted, because other programs or virtual machines took CPU time",
         capacity.left_out, capacity.left_out == 1 ? " was" : "s were"));
   }
-  if (system.unsettled) {
-    remarks.emplace_back("the warm-up never settled, so the figures may be too low");
-  }
   return remarks;
 }
 

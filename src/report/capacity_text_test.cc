@@ -288,6 +288,27 @@ TEST(CapacityText, EveryFormHasTheSameFigures) {
   }
 }
 
+analysis::Answer with_unsettled(const std::string& system) {
+  auto rows = searched({{"a", 50'000}, {"b", 10'000}});
+  std::ranges::find(rows, system, &SweepRow::system)->auto_warmup = "unsettled";
+  return analysis::answer(rows);
+}
+
+TEST(CapacityText, ASystemThatWasStillWarmingUpIsSuspectAndCannotLose) {
+  const auto answer = with_unsettled("b");
+  EXPECT_EQ(answer.systems[0].doubt, "");
+  EXPECT_TRUE(answer.systems[1].doubt.starts_with("SUSPECT: the warm-up never settled"));
+  EXPECT_FALSE(answer.pairs.at(0).capacity.value().decided());
+  EXPECT_FALSE(answer.pairs.at(0).throughput.value().decided());
+  EXPECT_EQ(rank_text(answer.systems[1]), "1-2");
+}
+
+TEST(CapacityText, ASystemThatWasStillWarmingUpCanWin) {
+  const auto answer = with_unsettled("a");
+  EXPECT_EQ(rank_text(answer.systems[0]), "1");
+  EXPECT_NE(answer_markdown(answer).find("| at least "), std::string::npos);
+}
+
 TEST(CapacityText, AViolationOnAnyMachineLeadsTheReport) {
   Inputs inputs{.rows = searched({{"a", 50'000}})};
   inputs.rows.back().safety = SafetyStatus::kViolated;
