@@ -22,6 +22,7 @@ public final class Program {
   public static <S> void run(
       String system, String[] arguments, Function<Flags, S> readSettings, Starter<S> starter)
       throws InterruptedException {
+    Threads.enableCommonPool();
     Options options;
     S settings;
     try {

@@ -17,6 +17,17 @@ public final class Threads {
     return Executors.newSingleThreadExecutor(tasks -> create(name, tasks));
   }
 
+  /**
+   * With fewer than three cores the common pool has one thread, and CompletableFuture then starts a
+   * new thread for every asynchronous stage. Must be called before the first future is made.
+   */
+  static void enableCommonPool() {
+    if (Runtime.getRuntime().availableProcessors() < 3) {
+      System.getProperties()
+          .putIfAbsent("java.util.concurrent.ForkJoinPool.common.parallelism", "2");
+    }
+  }
+
   static void start(String name, Task task) {
     create(name, () -> {
       try {
