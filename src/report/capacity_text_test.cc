@@ -164,7 +164,7 @@ TEST(CapacityText, OverlappingRangesAreNotRanked) {
   EXPECT_EQ(answer.systems[0].rank, 1U);
   EXPECT_FALSE(answer.systems[1].rank || answer.systems[2].rank);
   EXPECT_EQ(rank_text(answer.systems[1]), "2-3");
-  EXPECT_TRUE(answer_sentence(answer).ends_with(", more than the other 2 systems."));
+  EXPECT_TRUE(answer_sentence(answer).ends_with(", ahead of the other 2 systems."));
 }
 
 TEST(CapacityText, ATieAtTheTopLeavesTheOtherRanksAndOneShortSentence) {
@@ -301,6 +301,7 @@ TEST(CapacityText, ASystemThatWasStillWarmingUpIsSuspectAndCannotLose) {
   EXPECT_FALSE(answer.pairs.at(0).capacity.value().decided());
   EXPECT_FALSE(answer.pairs.at(0).throughput.value().decided());
   EXPECT_EQ(rank_text(answer.systems[1]), "1-2");
+  EXPECT_TRUE(pair_table(answer).value().rows.at(0).at(1).text.starts_with("at most "));
 }
 
 TEST(CapacityText, ASystemThatWasStillWarmingUpCanWin) {

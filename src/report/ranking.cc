@@ -36,12 +36,14 @@ Cell ratio_cell(const std::optional<analysis::PairRatio>& pair) {
   if (!pair || (pair->low <= 0 && std::isinf(pair->high))) {
     return {"cannot tell", Tone::kQuiet};
   }
+  const bool is_open = std::isinf(pair->high) || pair->low <= 0;
   const std::string text = std::isinf(pair->high) ? "at least " + factor_text(pair->low)
                            : pair->low <= 0
                                ? "at most " + factor_text(pair->high)
                                : fmt::format("{} ({} to {})", factor_text(pair->ratio),
                                              factor_text(pair->low), factor_text(pair->high));
-  return pair->decided() ? Cell(text) : Cell("tie: " + text, Tone::kQuiet);
+  // With an open end the two may be any distance apart, which is no tie.
+  return pair->decided() ? Cell(text) : Cell((is_open ? "" : "tie: ") + text, Tone::kQuiet);
 }
 
 }  // namespace
@@ -67,7 +69,7 @@ std::string lead_clause(const analysis::Answer& answer) {
     return "; it is not ranked against " + all;
   }
   if (tied == 0 || tied == others) {
-    return (tied == 0 ? ", more than " : ", not clearly more than ") + all;
+    return (tied == 0 ? ", ahead of " : ", not clearly ahead of ") + all;
   }
   return fmt::format(", ahead of {} of {}", others - tied, all);
 }

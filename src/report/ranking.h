@@ -15,7 +15,7 @@ namespace raftperf::report {
 /// the highest confirmed rate, or else the first. REQUIRES: there is a system.
 std::size_t leader_of(const analysis::Answer& answer);
 
-/// How that system stands to the others, to follow its rate: ", more than etcd".
+/// How that system stands to the others, to follow its rate: ", ahead of etcd".
 std::string lead_clause(const analysis::Answer& answer);
 
 /// "2", "2-3" or "-".
