@@ -101,7 +101,12 @@ function ratioOf(repeat, [a, b], figure) {
 }
 
 /** @param {Ratio | undefined} pair @returns {string} */
-const ratioText = (pair) => (pair ? `${pair.decided ? "" : "tie: "}${text(pair.ratio)} (${text(pair.low)} to ${text(pair.high)})` : "none");
+function ratioText(pair) {
+  if (!pair || (!pair.low && !pair.high)) return "none";
+  if (!pair.high) return `at least ${text(pair.low)}`;
+  if (!pair.low) return `at most ${text(pair.high)}`;
+  return `${pair.decided ? "" : "tie: "}${text(pair.ratio)} (${text(pair.low)} to ${text(pair.high)})`;
+}
 
 const heads = all.map((_, i) => `repeat ${i + 1}`);
 const couples = systems.flatMap((a, i) => systems.slice(i + 1).map((b) => [a, b]));

@@ -40,9 +40,11 @@ std::string rhythm_words(const record::StallsRecord& stalls) {
   if (!period.empty()) {
     return fmt::format("for {} {}", length, period);
   }
-  return main.count == 1
-             ? "once, for " + length
-             : fmt::format("{} times, for about {}", report::count_text(main.count), length);
+  if (main.count == 1) {
+    return "once, for " + length;
+  }
+  return fmt::format("{}, for about {}",
+                     main.count == 2 ? "twice" : report::count_text(main.count) + " times", length);
 }
 
 }  // namespace raftperf::diagnose

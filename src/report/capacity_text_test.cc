@@ -167,6 +167,19 @@ TEST(CapacityText, OverlappingRangesAreNotRanked) {
   EXPECT_TRUE(answer_sentence(answer).ends_with(", ahead of the other 2 systems."));
 }
 
+TEST(CapacityText, NoSystemIsAheadOfOneThatWasNotMeasured) {
+  const auto with_missing = [](const std::map<std::string, double>& systems) {
+    auto answer = analysis::answer(searched(systems));
+    answer.add_unmeasured("z", "it is not built");
+    return answer_sentence(answer);
+  };
+  EXPECT_TRUE(with_missing({{"a", 50'000}}).ends_with("; it is not ranked against z."));
+  EXPECT_TRUE(with_missing({{"a", 50'000}, {"b", 10'000}})
+                  .ends_with(", ahead of 1 of the other 2 systems."));
+  EXPECT_TRUE(with_missing({{"a", 10'200}, {"b", 10'000}})
+                  .ends_with(", not clearly ahead of the other 2 systems."));
+}
+
 TEST(CapacityText, ATieAtTheTopLeavesTheOtherRanksAndOneShortSentence) {
   const auto answer = analysis::answer(searched(
       {{"a", 51'000}, {"b", 50'000}, {"c", 20'000}, {"d", 9000}, {"e", 4000}, {"f", 2000}}));

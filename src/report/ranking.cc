@@ -61,17 +61,19 @@ std::size_t leader_of(const analysis::Answer& answer) {
 std::string lead_clause(const analysis::Answer& answer) {
   const std::size_t leader = leader_of(answer);
   const std::size_t others = answer.systems.size() - 1;
-  const auto& ranks = answer.systems[leader].ranks;
-  const std::size_t tied = ranks ? ranks->worst - 1 : others;
+  const auto ahead =
+      static_cast<std::size_t>(std::ranges::count_if(answer.pairs, [leader](const auto& pair) {
+        return pair.a == leader && pair.capacity && pair.capacity->decided();
+      }));
   const std::string all =
       others == 1 ? answer.systems[1 - leader].label : fmt::format("the other {} systems", others);
-  if (!ranks) {
+  if (!answer.systems[leader].ranks || answer.pairs.empty()) {
     return "; it is not ranked against " + all;
   }
-  if (tied == 0 || tied == others) {
-    return (tied == 0 ? ", ahead of " : ", not clearly ahead of ") + all;
+  if (ahead == 0 || ahead == others) {
+    return (ahead == 0 ? ", not clearly ahead of " : ", ahead of ") + all;
   }
-  return fmt::format(", ahead of {} of {}", others - tied, all);
+  return fmt::format(", ahead of {} of {}", ahead, all);
 }
 
 std::string rank_text(const SystemAnswer& system) {
