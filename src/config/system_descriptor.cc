@@ -464,4 +464,13 @@ std::vector<net::Endpoint> status_endpoints(std::vector<net::Endpoint> clients, 
   return clients;
 }
 
+bool runs_on_jvm(const SystemDescriptor& system) {
+  const auto names_java = [](const std::string& text) {
+    return text == "java" || text.ends_with("/java") || text.find("-jre") != std::string::npos ||
+           text.find("-jdk") != std::string::npos;
+  };
+  return names_java(system.executable) || std::ranges::any_of(system.packages, names_java) ||
+         std::ranges::any_of(system.requirements, names_java, &SystemDescriptor::Requirement::name);
+}
+
 }  // namespace raftperf::cluster

@@ -209,6 +209,9 @@ class ClusterLayout {
   std::map<std::string, std::vector<net::Endpoint>> ports_;
 };
 
+/// Whether the executable, a package or a requirement of the description is Java.
+bool runs_on_jvm(const SystemDescriptor& system);
+
 /// Everything the placeholders of a start command stand for, but for the node.
 struct StartContext {
   const SystemDescriptor& system;

@@ -71,7 +71,7 @@ TEST_F(Search, FindsTheCapacityOnOneClusterAndStopsIt) {
 TEST_F(Search, WarmsAJvmAgainAfterItsFirstSaturationAndNotAfterAPause) {
   measurer_.change = [this](const run::Plan& plan, run::SessionResult& result) {
     if (plan.auto_warmup) {
-      result.record.auto_warmup = {.status = "settled", .length_s = 30};
+      result.record.auto_warmup = {.status = "settled", .length_s = 60};
     }
     if (measurer_.plans.size() == 1) {
       result.record.load.status = LoadStatus::kOverloaded;
@@ -96,6 +96,36 @@ TEST_F(Search, DoesNotRepeatAWarmupThatDidNotSettle) {
   ASSERT_EQ(search(), kDone) << notices_;
   expect_capacity_of("libraft");
   EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 1);
+}
+
+TEST_F(Search, OnlyAJvmGetsMoreTimeAndASecondWarmup) {
+  measurer_.change = [this](const run::Plan& plan, run::SessionResult& result) {
+    if (plan.auto_warmup) {
+      measurer_.now += 30s;
+      result.record.auto_warmup = {.status = "settled", .length_s = 30};
+    }
+  };
+  const std::string jvm = write("mine.toml", R"(extends = "libraft"
+[requires.java]
+command = "java -version")");
+  const auto spent = [this](const std::string& system) {
+    SearchPlan plan = plan_search(system, options_, goal_, place_).value();
+    plan.is_bench = true;
+    SearchRunner runner(plan, context_, results_);
+    const auto start = measurer_.now;
+    runner.search();
+    return measurer_.now - start + runner.time_left();
+  };
+  EXPECT_LE(spent("libraft"), goal_.within);
+  EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 1);
+  EXPECT_GT(spent(jvm), goal_.within + 100s);
+  EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 3);
+}
+
+TEST_F(Search, EveryShippedSystemInJavaCountsAsAJvm) {
+  for (const char* name : {"aeron", "ratis", "sofajraft", "zookeeper"}) {
+    EXPECT_TRUE(runs_on_jvm(cluster::find_system(place_.root, name).value())) << name;
+  }
 }
 
 TEST_F(Search, ReplacesAClusterThatLostANode) {

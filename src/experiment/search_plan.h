@@ -31,7 +31,7 @@ struct SearchPlan {
   Options options;
   SearchOptions search;
   load::Duration within{0};  ///< No trial begins that is expected to end later.
-  /// `bench` names the closed loop's directory without the number of clients, and gives a long
+  /// `bench` names the closed loop's directory without the number of clients, and gives a JVM's
   /// warm-up time on top of `within`.
   bool is_bench = false;
   /// Its cluster can wait while others are measured, and go on as it was.

@@ -25,6 +25,15 @@ load::Duration seconds(double count) {
   return std::chrono::round<load::Duration>(std::chrono::duration<double>(count));
 }
 
+/// Others take as long only because their throughput scatters. A JVM that no description declares
+/// shows in a warm-up that went on beyond the limit for those.
+bool is_long_warmup_of_jvm(const record::AutoWarmupRecord& warmup, const run::Plan& session) {
+  constexpr auto kLastIntervalMax = 5s;
+  const bool is_declared = session.servers && runs_on_jvm(*session.servers);
+  return seconds(warmup.length_s) >
+         (is_declared ? kLongWarmup : load::kWarmupMaxWithoutJit + kLastIntervalMax);
+}
+
 /// The first reason against the measurement that has this meaning; null if there is none.
 const record::FindingRecord* finding(const record::RunRecord& record, conclude::InSearch meaning) {
   const auto found = std::ranges::find_if(record.rig.reasons, [meaning](const auto& reason) {
@@ -174,7 +183,7 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
   const record::RunRecord& record = result.record;
   if (const auto& warmup = record.auto_warmup) {
     context_.listener.warmed_up(*warmup);
-    if (rows_.empty() && seconds(warmup->length_s) > kLongWarmup) {
+    if (rows_.empty() && is_long_warmup_of_jvm(*warmup, run.session)) {
       warms_again_ = warmup->status == "settled";  // Otherwise another would leave no time.
       left_ += plan_.is_bench ? load::kWarmupMax : 0s;
     }

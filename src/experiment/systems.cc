@@ -14,11 +14,6 @@ bool is_service(const cluster::SystemDescriptor& system) {
   return system.command.empty() || !system.nodes.empty();
 }
 
-bool runs_on_jvm(const cluster::SystemDescriptor& system) {
-  return std::ranges::count(system.requirements, "java",
-                            &cluster::SystemDescriptor::Requirement::name) > 0;
-}
-
 std::string name_of(const std::string& system, const Place& place) {
   const auto found = cluster::find_system(place.root, system);
   return found ? found->name : system;

@@ -19,8 +19,6 @@ using run::Place;
 /// Whether the description is of a running service, which raftperf does not start.
 bool is_service(const cluster::SystemDescriptor& system);
 
-bool runs_on_jvm(const cluster::SystemDescriptor& system);
-
 /// The name in records and tables of a system given by name or by path.
 std::string name_of(const std::string& system, const Place& place);
 

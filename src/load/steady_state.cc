@@ -11,7 +11,7 @@ constexpr std::size_t kSpanMin = 3;
 constexpr double kGainMax = 1.03;
 constexpr double kKeptMin = 0.95;  // A smaller loss of throughput does not make a run SUSPECT.
 constexpr double kCompilerShareMax = 0.03;
-constexpr double kLimitS = 40;
+constexpr double kLimitS = std::chrono::duration<double>(kWarmupMaxWithoutJit).count();
 constexpr double kJitLimitS = std::chrono::duration<double>(kWarmupMax).count();
 
 template <typename Value>

@@ -8,6 +8,7 @@
 namespace raftperf::load {
 
 inline constexpr std::chrono::seconds kWarmupMax{120};
+inline constexpr std::chrono::seconds kWarmupMaxWithoutJit{40};
 
 /// One second of warm-up.
 struct WarmupSample {
