@@ -7,6 +7,8 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "nod
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
+const SHOWN_MAX = 400;  // Characters of a result in the progress output.
+
 /**
  * @typedef {object} Live
  * @property {number} client
@@ -59,7 +61,8 @@ export function journal(directory) {
       known.set(key, result);
       appendFileSync(file, `${JSON.stringify([key, result])}\n`);
     }
-    console.error(key, JSON.stringify(result));
+    const shown = JSON.stringify(result);
+    console.error(key, shown.length > SHOWN_MAX ? `is in ${file}` : shown);
     return result;
   };
 }
