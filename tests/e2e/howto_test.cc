@@ -182,7 +182,7 @@ TEST_F(HowTo, MeasuresBothSidesOfAChange) {
   ASSERT_EQ(blocks_.size(), 3U);
   follow(0);
   expect_in(read_file(here() / "results/ab/sweep.csv"),
-            {",set=batch_max=4096,", ",set=batch_max=1,"});
+            {",set=snapshot_threshold=100000,", ",set=snapshot_threshold=1000,"});
   follow(2);
   EXPECT_EQ(record_in("gate")["books"]["scheduled"], 500);
 }
@@ -225,8 +225,9 @@ TEST_F(HowTo, TheGatePassesOnlyWithoutARegression) {
     std::ofstream table(here() / "results/ab/sweep.csv");
     table << "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,variant\n";
     for (int i = 0; i < repeats; ++i) {
-      table << fmt::format("a,100,100,{},900,0,5,1,set=batch_max=4096\n", 400 + i)
-            << fmt::format("a,100,100,{},900,0,5,1,set=batch_max=1\n", candidate_us + i);
+      table << fmt::format("a,100,100,{},900,0,5,1,set=snapshot_threshold=100000\n", 400 + i)
+            << fmt::format("a,100,100,{},900,0,5,1,set=snapshot_threshold=1000\n",
+                           candidate_us + i);
     }
     table.close();
     return shell(blocks_.at(1)).status;
