@@ -25,8 +25,8 @@ load::Duration seconds(double count) {
   return std::chrono::round<load::Duration>(std::chrono::duration<double>(count));
 }
 
-/// Others take as long only because their throughput scatters. A JVM that no description declares
-/// shows in a warm-up that went on beyond the limit for those.
+/// A JVM that its description does not declare is recognised by its warm-up, which exceeds
+/// `kWarmupMaxWithoutJit` by more than one interval only if a JIT compiler was seen.
 bool is_long_warmup_of_jvm(const record::AutoWarmupRecord& warmup, const run::Plan& session) {
   constexpr auto kLastIntervalMax = 5s;
   const bool is_declared = session.servers && runs_on_jvm(*session.servers);
