@@ -84,6 +84,7 @@ final class Contexts {
         .dirDeleteOnStart(true)
         .dirDeleteOnShutdown(true)
         .threadingMode(threading.driver())
+        .sharedThreadFactory(Threading.named("media-driver"))
         .conductorIdleStrategy(threading.backoff())
         .senderIdleStrategy(threading.idle().get())
         .receiverIdleStrategy(threading.idle().get())

@@ -6,6 +6,7 @@ import io.aeron.driver.ThreadingMode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
@@ -50,6 +51,19 @@ record Threading(boolean dedicated, boolean spins, long parkMaxNs, boolean share
     } catch (IOException e) {
       return false; // Aeron reports a name that does not resolve.
     }
+  }
+
+  /**
+   * Aeron names a shared media driver's thread after its directory, of which the kernel keeps 15
+   * characters. It does so after the factory, so the thread renames itself.
+   */
+  static ThreadFactory named(String name) {
+    return task ->
+        new Thread(
+            () -> {
+              Thread.currentThread().setName(name);
+              task.run();
+            });
   }
 
   ThreadingMode driver() {

@@ -25,6 +25,15 @@ class ThreadingTest {
   }
 
   @Test
+  void aNamedThreadOverridesTheNameThatAeronGivesIt() throws InterruptedException {
+    final Thread thread = Threading.named("media-driver").newThread(() -> {});
+    thread.setName("/dev/shm/directory [sender,receiver,driver-conductor]");
+    thread.start();
+    thread.join();
+    assertEquals("media-driver", thread.getName());
+  }
+
+  @Test
   void explicitKnobsWin() {
     assertEquals(100, parkUs(2, "--idle-max", "100us"));
     assertEquals(5_000, parkUs(64, "--idle-max", "5ms"));
