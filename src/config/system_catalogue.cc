@@ -118,8 +118,10 @@ Availability find_executable(const SystemDescriptor& system, const fs::path& bui
                   is_in_path && missing == needed.begin() ? system.executable : missing->string());
   // An installed tool has the systems beside itself, and nothing that could be built.
   if (!system.build.empty() && system.folder == fs::absolute(build) / "systems" / system.name) {
-    found.remedy +=
-        fmt::format("; build a package that includes it: make package SYSTEMS={}", system.name);
+    found.remedy += fmt::format(
+        "; this installation lacks {0}: choose a system that `raftperf systems` shows as built, or "
+        "include it with `make package SYSTEMS={0}` or `make dist`",
+        system.name);
     return found;
   }
   if (!system.how_to_get.empty()) {
