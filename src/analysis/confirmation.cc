@@ -36,17 +36,12 @@ std::optional<HeldRate> held_rate(std::span<const Trial> trials, int passes) {
 }
 
 std::optional<HeldRate> confirmed_rate(std::span<const Trial> trials, const Target& target) {
-  std::vector<Trial> aimed(trials.begin(), trials.end());
-  std::erase_if(aimed, [](const Trial& each) { return each.is(Purpose::kPair) && each.passed(); });
-  const auto by_holds = held_rate(aimed, kHoldPassesMin);
-  const double least_per_s = by_holds ? by_holds->rate_per_s : 0;
-  auto by_all = held_rate(trials, kHoldPassesMin);
-  if (!by_all || by_all->rate_per_s <= least_per_s) {
-    return by_holds;
+  auto held = held_rate(trials, kHoldPassesMin);
+  if (held) {
+    held->rate_per_s =
+        std::min(held->rate_per_s, rounded_rate(HoldFit(trials, target).safe_rate()));
   }
-  by_all->rate_per_s =
-      std::min(by_all->rate_per_s, rounded_rate(HoldFit(trials, target).safe_rate()));
-  return by_all->rate_per_s > least_per_s ? by_all : by_holds;
+  return held;
 }
 
 const Trial* lowest_failed_hold(std::span<const Trial> trials) {

@@ -24,8 +24,8 @@ struct HeldRate {
 /// The highest rate that passed a hold, is below every hold that failed, and has at least `passes`.
 std::optional<HeldRate> held_rate(std::span<const Trial> trials, int passes);
 
-/// The rate of `kHoldPassesMin` passes. Pair trials run at the edge and can pass by chance, so they
-/// confirm no more than the rate that the fit holds safe.
+/// The rate of `kHoldPassesMin` passes, but no more than the fit of all holds finds safe: a few
+/// trials near the edge can pass by chance.
 std::optional<HeldRate> confirmed_rate(std::span<const Trial> trials, const Target& target);
 
 /// The failed trial of that length with the lowest rate; null if there is none.

@@ -331,7 +331,11 @@ TrialRequest pair_trial(Purpose purpose, std::span<const SweepRow> rows,
   if (purpose == Purpose::kPeak) {
     return request(purpose, kOverload * capacity.throughput.value().high_per_s, options);
   }
-  const double confirmed = capacity.held ? capacity.held->rate_per_s : 0;
+  // The holds may have run above the rate that they confirm.
+  std::vector<Trial> aimed = analysis::counted_trials(rows, options.target);
+  std::erase_if(aimed, [](const Trial& each) { return each.is(Purpose::kPair); });
+  const auto held = analysis::held_rate(aimed, analysis::kHoldPassesMin);
+  const double confirmed = held ? held->rate_per_s : 0;
   TrialRequest trial =
       request(purpose, std::max(capacity.edge.value().estimate_per_s, kAboveConfirmed * confirmed),
               options);

@@ -304,6 +304,21 @@ TEST(CapacitySearch, ALateClientPassesWithinTheTargetAndIsNamedBeyondIt) {
   EXPECT_EQ(found.bound, Bound::kClient);
 }
 
+TEST(CapacitySearch, MissesFromPausesOfTheClientGiveALowerBound) {
+  for (const auto& [reason, bound] :
+       {std::pair("rig_share_p99", Bound::kClient), {"drift", Bound::kSystem}}) {
+    const Capacity found = search({.distort = [code = reason](SweepRow& row) {
+      if (row.offered_per_s > 3000) {
+        row.p99_ns = 15'000'000;
+        row.bottleneck_code = "client";
+        row.rig = RigStatus::kSuspect;
+        row.rig_reasons = code;
+      }
+    }});
+    EXPECT_EQ(found.bound, bound) << reason;
+  }
+}
+
 TEST(CapacitySearch, TheMachineIsNamedWhereTheBaselineMissesToo) {
   const Capacity found =
       search({.distort = [](SweepRow& row) { row.floor_p99_ns = row.p99_ns = 20'000'000; }});

@@ -69,7 +69,7 @@ TEST(CapacityText, OneMissedHoldRulesOutItsRateAndAllAbove) {
   const auto answer = with_holds({{9000, true}, {9000, true}, {9000, false}, {7600, true}});
   EXPECT_EQ(to_json(answer)["systems"][0]["confirmed_per_s"], 7600);
   const auto stalling = with_holds({{9000, false}, {6000, false}, {5000, true}, {5000, true}});
-  EXPECT_EQ(to_json(stalling)["systems"][0]["confirmed_per_s"], 5000);
+  EXPECT_EQ(to_json(stalling)["systems"][0]["confirmed_per_s"], 4980) << "the fit's safe rate";
   EXPECT_NEAR(stalling.systems[0].rate_per_s.value(), 5750, 750);
 }
 
@@ -85,6 +85,15 @@ TEST(CapacityText, PairTrialsThatPassConfirmASafeRateButNotTheEdge) {
   EXPECT_GT(json["confirmed_per_s"], 8000);
   EXPECT_LE(json["confirmed_per_s"], 9000);
   EXPECT_EQ(json["confirmed_by"]["runs"], 2);
+}
+
+TEST(CapacityText, LaterMissesJustAboveTheConfirmedRateLowerIt) {
+  auto rows = searched({{"a", 10'000}});
+  rows.insert(rows.end(), 3, trial("hold", 9000, true));
+  rows.insert(rows.end(), 3, trial("pair", 9450, false));
+  const auto json = to_json(analysis::answer(rows))["systems"][0];
+  EXPECT_LE(json["confirmed_per_s"], 0.9 * 9450);
+  EXPECT_GE(json["confirmed_per_s"], 0.8 * 9450);
 }
 
 TEST(CapacityText, OfSystemsThatMayRankFirstTheHighestConfirmedRateLeads) {
