@@ -92,9 +92,13 @@ function capacityOf(all) {
   };
 }
 
+/** On a virtual disk, pauses of the disk and its host would set every rate at the default target. */
+const FSYNC_TARGET = ["--p99", "50ms"];
+
 /** @param {Session} session @param {string} durability @returns {string[]} */
 const benchCommand = (session, durability) =>
-  ["bench", "--durability", durability, "--profile", "uniform", ...session.choose("", "--quick")];
+  ["bench", "--durability", durability, "--profile", "uniform", ...(durability === "fsync" ? FSYNC_TARGET : []),
+    ...session.choose("", "--quick")];
 
 /** @param {Session} session @param {string[]} systems @param {string} durability @param {number} round @returns {Promise<Step>} */
 const bench = (session, systems, durability, round) =>

@@ -82,7 +82,7 @@ test("a measurement is stored with its origin, beside the figures of other machi
   assert.equal(status, 0, output);
   const { version, raftperf, commit, durability, method, date } = box.sections("etcd").fsync;
   assert.deepEqual([version, raftperf, commit, durability, method],
-    ["1.2", "9.9.9", "abc1234", "fsync", "bench --durability fsync --profile uniform"]);
+    ["1.2", "9.9.9", "abc1234", "fsync", "bench --durability fsync --profile uniform --p99 50ms"]);
   assert.match(date, /^\d{4}-\d\d-\d\d$/);
   const page = box.read("docs/RESULTS.md");
   for (const line of ["On `mine`:", "| etcd | memory | not measured |  |  |  |",
