@@ -230,6 +230,13 @@ TEST_F(Bench, TakesTurnsWithOneClusterRunningAndEndsOnceAllIsDecided) {
   }
 }
 
+TEST_F(Bench, StopsNoClusterBeforeTheLastTrial) {
+  ASSERT_EQ(bench({"libraft", describe("mine")}), kDone) << notices_;
+  EXPECT_EQ(std::ranges::count(results_.rows(), "reference", &analysis::SweepRow::trial), 2);
+  EXPECT_EQ(measurer_.runs_after_a_stop, 0);
+  EXPECT_FALSE(measurer_.is_running());
+}
+
 TEST_F(Bench, OrdersSystemsThatWereDisturbedAlike) {
   measurer_.change = [](const run::Plan& /*plan*/, run::SessionResult& result) {
     result.record.rig = {RigStatus::kSuspect, {{.code = "steal"}}};

@@ -30,6 +30,7 @@ class SimulatedMeasurer final : public run::Measurer {
                              const run::SessionCallbacks& /*callbacks*/) override {
     for (const auto& [number, state] : states_) {
       crowded_runs += number != selected_ && state == State::kRunning ? 1 : 0;
+      runs_after_a_stop += number != selected_ && state == State::kStopped ? 1 : 0;
     }
     now += states_[selected_] == State::kFrozen ? thaw : 0s;
     clusters += states_[selected_] == State::kStopped ? 1 : 0;
@@ -70,7 +71,8 @@ class SimulatedMeasurer final : public run::Measurer {
   std::vector<int> cluster_of_run;  ///< From 1.
   int clusters = 0;
   int freezes = 0;
-  int crowded_runs = 0;  ///< During which another cluster was running too.
+  int crowded_runs = 0;       ///< During which another cluster was running too.
+  int runs_after_a_stop = 0;  ///< Of another cluster.
   std::chrono::steady_clock::time_point now;
 
  private:

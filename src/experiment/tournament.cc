@@ -57,8 +57,13 @@ void Tournament::run() {
   }
   for (std::size_t i = 0; i < runners_.size(); ++i) {
     if (!retired_[i]) {
-      retire(i, false);
+      measure_references(i, false);
     }
+  }
+  // Only now: a virtual machine can pause while its host takes back the memory of a stopped
+  // cluster.
+  for (SearchRunner& runner : runners_) {
+    runner.stop_cluster();
   }
 }
 
@@ -168,13 +173,17 @@ std::vector<TrialRequest> Tournament::references(std::size_t position) {
   return trials;
 }
 
-void Tournament::retire(std::size_t position, bool others_search) {
+void Tournament::measure_references(std::size_t position, bool others_search) {
   for (const TrialRequest& trial : references(position)) {
     measure(position, trial);
     if (!others_search) {
       break;
     }
   }
+}
+
+void Tournament::retire(std::size_t position, bool others_search) {
+  measure_references(position, others_search);
   runners_[position].stop_cluster();
   retired_[position] = true;
 }

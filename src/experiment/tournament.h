@@ -43,8 +43,10 @@ class Tournament {
   [[nodiscard]] bool can_wait(std::size_t position) const;
   /// The reference trials that a system still needs, and lowers the common rate to its highest.
   std::vector<TrialRequest> references(std::size_t position);
-  /// Ends a system's measurements. While others search on, the common rate may still fall, so it
-  /// gets all lower reference rates too.
+  /// While others search on, the common rate may still fall, so it measures all lower reference
+  /// rates too.
+  void measure_references(std::size_t position, bool others_search);
+  /// Ends the measurements of a system that cannot wait, and stops its cluster.
   void retire(std::size_t position, bool others_search);
   [[nodiscard]] load::Duration time_left() const;
 
