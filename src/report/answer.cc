@@ -263,6 +263,24 @@ std::string version_note(const Answer& answer) {
                            *versions.begin(), record::kMeasurementVersion);
 }
 
+/// Explains a p99 at the common rate that seems to contradict a confirmed rate.
+std::string common_rate_note(const Answer& answer) {
+  std::vector<std::string> labels;
+  for (const SystemAnswer& system : answer.systems) {
+    if (system.common && system.capacity && system.capacity->held &&
+        system.capacity->held->rate_per_s >= answer.common_per_s && answer.target.p99_max_ns &&
+        system.common->p99_ns > answer.target.p99_max_ns) {
+      labels.push_back(system.label);
+    }
+  }
+  return labels.empty() ? ""
+                        : fmt::format(
+                              "p99 of {} at {} exceeds the target, but is from one short "
+                              "trial, in which a single pause can set it; a confirmed rate "
+                              "is from longer runs",
+                              listed(labels), offered_text(answer.common_per_s.value_or(0)));
+}
+
 /// What ends each answer, and what makes them unlike; a line each.
 std::vector<std::string> answer_notes(const Answer& answer) {
   std::vector<std::string> notes;
@@ -277,6 +295,7 @@ std::vector<std::string> answer_notes(const Answer& answer) {
   if (std::ranges::any_of(answer.systems, is_known)) {  // Else they are in the headline.
     notes = capacity_caveats(answer);
   }
+  add(common_rate_note(answer));
   add(version_note(answer));
   add(alike_note(answer, "payload", "payload", payload_text));
   add(alike_note(answer, "durability", "durability",

@@ -292,6 +292,17 @@ TEST(CapacityText, APassOnADisturbedMachineStandsIfThereIsNoOther) {
   EXPECT_TRUE(answer.systems[0].common);
 }
 
+TEST(CapacityText, ExplainsAMissAtTheCommonRateBelowTheConfirmedRate) {
+  for (const bool passes : {true, false}) {
+    auto rows = searched({{"a", 10'000}});
+    rows.back() = trial("reference", 1000, passes, 3);
+    rows.insert(rows.end(), 3, trial("hold", 9000, true));
+    const std::string text = answer_text(analysis::answer(rows));
+    EXPECT_EQ(text.find("p99 of a at 1,000/s exceeds the target") == std::string::npos, passes)
+        << text;
+  }
+}
+
 TEST(CapacityText, EveryFormHasTheSameFigures) {
   Inputs inputs{.rows = searched({{"a", 50'000}, {"b", 10'000}})};
   inputs.rows.front().auto_warmup = "unsettled";
