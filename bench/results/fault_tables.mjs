@@ -34,7 +34,7 @@ const recoveryText = ({ recovered, recovery_s: recovery, safety }) =>
 export function scorecardTables(files) {
   const faults = distinct(files.flatMap(({ sections }) => sections.chaos?.figures ?? []).map((score) => score.fault)).sort();
   return Object.entries({ "outage, s": outageText, "recovery, s, and safety": recoveryText }).map(([title, cell]) =>
-    table([title, ...files.map((file) => file.system)], faults.map((fault) => [`\`${fault}\``, ...files.map(({ sections }) => {
+    table([title, ...faults.map((fault) => `\`${fault}\``)], files.map(({ system, sections }) => [system, ...faults.map((fault) => {
       const score = sections.chaos?.figures.find((each) => each.fault === fault);
       return score ? cell(score) : NOT_MEASURED;
     })]))).join("\n");
