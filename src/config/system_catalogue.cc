@@ -120,7 +120,7 @@ Availability find_executable(const SystemDescriptor& system, const fs::path& bui
   if (!system.build.empty() && system.folder == fs::absolute(build) / "systems" / system.name) {
     found.remedy += fmt::format(
         "; this installation lacks {0}: choose a system that `raftperf systems` shows as built, or "
-        "include it with `make package SYSTEMS={0}` or `make dist SYSTEMS={0}`",
+        "include it with `make package SYSTEMS={0}`; for an archive, see INSTALLING.md",
         system.name);
     return found;
   }
