@@ -21,11 +21,12 @@ void stall(pid_t pid, Duration length) {
 
 class Stall : public LibraftTest {
  protected:
-  /// A run of three seconds whose leader is stopped for `length` in the first second.
-  record::RunRecord run_with_stalled_leader(const Words& options, Duration length) {
-    Process tool = start(
-        run_libraft(options + Words{"--warmup", "500ms", "--measure", "3s", "--timeout", "4s"}));
-    const auto nodes = nodes_of(tool, 3);
+  /// A run whose leader is stopped for `length`, from the first second.
+  record::RunRecord run_with_stalled_leader(const Words& options, std::size_t size,
+                                            Duration length) {
+    Process tool = start(run_libraft(options + Words{"--cluster-size", std::to_string(size),
+                                                     "--warmup", "500ms", "--timeout", "8s"}));
+    const auto nodes = nodes_of(tool, size);
     EXPECT_TRUE(tool.says(" s at qps=", 60s)) << tool.err();
     stall(nodes.front().pid, length);  // --leader node0 is the default
     const Ended ended = tool.wait(kLong);
@@ -38,7 +39,8 @@ class Stall : public LibraftTest {
 };
 
 TEST_F(Stall, OfTheLeaderInOpenLoopKeepsTheSchedule) {
-  const auto record = run_with_stalled_leader({"--mode", "open", "--rate", "1000"}, Duration{520});
+  const auto record = run_with_stalled_leader(
+      {"--mode", "open", "--rate", "1000", "--measure", "3s"}, 3, Duration{520});
   EXPECT_EQ(record.books.scheduled, 3000U);
   EXPECT_GE(record.response.max.value_or(0), 500 * kMillisecond);
   for (const TimelineRow& row : measured(read_timeline(out() / "timeline.csv"))) {
@@ -51,22 +53,24 @@ TEST_F(Stall, OfTheLeaderInOpenLoopKeepsTheSchedule) {
 
 TEST_F(Stall, OfTheLeaderInClosedLoopCollapsesTheCount) {
   constexpr std::int64_t kChains = 4;
-  const auto record =
-      run_with_stalled_leader({"--threads", std::to_string(kChains)}, Duration{720});
-  EXPECT_GE(record.response.max.value_or(0), 500 * kMillisecond);
+  // The stall covers a whole second of the timeline. A single node cannot be replaced meanwhile.
+  const auto record = run_with_stalled_leader(
+      {"--threads", std::to_string(kChains), "--measure", "5s"}, 1, Duration{2500});
+  EXPECT_GE(record.response.max.value_or(0), 2000 * kMillisecond);
   // One sample a chain is all that such a client sees of it.
   auto log = read_histogram_log(out() / "run.hlog");
-  EXPECT_GE(log["response"].count_from(500 * kMillisecond), 1);
-  EXPECT_LE(log["response"].count_from(500 * kMillisecond), kChains);
+  EXPECT_GE(log["response"].count_from(2000 * kMillisecond), 1);
+  EXPECT_LE(log["response"].count_from(2000 * kMillisecond), kChains);
   const auto rows = measured(read_timeline(out() / "timeline.csv"));
-  ASSERT_EQ(rows.size(), 3U);
+  ASSERT_EQ(rows.size(), 5U);
   std::int64_t least = INT64_MAX;
   std::int64_t most = 0;
   for (const TimelineRow& row : rows) {
     least = std::min(least, row.number("scheduled"));
     most = std::max(most, row.number("scheduled"));
   }
-  EXPECT_LT(10 * least, 9 * most);
+  EXPECT_EQ(least, 0);
+  EXPECT_GT(most, kChains);
 }
 
 class ClientStall : public LibraftTest, public ::testing::WithParamInterface<const char*> {};
