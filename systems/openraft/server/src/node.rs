@@ -189,6 +189,10 @@ fn config(options: &Options) -> Result<Config, String> {
         replication_lag_threshold: options.snapshot_threshold + options.snapshot_trailing,
         enable_elect: options.pin_leader == options::Pin::Off || options.common.node == 0,
         enable_pre_vote: Some(true),
+        // A leader without a quorum pauses its heartbeats, so that another can be elected. This is
+        // the shortest pause that the library allows.
+        quorum_loss_probe_interval: (options.pin_leader == options::Pin::Off)
+            .then(|| 2 * milliseconds(options.election_timeout)),
         // In memory, a restarted node has an empty log.
         allow_log_reversion: Some(true),
         // The commit index is not stored, so a leader that resumed could serve stale reads.
@@ -197,4 +201,23 @@ fn config(options: &Options) -> Result<Config, String> {
     }
     .validate()
     .map_err(|error| error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+
+    use super::{config, Options};
+
+    #[test]
+    fn a_leader_without_a_quorum_yields_unless_it_is_pinned() {
+        for (pin, pause) in [("off", Some(600)), ("on", None)] {
+            let line = format!(
+                "server --node 0 --nodes 127.0.0.1:1 --listen 127.0.0.1:1 \
+                 --raft-listen 127.0.0.1:2 --election-timeout 300ms --pin-leader {pin}"
+            );
+            let config = config(&Options::parse_from(line.split(' '))).unwrap();
+            assert_eq!(config.quorum_loss_probe_interval, pause);
+        }
+    }
 }
