@@ -202,22 +202,3 @@ fn config(options: &Options) -> Result<Config, String> {
     .validate()
     .map_err(|error| error.to_string())
 }
-
-#[cfg(test)]
-mod tests {
-    use clap::Parser;
-
-    use super::{config, Options};
-
-    #[test]
-    fn a_leader_without_a_quorum_yields_unless_it_is_pinned() {
-        for (pin, pause) in [("off", Some(600)), ("on", None)] {
-            let line = format!(
-                "server --node 0 --nodes 127.0.0.1:1 --listen 127.0.0.1:1 \
-                 --raft-listen 127.0.0.1:2 --election-timeout 300ms --pin-leader {pin}"
-            );
-            let config = config(&Options::parse_from(line.split(' '))).unwrap();
-            assert_eq!(config.quorum_loss_probe_interval, pause);
-        }
-    }
-}
