@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <filesystem>
 
 #include "record/sweep_row.h"
 #include "tests/e2e/etcd_network_test_base.h"
@@ -68,6 +69,26 @@ TEST_F(EtcdPartitions, TheConstrainedElectionStaysDownUntilTheLinksHeal) {
   const record::FaultRecord& fault = record.faults.at(0);
   EXPECT_EQ(fault.outcome, "stays_down") << said_;
   EXPECT_TRUE(fault.outage_open) << said_;
+}
+
+using OpenraftPartitions = ToolTest;
+
+// Without check-quorum, which is off upstream, the old leader keeps its one follower from standing.
+TEST_F(OpenraftPartitions, QuorumLossEndsWithAnElection) {
+  if (!std::filesystem::exists(
+          std::filesystem::path(RAFTPERF_PROGRAM).replace_filename("raftperf-openraft-server"))) {
+    GTEST_SKIP() << "openraft is not built; make build SYSTEMS=openraft";
+  }
+  if (!can_emulate_network()) {
+    GTEST_SKIP() << kNeedsNamespaces;
+  }
+  const Ended ended = run(Words{"run", "openraft", "--port-base", port(), "--out", out(), "--rate",
+                                "100", "--warmup", "0", "--timeout", "2s", "--durability", "memory",
+                                "--fault", "quorum-loss@0", "--measure", "12s"});
+  const record::FaultRecord fault = read_record().faults.at(0);
+  EXPECT_TRUE(fault.confirmed) << fault.evidence;
+  EXPECT_EQ(fault.outcome, "recovers") << ended.out << ended.err;
+  EXPECT_GE(fault.elections, 1U) << ended.out << ended.err;
 }
 
 }  // namespace

@@ -4,7 +4,7 @@ foreach(test IN LISTS e2e_test_TESTS fleet_e2e_test_TESTS)
   # and three JVMs that start need more than a core. Starved clusters hold elections that no test expects.
   if(test MATCHES "[Zz]ookeeper|[Aa]eron|sofajraft|ratis")
     set_tests_properties("${test}" PROPERTIES PROCESSORS 4)
-  elseif(test MATCHES "^fleet_e2e|[Ee]tcd|[Cc]onsul|openraft|hashicorp|dragonboat|raft_rs")
+  elseif(test MATCHES "^fleet_e2e|[Ee]tcd|[Cc]onsul|[Oo]penraft|hashicorp|dragonboat|raft_rs")
     set_tests_properties("${test}" PROPERTIES PROCESSORS 2)
   endif()
   # On a starved machine the admission checks lengthen their runs.
