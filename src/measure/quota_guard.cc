@@ -30,7 +30,8 @@ constexpr auto kSizeTimeout = 2s;
 
 constexpr std::string_view kAlarm =
     "etcd has the NOSPACE alarm and refuses all writes (database space exceeded); repair it with "
-    "`etcdctl compact REVISION`, `etcdctl defrag --cluster` and `etcdctl alarm disarm`";
+    "`etcdctl compact REVISION`, `etcdctl defrag --cluster --command-timeout 5m` and "
+    "`etcdctl alarm disarm`";
 
 double quota_limit_of(const Storage& storage) {
   return static_cast<double>(storage.quota_bytes) * kLimitPercent / 100;

@@ -20,7 +20,8 @@ constexpr std::string_view kRefused =
 constexpr std::string_view kOutage = "the cluster had an outage: see logs/ in the run's directory";
 constexpr std::string_view kOutageElsewhere = "the cluster had an outage: see the servers' logs";
 constexpr std::string_view kQuotaAdvice =
-    "free space with `etcdctl compact REVISION` and `etcdctl defrag --cluster`, or lower the load, "
+    "free space with `etcdctl compact REVISION` and "
+    "`etcdctl defrag --cluster --command-timeout 5m`, or lower the load, "
     "--keys, --value-size or --measure";
 
 // clang-format off
