@@ -22,9 +22,11 @@ export function roundTripTable(files) {
 }
 
 /** @param {Score} score @returns {string} */
-const outageText = ({ outage_s: outage, suspect, invalid }) =>
-  (outage && !(outage.high ?? outage.value) ? "none" : figureText(outage ?? undefined, (seconds) => seconds.toFixed(1))) +
-  (suspect ? `, ${suspect} SUSPECT` : "") + (invalid ? `, ${invalid} INVALID` : "");
+function outageText({ outage_s: outage, outage_bound_s: bound, suspect, invalid }) {
+  const none = bound ? `< ${bound.toFixed(2)}` : "none";
+  return (outage && !(outage.high ?? outage.value) ? none : figureText(outage ?? undefined, (seconds) => seconds.toFixed(1))) +
+    (suspect ? `, ${suspect} SUSPECT` : "") + (invalid ? `, ${invalid} INVALID` : "");
+}
 
 /** @param {Score} score @returns {string} */
 const recoveryText = ({ recovered, recovery_s: recovery, safety }) =>

@@ -25,12 +25,17 @@ export async function measureRoundTrips(session, system) {
   session.file(system, "rtt", { method: [...method, "--rtt RTT"], steps, figures });
 }
 
+/** No run counts a shorter gap as an outage. */
+const SHORTEST_OUTAGE_S = 0.1;
+
 /** @param {any} score An entry of `scorecard`. @returns {import("./format.mjs").Score} */
-function scoreOf({ fault, outage_s: outage, outage_open: open, recovery_s: recovery, not_recovered: late, suspect, invalid, safety }) {
+function scoreOf({ fault, outage_s: outage, outage_open: open, recovery_s: recovery, not_recovered: late, suspect, invalid, safety,
+  outage_bound_s: bound }) {
   return {
     fault,
     outage_s: outage && { value: rounded(outage.median), low: rounded(outage.min), high: rounded(outage.max), at_least: open || undefined },
     recovery_s: recovery && rounded(recovery.median), recovered: !late, suspect, invalid, safety,
+    outage_bound_s: bound > SHORTEST_OUTAGE_S ? rounded(bound) : undefined,
   };
 }
 

@@ -14,7 +14,7 @@
  *            deviation_percent: number}} Repeatability
  * @typedef {{rtt_ms: number, p50_ms: number | null, status: string, leader_remote: boolean}} RoundTrip
  * @typedef {{fault: string, outage_s: Figure | null, recovery_s: number | null, recovered: boolean, suspect: number,
- *            invalid: number, safety: string | null}} Score
+ *            invalid: number, safety: string | null, outage_bound_s?: number}} Score
  * @typedef {{set?: string, outcomes: Record<string, string>}} Partitions
  * @typedef {{true_per_s: number, confirmed_per_s?: number | null, edge_per_s: Figure | null, error_percent: number,
  *            max_throughput_per_s: number | null}} Accuracy
@@ -96,6 +96,7 @@ const FIGURES = {
   rtt: list(object({ rtt_ms: number, p50_ms: orNull(number), status: line, leader_remote: flag })),
   chaos: list(object({
     fault: line, outage_s: maybe, recovery_s: orNull(number), recovered: flag, suspect: count, invalid: count, safety: orNull(line),
+    outage_bound_s: optional(number),
   })),
   partitions: list(object({ set: optional(line), outcomes: byName(line) })),
   accuracy: list(object({

@@ -12,7 +12,7 @@
 #include "analysis/comparison.h"
 #include "analysis/findings.h"
 #include "base/json_text.h"
-#include "load/summary.h"
+#include "load/outage_bound.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -75,9 +75,10 @@ void take_timings(const Rows& faulted, FaultScore& score) {
       ++score.not_recovered;
     }
     score.ended_by_timeout += row->outage_ended_by == "timeout" ? 1U : 0U;
-    if (row->offered_per_s.value_or(0) > 0) {
+    if (outages.back() == 0) {
       score.shortest_outage_s =
-          load::shortest_outage_s(row->offered_per_s.value_or(0), row->burst.value_or(1));
+          std::max(score.shortest_outage_s,
+                   load::outage_bound_s(row->offered_per_s, row->burst.value_or(1), row->p50_ns));
     }
     score.not_caught_up += row->catch_up == "not_reached" ? 1U : 0U;
     score.catch_up_unknown += row->catch_up == "unknown" ? 1U : 0U;
@@ -197,6 +198,7 @@ Json to_json(const Scorecard& card) {
          {"outage_open", score.outage_open},
          {"not_recovered", score.not_recovered},
          {"outage_s", spread_json(score.outage_s)},
+         {"outage_bound_s", score.shortest_outage_s},
          {"recovery_s", spread_json(score.recovery_s)},
          {"catch_up_s", spread_json(score.catch_up_s)},
          {"not_caught_up", score.not_caught_up},

@@ -7,13 +7,13 @@
 #include <numeric>
 #include <utility>
 
+#include "load/outage_bound.h"
+
 namespace raftperf::load {
 namespace {
 
-// An outage lasts for ten instants of the schedule at least, and for more than twice the usual
-// latency.
+// An outage lasts for ten instants of the schedule at least.
 constexpr double kInstantsMissed = 10;
-constexpr int kUsualLatencies = 2;
 
 // What an operation takes where nothing is in its way.
 constexpr Quantile kFast{"p10", "p10", 10, 100};

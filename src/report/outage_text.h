@@ -19,7 +19,7 @@ std::string outage_text(const record::RunRecord& record);
 /// Which nodes were silent and where the load moved, as one clause each; the first few.
 std::vector<std::string> node_event_parts(const record::RunRecord& record);
 
-/// "none", or "< 2.00" where the load is too sparse to show an outage shorter than that.
+/// "none", or "< 2.00" where the run could not show an outage shorter than that.
 std::string no_outage_text(double shortest_s);
 
 }  // namespace raftperf::report

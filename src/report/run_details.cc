@@ -11,6 +11,7 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "base/units.h"
+#include "load/outage_bound.h"
 #include "report/outage_text.h"
 #include "report/terminal.h"
 
@@ -41,9 +42,10 @@ Cell step_outage_cell(const record::RunRecord& record, const record::FaultRecord
   if (outage && outage->at_s < fault.at_s && fault.at_s < outage->at_s + outage->length_s) {
     return "ongoing";  // It counts for an earlier step.
   }
-  const auto& rate = record.window.offered_per_s;
   const std::uint64_t burst = parse_digits<std::uint64_t>(record.option("burst")).value_or(1);
-  return no_outage_text(rate ? load::shortest_outage_s(*rate, burst) : 0);
+  // An outage can raise the median far above the usual latency.
+  const auto p50_ns = outage ? std::nullopt : record.response.at(load::kP50);
+  return no_outage_text(load::outage_bound_s(record.window.offered_per_s, burst, p50_ns));
 }
 
 Cell step_catch_up_cell(const record::FaultRecord& fault) {

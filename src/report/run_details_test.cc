@@ -173,6 +173,13 @@ TEST(RunDetails, NoOutageIsClaimedOnlyWhereOneWouldHaveShown) {
   expect_summary(record, {"healed     6.00    ongoing   no service"});
 }
 
+TEST(RunDetails, AHighLatencyHidesShorterOutages) {
+  record::RunRecord record = partitioned();
+  record.window.outage.reset();
+  record.response.quantiles.fill(800'000'000);
+  expect_summary(record, {"healed     6.00     < 1.60"});
+}
+
 TEST(RunDetails, AnOlderRecordDoesNotClaimZeroMisses) {
   record::RunRecord record = plain();
   record.reads = partitioned().reads;

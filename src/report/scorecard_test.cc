@@ -29,6 +29,18 @@ TEST(Scorecard, AnOutageThatOutlastsTheWindowIsNoRecovery) {
   EXPECT_NE(text.find("one     down ≥ 1.7 s\n"), std::string::npos) << text;
 }
 
+TEST(Scorecard, AnOverloadedRunGivesABoundInsteadOfNoOutage) {
+  const auto table = analysis::read_sweep_csv(
+      "offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,system,rig,load,fault\n"
+      "500,330,800000,2500000,0,10,1,one,VALID,FAULTED,stop-leader@2s+3s\n"
+      "500,500,400,800,0,10,1,one,VALID,FAULTED,stop-leader@2s+3s\n");
+  ASSERT_TRUE(table.ok()) << table.error();
+  const auto card = analysis::scorecard(table->rows);
+  EXPECT_NE(to_text(scorecard_table(card)).find("< 1.60"), std::string::npos);
+  EXPECT_EQ(scorecard_sentence(card), "No measured fault caused an outage of 1.60 s or more.");
+  EXPECT_DOUBLE_EQ(analysis::to_json(card).at(0).at("outage_bound_s").get<double>(), 1.6);
+}
+
 TEST(Scorecard, PartialPartitionsAreATableOfSystemsByScenario) {
   const std::string columns = "rig,load,fault,fault_outcome,fault_outage_s,elections";
   const auto card = card_of(columns, {"one,VALID,FAULTED,chained@1s,stable,0,0",

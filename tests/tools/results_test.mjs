@@ -38,7 +38,9 @@ for (const system of ["", ...systems]) {
 }
 fs.writeFileSync(out + "/analysis", JSON.stringify({ answer: { systems: systems.map((system) => ({
   system, ...estimate(2 * rate), confirmed_per_s: rate, max_throughput: estimate(5e4), at_common_rate: null,
-  missed_per_s: 3 * rate, missed: [{ criterion: "p99" }], bottleneck: "the disk is slow", doubt: null })) } }));
+  missed_per_s: 3 * rate, missed: [{ criterion: "p99" }], bottleneck: "the disk is slow", doubt: null })) },
+  scorecard: [0.1, 1.6].map((bound) => ({ fault: "fault" + bound, outage_s: { median: 0, min: 0, max: 0 },
+    outage_bound_s: bound, recovery_s: null, suspect: 0, invalid: 0, safety: "ok" })) }));
 `;
 
 class Bench extends Sandbox {
@@ -141,6 +143,13 @@ test("five rounds give a median and a spread, and a missed limit is bold and fai
   assert.equal(missed.status, 1);
   assert.match(missed.output, /^FAILED: repeatability of etcd misses a limit$/m);
   assert.ok(box.read("docs/RESULTS.md").includes("| **3 of 4** |"));
+});
+
+test("a run that could not show a short outage gives a bound", () => {
+  const box = new Bench();
+  const { status, output } = box.measure("etcd --sections chaos");
+  assert.equal(status, 0, output);
+  assert.ok(box.read("docs/RESULTS.md").includes("| etcd | none | < 1.60 |"));
 });
 
 test("a malformed data file gets one error, before anything is measured or written", () => {
