@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
 import raftperf.aeron.client.Window;
 
 /**
@@ -66,7 +68,6 @@ final class Contexts {
     if (pauseNs > 0) {
       final long limitNs = pauseNs + TimeUnit.SECONDS.toNanos(10);
       System.setProperty("aeron.client.liveness.timeout", Long.toString(limitNs));
-      System.setProperty("aeron.image.liveness.timeout", Long.toString(limitNs));
       System.setProperty("aeron.publication.unblock.timeout", Long.toString(2 * limitNs));
       System.setProperty("aeron.driver.timeout", Long.toString(limitNs / 1_000_000));
     }
@@ -81,6 +82,7 @@ final class Contexts {
     return Window.of((int) options.size("window"))
         .configure(new MediaDriver.Context())
         .aeronDirectoryName(mediaDirectory.toString())
+        .nanoClock(driverClock())
         .dirDeleteOnStart(true)
         .dirDeleteOnShutdown(true)
         .threadingMode(threading.driver())
@@ -94,6 +96,16 @@ final class Contexts {
         .publicationTermBufferLength((int) options.size("term-buffer"))
         .spiesSimulateConnection(true)
         .errorHandler(errors);
+  }
+
+  /**
+   * Keeps the connections between nodes through a freeze. A longer image liveness timeout would also
+   * keep the image of every client that has left, and the driver polls them all.
+   */
+  private NanoClock driverClock() {
+    return options.duration("max-pause") > 0
+        ? new RunningClock(SystemNanoClock.INSTANCE)
+        : SystemNanoClock.INSTANCE;
   }
 
   Archive.Context archive() {
