@@ -33,5 +33,5 @@ export function figureText(figure, format = text) {
   if (!figure) return figure === null ? "none" : NOT_MEASURED;
   const { value, low, high, at_least: atLeast } = figure;
   return (atLeast ? "≥ " : "") + format(value) +
-    (low === undefined || high === undefined ? "" : ` (${format(low)} to ${format(high)})`);
+    (low === undefined || high === undefined || low === high ? "" : ` (${format(low)} to ${format(high)})`);
 }

@@ -39,7 +39,7 @@ for (const system of ["", ...systems]) {
 fs.writeFileSync(out + "/analysis", JSON.stringify({ answer: { systems: systems.map((system) => ({
   system, ...estimate(2 * rate), confirmed_per_s: rate, max_throughput: estimate(5e4), at_common_rate: null,
   missed_per_s: 3 * rate, missed: [{ criterion: "p99" }], bottleneck: "the disk is slow", doubt: null })) },
-  scorecard: [0.1, 1.6].map((bound) => ({ fault: "fault" + bound, outage_s: { median: 0, min: 0, max: 0 },
+  scorecard: [[0.1, 0], [1.6, 0], [1.7, 1.9]].map(([bound, s]) => ({ fault: "fault" + bound, outage_s: { median: s, min: s, max: s },
     outage_bound_s: bound, recovery_s: null, suspect: 0, invalid: 0, safety: "ok" })) }));
 `;
 
@@ -145,11 +145,11 @@ test("five rounds give a median and a spread, and a missed limit is bold and fai
   assert.ok(box.read("docs/RESULTS.md").includes("| **3 of 4** |"));
 });
 
-test("a run that could not show a short outage gives a bound", () => {
+test("a run that could not show a short outage gives a bound, and a single value has no range", () => {
   const box = new Bench();
   const { status, output } = box.measure("etcd --sections chaos");
   assert.equal(status, 0, output);
-  assert.ok(box.read("docs/RESULTS.md").includes("| etcd | none | < 1.60 |"));
+  assert.ok(box.read("docs/RESULTS.md").includes("| etcd | none | < 1.60 | 1.9 |"));
 });
 
 test("a malformed data file gets one error, before anything is measured or written", () => {
