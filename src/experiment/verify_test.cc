@@ -83,8 +83,22 @@ TEST_F(Verify, ChecksOverloadAndSyncsOnOneClusterAndLengthensWhatIsUndecided) {
   EXPECT_FALSE(measurer_.is_running());
   EXPECT_EQ(measurer_.plans.front().durability, "fsync");
   EXPECT_TRUE(measurer_.plans.front().start.faults.sync_delay);
-  EXPECT_EQ(measurer_.plans.back().load.schedule.measure, 32s);
+  EXPECT_EQ(measurer_.plans.back().load.schedule.measure, 40s);
   EXPECT_EQ(measurer_.plans.back().out, folder() / "shared-syncs-x8");
+}
+
+TEST_F(Verify, DelaysTheSyncsBeforeTheLoadBeginsWhateverTheUsersBurst) {
+  ASSERT_TRUE(options_.give("burst", "10").ok());
+  measurer_.change = [](const run::Plan& /*plan*/, run::SessionResult& result) {
+    write_empty_run(result);
+  };
+  const VerifyOutcome outcome = check("shared-syncs");
+  ASSERT_FALSE(measurer_.plans.empty()) << outcome.problem;
+  const run::Plan& plan = measurer_.plans.front();
+  EXPECT_TRUE(plan.faults.schedule.at(0).text.ends_with("@0s+4s"));
+  EXPECT_EQ(plan.load.schedule.rate.per_second(), 1);
+  EXPECT_EQ(plan.load.schedule.highest_rate().per_second(), 500);
+  EXPECT_EQ(plan.load.schedule.burst, 1U);
 }
 
 TEST_F(Verify, NeitherRepeatsAFailureNorReusesItsCluster) {

@@ -12,7 +12,11 @@ namespace {
 std::vector<std::pair<std::string_view, std::string>> values_of(const LoadRequest& request) {
   std::vector<std::pair<std::string_view, std::string>> values;
   if (request.rate_per_s) {
-    values.emplace_back("rate", fmt::format("{:.10g}", *request.rate_per_s));
+    std::string rates = fmt::format("{:.10g}", *request.rate_per_s);
+    for (const double step : request.steps_per_s) {
+      rates += fmt::format(",{:.10g}", step);
+    }
+    values.emplace_back("rate", rates);
   }
   if (request.clients) {
     values.emplace_back("threads", std::to_string(*request.clients));

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "plan/make_plan.h"
 
@@ -12,6 +13,7 @@ namespace raftperf::run {
 /// The load that an experiment chooses for one run. What is absent comes from the user's options.
 struct LoadRequest {
   std::optional<double> rate_per_s{};      ///< None: a closed loop.
+  std::vector<double> steps_per_s{};       ///< Further rates; all take equal parts of the window.
   std::optional<std::uint64_t> clients{};  ///< Of a closed loop.
   std::optional<load::Duration> warmup{};
   std::optional<load::Duration> measure{};

@@ -41,11 +41,16 @@ std::string slow_leader(load::Duration at) {
   return fmt::format("slow-leader:{}@{}", format_duration(kAddedRoundTrip), format_duration(at));
 }
 
+/// The first step is quiet while the delay reaches the nodes. Under load, a leader that gets it
+/// last would send many messages of one write each, and its followers would sync those for seconds.
 Attempt syncs_attempt(int stretch) {
   const std::string fault = fmt::format("slow-disk-all:{}@0s+{}", format_duration(kAddedSync),
-                                        format_duration(stretch * 3s));
-  return {.request = {.rate_per_s = 500, .measure = stretch * 4s, .fault = fault},
-          .options = {{"durability", "fsync"}},
+                                        format_duration(stretch * 4s));
+  return {.request = {.rate_per_s = kQuietPerS,
+                      .steps_per_s = {500, 500, 500, 500},
+                      .measure = stretch * 5s,
+                      .fault = fault},
+          .options = {{"durability", "fsync"}, {"arrival", "uniform"}, {"burst", "1"}},
           .keeps_cluster = true};
 }
 

@@ -59,6 +59,14 @@ std::uint64_t served_before_fault(const Measured& measured) {
   return completed_in(between(measured, 0, measured.record.faults.front().at_s));
 }
 
+/// The first second with more than the quiet rate.
+double start_of_load(const Measured& measured) {
+  const auto found = std::ranges::find_if(measured.seconds, [](const Second& second) {
+    return static_cast<double>(second.scheduled) > kQuietPerS;
+  });
+  return static_cast<double>(found - measured.seconds.begin());
+}
+
 /// What ends the judgement of a run whose fault takes nodes away; none if the data can be judged.
 std::optional<Judged> trouble_with_crash(const Measured& measured) {
   const RunRecord& record = measured.record;
@@ -186,9 +194,12 @@ Judged judge_shared_syncs(const Measured& measured) {
   if (record.faults.size() < 2 || !record.faults.front().affected) {
     return too_short("the delay of the syncs did not begin and end in time");
   }
+  const double load_s = start_of_load(measured);
+  if (record.faults.front().at_s + kInjectionS > load_s) {
+    return too_short("the load began before all syncs were delayed");
+  }
   const std::uint64_t syncs = *record.faults.front().affected;
-  const auto delayed =
-      between(measured, record.faults.front().at_s + kInjectionS, record.faults.back().at_s);
+  const auto delayed = between(measured, load_s, record.faults.back().at_s);
   const std::uint64_t writes = completed_in(delayed);
   if (writes == 0) {
     return too_short("no write succeeded while syncs were delayed");
@@ -207,8 +218,7 @@ Judged judge_shared_syncs(const Measured& measured) {
     return too_short("the leader changed");
   }
   // The syncs were counted for longer than the writes, which a failure must not rest on.
-  const double syncs_per_s =
-      static_cast<double>(syncs) / (record.faults.back().at_s - record.faults.front().at_s);
+  const double syncs_per_s = static_cast<double>(syncs) / (record.faults.back().at_s - load_s);
   if (static_cast<double>(writes) > syncs_per_s * static_cast<double>(delayed.size())) {
     return too_short("writes and syncs are about as many");
   }

@@ -16,6 +16,8 @@ namespace raftperf::verify {
 inline constexpr load::Duration kAddedRoundTrip = std::chrono::milliseconds{80};
 /// Added to each sync.
 inline constexpr load::Duration kAddedSync = std::chrono::milliseconds{100};
+/// A rate at which each write ends before the next, even with `kAddedSync`.
+inline constexpr double kQuietPerS = 1;
 
 struct Judged {
   Check::Outcome outcome = Check::Outcome::kUndecided;
@@ -32,7 +34,8 @@ Judged judge_leader_kill(const Measured& measured, const std::string& no_history
 
 Judged judge_power_loss(const Measured& measured);
 
-/// The run delayed all syncs by `kAddedSync`, and went on without the delay.
+/// The run delayed all syncs by `kAddedSync`, raised its rate from `kQuietPerS`, and went on
+/// without the delay.
 Judged judge_shared_syncs(const Measured& measured);
 
 /// The run began without a delay, and then had `kAddedRoundTrip` until its end.

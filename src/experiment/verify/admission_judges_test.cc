@@ -127,11 +127,11 @@ TEST(JudgePowerLoss, WithoutAHistorySaysWhatTheCountCannotShow) {
   EXPECT_EQ(verdict(judge_power_loss(run)), "undecided");
 }
 
-/// Three seconds with delayed syncs, and one without.
+/// A quiet second and three loaded ones with delayed syncs, and one without.
 Measured slow_disk_run(const Second& delayed, std::uint64_t syncs, const Second& after) {
-  Measured run = with_fault({delayed, delayed, delayed, after}, 0.001);
+  Measured run = with_fault({second_of(1, 1), delayed, delayed, delayed, after}, 0.001);
   run.record.faults[0].affected = syncs;
-  run.record.faults.push_back({.healing = true, .at_s = 3.001});
+  run.record.faults.push_back({.healing = true, .at_s = 4.001});
   return run;
 }
 
@@ -139,7 +139,7 @@ TEST(JudgeSharedSyncs, ComparesWritesWithTheSyncsOfAllNodes) {
   const Judged shared =
       judge_shared_syncs(slow_disk_run(second_of(500, 150), 90, second_of(500, 1)));
   EXPECT_EQ(verdict(shared), "pass");
-  EXPECT_EQ(shared.measured, "1,000 writes, 90 syncs");
+  EXPECT_EQ(shared.measured, "1,500 writes, 90 syncs");
   // With a backlog, and with writes that are refused instead.
   for (const Second& after : {second_of(500, 900), second_of(100, 5)}) {
     EXPECT_EQ(verdict(judge_shared_syncs(slow_disk_run(second_of(10, 900), 90, after))), "FAIL");
@@ -149,10 +149,21 @@ TEST(JudgeSharedSyncs, ComparesWritesWithTheSyncsOfAllNodes) {
 TEST(JudgeSharedSyncs, ASlowMachineOrAnElectionIsNoFailure) {
   EXPECT_EQ(verdict(judge_shared_syncs(slow_disk_run(second_of(10, 900), 90, second_of(20, 900)))),
             "longer");
-  EXPECT_EQ(verdict(judge_shared_syncs(slow_disk_run(second_of(40, 900), 90, second_of(500, 1)))),
-            "longer");
-  Measured run = slow_disk_run(second_of(10, 900), 90, second_of(500, 1));
+  Measured run = slow_disk_run(second_of(28, 900), 90, second_of(500, 1));
+  run.record.faults[1].at_s = 4.9;
+  EXPECT_EQ(judge_shared_syncs(run).remark, "writes and syncs are about as many");
+  run = slow_disk_run(second_of(10, 900), 90, second_of(500, 1));
   run.record.cluster.leader_changes = 1;
+  EXPECT_EQ(verdict(judge_shared_syncs(run)), "longer");
+}
+
+TEST(JudgeSharedSyncs, ABacklogFromBeforeTheDelayIsNoFailure) {
+  Measured run = slow_disk_run(second_of(6, 900), 90, second_of(500, 1));
+  EXPECT_EQ(verdict(judge_shared_syncs(run)), "FAIL");
+  run.record.faults[0].at_s = 0.9;
+  EXPECT_EQ(verdict(judge_shared_syncs(run)), "longer");
+  run.record.faults[0].at_s = 0.001;
+  run.seconds[0] = second_of(500, 900);
   EXPECT_EQ(verdict(judge_shared_syncs(run)), "longer");
 }
 
