@@ -194,7 +194,7 @@ $(initialized):
 microbench: build
 	cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench && $(BUILD)/raftperf-microbench
 
-## make pictures     the picture of README.md, from the report of a benchmark: make pictures OUT=results/NAME
+## make pictures     the picture of README.md, from the report of its example run: make pictures OUT=results/NAME
 pictures: build deps-test
 	$(RAFTPERF) report $(or $(OUT),results) -o $(BUILD)/picture.html
 	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,765 \
