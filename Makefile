@@ -197,7 +197,7 @@ microbench: build
 ## make pictures     the picture of README.md, from the report of its example run: make pictures OUT=results/NAME
 pictures: build deps-test
 	$(RAFTPERF) report $(or $(OUT),results) -o $(BUILD)/picture.html
-	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,765 \
+	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,790 \
 	  --timeout=5000 --force-device-scale-factor=1.5 --screenshot=docs/charts/report.png $(BUILD)/picture.html
 
 ## make reference    generate docs/COMMANDS.md, FINDINGS.md and DESCRIPTIONS.md from their tables
