@@ -217,7 +217,7 @@ Judged judge_shared_syncs(const Measured& measured) {
   if (record.cluster.leader_changes > 0) {
     return too_short("the leader changed");
   }
-  // The syncs were counted for longer than the writes, which a failure must not rest on.
+  // Writes count in whole seconds and syncs until the healing, which a failure must not rest on.
   const double syncs_per_s = static_cast<double>(syncs) / (record.faults.back().at_s - load_s);
   if (static_cast<double>(writes) > syncs_per_s * static_cast<double>(delayed.size())) {
     return too_short("writes and syncs are about as many");

@@ -16,7 +16,7 @@ namespace raftperf::verify {
 inline constexpr load::Duration kAddedRoundTrip = std::chrono::milliseconds{80};
 /// Added to each sync.
 inline constexpr load::Duration kAddedSync = std::chrono::milliseconds{100};
-/// A rate at which each write ends before the next, even with `kAddedSync`.
+/// A rate too low to build a backlog while the delay of the syncs reaches the nodes.
 inline constexpr double kQuietPerS = 1;
 
 struct Judged {
