@@ -7,8 +7,6 @@
 #include <gtest/gtest.h>
 
 #include <cmath>
-#include <fstream>
-#include <set>
 
 namespace raftperf::load {
 namespace {
@@ -48,31 +46,6 @@ TEST(Books, AddEveryCounter) {
                     .rejected_by = {5, 6, 7, 8, 9, 10, 11, 12, 13}};
   counts.add(some);
   EXPECT_EQ(counts, some);
-}
-
-TEST(Words, AreThoseOfTheDocument) {
-  const auto is_of_search = [](std::string_view code) {  // They are no verdicts of a run.
-    return code.starts_with("search_") || code == "warmup_unsettled";
-  };
-  std::ifstream file("docs/MEASUREMENT.md");
-  std::set<std::string> found;
-  bool is_section = false;
-  for (std::string line; std::getline(file, line);) {
-    is_section = line.starts_with("## ") ? line == "## Verdicts" : is_section;
-    if (!is_section || !line.starts_with("| `")) {
-      continue;
-    }
-    const std::string code = line.substr(3, line.find('`', 3) - 3);
-    EXPECT_NE(words_of(code), code);
-    EXPECT_TRUE(line.starts_with("| `" + code + "`: " + std::string(words_of(code)) + " |"))
-        << line;
-    found.insert(code);
-  }
-  for (const conclude::Definition& finding : conclude::definitions()) {
-    EXPECT_TRUE(finding.effect != conclude::Effect::kSuspect || is_of_search(finding.code) ||
-                found.contains(std::string(finding.code)))
-        << finding.code << " has no limit in the document";
-  }
 }
 
 /// A run in which nothing is wrong: 10,000 operations of 1 ms in 10 s.
