@@ -154,7 +154,8 @@ Json to_json(const Target& target) {
   return {{"p95_us", micros_json(target.p95_max_ns)},
           {"p99_us", micros_json(target.p99_max_ns)},
           {"p99_9_us", micros_json(target.p99_9_max_ns)},
-          {"p99_over_p50", optional_json(target.p99_over_p50_max)}};
+          {"p99_over_p50", optional_json(target.p99_over_p50_max)},
+          {"p99_of", record::to_text(target.p99_of_max_ns)}};
 }
 
 Json to_json(const Answer& answer) {

@@ -192,6 +192,9 @@ struct SystemAnswer {
   std::string protocol{};
   std::optional<std::uint64_t> snapshot_entries{};
   std::string limitations{};
+  std::optional<double> per_node_per_s{};
+  std::string assumptions{};
+  std::string watch_stalled{};  ///< At `missed_per_s`.
 };
 
 struct Answer {

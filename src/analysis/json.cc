@@ -139,6 +139,9 @@ Json to_json(const std::vector<Failure>& failures) {
     list.push_back({{"criterion", to_string(failure.criterion)},
                     {"measured", failure.measured},
                     {"limit", failure.limit}});
+    if (!failure.part.empty()) {
+      list.back()["part"] = failure.part;
+    }
   }
   return list;
 }

@@ -34,6 +34,7 @@ Point point_of(const SweepRow& row) {
               .p99_ns = row.p99_ns,
               .p95_ns = row.p95_ns,
               .p99_9_ns = row.p99_9_ns,
+              .p99_of_ns = tail_of(row).p99_of_ns,
               .floor = {row.floor_p95_ns, row.floor_p99_ns, row.floor_p99_9_ns},
               .leader_cpu_us = row.leader_cpu_us,
               .follower_cpu_us = row.follower_cpu_us,
@@ -116,6 +117,10 @@ Point join(const std::vector<Point>& runs) {
   for (std::size_t i = 0; i < point.costs.size(); ++i) {
     point.costs[i] =
         median_where_known<double>(runs, [i](const Point& run) { return run.costs[i]; });
+  }
+  for (std::size_t i = 0; i < point.p99_of_ns.size(); ++i) {
+    point.p99_of_ns.at(i) = median_where_known<std::int64_t>(
+        runs, [i](const Point& run) { return run.p99_of_ns.at(i); });
   }
   for (const Point& run : runs) {
     point.suspect += run.suspect;

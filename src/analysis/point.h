@@ -26,6 +26,7 @@ struct Point {
   std::optional<std::int64_t> p50_max_ns;
   std::optional<std::int64_t> p95_ns;
   std::optional<std::int64_t> p99_9_ns;
+  record::PartLatencies p99_of_ns{};
   Tail floor;                           ///< Of the same load against a server that does nothing.
   std::optional<double> leader_cpu_us;  ///< CPU time for an operation, as the next two.
   std::optional<double> follower_cpu_us;
@@ -43,7 +44,7 @@ struct Point {
   [[nodiscard]] std::optional<double> p99_over_p50() const noexcept;
   /// Why the load was not carried; empty if it was.
   [[nodiscard]] std::vector<Failure> overload() const;
-  [[nodiscard]] Tail tail() const { return {p95_ns, p99_ns, p99_9_ns}; }
+  [[nodiscard]] Tail tail() const { return {p95_ns, p99_ns, p99_9_ns, p99_of_ns}; }
   /// Why the load was not carried within the target; empty if it was.
   [[nodiscard]] std::vector<Failure> failures(const Target& target) const;
   /// The same for a limit of p99 / p50 alone; empty: comfortable.

@@ -71,6 +71,7 @@ void take_rungs(const std::vector<Rung>& rungs, SystemAnswer& system) {
       system.at = points_of(rows).front();
     } else if (rung.rate_per_s == capacity.failing_per_s) {
       system.missed = failures_at(rung);
+      system.watch_stalled = std::ranges::max(rung.trials, {}, &Trial::excess)->row->watch_stalled;
     } else if (capacity.within_target && rung.rate_per_s < capacity.within_target->low_per_s &&
                rung.excess().mean > 1) {
       system.missed_below_per_s.push_back(rung.rate_per_s);
@@ -86,6 +87,10 @@ std::vector<OtherTarget> other_targets(const std::vector<SweepRow>& rows, const 
       if (target.*limit) {
         other.*limit = std::llround(static_cast<double>(*(target.*limit)) * factor);
       }
+    }
+    for (auto& limit : other.p99_of_max_ns) {
+      limit =
+          limit ? std::optional(std::llround(static_cast<double>(*limit) * factor)) : std::nullopt;
     }
     if (other != target) {
       others.push_back({other, capacity_of(rows, other)});
@@ -122,6 +127,9 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
     return;
   }
   const Capacity& capacity = system.capacity.emplace(capacity_of(searched, answer.target));
+  system.per_node_per_s =
+      searched.front().per_node_per_s > 0 ? searched.front().per_node_per_s : std::nullopt;
+  system.assumptions = searched.front().assumptions;
   const auto& range = capacity.within_target;
   system.rate_per_s = range ? std::optional(range->estimate_per_s) : std::nullopt;
   system.limit = capacity.bound == Bound::kUntried ? Limit::kRange

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "record/part_latencies.h"
 #include "record/sweep_row.h"
 
 namespace raftperf::analysis {
@@ -23,16 +24,18 @@ enum class Criterion : std::uint8_t {
   kP99OverP50,
   kP95,
   kP99,
-  kP999
+  kP999,
+  kP99OfPart,
 };
 
-/// "achieved", "dropped", "failed", "catch_up", "p99_over_p50", "p95", "p99", "p99_9".
+/// "achieved", "dropped", "failed", "catch_up", "p99_over_p50", "p95", "p99", "p99_9", "p99_of".
 std::string_view to_string(Criterion criterion) noexcept;
 
 struct Failure {
   Criterion criterion;
   double measured = 0;  ///< A share of the scheduled operations, p99/p50, or ns.
   double limit = 0;
+  std::string_view part{};  ///< Of kP99OfPart: one of `record::kParts`.
 };
 
 /// What somebody wants of the latencies, beside the load being carried. It is no part of a
@@ -42,6 +45,7 @@ struct Target {
   std::optional<std::int64_t> p99_max_ns;
   std::optional<std::int64_t> p99_9_max_ns;
   std::optional<double> p99_over_p50_max;
+  record::PartLatencies p99_of_max_ns{};
 
   friend bool operator==(const Target&, const Target&) = default;
 };
@@ -64,6 +68,7 @@ struct Tail {
   std::optional<std::int64_t> p95_ns;
   std::optional<std::int64_t> p99_ns;
   std::optional<std::int64_t> p99_9_ns;
+  record::PartLatencies p99_of_ns{};
 
   /// Which limits are exceeded; a percentile that is not known exceeds none.
   [[nodiscard]] std::vector<Failure> beyond(const Target& target) const;

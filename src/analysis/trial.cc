@@ -50,13 +50,20 @@ double tail_excess_of(const SweepRow& row, const Target& target) {
 double excess_of(const Trial& trial, const Target& target) {
   constexpr double kTotalMiss = 100;  // As if every operation had exceeded a limit of p99.
   double excess = tail_excess_of(*trial.row, target);
-  for (const auto& [criterion, measured, limit] : trial.failures) {
+  for (const auto& [criterion, measured, limit, part] : trial.failures) {
     if (criterion == Criterion::kAchieved) {
       excess = std::max(excess, (1 - measured) / (1 - limit));
     } else if (criterion == Criterion::kDropped || criterion == Criterion::kFailed) {
       excess = std::max(excess, measured / limit);
     } else if (criterion == Criterion::kCatchUp) {
       excess = std::max(excess, kTotalMiss);
+    }
+  }
+  const record::PartLatencies parts = tail_of(*trial.row).p99_of_ns;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    if (const auto limit = target.p99_of_max_ns.at(i); limit > 0 && parts.at(i)) {
+      const double ratio = static_cast<double>(*parts.at(i)) / static_cast<double>(*limit);
+      excess = std::max(excess, std::min(ratio, kTotalMiss));
     }
   }
   // A percentile and a count can differ by one operation or one bucket of the histogram.

@@ -49,8 +49,11 @@ std::optional<std::uint64_t> applied_by_leader(const std::vector<NodeView>& view
 /// Whether a count is missing only for the moment: a majority runs, and its leader is being
 /// elected, is still applying or has paused.
 bool awaits_leader(const std::vector<NodeView>& views) {
-  const auto gone = std::ranges::count(views, Contact::kGone, &NodeView::contact);
-  return !applied_by_leader(views) && 2 * gone < std::ssize(views) &&
+  const auto gone = std::ranges::count_if(views, [](const NodeView& view) {
+    return view.is_voter() && view.contact == Contact::kGone;
+  });
+  return !applied_by_leader(views) &&
+         2 * static_cast<std::size_t>(gone) < cluster::count_voters(views) &&
          std::ranges::count(views, Contact::kAnswers, &NodeView::contact) > 0 &&
          std::ranges::none_of(views, is_behind_proxy);
 }
@@ -125,10 +128,16 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views, std::uint64
   if (std::ranges::any_of(views, is_behind_proxy)) {
     return "with --send-to given the members are not checked individually";
   }
-  if (members > views.size()) {
+  const auto learners = static_cast<std::size_t>(
+      std::ranges::count(views, NodeView::Membership::kLearner, &NodeView::membership));
+  if (members > cluster::count_voters(views) + learners) {
     return "members that --nodes does not name were not checked";
   }
-  return agreeing_with(applied, views) * 2 > members ? "" : "no majority confirmed the writes";
+  const auto confirming = std::ranges::count_if(
+      views, [](const NodeView& view) { return view.is_voter() && view.last; });
+  return static_cast<std::size_t>(confirming) * 2 > members - learners
+             ? ""
+             : "no majority confirmed the writes";
 }
 
 Verification Verification::begin(cluster::StatusSource source,
@@ -139,6 +148,7 @@ Verification Verification::begin(cluster::StatusSource source,
     return verification;
   }
   source.counts = true;
+  verification.source_ = source;
   auto probe = cluster::ClusterProbe::create(source, nodes);
   if (!probe) {
     verification.problem_ = probe.error();
@@ -188,11 +198,52 @@ Result<void> Verification::expect_rest() {
 
 void Verification::allow_for_partition() { follows_partition_ = true; }
 
+void Verification::follow(std::vector<NodeView> views, const std::vector<net::Endpoint>& nodes) {
+  if (auto probe = probe_ ? cluster::ClusterProbe::create(source_, nodes) : Error{}) {
+    probe_.emplace(*std::move(probe));
+    followed_ = std::move(views);
+    views_before_.resize(nodes.size());
+  }
+}
+
+std::vector<NodeView> Verification::look() {
+  std::vector<NodeView> views = probe_->look(kAskTimeout);
+  for (std::size_t node = 0; node < followed_.size(); ++node) {
+    if (followed_[node].is_removed()) {
+      views[node] = {.contact = Contact::kGone, .last = {}};
+    }
+    views[node].membership = followed_[node].membership;
+  }
+  return views;
+}
+
+record::SafetyEvidence Verification::compare_replicas(record::VerificationRecord& record,
+                                                      std::size_t members) {
+  if (!probe_) {
+    return {.unconfirmed = problem_};
+  }
+  const FinalState state = await_convergence(0);
+  const auto applied = applied_by_leader(state.views);
+  if (!applied) {
+    return {.unconfirmed = "no leader reported its state after the run"};
+  }
+  record.equal_checksums = checksums_at(*applied, state.views);
+  record.replicas_differ = state.replicas_differ;
+  record.detail = fmt::format("{}/{} nodes agree", agreeing_with(*applied, state.views), members);
+  if (state.replicas_differ) {
+    Divergence divergence = find_divergence(views_before_, state.views);
+    record.differing_nodes = std::move(divergence.nodes);
+    record.detail = std::move(divergence.words);
+  }
+  return {.replicas_differ = state.replicas_differ,
+          .unconfirmed = unconfirmed_replicas(state.views, *applied, members)};
+}
+
 Verification::FinalState Verification::await_convergence(std::uint64_t complete) {
   FinalState state;
   const auto start = Clock::now();
   while (true) {
-    const std::vector<NodeView> before = std::exchange(state.views, probe_->look(kAskTimeout));
+    const std::vector<NodeView> before = std::exchange(state.views, look());
     const auto deadline = start + (follows_partition_           ? kRestWaitAfterPartition
                                    : awaits_leader(state.views) ? kElectionWait
                                                                 : kRestWait);

@@ -34,6 +34,13 @@ class Verification {
   /// the size of the whole cluster. The caller sets `sole_writer` in the result.
   record::SafetyEvidence finish(record::VerificationRecord& record, std::size_t members);
 
+  /// In place of `finish`, where the count does not follow from the writes: only compares the
+  /// nodes with each other.
+  record::SafetyEvidence compare_replicas(record::VerificationRecord& record, std::size_t members);
+
+  /// Before either, if the members have changed: `views` and `nodes` include those that joined.
+  void follow(std::vector<cluster::NodeView> views, const std::vector<net::Endpoint>& nodes);
+
   /// Lets `finish` wait longer. TCP doubles its delay with each lost retransmission, so a healed
   /// link can stay silent for as long as it was cut, and each direction has its own timer.
   void allow_for_partition();
@@ -45,11 +52,15 @@ class Verification {
     std::uint64_t own_writes = 0;  ///< Writes of this check that the counts include.
   };
 
+  /// A removed node counts as gone.
+  std::vector<cluster::NodeView> look();
   /// `complete` is the count at which every write that was sent has been applied.
   FinalState await_convergence(std::uint64_t complete);
   /// The same, but a new leader whose count is below `acknowledged` must commit a write first.
   Result<FinalState> final_state(std::uint64_t acknowledged, std::uint64_t complete);
 
+  cluster::StatusSource source_;
+  std::vector<cluster::NodeView> followed_;  ///< Empty while the members are the first ones.
   std::optional<cluster::ClusterProbe> probe_;
   std::optional<std::uint64_t> applied_before_;
   cluster::LeaderView leader_before_;

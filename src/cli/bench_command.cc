@@ -7,13 +7,15 @@
 #include "cli/search_budget.h"
 #include "cli/selftest_command.h"
 #include "experiment/bench.h"
+#include "plan/plan_preset.h"
 
 namespace raftperf::cli {
 namespace {
 
 constexpr const char* kWithin = "3m";
 constexpr double kPrecisionPercent = 10;
-constexpr std::chrono::seconds kQuickWithin{38};  // A minute with the selftest and the report.
+constexpr std::chrono::seconds kQuickWithin{38};       // A minute with the selftest and the report.
+constexpr std::chrono::minutes kKubernetesWithin{10};  // Each trial preloads its own database.
 constexpr double kQuickPrecision = 0.3;
 
 /// `raftperf bench [SYSTEM...]`: from nothing to the answer: how much load does each system carry
@@ -42,6 +44,8 @@ class BenchCommand final : public Command {
     TRY_ASSIGN(auto goal, budget_.goal(options_));
     if (quick_) {
       TRY(shorten(goal));
+    } else if (!budget_.within_option.given() && run::is_kubernetes(options_)) {
+      goal.within = kKubernetesWithin;
     } else if (!budget_.within_option.given()) {
       goal.within = experiment::default_bench_time(options_);
       TRY(options_.set("measure", std::string(options_.text("measure"))));

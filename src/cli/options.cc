@@ -8,8 +8,10 @@
 #include <cctype>
 #include <ctime>
 
+#include "base/prefixed.h"
 #include "base/say.h"
 #include "base/units.h"
+#include "plan/plan_preset.h"
 
 namespace raftperf::cli {
 
@@ -29,6 +31,15 @@ bool is_target(const OptionSpec& spec) { return spec.scope == OptionSpec::Scope:
 Result<analysis::Target> target_of(const Options& options) {
   analysis::Target target;
   const bool chosen = options.first_given(is_target) != nullptr;
+  const bool is_model = !chosen && run::is_kubernetes(options);
+  TRY_ASSIGN(
+      target.p99_of_max_ns,
+      prefixed("--p99-of: ", record::parse_part_latencies(is_model ? run::kKubernetesP99Of
+                                                                   : options.text("p99-of"))));
+  if (is_model) {
+    target.p99_max_ns = parse_duration(run::kKubernetesP99)->count();
+    return target;
+  }
   for (const auto& [name, limit] : analysis::kTargetPercentiles) {
     const std::string& text = options.text(name);
     if (text.empty() || (chosen && !options.given(name))) {

@@ -16,6 +16,7 @@
 #include "cli/progress_line.h"
 #include "measure/measurer.h"
 #include "plan/make_plan.h"
+#include "plan/plan_preset.h"
 #include "report/run_conclusion.h"
 
 namespace raftperf::cli {
@@ -26,6 +27,10 @@ bool met(const record::RunRecord& record, const analysis::Target& target) {
   const auto is_within = [&target](const record::StepRecord& step) {
     return analysis::tail_of(step).beyond(target).empty();
   };
+  // These are known for the whole run only.
+  if (!analysis::Tail{.p99_of_ns = p99_of_parts(record)}.beyond(target).empty()) {
+    return false;
+  }
   if (record.load.status == LoadStatus::kFaulted) {
     return record.undisturbed && is_within({.response = *record.undisturbed});
   }
@@ -42,7 +47,8 @@ conclude::Statements statements_of(const run::SessionResult& result, const Optio
   if (result.record.window.interrupted) {
     statements.push_back(conclude::statement("command_interrupted"));
   }
-  if (options.first_given(is_target) != nullptr && !met(result.record, target)) {
+  const bool is_chosen = options.first_given(is_target) != nullptr || run::is_kubernetes(options);
+  if (is_chosen && !met(result.record, target)) {
     statements.push_back(conclude::statement("over_target"));
   }
   if (!result.trouble.empty()) {

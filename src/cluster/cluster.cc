@@ -95,8 +95,8 @@ Result<std::vector<Facts>> Cluster::facts() {
 
 Result<Json> Cluster::ask_about_cluster(const std::string& verb, Json request) {
   request["protocol"] = system_.status_protocol();
-  request["nodes"] =
-      net::to_string(status_endpoints(layout_->clients(), system_.status_port_offset()));
+  request["nodes"] = net::to_string(
+      status_endpoints(layout_->first(members()).clients(), system_.status_port_offset()));
   return is_here() ? answer_cluster_query(verb, request, interrupted_)
                    : ask(client(), verb, request, interrupted_);
 }
@@ -184,7 +184,13 @@ Result<void> Cluster::transfer_leader(int node) {
 
 Result<RunningNodes> Cluster::running() {
   const auto all = jobs();
-  RunningNodes running{.clients = layout_->clients()};
+  RunningNodes running{.clients = layout_->first(members()).clients()};
+  running.spares.assign(layout_->clients().begin() + members(), layout_->clients().end());
+  if (!system_.join.port.empty()) {
+    for (const net::Endpoint& peer : layout_->ports().at(system_.join.port)) {
+      running.peers.push_back(net::to_string(peer));
+    }
+  }
   for (int node = 0; node < nodes(); ++node) {
     const Result<Json>& job = all[static_cast<std::size_t>(node)];
     const auto keeper = node_runs(job) ? net::parse_endpoint(job->value("keeper", "")) : Error{};

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -49,6 +50,8 @@ struct StartOptions {
   /// On this machine, for each node: its network namespace and its address there. Empty: loopback.
   std::vector<std::string> namespaces{};
   std::vector<std::string> addresses{};
+  /// Further nodes that wait until they are told to join. They share the last node's machine.
+  int spares = 0;
 };
 
 /// The nodes of a cluster that has a majority.
@@ -56,7 +59,9 @@ struct RunningNodes {
   std::vector<net::Endpoint> clients;  ///< Where clients connect.
   Json started;                        ///< How the nodes were: durability, knobs, time.
   std::vector<std::string> missing;    ///< One line for each node that does not run.
-  Keepers keepers;
+  Keepers keepers;  ///< Those of the spare nodes follow the others, as in the next.
+  std::vector<std::string> peers{};     ///< For `SystemDescriptor::Join::port`; may be empty.
+  std::vector<net::Endpoint> spares{};  ///< Where clients will connect.
 };
 
 /// What a cluster's nodes tell, and what their machines know of them.
@@ -125,9 +130,12 @@ class Cluster {
         name_(system.name) {}
 
   [[nodiscard]] bool is_here() const noexcept { return !place_.fleet; }
-  [[nodiscard]] Host& host_of(int node) const {
-    return *hosts_[is_here() ? 0 : static_cast<std::size_t>(node)];
+  /// Without the spare nodes.
+  [[nodiscard]] int members() const noexcept { return nodes() - spares_; }
+  [[nodiscard]] std::size_t machine_of(int node) const {
+    return static_cast<std::size_t>(std::min(node, members() - 1));
   }
+  [[nodiscard]] Host& host_of(int node) const { return *hosts_[is_here() ? 0 : machine_of(node)]; }
   [[nodiscard]] std::string job_of(int node) const { return fmt::format("{}-node{}", name_, node); }
 
   Result<void> find_nodes();  ///< Of the cluster that is up here.
@@ -163,6 +171,7 @@ class Cluster {
   Hosts hosts_;  ///< Of a fleet the nodes, then the client; else this machine.
   std::string name_;
   std::optional<ClusterLayout> layout_;
+  int spares_ = 0;  ///< The last nodes of `layout_`.
   std::optional<std::vector<Facts>> facts_;
   std::vector<std::string> installed_executables_;  ///< From `Provisioner::prepare`.
 };

@@ -16,7 +16,9 @@ using Contact = NodeView::Contact;
 constexpr std::chrono::milliseconds kRequestTimeout{500};
 constexpr std::chrono::milliseconds kLookInterval{20};
 
-bool usable(const NodeView& node) { return node.contact != Contact::kGone && node.last; }
+bool usable(const NodeView& node) {
+  return node.contact != Contact::kGone && node.last && !node.is_removed();
+}
 
 /// The claim of node i to lead, if it makes one.
 std::optional<LeaderView> own_claim(std::span<const NodeView> nodes, std::size_t i) {
@@ -32,13 +34,18 @@ std::optional<LeaderView> named_by(std::span<const NodeView> nodes, std::size_t 
     return std::nullopt;
   }
   const auto named = static_cast<std::size_t>(nodes[i].last->leader);
-  if (named >= nodes.size() || nodes[named].contact != Contact::kSilent) {
+  if (named >= nodes.size() || nodes[named].contact != Contact::kSilent ||
+      nodes[named].is_removed()) {
     return std::nullopt;
   }
   return LeaderView{.leader = static_cast<int>(named), .term = nodes[i].last->term};
 }
 
 }  // namespace
+
+std::size_t count_voters(std::span<const NodeView> nodes) {
+  return static_cast<std::size_t>(std::ranges::count_if(nodes, &NodeView::is_voter));
+}
 
 NodeView ask(StatusProbe& probe, StatusProbe::Timeout timeout, std::string& problem) {
   const auto asked = Clock::now();
@@ -64,9 +71,10 @@ LeaderView decide_leader(std::span<const NodeView> nodes) {
       }
     }
   }
-  const auto beyond = std::ranges::count_if(
-      nodes, [&](const NodeView& node) { return usable(node) && node.last->term > best.term; });
-  const bool deposed = static_cast<std::size_t>(beyond) * 2 > nodes.size();
+  const auto beyond = std::ranges::count_if(nodes, [&](const NodeView& node) {
+    return usable(node) && node.is_voter() && node.last->term > best.term;
+  });
+  const bool deposed = static_cast<std::size_t>(beyond) * 2 > count_voters(nodes);
   if (best.leader < 0 || deposed) {
     return LeaderView{.leader = -1, .term = highest_term};
   }

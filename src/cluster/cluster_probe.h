@@ -30,11 +30,20 @@ struct NodeView {
     kSilent,  ///< No answer in time: frozen, overloaded or cut off.
     kGone,    ///< Nobody serves at its address.
   };
+  /// By the cluster's own list, where that is followed.
+  enum class Membership : std::uint8_t { kVoter, kLearner, kRemoved };
 
   Contact contact = Contact::kUnknown;
   std::optional<NodeStatus> last;                 ///< Its latest answer, however old.
   std::chrono::steady_clock::time_point asked{};  ///< When `last` was requested.
+  Membership membership = Membership::kVoter;
+
+  [[nodiscard]] bool is_voter() const noexcept { return membership == Membership::kVoter; }
+  [[nodiscard]] bool is_removed() const noexcept { return membership == Membership::kRemoved; }
 };
+
+/// Only these count for a majority.
+std::size_t count_voters(std::span<const NodeView> nodes);
 
 /// Who leads a cluster of these nodes.
 ///

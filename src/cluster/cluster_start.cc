@@ -69,6 +69,7 @@ void Cluster::note(const StartOptions& options, std::optional<int> node, const s
 }
 
 Result<void> Cluster::prepare(const StartOptions& options) {
+  spares_ = 0;
   if (is_here()) {
     if (options.nodes < 1 || options.nodes > kNodesMax) {
       return Error{fmt::format("nodes = {} is not allowed; use 1 to {}", options.nodes, kNodesMax)};
@@ -80,6 +81,7 @@ Result<void> Cluster::prepare(const StartOptions& options) {
     const Availability found = find_executable(system_, place_.build);
     return found.built ? Result<void>() : Error{fmt::format("{}: {}", system_.name, found.remedy)};
   }
+  layout_ = layout_of(*place_.fleet, system_);
   TRY_ASSIGN(facts_, ask_facts(hosts_, interrupted_));
   if (const auto error = first_error(compare(*place_.fleet, *facts_))) {
     return Error{*error};
@@ -118,7 +120,7 @@ Result<void> Cluster::check_packet_filters() {
 
 JobSpec Cluster::with_fault_support(JobSpec spec, int node, const StartOptions& options) const {
   if (!options.namespaces.empty()) {
-    spec.network = options.namespaces.at(static_cast<std::size_t>(node));
+    spec.network = options.namespaces.at(machine_of(node));
     spec.listens.clear();  // Every port of a new namespace is free.
   }
   spec.faults = options.faults;
@@ -152,7 +154,7 @@ Result<fs::path> Cluster::data_of(int node, DataMedium medium, std::uint64_t run
     TRY_ASSIGN(const fs::path state, state_directory());
     return state / "data" / name;
   }
-  const Facts& found = (*facts_)[static_cast<std::size_t>(node)];
+  const Facts& found = (*facts_)[machine_of(node)];
   if (const auto problem = disk_problem(found)) {
     return host_of(node).error(*problem);
   }
@@ -174,20 +176,21 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
   std::vector<Json> jobs;
   for (int node = 0; node < nodes(); ++node) {
     SystemDescriptor system = system_;
+    const ClusterLayout layout = layout_->first(std::max(members(), node + 1));
     StartContext context{.system = system,
-                         .layout = *layout_,
+                         .layout = layout,
                          .executable = find_executable(system_, place_.build).executable,
                          .build = fs::absolute(place_.build),
                          .durability = durability,
                          .knobs = knobs,
                          .run_token = run_token};
     if (!is_here()) {
-      const std::string folder = remote_folder((*facts_)[static_cast<std::size_t>(node)]);
+      const std::string folder = remote_folder((*facts_)[machine_of(node)]);
       system.folder = fmt::format("{}/systems/{}", folder, system_.name);
       for (auto& [placeholder, base] : system.base_folders) {
         base = system.folder / placeholder;
       }
-      const std::string& installed = installed_executables_[static_cast<std::size_t>(node)];
+      const std::string& installed = installed_executables_[machine_of(node)];
       context.executable =
           installed.empty() ? remote_executable(system_, place_.build, folder) : installed;
       context.build = folder + "/bin";
@@ -198,34 +201,39 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
         start_command(context, node,
                       options.faults.volatile_disk ? VolatileDisk::mount_point(data) : data));
     const net::Endpoint& client = layout_->clients()[static_cast<std::size_t>(node)];
-    const JobSpec spec{.name = job_of(node),
-                       .run_token = run_token,
-                       .command = std::move(command.arguments),
-                       .environment = std::move(command.environment),
-                       .limit = options.limit,
-                       .grace = options.stop_grace,
-                       .patience = options.ready_timeout,
-                       .listens = listens_of(*layout_, node),
-                       .data = data,
-                       .medium = medium,
-                       .address = client.host,
-                       .word = word,
-                       .owner = this_owner(),
-                       .about = {{"system", system_.name},
-                                 {"argument", from_anywhere(system_.argument)},
-                                 {"node", node},
-                                 {"nodes", nodes()},
-                                 {"port_base", layout_->lowest_port()},
-                                 {"client", net::to_string(client)},
-                                 {"durability", durability},
-                                 {"knobs", knobs},
-                                 {"executable", system_.choice.executable},
-                                 {"executable_checksum", system_.choice.checksum},
-                                 {"version", built_version(system_, place_.build)},
-                                 {"server_flags", system_.choice.flags},
-                                 {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
-                                                             fmt::gmtime(std::time(nullptr)))}},
-                       .executable = context.executable};
+    JobSpec spec{.name = job_of(node),
+                 .run_token = run_token,
+                 .command = std::move(command.arguments),
+                 .environment = std::move(command.environment),
+                 .limit = options.limit,
+                 .grace = options.stop_grace,
+                 .patience = options.ready_timeout,
+                 .listens = listens_of(*layout_, node),
+                 .data = data,
+                 .medium = medium,
+                 .address = client.host,
+                 .word = word,
+                 .owner = this_owner(),
+                 .about = {{"system", system_.name},
+                           {"argument", from_anywhere(system_.argument)},
+                           {"node", node},
+                           {"nodes", nodes()},
+                           {"port_base", layout_->lowest_port()},
+                           {"client", net::to_string(client)},
+                           {"durability", durability},
+                           {"knobs", knobs},
+                           {"executable", system_.choice.executable},
+                           {"executable_checksum", system_.choice.checksum},
+                           {"version", built_version(system_, place_.build)},
+                           {"server_flags", system_.choice.flags},
+                           {"started_utc",
+                            fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)))}},
+                 .executable = context.executable,
+                 .join_command = std::move(command.to_join)};
+    if (node >= members()) {  // A supervisor needs a program.
+      spec.command = {"/bin/sh", "-c", "exec sleep 2147483647"};
+      spec.patience = {};
+    }
     jobs.push_back(to_json(with_fault_support(spec, node, options)));
   }
   return jobs;
@@ -274,6 +282,9 @@ Result<void> Cluster::make_room(const StartOptions& options) {
 Result<RunningNodes> Cluster::start(const StartOptions& options) {
   TRY(prepare(options));
   TRY(make_room(options));
+  for (; spares_ < options.spares; ++spares_) {
+    layout_->add_spare();
+  }
   if (is_here() && !options.port_base && options.addresses.empty()) {
     layout_->avoid_taken_ports(system_);
   }
@@ -302,7 +313,7 @@ Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<
   if (has_failed) {
     return Error{reason};
   }
-  for (int node = 0; node < nodes(); ++node) {
+  for (int node = 0; node < members(); ++node) {
     const Json& job = *started[static_cast<std::size_t>(node)];
     const std::string pid = fmt::format("pid {}", job.value("pid", -1));
     if (options.events != nullptr) {

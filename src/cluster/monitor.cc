@@ -20,14 +20,20 @@ Result<std::unique_ptr<Monitor>> Monitor::start(const StatusSource& source,
                                                 const std::vector<net::Endpoint>& nodes,
                                                 EventLog& log, const Options& options) {
   TRY_ASSIGN(auto probes, make_probes(source, nodes));
-  return std::unique_ptr<Monitor>(new Monitor(std::move(probes), log, options));
+  return std::unique_ptr<Monitor>(new Monitor(source, nodes, std::move(probes), log, options));
 }
 
-Monitor::Monitor(Probes probes, EventLog& log, const Options& options)
-    : options_(options), log_(log), probes_(std::move(probes)), views_(probes_.size()) {
+Monitor::Monitor(StatusSource source, Endpoints addresses, Probes probes, EventLog& log,
+                 const Options& options)
+    : options_(options),
+      source_(std::move(source)),
+      log_(log),
+      probes_(std::move(probes)),
+      addresses_(std::move(addresses)),
+      views_(probes_.size()) {
   try {
     for (std::size_t node = 0; node < probes_.size(); ++node) {
-      threads_.emplace_back([this, node] { watch_node(node); });
+      threads_.emplace_back([this, node, &probe = *probes_[node]] { watch_node(node, probe); });
     }
   } catch (const std::system_error&) {  // no thread is left on this machine
     stop();
@@ -94,6 +100,42 @@ std::vector<NodeView> Monitor::nodes() const {
   return views_;
 }
 
+Endpoints Monitor::addresses() const {
+  const std::scoped_lock lock(mutex_);
+  return addresses_;
+}
+
+Result<int> Monitor::add_node(const net::Endpoint& address) {
+  TRY_ASSIGN(Probes made, make_probes(source_, {address}));
+  StatusProbe& probe = *probes_.emplace_back(std::move(made.front()));
+  const std::scoped_lock lock(mutex_);
+  const std::size_t node = views_.size();
+  addresses_.push_back(address);
+  views_.push_back({.last = {}, .membership = NodeView::Membership::kLearner});
+  threads_.emplace_back([this, node, &probe] { watch_node(node, probe); });
+  return static_cast<int>(node);
+}
+
+NodeView::Membership Monitor::set_membership(int node, NodeView::Membership membership) {
+  const std::scoped_lock lock(mutex_);
+  const auto index = static_cast<std::size_t>(node);
+  const NodeView::Membership before = std::exchange(views_.at(index).membership, membership);
+  if (Silence* silence = views_[index].is_removed() ? lasting_silence(index) : nullptr) {
+    silence->until = Clock::now();
+    if (*silence->until - silence->from < kRemovalNoticedWithin) {
+      silences_.erase(silences_.begin() + (silence - silences_.data()));
+    }
+  }
+  return before;
+}
+
+Silence* Monitor::lasting_silence(std::size_t node) {
+  const auto found =
+      std::find_if(silences_.rbegin(), silences_.rend(),
+                   [node](const Silence& each) { return each.node == static_cast<int>(node); });
+  return found == silences_.rend() || found->until ? nullptr : &*found;
+}
+
 std::vector<Silence> Monitor::silences() const {
   const std::scoped_lock lock(mutex_);
   return silences_;
@@ -106,12 +148,12 @@ std::optional<LeaderView> Monitor::wait_for_leader(std::chrono::milliseconds tim
   return there ? std::optional<LeaderView>(published_) : std::nullopt;
 }
 
-void Monitor::watch_node(std::size_t node) {
+void Monitor::watch_node(std::size_t node, StatusProbe& probe) {
   auto due = Clock::now();
   while (true) {
     std::string problem;
     const auto asked = Clock::now();
-    const NodeView fresh = ask(*probes_[node], options_.timeout, problem);
+    const NodeView fresh = ask(probe, options_.timeout, problem);
     note(node, asked, fresh, problem);
     std::unique_lock lock(mutex_);
     // A slow answer skips turns rather than being made up for by a burst.
@@ -127,34 +169,42 @@ void Monitor::watch_node(std::size_t node) {
   }
 }
 
-void Monitor::note(std::size_t node, Clock::time_point asked, const NodeView& fresh,
-                   const std::string& problem) {
-  const std::scoped_lock lock(mutex_);
-  NodeView& view = views_[node];
-  const bool answered = view.contact == Contact::kAnswers || view.contact == Contact::kUnknown;
+void Monitor::note_contact(std::size_t node, Clock::time_point asked, const NodeView& fresh,
+                           const std::string& problem) {
   const bool answers = fresh.contact == Contact::kAnswers;
-  if (answered && !answers) {
+  if (Silence* silence = lasting_silence(node)) {
+    // A process that dies slowly is silent until it has closed its port.
+    silence->refused = silence->refused || fresh.contact == Contact::kGone;
+    if (answers) {
+      log_.record(EventCode::kReachable, static_cast<int>(node), "responds again");
+      silence->until = Clock::now();
+    }
+  } else if (!answers && !views_[node].is_removed()) {
     changed_.notify_all();  // The others may be waiting for the calm interval.
     log_.record(EventCode::kNotReachable, static_cast<int>(node), problem);
     silences_.push_back({.node = static_cast<int>(node),
                          .was_leader = published_.leader == static_cast<int>(node),
                          .refused = fresh.contact == Contact::kGone,
                          .from = asked});
-  } else if (!answered) {
-    Silence& silence =
-        *std::find_if(silences_.rbegin(), silences_.rend(),
-                      [node](const Silence& each) { return each.node == static_cast<int>(node); });
-    // A process that dies slowly is silent until it has closed its port.
-    silence.refused = silence.refused || fresh.contact == Contact::kGone;
-    if (answers) {
-      log_.record(EventCode::kReachable, static_cast<int>(node), "responds again");
-      silence.until = Clock::now();
-    }
   }
+}
+
+void Monitor::note(std::size_t node, Clock::time_point asked, const NodeView& fresh,
+                   const std::string& problem) {
+  const std::scoped_lock lock(mutex_);
+  note_contact(node, asked, fresh, problem);
+  NodeView& view = views_[node];
   view.contact = fresh.contact;
   if (fresh.last) {
     view.last = fresh.last;
     view.asked = fresh.asked;
+  }
+  if (fresh.last && fresh.last->leader_id != 0) {  // A probe does not know the nodes that joined.
+    const auto leading = std::ranges::find_if(views_, [&fresh](const NodeView& each) {
+      return each.last && each.last->member_id == fresh.last->leader_id;
+    });
+    view.last->node = static_cast<int>(node);
+    view.last->leader = static_cast<int>(leading - views_.begin());
   }
   // Else the first leader would be whichever claimant responds first, and the true one a change.
   if (std::ranges::count(views_, Contact::kUnknown, &NodeView::contact) == 0) {

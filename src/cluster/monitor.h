@@ -80,6 +80,14 @@ class Monitor {
   /// The latest of every node.
   [[nodiscard]] std::vector<NodeView> nodes() const;
 
+  /// Their status endpoints.
+  [[nodiscard]] Endpoints addresses() const;
+
+  /// Watches one more node, at first as a learner, and returns its index. One thread at a time.
+  Result<int> add_node(const net::Endpoint& address);
+  /// Returns what it was before. A removed node is still asked, but its silence is no event.
+  NodeView::Membership set_membership(int node, NodeView::Membership membership);
+
   /// In the order in which they were noticed. One shorter than the timeout may be missing.
   [[nodiscard]] std::vector<Silence> silences() const;
 
@@ -87,18 +95,24 @@ class Monitor {
   [[nodiscard]] std::optional<LeaderView> wait_for_leader(std::chrono::milliseconds timeout) const;
 
  private:
-  Monitor(Probes probes, EventLog& log, const Options& options);
+  Monitor(StatusSource source, Endpoints addresses, Probes probes, EventLog& log,
+          const Options& options);
 
   void stop();
-  void watch_node(std::size_t node);
+  void watch_node(std::size_t node, StatusProbe& probe);
   void note(std::size_t node, std::chrono::steady_clock::time_point asked, const NodeView& fresh,
             const std::string& problem);
-  /// REQUIRES: mutex_ held.
+  /// REQUIRES, as the next two: mutex_ held.
+  void note_contact(std::size_t node, std::chrono::steady_clock::time_point asked,
+                    const NodeView& fresh, const std::string& problem);
+  /// Null if the node has none that lasts.
+  Silence* lasting_silence(std::size_t node);
   void publish(const LeaderView& view);
   /// REQUIRES: mutex_ held.
   [[nodiscard]] std::chrono::milliseconds interval() const;
 
   Options options_;  // `interval` is GUARDED_BY mutex_
+  const StatusSource source_;
   EventLog& log_;
   Probes probes_;  // Each used by its own thread only.
 
@@ -106,6 +120,7 @@ class Monitor {
   mutable std::condition_variable changed_;
   std::chrono::milliseconds calm_interval_{0};       // GUARDED_BY mutex_
   bool stopping_ = false;                            // GUARDED_BY mutex_
+  Endpoints addresses_;                              // GUARDED_BY mutex_
   std::vector<NodeView> views_;                      // GUARDED_BY mutex_
   std::vector<Silence> silences_;                    // GUARDED_BY mutex_
   LeaderView published_;                             // GUARDED_BY mutex_

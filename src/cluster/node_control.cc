@@ -86,17 +86,18 @@ void NodeControl::watch() {
   }
 }
 
-Result<void> NodeControl::act(int node, Action action) {
+Result<void> NodeControl::act(int node, Action action, const std::string& members) {
   struct Order {
     std::string_view name;
     EventCode event;
     int signal;  ///< 0: only the keeper can do it.
   };
-  static constexpr std::array<Order, 5> kOrders{{{"stop", EventCode::kFaultStop, SIGSTOP},
+  static constexpr std::array<Order, 6> kOrders{{{"stop", EventCode::kFaultStop, SIGSTOP},
                                                  {"continue", EventCode::kFaultContinue, SIGCONT},
                                                  {"kill", EventCode::kFaultKill, SIGKILL},
                                                  {"start", EventCode::kNodeStarted, 0},
-                                                 {"end", EventCode::kFaultTerminate, 0}}};
+                                                 {"end", EventCode::kFaultTerminate, 0},
+                                                 {"join ", EventCode::kNodeStarted, 0}}};
   const auto& keeper = keepers_.nodes.at(static_cast<std::size_t>(node));
   if (!keeper) {
     return Error{fmt::format("cannot inject fault: node{} has no supervisor", node)};
@@ -114,11 +115,13 @@ Result<void> NodeControl::act(int node, Action action) {
     }
   }
   // Also of one that was killed just now: its keeper then has done with it.
-  TRY_ASSIGN(const std::string answer,
-             ask_keeper(*keeper, fmt::format("{} {}", keepers_.word, order.name), kActTimeout));
+  TRY_ASSIGN(
+      const std::string answer,
+      ask_keeper(*keeper, fmt::format("{} {}{}", keepers_.word, order.name, members), kActTimeout));
   const std::scoped_lock lock(mutex_);
-  own.program = action == Action::kStart ? find_program_here(*keeper, keepers_.word) : std::nullopt;
-  if (action == Action::kStart && answer != kKeeperDone && answer != "already running") {
+  const bool starts = order.event == EventCode::kNodeStarted;
+  own.program = starts ? find_program_here(*keeper, keepers_.word) : std::nullopt;
+  if (starts && answer != kKeeperDone && answer != "already running") {
     log_.record(EventCode::kNodeExited, node, "could not be started: " + answer,
                 EventOrigin::kUnplanned);
   }

@@ -22,11 +22,12 @@ class NodeControl {
   NodeControl& operator=(const NodeControl&) = delete;
   ~NodeControl();
 
-  /// kTerminate is SIGTERM, and SIGKILL once the grace period of the node is over.
-  enum class Action : std::uint8_t { kStop, kContinue, kKill, kStart, kTerminate };
+  /// kTerminate is SIGTERM, and SIGKILL once the grace period of the node is over. kJoin is a
+  /// start without data, as a new one of the `members`.
+  enum class Action : std::uint8_t { kStop, kContinue, kKill, kStart, kTerminate, kJoin };
   /// Notes it as a planned event, and returns once it is done. A node on this machine is signalled
   /// directly: its keeper may wait for the CPU for some milliseconds.
-  [[nodiscard]] Result<void> act(int node, Action action);
+  [[nodiscard]] Result<void> act(int node, Action action, const std::string& members = {});
 
   [[nodiscard]] const Keepers& keepers() const noexcept { return keepers_; }
 

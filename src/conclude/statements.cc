@@ -121,7 +121,8 @@ Statements statements_of(const record::RunRecord& record) {
     }
   }
   // Failed operations are the expected result of a planned fault.
-  if (record.load.status == LoadStatus::kOverloaded) {
+  // `check-perf` has its own rule for what the cluster must keep up with.
+  if (record.load.status == LoadStatus::kOverloaded && !record.check_perf) {
     statements.push_back({.effect = Effect::kOverloaded});
     std::ranges::transform(record.load.reasons, std::back_inserter(statements), statement_of);
   }

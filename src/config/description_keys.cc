@@ -48,6 +48,7 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
     {"leader", "", "[how the leader is found and moved](#leader)"},
     {"log_patterns", "", "[log lines that explain stalls](#log_patterns)"},
     {"snapshots", "", "[how to cause and recognise a snapshot](#snapshots)"},
+    {"join", "", "[how a new member is started](#join)"},
     {"limitations", "", "[what the system cannot do](#limitationsname)"},
     {"metrics", "", "[Prometheus metrics](#metrics)"},
     {"http", "", "[HTTP requests](#http)"},
@@ -153,6 +154,13 @@ constexpr auto kLogPatternKeys = std::to_array<DescriptionKey>({
     {"disk_sync", "", "a slow sync"},
     {"snapshot_installed", "",
      "one line per [snapshot received from a leader](FAULTS.md#snapshots); it needs no time"},
+});
+
+constexpr auto kJoinKeys = std::to_array<DescriptionKey>({
+    {"port", "required", "the name of the port at which the other members reach it"},
+    {"args", "",
+     "arguments that follow all others of the start command; `{members}` is the member list, as "
+     "the status probe spells it"},
 });
 
 constexpr auto kSnapshotKeys = std::to_array<DescriptionKey>({
@@ -335,6 +343,13 @@ The [admission check](ADDING_A_SYSTEM.md#admission) `power-loss` passes only if 
 written a snapshot. Without this table it can fail, but is otherwise undecided.
 )md",
      .keys = kSnapshotKeys,
+     .remarks = ""},
+    {.path = "join",
+     .introduction = R"md(
+For [replacing or adding a member](FAULTS.md#replacing-a-member). The node is started with an empty
+data directory. The status probe must be able to add, promote and remove members, as etcd's is.
+)md",
+     .keys = kJoinKeys,
      .remarks = ""},
     {.path = "metrics",
      .introduction = R"md(

@@ -114,6 +114,21 @@ ClusterLayout ClusterLayout::on_hosts(const SystemDescriptor& system,
   return layout;
 }
 
+void ClusterLayout::add_spare() {
+  for (auto& [name, endpoints] : ports_) {
+    endpoints.push_back({.host = endpoints.back().host,
+                         .port = static_cast<std::uint16_t>(endpoints.back().port + 1)});
+  }
+}
+
+ClusterLayout ClusterLayout::first(int nodes) const {
+  ClusterLayout layout = *this;
+  for (auto& [name, endpoints] : layout.ports_) {
+    endpoints.resize(static_cast<std::size_t>(nodes));
+  }
+  return layout;
+}
+
 std::uint16_t ClusterLayout::lowest_port() const {
   std::uint16_t lowest = kPortMax;
   for (const auto& [name, endpoints] : ports_) {
@@ -163,6 +178,13 @@ Result<StartCommand> start_command(const StartContext& context, int node,
   }
   for (const auto& [name, text] : system.environment) {
     TRY_ASSIGN(start.environment[name], expand_placeholders(text, values));
+  }
+  if (!system.join.port.empty()) {
+    values["members"] = "{members}";
+    start.to_join = start.arguments;
+    for (const std::string& text : system.join.arguments) {
+      TRY_ASSIGN(start.to_join.emplace_back(), expand_placeholders(text, values));
+    }
   }
   return start;
 }

@@ -382,6 +382,26 @@ void read_snapshots(TomlReader& top, const TomlReader::Mistakes& mistakes,
   finish_table(*table, "snapshots");
 }
 
+void read_join(TomlReader& top, SystemDescriptor& system) {
+  auto table = top.table("join");
+  if (!table) {
+    return;
+  }
+  system.join = {.port = table->required_text("port", "a name of [ports], e.g. \"raft\""),
+                 .arguments = table->texts("args")};
+  if (!system.ports.contains(system.join.port)) {
+    table->fail("port", "must be a name of [ports]");
+  }
+  Placeholders known = start_placeholders(system);
+  known["members"] = "";
+  for (const std::string& argument : system.join.arguments) {
+    if (const auto expanded = expand_placeholders(argument, known); !expanded) {
+      table->fail("args", expanded.error());
+    }
+  }
+  finish_table(*table, "join");
+}
+
 void read_limitations(TomlReader& top, SystemDescriptor& system) {
   auto all = top.table("limitations");
   if (!all) {
@@ -420,6 +440,7 @@ Result<void> read_description(const toml::table& table, const fs::path& file,
   system.metrics = read_metrics(top, system.ports);
   system.log_patterns = read_log_patterns(top);
   read_snapshots(top, mistakes, system);
+  read_join(top, system);
   read_limitations(top, system);
   top.text("extends", "");
   finish_table(top, "");

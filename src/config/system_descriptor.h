@@ -84,6 +84,11 @@ struct SystemDescriptor {
     std::string interval{};  ///< The knob that counts the entries between two; empty: none.
   };
 
+  /// How a node without data is started as a new member.
+  struct Join {
+    std::string port;  ///< At which the other members reach it; empty: it cannot join.
+    std::vector<std::string> arguments;  ///< They follow all others.
+  };
   /// What the system cannot do, by its own design or by a defect.
   struct Limitation {
     std::string reason;
@@ -134,6 +139,7 @@ struct SystemDescriptor {
   MetricsSource metrics;
   std::map<std::string, std::string> log_patterns;  ///< By cause of a stall: log_pattern.h.
   Snapshots snapshots;
+  Join join;
   std::map<std::string, Limitation> limitations;
 
   std::vector<std::string> server_flags;  ///< The last arguments of the start command.
@@ -212,6 +218,11 @@ class ClusterLayout {
   static ClusterLayout on_hosts(const SystemDescriptor& system,
                                 const std::vector<std::string>& addresses);
 
+  /// With one more node, which shares the last one's machine and takes the next ports.
+  void add_spare();
+  /// That of the first nodes only.
+  [[nodiscard]] ClusterLayout first(int nodes) const;
+
   /// For the name of each port.
   [[nodiscard]] const std::map<std::string, std::vector<net::Endpoint>>& ports() const noexcept {
     return ports_;
@@ -247,6 +258,7 @@ struct StartContext {
 struct StartCommand {
   std::vector<std::string> arguments;
   std::map<std::string, std::string> environment;
+  std::vector<std::string> to_join{};  ///< As `JobSpec::join_command`.
 };
 
 /// The command, then the arguments of the durability class, then every knob, then the extra flags.

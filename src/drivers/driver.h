@@ -40,6 +40,12 @@ struct DriverConfig {
   /// Each get must report the `Operation::value` of the write that it saw, and a compare-and-set
   /// must compare such values. A driver that cannot do so refuses to be created.
   bool read_values = false;
+
+  // Set only where the protocol has an ObjectStore.
+  bool revisions = false;             ///< A write's `Completion::value` must be its revision.
+  std::string key_prefix{};           ///< Of the run.
+  std::vector<std::string> groups{};  ///< Of a mix.
+  std::uint32_t page_size = 0;        ///< Of its lists.
 };
 
 /// What the transport did so far. Counts of the driver's own I/O, not of operations.
@@ -95,6 +101,10 @@ class Driver {
   /// `poll()`, within the connect time-out. The load generator decides when.
   virtual void reconnect(std::uint32_t node) noexcept = 0;
 
+  /// A member has joined at a node that had no address; connects as `reconnect` does. Only with
+  /// `DriverFactory::follows_members`.
+  virtual void locate(std::uint32_t /*node*/, const net::Endpoint& /*address*/) noexcept {}
+
   /// A descriptor that is readable when an answer or the loss of a connection is there,
   /// so that the load generator can wait for it, and not readable after a `poll()` has taken them;
   /// -1 if there is none and the load generator must poll. The load generator only asks whether it
@@ -133,6 +143,8 @@ struct DriverFactory {
   Connections connections = Connections::kAsAsked;
   /// Accepts any key in any slot, reports missing keys, and honours `key_size` and `read_values`.
   bool key_value = false;
+  /// Accepts nodes without an address, and implements `locate`.
+  bool follows_members = false;
 };
 
 /// The built-in drivers.

@@ -13,6 +13,7 @@
 namespace raftperf::drivers {
 
 struct DriverFactory;
+class ObjectStore;
 
 /// A `--set` setting that gives access to a running cluster.
 struct AccessSetting {
@@ -59,6 +60,10 @@ struct Protocol {
   /// Moves the driver's keys below `prefix` and returns the prefix as the servers spell it. Returns
   /// "" and changes nothing if these requests do not allow it.
   std::string (*confine_keys)(const std::string& prefix, SettingMap& driver) = nullptr;
+  /// For mixes and watches; null: it has neither.
+  Result<std::unique_ptr<ObjectStore>> (*make_store)(const cluster::StatusSource&,
+                                                     const net::Endpoint& member) = nullptr;
+  bool changes_members = false;       ///< Its probes list, add, promote and remove members.
   bool counts_by_prefix = false;      ///< Its operation count covers the run's prefix only.
   bool always_reports_state = false;  ///< Every server of this protocol responds to the probe.
   /// Keys of `[leader]` that configure the probe, and the validation of one of them.

@@ -39,6 +39,16 @@ std::string_view to_string(Role role) noexcept {
   return enum_name(role, {"follower", "candidate", "leader", "unavailable", "untold"});
 }
 
+std::vector<std::string> voter_addresses(const std::vector<Member>& members) {
+  std::vector<std::string> addresses;
+  for (const Member& member : members) {
+    if (!member.is_learner) {
+      addresses.push_back(member.address.empty() ? "(not started)" : member.address);
+    }
+  }
+  return addresses;
+}
+
 std::string describe(const NodeStatus& status) {
   if (status.role == Role::kUntold) {
     return "accepts connections; status unknown";

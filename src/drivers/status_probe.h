@@ -40,6 +40,24 @@ struct NodeStatus {
   std::uint64_t member_id = 0;                   ///< 0: not reported.
   std::uint64_t revision =
       0;  ///< Of its store, equal at an equal `applied_index`; 0: not reported.
+  std::uint64_t leader_id = 0;  ///< The `member_id` of `leader`; 0: not reported.
+  bool is_learner = false;
+};
+
+/// An entry of the cluster's own list.
+struct Member {
+  std::uint64_t id = 0;
+  std::string address;  ///< For clients; empty until it has started.
+  bool is_learner = false;
+};
+
+/// One client address for each voter.
+std::vector<std::string> voter_addresses(const std::vector<Member>& members);
+
+/// A learner that the cluster has accepted.
+struct Admitted {
+  std::uint64_t id = 0;
+  std::string members;  ///< What `{members}` stands for in the description's `[join]`.
 };
 
 /// "follower", "candidate", "leader", "unavailable", "untold".
@@ -93,8 +111,25 @@ class StatusProbe {
     return std::optional<Storage>();
   }
 
-  /// One client address for each voting member of the cluster; empty if unknown.
-  virtual std::vector<std::string> members(Timeout /*timeout*/) { return {}; }
+  /// As far as this node has applied changes; empty if unknown.
+  virtual std::vector<Member> members(Timeout /*timeout*/) { return {}; }
+
+  // Only with `Protocol::changes_members`. Each is done if it has been done before.
+
+  /// `peer` is the address at which the other members reach node number `node`.
+  virtual Result<Admitted> add_learner(int /*node*/, const std::string& /*peer*/,
+                                       Timeout /*timeout*/) {
+    return unsupported();
+  }
+  virtual Result<void> promote(std::uint64_t /*id*/, Timeout /*timeout*/) { return unsupported(); }
+  virtual Result<void> remove_member(std::uint64_t /*id*/, Timeout /*timeout*/) {
+    return unsupported();
+  }
+  /// One linearizable read, from this node alone.
+  virtual Result<void> read(Timeout /*timeout*/) { return unsupported(); }
+
+ private:
+  static Error unsupported() { return Error{"this protocol cannot change its members"}; }
 };
 
 using Probes = std::vector<std::unique_ptr<StatusProbe>>;

@@ -133,6 +133,7 @@ Result<std::uint64_t> visit_keys(const RunPlan& plan, const drivers::DriverFacto
   const drivers::DriverConfig config = config_of(plan, factory, pass.count);
   const auto queue = std::make_shared<KeyQueue>(pass, config.in_flight_max);
   load::WorkloadOptions workload = plan.workload;
+  workload.mix = {};
   workload.read_percent = pass.read ? 100 : 0;
   MonotonicClock clock;
   load::Worker worker({.mode = load::LoadMode::kClosed,

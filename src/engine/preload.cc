@@ -13,6 +13,18 @@ std::uint64_t keys_to_preload(const RunPlan& plan) noexcept {
   return reads_keys && !plan.records_history() ? plan.key_count() : 0;
 }
 
+RunPlan state_plan(RunPlan plan) {
+  // Large enough to load quickly, and small enough for a server's limit on a batch of them.
+  constexpr std::uint32_t kValueBytes = 8192;
+  plan.workload = {.kind = OperationKind::kSet,
+                   .value_size = kValueBytes,
+                   .key_first = 2 * load::KeySpace::kKeysMax,
+                   .salt = plan.workload.salt,
+                   .keys = (plan.state_bytes + kValueBytes - 1) / kValueBytes};
+  plan.check = HistoryCheck::kOff;
+  return plan;
+}
+
 Result<std::uint64_t> preload(RunPlan& plan, const drivers::DriverFactory& factory,
                               const Signals& signals,
                               const std::function<void(std::uint64_t)>& progress) {

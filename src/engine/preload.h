@@ -12,6 +12,9 @@ namespace raftperf::run {
 /// 0 unless the run reads keys that must exist beforehand.
 std::uint64_t keys_to_preload(const RunPlan& plan) noexcept;
 
+/// The writes that load `state_bytes`: one for each key, apart from those of any workload.
+RunPlan state_plan(RunPlan plan);
+
 /// Writes these keys and sets `plan.last_values`. Progress and result are those of `visit_keys`.
 Result<std::uint64_t> preload(RunPlan& plan, const drivers::DriverFactory& factory,
                               const Signals& signals,

@@ -11,6 +11,8 @@
 #include "engine/worker_thread.h"
 #include "load/history.h"
 #include "load/last_values.h"
+#include "load/objects.h"
+#include "load/write_log.h"
 
 namespace raftperf::run {
 namespace {
@@ -45,6 +47,11 @@ WorkerThreadOptions options_of(const RunPlan& plan, load::Window window, std::ui
         plan.history->add_worker(slots, load::History::kEntriesMax / plan.workers);
   } else if (plan.last_values != nullptr) {
     options.worker.hook = load::track_last_values(plan.last_values, slots);
+  } else if (!plan.workload.mix.empty()) {
+    options.worker.hook = load::Objects::hook(plan.objects, slots);
+  }
+  if (plan.writes != nullptr) {
+    options.worker.hook = load::WriteLog::hook(plan.writes, slots, options.worker.hook);
   }
   options.pace = {.pace = plan.pace,
                   .mode = plan.mode,
@@ -52,6 +59,11 @@ WorkerThreadOptions options_of(const RunPlan& plan, load::Window window, std::ui
                   .realtime_share = plan.realtime_share};
   options.driver = driver_config(plan);
   options.driver.in_flight_max = slots;
+  if (factory.follows_members) {
+    options.worker.spare_nodes = plan.spare_nodes;
+    options.worker.nodes += plan.spare_nodes;
+    options.driver.nodes.resize(options.worker.nodes);
+  }
   if (factory.connections == drivers::Connections::kOnePerSlot) {
     options.driver.connections = slots;
     options.worker.connection_per_slot = true;

@@ -3,6 +3,11 @@
 
 #include <atomic>
 #include <cstdint>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "net/socket.h"
 
 namespace raftperf::run {
 
@@ -28,11 +33,29 @@ class Signals {
   }
   static std::uint64_t leader_term(std::uint64_t word) noexcept { return word >> 16U; }
 
+  /// By node: its address if it serves clients, or else one without a host. Not in a signal
+  /// handler.
+  void tell_members(std::vector<net::Endpoint> serving) {
+    const std::scoped_lock lock(mutex_);
+    serving_ = std::move(serving);
+    ++member_changes_;
+  }
+  [[nodiscard]] std::uint64_t member_changes() const noexcept {
+    return member_changes_.load(std::memory_order_relaxed);
+  }
+  [[nodiscard]] std::vector<net::Endpoint> members() const {
+    const std::scoped_lock lock(mutex_);
+    return serving_;
+  }
+
  private:
   [[nodiscard]] int level() const noexcept { return stop_.load(std::memory_order_relaxed); }
 
   std::atomic<int> stop_{0};
   std::atomic<std::uint64_t> leader_{0};
+  std::atomic<std::uint64_t> member_changes_{0};
+  mutable std::mutex mutex_;
+  std::vector<net::Endpoint> serving_;  // GUARDED_BY mutex_
 };
 
 }  // namespace raftperf::run

@@ -4,6 +4,8 @@
 #include <pthread.h>
 #include <sched.h>
 
+#include <algorithm>
+
 #include "engine/turn.h"
 
 namespace raftperf::run {
@@ -91,12 +93,17 @@ void WorkerThread::loop(drivers::Driver& driver) {
   Pacer::prepare_thread();
   const load::Duration cpu_start = thread_cpu_time();
   std::uint64_t leader_word = 0;
+  std::uint64_t member_changes = 0;
   bool stopped = false;
   load::Duration waited{0};
   while (true) {
     const load::TimePoint next = turn(*worker_, driver, waited);
     if (worker_->finished()) {
       break;
+    }
+    if (const std::uint64_t changes = signals_.member_changes(); changes != member_changes) {
+      member_changes = changes;
+      follow_members(driver);
     }
     if (signals_.stopping() || signals_.leader_word() != leader_word) {
       obey_signals(clock_.now(), leader_word, stopped);
@@ -107,6 +114,19 @@ void WorkerThread::loop(drivers::Driver& driver) {
   }
   report_.cpu_time = thread_cpu_time() - cpu_start;
   report_.pace = pacer.describe();
+}
+
+void WorkerThread::follow_members(drivers::Driver& driver) {
+  const std::vector<net::Endpoint> serving = signals_.members();
+  std::vector<net::Endpoint>& known = options_.driver.nodes;
+  for (std::uint32_t node = 0; node < std::min(serving.size(), known.size()); ++node) {
+    const bool serves = !serving[node].host.empty();
+    worker_->told_member(node, serves, clock_.now());
+    if (serves && known[node].host.empty()) {
+      known[node] = serving[node];
+      driver.locate(node, known[node]);
+    }
+  }
 }
 
 void WorkerThread::obey_signals(load::TimePoint now, std::uint64_t& leader_word, bool& stopped) {

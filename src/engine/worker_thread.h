@@ -50,6 +50,7 @@ class WorkerThread {
   void run(const drivers::DriverFactory& factory);
   void loop(drivers::Driver& driver);
   void obey_signals(load::TimePoint now, std::uint64_t& leader_word, bool& stopped);
+  void follow_members(drivers::Driver& driver);
 
   WorkerThreadOptions options_;
   MonotonicClock clock_;

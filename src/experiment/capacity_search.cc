@@ -14,7 +14,6 @@ using analysis::SweepRow;
 using analysis::Trial;
 
 constexpr double kOperationsMin = 150;  // A run needs 100; Poisson arrivals scatter.
-constexpr double kHighestPerS = 1e7;
 constexpr double kStepUp = 1.6;
 constexpr double kStepDown = 0.5;
 constexpr double kOverload = 1.2;
@@ -28,7 +27,8 @@ constexpr std::ptrdiff_t kRungsEachSide = 2;
 constexpr std::size_t kPassesEnough = 8;
 
 double offered(double rate, const SearchOptions& options) {
-  return analysis::rounded_rate(std::clamp(rate, lowest_rate(options), kHighestPerS));
+  return analysis::rounded_rate(
+      std::min(std::max(rate, lowest_rate(options)), options.highest_per_s));
 }
 
 TrialRequest request(Purpose purpose, double rate, const SearchOptions& options) {
@@ -45,6 +45,11 @@ double most_achieved(std::span<const Trial> trials) {
   return most;
 }
 
+/// Whether the system kept up with the highest rate that may be offered.
+bool is_at_ceiling(const Trial& trial, const SearchOptions& options) {
+  return trial.rate_per_s >= options.highest_per_s && !trial.saturated();
+}
+
 /// Every rate that a pass may have, with its number of trials so far.
 std::map<double, std::size_t> ladder_rates(std::span<const Trial> trials,
                                            const analysis::Capacity& capacity,
@@ -55,7 +60,8 @@ std::map<double, std::size_t> ladder_rates(std::span<const Trial> trials,
     if (trial.is(Purpose::kLadder)) {
       ++rates[trial.rate_per_s];
     } else if (trial.is(Purpose::kBracket)) {
-      top = std::max(top, kLadderTop * trial.achieved_per_s());
+      top = std::max(top, is_at_ceiling(trial, options) ? trial.rate_per_s
+                                                        : kLadderTop * trial.achieved_per_s());
     }
   }
   const double throughput = capacity.throughput ? capacity.throughput->estimate_per_s : 0;
@@ -108,7 +114,7 @@ bool needs_baseline(std::span<const Trial> trials, const SearchOptions& options)
 }  // namespace
 
 double lowest_rate(const SearchOptions& options) {
-  return analysis::rounded_rate(kOperationsMin / options.short_s);
+  return std::min(analysis::rounded_rate(kOperationsMin / options.short_s), options.highest_per_s);
 }
 
 bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
@@ -134,7 +140,7 @@ std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,
   // A stall at the end of a trial looks like saturation, until a higher rate is achieved.
   const bool saturated = std::ranges::any_of(
       trials, [most](const Trial& each) { return each.saturated() && each.rate_per_s >= most; });
-  if (!saturated && highest->rate_per_s < kHighestPerS) {
+  if (!saturated && highest->rate_per_s < options.highest_per_s) {
     return request(Purpose::kBracket, highest->rate_per_s * kStepUp, options);
   }
   if (std::ranges::any_of(trials, &Trial::passed) || lowest->rate_per_s <= lowest_rate(options)) {
@@ -164,9 +170,20 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const Swee
   } else if (capacity.within_target && capacity.passes >= analysis::kPassesMin) {
     --begin;
   }
+  const bool has_peak = std::ranges::none_of(
+      trials, [&options](const Trial& each) { return is_at_ceiling(each, options); });
+  if (!has_peak && std::ranges::all_of(trials, &Trial::passed)) {
+    return {{.purpose = Purpose::kLadder,
+             .rate_per_s = options.highest_per_s,
+             .measure_s = options.short_s,
+             .pass = number}};
+  }
   // The overload comes first. What it or a thaw leaves behind then meets the highest rung, which
   // matters least.
-  std::vector pass{request(Purpose::kPeak, kOverload * most_achieved(trials), options)};
+  std::vector<TrialRequest> pass;
+  if (has_peak) {
+    pass.push_back(request(Purpose::kPeak, kOverload * most_achieved(trials), options));
+  }
   for (std::ptrdiff_t i = end - 1; i >= std::max<std::ptrdiff_t>(begin, 0); --i) {
     pass.push_back(request(Purpose::kLadder, rates[static_cast<std::size_t>(i)], options));
   }

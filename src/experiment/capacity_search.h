@@ -15,8 +15,9 @@ namespace raftperf::experiment {
 
 struct SearchOptions {
   analysis::Target target;
-  double short_s = 1;      ///< The window of a trial.
-  double precision = 0.1;  ///< The relative width of a range that needs no further pass.
+  double short_s = 1;          ///< The window of a trial.
+  double precision = 0.1;      ///< The relative width of a range that needs no further pass.
+  double highest_per_s = 1e7;  ///< No trial offers more.
 };
 
 struct TrialRequest {

@@ -7,12 +7,15 @@
 #include <cmath>
 
 #include "analysis/in_flight_demand.h"
+#include "base/prefixed.h"
 #include "base/units.h"
 #include "experiment/in_flight_limit.h"
 #include "experiment/systems.h"
 #include "measure/warm_up.h"
 #include "plan/load_request.h"
 #include "plan/plan_faults.h"
+#include "plan/plan_objects.h"
+#include "plan/plan_preset.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -24,6 +27,19 @@ constexpr int kRunsMin = 6;
 constexpr double kPassesTypical = 20;
 /// The knob with which a server goes on after a freeze as if there had been none.
 constexpr const char* kMaxPause = "max_pause";
+
+/// Each rate stands for a number of nodes, up to the one after the workload's colon.
+Result<void> plan_in_nodes(SearchPlan& plan) {
+  constexpr double kTrialMinS = 10;  // For a restart and two compactions, apart from each other.
+  TRY_ASSIGN(const auto load, prefixed("--workload: ", run::kubernetes_load(plan.options)));
+  const std::uint64_t nodes = load.nodes.value_or(load::KubernetesModel::kSupportedNodes);
+  plan.search.highest_per_s =
+      analysis::rounded_rate(static_cast<double>(nodes) * load.model.per_node_per_s());
+  if (!plan.options.given("measure")) {
+    plan.search.short_s = std::max(plan.search.short_s, kTrialMinS);
+  }
+  return plan.options.give("workload", "kubernetes");
+}
 
 }  // namespace
 
@@ -113,10 +129,12 @@ Result<SearchPlan> plan_search(const std::string& system, const Options& options
   const load::Duration window =
       options.given("measure") ? options.duration("measure") : std::max(share, 1s);
   plan.search.short_s = Seconds(window).count();
+  TRY(run::is_kubernetes(options) ? plan_in_nodes(plan) : Result<void>());
   TrialRequest trial{.measure_s = plan.search.short_s};
   TRY_ASSIGN(const auto closed, plan.run_of(trial, ClusterState::kCold, {}, place));
   trial.rate_per_s = lowest_rate(plan.search);
-  TRY(plan.run_of(trial, ClusterState::kWarm, {}, place));
+  TRY_ASSIGN(const auto open, plan.run_of(trial, ClusterState::kWarm, {}, place));
+  TRY(run::check_timed_parts(options, open.session.load));
   const load::Duration least = kRunsMin * sweep::Timetable().expected(system, closed.length());
   if (plan.within < least) {
     return Error{fmt::format("--within {}: {} runs alone take {}; example: 10m",

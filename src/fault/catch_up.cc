@@ -13,6 +13,12 @@ CatchUp::CatchUp(Views before, std::vector<int> nodes, std::chrono::steady_clock
         return view.last && view.last->applied_index > 0;
       })) {}
 
+void CatchUp::include(int node) {
+  if (std::ranges::count(nodes_, node) == 0) {
+    nodes_.push_back(node);
+  }
+}
+
 bool CatchUp::is_done(Views views) {
   const auto status_of = [&](int node) -> const cluster::NodeStatus* {
     const cluster::NodeView& view = views[static_cast<std::size_t>(node)];
@@ -33,6 +39,9 @@ bool CatchUp::is_done(Views views) {
     }
   }
   const bool reached = std::ranges::all_of(nodes_, [&](int node) {
+    if (views[static_cast<std::size_t>(node)].is_removed()) {
+      return true;
+    }
     const auto* status = status_of(node);
     return status != nullptr && status->applied_index >= goal_ &&
            (node == leader || status->role == cluster::NodeStatus::Role::kFollower);

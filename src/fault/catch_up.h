@@ -22,6 +22,8 @@ class CatchUp {
 
   /// Whether the nodes report an applied index. If not, `is_done` says only that they are back.
   [[nodiscard]] bool is_observable() const { return observable_; }
+  /// A node that has joined since. Any that is removed no longer counts.
+  void include(int node);
   bool is_done(Views views);
 
  private:

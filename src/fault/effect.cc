@@ -7,6 +7,11 @@
 
 namespace raftperf::fault {
 
+Step Step::now(const cluster::Monitor* monitor) {
+  return {.time = std::chrono::steady_clock::now(),
+          .leader_changes = monitor == nullptr ? 0 : monitor->leader_changes()};
+}
+
 Effect::Effect(const Fault& fault, std::vector<int> targets, const Controls& controls)
     : fault_(fault),
       targets_(std::move(targets)),
@@ -19,7 +24,7 @@ std::vector<Link> Effect::links() const {
     return {link_between(targets_[0], targets_[1])};
   }
   std::vector<Link> all;
-  for (int peer = 0; peer < std::ssize(controls_.nodes.keepers().nodes); ++peer) {
+  for (int peer = 0; peer < std::ssize(controls_.clients); ++peer) {
     if (peer != targets_[0]) {
       all.push_back(link_between(targets_[0], peer));
     }

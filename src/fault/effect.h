@@ -31,12 +31,24 @@ struct Controls {
   std::vector<net::Endpoint> clients{};       ///< Where clients connect, for each node.
   cluster::StatusSource status{};
   std::vector<net::Endpoint> status_nodes{};
-  SnapshotSource snapshots{};
+  SnapshotSource snapshots{};   ///< Its clients include the spare nodes.
   std::string snapshot_file{};  ///< SystemDescriptor::Snapshots::file.
   /// Removes the run's credentials from a text.
   std::function<std::string(std::string)> redact = std::identity();
   /// Whether the run waits for a step no longer: it was interrupted, or its load ended long ago.
   cluster::Interrupted is_overdue = [] { return false; };
+  cluster::Interrupted is_interrupted = [] { return false; };
+  std::vector<std::string> peers{};  ///< RunningNodes::peers.
+};
+
+/// An injection, a healing, or a step of a procedure.
+struct Step {
+  std::chrono::steady_clock::time_point time;
+  std::uint64_t leader_changes = 0;  ///< The monitor's count at that time.
+  record::FaultRecord record;        ///< Without its time and the effect on the load.
+
+  /// `monitor` may be null.
+  static Step now(const cluster::Monitor* monitor);
 };
 
 /// One fault, applied to chosen nodes. One thread at a time; the calls block.
@@ -63,6 +75,8 @@ class Effect {
   /// of dropped packets.
   [[nodiscard]] const record::FaultRecord& injection() const { return injection_; }
   [[nodiscard]] const record::FaultRecord& healing() const { return healing_; }
+  /// Of a procedure that `inject` has carried out; they replace `injection`.
+  [[nodiscard]] const std::vector<Step>& steps() const { return steps_; }
   /// What the system did wrong during the injection.
   [[nodiscard]] const std::optional<record::FailureRecord>& failure() const { return failure_; }
 
@@ -86,6 +100,7 @@ class Effect {
   const Controls& controls_;
   record::FaultRecord injection_;
   record::FaultRecord healing_;
+  std::vector<Step> steps_;
   std::optional<record::FailureRecord> failure_;
 
  private:

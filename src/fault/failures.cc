@@ -21,6 +21,22 @@ bool ends_node(const cluster::Event& event) {
   return event.code == EventCode::kFaultKill || event.code == EventCode::kFaultTerminate;
 }
 
+/// Whether the node stopped because it was no longer a member.
+bool follows_removal(std::span<const cluster::Event> events, const cluster::Event& exit) {
+  bool is_removed = false;
+  for (const cluster::Event& event : events) {
+    if (event.node != exit.node || event.time > exit.time + cluster::kRemovalNoticedWithin) {
+      continue;
+    }
+    if (event.code == EventCode::kMemberRemoved) {
+      is_removed = true;
+    } else if (event.code == EventCode::kNodeStarted && event.time <= exit.time) {
+      is_removed = false;
+    }
+  }
+  return is_removed;
+}
+
 }  // namespace
 
 std::string manner_of_exit(std::string_view detail) {
@@ -59,7 +75,12 @@ std::vector<NodeLife> node_lives(std::span<const cluster::Event> events, std::si
     NodeLife& life = lives[node];
     const bool planned = event.origin == cluster::EventOrigin::kPlanned;
     const bool is_up = life.state == State::kRunning || life.state == State::kRestarting;
-    if (event.code == EventCode::kNodeExited && !planned) {
+    if (event.code == EventCode::kMemberRemoved ||
+        (event.code == EventCode::kNodeExited && follows_removal(events, event))) {
+      life.state = life.state == State::kExited ? State::kExited : State::kRemoved;
+    } else if (event.code == EventCode::kMemberAdded) {
+      life.state = State::kRunning;
+    } else if (event.code == EventCode::kNodeExited && !planned) {
       life.state = State::kExited;
     } else if ((life.state == State::kRunning && event.code == EventCode::kNodeExited) ||
                (is_up && ends_node(event))) {
@@ -89,10 +110,11 @@ std::vector<record::FailureRecord> find_exits(std::span<const cluster::Event> ev
       killed.insert(node);
     } else if (event.code == EventCode::kNodeStarted && killed.erase(node) > 0) {
       restarting.insert(node);
-    } else if (event.code == EventCode::kReachable) {
+    } else if (event.code == EventCode::kReachable || event.code == EventCode::kMemberAdded) {
       restarting.erase(node);
     } else if (event.code == EventCode::kNodeExited &&
-               event.origin == cluster::EventOrigin::kUnplanned) {
+               event.origin == cluster::EventOrigin::kUnplanned &&
+               !follows_removal(events, event)) {
       const double at_s = std::chrono::duration<double>(event.time - window_start).count();
       const bool at_restart = restarting.erase(node) > 0;
       failures.push_back(
@@ -111,7 +133,7 @@ bool can_serve(std::span<const NodeView> views) {
   std::size_t responding = 0;
   bool has_leader = false;
   for (const NodeView& view : views) {
-    if (view.contact != NodeView::Contact::kAnswers || !view.last) {
+    if (view.contact != NodeView::Contact::kAnswers || !view.last || !view.is_voter()) {
       continue;
     }
     if (view.last->role == Role::kUntold) {
@@ -121,7 +143,8 @@ bool can_serve(std::span<const NodeView> views) {
     has_leader = has_leader || view.last->role == Role::kLeader;
   }
   // Half, not a majority: --nodes may name only some of the members.
-  return (has_leader && 2 * responding >= views.size()) || cluster::leader_outside(views);
+  return (has_leader && 2 * responding >= cluster::count_voters(views)) ||
+         cluster::leader_outside(views);
 }
 
 std::optional<int> find_lost_node(std::span<const NodeLife> lives,
@@ -130,7 +153,8 @@ std::optional<int> find_lost_node(std::span<const NodeLife> lives,
     const bool is_gone =
         node < views.size() && views[node].last && views[node].contact == NodeView::Contact::kGone;
     const State state = lives[node].state;
-    if (state == State::kExited || (is_gone && state != State::kKilled)) {
+    if (state == State::kExited ||
+        (is_gone && state != State::kKilled && state != State::kRemoved)) {
       return static_cast<int>(node);
     }
   }

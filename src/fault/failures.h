@@ -26,6 +26,7 @@ struct NodeLife {
     kRestarting,  ///< Restarted after a fault, and has not responded since.
     kKilled,      ///< By a planned fault, or by the user through raftperf.
     kExited,      ///< By itself, or by a signal from outside.
+    kRemoved,     ///< From the members, whatever its process did then.
   };
 
   State state = State::kRunning;

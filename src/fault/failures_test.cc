@@ -31,6 +31,28 @@ cluster::NodeView seen_as(Role role, Contact contact = Contact::kAnswers) {
   return {.contact = contact, .last = cluster::NodeStatus{.role = role}, .asked = kWindowStart};
 }
 
+TEST(Failures, DoNotIncludeTheExitOfARemovedMemberButThatOfItsSuccessor) {
+  std::vector events{exits(1, 2s, "exited with status 0"),
+                     planned(Code::kMemberRemoved, 1, 2100ms)};
+  EXPECT_TRUE(find_exits(events, kWindowStart).empty());
+  EXPECT_EQ(node_lives(events, 3, {})[1].state, NodeLife::State::kRemoved);
+  events.push_back(planned(Code::kNodeStarted, 1, 3s));
+  events.push_back(exits(1, 4s, "exited with status 2"));
+  EXPECT_EQ(find_exits(events, kWindowStart).size(), 1U);
+  const std::vector crash{exits(1, 2s, "exited with status 2"),
+                          planned(Code::kMemberRemoved, 1, 9s)};
+  EXPECT_EQ(find_exits(crash, kWindowStart).size(), 1U);
+}
+
+TEST(Failures, OnlyVotersCountForAMajority) {
+  std::vector views{seen_as(Role::kLeader), seen_as(Role::kFollower, Contact::kGone),
+                    seen_as(Role::kFollower, Contact::kGone), seen_as(Role::kFollower)};
+  views[3].membership = cluster::NodeView::Membership::kLearner;
+  EXPECT_FALSE(can_serve(views));
+  views[1].membership = views[2].membership = cluster::NodeView::Membership::kRemoved;
+  EXPECT_TRUE(can_serve(views));
+}
+
 TEST(Failures, DoNotIncludeAGracefulStopButAFailedRestartAfterIt) {
   std::vector events{planned(Code::kFaultTerminate, 1, 2s), planned(Code::kNodeExited, 1, 2100ms),
                      planned(Code::kNodeStarted, 1, 2200ms)};

@@ -26,7 +26,7 @@ constexpr auto kSlowHealing = 1s;
 constexpr auto kBetweenTurns = 1s;
 
 /// Whether one of the healed nodes has exited by itself since, and so cannot catch up.
-bool has_exited(const cluster::EventLog& log, const Injector::Step& healing) {
+bool has_exited(const cluster::EventLog& log, const Step& healing) {
   return std::ranges::any_of(log.events(), [&](const cluster::Event& event) {
     return event.code == cluster::EventCode::kNodeExited && event.time > healing.time &&
            event.origin == cluster::EventOrigin::kUnplanned &&
@@ -76,6 +76,7 @@ Result<void> prepare_faults(const Schedule& schedule, const Controls& controls) 
 
 Injector::Injector(const Schedule& schedule, Controls controls) : controls_(std::move(controls)) {
   controls_.is_overdue = [this] { return giving_up_.load(); };
+  controls_.is_interrupted = [this] { return interrupted_.load(); };
   for (const Fault& fault : schedule) {
     const auto interval = interval_of(fault);
     const auto previous = std::ranges::find_if(entries_, [&](const Entry& other) {
@@ -119,7 +120,7 @@ void Injector::become(Entry& entry, State state, std::string reason) {
 }
 
 std::size_t Injector::turns_of(const Entry& entry) const {
-  return entry.fault.target() == Target::kEach ? controls_.clients.size() : 1;
+  return entry.fault.target() == Target::kEach ? node_count() : 1;
 }
 
 Injector::Outcome Injector::settle(const cluster::Interrupted& interrupted,
@@ -213,13 +214,18 @@ bool Injector::take_turn(Entry& entry, Clock::time_point due) {
     due = Clock::now() + kStep;
   } while (!claim(entry));
   entry.snapshots = watch_snapshots(fault, *entry.effect, controls_);
-  Step step = step_now();
+  Step step = Step::now(controls_.monitor);
   if (const auto injected = entry.effect->inject(); !injected) {
     become(entry, State::kFailedToStart, injected.error());
     return false;
   }
-  step.record = entry.effect->injection();
-  entry.steps.push_back(step);
+  if (const std::vector<Step>& procedure = entry.effect->steps(); !procedure.empty()) {
+    entry.steps.insert(entry.steps.end(), procedure.begin(), procedure.end());
+    step = procedure.back();
+  } else {
+    step.record = entry.effect->injection();
+    entry.steps.push_back(step);
+  }
   entry.visited.insert(entry.visited.end(), step.record.nodes.begin(), step.record.nodes.end());
   if (const auto& failure = entry.effect->failure()) {
     entry.failures.push_back({.time = step.time, .record = *failure});
@@ -271,11 +277,18 @@ bool Injector::claim(Entry& entry) {
         fault.kind().needs.supervisors
             ? i < keepers.size() && keepers[i]
             : i < views.size() && views[i].contact == cluster::NodeView::Contact::kAnswers;
-    return is_there && (same == leader || node == same) && !is_taken(node, fault);
+    const bool is_voter = i >= views.size() || views[i].is_voter();
+    return is_there && is_voter && (same == leader || node == same) && !is_taken(node, fault);
   };
   const std::scoped_lock lock(mutex_);
+  if (fault.kind().needs.membership && std::ranges::any_of(entries_, [](const Entry& other) {
+        return other.state == State::kActive && other.fault.kind().needs.membership;
+      })) {
+    entry.reason = "another change of the members had not ended";
+    return false;
+  }
   Targets targets = fault.kind().choose(fault, {.leader = leader,
-                                                .nodes = static_cast<int>(controls_.clients.size()),
+                                                .nodes = static_cast<int>(node_count()),
                                                 .is_free = is_free,
                                                 .done = entry.visited});
   if (!targets) {
@@ -294,14 +307,14 @@ std::vector<cluster::NodeView> Injector::node_views() const {
                                       : controls_.monitor->nodes();
 }
 
-Injector::Step Injector::step_now() const {
-  return {.time = Clock::now(),
-          .leader_changes = controls_.monitor == nullptr ? 0 : controls_.monitor->leader_changes()};
+std::size_t Injector::node_count() const {
+  return std::max(controls_.clients.size(),
+                  std::min(node_views().size(), controls_.nodes.keepers().nodes.size()));
 }
 
 bool Injector::heal(Entry& entry) {
   const std::vector<cluster::NodeView> before = node_views();
-  Step step = step_now();
+  Step step = Step::now(controls_.monitor);
   const auto healed = entry.effect->heal();
   const record::FaultRecord& injection = entry.effect->injection();
   entry.steps.back().record = injection;
@@ -350,7 +363,11 @@ bool Injector::await_catch_up(Entry& entry, const std::vector<cluster::NodeView>
            (giving_up_ && (!must_rejoin || Clock::now() >= healing.time + kRecoveryAfterFault));
   };
   for (; !is_over(); std::this_thread::sleep_for(kStep)) {
-    if (catch_up.is_done(node_views())) {
+    const std::vector<cluster::NodeView> views = node_views();
+    for (std::size_t node = before.size(); node < views.size(); ++node) {
+      catch_up.include(static_cast<int>(node));
+    }
+    if (catch_up.is_done(views)) {
       if (catch_up.is_observable()) {
         healing.record.catch_up_s =
             std::chrono::duration<double>(Clock::now() - healing.time).count();

@@ -26,12 +26,6 @@ class Injector {
  public:
   using Clock = std::chrono::steady_clock;
 
-  /// An injection or a healing.
-  struct Step {
-    Clock::time_point time;
-    std::uint64_t leader_changes = 0;  ///< The monitor's count at that time.
-    record::FaultRecord record;        ///< Without its time and the effect on the load.
-  };
   /// A step that left the cluster otherwise than planned.
   struct Failure {
     Clock::time_point time;
@@ -106,7 +100,8 @@ class Injector {
   [[nodiscard]] bool is_taken(int node, const Fault& fault) const;
   /// Empty without a monitor.
   [[nodiscard]] std::vector<cluster::NodeView> node_views() const;
-  [[nodiscard]] Step step_now() const;
+  /// With those that have joined, as far as they have supervisors.
+  [[nodiscard]] std::size_t node_count() const;
   /// Both are true if the nodes are back.
   bool heal(Entry& entry);
   bool await_catch_up(Entry& entry, const std::vector<cluster::NodeView>& before,

@@ -28,7 +28,9 @@ struct Needs {
   bool sync_delay = false;       ///< Disk syncs can be delayed.
   bool leader_transfer = false;  ///< The system can be asked for another leader.
   bool program = false;          ///< The argument, if there is one, names a program.
-  int cluster_size = 0;          ///< The default of --cluster-size, unless it is 0.
+  bool membership = false;  ///< Members can be removed and added. One such fault runs at a time.
+  bool spare_node = false;  ///< A further node waits to join.
+  int cluster_size = 0;     ///< The default of --cluster-size, unless it is 0.
 
   [[nodiscard]] constexpr bool network() const { return packet_filter || link_delay; }
 };

@@ -30,16 +30,18 @@ Outlook outlook_of(const RunEnd& end, std::optional<Instant> fault, std::span<co
   std::size_t wanted = 0;
   std::size_t alive = 0;
   for (std::size_t node = 0; node < lives.size(); ++node) {
-    if (views[node].last && lives[node].state != NodeLife::State::kKilled) {
+    if (views[node].last && views[node].is_voter() &&
+        lives[node].state != NodeLife::State::kKilled) {
       ++wanted;
       alive += lives[node].state == NodeLife::State::kExited ? 0U : 1U;
     }
   }
+  const std::size_t voters = cluster::count_voters(views);
   const bool is_in_doubt = end.no_service_since || (fault && *fault >= end.window_end);
-  if (!is_in_doubt || 2 * wanted <= lives.size()) {
+  if (!is_in_doubt || 2 * wanted <= voters) {
     return Outlook::kNoFailure;
   }
-  if (2 * alive <= lives.size()) {
+  if (2 * alive <= voters) {
     return Outlook::kNotRecovered;
   }
   const Instant fair = fault ? *fault + kRecoveryAfterFault : end.window_end;

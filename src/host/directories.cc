@@ -11,6 +11,7 @@
 #include <climits>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <iterator>
 #include <system_error>
 
@@ -115,6 +116,30 @@ Result<void> create_data_directory(const fs::path& directory, DataMedium medium)
     fs::remove(directory, code);
   }
   return fits;
+}
+
+std::map<std::string, std::uint64_t> free_bytes_here() {
+  std::map<std::string, std::uint64_t> free;
+  const auto add = [&free](const char* name, fs::path path) {
+    std::error_code code;
+    while (path.has_relative_path() && !fs::exists(path, code)) {
+      path = path.parent_path();
+    }
+    if (const auto space = fs::space(path, code); !code) {
+      free[name] = space.available;
+    }
+  };
+  add("shm", "/dev/shm");
+  if (const auto state = state_directory()) {
+    add("disk", *state);
+  }
+  std::ifstream meminfo("/proc/meminfo");
+  for (std::string word; meminfo >> word;) {
+    if (std::uint64_t kibibytes = 0; word == "MemAvailable:" && meminfo >> kibibytes) {
+      free["memory"] = kibibytes * 1024;
+    }
+  }
+  return free;
 }
 
 Result<void> remove_tree(const fs::path& directory) {

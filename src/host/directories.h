@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "base/result.h"
@@ -22,6 +24,9 @@ enum class DataMedium : std::uint8_t {
 
 /// What must be free where the data go, for a cluster to start.
 inline constexpr std::uint64_t kFreeBytesMin = 512ULL << 20U;
+
+/// What is free of this machine's "memory", "shm" and "disk", without what is unreadable.
+std::map<std::string, std::uint64_t> free_bytes_here();
 
 /// Creates a directory that does not exist yet (its parents may), and checks that it is
 /// on the right kind of file system and that there is room. On an error nothing is left.

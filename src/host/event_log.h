@@ -28,7 +28,13 @@ enum class EventCode : std::uint8_t {
   kFaultInjected,  ///< A network or disk fault; the detail names it.
   kFaultHealed,
   kFaultTerminate,  ///< SIGTERM by us.
+  kMemberRemoved,
+  kMemberAdded,
+  kMemberPromoted,
 };
+
+/// A removed member may stop, and be seen to, this long before its removal is noticed.
+inline constexpr std::chrono::seconds kRemovalNoticedWithin{3};
 
 /// As in the record: "node_started", ...
 std::string_view to_string(EventCode code) noexcept;

@@ -109,7 +109,8 @@ Json to_json(const JobSpec& spec) {
           {"packet_filter", spec.faults.packet_filter},
           {"sync_delay", spec.faults.sync_delay},
           {"volatile_disk", spec.faults.volatile_disk},
-          {"executable", spec.executable}};
+          {"executable", spec.executable},
+          {"join_command", spec.join_command}};
 }
 
 std::optional<JobSpec> job_from_json(const Json& json) {
@@ -132,7 +133,8 @@ std::optional<JobSpec> job_from_json(const Json& json) {
                    .faults = {.packet_filter = json.value("packet_filter", false),
                               .sync_delay = json.value("sync_delay", false),
                               .volatile_disk = json.value("volatile_disk", false)},
-                   .executable = json.value("executable", "")};
+                   .executable = json.value("executable", ""),
+                   .join_command = json.value("join_command", std::vector<std::string>())};
   } catch (const Json::exception&) {
     return std::nullopt;
   }

@@ -45,6 +45,8 @@ struct JobSpec {
   std::string network{};  ///< Path of its network namespace; "": the machine's own network.
   FaultSupport faults{};
   std::string executable{};  ///< Of a server, as its command and environment name it.
+  /// Starts the server as a new member; `{members}` is still to be filled in. Empty: it cannot.
+  std::vector<std::string> join_command{};
 
   /// What stops with its owner and leaves nothing. Else it is a measurement, whose results are
   /// fetched from its folder.

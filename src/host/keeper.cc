@@ -13,6 +13,7 @@
 #include <csignal>
 #include <utility>
 
+#include "base/files.h"
 #include "host/event_log.h"
 #include "host/job.h"
 #include "host/keeper_client.h"
@@ -22,6 +23,7 @@
 #include "host/thread_states.h"
 #include "host/traffic.h"
 #include "host/usage.h"
+#include "host/volatile_disk.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -123,6 +125,26 @@ class Keeper {
     TRY(folder_.write("job", to_json(changed)));
     spec_ = changed;
     return {};
+  }
+
+  Result<void> join(std::string_view members) {
+    constexpr std::string_view kPlaceholder = "{members}";
+    if (process_ || spec_.join_command.empty() || spec_.data.empty()) {
+      return Error{process_ ? "already running" : "this server cannot join a cluster"};
+    }
+    JobSpec changed = spec_;
+    changed.command = spec_.join_command;
+    for (std::string& word : changed.command) {
+      if (const std::size_t at = word.find(kPlaceholder); at != std::string::npos) {
+        word.replace(at, kPlaceholder.size(), members);
+      }
+    }
+    for (const fs::path& entry : entries_of(
+             spec_.faults.volatile_disk ? VolatileDisk::mount_point(spec_.data) : spec_.data)) {
+      TRY(remove_tree(entry));
+    }
+    TRY(change_job(changed));
+    return start();
   }
 
   Result<void> start_program() {
@@ -290,6 +312,10 @@ class Keeper {
     const std::string_view order = request.substr(std::min(request.size(), spec_.word.size()));
     if (spec_.word.empty() || !request.starts_with(spec_.word)) {
       return "invalid token for this node's supervisor";
+    }
+    if (constexpr std::string_view kJoin = " join "; order.starts_with(kJoin)) {
+      const auto joined = join(order.substr(kJoin.size()));
+      return joined ? std::string(kKeeperDone) : joined.error();
     }
     if (std::find(kCommands.begin(), kCommands.end(), order) == kCommands.end()) {
       return "unknown supervisor command";

@@ -42,6 +42,7 @@ Result<JobSpec> with_executable(JobSpec spec, const std::string& name) {
     }
   };
   std::ranges::for_each(spec.command, replace);
+  std::ranges::for_each(spec.join_command, replace);
   for (auto& variable : spec.environment) {
     replace(variable.second);
   }

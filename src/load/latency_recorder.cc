@@ -62,6 +62,9 @@ void Interval::join(const Interval& other) noexcept {
   if (parts && other.parts) {
     parts->add(*other.parts);
   }
+  for (const auto& [verb, tally] : other.by_verb) {
+    by_verb.at(verb).add(tally);
+  }
 }
 
 void Interval::reset(std::int64_t new_index) noexcept {
@@ -72,6 +75,9 @@ void Interval::reset(std::int64_t new_index) noexcept {
   if (parts) {
     parts->reads.reset();
     parts->writes.reset();
+  }
+  for (auto& [verb, tally] : by_verb) {
+    tally.reset();
   }
 }
 
@@ -101,18 +107,20 @@ void IntervalExchange::give_back(std::unique_ptr<Interval> interval) {
   empty_.push_back(std::move(interval));
 }
 
-LatencyRecorder::LatencyRecorder(Window window, Duration range_max, Reads reads)
+LatencyRecorder::LatencyRecorder(Window window, Duration range_max, Reads reads,
+                                 std::vector<Verb> verbs)
     : window_(window),
       middle_(window.middle()),
       range_max_(range_max),
       reads_(reads),
+      verbs_(std::move(verbs)),
       turn_gap_(range_max),
       completions_first_(interval_index(Duration{0}, window)) {
   const std::int64_t last = interval_index(window.end + range_max, window);
   completions_ = std::vector<std::atomic<std::uint64_t>>(
       static_cast<std::size_t>(last - completions_first_ + 1));
   for (std::size_t i = 0; i < kPreallocated; ++i) {
-    empty_.push_back(std::make_unique<Interval>(range_max, reads));
+    empty_.push_back(std::make_unique<Interval>(range_max, reads, verbs_));
   }
 }
 
@@ -169,7 +177,7 @@ void LatencyRecorder::finish() {
 
 std::unique_ptr<Interval> LatencyRecorder::empty_interval() {
   if (empty_.empty()) {
-    return std::make_unique<Interval>(range_max_, reads_);
+    return std::make_unique<Interval>(range_max_, reads_, verbs_);
   }
   auto interval = std::move(empty_.back());
   empty_.pop_back();
@@ -190,6 +198,9 @@ void IntervalMerger::collect() {
       if (interval->parts) {
         interval->add(interval->parts->reads);
         interval->add(interval->parts->writes);
+      }
+      for (const auto& [verb, tally] : interval->by_verb) {
+        interval->add(tally);
       }
       Pending& pending = pending_[interval->index];
       if (pending.joined == nullptr) {

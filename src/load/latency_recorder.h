@@ -70,7 +70,12 @@ enum class Reads : std::uint8_t { kNone, kApart };
 /// One second of the schedule, booked by intended start: all its operations. Intervals are
 /// numbered from the start of the window, so that none straddles the end of the warm-up.
 struct Interval : Tally {
-  explicit Interval(Duration range_max, Reads reads = Reads::kNone) : Tally(range_max) {
+  explicit Interval(Duration range_max, Reads reads = Reads::kNone,
+                    std::span<const Verb> verbs = {})
+      : Tally(range_max) {
+    for (const Verb verb : verbs) {
+      by_verb.try_emplace(verb, range_max);
+    }
     if (reads == Reads::kApart) {
       parts.emplace(range_max);
     }
@@ -81,6 +86,7 @@ struct Interval : Tally {
   std::uint64_t unsettled = 0;  ///< Operations booked here whose end is still open.
   /// None without reads. Else a worker books here alone, and the merger adds the parts up.
   std::optional<ReadsAndWrites> parts;
+  std::map<Verb, Tally> by_verb;  ///< The same for a mix, which has no `parts`.
 
   /// Where a worker books an operation.
   [[nodiscard]] Tally& tally_of(bool is_read) noexcept {
@@ -132,7 +138,8 @@ class IntervalExchange {
 /// thread alone, but for `exchange()` and the relaxed counters of `completions()`.
 class LatencyRecorder {
  public:
-  LatencyRecorder(Window window, Duration range_max, Reads reads = Reads::kNone);
+  LatencyRecorder(Window window, Duration range_max, Reads reads = Reads::kNone,
+                  std::vector<Verb> verbs = {});
 
   /// The interval of an operation due at `offset`. Offsets never go back.
   Interval& interval_at(Duration offset) {
@@ -209,6 +216,7 @@ class LatencyRecorder {
   Duration middle_;
   Duration range_max_;
   Reads reads_;
+  std::vector<Verb> verbs_;
   std::vector<std::unique_ptr<Interval>> open_;  ///< By index; the last is the current one.
   Interval* current_ = nullptr;
   Duration current_end_ = Duration::min();  ///< Where the current one ends in the schedule.

@@ -14,11 +14,22 @@ constexpr Duration kReconnectBackoffMax = milliseconds{500};
 
 }  // namespace
 
-LeaderTracker::LeaderTracker(std::uint32_t nodes, int leader) : nodes_(nodes), leader_(leader) {}
+LeaderTracker::LeaderTracker(std::uint32_t nodes, int leader, std::uint32_t spare)
+    : nodes_(nodes - spare), leader_(leader) {
+  nodes_.resize(nodes, {.up = false, .is_member = false});
+}
+
+void LeaderTracker::set_member(std::uint32_t node, bool serves, TimePoint now) noexcept {
+  nodes_[node].is_member = serves;
+  if (leader_ == kNoNode || (!serves && leader_ == static_cast<int>(node))) {
+    lose_leader(now);
+  }
+}
 
 bool LeaderTracker::usable(int node) const noexcept {
   return node >= 0 && static_cast<std::size_t>(node) < nodes_.size() &&
-         nodes_[static_cast<std::size_t>(node)].up;
+         nodes_[static_cast<std::size_t>(node)].up &&
+         nodes_[static_cast<std::size_t>(node)].is_member;
 }
 
 void LeaderTracker::lose_leader(TimePoint probe_at) noexcept {
@@ -68,7 +79,7 @@ void LeaderTracker::timed_out(std::uint32_t node, TimePoint sent, TimePoint now)
 }
 
 void LeaderTracker::link_up(std::uint32_t node, TimePoint now) noexcept {
-  nodes_[node] = Node{};
+  nodes_[node] = Node{.is_member = nodes_[node].is_member};
   update_next_reconnect();
   if (leader_ == kNoNode) {
     probe_at_ = std::min(probe_at_, now);
@@ -140,7 +151,7 @@ int LeaderTracker::take_probe(TimePoint now) noexcept {
   }
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const auto candidate = static_cast<std::uint32_t>((probe_next_ + i) % nodes_.size());
-    if (nodes_[candidate].up) {
+    if (usable(static_cast<int>(candidate))) {
       probe_next_ = candidate + 1;
       nodes_[candidate].probed = true;
       // A node that holds its answer (it is stopped, say) does not stop the search.

@@ -17,11 +17,12 @@ namespace raftperf::load {
 /// (a probe); its answer, a hint, or word from outside (`told`) ends the search.
 class LeaderTracker {
  public:
-  LeaderTracker(std::uint32_t nodes, int leader);
+  /// The last `spare` of the nodes are no members yet.
+  LeaderTracker(std::uint32_t nodes, int leader, std::uint32_t spare = 0);
 
   /// The node that everything goes to, or kNoNode.
   [[nodiscard]] int leader() const noexcept { return leader_; }
-  /// Whether `node` exists and is connected.
+  /// Whether `node` is a member and is connected.
   [[nodiscard]] bool usable(int node) const noexcept;
 
   /// `node` answered as only a leader can.
@@ -30,7 +31,7 @@ class LeaderTracker {
       answered_at_ = now;
       redirects_in_a_row_ = 0;
       probe_backoff_ = kProbeBackoffMin;
-    } else if (leader_ == kNoNode) {
+    } else if (leader_ == kNoNode && nodes_[node].is_member) {
       adopt(static_cast<int>(node), now);
       answered(node, now);
     }
@@ -48,6 +49,8 @@ class LeaderTracker {
   /// Someone who watches the cluster says that `node` leads in `term`; kNoNode: that
   /// nobody is known to lead, which changes nothing about a leader that we know.
   void told(int node, std::uint64_t term, TimePoint now) noexcept;
+  /// Nothing is sent to a learner or to a removed member.
+  void set_member(std::uint32_t node, bool serves, TimePoint now) noexcept;
 
   /// The node to probe now, or kNoNode. The caller sends one operation there.
   int take_probe(TimePoint now) noexcept;
@@ -69,6 +72,7 @@ class LeaderTracker {
 
   struct Node {
     bool up = true;
+    bool is_member = true;
     bool probed = false;  ///< A probe is on its way to it.
     TimePoint reconnect_at = kNever;
     Duration reconnect_backoff{0};

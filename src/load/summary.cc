@@ -259,11 +259,31 @@ void SummaryBuilder::check(const Tally& tally) {
   }
 }
 
-void SummaryBuilder::add(const Interval& interval) {
-  const Histogram& latencies = interval.histograms.response;
-  const Tally& writes = interval.parts ? interval.parts->writes : interval;
+void SummaryBuilder::add_writes(const Tally& writes) {
   summary_.acknowledged += writes.books.ok;
   summary_.unknown += writes.books.unknown_total() + writes.counts.resent_unproven;
+}
+
+void SummaryBuilder::add_verbs(const Interval& interval) {
+  for (const auto& [verb, tally] : interval.by_verb) {
+    check(tally);
+    if (!is_read(verb)) {
+      add_writes(tally);
+    }
+    if (interval.phase != Phase::kWarmup) {
+      summary_.by_verb.try_emplace(verb, tally.histograms.response.range_max())
+          .first->second.add(tally);
+    }
+  }
+}
+
+void SummaryBuilder::add(const Interval& interval) {
+  const Histogram& latencies = interval.histograms.response;
+  if (interval.by_verb.empty()) {
+    add_writes(interval.parts ? interval.parts->writes : interval);
+  } else {
+    add_verbs(interval);
+  }
   check(interval);
   if (interval.parts) {
     check(interval.parts->reads);

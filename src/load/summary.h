@@ -87,6 +87,7 @@ struct Summary {
   Counts counts;
   Histograms histograms;
   std::optional<ReadsAndWrites> parts;  ///< Of the measurement. None without reads.
+  std::map<Verb, Tally> by_verb;        ///< Of the measurement. Empty without a mix.
   /// The parts of a load that changes, as far as the run got; empty for any other.
   std::vector<StepSummary> steps;
   /// By the node that answered. Only with SendTo::kAll.
@@ -163,6 +164,8 @@ class SummaryBuilder {
 
  private:
   void check(const Tally& tally);
+  void add_writes(const Tally& writes);
+  void add_verbs(const Interval& interval);
   void finish_steps(const std::vector<const WorkerTotals*>& workers);
 
   Summary summary_;

@@ -39,9 +39,10 @@ Worker::Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, Ti
       clock_(clock),
       workload_(options.workload),
       table_(options.slots, rotating_slots(options)),
-      leaders_(options.nodes, options.leader),
+      leaders_(options.nodes, options.leader, options.spare_nodes),
       recorder_(options.window, options.range_max(),
-                options.workload.read_percent > 0 ? Reads::kApart : Reads::kNone),
+                options.workload.read_percent > 0 ? Reads::kApart : Reads::kNone,
+                options.workload.mix.verbs()),
       window_(options.window),
       retry_links_(options.slots),
       retry_(retry_links_) {
@@ -49,6 +50,7 @@ Worker::Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, Ti
   batch_.resize(kBatchMax);
   resumptions_.reserve(kResumptionsMax);
   CHECK_EQ(options.mode == LoadMode::kOpen, schedule != nullptr);
+  CHECK(options.workload.mix.empty() || options.hook != nullptr);
   if (schedule != nullptr) {
     cursor_.emplace(*schedule, options.stripe);
     if (schedule->options().recorded) {

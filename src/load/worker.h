@@ -69,6 +69,10 @@ class Worker final {
     unblocked_at_ = leaders_.leader() == before ? unblocked_at_ : kNever;
     review_at_ = now;
   }
+  /// The same source knows whether a node is a member that serves clients.
+  void told_member(std::uint32_t node, bool serves, TimePoint now) noexcept {
+    leaders_.set_member(node, serves, now);
+  }
   /// A closed loop starts no more than `count` operations in all, until the limit is raised.
   void limit_operations(std::uint64_t count) noexcept { chain_operations_max_ = count; }
 
@@ -160,6 +164,7 @@ class Worker final {
   void admit_scheduled(TimePoint now);
   void admit_chains(TimePoint now);
   void admit(std::uint64_t k, Duration offset, bool first_of_burst, TimePoint now);
+  Tally& tally_in_mix(Interval& interval, std::uint64_t k, bool& is_read) const;
   [[nodiscard]] Drop drop_at_cap(TimePoint intended, TimePoint now) const noexcept;
   void note_window_start(TimePoint now) noexcept;
   void note_pause(TimePoint now, Duration length) noexcept;
@@ -180,6 +185,7 @@ class Worker final {
   }
   void book_wait(const Slot& slot, TimePoint now) noexcept;
   void put_in_batch(std::uint32_t slot, int node);
+  void prepare_by_hook(Operation& operation, const Slot& slot);
   void take_back_rest() noexcept;
   void mark_sent(std::uint32_t slot) noexcept;
   void expire(TimePoint now);

@@ -55,6 +55,7 @@ struct WorkerOptions {
   std::shared_ptr<OperationHook> hook{};  ///< For this worker alone; may be null.
   /// Each operation in flight has its own connection, so responses never share a timestamp.
   bool connection_per_slot = false;
+  std::uint32_t spare_nodes = 0;  ///< The last of `nodes`: for members that join during the run.
 
   /// The longest latency that can occur when nothing goes wrong, doubled, since a client
   /// that is stopped for a while must still find its values recorded.

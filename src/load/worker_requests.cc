@@ -85,8 +85,9 @@ void Worker::admit_chains(TimePoint now) {
 void Worker::admit(std::uint64_t k, Duration offset, bool first_of_burst, TimePoint now) {
   turn_busy_ = true;
   Interval& interval = recorder_.interval_at(offset);
-  const bool is_read = workload_.is_read(k);
-  Tally& tally = interval.tally_of(is_read);
+  bool is_read = workload_.is_read(k);
+  Tally& tally =
+      interval.by_verb.empty() ? interval.tally_of(is_read) : tally_in_mix(interval, k, is_read);
   ++tally.books.scheduled;
   facts_.due_in_second_half += offset >= recorder_.middle() ? 1U : 0U;
   pauses_.became_due(offset);
@@ -118,6 +119,13 @@ void Worker::admit(std::uint64_t k, Duration offset, bool first_of_burst, TimePo
       tally.histograms.burst_lag.record(now - intended);
     }
   }
+}
+
+[[gnu::noinline]] Tally& Worker::tally_in_mix(Interval& interval, std::uint64_t k,
+                                              bool& is_read) const {
+  const Verb verb = options_.workload.mix.share_of(k).verb;
+  is_read = load::is_read(verb);
+  return interval.by_verb.at(verb);
 }
 
 [[gnu::noinline]] Drop Worker::drop_at_cap(TimePoint intended, TimePoint now) const noexcept {
@@ -205,8 +213,16 @@ void Worker::put_in_batch(std::uint32_t index, int node) {
   operation.node = slot.node;
   operation.lane = cursor_ ? batch_number_ : index;
   if (options_.hook != nullptr) {
-    options_.hook->prepare(operation);
+    prepare_by_hook(operation, slot);
   }
+}
+
+[[gnu::noinline]] void Worker::prepare_by_hook(Operation& operation, const Slot& slot) {
+  if (!options_.workload.mix.empty()) {
+    workload_.mix_into(operation, slot.k);
+  }
+  options_.hook->scheduled(operation.id.slot(), slot.intended_start, slot.interval->index);
+  options_.hook->prepare(operation);
 }
 
 [[gnu::flatten]] void Worker::accepted_so_far(std::size_t count, TimePoint now) {

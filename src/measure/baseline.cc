@@ -35,6 +35,7 @@ record::FloorRecord measure_floor(const RunPlan& plan, const drivers::DriverFact
   }
   null_plan.send_to = load::SendTo::kLeader;
   null_plan.leader = 0;
+  null_plan.workload.mix = {};  // Nor does it keep objects.
   // Many outstanding first: a client library in a virtual machine is slow until it was used.
   const std::uint32_t outstanding = std::min(plan.outstanding, kOutstandingMax);
   if (const auto full = closed_loop(null_plan, outstanding, factory, signals)) {

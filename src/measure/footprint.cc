@@ -27,7 +27,9 @@ Footprint::Footprint(const Plan& options, RunPlan& plan, Signals& user,
       user_(user),
       callbacks_(callbacks),
       prefix_(assign_key_prefix(key_source(options.status_protocol, options.protocol).protocol,
-                                options.key_root, plan.driver)) {}
+                                options.key_root, plan.driver)) {
+  plan.driver.key_prefix = prefix_;
+}
 
 bool Footprint::has_prefix() const { return counts_by_prefix(options_) && !prefix_.empty(); }
 
@@ -37,7 +39,11 @@ cluster::StatusSource Footprint::status_protocol() const {
   cluster::StatusSource source = options_.status_protocol;
   source.prefix = prefix_;
   if (has_prefix()) {
-    source.settings["value_size"] = std::to_string(plan_.workload.value_size);
+    std::uint32_t largest = plan_.workload.value_size;
+    for (const load::Group& group : plan_.workload.mix.groups) {
+      largest = std::max(largest, group.value_size);
+    }
+    source.settings["value_size"] = std::to_string(largest);
   }
   return source;
 }
@@ -111,6 +117,11 @@ std::string Footprint::remove_keys(const record::RunRecord& record) {
                ? fmt::format("the data written by profile {}: raftperf cannot delete it from {}",
                              options_.profile, options_.system)
                : "";
+  }
+  const cluster::Endpoints& nodes = plan_.driver.nodes;
+  const cluster::Endpoints joined(nodes.end() - std::ssize(record.cluster.joined), nodes.end());
+  if (auto probes = joined.empty() ? Error{} : cluster::make_probes(status_protocol(), joined)) {
+    keys_->add(*std::move(probes));
   }
   if (const auto removed = keys_->remove(); !removed) {
     const auto denies = drivers::protocol_named(options_.protocol).denies_access;

@@ -20,6 +20,7 @@ load::Duration wait_until_idle(RunPlan plan, const drivers::DriverFactory& facto
   plan.timeout = std::min<load::Duration>(plan.timeout, 5s);
   plan.drain = plan.timeout;
   plan.workload.keys = 0;
+  plan.workload.mix = {};
   plan.workload.key_size = 0;
   plan.send_to = load::SendTo::kLeader;
   plan.check = HistoryCheck::kOff;

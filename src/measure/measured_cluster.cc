@@ -8,9 +8,9 @@
 #include <thread>
 #include <utility>
 
+#include "cluster/advertised_member.h"
 #include "config/secrets.h"
 #include "drivers/protocol.h"
-#include "measure/advertised_member.h"
 #include "measure/session.h"
 
 namespace raftperf::run {
@@ -101,7 +101,7 @@ class Search {
 
   [[nodiscard]] std::vector<std::string> members_known_to(int node) const {
     const auto probes = cluster::make_probes(options_.status_protocol, status_nodes_);
-    return probes->at(static_cast<std::size_t>(node))->members(kAskTimeout);
+    return voter_addresses(probes->at(static_cast<std::size_t>(node))->members(kAskTimeout));
   }
 
   /// In steps, so that an interrupted run does not sit it out.
@@ -135,6 +135,8 @@ class Search {
       if (views[node].contact != Contact::kAnswers) {
         notice_(fmt::format("node{} is unavailable; measuring the others: {}", node,
                             probe_->problem(static_cast<int>(node))));
+      } else if (views[node].last->is_learner) {
+        notice_(fmt::format("node{} is a learner, which serves no clients", node));
       }
     }
   }

@@ -12,9 +12,10 @@ RAFTPERF_FIELDS(raftperf::cluster::Keepers, nodes, word)
 RAFTPERF_FIELDS(raftperf::cluster::MetricsSource, path, port_offset, started_only, syncs,
                 compactions, defragmentations, entries, defragmenting, cpu_seconds, resident_bytes,
                 network_bytes, snapshots_installed)
-RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers)
+RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers, peers, spares)
 RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy)
 RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length)
+RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
 
@@ -45,17 +46,17 @@ void serialize(Archive& archive, Json& json) {
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::run::Plan& plan) {
-  auto& [run, faults, system, protocol, status_protocol, status_port_offset, metrics, log_patterns,
-         profile, reads_may_be_stale, durability, snapshot_knob, limitations, plugin_dir,
-         stub_program, stub_arguments, running, version, servers_here, leader_wanted, idle_p50,
-         client_hosts, is_external, key_root, verify, preflight, flamegraph, auto_warmup,
+  auto& [run, kubernetes, check_perf, faults, system, protocol, status_protocol, status_port_offset,
+         metrics, log_patterns, profile, reads_may_be_stale, durability, snapshot_knob, limitations,
+         plugin_dir, stub_program, stub_arguments, running, version, servers_here, leader_wanted,
+         idle_p50, client_hosts, is_external, key_root, verify, preflight, flamegraph, auto_warmup,
          reuses_nodes, out, hdr_out, options, fleet_facts, servers, starts_nodes, start, fleet] =
       plan;
-  archive(run, faults, system, protocol, status_protocol, status_port_offset, metrics, log_patterns,
-          profile, reads_may_be_stale, durability, snapshot_knob, limitations, stub_program,
-          stub_arguments, running, version, leader_wanted, idle_p50, client_hosts, is_external,
-          key_root, verify, preflight, auto_warmup, reuses_nodes, out, hdr_out, options,
-          fleet_facts);
+  archive(run, kubernetes, check_perf, faults, system, protocol, status_protocol,
+          status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
+          snapshot_knob, limitations, stub_program, stub_arguments, running, version, leader_wanted,
+          idle_p50, client_hosts, is_external, key_root, verify, preflight, auto_warmup,
+          reuses_nodes, out, hdr_out, options, fleet_facts);
 }
 
 }  // namespace cereal

@@ -85,13 +85,18 @@ GrowthEstimate estimate_growth(const RunPlan& plan, std::size_t prefix_bytes) {
   const auto key_bytes =
       static_cast<double>(std::max<std::size_t>(prefix_bytes, plan.workload.key_size));
   const double per_deletion = kPageFactor * (key_bytes + kRevisionOverhead);
-  const double per_write = per_deletion + kPageFactor * plan.workload.value_size;
+  const load::Mix& mix = plan.workload.mix;
+  const double per_write =
+      per_deletion + kPageFactor * (mix.empty() ? plan.workload.value_size : mix.written_bytes());
+  const auto objects = static_cast<double>(mix.objects() + state_plan(plan).workload.keys);
   GrowthEstimate growth{
       .per_write = per_write,
       .in_flight = plan.workload.read_percent == 100 ? 0 : per_write * plan.outstanding,
-      .preload = (per_write + per_deletion) * static_cast<double>(keys_to_preload(plan)),
+      .preload = (per_write + per_deletion) * static_cast<double>(keys_to_preload(plan)) +
+                 2 * per_deletion * objects +
+                 kPageFactor * static_cast<double>(mix.object_bytes() + plan.state_bytes),
       .per_deletion = per_deletion,
-      .keys = static_cast<double>(plan.key_count())};
+      .keys = static_cast<double>(plan.key_count()) + objects};
   if (plan.mode == load::LoadMode::kOpen) {
     const double one_second = std::max(plan.schedule.highest_rate().per_second(),
                                        static_cast<double>(plan.schedule.burst));

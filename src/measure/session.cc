@@ -16,6 +16,7 @@
 #include "measure/idle_wait.h"
 #include "measure/measured_cluster.h"
 #include "measure/node_logs.h"
+#include "measure/room.h"
 #include "measure/session_hooks.h"
 #include "measure/session_outputs.h"
 #include "measure/session_record.h"
@@ -52,7 +53,7 @@ class Session {
     } catch (const std::bad_alloc&) {
       result.error = no_cluster("there is not enough memory for this run");
     }
-    footprint_.clean_up(state_.record);
+    clean_up();
     if (!result.error) {
       result.folder = outputs_->finish(state_.record);
       result.trouble = outputs_->trouble();
@@ -74,6 +75,20 @@ class Session {
   }
   static Failure no_cluster(const std::string& message) {
     return SessionError{SessionFailure::kCluster, message};
+  }
+
+  void clean_up() {
+    for (const auto& hook : hooks_) {
+      if (const std::string left = state_.is_fresh_cluster() ? "" : hook->clean_up();
+          !left.empty()) {
+        state_.callbacks.notice("left behind: " + left);
+        state_.record.cluster.events.push_back({.at_s = state_.record.window.measure_s,
+                                                .node = std::nullopt,
+                                                .code = "left_behind",
+                                                .detail = left});
+      }
+    }
+    footprint_.clean_up(state_.record);
   }
 
   Failure measure() {
@@ -158,6 +173,10 @@ class Session {
   Result<void> admit(const std::shared_ptr<cluster::Monitor>& monitor) {
     state_.monitor = monitor;
     TRY(writes_.admit());
+    if (auto room = check_room_for_preload(state_); !room) {
+      state_.refused = true;
+      return room;
+    }
     TRY(footprint_.prepare(monitor.get()));
     state_.load_signals = &footprint_.signals();
     return {};
@@ -281,6 +300,9 @@ class Session {
     if (state_.history) {
       state_.record.safety =
           combine_safety(state_.record.safety, writes_.evidence(), *state_.history);
+    }
+    if (state_.watches) {
+      state_.record.safety = record::combine(state_.record.safety, *state_.watches);
     }
     state_.record.window.interrupted = result.summary.interrupted && state_.signals.stopping();
     describe_run(state_, result);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/session_hooks.h"
 
+#include "measure/hooks/check_perf_hook.h"
+#include "measure/hooks/compaction_hook.h"
 #include "measure/hooks/diagnosis_hook.h"
 #include "measure/hooks/discovery_hook.h"
 #include "measure/hooks/failure_hook.h"
@@ -8,13 +10,17 @@
 #include "measure/hooks/flamegraph_hook.h"
 #include "measure/hooks/history_hook.h"
 #include "measure/hooks/log_hook.h"
+#include "measure/hooks/membership_hook.h"
 #include "measure/hooks/network_hook.h"
+#include "measure/hooks/objects_hook.h"
 #include "measure/hooks/outage_hook.h"
 #include "measure/hooks/preflight.h"
 #include "measure/hooks/preload_hook.h"
 #include "measure/hooks/progress_hook.h"
 #include "measure/hooks/refusal_hook.h"
+#include "measure/hooks/state_hook.h"
 #include "measure/hooks/usage_hook.h"
+#include "measure/hooks/watch_hook.h"
 
 namespace raftperf::run {
 
@@ -25,6 +31,10 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   // Faults are healed before the checks read from the nodes.
   hooks.push_back(make_fault_hook(state));
   hooks.push_back(make_failure_hook(state));
+  hooks.push_back(make_compaction_hook(state));
+  hooks.push_back(make_watch_hook(state, outputs));
+  hooks.push_back(make_membership_hook(state));
+  hooks.push_back(make_check_perf_hook(state));
   hooks.push_back(make_outage_hook(state));
   hooks.push_back(make_log_hook(state));
   hooks.push_back(make_network_hook(state));
@@ -32,6 +42,8 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_preflight_hook(state));
   hooks.push_back(make_refusal_hook(state));
   hooks.push_back(make_preload_hook(state));
+  hooks.push_back(make_state_hook(state));
+  hooks.push_back(make_objects_hook(state));
   hooks.push_back(make_history_hook(state));
   hooks.push_back(make_flamegraph_hook(state));
   hooks.push_back(make_diagnosis_hook(state));

@@ -38,6 +38,8 @@ class SessionHook {
                                   load::Surroundings& /*surroundings*/) {}
   /// The verdicts are set, and the rest of the record is complete.
   virtual void describe(const RunResult& /*result*/) {}
+  /// For a cluster that outlives the session, also after an Error. Returns what stays there.
+  virtual std::string clean_up() { return ""; }
 };
 
 /// In the order in which each stage calls them.

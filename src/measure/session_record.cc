@@ -26,7 +26,7 @@ std::string placement(const SessionState& state) {
   if (here == 0) {
     return "on other machines than the client";
   }
-  if (here == state.load.driver.nodes.size()) {
+  if (here >= state.first_nodes()) {
     return "sharing this machine with the client";
   }
   return fmt::format("{} of them sharing this machine with the client", here);
@@ -112,6 +112,7 @@ void describe_run(SessionState& state, const RunResult& result) {
     for (const net::Endpoint& node : state.load.driver.nodes) {
       state.record.cluster.nodes.push_back(to_string(node));
     }
+    state.record.cluster.nodes.resize(state.first_nodes());
   }
   state.record.cluster.placement = placement(state);
   if (state.members.size() > state.load.driver.nodes.size()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -42,8 +43,14 @@ struct SessionState {
   bool refused = false;  ///< Makes an error a SessionFailure::kRefused.
   std::uint64_t changes_before = 0;         ///< Leader changes before the load.
   std::optional<HistoryVerdict> history{};  ///< Of a requested check; the session combines it.
+  std::optional<record::SafetyRecord> watches{};  ///< Likewise.
+  std::atomic<std::uint64_t> compacted{0};        ///< The revision of our latest compaction.
   record::RunRecord record{};
 
+  /// Without those that joined during the load.
+  [[nodiscard]] std::size_t first_nodes() const {
+    return load.driver.nodes.size() - record.cluster.joined.size();
+  }
   /// Whether the nodes serve this session only.
   [[nodiscard]] bool is_fresh_cluster() const { return plan.starts_nodes && !plan.reuses_nodes; }
 };

@@ -54,6 +54,7 @@ load::MicroHertz own_rate(const load::ScheduleOptions& schedule) {
 
 RunPlan warm_up_step(RunPlan plan, ClusterOwner owner) {
   plan.clients = 1;
+  plan.workload.mix.lists_at.reset();
   if (plan.mode == load::LoadMode::kOpen && owner == ClusterOwner::kUser) {
     const load::MicroHertz rate = own_rate(plan.schedule);
     // Long enough for one operation.

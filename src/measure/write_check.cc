@@ -7,6 +7,7 @@
 
 #include "fault/failures.h"
 #include "fault/kind.h"
+#include "measure/object_check.h"
 
 namespace raftperf::run {
 
@@ -55,16 +56,29 @@ Result<void> WriteCheck::begin() {
   return {};
 }
 
+std::size_t WriteCheck::follow_members() {
+  const std::size_t unnamed =
+      state_.members.size() - std::min(state_.members.size(), state_.first_nodes());
+  const auto views = state_.monitor ? state_.monitor->nodes() : std::vector<cluster::NodeView>();
+  if (state_.record.cluster.joined.empty() && cluster::count_voters(views) == views.size()) {
+    return unnamed + state_.first_nodes();
+  }
+  verification_->follow(views, state_.monitor->addresses());
+  return unnamed + views.size() -
+         static_cast<std::size_t>(std::ranges::count_if(views, &cluster::NodeView::is_removed));
+}
+
 void WriteCheck::finish(const load::Summary& summary, load::Surroundings& surroundings) {
   state_.record.verification.acknowledged = summary.acknowledged;
   state_.record.verification.unknown = summary.unknown;
+  const bool is_mix = verification_ && state_.load.objects;
   if (verification_ && !state_.client_lost) {
     if (fault::needs(state_.plan.faults.schedule, &fault::Needs::packet_filter)) {
       verification_->allow_for_partition();
     }
-    evidence_ =
-        verification_->finish(state_.record.verification,
-                              std::max(state_.members.size(), state_.load.driver.nodes.size()));
+    const std::size_t members = follow_members();
+    evidence_ = is_mix ? verification_->compare_replicas(state_.record.verification, members)
+                       : verification_->finish(state_.record.verification, members);
   } else {
     state_.record.verification.status = VerificationStatus::kNotDone;
     state_.record.verification.detail = why_not_verified();
@@ -80,7 +94,11 @@ void WriteCheck::finish(const load::Summary& summary, load::Surroundings& surrou
   evidence_.sole_writer = (state_.is_fresh_cluster() || footprint_.has_prefix()) &&
                           !state_.wrote_before && !state_.record.auto_warmup &&
                           !state_.record.cluster.idle_p50_ns;
-  state_.record.safety = record::judge_safety(state_.record.verification, evidence_);
+  if (is_mix) {
+    check_objects(state_, evidence_);
+  } else {
+    state_.record.safety = record::judge_safety(state_.record.verification, evidence_);
+  }
   // By default the count is taken where it can be; only an explicit request makes it a check.
   const bool was_requested = std::ranges::any_of(state_.plan.options, [](const auto& option) {
     return option.name == "verify" && option.source != "default" && option.source != "system";

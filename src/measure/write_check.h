@@ -33,6 +33,8 @@ class WriteCheck {
   [[nodiscard]] bool needs_sole_use() const;
   [[nodiscard]] std::string_view why_not_verified() const;
   [[nodiscard]] Verification begin_verification() const;
+  /// Tells the verification who the members are now, and returns their number.
+  std::size_t follow_members();
 
   SessionState& state_;
   const Footprint& footprint_;

@@ -6,7 +6,9 @@
 #include "plan/plan_faults.h"
 #include "plan/plan_flamegraph.h"
 #include "plan/plan_load.h"
+#include "plan/plan_objects.h"
 #include "plan/plan_placement.h"
+#include "plan/plan_preset.h"
 #include "plan/plan_system.h"
 #include "plan/plan_workload.h"
 
@@ -18,9 +20,12 @@ Result<Plan> make_plan(Options& options, const std::string& system, const Place&
   plan.system = system;
   plan.plugin_dir = place.build;
   plan.profile = options.text("profile");
+  TRY(plan_preset(options));
+  plan.check_perf = check_perf_size(options);
   TRY(plan_load(options, plan.load));
   TRY(plan_system(options, place, plan));
   TRY(plan_workload(options, plan));
+  TRY(plan_objects(options, plan));
   TRY(plan_faults(options, place, plan));
   TRY(plan_clients(options, place, plan));
   TRY(plan_flamegraph(options, plan));

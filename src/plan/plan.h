@@ -27,6 +27,8 @@ inline constexpr load::Duration kLeadIn = std::chrono::milliseconds{300};
 struct Plan {
   // The workload, and the checks on it.
   RunPlan load;
+  std::optional<record::KubernetesRecord> kubernetes;
+  std::string check_perf;  ///< The size of that workload; empty for any other.
 
   // Faults and links.
   fault::FaultPlan faults;

@@ -7,6 +7,7 @@
 
 #include "base/nearest.h"
 #include "base/prefixed.h"
+#include "drivers/protocol.h"
 #include "fault/emulated_network.h"
 #include "fault/kind.h"
 #include "fault/repeat.h"
@@ -118,6 +119,28 @@ Result<void> check_transfer(const Plan& plan) {
              : Result<void>();
 }
 
+Result<void> check_membership(const Fault& entry, Plan& plan) {
+  if (!plan.servers || plan.servers->join.port.empty() ||
+      !drivers::protocol_named(plan.status_protocol.protocol).changes_members) {
+    return Error{fmt::format("raftperf cannot change the members of {}; use --fault exec:PROGRAM",
+                             plan.system)};
+  }
+  if (!plan.starts_nodes || plan.status_protocol.via_proxy) {
+    return Error{"needs a cluster started for this run, and no --send-to given"};
+  }
+  if (!entry.kind().needs.spare_node) {
+    return {};
+  }
+  constexpr int kSparesMax = 3;
+  if (++plan.start.spares > kSparesMax) {
+    return Error{fmt::format("a run adds at most {} members", kSparesMax)};
+  }
+  return std::ranges::any_of(plan.faults.schedule, is_network)
+             ? Error{"the learner shares the last node's address, so network faults would hit "
+                     "both; use replace-follower"}
+             : Result<void>();
+}
+
 /// Provides what the fault needs, or says why the cluster cannot.
 Result<void> plan_fault(const Options& options, Fault& entry, Plan& plan) {
   const fault::Needs& needs = entry.kind().needs;
@@ -125,6 +148,7 @@ Result<void> plan_fault(const Options& options, Fault& entry, Plan& plan) {
   support.volatile_disk = support.volatile_disk || needs.volatile_disk;
   support.packet_filter = support.packet_filter || needs.packet_filter;
   support.sync_delay = support.sync_delay || needs.sync_delay;
+  TRY(needs.membership ? check_membership(entry, plan) : Result<void>());
   TRY(needs.program ? resolve_program(entry, plan) : Result<void>());
   TRY(needs.leader_transfer ? check_transfer(plan) : Result<void>());
   TRY(needs.volatile_disk ? check_started_here(plan) : Result<void>());

@@ -177,6 +177,9 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
   plan.key_root = options.text("key-root");
   TRY(prefixed(fmt::format("--key-root {}: ", in_quotes(plan.key_root)),
                check_key_root(plan.key_root)));
+  if (const std::string root = plan.key_root + "/"; root.starts_with("/registry/")) {
+    return Error{"--key-root: Kubernetes keeps its objects below /registry; choose another root"};
+  }
   if (system == kSim) {
     TRY(plan_sim(options, plan));
   } else {

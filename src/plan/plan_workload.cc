@@ -8,6 +8,7 @@
 #include "base/prefixed.h"
 #include "check/linearizability.h"
 #include "drivers/driver.h"
+#include "plan/run_keys.h"
 
 namespace raftperf::run {
 namespace {
@@ -56,7 +57,7 @@ std::string_view key_option(const Options& options) {
 
 Result<void> plan_mix(const Options& options, load::WorkloadOptions& workload) {
   const std::string& mix = options.text("workload");
-  if (mix.empty()) {
+  if (!mix.starts_with("ycsb-")) {
     return {};
   }
   if (options.has_value("reads")) {
@@ -133,6 +134,33 @@ Result<void> check_driver(const RunPlan& plan, const drivers::DriverFactory& fac
   return {};
 }
 
+Result<void> plan_state(const Options& options, const drivers::DriverFactory& factory, Plan& plan) {
+  plan.load.state_bytes = options.has_value("state-size") ? options.count("state-size") : 0;
+  if (plan.load.state_bytes == 0) {
+    return {};
+  }
+  if (plan.load.workload.kind != OperationKind::kSet || !factory.key_value) {
+    const auto& profiles = plan.servers->profiles;
+    const auto other = std::ranges::find_if(
+        profiles, [](const auto& each) { return each.second.operation == OperationKind::kSet; });
+    return Error{other == profiles.end() || !factory.key_value
+                     ? fmt::format("--state-size: {} stores no values", plan.system)
+                     : fmt::format("--state-size: profile {} stores no values; use --profile {}",
+                                   plan.profile, other->first)};
+  }
+  drivers::DriverConfig driver = plan.load.driver;
+  if (plan.is_external &&
+      assign_key_prefix(key_source(plan.status_protocol, plan.protocol).protocol, plan.key_root,
+                        driver)
+          .empty()) {
+    return Error{
+        fmt::format("--state-size: raftperf could not delete it from {} afterwards; "
+                    "omit --nodes",
+                    plan.system)};
+  }
+  return {};
+}
+
 }  // namespace
 
 bool has_payload(const RunPlan& plan, const drivers::DriverFactory& factory) {
@@ -163,6 +191,7 @@ Result<void> plan_workload(Options& options, Plan& plan) {
     return {};
   }
   TRY(check_driver(plan.load, **driver));
+  TRY(plan_state(options, **driver, plan));
   return check_value_size(options, plan, **driver);
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
+#include <iterator>
 #include <string>
 #include <string_view>
 
@@ -27,6 +29,8 @@ class RunKeys {
   /// REQUIRES: `probes` were made with the run's prefix.
   explicit RunKeys(cluster::Probes probes) : probes_(std::move(probes)) {}
 
+  /// Of members that have joined.
+  void add(cluster::Probes probes) { std::ranges::move(probes, std::back_inserter(probes_)); }
   Result<void> prepare();
   Result<void> remove();
 

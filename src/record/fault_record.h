@@ -16,6 +16,12 @@ struct ReturnRecord {
   std::optional<double> p99_before_us{};     ///< The median before the run's first fault.
 };
 
+/// How a new member joined. Until it served reads, it took the step's `catch_up_s`.
+struct JoinRecord {
+  double promoted_s = 0;  ///< Since it was added.
+  double exposed_s = 0;   ///< Until then, in which one more failure would have cost the quorum.
+};
+
 /// One injection or healing of a fault, and its effect on the clients.
 struct FaultRecord {
   std::string fault;  ///< Its entry of --fault: "isolate-leader@2s+4s".
@@ -45,6 +51,7 @@ struct FaultRecord {
   std::optional<std::uint64_t> affected{};  ///< Packets dropped or syncs delayed, on all nodes.
   /// Of a power loss: nodes that had written a snapshot during the load; none: unknown.
   std::optional<std::uint64_t> nodes_with_snapshot{};
+  std::optional<JoinRecord> joined{};  ///< Of the step that added a learner.
 };
 
 /// A failure of the system under test that nobody planned, or a fault that could not be healed.

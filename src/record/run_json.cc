@@ -122,6 +122,53 @@ void list(const Fields& fields, PartRecord& part) {
   list_latency(fields, "service_ns", part.service);
 }
 
+void list(const Fields& fields, VerbRecord& verb) {
+  fields("kind", verb.verb);
+  list(fields, verb.part);
+}
+
+void list(const Fields& fields, WatchViolationRecord& violation) {
+  fields("kind", violation.kind);
+  fields("count", violation.count);
+  fields("example", violation.example);
+}
+
+void list(const Fields& fields, WatchStallRecord& stall) {
+  fields("at_s", stall.at_s);
+  fields("length_s", stall.length_s);
+  fields("during", stall.during);
+}
+
+void list(const Fields& fields, WatchRecord& watch) {
+  fields("watchers", watch.watchers);
+  fields("from", watch.from);
+  fields("events", watch.events);
+  fields("matched", watch.matched);
+  fields("undelivered", watch.undelivered);
+  fields("compacted", watch.compacted);
+  fields("reconnects", watch.reconnects);
+  fields("cpu_s", watch.cpu_s);
+  fields("stalls", watch.stalls);
+  fields("violations", watch.violations);
+}
+
+void list(const Fields& fields, KubernetesRecord& model) {
+  fields("nodes", model.nodes);
+  fields("per_node_per_s", model.per_node_per_s);
+  fields("assumptions", model.assumptions);
+}
+
+void list(const Fields& fields, CheckPerfRecord& check) {
+  fields("size", check.size);
+  fields("passed", check.passed);
+  fields("detail", check.detail);
+}
+
+void list(const Fields& fields, JoinRecord& joined) {
+  fields("promoted_s", joined.promoted_s);
+  fields("exposed_s", joined.exposed_s);
+}
+
 void list(const Fields& fields, OptionRecord& option) {
   fields("value", option.value);
   fields("source", option.source);
@@ -305,6 +352,7 @@ void list(const Fields& fields, ClusterRecord& cluster) {
   fields("events", cluster.events);
   fields.later("snapshot_entries", cluster.snapshot_entries);
   fields.later("limitations", cluster.limitations);
+  fields.later("joined", cluster.joined);
 }
 
 void list(const Fields& fields, VerificationRecord& verification) {
@@ -340,6 +388,8 @@ void list(const Fields& fields, WorkloadRecord& workload) {
   fields("value_size", workload.value_size);
   fields("preloaded", workload.preloaded);
   fields("send_to", workload.send_to);
+  fields.later("state_bytes", workload.state_bytes);
+  fields.later("kubernetes", workload.kubernetes);
 }
 
 void list(const Fields& fields, LinearizabilityRecord& check) {
@@ -381,6 +431,7 @@ void list(const Fields& fields, FaultRecord& fault) {
   fields.later("output", fault.output);
   fields.later("affected", fault.affected);
   fields.later("nodes_with_snapshot", fault.nodes_with_snapshot);
+  fields.later("joined", fault.joined);
 }
 
 void list(const Fields& fields, LinkRecord& link) {
@@ -480,6 +531,12 @@ void list(const Fields& fields, RunRecord& record) {
       fields(name, *part);
     }
   }
+  fields.later("operations", record.verbs);
+  fields.later("watch", record.watch);
+  if (fields.writes() || fields.has("watch_lag_ns")) {
+    list_latency(fields, "watch_lag_ns", record.watch_lag);
+  }
+  fields.later("check_perf", record.check_perf);
   if (!record.steps.empty() || fields.has("steps")) {
     fields("steps", record.steps);
   }

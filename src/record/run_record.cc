@@ -118,6 +118,9 @@ void RunRecord::take(const load::Summary& summary, const load::RigJudgement& rig
     reads = record_of(summary.parts->reads);
     writes = record_of(summary.parts->writes);
   }
+  for (const auto& [verb, tally] : summary.by_verb) {
+    verbs.push_back({std::string(to_string(verb)), record_of(tally)});
+  }
   for (const load::StepSummary& step : summary.steps) {
     steps.push_back(record_of(step, load_judgement.status == load::LoadStatus::kFaulted));
   }

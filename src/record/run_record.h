@@ -18,6 +18,7 @@
 #include "record/fault_record.h"
 #include "record/flamegraph_record.h"
 #include "record/stall_record.h"
+#include "record/watch_record.h"
 
 namespace raftperf::record {
 
@@ -60,6 +61,12 @@ struct PartRecord {
   load::Books books;
   LatencyRecord response;
   LatencyRecord service;
+};
+
+/// One kind of operation of a mix.
+struct VerbRecord {
+  std::string verb;
+  PartRecord part;
 };
 
 struct FindingRecord {
@@ -163,6 +170,7 @@ struct ClusterRecord {
   // Known only of nodes that raftperf started.
   std::optional<std::uint64_t> snapshot_entries{};  ///< Between two snapshots, as they were told.
   std::vector<std::string> limitations{};           ///< Those that the description declares.
+  std::vector<std::string> joined{};  ///< During the run; their indices follow those of `nodes`.
 };
 
 /// What kept the cluster from doing more, or more quickly: load::Bottleneck.
@@ -190,6 +198,20 @@ struct SafetyRecord {
   std::string detail;
 };
 
+/// The cluster whose load `--workload kubernetes` stands for.
+struct KubernetesRecord {
+  std::uint64_t nodes = 0;
+  double per_node_per_s = 0;
+  std::string assumptions;
+};
+
+/// The verdict of `--workload check-perf`.
+struct CheckPerfRecord {
+  std::string size;
+  bool passed = false;
+  std::string detail;  ///< The figures that fail, or else all.
+};
+
 /// The operations and keys in effect, whether chosen or implied.
 struct WorkloadRecord {
   std::string operation;
@@ -200,6 +222,8 @@ struct WorkloadRecord {
   std::uint32_t value_size = 0;
   std::uint64_t preloaded = 0;
   std::string send_to;
+  std::uint64_t state_bytes = 0;
+  std::optional<KubernetesRecord> kubernetes{};
 };
 
 /// The result of `--check linearizable`.
@@ -264,7 +288,11 @@ struct RunRecord {
   std::array<std::optional<std::int64_t>, load::kQuantiles.size()> if_lost_were_infinite{};
   std::optional<PartRecord> reads;   ///< None in a run without reads.
   std::optional<PartRecord> writes;  ///< Likewise: then all operations are writes.
-  std::vector<StepRecord> steps;     ///< None where the load stays the same.
+  std::vector<VerbRecord> verbs;     ///< Only of a mix, which has neither of the two above.
+  std::optional<WatchRecord> watch;
+  LatencyRecord watch_lag;
+  std::optional<CheckPerfRecord> check_perf;
+  std::vector<StepRecord> steps;  ///< None where the load stays the same.
   std::optional<double> little_ratio;
   std::optional<double> in_flight_mean;
   FloorRecord floor;

@@ -38,6 +38,17 @@ SafetyRecord judge_safety(const VerificationRecord& counts, const SafetyEvidence
              : undecided(evidence.unconfirmed);
 }
 
+SafetyRecord combine(const SafetyRecord& first, const SafetyRecord& second) {
+  const bool is_second_worse =
+      second.status == SafetyStatus::kViolated
+          ? first.status != SafetyStatus::kViolated
+          : second.status == SafetyStatus::kUndecided && first.status != SafetyStatus::kViolated;
+  const SafetyRecord& worse = is_second_worse ? second : first;
+  const SafetyRecord& other = is_second_worse ? first : second;
+  const bool hides_other = worse.status == SafetyStatus::kViolated && other.status != worse.status;
+  return {worse.status, hides_other ? worse.detail : worse.detail + "; " + other.detail};
+}
+
 SafetyRecord derive_safety(const RunRecord& record) {
   // These records state the replicas' agreement only in the text.
   const std::string& detail = record.verification.detail;

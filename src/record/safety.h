@@ -17,6 +17,9 @@ struct SafetyEvidence {
 /// `ok` only if the counts leave no room for a lost write, `violated` only if they prove a fault.
 SafetyRecord judge_safety(const VerificationRecord& counts, const SafetyEvidence& evidence);
 
+/// The worse of two checks' verdicts, or both where they agree.
+SafetyRecord combine(const SafetyRecord& first, const SafetyRecord& second);
+
 /// The verdict for a record written before it had the field `safety`.
 SafetyRecord derive_safety(const RunRecord& record);
 

@@ -166,6 +166,13 @@ inline constexpr std::array kColumns{
     Column{"trial_pass", &SweepRow::pass},
     Column{"trial_excess", &SweepRow::excess},
     Column{"slower_than", &SweepRow::slower_than},
+    Column{"p99_of", &SweepRow::p99_of},
+    Column{"target_p99_of", &SweepRow::target_p99_of},
+    Column{"watch_stalled", &SweepRow::watch_stalled},
+    Column{"state_bytes", &SweepRow::state_bytes, "/workload/state_bytes"},
+    Column{"kubernetes_nodes", &SweepRow::kubernetes_nodes, "/workload/kubernetes/nodes"},
+    Column{"per_node_per_s", &SweepRow::per_node_per_s, "/workload/kubernetes/per_node_per_s"},
+    Column{"assumptions", &SweepRow::assumptions, "/workload/kubernetes/assumptions"},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

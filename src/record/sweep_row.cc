@@ -14,6 +14,7 @@
 #include "config/options.h"
 #include "load/judgement.h"
 #include "record/cost.h"
+#include "record/part_latencies.h"
 #include "record/sweep_columns.h"
 
 namespace raftperf::analysis {
@@ -320,6 +321,11 @@ SweepRow sweep_row(const record::RunRecord& record) {
   }
   row.cluster = running_cluster(record);
   row.limitations = fmt::format("{}", fmt::join(record.cluster.limitations, kLogSeparator));
+  row.p99_of = record::to_text(p99_of_parts(record));
+  if (record.watch && !record.watch->stalls.empty()) {
+    row.watch_stalled =
+        std::ranges::max(record.watch->stalls, {}, &record::WatchStallRecord::length_s).during;
+  }
   take_costs(record, row);
   take_faults(record.faults, row);
   row.outage_ended_by = timeout_ended_outage(record) ? "timeout" : "";

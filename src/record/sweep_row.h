@@ -185,6 +185,15 @@ struct SweepRow : Conditions {
   std::optional<double> excess;       ///< `Trial::excess` for the target of its search.
   std::string slower_than;  ///< Latencies in us, each with the share of responses above it.
 
+  std::string p99_of;  ///< `record::PartLatencies` as text, and so is the next.
+  std::string target_p99_of;
+  std::string watch_stalled;  ///< `record::WatchStallRecord::during` of the longest stall.
+  std::optional<std::uint64_t> state_bytes;
+  // As `record::KubernetesRecord`.
+  std::optional<std::uint64_t> kubernetes_nodes;
+  std::optional<double> per_node_per_s;
+  std::string assumptions;
+
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
 

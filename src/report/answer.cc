@@ -16,6 +16,7 @@
 #include "base/numbers.h"
 #include "report/capacity_text.h"
 #include "report/cost_table.h"
+#include "report/kubernetes_text.h"
 #include "report/printed.h"
 #include "report/ranking.h"
 #include "report/sections.h"
@@ -299,6 +300,10 @@ std::vector<std::string> answer_notes(const Answer& answer) {
   add(std::ranges::any_of(answer.systems, [](const auto& each) { return !each.curve.empty(); })
           ? "Ranges and intervals describe this machine during this measurement."
           : "");
+  if (const SystemAnswer& first = answer.systems.front(); first.per_node_per_s) {
+    append(notes,
+           model_lines(first.assumptions, *first.per_node_per_s, first.conditions.cluster.empty()));
+  }
   add(common_rate_note(answer));
   add(version_note(answer));
   add(alike_note(answer, "payload", "payload", payload_text));
@@ -327,6 +332,13 @@ std::vector<std::string> answer_notes(const Answer& answer) {
 /// Names only the first of many systems, or of searched ones, whose ranks say more than their
 /// rates.
 std::string rate_sentence(const Answer& answer, const std::vector<const SystemAnswer*>& known) {
+  if (known.front()->per_node_per_s) {
+    std::string sentences;
+    for (const SystemAnswer* system : known) {
+      sentences += system->per_node_per_s ? node_sentences(*system) + " " : "";
+    }
+    return fmt::format("{}The target is {}.", sentences, target_text(answer.target));
+  }
   constexpr std::size_t kListedMax = 3;
   const bool is_ranked =
       is_searched(answer) && answer.systems.size() > 1 && known.front() == &answer.systems.front();
@@ -382,6 +394,11 @@ std::string target_text(const analysis::Target& target) {
   for (const auto& [name, limit] : analysis::kTargetPercentiles) {
     if (target.*limit) {
       parts.push_back(fmt::format("{} up to {}", name, latency_text(target.*limit)));
+    }
+  }
+  for (std::size_t i = 0; i < record::kParts.size(); ++i) {
+    if (const auto limit = target.p99_of_max_ns.at(i)) {
+      parts.push_back(fmt::format("{} p99 up to {}", record::kParts.at(i), latency_text(limit)));
     }
   }
   if (target.p99_over_p50_max) {

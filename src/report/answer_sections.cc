@@ -323,7 +323,9 @@ Figure sensitivity_figure(const Subject& subject) {
 std::string criterion_text(analysis::Criterion criterion) {
   std::string text(to_string(criterion));
   std::replace(text.begin(), text.end(), '_', '.');
-  return criterion == analysis::Criterion::kP99OverP50 ? "p99 / p50" : text;
+  return criterion == analysis::Criterion::kP99OverP50  ? "p99 / p50"
+         : criterion == analysis::Criterion::kP99OfPart ? "p99 of a kind"
+                                                        : text;
 }
 
 std::string failure_text(const analysis::Failure& failure) {
@@ -342,6 +344,11 @@ std::string failure_text(const analysis::Failure& failure) {
       // 3.004 does not look like more than 3 with two decimals.
       return fmt::format("p99 is {:.{}f} times p50", failure.measured,
                          failure.measured - failure.limit < 0.005 ? 3 : 2);
+    case analysis::Criterion::kP99OfPart:
+      return failure.measured >= static_cast<double>(record::kFailedPartNs)
+                 ? fmt::format("more than 1 % of the {} operations failed", failure.part)
+                 : fmt::format("{} p99 is {}", failure.part,
+                               latency_text(static_cast<std::int64_t>(failure.measured)));
     case analysis::Criterion::kP95:
     case analysis::Criterion::kP99:
     case analysis::Criterion::kP999:

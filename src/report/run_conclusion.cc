@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/escape.h"
 #include "base/numbers.h"
 #include "conclude/statements.h"
 #include "report/answer.h"
@@ -67,10 +68,18 @@ std::string change_sentence(const RunRecord& record, const SweepRow& row,
 std::string result_sentence(const RunRecord& record, const SweepRow& row,
                             const analysis::Target& target) {
   const std::string latencies = latency_words(record);
+  if (const auto& check = record.check_perf) {
+    return printable_text(fmt::format("{} {} the rule of `etcdctl check perf --load {}`: {}",
+                                      record.system, check->passed ? "passes" : "fails",
+                                      check->size, check->detail));
+  }
+  const auto model = record.workload ? record.workload->kubernetes : std::nullopt;
   const std::string offered =
-      record.window.offered_per_s ? offered_text(*record.window.offered_per_s)
-      : !record.steps.empty()     ? changing_load_text(record)
-                                  : fmt::format("the load of {} clients", record.option("threads"));
+      record.window.offered_per_s && model
+          ? fmt::format("the load of {} Kubernetes nodes", count_text(model->nodes))
+      : record.window.offered_per_s ? offered_text(*record.window.offered_per_s)
+      : !record.steps.empty()       ? changing_load_text(record)
+                              : fmt::format("the load of {} clients", record.option("threads"));
   if (record.load.status == LoadStatus::kFaulted) {
     const record::StepRecord apart{.response =
                                        record.undisturbed.value_or(record::LatencyRecord())};
@@ -100,7 +109,12 @@ std::string result_sentence(const RunRecord& record, const SweepRow& row,
           ? fmt::format("{} sustained {}", record.system, offered)
           : fmt::format("{} served {} clients at {}/s", record.system, record.option("threads"),
                         count_text(static_cast<std::uint64_t>(record.window.achieved_per_s)));
-  const bool slow = !analysis::tail_of(row).beyond(target).empty();
+  const std::vector<analysis::Failure> missed = analysis::tail_of(row).beyond(target);
+  const bool slow = !missed.empty();
+  if (slow && !missed.front().part.empty()) {
+    return fmt::format("{}, but {}, which misses the target of {}", carried,
+                       failure_text(missed.front()), target_text(target));
+  }
   if (misses_only_by_stalls(record, target)) {
     return fmt::format("{} misses p99 {} at {}{}", record.system, latency_text(target.p99_max_ns),
                        offered, because_of_stalls(record));

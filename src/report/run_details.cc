@@ -100,6 +100,9 @@ std::vector<std::string> workload_parts(const record::RunRecord& record) {
   if (workload.preloaded > 0) {
     parts.push_back(count_text(workload.preloaded) + " preloaded");
   }
+  if (workload.state_bytes > 0) {
+    parts.push_back(count_text(workload.state_bytes >> 20U) + " MiB of state");
+  }
   if (!workload.send_to.empty() && workload.send_to != "leader") {
     parts.push_back(fmt::format("sent to {} nodes", workload.send_to));
   }
@@ -153,6 +156,12 @@ std::string schedule_text(const std::string& schedule) {
 
 std::string fault_label(const record::FaultRecord& fault) {
   const std::string name = fault.fault.substr(0, fault.fault.rfind('@'));
+  if (fault.action == "transferred" || fault.action == "removed" || fault.action == "added" ||
+      fault.action == "promoted") {
+    return fault.action == "transferred"
+               ? "leadership transferred"
+               : fmt::format("node{} {}", fmt::join(fault.nodes, ","), fault.action);
+  }
   if (fault.healing) {
     return name + " healed";
   }
@@ -194,6 +203,14 @@ Table fault_table(const record::RunRecord& record) {
     }
     if (!fault.catch_up_unknown.empty()) {
       add_note("catch-up is unknown: " + fault.catch_up_unknown);
+    }
+    if (fault.joined) {
+      add_note(fmt::format("promoted after {:.2f} s, served reads after {:.2f} s; {}",
+                           fault.joined->promoted_s, fault.catch_up_s.value_or(0),
+                           fault.joined->exposed_s > 0
+                               ? fmt::format("no further failure could be tolerated for {:.2f} s",
+                                             fault.joined->exposed_s)
+                               : "a further failure could be tolerated throughout"));
     }
     if (fault.returned) {
       add_note(return_text(*fault.returned));

@@ -15,6 +15,7 @@
 #include "report/answer.h"
 #include "report/failure_counts.h"
 #include "report/function_costs.h"
+#include "report/kubernetes_text.h"
 #include "report/outage_text.h"
 #include "report/printed.h"
 #include "report/run_conclusion.h"
@@ -23,6 +24,7 @@
 #include "report/stall_text.h"
 #include "report/terminal.h"
 #include "report/wait_text.h"
+#include "report/watch_text.h"
 #include "report/wrapping.h"
 
 namespace raftperf::report {
@@ -163,6 +165,10 @@ Blocks responses(const RunRecord& record) {
     add_latencies("- reads", record.reads->response, millis_text, table);
     add_latencies("- writes", record.writes->response, millis_text, table);
   }
+  for (const record::VerbRecord& each : record.verbs) {
+    add_latencies("- " + printable_text(each.verb), each.part.response, millis_text, table);
+  }
+  add_latencies("watch lag", record.watch_lag, millis_text, table);
   if (record.books.ok != record.books.scheduled) {
     std::vector<Cell> row{"failed=inf"};
     for (const auto& value : record.if_lost_were_infinite) {
@@ -225,7 +231,24 @@ Blocks failures(const RunRecord& record, const SweepRow& row) {
     parts.push_back("reads: " + failed_text(record.reads->books));
     parts.push_back("writes: " + failed_text(record.writes->books));
   }
+  for (const record::VerbRecord& each : record.verbs) {
+    parts.push_back(printable_text(each.verb) + ": " + failed_text(each.part.books));
+  }
   return field("failed", parts);
+}
+
+Blocks watches(const RunRecord& record) {
+  return record.watch ? field("watches", watch_parts(*record.watch)) : Blocks();
+}
+
+Blocks model(const RunRecord& record) {
+  if (!record.workload || !record.workload->kubernetes) {
+    return {};
+  }
+  const record::KubernetesRecord& model = *record.workload->kubernetes;
+  const std::vector<std::string> lines =
+      model_lines(model.assumptions, model.per_node_per_s, record.option("nodes").empty());
+  return field("model", {lines.front()}) + field("", {lines.back()});
 }
 
 Blocks outage(const RunRecord& record) {
@@ -267,6 +290,10 @@ Blocks events(const RunRecord& record) {
       text += field("left behind", {event.detail});
     } else if (event.code == "members") {
       text += field("members", {event.detail});
+    } else if (event.code.starts_with("member_") && event.node) {
+      text += field("members", {fmt::format("node{} was {} at {:.1f} s: {}", *event.node,
+                                            printable_text(event.code.substr(7)), event.at_s,
+                                            printable_text(event.detail))});
     }
   }
   return text;
@@ -393,10 +420,11 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
   const bool is_carried = record.load.status == LoadStatus::kCarried;
   const SweepRow row = analysis::sweep_row(record);
   Blocks text = responses(record) + rates(record) + auto_warmup(record) + failures(record, row) +
-                wait_lines(record) + misses(record) + bottleneck(record, row, target, detail) +
-                outage(record) + events(record) + run_cost_text(record, row.client_cpu_us) +
-                workload(record) + cluster(record) + network(record) + safety(record) +
-                history(record) + flamegraph_lines(record);
+                wait_lines(record) + watches(record) + misses(record) +
+                bottleneck(record, row, target, detail) + outage(record) + events(record) +
+                run_cost_text(record, row.client_cpu_us) + workload(record) + model(record) +
+                cluster(record) + network(record) + safety(record) + history(record) +
+                flamegraph_lines(record);
   if (is_full || !is_valid) {
     text += judgement("measurement", record.rig) + (is_full ? notes(record.rig) : Blocks()) +
             generator(record);

@@ -14,6 +14,7 @@
 #include "base/units.h"
 #include "record/csv_lines.h"
 #include "report/run_series.h"
+#include "report/watch_text.h"
 
 namespace raftperf::report {
 namespace {
@@ -75,7 +76,8 @@ struct Resource {
   const char* title;
   const char* unit;
 };
-constexpr std::array kResources{Resource{"cpu_share", "CPU, of one core", "%"},
+constexpr std::array kResources{Resource{"p99_us", "watch lag, p99", "us"},
+                                Resource{"cpu_share", "CPU, of one core", "%"},
                                 Resource{"disk_written_per_s", "dirtied on disk", "B/s"},
                                 Resource{"sync_mean_us", "mean sync time", "us"},
                                 Resource{"resident_bytes", "resident memory", "B"}};
@@ -83,9 +85,8 @@ constexpr std::array kResources{Resource{"cpu_share", "CPU, of one core", "%"},
 /// The highest value by node, and by the start of a column.
 using NodeValues = std::map<int, std::map<double, double>>;
 
-std::array<NodeValues, kResources.size()> read_resources(std::string_view csv,
-                                                         const Columns& columns) {
-  std::array<NodeValues, kResources.size()> resources;
+void read_resources(std::string_view csv, const Columns& columns,
+                    std::array<NodeValues, kResources.size()>& resources) {
   analysis::CsvLines lines(csv);
   const std::vector<std::string> header = lines.next().value_or(analysis::CsvLine()).cells;
   while (const auto line = lines.next()) {
@@ -107,7 +108,6 @@ std::array<NodeValues, kResources.size()> read_resources(std::string_view csv,
       }
     }
   }
-  return resources;
 }
 
 }  // namespace
@@ -153,9 +153,13 @@ Json lanes_json(const record::RunRecord& record) {
         {stall.at_s, stall.length_ms / 1e3, fmt::format("{} operations waited", stall.operations)});
   }
   std::map<std::string, std::vector<Span>> events;
+  for (const auto& stall : record.watch.value_or(record::WatchRecord()).stalls) {
+    events["watch stall"].push_back({stall.at_s, stall.length_s, during_text(stall.during)});
+  }
   for (const record::EventRecord& event : record.cluster.events) {
     const double length_s = event.length_s.value_or(0);
-    if ((event.length_s || std::ranges::count(kMaintenance, event.code) > 0) &&
+    if ((event.length_s || std::ranges::count(kMaintenance, event.code) > 0 ||
+         event.code.starts_with("member_")) &&
         event.at_s + length_s >= 0 && event.at_s <= record.window.measure_s) {
       const std::string node = event.node ? fmt::format("node{} ", *event.node) : "";
       events[cause_text(event.code)].push_back({event.at_s, length_s, node + event.detail});
@@ -176,8 +180,11 @@ Json lanes_json(const record::RunRecord& record) {
 
 Json resources_json(const RunInput& run) {
   const Columns columns(run.record.window);
-  const auto csv = read_text_file(run.folder / "nodes.csv", {.bytes = 256 * kMebibyte});
-  const auto resources = read_resources(csv ? std::string_view(*csv) : "", columns);
+  std::array<NodeValues, kResources.size()> resources;
+  for (const char* file : {"watch.csv", "nodes.csv"}) {
+    const auto csv = read_text_file(run.folder / file, {.bytes = 256 * kMebibyte});
+    read_resources(csv ? std::string_view(*csv) : "", columns, resources);
+  }
   Json panels = Json::array();
   for (std::size_t i = 0; i < kResources.size(); ++i) {
     Json lines = Json::array();

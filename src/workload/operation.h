@@ -11,6 +11,24 @@ namespace raftperf::load {
 
 using raftperf::OperationKind;
 
+/// What an operation of a mix does to an object.
+enum class Verb : std::uint8_t {
+  kPut,
+  kGet,
+  kCreate,  ///< If the key is absent.
+  kUpdate,  ///< If the key is at revision `expected`, as the next.
+  kDelete,
+  kList,     ///< Reads the whole group at one revision, page by page.
+  kLease,    ///< Creates a key on the lease that is numbered `expected`.
+  kProfile,  ///< Outside a mix: `kind` says what it does.
+};
+
+constexpr std::string_view to_string(Verb verb) noexcept {
+  return enum_name(verb, {"put", "get", "create", "update", "delete", "list", "lease", "profile"});
+}
+
+constexpr bool is_read(Verb verb) noexcept { return verb == Verb::kGet || verb == Verb::kList; }
+
 /// Names one attempt of one operation on its worker: the slot it occupies and how
 /// often that slot has been used. Drivers carry `bits` as a correlation id.
 class OperationId {
@@ -37,6 +55,8 @@ class OperationId {
 struct Operation {
   OperationId id;
   OperationKind kind = OperationKind::kAppend;
+  Verb verb = Verb::kProfile;    ///< Any other only for a driver that was given groups.
+  std::uint16_t group = 0;       ///< Index into `DriverConfig::groups`.
   std::uint32_t node = 0;        ///< Index of the node to send it to.
   std::uint32_t lane = 0;        ///< Operations of one lane belong on one connection.
   std::uint32_t value_size = 0;  ///< Bytes of the payload, where the kind has one.

@@ -6,6 +6,7 @@
 
 #include "base/random.h"
 #include "workload/key_space.h"
+#include "workload/mix.h"
 #include "workload/operation.h"
 
 namespace raftperf::load {
@@ -19,6 +20,7 @@ struct WorkloadOptions {
   std::uint64_t keys = 0;                       ///< Size of the key space; 0: one key per slot.
   std::uint32_t key_size = 0;                   ///< 0: the driver's default.
   KeyDistribution distribution = KeyDistribution::kUniform;
+  Mix mix{};  ///< Unless it is empty, it replaces all above but the salt.
 
   [[nodiscard]] bool has_keys() const noexcept {
     return kind == OperationKind::kSet || kind == OperationKind::kCompareAndSet;
@@ -67,6 +69,15 @@ class Workload {
     operation.key = options_.key_first + (keys_ ? keys_->key(k) : global_slot);
     operation.expected = last_known;
     operation.value = value(k);
+  }
+
+  /// Makes a filled operation that of the mix. A hook chooses its key.
+  void mix_into(Operation& operation, std::uint64_t k) const noexcept {
+    const Share share = options_.mix.share_of(k);
+    operation.kind = load::is_read(share.verb) ? OperationKind::kGet : OperationKind::kSet;
+    operation.verb = share.verb;
+    operation.group = share.group;
+    operation.value_size = options_.mix.groups[share.group].value_size;
   }
 
   [[nodiscard]] const WorkloadOptions& options() const noexcept { return options_; }

@@ -286,10 +286,10 @@ TEST_F(EtcdAccess, ProbesRefuseDuplicatesOtherClustersAndLearners) {
       "etcd",
       *net::parse_endpoints(fmt::format("{0},{0},{1},{2}", address(0), address(1), address(2))));
   EXPECT_EQ(probes[0]->status(kLong)->role, cluster::NodeStatus::Role::kLeader);
-  EXPECT_EQ(probes[0]->members(kLong), Words{url(0)});
+  EXPECT_EQ(voter_addresses(probes[0]->members(kLong)), Words{url(0)});
   EXPECT_TRUE(has(probes[1]->status(kLong).error(), "is the same member as node0"));
   EXPECT_TRUE(has(probes[2]->status(kLong).error(), "belongs to another cluster than node0"));
-  EXPECT_TRUE(has(probes[3]->status(kLong).error(), "is a learner"));
+  EXPECT_TRUE(probes[3]->status(kLong)->is_learner);
 }
 
 INSTANTIATE_TEST_SUITE_P(, EtcdBuilds, testing::Values("Debian", "Built"),

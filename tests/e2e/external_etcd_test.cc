@@ -6,6 +6,7 @@
 
 #include <csignal>
 
+#include "base/files.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {
@@ -73,7 +74,6 @@ class ExternalEtcd : public ToolTest {
 
   const Words brief_{"--threads", "2", "--warmup", "0", "--measure", "300ms"};
 
- private:
   [[nodiscard]] Process shell(const std::string& script, const std::string& name) const {
     std::filesystem::create_directories(here());
     return Process({.command = {"/bin/sh", "-c", script},
@@ -86,6 +86,107 @@ class ExternalEtcd : public ToolTest {
 
   std::vector<Process> members_;
 };
+
+TEST_F(ExternalEtcd, KeepsNothingOfTheKubernetesLoad) {
+  start_members(1);
+  const Ended ended = measure(url(0), {"--workload", "kubernetes:20", "--pod-lifetime", "30s",
+                                       "--state-size", "1MiB", "--warmup", "0", "--measure", "2s"});
+  SCOPED_TRACE(ended.out + ended.err);
+  const record::RunRecord record = read_record();
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
+  EXPECT_EQ(record.verbs.size(), 6U);
+  EXPECT_EQ(record.watch.value().watchers, 57U);
+  EXPECT_EQ(record.counts.mismatches, 0U);
+  EXPECT_FALSE(ask("lease/leases", "{}").contains("leases"));
+  expect_unharmed();
+}
+
+TEST_F(ExternalEtcd, CountsTheRequestsOfAMixAsWeDo) {
+  start_members(1);
+  const auto served = [this](const std::string& method) {
+    const std::string page = httplib::Client(url(0)).Get("/metrics")->body;
+    const std::size_t line = page.find("grpc_server_started_total{grpc_method=\"" + method + '"');
+    return std::stoull(page.substr(page.find(' ', line)));
+  };
+  const Ended ended = measure(url(0), {"--mix", "update=8,list=1", "--keys", "1200", "--rate", "90",
+                                       "--warmup", "0", "--measure", "1s", "--verify", "off"});
+  SCOPED_TRACE(ended.out + ended.err);
+  const auto verbs = read_record().verbs;
+  ASSERT_EQ(verbs.size(), 2U);
+  EXPECT_EQ(served("Txn"), 12 + verbs[0].part.books.ok);  // The preload writes 100 keys at a time.
+  // A list has three pages, and the clean-up two.
+  EXPECT_EQ(served("Range"), 3 * verbs[1].part.books.ok + 2);
+}
+
+TEST_F(ExternalEtcd, RefusesAPreloadThatItsQuotaHasNoRoomFor) {
+  start_members(1, "--quota-backend-bytes 16000000");
+  for (const Words& large : {Words{"--workload", "kubernetes:200"}, {"--state-size", "10MB"}}) {
+    const Ended ended = measure(url(0), large);
+    EXPECT_EQ(ended.status, 3);
+    EXPECT_TRUE(has(ended.err, "this run needs about")) << ended.err;
+  }
+  EXPECT_EQ(ask("kv/range", kAllKeys)["header"]["revision"], "2");
+}
+
+/// A script of the user replaces a member by a new one at another address.
+class ReplacedEtcdMember : public ExternalEtcd, public testing::WithParamInterface<const char*> {};
+
+TEST_P(ReplacedEtcdMember, IsFollowed) {
+  start_members(3);
+  const std::string which = GetParam();
+  const auto etcdctl = [this](int node) { return "etcdctl --endpoints " + url(node); };
+  const auto id_of = [this](int node) {
+    return std::stoull(
+        ask("maintenance/status", "{}", node)["header"]["member_id"].get<std::string>());
+  };
+  // node0 leads, node1 stays, and the new member is node3.
+  const int old = which == "Leader" ? 0 : 2;
+  ASSERT_TRUE(write_file(here() / "replace.sh",
+                         fmt::format(R"(#!/bin/sh
+[ "$1" = start ] || exit 0
+insist() {{ for i in $(seq 300); do "$@" && return; sleep 0.1; done; exit 1; }}
+insist {0} member remove {1:x}
+insist {0} member add m3 --learner --peer-urls {2} >added
+grep ^ETCD_INITIAL_CLUSTER= added >env.new; mv env.new env
+id=$(awk '/^Member/ {{ print $2 }}' added)
+insist {0} member promote "$id"
+insist {3} endpoint health
+[ {4} != FollowerThatThenLeads ] || insist {5} move-leader "$id"
+)",
+                                     etcdctl(1), id_of(old), url(PortBlock::kPeersOffset + 3),
+                                     etcdctl(3), which, etcdctl(0))));
+  std::filesystem::permissions(here() / "replace.sh", std::filesystem::perms::owner_all);
+  members_.push_back(shell(
+      fmt::format("until [ -e env ]; do sleep 0.05; done; . ./env; exec etcd --name m3 "
+                  "--listen-client-urls {0} --advertise-client-urls {0} --listen-peer-urls {1} "
+                  "--initial-advertise-peer-urls {1} --initial-cluster $ETCD_INITIAL_CLUSTER "
+                  "--initial-cluster-state existing --unsafe-no-fsync --pre-vote",
+                  url(3), url(PortBlock::kPeersOffset + 3)),
+      "3"));
+  Process tool = start({"run", "etcd", "--nodes", url(0) + "," + url(1) + "," + url(2), "--leader",
+                        "node0", "--rate", "100", "--warmup", "0", "--measure", "80s", "--fault",
+                        "exec:./replace.sh@1s+100ms", "--out", out()});
+  ASSERT_TRUE(eventually([&] { return !ask("kv/range", kAllKeys, 3).is_null(); }, kLong));
+  const auto served_from = std::ssize(seconds_so_far());
+  const Ended ended = finish_after_seconds(tool, 3, [served_from](const TimelineRow& row) {
+    return row.number("second") > served_from && row.number("ok") > 0;
+  });
+  SCOPED_TRACE(ended.out + ended.err);
+  const record::RunRecord record = read_record();
+  ASSERT_EQ(record.cluster.joined.size(), 1U);
+  const auto leader = ask("maintenance/status", "{}", 3)["leader"].get<std::string>();
+  EXPECT_EQ(id_of(record.cluster.leader_at_end.value()), std::stoull(leader));
+  EXPECT_EQ(record.cluster.leader_at_end == 3, which == "FollowerThatThenLeads");
+  EXPECT_EQ(record.cluster.leader_changes, which == "Follower" ? 0U : 1U);
+  EXPECT_TRUE(record.faults.back().catch_up_s);
+  EXPECT_EQ(record.verification.equal_checksums, 3U);
+  EXPECT_TRUE(record.failures.empty());
+  EXPECT_FALSE(has(ended.out, "unplanned"));
+}
+
+INSTANTIATE_TEST_SUITE_P(, ReplacedEtcdMember,
+                         testing::Values("Follower", "Leader", "FollowerThatThenLeads"),
+                         [](const auto& which) { return which.param; });
 
 TEST_F(ExternalEtcd, KeepsItsLeaderAndKeys) {
   start_members(2);

@@ -106,6 +106,22 @@ TEST_F(HowTo, ComparesLibraftWithEtcd) {
             {"\nlibraft,", "\netcd,", ",fsync,"});
 }
 
+TEST_F(HowTo, SizesEtcdForKubernetes) {
+  if (shell("command -v etcd").status != 0) {
+    GTEST_SKIP() << "needs etcd";
+  }
+  open("size-etcd-for-kubernetes", {{"--measure 1m", "--measure 2s --p99 1m --durability memory"},
+                                    {"kubernetes:2000",
+                                     "kubernetes:50 --pod-lifetime 30s --p99 1m --measure 600ms "
+                                     "--within 20s --durability memory"}});
+  ASSERT_EQ(blocks_.size(), 2U);
+  expect_in(follow(0), {"the load of 500 Kubernetes nodes", "watch lag", "- list", "model  "});
+  const json run = record_in("500-nodes");
+  EXPECT_EQ(run["safety"]["status"], "ok") << run["safety"];
+  EXPECT_EQ(run["workload"]["preloaded"], 34'000);
+  expect_in(follow(1), {"etcd sustains the load of", "Kubernetes nodes", "pods per node"});
+}
+
 TEST_F(HowTo, PrintsTheFindingsOnANoisyMachine) {
   open("noisy-machine", {{"--warmup auto --json", "--json"}});
   ASSERT_EQ(blocks_.size(), 1U);

@@ -14,7 +14,7 @@ add_custom_target(foreign-peer
   USES_TERMINAL VERBATIM)
 add_dependencies(foreign-peer raftperf-etcd-server)  # They share most of their packages.
 add_dependencies(e2e-tests foreign-peer)
-foreach(name http grpc etcd)
+foreach(name http grpc etcd watch members)
   raftperf_tool_test(foreign.${name}
     COMMAND ${CMAKE_COMMAND} -E env RAFTPERF=$<TARGET_FILE:raftperf> PEER=${CMAKE_CURRENT_BINARY_DIR}/peer
       NGINX=${RAFTPERF_NGINX} HAPROXY=${RAFTPERF_HAPROXY} node --test ${name}_test.mjs)

@@ -21,7 +21,7 @@ the measurement is INVALID; the result and its cause; doubts.
 
 A problem of the system under test is a result. Only a problem of the load generator, the environment or the set-up
 makes a measurement SUSPECT. A doubt that is too small to matter is kept as a note, and a severe one makes the measurement
-INVALID; [MEASUREMENT.md](MEASUREMENT.md) gives the limits. Where several findings have advice, a cause wins over its
+INVALID; the record gives its value and its limit. Where several findings have advice, a cause wins over its
 symptoms, which is the order of this table.
 
 | code | meaning | subject | effect | in a search | advice |

@@ -25,12 +25,11 @@ class EtcdKeys {
   Result<Count> count(Consistency consistency);
   /// In batches, because etcd applies no other write during a deletion.
   Result<void> remove();
-
- private:
   /// Takes the KeyValue messages of one page, without values.
   using Visit = std::function<Result<void>(const std::vector<std::string_view>&)>;
   Result<void> scan(Consistency consistency, const Visit& visit);
 
+ private:
   EtcdClient& client_;
   std::string prefix_;
   std::string end_;

@@ -10,6 +10,7 @@
 #include "base/reply_text.h"
 #include "base/units.h"
 #include "drivers/etcd/etcd_keys.h"
+#include "drivers/etcd/etcd_members.h"
 #include "drivers/http/metrics_probe.h"
 #include "net/protobuf.h"
 
@@ -35,15 +36,13 @@ enum StatusResponse : std::uint32_t {
   kDbSizeQuota = 12,
 };
 enum ResponseHeader : std::uint32_t { kClusterId = 1, kMemberId = 2, kRevision = 3 };
-enum MemberListResponse : std::uint32_t { kMembers = 2 };
-enum MemberMessage : std::uint32_t { kId = 1, kClientUrls = 4, kMemberIsLearner = 5 };
 
 constexpr std::string_view kStatus = "Maintenance/Status";
 constexpr std::uint64_t kDefaultQuota = std::uint64_t{2} << 30U;
 constexpr double kNoQuota = 0x1p60;
 
 /// What a node has reported; 0 until it has been asked.
-struct Member {
+struct Identity {
   std::atomic<std::uint64_t> id;
   std::atomic<std::uint64_t> cluster;
 };
@@ -53,7 +52,7 @@ struct Shared {
   StatusSource source;
   std::shared_ptr<const drivers::TlsClient> tls;
   drivers::Credentials credentials;
-  std::vector<Member> members;
+  std::vector<Identity> members;
 };
 
 std::uint64_t header_field(std::string_view reply, ResponseHeader field) {
@@ -73,9 +72,6 @@ class EtcdProbe final : public StatusProbe {
 
   Result<NodeStatus> status(Timeout timeout) override {
     TRY_ASSIGN(const std::string reply, client_.call(kStatus, "", timeout));
-    if (find_field(reply, kIsLearner).value != 0) {
-      return Error{address_ + " is a learner, which serves no clients: leave it out"};
-    }
     NodeStatus state{.role = Role::kUntold,
                      .term = find_field(reply, kRaftTerm).value,
                      .commit_index = find_field(reply, kRaftIndex).value,
@@ -84,7 +80,8 @@ class EtcdProbe final : public StatusProbe {
                      .database_bytes = find_field(reply, kDbSize).value,
                      .cluster_id = header_field(reply, kClusterId),
                      .member_id = header_field(reply, kMemberId),
-                     .revision = header_field(reply, kRevision)};
+                     .revision = header_field(reply, kRevision),
+                     .is_learner = find_field(reply, kIsLearner).value != 0};
     if (!shared_->source.via_proxy) {
       TRY(join(state));
       set_role(state, find_field(reply, kLeaderId).value);
@@ -150,20 +147,29 @@ class EtcdProbe final : public StatusProbe {
                                  .full = full});
   }
 
-  std::vector<std::string> members(Timeout timeout) override {
-    const auto reply = client_.call("Cluster/MemberList", "", timeout);
-    std::vector<std::string> addresses;
-    if (!reply) {
-      return addresses;
-    }
-    for (const std::string_view member : repeated_field(*reply, kMembers)) {
-      // etcd's gRPC proxy lists itself, without an id.
-      if (find_field(member, kId).value != 0 && find_field(member, kMemberIsLearner).value == 0) {
-        const std::string_view url = find_field(member, kClientUrls).text();
-        addresses.push_back(url.empty() ? "(not started)" : printable(url));
-      }
-    }
-    return addresses;
+  std::vector<Member> members(Timeout timeout) override {
+    auto listed = drivers::etcd::list_members(client_, timeout);
+    return listed ? *std::move(listed) : std::vector<Member>();
+  }
+
+  Result<Admitted> add_learner(int node, const std::string& peer, Timeout timeout) override {
+    return drivers::etcd::add_learner(client_, fmt::format("node{}", node), "http://" + peer,
+                                      timeout);
+  }
+
+  Result<void> promote(std::uint64_t id, Timeout timeout) override {
+    return drivers::etcd::promote(client_, id, timeout);
+  }
+
+  Result<void> remove_member(std::uint64_t id, Timeout timeout) override {
+    return drivers::etcd::remove_member(client_, id, timeout);
+  }
+
+  Result<void> read(Timeout timeout) override {
+    std::string request;
+    protozero::pbf_writer(request).add_bytes(1, "raftperf/ready");
+    TRY(client_.call("KV/Range", request, timeout));
+    return {};
   }
 
  private:
@@ -171,8 +177,9 @@ class EtcdProbe final : public StatusProbe {
     const auto& known = shared_->members;
     // An index that no node has, if another member leads.
     const auto leading =
-        std::ranges::find_if(known, [&](const Member& member) { return member.id == leader; });
+        std::ranges::find_if(known, [&](const Identity& member) { return member.id == leader; });
     state.node = static_cast<int>(node_);
+    state.leader_id = leader;
     state.role = leader == 0                 ? Role::kCandidate
                  : leader == state.member_id ? Role::kLeader
                                              : Role::kFollower;
@@ -199,7 +206,7 @@ class EtcdProbe final : public StatusProbe {
   /// cluster: they would count as further nodes that agree, or lead as well.
   Result<void> join(const NodeStatus& state) {
     for (std::size_t other = 0; other < node_; ++other) {
-      const Member& member = shared_->members[other];
+      const Identity& member = shared_->members[other];
       if (member.cluster != 0 && member.cluster != state.cluster_id) {
         return Error{fmt::format("{} belongs to another cluster than node{}", address_, other)};
       }
@@ -227,7 +234,7 @@ class EtcdProbe final : public StatusProbe {
 Result<Probes> make_etcd_probes(const StatusSource& source, const Endpoints& endpoints) {
   const auto shared = std::make_shared<Shared>();
   shared->source = source;
-  shared->members = std::vector<Member>(endpoints.size());
+  shared->members = std::vector<Identity>(endpoints.size());
   auto settings = source.settings;
   TRY_ASSIGN(shared->tls, drivers::TlsClient::take(settings, "h2"));
   TRY_ASSIGN(shared->credentials, drivers::Credentials::take(settings));

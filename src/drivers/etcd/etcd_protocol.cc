@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "drivers/etcd/etcd_probe.h"
+#include "drivers/etcd/etcd_store.h"
 #include "drivers/protocol.h"
 
 namespace raftperf::drivers {
@@ -28,6 +29,8 @@ extern constexpr Protocol kEtcdProtocol{.name = "etcd",
                                         .make_probes = cluster::make_etcd_probes,
                                         .parse_addresses = parse_urls,
                                         .confine_keys = rewrite_requests,
+                                        .make_store = make_etcd_store,
+                                        .changes_members = true,
                                         .counts_by_prefix = true,
                                         .always_reports_state = true};
 

@@ -1,7 +1,8 @@
-raftperf_protocol(grpc_client.cc grpc_protocol.cc USES raftperf_driver_grpc)
+raftperf_protocol(grpc_client.cc grpc_protocol.cc grpc_streams.cc USES raftperf_driver_grpc)
 
 raftperf_library(driver_grpc FAST
   SOURCES credentials.cc grpc_driver.cc grpc_login.cc grpc_message.cc grpc_session.cc
+          ../etcd/etcd_requests.cc
   USES raftperf_driver_http raftperf_driver_tcp PkgConfig::NGHTTP2)
 
 raftperf_test(grpc_driver THREADED

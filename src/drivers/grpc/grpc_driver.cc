@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "drivers/driver.h"
+#include "drivers/etcd/etcd_requests.h"
 #include "drivers/grpc/grpc_login.h"
 #include "drivers/grpc/grpc_message.h"
 #include "drivers/grpc/grpc_session.h"
@@ -95,9 +96,11 @@ class GrpcDriver final : public MultiplexedDriver {
     Token token = Token::kValid;
     std::uint32_t logins = 0;  ///< Identifies the current token.
     std::string login_problem;
-    std::vector<load::OperationId> held;  ///< To be sent again once there is a new token.
+    std::vector<load::OperationId> held;  ///< To be sent again, or to make their next call.
+    /// Of a mix. On the heap, because a session points into it while the connection may move.
+    std::unique_ptr<std::string> message = std::make_unique<std::string>();
   };
-  /// An operation as it was sent, kept only where tokens can expire.
+  /// An operation as it was sent, kept only where it may take several calls.
   struct Sent {
     Operation operation;
     std::uint32_t logins = 0;
@@ -109,10 +112,13 @@ class GrpcDriver final : public MultiplexedDriver {
       : MultiplexedDriver(config, {.request_max = kFrameMax, .answer_max = 0}, true),
         profile_(std::move(profile)),
         login_(std::move(login)),
-        sent_(login_ ? config.in_flight_max : 0),
+        sent_(login_ || !config.groups.empty() ? config.in_flight_max : 0),
         connections_(links_.size()) {
     for (Connection& each : connections_) {
       each.messages = messages;
+    }
+    if (!config_.groups.empty()) {
+      objects_.emplace(config_);
     }
   }
 
@@ -279,8 +285,11 @@ class GrpcDriver final : public MultiplexedDriver {
       }
       return false;
     }
-    if (login_) {
+    if (!sent_.empty()) {
       sent_[operation.id.slot()] = {.operation = operation, .logins = connection.logins};
+      if (objects_) {
+        objects_->begin(operation);
+      }
     }
     if (!send(index, operation)) [[unlikely]] {
       sink_->waits_for(load::Wait::kStreams);
@@ -291,6 +300,13 @@ class GrpcDriver final : public MultiplexedDriver {
 
   bool send(std::size_t index, const Operation& operation) noexcept {
     Connection& connection = connections_[index];
+    if (operation.verb != load::Verb::kProfile) [[unlikely]] {
+      const GrpcMethod& method = objects_->next(operation, *connection.message);
+      const bool taken = connection.session->submit(operation.id, method,
+                                                    std::as_bytes(std::span(*connection.message)));
+      pump(index);
+      return taken;
+    }
     MessageTemplate& message = operation.kind == load::OperationKind::kGet
                                    ? connection.messages.get
                                    : connection.messages.write;
@@ -330,7 +346,13 @@ class GrpcDriver final : public MultiplexedDriver {
         hold(connections_[index], reply)) {
       return;
     }
+    if (objects_ && answer_in_mix(connections_[index], reply)) {
+      return;
+    }
     load::Completion completion = profile_.completion(reply);
+    if (config_.revisions && reply.method == &profile_.write && profile_.swapped.empty()) {
+      completion.value = EtcdRequests::revision_of(reply);
+    }
     std::array<char, load::Refusal::kWordsMax> words;
     std::size_t size = 0;
     if (completion.reason == load::Reason::kNotLeader) {
@@ -341,6 +363,22 @@ class GrpcDriver final : public MultiplexedDriver {
       size = std::min(end.size, words.size());
     }
     complete(completion, *arrival_, {words.data(), size});
+  }
+
+  /// False for a refusal or a late reply, which mean the same as outside a mix.
+  bool answer_in_mix(Connection& connection, const GrpcReply& reply) noexcept {
+    const Operation& operation = sent_[reply.id.slot()].operation;
+    if (operation.id != reply.id || operation.verb == load::Verb::kProfile) {
+      return false;
+    }
+    if (objects_->continues(operation, reply)) {
+      connection.held.push_back(reply.id);
+      return true;
+    }
+    if (reply.status == 0) {
+      complete(EtcdRequests::completion(operation, reply), *arrival_);
+    }
+    return reply.status == 0;
   }
 
   [[nodiscard]] int leader_in(std::string_view message) noexcept {
@@ -363,6 +401,7 @@ class GrpcDriver final : public MultiplexedDriver {
 
   GrpcProfile profile_;
   std::optional<GrpcLogin> login_;
+  std::optional<EtcdRequests> objects_;
   std::vector<Sent> sent_;  ///< By slot.
   std::vector<Connection> connections_;
   std::optional<load::Arrival> arrival_;  ///< Of the answers that a session reports now.
@@ -371,6 +410,6 @@ class GrpcDriver final : public MultiplexedDriver {
 }  // namespace
 
 const DriverFactory kGrpcDriver{
-    .protocol = "grpc", .create = GrpcDriver::create, .key_value = true};
+    .protocol = "grpc", .create = GrpcDriver::create, .key_value = true, .follows_members = true};
 
 }  // namespace raftperf::drivers

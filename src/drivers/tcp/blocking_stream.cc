@@ -70,12 +70,13 @@ Result<std::size_t> BlockingStream::receive_available(std::span<std::byte> buffe
   if (got.size == 0 || (got.size < 0 && errno != EAGAIN)) {
     return closed();
   }
+  last_stamp_ = got.stamp;
   return static_cast<std::size_t>(std::max<ssize_t>(got.size, 0));
 }
 
-void BlockingStream::await_input() const {
+void BlockingStream::await_input(std::chrono::milliseconds timeout) const {
   pollfd waiting{.fd = socket_.get(), .events = POLLIN, .revents = 0};
-  (void)::poll(&waiting, 1, -1);
+  (void)::poll(&waiting, 1, static_cast<int>(timeout.count()));
 }
 
 void BlockingStream::shut_down() const noexcept { (void)::shutdown(socket_.get(), SHUT_RDWR); }

@@ -22,10 +22,13 @@ class BlockingStream {
   Result<std::size_t> receive(std::span<std::byte> buffer, Deadline deadline);
   /// Without waiting: 0 if nothing has arrived.
   Result<std::size_t> receive_available(std::span<std::byte> buffer);
+  /// From now on `last_stamp` is that of `net::Received`, for the last receive.
+  void stamp_arrivals() const noexcept { net::stamp_arrivals(socket_.get()); }
+  [[nodiscard]] std::chrono::nanoseconds last_stamp() const noexcept { return last_stamp_; }
 
   // For any thread, while the stream is open.
-  /// Returns when something has arrived, or the connection has ended.
-  void await_input() const;
+  /// Returns when something has arrived, the connection has ended, or the time is over.
+  void await_input(std::chrono::milliseconds timeout = std::chrono::milliseconds{-1}) const;
   /// Ends the connection.
   void shut_down() const noexcept;
 
@@ -40,6 +43,7 @@ class BlockingStream {
   FileDescriptor socket_;
   std::unique_ptr<TlsStream> tls_;
   bool tls_failed_ = false;
+  std::chrono::nanoseconds last_stamp_{0};
 };
 
 /// Whether the server presents a certificate when it is offered a TLS handshake.

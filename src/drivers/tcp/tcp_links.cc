@@ -48,11 +48,15 @@ Result<void> TcpLinks::connect(load::CompletionSink& sink, const OnEvent& on_eve
   }
   sink_ = &sink;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    TRY_ASSIGN(nodes_[i].addresses, net::resolve(config_.nodes[i]));
+    if (!config_.nodes[i].host.empty()) {
+      TRY_ASSIGN(nodes_[i].addresses, net::resolve(config_.nodes[i]));
+    }
   }
   const load::TimePoint start = sink.arrived().time();
   for (std::size_t i = 0; i < asked(); ++i) {
-    begin(i, start);
+    if (!nodes_[links_[i].node].addresses.empty()) {
+      begin(i, start);
+    }
   }
   while (undecided_ > 0) {
     const auto left =
@@ -78,7 +82,9 @@ void TcpLinks::extend_while_progressing() {
     const load::TimePoint latest = std::ranges::max_element(links, {}, &Link::ready_at)->ready_at;
     const auto addresses = std::ssize(nodes_[links.front().node].addresses);
     for (Link& link : links) {
-      link.decide_by = std::max(link.decide_by, latest + config_.connect_timeout / addresses);
+      link.decide_by =
+          std::max(link.decide_by,
+                   latest + config_.connect_timeout / std::max<std::ptrdiff_t>(1, addresses));
     }
   }
 }
@@ -282,6 +288,13 @@ void TcpLinks::reconnect(std::uint32_t node) {
   redial(node, sink_->arrived().time(), 1);
 }
 
+void TcpLinks::locate(std::uint32_t node) {
+  if (auto addresses = net::resolve(config_.nodes[node])) {
+    nodes_[node].addresses = *std::move(addresses);
+    reconnect(node);
+  }
+}
+
 // Each dial ends in an event or in a report of its failure, so another poll follows.
 void TcpLinks::continue_redials(load::TimePoint now) {
   constexpr int kDialsPerPoll = 4;
@@ -327,10 +340,10 @@ std::string TcpLinks::troubles() const {
 }
 
 void TcpLinks::describe(TransportStats& stats) const {
-  stats.connections_asked = static_cast<std::uint32_t>(asked());
-  stats.connections_live = 0;
-  for (const Node& node : nodes_) {
-    stats.connections_live += node.ready;
+  stats.connections_asked = stats.connections_live = 0;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    stats.connections_asked += config_.nodes[i].host.empty() ? 0 : config_.connections;
+    stats.connections_live += nodes_[i].ready;
   }
   stats.trouble = troubles();
 }

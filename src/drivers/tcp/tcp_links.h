@@ -71,6 +71,8 @@ class TcpLinks {
   /// `Driver::reconnect`. One connection probes the node. Once it is ready, each `settle` dials a
   /// few more: hundreds at once would delay the schedule by milliseconds.
   void reconnect(std::uint32_t node);
+  /// The configuration has an address for a node that had none.
+  void locate(std::uint32_t node);
 
   [[nodiscard]] std::size_t size() const noexcept { return links_.size(); }
   /// For plug-ins written for the first release. I/O on `fd` bypasses TLS.
@@ -204,6 +206,10 @@ class TcpDriver : public Driver {
  public:
   Result<void> connect(load::CompletionSink& sink) final;
   void reconnect(std::uint32_t node) noexcept final { links_.reconnect(node); }
+  void locate(std::uint32_t node, const net::Endpoint& address) noexcept final {
+    config_.nodes[node] = address;
+    links_.locate(node);
+  }
   [[nodiscard]] int wait_descriptor() const noexcept final { return links_.descriptor(); }
   [[nodiscard]] TransportStats transport() const final;
 

@@ -12,10 +12,15 @@ namespace cereal {
 RAFTPERF_FIELDS(raftperf::net::Endpoint, host, port)
 RAFTPERF_FIELDS(raftperf::load::MicroHertz, count)
 RAFTPERF_FIELDS(raftperf::load::RateChange, from, to)
+RAFTPERF_FIELDS(raftperf::load::Group, name, objects, value_size, watched)
+RAFTPERF_FIELDS(raftperf::load::Share, verb, group, weight)
+RAFTPERF_FIELDS(raftperf::load::Mix, groups, shares, page_size, lists_at)
+RAFTPERF_FIELDS(raftperf::run::WatchPlan, watchers, from)
 RAFTPERF_FIELDS(raftperf::load::WorkloadOptions, kind, read_percent, value_size, key_first, salt,
-                keys, key_size, distribution)
+                keys, key_size, distribution, mix)
 RAFTPERF_FIELDS(raftperf::drivers::DriverConfig, nodes, connections, in_flight_max, operation,
-                reads, value_size, connect_timeout, settings, key_size, key_max, read_values)
+                reads, value_size, connect_timeout, settings, key_size, key_max, read_values,
+                revisions, key_prefix, groups, page_size)
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::load::ScheduleOptions& schedule) {
@@ -33,9 +38,11 @@ template <typename Archive>
 void serialize(Archive& archive, raftperf::run::RunPlan& plan) {
   auto& [mode, schedule, outstanding, workers, clients, client, workload, timeout, drain, no_leader,
          send_stamp, leader, nodes_down, pace, core_of_its_own, realtime_share, cpus, driver,
-         send_to, check, check_timeout, last_values, history] = plan;
+         send_to, check, check_timeout, watch, compact_every, state_bytes, last_values, history,
+         objects, writes, spare_nodes] = plan;
   archive(mode, schedule, outstanding, workers, clients, client, workload, timeout, drain,
-          no_leader, send_stamp, leader, nodes_down, pace, driver, send_to, check, check_timeout);
+          no_leader, send_stamp, leader, nodes_down, pace, driver, send_to, check, check_timeout,
+          watch, compact_every, state_bytes);
 }
 
 }  // namespace cereal

@@ -11,6 +11,7 @@ extern const Kind kCut, kChained, kQuorumLoss, kConstrainedElection;  // partiti
 extern const Kind kSlowLink, kSlowDisk;                               // delay.cc
 extern const Kind kLeaderTransfer;                                    // leader_transfer.cc
 extern const Kind kRollingRestart;                                    // rolling_restart.cc
+extern const Kind kReplacement, kNewMember;                           // membership.cc
 extern const Kind kUserProgram;                                       // user_program.cc
 
 std::span<const Name> names() {
@@ -39,6 +40,9 @@ std::span<const Name> names() {
       Name{"power-loss", &kPowerLoss, Target::kAll},
       Name{"transfer-leader", &kLeaderTransfer, Target::kFollower},
       Name{"rolling-restart", &kRollingRestart, Target::kEach, "./new-server"},
+      Name{"replace-follower", &kReplacement, Target::kFollower},
+      Name{"replace-leader", &kReplacement, Target::kLeader, "transfer"},
+      Name{"add-learner", &kNewMember, Target::kCluster},
       Name{"exec", &kUserProgram, Target::kCluster, "./event.sh"},
   };
   return kNames;

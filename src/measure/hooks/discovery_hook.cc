@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
+#include "cluster/advertised_member.h"
 #include "config/secrets.h"
 #include "drivers/protocol.h"
-#include "measure/advertised_member.h"
 
 namespace raftperf::run {
 namespace {
@@ -29,7 +29,7 @@ class DiscoveryHook final : public SessionHook {
         state_.refused = true;
         return Error{record::without_credentials(access.error(), source_.settings)};
       }
-      members = (*probes)[i]->members(kTimeout);
+      members = voter_addresses((*probes)[i]->members(kTimeout));
     }
     if (members.size() > nodes_.size() && state_.load.send_to != load::SendTo::kGiven) {
       add_members(members);

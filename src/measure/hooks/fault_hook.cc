@@ -95,7 +95,7 @@ class FaultHook final : public SessionHook {
       if (step->record.healing && !step->record.confirmed) {
         state_.callbacks.notice("cannot undo " + step->record.fault + ": " + step->record.evidence);
       }
-      if (step->record.healing && at_s >= service.length_s) {
+      if (step->record.healing && !step->record.joined && at_s >= service.length_s) {
         note_late_step(step->record);
         continue;  // No load was there to measure it.
       }
@@ -130,6 +130,8 @@ class FaultHook final : public SessionHook {
   [[nodiscard]] fault::Controls make_controls() const {
     const Plan& plan = state_.plan;
     const std::vector<net::Endpoint>& clients = state_.load.driver.nodes;
+    cluster::Endpoints with_spares = clients;
+    std::ranges::copy(state_.running.spares, std::back_inserter(with_spares));
     const auto pattern = plan.log_patterns.find("snapshot_installed");
     return {.nodes = *state_.nodes,
             .log = state_.events,
@@ -142,15 +144,17 @@ class FaultHook final : public SessionHook {
             .snapshots = {.log_pattern = pattern == plan.log_patterns.end() ? "" : pattern->second,
                           .keepers = state_.running.keepers,
                           .metrics = plan.metrics,
-                          .clients = clients,
+                          .clients = with_spares,
                           .access = plan.status_protocol},
             .snapshot_file = plan.servers ? plan.servers->snapshots.file : "",
-            .redact = [&plan](std::string text) {
-              text = record::without_credentials(std::move(text), plan.load.driver.settings);
-              return plan.servers
-                         ? record::without_server_credentials(text, *plan.servers, plan.start.knobs)
-                         : text;
-            }};
+            .redact =
+                [&plan](std::string text) {
+                  text = record::without_credentials(std::move(text), plan.load.driver.settings);
+                  return plan.servers ? record::without_server_credentials(text, *plan.servers,
+                                                                           plan.start.knobs)
+                                      : text;
+                },
+            .peers = state_.running.peers};
   }
 
   SessionState& state_;

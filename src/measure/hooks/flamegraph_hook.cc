@@ -23,7 +23,7 @@ class FlamegraphHook final : public SessionHook {
   ~FlamegraphHook() override { profiled_.clear(); }  // Before their directories.
 
   Result<void> before_load() override {
-    const auto nodes = static_cast<int>(state_.running.keepers.nodes.size());
+    const auto nodes = static_cast<int>(state_.running.clients.size());
     const int leader = state_.load.leader;
     if (!state_.record.cluster.leader_at_start || leader >= nodes) {
       return attach("node", 0);

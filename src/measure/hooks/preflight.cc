@@ -88,11 +88,13 @@ class Preflight final : public SessionHook {
   /// False if the plan has killed half of the nodes for good, or if the run does not write.
   [[nodiscard]] bool is_meant_to_serve() const {
     const std::size_t nodes = state_.load.driver.nodes.size();
-    const auto killed =
-        std::ranges::count(fault::node_lives(state_.events.events(), nodes, {}),
-                           fault::NodeLife::State::kKilled, &fault::NodeLife::state);
+    const std::vector<fault::NodeLife> lives = fault::node_lives(state_.events.events(), nodes, {});
+    const auto count = [&lives](fault::NodeLife::State state) {
+      return static_cast<std::size_t>(std::ranges::count(lives, state, &fault::NodeLife::state));
+    };
     return state_.has_cluster && state_.load.workload.read_percent < 100 &&
-           2 * static_cast<std::size_t>(killed) < nodes;
+           2 * count(fault::NodeLife::State::kKilled) <
+               nodes - count(fault::NodeLife::State::kRemoved);
   }
 
   void prepare() {

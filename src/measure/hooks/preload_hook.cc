@@ -1,25 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/hooks/preload_hook.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <cmath>
 
-#include "base/numbers.h"
 #include "base/printable.h"
 #include "config/secrets.h"
 #include "engine/preload.h"
 #include "load/history.h"
+#include "measure/room.h"
 #include "plan/plan_workload.h"
 
 namespace raftperf::run {
 namespace {
-
-std::string progress_text(std::uint64_t done, std::uint64_t total) {
-  constexpr std::uint64_t kWidth = 20;
-  return fmt::format("preloading [{:.<{}}] {} of {} keys", std::string(done * kWidth / total, '#'),
-                     kWidth, report::count_text(done), report::count_text(total));
-}
 
 record::WorkloadRecord workload_of(const RunPlan& plan, const drivers::DriverFactory& factory) {
   const load::WorkloadOptions& options = plan.workload;
@@ -29,8 +22,18 @@ record::WorkloadRecord workload_of(const RunPlan& plan, const drivers::DriverFac
       .key_size = options.key_size > 0 ? std::optional(options.key_size) : std::nullopt,
       .value_size = has_payload(plan, factory) ? options.value_size : 0,
       .preloaded = keys_to_preload(plan),
-      .send_to = std::string(to_string(plan.send_to))};
-  if (plan.history != nullptr) {
+      .send_to = std::string(to_string(plan.send_to)),
+      .state_bytes = plan.state_bytes};
+  if (const load::Mix& mix = options.mix; !mix.empty()) {
+    double reads = 0;
+    for (const load::Share& share : mix.shares) {
+      reads += is_read(share.verb) ? share.weight : 0;
+    }
+    workload.operation = "mix";
+    workload.read_percent =
+        static_cast<std::uint32_t>(std::lround(100 * reads / mix.total_weight()));
+    workload.preloaded = mix.objects();
+  } else if (plan.history != nullptr) {
     workload.keys = plan.history->keys();
     workload.key_distribution = "history";
   } else if (options.keys > 0) {
@@ -52,7 +55,7 @@ class PreloadHook final : public SessionHook {
   Result<void> cluster_ready() override {
     const std::uint64_t total = keys_to_preload(state_.load);
     const auto show = [&](std::uint64_t done) {
-      state_.callbacks.step(progress_text(done, total));
+      state_.callbacks.step(preload_progress(done, total, "keys"));
     };
     const auto unknown = preload(state_.load, *state_.factory, *state_.load_signals, show);
     if (!unknown) {
@@ -72,6 +75,7 @@ class PreloadHook final : public SessionHook {
 
   void describe(const RunResult&) override {
     state_.record.workload = workload_of(state_.load, *state_.factory);
+    state_.record.workload->kubernetes = state_.plan.kubernetes;
   }
 
  private:

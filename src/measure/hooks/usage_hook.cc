@@ -28,7 +28,9 @@ class UsageHook final : public SessionHook {
     cost_.emplace(state_, [this](std::int64_t second, const NodeSeconds& nodes) {
       outputs_.on_nodes(second, nodes);
     });
-    watch_.emplace(state_.running.keepers, [this](std::int64_t second, const NodeSeconds& nodes) {
+    members_ = state_.running.keepers;
+    members_.nodes.resize(members_.nodes.size() - state_.running.spares.size());
+    watch_.emplace(members_, [this](std::int64_t second, const NodeSeconds& nodes) {
       cost_->add_second(second, nodes);
     });
     return {};
@@ -94,6 +96,7 @@ class UsageHook final : public SessionHook {
 
   SessionState& state_;
   SessionOutputs& outputs_;
+  cluster::Keepers members_;  ///< Without the spare nodes.
   std::optional<Bystanders> bystanders_;
   std::optional<CostWatch> cost_;
   std::optional<NodeWatch> watch_;

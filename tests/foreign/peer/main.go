@@ -25,6 +25,7 @@ func main() {
 	flag.Parse()
 	roles := map[string]func() error{
 		"http-server": serveHTTP, "grpc-server": serveGRPC, "grpc-client": callGRPC, "etcd-client": callEtcd,
+		"watch-stub": serveWatches,
 	}
 	role, ok := roles[flag.Arg(0)]
 	if !ok {

@@ -7,7 +7,7 @@
 #include "drivers/status_probe.h"
 #include "drivers/status_source.h"
 
-namespace raftperf::run {
+namespace raftperf::cluster {
 
 struct AdvertisedMember {
   net::Endpoint address;
@@ -17,7 +17,6 @@ struct AdvertisedMember {
 /// The member that answers at an address which the cluster advertises. None if, from this machine,
 /// the address leads nowhere or to another cluster, as behind mapped ports. Blocks for up to 3 s.
 std::optional<AdvertisedMember> reach_member(const std::string& advertised,
-                                             const cluster::StatusSource& source,
-                                             std::uint64_t cluster_id);
+                                             const StatusSource& source, std::uint64_t cluster_id);
 
-}  // namespace raftperf::run
+}  // namespace raftperf::cluster

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <thread>
+#include <vector>
+
+#include "cluster/monitor.h"
+
+namespace raftperf::cluster {
+
+/// Keeps a monitor's nodes in step with the cluster's own member list. A member that joins at the
+/// address of a removed one is that node again; any other becomes a further node.
+class MemberWatch {
+ public:
+  /// Gets each node's address, or one without a host if it serves no clients. On this thread.
+  using Listener = std::function<void(const Endpoints& serving)>;
+
+  /// Starts a thread. `monitor` and `log` must outlive it.
+  MemberWatch(StatusSource source, Monitor& monitor, EventLog& log,
+              std::chrono::milliseconds interval, Listener listener);
+
+ private:
+  void look();
+  /// Empty if no node is known to have a list as recent as the last one.
+  std::vector<Member> ask_for_list(const std::vector<NodeView>& views);
+  /// -1 if it is none of the nodes, and cannot be reached yet.
+  int find_node(const Member& member, const std::vector<NodeView>& views);
+
+  const StatusSource source_;
+  Monitor& monitor_;
+  EventLog& log_;
+  const Listener listener_;
+  std::map<std::size_t, Probes> probes_;  ///< By node, one each.
+  std::map<std::uint64_t, int> nodes_;    ///< By the id of each member that is followed.
+  std::set<std::uint64_t> first_voters_;  ///< Of the first list. The run may not reach them all.
+  std::set<std::uint64_t> first_learners_;
+  std::uint64_t listed_at_ = 0;  ///< The applied index of the node that gave the last list.
+  Endpoints serving_;
+  std::jthread thread_;
+};
+
+}  // namespace raftperf::cluster

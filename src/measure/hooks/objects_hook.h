@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "measure/session_hooks.h"
+
+namespace raftperf::run {
+
+/// Creates the objects of a mix, and revokes its leases at the end. Null without a mix.
+std::unique_ptr<SessionHook> make_objects_hook(SessionState& state);
+
+}  // namespace raftperf::run

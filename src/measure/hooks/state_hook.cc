@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/hooks/state_hook.h"
+
+#include <fmt/format.h>
+
+#include <optional>
+
+#include "config/secrets.h"
+#include "engine/key_pass.h"
+#include "engine/preload.h"
+#include "measure/room.h"
+#include "plan/run_keys.h"
+
+namespace raftperf::run {
+namespace {
+
+class StateHook final : public SessionHook {
+ public:
+  explicit StateHook(SessionState& state) : state_(state) {}
+
+  Result<void> cluster_ready() override {
+    if (state_.plan.starts_nodes && !state_.nodes_are_new) {
+      return {};  // An earlier run has left it there.
+    }
+    const auto loaded = load_state();
+    return loaded ? loaded : Error{"cannot load --state-size: " + redacted(loaded.error())};
+  }
+
+  std::string clean_up() override {
+    const auto removed = keys_ && !state_.plan.starts_nodes ? keys_->remove() : Result<void>();
+    return removed ? ""
+                   : fmt::format("the keys below {} could not be deleted: {}", prefix_,
+                                 redacted(removed.error()));
+  }
+
+ private:
+  Result<void> load_state() {
+    const Plan& plan = state_.plan;
+    RunPlan load = state_plan(plan.load);
+    load.driver.nodes = state_.load.driver.nodes;
+    load.leader = state_.load.leader;
+    cluster::StatusSource source = key_source(plan.status_protocol, plan.protocol);
+    source.prefix = prefix_ = assign_key_prefix(source.protocol, plan.key_root, load.driver);
+    if (!prefix_.empty()) {
+      load.workload.key_first = 0;
+      source.settings["value_size"] = std::to_string(load.workload.value_size);
+      source.settings["key_count"] = std::to_string(load.workload.keys);
+      TRY_ASSIGN(auto probes,
+                 cluster::make_probes(source, cluster::status_endpoints(load.driver.nodes,
+                                                                        plan.status_port_offset)));
+      TRY(keys_.emplace(std::move(probes)).prepare());
+      if (plan.is_external) {
+        state_.callbacks.step("writing the state below " + prefix_);
+      }
+    }
+    KeyPass pass{.first = load.workload.key_first, .count = load.workload.keys};
+    pass.patience = std::max<load::Duration>(std::chrono::seconds(30), 2 * load.timeout);
+    pass.progress = [&](std::uint64_t done) {
+      state_.callbacks.step(preload_progress(done, pass.count, "values of the state"));
+    };
+    TRY_ASSIGN(const std::uint64_t unknown,
+               visit_keys(load, *state_.factory, *state_.load_signals, pass));
+    pass.progress(pass.count);
+    state_.wrote_before = state_.wrote_before || (unknown > 0 && prefix_.empty());
+    return {};
+  }
+
+  [[nodiscard]] std::string redacted(const std::string& text) const {
+    return record::server_line(record::without_credentials(text, state_.load.driver.settings));
+  }
+
+  SessionState& state_;
+  std::string prefix_;
+  std::optional<RunKeys> keys_;
+};
+
+}  // namespace
+
+std::unique_ptr<SessionHook> make_state_hook(SessionState& state) {
+  return state.load.state_bytes == 0 ? nullptr : std::make_unique<StateHook>(state);
+}
+
+}  // namespace raftperf::run

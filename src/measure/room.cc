@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/room.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "base/numbers.h"
+#include "host/directories.h"
+
+namespace raftperf::run {
+namespace {
+
+// A node holds its state, and the log or a snapshot beside it. On its medium it may have all three.
+constexpr std::uint64_t kCopiesInMemory = 2;
+constexpr std::uint64_t kCopiesOnMedium = 3;
+constexpr std::uint64_t kCopiesInQuota = 2;  // B+ tree pages are partly empty.
+
+using FreeBytes = std::map<std::string, std::uint64_t>;
+
+std::string mebibytes(std::uint64_t bytes) { return report::count_text(bytes >> 20U) + " MiB"; }
+
+Result<void> check_machine(const FreeBytes& free, std::uint64_t bytes, const Plan& plan,
+                           std::string_view machine) {
+  const bool has_log = plan.durability != record::kNoLog;
+  const bool in_shm = plan.durability == "memory";
+  const std::uint64_t on_medium = has_log ? kCopiesOnMedium * bytes : 0;
+  const FreeBytes needed{{"memory", kCopiesInMemory * bytes + (in_shm ? on_medium : 0)},
+                         {in_shm ? "shm" : "disk", on_medium}};
+  for (const auto& [resource, amount] : needed) {
+    if (free.contains(resource) && free.at(resource) < amount) {
+      return Error{fmt::format("about {} of {} on {}, which has {} free", mebibytes(amount),
+                               resource == "shm" ? "/dev/shm" : resource, machine,
+                               mebibytes(free.at(resource)))};
+    }
+  }
+  return {};
+}
+
+Result<void> check_quota(const SessionState& state, std::uint64_t bytes) {
+  if (!state.monitor) {
+    return {};
+  }
+  TRY_ASSIGN(const auto probes,
+             cluster::make_probes(state.plan.status_protocol, state.monitor->addresses()));
+  const auto storage = probes.front()->storage(std::chrono::seconds(2));
+  if (storage && *storage && (*storage)->quota_bytes < kCopiesInQuota * bytes) {
+    return Error{fmt::format("a quota of about {}, but it is {} (--set quota=SIZE)",
+                             mebibytes(kCopiesInQuota * bytes),
+                             mebibytes((*storage)->quota_bytes))};
+  }
+  return {};
+}
+
+Result<void> check_all(const SessionState& state, std::uint64_t bytes) {
+  const Plan& plan = state.plan;
+  TRY(check_machine(cluster::free_bytes_here(), plan.servers_here * bytes, plan, "this machine"));
+  if (plan.fleet_facts.contains("machines")) {
+    for (const record::Json& machine : plan.fleet_facts.at("machines")) {
+      TRY(check_machine(machine.value("free_bytes", FreeBytes()), bytes, plan,
+                        machine.value("name", "")));
+    }
+  }
+  return check_quota(state, bytes);
+}
+
+}  // namespace
+
+Result<void> check_room_for_preload(const SessionState& state) {
+  const std::uint64_t bytes = state.load.state_bytes + state.load.workload.mix.object_bytes();
+  // Nodes that have served an earlier run use the room that they took then.
+  const bool is_reused = state.plan.starts_nodes && !state.nodes_are_new;
+  if (bytes == 0 || state.plan.is_external || is_reused) {
+    return {};
+  }
+  const auto checked = check_all(state, bytes);
+  return checked ? checked
+                 : Error{fmt::format("preloading {} needs {}; choose a smaller state",
+                                     mebibytes(bytes), checked.error())};
+}
+
+std::string preload_progress(std::uint64_t done, std::uint64_t total, std::string_view unit) {
+  constexpr std::uint64_t kWidth = 20;
+  return fmt::format("preloading [{:.<{}}] {} of {} {}", std::string(done * kWidth / total, '#'),
+                     kWidth, report::count_text(done), report::count_text(total), unit);
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "measure/session_state.h"
+
+namespace raftperf::run {
+
+/// Before the first write: whether memory, disk and quota have room for what the session preloads.
+/// Of a cluster that raftperf did not start, only the quota is known; QuotaGuard checks that.
+Result<void> check_room_for_preload(const SessionState& state);
+
+/// "preloading [####....] 1,000 of 5,000 keys"
+std::string preload_progress(std::uint64_t done, std::uint64_t total, std::string_view unit);
+
+}  // namespace raftperf::run

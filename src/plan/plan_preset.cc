@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plan/plan_preset.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "base/nearest.h"
+#include "base/prefixed.h"
+#include "base/units.h"
+
+namespace raftperf::run {
+namespace {
+
+constexpr std::array kWorkloads{"ycsb-a", "ycsb-b", "ycsb-c", "kubernetes", "check-perf"};
+constexpr std::uint64_t kModelNodesMax = 100'000;
+
+/// As in etcdctl's check.go.
+struct CheckPerfLoad {
+  std::string_view size;
+  int rate;
+  int clients;
+};
+constexpr std::array<CheckPerfLoad, 4> kCheckPerfLoads{
+    {{"s", 150, 50}, {"m", 1000, 200}, {"l", 8000, 500}, {"xl", 15000, 1000}}};
+
+std::string workload_name(const Options& options) {
+  const std::string& text = options.text("workload");
+  return text.substr(0, text.find(':'));
+}
+
+std::optional<std::string> workload_argument(const Options& options) {
+  const std::string& text = options.text("workload");
+  const std::size_t colon = text.find(':');
+  return colon == std::string::npos ? std::nullopt : std::optional(text.substr(colon + 1));
+}
+
+Result<void> plan_kubernetes(Options& options) {
+  TRY_ASSIGN(const KubernetesLoad load, kubernetes_load(options));
+  const bool has_other_load = options.given("rate") || options.given("threads");
+  if (load.nodes && has_other_load) {
+    return Error{"the number of nodes sets the rate; omit it, or --rate and --threads"};
+  }
+  if (!load.nodes && !has_other_load && !options.has_value("mode")) {
+    options.set_default("mode", "closed", "default");
+  }
+  if (load.nodes) {
+    const double rate = static_cast<double>(*load.nodes) * load.model.per_node_per_s();
+    options.set_default("rate", fmt::format("{:.3f}", rate), "system");
+  }
+  options.set_default("p99", kKubernetesP99, "system");
+  options.set_default("timeout", "30s", "system");
+  options.set_default("value-size", std::to_string(load.model.pod_bytes), "system");
+  return {};
+}
+
+Result<void> plan_check_perf(Options& options) {
+  const auto* const found =
+      std::ranges::find(kCheckPerfLoads, check_perf_size(options), &CheckPerfLoad::size);
+  if (found == kCheckPerfLoads.end()) {
+    return Error{"the size is s, m, l or xl; example: check-perf:m"};
+  }
+  for (const char* name : {"rate", "threads", "mode", "value-size", "key-size", "reads"}) {
+    if (options.given(name)) {
+      return Error{fmt::format("it is a fixed load for `raftperf run`, and takes no --{}", name)};
+    }
+  }
+  constexpr int kLengthS = 60;
+  for (const auto& [name, value] : {std::pair("rate", found->rate),
+                                    {"max-inflight", found->clients},
+                                    {"keys", found->rate * kLengthS},
+                                    {"key-size", 256},
+                                    {"value-size", 1024}}) {
+    options.set_default(name, std::to_string(value), "system");
+  }
+  options.set_default("key-distribution", "sequential", "system");
+  options.set_default("warmup", "0s", "system");
+  options.set_default("measure", fmt::format("{}s", kLengthS), "system");
+  return {};
+}
+
+}  // namespace
+
+bool is_kubernetes(const Options& options) { return workload_name(options) == "kubernetes"; }
+
+std::string check_perf_size(const Options& options) {
+  return workload_name(options) == "check-perf" ? workload_argument(options).value_or("s") : "";
+}
+
+Result<KubernetesLoad> kubernetes_load(const Options& options) {
+  KubernetesLoad load;
+  if (const auto argument = workload_argument(options)) {
+    const auto nodes = parse_count(*argument);
+    if (!nodes || *nodes < 1 || *nodes > kModelNodesMax) {
+      return Error{fmt::format("from 1 to {} nodes; example: kubernetes:500", kModelNodesMax)};
+    }
+    load.nodes = *nodes;
+  }
+  if (options.has_value("pods-per-node")) {
+    load.model.pods_per_node = static_cast<double>(options.count("pods-per-node"));
+  }
+  if (options.has_value("pod-lifetime")) {
+    load.model.pod_lifetime = options.duration("pod-lifetime");
+  }
+  if (options.given("value-size")) {
+    load.model.pod_bytes = static_cast<std::uint32_t>(options.count("value-size"));
+  }
+  return load;
+}
+
+Result<void> plan_preset(Options& options) {
+  for (const char* name : {"pods-per-node", "pod-lifetime"}) {
+    if (options.has_value(name) && !is_kubernetes(options)) {
+      return Error{fmt::format("--{}: needs --workload kubernetes", name)};
+    }
+  }
+  const std::string name = workload_name(options);
+  const std::string prefix = fmt::format("--workload {}: ", in_quotes(options.text("workload")));
+  if (is_kubernetes(options) || name == "check-perf") {
+    return prefixed(prefix,
+                    is_kubernetes(options) ? plan_kubernetes(options) : plan_check_perf(options));
+  }
+  if (options.has_value("workload") &&
+      std::ranges::count(kWorkloads, options.text("workload")) == 0) {
+    return Error{
+        fmt::format("{}one of ycsb-a, ycsb-b, ycsb-c, kubernetes[:NODES], check-perf[:SIZE]{}",
+                    prefix, did_you_mean(name, kWorkloads))};
+  }
+  return {};
+}
+
+}  // namespace raftperf::run
