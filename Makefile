@@ -24,7 +24,7 @@ endif
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench bench-knobs bench-shares bench-branch bench-causes bench-comparison bench-diagnosis bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
+.PHONY: help bench bench-knobs bench-shares bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-diagnosis bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -51,6 +51,15 @@ results-page:
 bench-causes:
 	@$(MAKE) --no-print-directory build SYSTEMS=libraft,etcd,zookeeper
 	node bench/causes.mjs $(BUILD)/raftperf
+
+## make bench-kubernetes KUBERNETES=DIRECTORY  the kubernetes workload against a real control plane
+bench-kubernetes:
+	@$(MAKE) --no-print-directory build SYSTEMS=etcd
+	node bench/kubernetes.mjs $(BUILD)/raftperf $(KUBERNETES)
+
+## make bench-streams  after make test: the cost of watches and ranges, against etcd's benchmark in PATH
+bench-streams:
+	node bench/streams.mjs $(BUILD)
 
 ## make bench-comparison  whether bench agrees with itself, and its confirmed rates hold
 bench-comparison:

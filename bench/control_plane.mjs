@@ -76,6 +76,7 @@ export class ControlPlane {
   stopKubelets() {
     this.#timers.forEach((timer) => clearTimeout(timer));
     this.#agent?.destroy();
+    this.#agent = undefined;
   }
 
   #runPods() {
@@ -90,9 +91,11 @@ export class ControlPlane {
       void (metadata.deletionTimestamp ? this.#ask("DELETE", `${PODS}/${metadata.name}?gracePeriodSeconds=0`)
         : this.#ask("PATCH", `${PODS}/${metadata.name}/status`, { status: { phase: "Running", conditions } }));
     };
-    this.#open("GET", `${PODS}?watch=true`).on("error", () => {}).on("response", (response) => {
-      readline.createInterface(response).on("line", react).on("error", () => {});
+    // The API server ends a watch that falls behind. A new one begins with the present state.
+    const watch = () => this.#open("GET", `${PODS}?watch=true`).on("error", () => {}).on("response", (response) => {
+      readline.createInterface(response).on("line", react).on("error", () => {}).on("close", () => this.#agent && watch());
     }).end();
+    watch();
   }
 
   /** @param {string} method @param {string} route @returns {import("node:http").ClientRequest} */

@@ -16,3 +16,18 @@ export async function startEtcd(place, program) {
   await until(() => server.output().includes("ready to serve client requests"), server.output);
   return `127.0.0.1:${port}`;
 }
+
+/**
+ * @param {string} address @param {RegExp[]} counters Each captures a value on etcd's page of metrics.
+ * @param {() => Promise<unknown>} work @returns {Promise<number[]>} Each counter's growth per second.
+ */
+export async function ratesDuring(address, counters, work) {
+  const read = async () => {
+    const page = await (await fetch(`http://${address}/metrics`)).text();
+    return { at: performance.now(), counts: counters.map((pattern) => Number(pattern.exec(page)?.[1])) };
+  };
+  const before = await read();
+  await work();
+  const after = await read();
+  return after.counts.map((count, i) => (1000 * (count - before.counts[i])) / (after.at - before.at));
+}

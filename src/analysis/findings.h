@@ -106,7 +106,7 @@ Findings analyze(const std::vector<SweepRow>& rows, double p99_over_p50_max = kP
 record::Json to_json(const Findings& findings);
 
 // The question that most people measure for: how much load does each system carry within a latency
-// target? docs/ANALYSIS.md, "The answer", has the rules.
+// target? docs/ANALYSIS.md, "Sustained rate", has the rules.
 
 /// The places that a system may have, from 1.
 struct RankRange {

@@ -33,7 +33,7 @@ struct Point {
   std::optional<double> client_cpu_us;
   Costs costs{};
   std::optional<std::int64_t> lag_p99_ns;
-  /// Which share of a latency the load generator caused (docs/MEASUREMENT.md, "Judgements").
+  /// Which share of a latency the load generator caused (docs/MEASUREMENT.md, "Verdicts").
   std::optional<double> own_share_p50;
   std::optional<double> own_share_p99;
   std::size_t runs = 0;

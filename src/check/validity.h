@@ -5,7 +5,7 @@
 
 namespace raftperf::load {
 
-/// Every limit is docs/MEASUREMENT.md's, section "Judgements".
+/// docs/MEASUREMENT.md, "Verdicts", says what the verdicts mean.
 RigJudgement judge_rig(const Summary& summary, const Surroundings& surroundings);
 
 }  // namespace raftperf::load

@@ -15,7 +15,7 @@ namespace {
 constexpr const char* kWithin = "3m";
 constexpr double kPrecisionPercent = 10;
 constexpr std::chrono::seconds kQuickWithin{38};       // A minute with the selftest and the report.
-constexpr std::chrono::minutes kKubernetesWithin{10};  // Each trial preloads its own database.
+constexpr std::chrono::minutes kKubernetesWithin{20};  // Each trial preloads its own database.
 constexpr double kQuickPrecision = 0.3;
 
 /// `raftperf bench [SYSTEM...]`: from nothing to the answer: how much load does each system carry

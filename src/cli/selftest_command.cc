@@ -93,7 +93,7 @@ int run_selftest(const Place& place, Output output, report::Detail detail) {
   record::Json json = record::Json::array();
   for (const Check& check : checks) {
     failed += check.outcome == Check::Outcome::kFailed ? 1U : 0U;
-    noted += check.outcome == Check::Outcome::kNoted ? 1U : 0U;
+    noted += check.outcome == Check::Outcome::kUndecided ? 1U : 0U;
     if (was_repeated(check)) {
       repeated.push_back(check);
     }

@@ -123,6 +123,10 @@ JobSpec Cluster::with_fault_support(JobSpec spec, int node, const StartOptions& 
     spec.network = options.namespaces.at(machine_of(node));
     spec.listens.clear();  // Every port of a new namespace is free.
   }
+  if (node >= members()) {  // A supervisor needs a program.
+    spec.command = {"/bin/sh", "-c", "exec sleep 2147483647"};
+    spec.patience = {};
+  }
   spec.faults = options.faults;
   // Allowed wherever it leaves this machine's own network alone, also for later runs.
   spec.faults.packet_filter =
@@ -200,40 +204,36 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
         auto command,
         start_command(context, node,
                       options.faults.volatile_disk ? VolatileDisk::mount_point(data) : data));
-    const net::Endpoint& client = layout_->clients()[static_cast<std::size_t>(node)];
-    JobSpec spec{.name = job_of(node),
-                 .run_token = run_token,
-                 .command = std::move(command.arguments),
-                 .environment = std::move(command.environment),
-                 .limit = options.limit,
-                 .grace = options.stop_grace,
-                 .patience = options.ready_timeout,
-                 .listens = listens_of(*layout_, node),
-                 .data = data,
-                 .medium = medium,
-                 .address = client.host,
-                 .word = word,
-                 .owner = this_owner(),
-                 .about = {{"system", system_.name},
-                           {"argument", from_anywhere(system_.argument)},
-                           {"node", node},
-                           {"nodes", nodes()},
-                           {"port_base", layout_->lowest_port()},
-                           {"client", net::to_string(client)},
-                           {"durability", durability},
-                           {"knobs", knobs},
-                           {"executable", system_.choice.executable},
-                           {"executable_checksum", system_.choice.checksum},
-                           {"version", built_version(system_, place_.build)},
-                           {"server_flags", system_.choice.flags},
-                           {"started_utc",
-                            fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)))}},
-                 .executable = context.executable,
-                 .join_command = std::move(command.to_join)};
-    if (node >= members()) {  // A supervisor needs a program.
-      spec.command = {"/bin/sh", "-c", "exec sleep 2147483647"};
-      spec.patience = {};
-    }
+    const net::Endpoint& client = layout.clients()[static_cast<std::size_t>(node)];
+    const JobSpec spec{.name = job_of(node),
+                       .run_token = run_token,
+                       .command = std::move(command.arguments),
+                       .environment = std::move(command.environment),
+                       .limit = options.limit,
+                       .grace = options.stop_grace,
+                       .patience = options.ready_timeout,
+                       .listens = listens_of(*layout_, node),
+                       .data = data,
+                       .medium = medium,
+                       .address = client.host,
+                       .word = word,
+                       .owner = this_owner(),
+                       .about = {{"system", system_.name},
+                                 {"argument", from_anywhere(system_.argument)},
+                                 {"node", node},
+                                 {"nodes", nodes()},
+                                 {"port_base", layout_->lowest_port()},
+                                 {"client", net::to_string(client)},
+                                 {"durability", durability},
+                                 {"knobs", knobs},
+                                 {"executable", system_.choice.executable},
+                                 {"executable_checksum", system_.choice.checksum},
+                                 {"version", built_version(system_, place_.build)},
+                                 {"server_flags", system_.choice.flags},
+                                 {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
+                                                             fmt::gmtime(std::time(nullptr)))}},
+                       .executable = context.executable,
+                       .join_command = std::move(command.to_join)};
     jobs.push_back(to_json(with_fault_support(spec, node, options)));
   }
   return jobs;

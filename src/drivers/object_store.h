@@ -16,8 +16,8 @@
 
 namespace raftperf::drivers {
 
-/// One connection to one member, with a stream for each watcher. Discard it after an Error. One
-/// thread.
+/// One connection to one member, with a stream for each watcher. Discard it after an Error. A
+/// deadline limits the wait for room to send. One thread.
 class WatchFeed {
  public:
   struct Request {
@@ -30,14 +30,15 @@ class WatchFeed {
   virtual ~WatchFeed() = default;
 
   /// Opens the watcher's stream in place of its earlier one, without waiting for the server.
-  virtual Result<void> watch(const Request& request) = 0;
+  virtual Result<void> watch(const Request& request, load::TimePoint deadline) = 0;
   /// Whether the server has confirmed every stream.
   [[nodiscard]] virtual bool is_established() const = 0;
   /// Returns when something has arrived, or the time is over.
   virtual void wait(std::chrono::milliseconds timeout) = 0;
   /// Appends what has arrived, without member and time, and returns the kernel's receive timestamp
-  /// as `net::Received` has it. Does not block.
-  virtual Result<load::Duration> receive(std::vector<load::WatchNotice>& notices) = 0;
+  /// as `net::Received` has it. Does not wait for input.
+  virtual Result<load::Duration> receive(std::vector<load::WatchNotice>& notices,
+                                         load::TimePoint deadline) = 0;
 };
 
 /// Control traffic to one member. Every call blocks. One thread.
@@ -59,7 +60,7 @@ class ObjectStore {
   virtual Result<void> compact(std::uint64_t revision) = 0;
   /// Those numbered from 1 to `count`. One that was never granted is no Error.
   virtual Result<void> revoke_leases(std::uint64_t count) = 0;
-  virtual Result<std::unique_ptr<WatchFeed>> open_feed() = 0;
+  virtual Result<std::unique_ptr<WatchFeed>> open_feed(load::TimePoint deadline) = 0;
 };
 
 }  // namespace raftperf::drivers

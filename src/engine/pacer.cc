@@ -23,7 +23,7 @@ using std::chrono::milliseconds;
 
 constexpr Duration kParkStep = microseconds{50};
 constexpr Duration kParkAbove = microseconds{150};
-// A wake-up from the kernel costs up to some 50 us (docs/MEASUREMENT.md, "Pace").
+// A wake-up from the kernel costs up to some 50 us (docs/MEASUREMENT.md, "Pacing").
 constexpr Duration kBlockMargin = microseconds{50};
 constexpr Duration kSpinBelow = microseconds{100};
 // Real-time priority is judged over this time, by looks in between, and then given up for so long.

@@ -19,6 +19,7 @@ using load::TimePoint;
 using load::WatchNotice;
 
 constexpr auto kFeedWait = 5ms;
+constexpr auto kFeedSendWait = 1s;
 constexpr auto kSettleEvery = 10ms;
 constexpr auto kRedialPause = 50ms;
 constexpr auto kReopenEvery = 250ms;  // etcd serves a watch that starts in the past every 100 ms.
@@ -141,7 +142,8 @@ class Watchers::Feed {
     return feed_->watch({.watcher = watcher,
                          .group = all_.groups_[watcher],
                          .from = from,
-                         .asks_for_progress = all_.plan_.from != WatchFrom::kNow});
+                         .asks_for_progress = all_.plan_.from != WatchFrom::kNow},
+                        clock_.now() + kFeedSendWait);
   }
 
   Result<void> exchange() {
@@ -150,7 +152,7 @@ class Watchers::Feed {
     const load::Duration waited = std::min<load::Duration>(clock_.now() - before, kFeedWait);
     waited_ += waited;
     notices_.clear();
-    const auto stamp = feed_->receive(notices_);
+    const auto stamp = feed_->receive(notices_, before + kFeedSendWait);
     const TimePoint now = clock_.now();
     const TimePoint arrival = stamp ? stamps_.to_monotonic(*stamp, now).value_or(now) : now;
     // The timestamp is that of the last byte. Earlier ones came while the thread was away.

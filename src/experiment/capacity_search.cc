@@ -172,7 +172,8 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const Swee
   }
   const bool has_peak = std::ranges::none_of(
       trials, [&options](const Trial& each) { return is_at_ceiling(each, options); });
-  if (!has_peak && std::ranges::all_of(trials, &Trial::passed)) {
+  const bool needs_lower_rates = !capacity.held && capacity.passes >= analysis::kPassesMin;
+  if (!has_peak && !needs_lower_rates && std::ranges::all_of(trials, &Trial::passed)) {
     return {{.purpose = Purpose::kLadder,
              .rate_per_s = options.highest_per_s,
              .measure_s = options.short_s,

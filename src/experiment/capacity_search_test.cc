@@ -57,6 +57,22 @@ TEST_F(Ladder, WithoutNoiseBothFiguresAreWithinFivePercentAndItEndsEarly) {
   }
 }
 
+TEST_F(Ladder, ACeilingThatIsMetIsTheOnlyRate) {
+  EXPECT_EQ(search({.ceiling_per_s = 5000}).held.value().rate_per_s, 5000);
+  for (const SweepRow& row : std::span(rows_).subspan(1)) {
+    EXPECT_EQ(row.offered_per_s, 5000);
+  }
+}
+
+TEST_F(Ladder, ACeilingThatIsBarelyMetIsNotTheOnlyRate) {
+  const Capacity found = search({.ceiling_per_s = 5000, .change = [](SweepRow& row) {
+                                   if (row.offered_per_s == 5000 && row.pass != 1U) {
+                                     row.tail_excess = 1;
+                                   }
+                                 }});
+  EXPECT_EQ(found.held.value().rate_per_s, 3540);
+}
+
 TEST_F(Ladder, FindsACliffBetweenTwoRungs) {
   for (const double cliff : {7000, 8000, 9000}) {
     const auto found =

@@ -25,6 +25,7 @@ struct Model {
   double bursts = 0;  ///< The share of passes in which the hypervisor takes over half of the CPU.
   double drift = 0;   ///< The amplitude of a slow change of speed that all systems share.
   double stall_period_s = 0;
+  double ceiling_per_s = SearchOptions().highest_per_s;
   double stalled_share = 0.003;  ///< Of the operations at a low rate; the backlog adds to it.
   std::function<void(analysis::SweepRow&)> change = [](analysis::SweepRow& /*row*/) {};
 };
@@ -136,7 +137,8 @@ class ModelContestant final : public Contestant {
 
   const std::string name_;
   const Model model_;
-  const SearchOptions options_{.target = analysis::kDefaultTarget};
+  const SearchOptions options_{.target = analysis::kDefaultTarget,
+                               .highest_per_s = model_.ceiling_per_s};
   double& now_s_;
   const std::uint64_t seed_;
   std::uint64_t draws_ = 0;

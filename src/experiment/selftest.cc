@@ -75,12 +75,12 @@ std::string micros_text(std::optional<load::Duration> duration) {
 
 Check check(const std::string& name, const std::string& expected, const std::string& measured,
             bool passed) {
-  return {name, expected, measured, passed ? Check::Outcome::kPassed : Check::Outcome::kFailed};
+  return {name, expected, measured, "", passed ? Check::Outcome::kPassed : Check::Outcome::kFailed};
 }
 
 /// About the machine.
 Check note(const std::string& name, const std::string& expected, const std::string& measured) {
-  return {name, expected, measured, Check::Outcome::kNoted};
+  return {name, expected, measured, "", Check::Outcome::kUndecided};
 }
 
 Check equal(const std::string& name, std::uint64_t expected, std::uint64_t measured) {

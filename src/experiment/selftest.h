@@ -6,25 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "experiment/verify/checks.h"
+
 namespace raftperf::run {
 
-/// One thing that the load generator must get right, or that this machine was seen to do.
-struct Check {
-  enum class Outcome {
-    kPassed,
-    kFailed,
-    kNoted,  ///< About the machine, not about correctness.
-  };
-  struct Attempt {
-    Outcome outcome = Outcome::kFailed;  ///< kNoted: the machine left it inconclusive.
-    std::string measured;
-  };
-  std::string name;
-  std::string expected;
-  std::string measured;
-  Outcome outcome = Outcome::kFailed;
-  std::vector<Attempt> attempts{};  ///< All of them, in order; empty if it is never repeated.
-};
+/// One thing that the load generator must get right. An undecided one is a note on this machine.
+using verify::Check;
 
 /// The load generator on simulated time against closed-form answers. Some seconds of computation.
 std::vector<Check> check_against_theory();

@@ -24,7 +24,7 @@ Check::Attempt judge(const ServiceTail& running, const ServiceTail& stopped) {
   const std::string figures =
       fmt::format("{:.2f} ms, and {:.2f} ms without stops", stopped.p99_ms, running.p99_ms);
   if (!is_quiet(running)) {
-    return {Outcome::kNoted, figures + "; that run is slow too"};
+    return {Outcome::kUndecided, figures + "; that run is slow too"};
   }
   // The stops delay a tenth of the responses, so a wrong timestamp raises p95 as well.
   if (!is_alike(running.p95_ms, stopped.p95_ms)) {
@@ -32,13 +32,14 @@ Check::Attempt judge(const ServiceTail& running, const ServiceTail& stopped) {
   }
   return is_alike(running.p99_ms, stopped.p99_ms)
              ? Check::Attempt{Outcome::kPassed, figures}
-             : Check::Attempt{Outcome::kNoted, figures + "; p95 matches"};
+             : Check::Attempt{Outcome::kUndecided, figures + "; p95 matches"};
 }
 
 }  // namespace
 
 Result<Check> check_stopped_client(const MeasureTail& measure) {
-  Check check{.name = "client stopped for 10 ms ten times a second: service p99"};
+  Check check{.name = "client stopped for 10 ms ten times a second: service p99",
+              .outcome = Outcome::kFailed};
   bool is_contradicted = false;
   const auto count = [&check](Outcome outcome) {
     return std::ranges::count(check.attempts, outcome, &Check::Attempt::outcome);
@@ -50,7 +51,7 @@ Result<Check> check_stopped_client(const MeasureTail& measure) {
       return Check{.name = "client that is stopped: service p99",
                    .expected = "as without the stops",
                    .measured = "unknown: this kernel provides no receive timestamps",
-                   .outcome = Outcome::kNoted};
+                   .outcome = Outcome::kUndecided};
     }
     check.attempts.push_back(judge(*running, *stopped));
     check.expected = fmt::format("{:.2f} ms, as without the stops, within 50 %", running->p99_ms);
@@ -66,7 +67,7 @@ Result<Check> check_stopped_client(const MeasureTail& measure) {
   if (2 * count(Outcome::kFailed) < kAttemptsMax || is_contradicted) {
     check.measured +=
         fmt::format(": inconclusive in {} attempts on this busy machine", kAttemptsMax);
-    check.outcome = Outcome::kNoted;
+    check.outcome = Outcome::kUndecided;
   }
   return check;
 }

@@ -22,7 +22,7 @@ TEST(StoppedClient, CountsTheAttemptsThatItTookToPass) {
 }
 
 TEST(StoppedClient, OneGoodAttemptDoesNotOutweighFailedOnes) {
-  EXPECT_EQ(outcome_with(5, ServiceTail{10, 14}), std::pair(Check::Outcome::kNoted, 6));
+  EXPECT_EQ(outcome_with(5, ServiceTail{10, 14}), std::pair(Check::Outcome::kUndecided, 6));
 }
 
 TEST(StoppedClient, ALatePassSaysSoAndKeepsTheAttemptsBeforeIt) {
@@ -37,7 +37,7 @@ TEST(StoppedClient, ALatePassSaysSoAndKeepsTheAttemptsBeforeIt) {
   ASSERT_EQ(check->attempts.size(), 4U);
   EXPECT_EQ(check->attempts[0].outcome, Check::Outcome::kFailed);
   EXPECT_EQ(check->attempts[0].measured, "14.00 ms, and 5.00 ms without stops");
-  EXPECT_EQ(check->attempts[1].outcome, Check::Outcome::kNoted);
+  EXPECT_EQ(check->attempts[1].outcome, Check::Outcome::kUndecided);
   EXPECT_EQ(check->attempts[2].outcome, Check::Outcome::kPassed);
 }
 
@@ -45,7 +45,7 @@ TEST(StoppedClient, TwoSlowRunsThatAreAlikeDoNotPass) {
   const auto check = check_stopped_client([](Client) -> Result<std::optional<ServiceTail>> {
     return std::optional(ServiceTail{12, 14});
   });
-  EXPECT_EQ(check->outcome, Check::Outcome::kNoted);
+  EXPECT_EQ(check->outcome, Check::Outcome::kUndecided);
 }
 
 TEST(StoppedClient, FailsIfPausesAlwaysCountAsServiceTime) {
@@ -53,8 +53,8 @@ TEST(StoppedClient, FailsIfPausesAlwaysCountAsServiceTime) {
 }
 
 TEST(StoppedClient, IsANoteWhereTheMachineCannotDecide) {
-  EXPECT_EQ(outcome_with(6, ServiceTail{5, 14}), std::pair(Check::Outcome::kNoted, 6));
-  EXPECT_EQ(outcome_with(1, std::nullopt).first, Check::Outcome::kNoted);
+  EXPECT_EQ(outcome_with(6, ServiceTail{5, 14}), std::pair(Check::Outcome::kUndecided, 6));
+  EXPECT_EQ(outcome_with(1, std::nullopt).first, Check::Outcome::kUndecided);
 }
 
 TEST(StoppedClient, BlamesTheMachineOnlyIfMostControlRunsAreSlowToo) {
@@ -67,7 +67,7 @@ TEST(StoppedClient, BlamesTheMachineOnlyIfMostControlRunsAreSlowToo) {
     return check_stopped_client(measure)->outcome;
   };
   EXPECT_EQ(outcome(3), Check::Outcome::kFailed);
-  EXPECT_EQ(outcome(4), Check::Outcome::kNoted);
+  EXPECT_EQ(outcome(4), Check::Outcome::kUndecided);
 }
 
 }  // namespace

@@ -111,7 +111,7 @@ TEST_F(Chaos, RunsOrNamesEveryFaultWithinFiveMinutesEvenIfStartsAreSlow) {
   EXPECT_EQ(conclusion_of(statements_of(outcome)).status, kDone);
   EXPECT_LE(measurer_.now.time_since_epoch(), 5min);
   EXPECT_GT(measurer_.now.time_since_epoch(), 5min - 36s) << "the longest run would have fitted";
-  EXPECT_EQ(first_repeats().size() + schedule->left_out.size(), 9U + 1U) << "faults and the check";
+  EXPECT_EQ(first_repeats().size() + schedule->left_out.size(), 10U + 1U) << "faults and the check";
   EXPECT_EQ(schedule->left_out.back().what, "linearizability check") << "no checker is built";
 }
 

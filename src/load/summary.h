@@ -121,7 +121,7 @@ struct Summary {
 
   [[nodiscard]] double measure_s() const noexcept;
   /// Ok answers inside the window / its length. In an open loop answers that came after it
-  /// count as well, as far as the cluster kept up: docs/MEASUREMENT.md, "The achieved rate".
+  /// count as well, as far as the cluster kept up: docs/MEASUREMENT.md, "Achieved rate".
   [[nodiscard]] double achieved_per_s() const noexcept;
   /// The lowest median of the run and its parts, since a pause raises the others.
   [[nodiscard]] std::optional<Duration> usual_latency() const noexcept;

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "base/numbers.h"
 #include "config/secrets.h"
 #include "measure/stores.h"
 
@@ -44,7 +45,7 @@ void check_objects(SessionState& state, const record::SafetyEvidence& replicas) 
     record.status = VerificationStatus::kPassed;
     record.missing = 0;
     record.detail =
-        fmt::format("all {} objects are as acknowledged; {}", found.compared,
+        fmt::format("all {} objects are as acknowledged; {}", report::count_text(found.compared),
                     replicas.unconfirmed.empty() ? record.detail : replicas.unconfirmed);
     state.record.safety = {
         .status = replicas.unconfirmed.empty() ? SafetyStatus::kOk : SafetyStatus::kUndecided,

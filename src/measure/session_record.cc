@@ -101,7 +101,7 @@ void describe_run(SessionState& state, const RunResult& result) {
   state.record.profile = state.plan.profile;
   state.record.durability = state.plan.durability;
   state.record.options = state.plan.options;
-  if (result.request_bytes > 0) {
+  if (result.request_bytes > 0 && state.load.workload.mix.empty()) {
     state.record.request_bytes = result.request_bytes;
   }
   state.record.window.start_utc = record::utc_text(result.window_start_utc);

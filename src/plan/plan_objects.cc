@@ -63,6 +63,13 @@ Result<load::Mix> parse_mix(const std::string& text, const load::WorkloadOptions
   return mix;
 }
 
+std::string lifetime_text(load::Duration lifetime) {
+  const auto minutes = std::chrono::floor<std::chrono::minutes>(lifetime);
+  return minutes == lifetime
+             ? fmt::format("{} min", minutes.count())
+             : report::seconds_text(std::chrono::duration<double>(lifetime).count());
+}
+
 Result<void> plan_kubernetes_mix(const Options& options, Plan& plan) {
   TRY_ASSIGN(const KubernetesLoad chosen, kubernetes_load(options));
   const load::KubernetesModel& model = chosen.model;
@@ -90,7 +97,7 @@ Result<void> plan_kubernetes_mix(const Options& options, Plan& plan) {
       .assumptions =
           fmt::format("{:g} pods per node, of {} B and replaced every {}; a heartbeat every 10 s",
                       model.pods_per_node, report::count_text(model.pod_bytes),
-                      format_duration(model.pod_lifetime))};
+                      lifetime_text(model.pod_lifetime))};
   return {};
 }
 
@@ -163,6 +170,11 @@ std::string_view object_option(const Options& options) {
 }  // namespace
 
 Result<void> plan_objects(const Options& options, Plan& plan) {
+  for (const char* name : {"pods-per-node", "pod-lifetime"}) {
+    if (options.has_value(name) && !is_kubernetes(options)) {
+      return Error{fmt::format("--{}: needs --workload kubernetes", name)};
+    }
+  }
   const std::string_view option = object_option(options);
   if (option.empty()) {
     return check_timed_parts(options, plan.load);

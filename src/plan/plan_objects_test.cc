@@ -47,7 +47,7 @@ TEST(PlanObjects, RefusesWhatItCannotDoInOneLine) {
       {"etcd", {"--fault", "replace-leader:now@1s"}, "only `transfer`"},
       {"libraft", {"--watchers", "1"}, "needs etcd's API"},
       {"libraft", {"--state-size", "1GiB"}, "stores no values"},
-      {"consul", {"--state-size", "1GiB"}, "could not delete it"},
+      {"openraft", {"--state-size", "1GiB"}, "could not delete it"},
   };
   for (const auto& [system, words, reason] : cases) {
     const std::string error = error_of(system, words);

@@ -49,7 +49,7 @@ Result<void> plan_kubernetes(Options& options) {
   }
   if (load.nodes) {
     const double rate = static_cast<double>(*load.nodes) * load.model.per_node_per_s();
-    options.set_default("rate", fmt::format("{:.3f}", rate), "system");
+    options.set_default("rate", fmt::format("{:.{}f}", rate, rate < 10 ? 3 : 1), "system");
   }
   options.set_default("p99", kKubernetesP99, "system");
   options.set_default("timeout", "30s", "system");
@@ -112,11 +112,6 @@ Result<KubernetesLoad> kubernetes_load(const Options& options) {
 }
 
 Result<void> plan_preset(Options& options) {
-  for (const char* name : {"pods-per-node", "pod-lifetime"}) {
-    if (options.has_value(name) && !is_kubernetes(options)) {
-      return Error{fmt::format("--{}: needs --workload kubernetes", name)};
-    }
-  }
   const std::string name = workload_name(options);
   const std::string prefix = fmt::format("--workload {}: ", in_quotes(options.text("workload")));
   if (is_kubernetes(options) || name == "check-perf") {

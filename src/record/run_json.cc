@@ -490,6 +490,21 @@ void list(const Fields& fields, NodeCostRecord& node) {
   fields("unknown", node.unknown);
 }
 
+/// What is timed apart from the whole.
+void list_parts(const Fields& fields, RunRecord& record) {
+  for (const auto& [name, part] :
+       {std::pair("reads", &record.reads), std::pair("writes", &record.writes)}) {
+    if (*part || fields.has(name)) {
+      fields(name, *part);
+    }
+  }
+  fields.later("operations", record.verbs);
+  fields.later("watch", record.watch);
+  if (fields.writes() || fields.has("watch_lag_ns")) {
+    list_latency(fields, "watch_lag_ns", record.watch_lag);
+  }
+}
+
 void list_cost(const Fields& fields, RunRecord& record) {
   if (fields.writes() || fields.has("cost")) {
     fields("cost", record.cost);
@@ -525,18 +540,7 @@ void list(const Fields& fields, RunRecord& record) {
   }
   list_latency(fields, "turn_gap_ns", record.turn_gap);
   list_infinite(fields, record);
-  for (const auto& [name, part] :
-       {std::pair("reads", &record.reads), std::pair("writes", &record.writes)}) {
-    if (*part || fields.has(name)) {
-      fields(name, *part);
-    }
-  }
-  fields.later("operations", record.verbs);
-  fields.later("watch", record.watch);
-  if (fields.writes() || fields.has("watch_lag_ns")) {
-    list_latency(fields, "watch_lag_ns", record.watch_lag);
-  }
-  fields.later("check_perf", record.check_perf);
+  list_parts(fields, record);
   if (!record.steps.empty() || fields.has("steps")) {
     fields("steps", record.steps);
   }
@@ -560,6 +564,7 @@ void list(const Fields& fields, RunRecord& record) {
   fields.later("auto_warmup", record.auto_warmup);
   fields.later("workload", record.workload);
   fields.later("linearizability", record.linearizability);
+  fields.later("check_perf", record.check_perf);
   fields.later("faults", record.faults);
   fields.later("failures", record.failures);
   fields.later("undisturbed_response_ns", record.undisturbed);

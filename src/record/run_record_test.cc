@@ -149,6 +149,18 @@ void add_details(RunRecord& record) {
   record.cost.at(0).slowest_syncs = {.count = 7, .over_us = 512'000};
 }
 
+void add_objects_and_members(RunRecord& record) {
+  record.verbs = {{"update", part(13000)}};
+  record.watch = {
+      3, "oldest", 60, 59, 1, 2, 4, 0.5, {{1.5, 0.25, "list"}}, {{"missing", 2, "one"}}};
+  record.watch_lag = latency(15000);
+  record.check_perf = {"m", true, "no errors"};
+  record.cluster.joined = {"d:4"};
+  record.workload->state_bytes = 61;
+  record.workload->kubernetes = {500, 0.2, "30 pods"};
+  record.faults.front().joined = {2.5, 3.5};
+}
+
 RunRecord full() {
   RunRecord record;
   record.raftperf_version = "0.1.0";
@@ -214,6 +226,7 @@ RunRecord full() {
   record.environment =
       std::make_shared<const Json>(Json{{"kernel", "Linux 6"}, {"cpu", {{"usable", 2}}}});
   add_details(record);
+  add_objects_and_members(record);
   return record;
 }
 
@@ -339,7 +352,9 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/verification/replicas_differ" || pointer == "/window/busiest_per_s" ||
          pointer.starts_with("/counts/resent") || pointer == "/counts/waited_ns" ||
          pointer == "/verification/differing_nodes" || pointer == "/undisturbed_response_ns" ||
-         pointer == "/cost/0/slowest_syncs";
+         pointer == "/cost/0/slowest_syncs" || pointer == "/operations" || pointer == "/watch" ||
+         pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
+         pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

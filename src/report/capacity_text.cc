@@ -139,7 +139,9 @@ std::optional<Table> other_targets_table(const analysis::Answer& answer) {
     for (const auto& [target, capacity] : system.other_targets) {
       table.rows.back().emplace_back(other_edge_text(capacity));
       if (table.rows.size() == 1) {
-        table.columns.push_back({target_text(target)});
+        analysis::Target overall = target;
+        overall.p99_of_max_ns = {};
+        table.columns.push_back({target_text(overall) + (overall == target ? "" : ", ...")});
       }
     }
   }

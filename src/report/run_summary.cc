@@ -330,8 +330,9 @@ Blocks workload(const RunRecord& record) {
   parts.insert(
       parts.end(),
       {fmt::format("profile {}", record.profile),
-       record.request_bytes ? fmt::format("{} B per request", *record.request_bytes)
-                            : "request size unknown",
+       record.request_bytes   ? fmt::format("{} B per request", *record.request_bytes)
+       : record.verbs.empty() ? "request size unknown"
+                              : "requests of several sizes",
        fmt::format("durability {}", record.durability), fmt::format("driver {}", record.driver)});
   return field("workload", parts);
 }

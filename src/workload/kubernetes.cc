@@ -12,7 +12,7 @@ namespace {
 constexpr double kPodUpdatesPerLife = 4.4;
 constexpr double kOwnerUpdatesPerLife = 1.6;
 constexpr double kEventsPerLife = 1.1;
-constexpr double kReadsPerLife = 2;
+constexpr double kReadsPerLife = 3.5;  // 3 of the pod, and the rest of its owners.
 constexpr std::uint32_t kHeartbeatBytes = 475;
 constexpr std::uint32_t kEventBytes = 590;
 constexpr std::size_t kWatchedResources = 57;

@@ -110,10 +110,11 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
   if (shell("command -v etcd").status != 0) {
     GTEST_SKIP() << "needs etcd";
   }
-  open("size-etcd-for-kubernetes", {{"--measure 1m", "--measure 2s --p99 1m --durability memory"},
-                                    {"kubernetes:2000",
-                                     "kubernetes:50 --pod-lifetime 30s --p99 1m --measure 600ms "
-                                     "--within 20s --durability memory"}});
+  open("size-etcd-for-kubernetes",
+       {{"--measure 1m", "--measure 2s --p99 1m --durability memory"},
+        {"kubernetes:2000",
+         "kubernetes:2000 --pods-per-node 2 --p99 1m --warmup 0 --measure 1s "
+         "--within 40s --durability memory"}});
   ASSERT_EQ(blocks_.size(), 2U);
   expect_in(follow(0), {"the load of 500 Kubernetes nodes", "watch lag", "- list", "model  "});
   const json run = record_in("500-nodes");

@@ -69,6 +69,25 @@ TEST_F(FleetFaults, OperationsAndTheUsersProgramRunThere) {
       << refused.err;
 }
 
+TEST_F(FleetFaults, AnEtcdMemberIsReplacedThere) {
+  if (!cluster::find_program("etcd")) {
+    GTEST_SKIP() << "needs etcd";
+  }
+  up();
+  expect(0, {"push", "etcd"});
+  expect(0, {"start", "etcd", "--durability", "page-cache"});
+  const Ended ended = fleet({"client", "etcd", "--rate", "100", "--warmup", "0", "--measure", "20s",
+                             "--out", out(), "--fault", "replace-follower@6s"});
+  const auto record = read_record();
+  Words actions;
+  for (const auto& step : record.faults) {
+    EXPECT_TRUE(step.confirmed) << step.action << ": " << step.evidence;
+    actions.push_back(step.action);
+  }
+  EXPECT_EQ(actions, (Words{"removed", "added", "promoted"})) << ended.out << ended.err;
+  EXPECT_NE(record.safety.detail.find("3/3 nodes agree"), std::string::npos) << ended.out;
+}
+
 TEST_F(FleetFaults, AMissingNftIsReportedBeforeNodesStart) {
   const auto nft = cluster::find_program("nft");
   up(nft ? Words{"--hide", *nft} : Words{});

@@ -9,7 +9,7 @@ import os from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** @typedef {{signal: (name: NodeJS.Signals) => void, ended: Promise<number | null>, output: () => string}} Program */
+/** @typedef {{pid: number | undefined, signal: (name: NodeJS.Signals) => void, ended: Promise<number | null>, output: () => string}} Program */
 
 export const { RAFTPERF = "", PEER = "", NGINX = "", HAPROXY = "" } = process.env;
 const PATIENCE_MS = 60_000;
@@ -74,7 +74,8 @@ export class Place {
     fs.closeSync(out);
     /** @type {Program} */
     const started = {
-      signal: (name) => child.kill(name), ended: once(child, "exit").then(([status]) => status), output: () => fs.readFileSync(log, "utf8"),
+      pid: child.pid, signal: (name) => child.kill(name),
+      ended: once(child, "exit").then(([status]) => status), output: () => fs.readFileSync(log, "utf8"),
     };
     this.#programs.push(started);
     return started;

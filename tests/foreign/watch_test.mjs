@@ -39,7 +39,7 @@ for (const [defect, kind] of Object.entries({ drop: "missing", repeat: "repeated
   }));
 }
 
-/** The kinds of violation that the shipped plan finds, and how many events it checked. */
+/** The kinds of violation that the shipped plan finds. */
 async function defectsOf(place, executable) {
   const plan = new URL("../../sweep/watch-defects.toml", import.meta.url).pathname;
   const tool = place.start([RAFTPERF, "sweep", plan, "--executable", executable, "--port-base", "9520", "--out", "found"]);
@@ -47,7 +47,7 @@ async function defectsOf(place, executable) {
   const root = path.join(place.directory, "found");
   const watches = execFileSync("find", [root, "-name", "run.json"], { encoding: "utf8" }).trim().split("\n")
     .map((file) => JSON.parse(fs.readFileSync(file, "utf8")).watch);
-  assert.equal(watches.filter((watch) => watch.matched > 0).length, 2, tool.output());
+  assert.ok(watches.length >= 2 && watches.every((watch) => watch.matched > 0), tool.output());
   return { status, said: tool.output(), kinds: [...new Set(watches.flatMap((watch) => watch.violations.map((each) => each.kind)))].sort() };
 }
 

@@ -94,9 +94,9 @@ class EtcdStore final : public ObjectStore {
     return {};
   }
 
-  Result<std::unique_ptr<WatchFeed>> open_feed() override {
+  Result<std::unique_ptr<WatchFeed>> open_feed(load::TimePoint deadline) override {
     TRY(client_.log_in(kStoreTimeout));
-    return open_etcd_feed(member_, tls_, client_.token(), prefix_);
+    return open_etcd_feed(member_, tls_, client_.token(), prefix_, deadline);
   }
 
  private:

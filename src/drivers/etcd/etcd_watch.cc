@@ -29,7 +29,6 @@ enum : std::uint32_t { kHeader = 1, kCreated = 3, kCanceled = 4, kCompacted = 5,
 enum : std::uint32_t { kEvent = 11, kEventEntry = 2, kEntryKey = 1, kRevision = 3 };
 }  // namespace watch_response
 
-constexpr std::chrono::seconds kFeedTimeout{1};
 constexpr std::size_t kFeedBufferBytes = 256U << 10U;
 
 GrpcHeaders watch_headers(const net::Endpoint& member, bool is_secure, const std::string& token) {
@@ -48,13 +47,13 @@ class EtcdFeed final : public WatchFeed {
             "/etcdserverpb.Watch/Watch", watch_headers(member, tls_ != nullptr, token),
             [this](std::uint32_t watcher, std::string_view message) { read(watcher, message); }) {}
 
-  Result<void> connect(const net::Endpoint& member) {
-    TRY(socket_.open(member, tls_.get(), std::chrono::steady_clock::now() + kFeedTimeout));
+  Result<void> connect(const net::Endpoint& member, load::TimePoint deadline) {
+    TRY(socket_.open(member, tls_.get(), deadline));
     socket_.stamp_arrivals();
     return {};
   }
 
-  Result<void> watch(const Request& request) override {
+  Result<void> watch(const Request& request, load::TimePoint deadline) override {
     using namespace watch_request;
     const std::string prefix = etcd::group_prefix(prefix_, request.group);
     std::string message;
@@ -70,7 +69,7 @@ class EtcdFeed final : public WatchFeed {
     streams_.open(request.watcher);
     streams_.send(request.watcher, message);
     unconfirmed_[request.watcher] = request.asks_for_progress;
-    return flush();
+    return flush(deadline);
   }
 
   [[nodiscard]] bool is_established() const override { return unconfirmed_.empty(); }
@@ -81,23 +80,23 @@ class EtcdFeed final : public WatchFeed {
     }
   }
 
-  Result<load::Duration> receive(std::vector<Notice>& notices) override {
+  Result<load::Duration> receive(std::vector<Notice>& notices, load::TimePoint deadline) override {
     TRY_ASSIGN(const std::size_t size, socket_.receive_available(buffer_));
     may_have_more_ = size > 0 && tls_ != nullptr;  // TLS may hold what the socket has given it.
     notices_ = &notices;
     streams_.receive(std::span(buffer_).first(size));
-    TRY(flush());
+    TRY(flush(deadline));
     return socket_.last_stamp();
   }
 
  private:
-  Result<void> flush() {
+  Result<void> flush(load::TimePoint deadline) {
     const std::vector<std::byte> output = streams_.output();
     if (const std::string& problem = refusal_.empty() ? streams_.problem() : refusal_;
         !problem.empty()) {
       return Error{cluster::printable(problem)};
     }
-    return socket_.send(output, std::chrono::steady_clock::now() + kFeedTimeout);
+    return socket_.send(output, deadline);
   }
 
   void read(std::uint32_t watcher, std::string_view message) {
@@ -144,9 +143,10 @@ class EtcdFeed final : public WatchFeed {
 
 Result<std::unique_ptr<WatchFeed>> open_etcd_feed(const net::Endpoint& member,
                                                   std::shared_ptr<const TlsClient> tls,
-                                                  const std::string& token, std::string prefix) {
+                                                  const std::string& token, std::string prefix,
+                                                  load::TimePoint deadline) {
   auto feed = std::make_unique<EtcdFeed>(member, std::move(tls), token, std::move(prefix));
-  TRY(feed->connect(member));
+  TRY(feed->connect(member, deadline));
   return std::unique_ptr<WatchFeed>(std::move(feed));
 }
 

@@ -13,6 +13,7 @@ namespace raftperf::drivers {
 /// Connects to one member. `tls` may be null, and `token` empty.
 Result<std::unique_ptr<WatchFeed>> open_etcd_feed(const net::Endpoint& member,
                                                   std::shared_ptr<const TlsClient> tls,
-                                                  const std::string& token, std::string prefix);
+                                                  const std::string& token, std::string prefix,
+                                                  load::TimePoint deadline);
 
 }  // namespace raftperf::drivers

@@ -108,6 +108,12 @@ struct GrpcSession::Callbacks {
     Call* call = call_of(session, stream);
     if (call != nullptr && call->body.size() <= kBodyMax) {
       const auto* bytes = reinterpret_cast<const std::byte*>(data);
+      if (call->body.empty() && size >= kPrefixSize) {
+        // Growing a body of many megabytes by copying would hold up the schedule.
+        const std::size_t length = std::size_t{data[1]} << 24U | std::size_t{data[2]} << 16U |
+                                   std::size_t{data[3]} << 8U | data[4];
+        call->body.reserve(kPrefixSize + std::min(length, kBodyMax));
+      }
       call->body.insert(call->body.end(), bytes, bytes + size);
     }
     return 0;

@@ -275,17 +275,20 @@ Judged judge_round_trip(const Measured& measured) {
   const double change_s = next_leader_change(record, at_s);  // The next leader has a quick link.
   const auto before = between(measured, 0, at_s);
   const auto delayed = between(measured, at_s + kInjectionS, change_s);
-  // A busy machine only adds latency, so the best second is the nearest to the truth. One that is
-  // too good may have preceded the delay.
-  double best = kNever;
+  std::vector<double> counts;
   for (const Second& second : delayed) {
+    // A second that is too good may have preceded the delay.
     if (const double count = round_trips_of(second); count >= kRoundTripsMin) {
-      best = std::min(best, count);
+      counts.push_back(count);
     }
   }
+  std::ranges::sort(counts);
+  // A pass needs most seconds. A failure needs all, since a busy machine only adds latency.
+  const double best = counts.empty() ? kNever : counts.front();
+  const double usual = counts.empty() ? kNever : counts[counts.size() / 2];
   const double last = delayed.empty() ? kNever : round_trips_of(delayed.back());
-  if (best < kRoundTripsMax && last >= kRoundTripsMin) {
-    return passed(round_trips_text(best));
+  if (usual < kRoundTripsMax && last >= kRoundTripsMin) {
+    return passed(round_trips_text(usual));
   }
   if (change_s != kNever) {
     return too_short("the leader changed");
@@ -295,6 +298,9 @@ Judged judge_round_trip(const Measured& measured) {
   }
   if (last < kRoundTripsMin) {
     return failed(round_trips_text(last), "writes are acknowledged before a follower has them");
+  }
+  if (best < kRoundTripsMax) {
+    return too_short("only some seconds were quick enough");
   }
   // Without the delay the cluster must be quick, or its own latency may be what varies.
   const double own = round_trips_of(before.back());

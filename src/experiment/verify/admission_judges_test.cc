@@ -205,9 +205,10 @@ Measured slow_link_run(std::int64_t before, std::int64_t first, std::int64_t sec
       1.001);
 }
 
-TEST(JudgeRoundTrip, TakesTheBestSecond) {
-  EXPECT_EQ(judge_round_trip(slow_link_run(1, 400, 84)).measured, "1.05 round trips");
-  EXPECT_EQ(verdict(judge_round_trip(slow_link_run(1, 139, 400))), "pass");
+TEST(JudgeRoundTrip, OneGoodSecondIsNoPass) {
+  EXPECT_EQ(judge_round_trip(slow_link_run(1, 82, 84)).measured, "1.05 round trips");
+  EXPECT_EQ(verdict(judge_round_trip(slow_link_run(1, 400, 84))), "longer");
+  EXPECT_EQ(verdict(judge_round_trip(slow_link_run(1, 139, 400))), "longer");
   EXPECT_EQ(verdict(judge_round_trip(slow_link_run(1, 161, 162))), "FAIL");
   EXPECT_EQ(verdict(judge_round_trip(slow_link_run(1, 1, 162))), "FAIL") << "a late delay";
 }

@@ -23,12 +23,18 @@ struct Check {
     kUndecided,  ///< This machine, or what is installed on it, cannot tell. Not a pass.
   };
 
+  struct Attempt {
+    Outcome outcome = Outcome::kFailed;
+    std::string measured;
+  };
+
   std::string name;
   std::string expected;
   std::string measured;
-  std::string published;  ///< By the original's rigs, for comparison; "" if it has none.
+  std::string published{};  ///< By the original's rigs, for comparison; "" if it has none.
   Outcome outcome = Outcome::kUndecided;
-  std::string remark;  ///< Why it is undecided or has failed, or what limits a pass.
+  std::string remark{};             ///< Why it is undecided or has failed, or what limits a pass.
+  std::vector<Attempt> attempts{};  ///< All of them, in order; empty if it is never repeated.
 };
 
 /// The check with its outcome: undecided if there is a reason for that.

@@ -16,8 +16,11 @@ class CompactionHook final : public SessionHook {
  public:
   explicit CompactionHook(SessionState& state) : state_(state) {}
 
-  /// The history of the preload, the warm-up and earlier runs is not this run's to compact.
+  /// The history of an automatic warm-up and of earlier runs is not this run's to compact.
   Result<void> before_load() override {
+    if (state_.nodes_are_new && !state_.plan.auto_warmup) {
+      return {};
+    }
     TRY_ASSIGN(const auto store, open_store(state_));
     TRY_ASSIGN(previous_, store->revision());
     (void)store->compact(previous_);  // Refused if nothing was written since the last one.

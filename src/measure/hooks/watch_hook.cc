@@ -19,6 +19,7 @@ namespace {
 // Below this, a watcher's own delay cannot be told from the length of its wait for input.
 constexpr double kWatcherDelayMinUs = 10'000;
 constexpr double kWatcherDelayShareMax = 0.25;
+constexpr std::chrono::seconds kFeedConnectTimeout{3};
 constexpr double kWatcherBusyPercentMax = 80;
 
 double to_seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
@@ -95,7 +96,7 @@ class WatchHook final : public SessionHook {
     const auto connect =
         [this](std::uint32_t member) -> Result<std::unique_ptr<drivers::WatchFeed>> {
       TRY_ASSIGN(const auto there, open_store(state_, member));
-      return there->open_feed();
+      return there->open_feed(std::chrono::steady_clock::now() + kFeedConnectTimeout);
     };
     watchers_.emplace(state_.load,
                       Watchers::Cluster{.members = [this] { return serving_nodes(state_); },
