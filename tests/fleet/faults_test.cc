@@ -74,10 +74,10 @@ TEST_F(FleetFaults, AnEtcdMemberIsReplacedThere) {
     GTEST_SKIP() << "needs etcd";
   }
   up();
-  expect(0, {"push", "etcd"});
-  expect(0, {"start", "etcd", "--durability", "page-cache"});
-  const Ended ended = fleet({"client", "etcd", "--rate", "100", "--warmup", "0", "--measure", "20s",
-                             "--out", out(), "--fault", "replace-follower@6s"});
+  const Ended ended = start_tool({"run", "etcd", "--on", "fleet", "--durability", "memory",
+                                  "--rate", "100", "--warmup", "0", "--measure", "20s", "--out",
+                                  out(), "--fault", "replace-follower@6s"})
+                          .wait(kLong);
   const auto record = read_record();
   Words actions;
   for (const auto& step : record.faults) {
