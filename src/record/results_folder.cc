@@ -115,7 +115,8 @@ Result<void> ResultsFolder::mark_invalid() {
 
 void ResultsFolder::discard() noexcept {
   std::error_code ignored;
-  for (const char* name : {"run.json", "run.hlog", "timeline.csv", "nodes.csv", "INVALID"}) {
+  for (const char* name :
+       {"run.json", "run.hlog", "timeline.csv", "nodes.csv", "watch.csv", "INVALID"}) {
     fs::remove(path_ / name, ignored);
   }
   remove_if_empty(made_);

@@ -89,7 +89,7 @@ class Reader {
       }
       if (fs::is_directory(file, ignored) || file.filename() == "run.json" ||
           (has_extension(file, ".csv") && !timeline && file.filename() != "nodes.csv" &&
-           !fs::is_other(file, ignored))) {
+           file.filename() != "watch.csv" && !fs::is_other(file, ignored))) {
         read(file);
       }
     }

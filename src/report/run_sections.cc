@@ -94,9 +94,11 @@ Json events_json(const RunRecord& record) {
     }
   }
   for (auto fault = record.faults.begin(); fault != record.faults.end(); ++fault) {
-    Json mark{{"t", std::min(fault->at_s, record.window.measure_s)},
-              {"text", fault->healing ? "healed" : fault_label(*fault)}};
-    if (!fault->healing && fault->action != "moved") {  // A transfer does not last.
+    Json mark{
+        {"t", std::min(fault->at_s, record.window.measure_s)},
+        {"text", fault->healing && fault->action != "added" ? "healed" : fault_label(*fault)}};
+    // A transfer and a promotion do not last.
+    if (!fault->healing && fault->action != "moved" && fault->action != "promoted") {
       const auto healed = std::find_if(fault, record.faults.end(), [&](const auto& later) {
         return later.healing && later.fault == fault->fault;
       });

@@ -79,6 +79,17 @@ Result<void> read_intervals(const std::filesystem::path& path, std::string_view 
   return {};
 }
 
+void for_each_count(const hdr_histogram& histogram,
+                    const std::function<void(std::int64_t value, std::int64_t count)>& take) {
+  std::int64_t left = histogram.total_count;
+  for (std::int32_t i = 0; left > 0 && i < histogram.counts_len; ++i) {
+    if (const std::int64_t count = histogram.counts[i]; count > 0) {
+      take(hdr_value_at_index(&histogram, i), count);
+      left -= count;
+    }
+  }
+}
+
 Result<std::vector<CurvePoint>> percentile_curve(const std::filesystem::path& path,
                                                  std::string_view tag) {
   Hdr joined;
@@ -90,7 +101,9 @@ Result<std::vector<CurvePoint>> percentile_curve(const std::filesystem::path& pa
       joined.reset(empty);
     }
     if (joined != nullptr) {
-      hdr_add(joined.get(), &interval);
+      for_each_count(interval, [&joined](std::int64_t value, std::int64_t count) {
+        hdr_record_values(joined.get(), value, count);
+      });
     }
   }));
   if (joined == nullptr || joined->total_count == 0) {

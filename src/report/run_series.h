@@ -21,6 +21,11 @@ namespace raftperf::report {
 Result<void> read_intervals(const std::filesystem::path& path, std::string_view tag,
                             const std::function<void(double at_s, const hdr_histogram&)>& take);
 
+/// Calls `take` with the lowest value and the count of each bucket that has one. The library's
+/// iterator is ten times slower over the empty buckets, which are most of a second's histogram.
+void for_each_count(const hdr_histogram& histogram,
+                    const std::function<void(std::int64_t value, std::int64_t count)>& take);
+
 struct CurvePoint {
   double one_in = 1;    ///< 1 / (1 - p): 100 for p99, so that a log axis shows the tail.
   std::int64_t ns = 0;  ///< That share was answered within this time.

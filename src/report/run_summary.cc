@@ -291,7 +291,7 @@ Blocks events(const RunRecord& record) {
     } else if (event.code == "members") {
       text += field("members", {event.detail});
     } else if (event.code.starts_with("member_") && event.node) {
-      text += field("members", {fmt::format("node{} was {} at {:.1f} s: {}", *event.node,
+      text += field("members", {fmt::format("node{} was {} by {:.1f} s: {}", *event.node,
                                             printable_text(event.code.substr(7)), event.at_s,
                                             printable_text(event.detail))});
     }

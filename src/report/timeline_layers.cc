@@ -121,12 +121,15 @@ Json heat_json(const RunInput& run) {
   const Columns columns(run.record.window);
   std::map<std::pair<double, int>, std::int64_t> counts;
   const auto add = [&](double at_s, const hdr_histogram& histogram) {
-    hdr_iter iter{};
-    hdr_iter_recorded_init(&iter, &histogram);
-    while (columns.holds(at_s) && hdr_iter_next(&iter)) {
-      const double us = std::max(1.0, static_cast<double>(iter.median_equivalent_value) / 1e3);
-      counts[{columns.from(at_s), static_cast<int>(kRowsPerDecade * std::log10(us))}] += iter.count;
+    if (!columns.holds(at_s)) {
+      return;
     }
+    const double from_s = columns.from(at_s);
+    for_each_count(histogram, [&](std::int64_t value, std::int64_t count) {
+      const auto ns = static_cast<double>(hdr_median_equivalent_value(&histogram, value));
+      counts[{from_s, static_cast<int>(kRowsPerDecade * std::log10(std::max(1.0, ns / 1e3)))}] +=
+          count;
+    });
   };
   // A damaged log still shows what precedes the damage.
   (void)read_intervals(run.folder / "run.hlog", response_tag(run.record), add);
