@@ -220,6 +220,20 @@ TEST_P(EtcdBuilds, SignedTokensAreRenewed) {
   expect_renewed(tool);
 }
 
+TEST_P(EtcdBuilds, AMixAndItsWatchersOutliveTheirTokensOverTls) {
+  shell("openssl ecparam -name prime256v1 -genkey -noout -out jwt.key");
+  start_members(
+      1, make_certificates() + " --auth-token jwt,priv-key=jwt.key,sign-method=ES256,ttl=2s");
+  enable_users();
+  Process tool = start_long_run(certificates + Words{"--user", "app:app-s3cr3t", "--key-root",
+                                                     "/app", "--mix", "update=8,lease,list",
+                                                     "--keys", "50", "--watchers", "2"});
+  await_seconds(4);
+  expect_renewed(tool);
+  EXPECT_GT(read_record().watch.value().matched, 0U);
+  EXPECT_TRUE(has(shell(etcdctl() + "lease list"), "found 0 leases"));
+}
+
 TEST_F(EtcdAccess, IdleTokensAreRenewed) {
   start_members(1, "--auth-token-ttl 2");
   enable_users();

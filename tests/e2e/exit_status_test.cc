@@ -111,13 +111,21 @@ TEST_F(Evidence, ANodeLeftOnTheOldBuildFailsTheUpgrade) {
 }
 
 TEST_F(Evidence, ANodeThatNeverRejoinsFailsTheUpgrade) {
-  const std::string next = write_script(here() / "next", "exec sleep 600");
+  // It responds to clients, but listens where its peers do not look for it.
+  const std::string next = write_script(here() / "next", fmt::format(R"(for word; do
+      [ "$last" = --nodes ] && word=$(echo "$word" | sed s/127.0.0.1/127.0.0.2/g)
+      [ "$last" = --dir ] && word=$word/empty && mkdir "$word"
+      shift; set -- "$@" "$word"; last=$word
+    done
+    exec '{}-libraft-server' "$@")",
+                                                                     RAFTPERF_PROGRAM));
   const Ended ended =
       start({"run", "libraft", "--port-base", port(), "--threads", "2", "--warmup", "0",
              "--measure", "3s", "--out", out(), "--fault", "rolling-restart:" + next + "@500ms"})
           .wait(2 * kLong);
   EXPECT_EQ(ended.status, 4) << ended.out << ended.err;
   EXPECT_TRUE(has(failure_codes(), "restart_failed ")) << ended.out;
+  EXPECT_TRUE(has(ended.out, "did not rejoin")) << ended.out;
 }
 
 TEST_F(Evidence, NoFaultArrivesAfterItsHealing) {
