@@ -6,7 +6,7 @@
 // beside other load generators, on HTTP or on etcd. `instructions [--rewrite]`: how many an
 // operation takes, against bench/instructions.txt. `pace`: what real-time priority does to servers
 // on the same cores; `taskset` says which cores. `cost [http | protocols]`: the tables of
-// docs/RESULTS.md.
+// docs/VALIDATION.md.
 #include <benchmark/benchmark.h>
 
 #include <string>

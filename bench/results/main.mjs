@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `make results`: measures sections of docs/RESULTS.md into this machine's data files, and generates the page's tables.
+// `make results`: measures sections of docs/RESULTS.md and docs/VALIDATION.md into this machine's data files, and generates their tables.
 import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import fs from "node:fs";
@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { measureAccuracy, measureCapacity, measureRepeatability } from "./capacity.mjs";
 import { measureChaos, measureHistory, measurePartitions, measureRoundTrips } from "./faults.mjs";
 import { TOOL } from "./format.mjs";
-import { generate } from "./page.mjs";
+import { generate, PAGES } from "./page.mjs";
 import { Session, thisMachine } from "./session.mjs";
 import { hardware, readAll, replaceFile } from "./store.mjs";
 
@@ -60,16 +60,18 @@ const USAGE = `usage: node bench/results/main.mjs [RAFTPERF SYSTEM...] [OPTIONS]
 Without RAFTPERF it only generates the tables from the data files.
   --sections A,B    ${Object.keys(SECTIONS).join(",")} [all]
   --machine NAME    directory of the data files [from the CPU]
-  --docs DIR        where RESULTS.md and results/ are written [docs]
+  --docs DIR        where the pages and results/ are written [docs]
   --out DIR         where the records go [results]
   --port-base PORT  first port of the clusters
   --quick           only try the procedure; needs --docs`;
 
 /** @param {string} docs @returns {void} */
 function writePage(docs) {
-  const file = path.join(docs, "RESULTS.md");
-  const page = fs.readFileSync(fs.existsSync(file) ? file : path.join(DOCS, "RESULTS.md"), "utf8");
-  replaceFile(file, generate(page, readAll(path.join(docs, "results"))));
+  const machines = readAll(path.join(docs, "results"));
+  for (const name of Object.keys(PAGES)) {
+    const file = path.join(docs, name);
+    replaceFile(file, generate(name, fs.readFileSync(fs.existsSync(file) ? file : path.join(DOCS, name), "utf8"), machines));
+  }
 }
 
 /** @param {string} program @param {string[]} systems @returns {Map<string, string[]>} Their durability classes. */

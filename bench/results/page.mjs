@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Fills the generated parts of docs/RESULTS.md, each of which lies between `<!-- generated: NAME -->` and `<!-- end -->`.
+// Fills the generated parts of the pages, each of which lies between `<!-- generated: NAME -->` and `<!-- end -->`.
 import process from "node:process";
 import { table } from "../markdown.mjs";
 import { capacityTable, costTable, limitTable, repeatabilityTable } from "./capacity_tables.mjs";
@@ -30,6 +30,12 @@ const PARTS = {
   chaos: { sections: ["chaos"], draw: scorecardTables },
   partitions: { sections: ["partitions"], draw: partitionTable },
   history: ofTool("history", historyTable),
+};
+
+/** @type {Record<string, string[]>} The parts of each page in docs/. */
+export const PAGES = {
+  "RESULTS.md": ["machines", "capacity", "limits", "cost", "rtt", "chaos", "partitions"],
+  "VALIDATION.md": ["accuracy", "repeatability", "control", "verdicts", "history"],
 };
 
 /** @param {Part} part @param {DataFile[]} files @returns {DataFile[]} */
@@ -72,15 +78,15 @@ function machineTable(machines) {
     distinct(files.map((file) => file.machine.note)).join(" ").replaceAll("|", "\\|")]), Infinity);
 }
 
-/** @param {string} page @param {Map<string, DataFile[]>} machines @returns {string} The page with current tables. */
-export function generate(page, machines) {
+/** @param {string} file @param {string} page @param {Map<string, DataFile[]>} machines @returns {string} The page with current tables. */
+export function generate(file, page, machines) {
   let result = page;
-  for (const name of ["machines", ...Object.keys(PARTS)]) {
+  for (const name of PAGES[file]) {
     const marker = `<!-- generated: ${name} -->`;
     const begin = result.indexOf(marker) + marker.length;
     const end = result.indexOf("<!-- ", begin);
     if (begin < marker.length || !result.startsWith("<!-- end -->", end)) {
-      throw new Error(`RESULTS.md has no place for the table '${name}'; restore the lines ${marker} and <!-- end -->`);
+      throw new Error(`${file} has no place for the table '${name}'; restore the lines ${marker} and <!-- end -->`);
     }
     const content = name === "machines" ? machineTable(machines)
       : [...machines].filter(([, files]) => having(PARTS[name], files).length > 0)

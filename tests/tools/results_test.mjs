@@ -68,14 +68,16 @@ class Bench extends Sandbox {
   }
 }
 
-test("the results page is what the data files generate (update it with: make results-page)", () => {
-  const box = new Bench();
-  const page = fs.readFileSync(`${ROOT}docs/RESULTS.md`, "utf8");
-  fs.cpSync(`${ROOT}docs/results`, `${box.path}/docs/results`, { recursive: true });
-  box.write("docs/RESULTS.md", page.replace(/(<!-- generated: \w+ -->)[^]*?(<!-- end -->)/g, "$1$2"));
-  assert.deepEqual(box.run([...MAIN, "--docs", "docs"]), { status: 0, output: "" });
-  assert.equal(box.read("docs/RESULTS.md"), page);
-});
+for (const file of ["docs/RESULTS.md", "docs/VALIDATION.md"]) {
+  test(`${file} is what the data files generate (update it with: make results-page)`, () => {
+    const box = new Bench();
+    const page = fs.readFileSync(ROOT + file, "utf8");
+    fs.cpSync(`${ROOT}docs/results`, `${box.path}/docs/results`, { recursive: true });
+    box.write(file, page.replace(/(<!-- generated: \w+ -->)[^]*?(<!-- end -->)/g, "$1$2"));
+    assert.deepEqual(box.run([...MAIN, "--docs", "docs"]), { status: 0, output: "" });
+    assert.equal(box.read(file), page);
+  });
+}
 
 test("a measurement is stored with its origin, beside the figures of other machines", () => {
   const box = new Bench();
@@ -137,12 +139,12 @@ test("five rounds give a median and a spread, and a missed limit is bold and fai
   assert.equal(met.status, 0, met.output);
   assert.equal(met.calls.filter((name) => name.startsWith("bench")).length, 5);
   assert.deepEqual(box.sections("etcd").memory.figures.confirmed_per_s, { value: 3000, low: 1000, high: 5000 });
-  assert.ok(box.read("docs/RESULTS.md").includes("| etcd | 6,000 (3,000 to 12,000) | 4 of 5 | 4.00 | 0.0 % |"));
+  assert.ok(box.read("docs/VALIDATION.md").includes("| etcd | 6,000 (3,000 to 12,000) | 4 of 5 | 4.00 | 0.0 % |"));
 
   const missed = box.measure("etcd --sections repeatability", { FAIL: "bench-memory-5" });
   assert.equal(missed.status, 1);
   assert.match(missed.output, /^FAILED: repeatability of etcd misses a limit$/m);
-  assert.ok(box.read("docs/RESULTS.md").includes("| **3 of 4** |"));
+  assert.ok(box.read("docs/VALIDATION.md").includes("| **3 of 4** |"));
 });
 
 test("a run that could not show a short outage gives a bound, and a single value has no range", () => {
