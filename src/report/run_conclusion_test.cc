@@ -21,5 +21,18 @@ TEST(RunConclusion, SaysWhenTheLeaderChanged) {
   says(0, -0.01, "before the load began");
 }
 
+TEST(RunConclusion, NamesTheKubernetesLoadInNodes) {
+  record::RunRecord run{.system = "etcd", .mode = "open"};
+  run.window.offered_per_s = 104;
+  run.workload.emplace().kubernetes = {500, 0.208, ""};
+  for (const auto& [status, words] : {std::pair(LoadStatus::kCarried, "etcd sustained"),
+                                      {LoadStatus::kOverloaded, "etcd did not sustain"}}) {
+    run.load.status = status;
+    const std::string headline = run_conclusion(run, analysis::kDefaultTarget, {}).headline;
+    EXPECT_TRUE(headline.starts_with(words + std::string(" the load of 500 Kubernetes nodes")))
+        << headline;
+  }
+}
+
 }  // namespace
 }  // namespace raftperf::report

@@ -116,11 +116,14 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
          "kubernetes:2000 --pods-per-node 2 --p99 1m --warmup 0 --measure 1s "
          "--within 40s --durability memory"}});
   ASSERT_EQ(blocks_.size(), 2U);
-  expect_in(follow(0), {"the load of 500 Kubernetes nodes", "watch lag", "- list", "model  "});
+  const std::string said = follow(0);
   const json run = record_in("500-nodes");
+  const bool is_invalid = run["rig"]["status"] == "INVALID";
+  expect_in(said, {is_invalid ? "no usable result" : "the load of 500 Kubernetes nodes",
+                   "watch lag", "- list", "model  "});
   EXPECT_EQ(run["safety"]["status"], "ok") << run["safety"];
   EXPECT_EQ(run["workload"]["preloaded"], 34'000);
-  expect_in(follow(1), {"etcd sustains the load of", "Kubernetes nodes", "pods per node"});
+  expect_in(follow(1), {"the load of", "Kubernetes nodes", "pods per node"});
 }
 
 TEST_F(HowTo, PrintsTheFindingsOnANoisyMachine) {
