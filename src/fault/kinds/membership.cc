@@ -179,7 +179,7 @@ class MemberChange final : public Effect {
   Result<void> repeat(std::string_view what, const Attempt& attempt) {
     for (;; std::this_thread::sleep_for(kChangePause)) {
       attempt_ = Step::now(controls_.monitor);
-      const Result<void> done = attempt();
+      Result<void> done = attempt();
       if (done || controls_.is_interrupted()) {
         return done;
       }

@@ -26,6 +26,7 @@ double to_seconds(load::Duration time) { return std::chrono::duration<double>(ti
 
 record::SafetyRecord verdict_of(const record::WatchRecord& watch, const std::string& problem) {
   std::vector<std::string> defects;
+  defects.reserve(watch.violations.size());
   for (const record::WatchViolationRecord& each : watch.violations) {
     defects.push_back(each.count > 1 ? fmt::format("{} ({} such cases)", each.example, each.count)
                                      : each.example);
