@@ -13,7 +13,6 @@
 namespace raftperf::cluster {
 
 using Json = nlohmann::json;
-using Role = NodeStatus::Role;
 
 Result<NodeStatus> parse_status_document(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
@@ -37,6 +36,7 @@ Result<NodeStatus> parse_status_document(std::string_view text) {
     expect(!value || *value <= std::numeric_limits<int>::max(), field, "the index of a node");
     return value ? static_cast<int>(*value) : -1;
   };
+  using Role = NodeStatus::Role;
   constexpr std::array kRoles{Role::kFollower, Role::kCandidate, Role::kLeader, Role::kUnavailable};
   const auto* const role = std::ranges::find_if(
       kRoles, [&](Role each) { return json.value("role", Json()) == Json(to_string(each)); });
