@@ -44,6 +44,24 @@ test("systems that are overloaded at nearly the same point share one label", asy
   await close();
 });
 
+test("with eight systems, no name lies on another or in the plot, nor does the target's", async () => {
+  const rows = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((i) => curve(`system-${i}`).slice(0, 2 + (i % 4)));
+  const { output } = await report(sweep("eight.csv", rows));
+  const { page, close } = await open(output);
+  const chart = page.locator("#answer .chart").first();
+  const boxes = (locator) => locator.evaluateAll((all) => all.map((each) => each.getBoundingClientRect().toJSON()));
+  const marks = await boxes(chart.locator("g.mark-line path"));
+  const names = (await boxes(chart.locator("text:not([stroke])", { hasText: /^system-/ }))).sort((a, b) => a.y - b.y);
+  assert.equal(names.length, 8);
+  for (const [i, name] of names.entries()) {
+    assert.ok(marks.every((mark) => mark.right < name.left), `name ${i} begins at ${name.left} px`);
+    assert.ok(i === 0 || name.y - names[i - 1].y >= 14, `name ${i} is at ${name.y} px`);
+  }
+  const [target] = await boxes(chart.locator("text", { hasText: "target: p99" }));
+  assert.ok(marks.every((mark) => target.bottom < mark.top), `the target's label ends at ${target.bottom} px`);
+  await close();
+});
+
 test("the page opens with the answer of the terminal, and its chart", async () => {
   const { output, text } = await report(sweep("two.csv", [...curve("one"), ...curve("two")]));
   const { page, close } = await open(output);

@@ -8,7 +8,6 @@ const parts = (() => {
 
   const kLeft = 52; // width of the y labels: what makes charts line up under each other
   const kLabelGap = 15; // lowest distance of two labels above each other, px
-  const kLabelWidth = 90; // labels whose beginnings are this far apart never meet, px
 
   const colour = (name) => `var(--${name})`;
   // --- numbers as text, by the rules of numbers.cc ---
@@ -132,21 +131,16 @@ const parts = (() => {
   };
 
   // Moves labels apart that would stand on each other: down, then up where the plot ends.
-  // `ends`: {x, y, ...} by the data. Without `across`, which gives the px of x, all of them
-  // stand in one column.
-  function spread(ends, place, height, across = () => 0) {
-    const sorted = ends.map((end) => ({ ...end, left: across(end.x),
-                                        pixel: height * (1 - place.at(end.y)) }));
+  // `ends`: {x, y, ...} by the data. All of them stand in one column.
+  function spread(ends, place, height) {
+    const sorted = ends.map((end) => ({ ...end, pixel: height * (1 - place.at(end.y)) }));
     sorted.sort((a, b) => a.pixel - b.pixel);
-    const meets = (a) => (b) => Math.abs(a.left - b.left) < kLabelWidth;
-    sorted.forEach((end, i) => {
-      const above = sorted.slice(0, i).filter(meets(end)).map((other) => other.pixel + kLabelGap);
-      end.pixel = Math.max(end.pixel, ...above);
-    });
-    for (let i = sorted.length - 1; i >= 0; --i) {
-      const below = sorted.slice(i + 1).filter(meets(sorted[i]));
-      sorted[i].pixel = Math.min(sorted[i].pixel, height,
-                                 ...below.map((other) => other.pixel - kLabelGap));
+    for (let i = 1; i < sorted.length; ++i) {
+      sorted[i].pixel = Math.max(sorted[i].pixel, sorted[i - 1].pixel + kLabelGap);
+    }
+    for (let i = sorted.length - 1, lowest = height; i >= 0; --i) {
+      sorted[i].pixel = Math.min(sorted[i].pixel, lowest);
+      lowest = sorted[i].pixel - kLabelGap;
     }
     return sorted.map((end) => ({ ...end, y: place.value(1 - end.pixel / height) }));
   }
@@ -202,10 +196,19 @@ const parts = (() => {
                 { ...place, fontSize: 12 }),
     ];
   }
+
+  // The same, named above the plot: the curves of a search cross the target wherever a label could be.
+  function targetAbove(limits, axis) {
+    const [lines] = target(limits, "y", axis);
+    const named = limits.map(({ name, us }) => `${name} ${short(us)}`).join(", ");
+    return [lines, { data: { values: named ? [{}] : [] },
+                     mark: { type: "text", text: `— target: ${named}`, color: colour("limit"),
+                             align: "left", x: 0, y: -7 } }];
+  }
   const short = (us) =>
     us >= 1e6 ? `${us / 1e6} s` : us >= 1e3 ? `${us / 1e3} ms` : `${us} µs`;
 
   return { text, colour, logDomain, logAxis, linearAxis, rateLabel, microsLabel,
            config, shown, coloured, places, spread, labels, invisible, tooltip, strips, stripsAround,
-           target, left: kLeft };
+           target, targetAbove, left: kLeft };
 })();

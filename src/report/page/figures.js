@@ -13,7 +13,7 @@ const figures = (() => {
     const base = { left: 56, right: 38, top: 14, bottom: 46, height: wide ? 260 : 190 };
     if (kNamed.has(kind)) {
       const longest = Math.max(...data.series.map((each) => each.label.length));
-      return { ...base, right: wide ? Math.min(190, Math.max(96, 24 + 9 * longest)) : 14,
+      return { ...base, right: wide ? Math.min(190, Math.max(96, 32 + 9 * longest)) : 14,
                height: kind === "latency" ? (wide ? 370 : 270) : wide ? 230 : 190 };
     }
     switch (kind) {

@@ -97,20 +97,24 @@ const rateCharts = (() => {
     };
   }
 
-  // The name of each series at the end of its line, where the margin has room for it.
+  // The name of each series in the margin, where that has room, with a dotted line from the end of its own.
   function names(rows, field, place, base, color, size) {
     if (size.right < 40) return [];
     const last = new Map();
     for (const row of rows) {
       if (row.field === field && row.y !== null && row.state !== "invalid") {
-        last.set(row.series, { series: row.series, text: row.series, x: row.x, y: row.y });
+        last.set(row.series, { series: row.series, text: row.series, x: base.x.scale.domain[1], y: row.y,
+                               endX: row.x, endY: row.y });
       }
     }
-    const across = places[base.x.scale.type](base.x.scale.domain);
-    const ends = parts.spread([...last.values()], place, size.height,
-                              (x) => size.width * across.at(x));
-    return parts.labels(ends, base, color, { align: "left", dx: 10, fontSize: 13, fontWeight: 600,
-                                             limit: kEstimate * size.right });
+    const values = parts.spread([...last.values()], place, size.height);
+    return [
+      { data: { values }, transform: [parts.shown],
+        mark: { type: "rule", strokeDash: [1, 4], strokeCap: "round", opacity: 0.6, xOffset: 14 },
+        encoding: { ...base, x2: { field: "endX" }, y2: { field: "endY" }, color } },
+      ...parts.labels(values, base, color, { align: "left", dx: 18, fontSize: 13, fontWeight: 600,
+                                             limit: kEstimate * size.right }),
+    ];
   }
 
   // The point from which on a system stays overloaded says so; once where two meet.
@@ -173,7 +177,7 @@ const rateCharts = (() => {
                    columns: { p50: (point) => text.micros(point.p50),
                               p99: (point) => text.micros(point.p99) },
                    marks: { p99: dashed, p50: thick }, dot: 34, over,
-                   under: [bands(series, base), ...parts.target(target, "y", base.y)] });
+                   under: [bands(series, base), ...parts.targetAbove(target, base.y)] });
   }
 
   // One system over its own range: the rates within the target behind, p50 and p99 and what is
@@ -205,7 +209,7 @@ const rateCharts = (() => {
         band.some((point) => point.high > 0) ? bands([series], base) : {
           data: { values: band }, mark: { type: "area", opacity: 0.14 },
           encoding: { x: base.x, y: { ...base.y, field: "p50" }, y2: { field: "p99" }, color } },
-        ...parts.target(target, "y", base.y),
+        ...parts.targetAbove(target, base.y),
         line(base, color, "p99", dashed), line(base, color, "p50", thick),
         ...pointLayers(base, color, 30, "p50"),
         ...overloadLabels(rows, "p99", base, color, places.log(domain), size),
@@ -291,7 +295,7 @@ const rateCharts = (() => {
   function ranking(data, size) {
     const rows = data.rows.map((row, id) => ({
       ...row, id, series: row.label, name: row.rank === "-" ? row.label : `${row.rank}. ${row.label}`,
-      figure: row.confirmed ? text.rate(row.confirmed) : "",
+      figure: row.confirmed ? text.rate(row.confirmed).replace(".0/", "/") : "",
       tip: [[row.label, `rank ${row.rank}`], ["confirmed", row.confirmed ? text.rate(row.confirmed) : "none"],
             ["edge", text.rate(row.edge)], ["range", `${text.rate(row.low)} to ${text.rate(row.high)}`]] }));
     const axis = parts.logAxis("edge", parts.logDomain(rows.flatMap((row) => [row.confirmed, row.low, row.high]), 1.3),
