@@ -220,8 +220,9 @@ pictures: build deps-test
 	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,790 \
 	  --timeout=5000 --force-device-scale-factor=1.5 --screenshot=docs/charts/report.png $(BUILD)/picture.html
 
-## make reference    generate docs/COMMANDS.md, FINDINGS.md and DESCRIPTIONS.md from their tables
+## make reference    generate docs/COMMANDS.md, FINDINGS.md, DESCRIPTIONS.md and the lists of systems
 reference: build
+	node bench/system_lists.mjs
 	$(RAFTPERF) manual --markdown >docs/COMMANDS.md
 	cmake --build $(BUILD) --target findings-reference && $(BUILD)/findings-reference >docs/FINDINGS.md
 	cmake --build $(BUILD) --target description-reference && $(BUILD)/description-reference >docs/DESCRIPTIONS.md

@@ -23,3 +23,17 @@ export function goal(figure, met) {
   if (!met) process.exitCode = 1;
   return boldUnless(figure, met);
 }
+
+/**
+ * Replaces what lies between `<!-- generated: NAME -->` and `<!-- end -->`.
+ * @param {string} file @param {string} page @param {string} name @param {string} content @returns {string}
+ */
+export function withPart(file, page, name, content) {
+  const marker = `<!-- generated: ${name} -->`;
+  const begin = page.indexOf(marker) + marker.length;
+  const end = page.indexOf("<!-- ", begin);
+  if (begin < marker.length || !page.startsWith("<!-- end -->", end)) {
+    throw new Error(`${file} has no place for the table '${name}'; restore the lines ${marker} and <!-- end -->`);
+  }
+  return `${page.slice(0, begin)}\n${content && `\n${content}\n`}${page.slice(end)}`;
+}

@@ -12,6 +12,18 @@ test("the command reference is current (update it with: make reference)", () => 
   assert.equal(fs.readFileSync(`${ROOT}docs/COMMANDS.md`, "utf8"), box.run([RAFTPERF, "manual", "--markdown"]).output);
 });
 
+test("the lists of systems are current (update them with: make reference)", () => {
+  const pages = ["README.md", "systems/README.md"].map((name) => [name, fs.readFileSync(ROOT + name, "utf8")]);
+  for (const [name, page] of pages) box.write(name, page.replace(/(<!-- generated: systems -->)[^]*?(<!-- end -->)/, "$1$2"));
+  assert.deepEqual(box.run(["node", `${ROOT}bench/system_lists.mjs`]), { status: 0, output: "" });
+  for (const [name, page] of pages) assert.equal(fs.readFileSync(path.join(box.path, name), "utf8"), page);
+
+  const known = JSON.parse(box.run([RAFTPERF, "systems", "--json"]).output).filter(({ name }) => name !== "sim");
+  for (const { name, title, library } of known) {
+    assert.match(pages[1][1].split("\n").find((line) => line.endsWith(` | ${title} |`)), new RegExp(`${name}.* ${library ? "library" : "(service|no-op baseline)"} `));
+  }
+});
+
 test("every link in the installed documentation leads to a file", () => {
   const installed = box.run(["cmake", "--install", path.dirname(RAFTPERF), "--prefix", box.path], { GOPROXY: "off" });
   assert.equal(installed.status, 0, installed.output);
