@@ -12,10 +12,11 @@ import { TOOL } from "./format.mjs";
 /** @typedef {import("./format.mjs").Figure} Figure */
 /** @typedef {{rate_per_s: number | null, range_per_s: {low: number, high: number} | null, bound_by: string}} Estimate */
 /**
- * One entry of `answer.systems`.
+ * One entry of `answer.systems`, with what `answer.pairs` says about it.
  * @typedef {Estimate & {system: string, confirmed_per_s: number | null, max_throughput: Estimate | null,
  *   at_common_rate: Record<string, number | null> | null, missed_per_s: number | null, missed: {criterion: string}[],
- *   bottleneck: string | null, doubt: string | null}} Result
+ *   bottleneck: string | null, doubt: string | null, limitations: string | null, label: string,
+ *   bench: string, behind: string[]}} Result
  */
 /** @typedef {import("./session.mjs").Step<Result[]>} Step */
 
@@ -32,7 +33,15 @@ const BOUNDS = {
 };
 
 /** @param {any} json @returns {Result[]} */
-const resultsIn = (json) => json.answer.systems;
+function resultsIn({ answer }) {
+  /** @type {{a: string, b: string, low: number | null, high: number | null}[]} */
+  const pairs = answer.pairs;
+  const bench = new Date().toISOString();
+  return answer.systems.map((/** @type {Result} */ each) => ({ ...each, bench, behind: pairs.flatMap(({ a, b, low, high }) => {
+    if (b === each.label && low !== null && low > 1) return [a];
+    return a === each.label && high !== null && high < 1 ? [b] : [];
+  }) }));
+}
 
 /** @param {Step[]} steps @param {string} system @returns {Result[]} */
 const runsOf = (steps, system) =>
@@ -88,7 +97,8 @@ function capacityOf(all) {
     confirmed_per_s: bounded(spread(runs.map((each) => each.confirmed_per_s)), runs),
     confirmed_in: runs.filter((each) => each.confirmed_per_s).length,
     edge_per_s: combined(runs), max_throughput_per_s: combined(runs.map((each) => each.max_throughput)),
-    limit: limitOf(middle), cost: costOf(all),
+    limit: limitOf(middle), limitations: middle.limitations ?? undefined, doubt: runs.find((each) => each.doubt)?.doubt ?? undefined,
+    ...(all.length === 1 ? { bench: middle.bench, behind: middle.behind } : {}), cost: costOf(all),
   };
 }
 

@@ -5,41 +5,46 @@ import { boldUnless, table, text } from "../markdown.mjs";
 import { figureText, NOT_MEASURED } from "./figures.mjs";
 
 /** @typedef {import("./format.mjs").DataFile} DataFile */
-/** @typedef {import("./format.mjs").Capacity} Capacity */
+/** @typedef {import("./format.mjs").Origin & {system: string, figures: import("./format.mjs").Capacity}} Row */
 
-const LOGS = /** @type {const} */ (["memory", "fsync"]);
+/** @param {DataFile[]} files @param {"memory" | "fsync"} log @returns {Row[]} The highest edge first. */
+export const rowsOf = (files, log) =>
+  files.flatMap(({ system, sections }) => { const section = sections[log]; return section ? [{ system, ...section }] : []; })
+    .sort((a, b) => (b.figures.edge_per_s?.value ?? 0) - (a.figures.edge_per_s?.value ?? 0));
 
-/** @param {Capacity} capacity @returns {string[]} */
-function capacityCells({ runs, left_out: leftOut, suspect, confirmed_per_s: confirmed, confirmed_in: confirmedIn = runs, ...rest }) {
-  return [
-    confirmed === null ? "not confirmed" : figureText(confirmed) + (confirmedIn < runs ? `, in ${confirmedIn} of ${runs} runs` : ""),
-    figureText(rest.edge_per_s), figureText(rest.max_throughput_per_s),
-    `${runs}${leftOut ? ` of ${runs + leftOut}` : ""}${suspect ? `, ${suspect} SUSPECT` : ""}`];
+/** @param {Row} row @returns {string} The latency target that it was measured against. */
+export const targetOf = ({ method }) => `p99 up to ${/--p99 (\d+)ms/.exec(method)?.[1] ?? 10} ms`;
+
+/** Only systems of one `bench` are ordered. @param {Row} a @param {Row} b @returns {boolean} */
+const isBehind = (a, b) => a.figures.bench === b.figures.bench && Boolean(a.figures.behind?.includes(b.system));
+
+/** @param {Row} row @param {Row[]} rows @returns {string} */
+function rankOf(row, rows) {
+  const best = 1 + rows.filter((other) => isBehind(row, other)).length;
+  const worst = rows.length - rows.filter((other) => isBehind(other, row)).length;
+  return best === worst ? String(best) : `${best}-${worst}`;
 }
 
-/** @param {DataFile[]} files @returns {string} */
-export const capacityTable = (files) =>
-  table(["system", "log", "confirmed rate, /s", "edge, /s", "maximum throughput, /s", "runs"], files.flatMap(({ system, sections }) =>
-    LOGS.map((log) => {
-      const section = sections[log];
-      return section ? [`${system} ${section.version ?? ""}`.trim(), log, ...capacityCells(section.figures)] : [system, log, NOT_MEASURED];
-    })), 2);
-
-/** @param {DataFile[]} files @returns {string} */
-export function limitTable(files) {
-  const logs = LOGS.filter((log) => files.some(({ sections }) => sections[log]));
-  return table(["system", ...logs.map((log) => `what limits it with \`${log}\``)], files.map(({ system, sections }) =>
-    [system, ...logs.map((log) => (sections[log] ? sections[log].figures.limit?.replaceAll("|", "\\|") ?? "not recorded" : NOT_MEASURED))]), Infinity);
+/** @param {import("./format.mjs").Capacity} capacity @returns {string} */
+function confirmedText({ runs, confirmed_per_s: confirmed, confirmed_in: confirmedIn = runs }) {
+  if (confirmed === null) return "not confirmed";
+  return figureText(confirmed) + (runs > 1 ? `, in ${confirmedIn} of ${runs} runs` : "");
 }
 
-/** @param {DataFile[]} files @returns {string} */
-export const costTable = (files) =>
-  table(["system", "log", "rate, /s", "p50, µs", "p99, µs", "leader CPU, µs", "follower CPU, µs"], files.flatMap(({ system, sections }) =>
-    LOGS.filter((log) => sections[log]).map((log) => {
-      const cost = sections[log]?.figures.cost;
-      return [system, log, ...(cost ? [text(cost.rate_per_s),
-        ...[cost.p50_us, cost.p99_us, cost.leader_cpu_us, cost.follower_cpu_us].map((each) => figureText(each ?? undefined))] : [NOT_MEASURED])];
-    })), 2);
+/** The table, and under it what limits each system. @param {Row[]} rows @returns {string} */
+export function capacityTable(rows) {
+  const limits = rows.map(({ system, figures: { limit, limitations } }) =>
+    `- [${system}](../systems/${system}/README.md): ${[limit ?? "Its limit was not recorded.", limitations].filter(Boolean).join(" ")}\n`);
+  return `${table(["system", "confirmed rate, /s", "edge, /s", "rank", "maximum throughput, /s"], rows.map((row) => [
+    `${row.system} ${row.version ?? ""}`.trim(), confirmedText(row.figures), figureText(row.figures.edge_per_s), rankOf(row, rows),
+    figureText(row.figures.max_throughput_per_s)]))}\n${limits.join("")}`;
+}
+
+/** @param {Row[]} rows @returns {string} */
+export const costTable = (rows) =>
+  table(["system", "rate, /s", "p50, µs", "leader CPU, µs", "follower CPU, µs"], rows.map(({ system, figures: { cost } }) =>
+    [system, ...(cost ? [text(cost.rate_per_s),
+      ...[cost.p50_us, cost.leader_cpu_us, cost.follower_cpu_us].map((each) => figureText(each ?? undefined))] : [NOT_MEASURED])]));
 
 /** @param {DataFile[]} files @returns {string} */
 export const repeatabilityTable = (files) =>

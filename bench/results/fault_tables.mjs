@@ -28,18 +28,23 @@ function outageText({ outage_s: outage, outage_bound_s: bound, suspect, invalid 
     (suspect ? `, ${suspect} SUSPECT` : "") + (invalid ? `, ${invalid} INVALID` : "");
 }
 
-/** @param {Score} score @returns {string} */
-const recoveryText = ({ recovered, recovery_s: recovery, safety }) =>
-  `${recovered ? recovery?.toFixed(1) ?? NOT_MEASURED : "over target"}, ${boldUnless(safety ?? "not checked", safety !== "violated")}`;
+/** The worst verdict of a system's runs. @param {Score[]} scores @returns {string} */
+function safetyText(scores) {
+  const verdicts = scores.map((score) => score.safety ?? "not checked");
+  const worst = ["violated", "not checked", "undecided"].find((verdict) => verdicts.includes(verdict)) ?? verdicts[0];
+  return boldUnless(worst, worst !== "violated");
+}
 
 /** @param {DataFile[]} files @returns {string} */
-export function scorecardTables(files) {
-  const faults = distinct(files.flatMap(({ sections }) => sections.chaos?.figures ?? []).map((score) => score.fault)).sort();
-  return Object.entries({ "outage, s": outageText, "recovery, s, and safety": recoveryText }).map(([title, cell]) =>
-    table([title, ...faults.map((fault) => `\`${fault}\``)], files.map(({ system, sections }) => [system, ...faults.map((fault) => {
-      const score = sections.chaos?.figures.find((each) => each.fault === fault);
-      return score ? cell(score) : NOT_MEASURED;
-    })]))).join("\n");
+export function scorecardTable(files) {
+  const faults = distinct(files.flatMap(({ sections }) => sections.chaos?.figures ?? []).map((score) => score.fault));
+  return table(["outage, s", ...faults.map((fault) => `\`${fault}\``), "safety"], files.map(({ system, sections }) => {
+    const scores = sections.chaos?.figures ?? [];
+    return [system, ...faults.map((fault) => {
+      const score = scores.find((each) => each.fault === fault);
+      return score ? outageText(score) : NOT_MEASURED;
+    }), safetyText(scores)];
+  }));
 }
 
 /** @param {DataFile[]} files @returns {string} */

@@ -39,11 +39,20 @@ function scoreOf({ fault, outage_s: outage, outage_open: open, recovery_s: recov
   };
 }
 
+/** The faults that interrupt service. Each has its own `chaos`, which then repeats it three times for every system. */
+const FAULTS = ["kill-leader@2s", "isolate-leader@2s+4s", "rolling-restart@2s"];
+
 /** @param {Session} session @param {string} system @returns {Promise<void>} */
 export async function measureChaos(session, system) {
-  const method = ["chaos", "--durability", "fsync", "--p99", "50ms", ...session.choose("", "--fault kill-follower@1s --warmup 200ms --measure 3s")];
-  const step = await session.run(`chaos-${system}`, [...method, system], (json) => json.scorecard.map(scoreOf));
-  session.file(system, "chaos", { method, steps: [step], figures: step.result?.length ? step.result : null });
+  const method = ["chaos", "--durability", "fsync", "--p99", "50ms", ...session.choose("", "--warmup 200ms --measure 6s")];
+  /** @type {import("./session.mjs").Step<import("./format.mjs").Score[]>[]} */
+  const steps = [];
+  for (const fault of session.settings.quick ? FAULTS.slice(0, 1) : FAULTS) {
+    steps.push(await session.run(`chaos-${system}-${fault.split("@")[0]}`, [...method, system, "--fault", fault],
+      (json) => json.scorecard.map(scoreOf)));
+  }
+  const scores = steps.flatMap((step) => step.result ?? []);
+  session.file(system, "chaos", { method: [...method, "--fault FAULT"], steps, figures: scores.length > 0 ? scores : null });
 }
 
 /** Only the printed table has the words for the outcomes. @param {string} markdown @returns {Record<string, string>} */

@@ -9,7 +9,9 @@
  * @typedef {{rate_per_s: number, p50_us: Figure | null, p99_us: Figure | null, leader_cpu_us: Figure | null,
  *            follower_cpu_us: Figure | null}} Cost
  * @typedef {{runs: number, left_out: number, suspect?: number, confirmed_per_s?: Figure | null, confirmed_in?: number,
- *            edge_per_s: Figure | null, max_throughput_per_s: Figure | null, limit?: string, cost: Cost | null}} Capacity
+ *            edge_per_s: Figure | null, max_throughput_per_s: Figure | null, limit?: string, limitations?: string,
+ *            doubt?: string, bench?: string, behind?: string[], cost: Cost | null}} Capacity
+ *   `behind` names the systems with a decidedly higher edge in the same `bench`, which is identified by its end.
  * @typedef {{runs: number, search_per_s: Figure | null, containing: number, high_over_low: number,
  *            deviation_percent: number}} Repeatability
  * @typedef {{rtt_ms: number, p50_ms: number | null, status: string, leader_remote: boolean}} RoundTrip
@@ -24,9 +26,9 @@
  *            control: {throughput_per_s: Figure, deviation_percent: number},
  *            history: {pairs: number, cpu_ratio: Figure}}} Figures
  * @typedef {{version: string | null, raftperf: string, commit: string | null, date: string, os: string,
- *            durability: string | null, method: string, notes?: string[]}} Origin
+ *            durability: string | null, method: string, notes?: string[], withheld?: string}} Origin
  * @typedef {{[S in keyof Figures]?: Origin & {figures: Figures[S]}}} Sections
- * @typedef {{system: string, machine: Machine, sections: Sections}} DataFile
+ * @typedef {{system: string, machine: Machine, not_measured?: string, sections: Sections}} DataFile
  * @typedef {(value: any, path: string) => void} Check Throws if the value at that path is not allowed.
  */
 
@@ -84,7 +86,8 @@ function figure(value, path) {
 const maybe = orNull(figure);
 const capacity = object({
   runs: count, left_out: count, suspect: optional(count), confirmed_per_s: optional(maybe), confirmed_in: optional(count),
-  edge_per_s: maybe, max_throughput_per_s: maybe, limit: optional(line),
+  edge_per_s: maybe, max_throughput_per_s: maybe, limit: optional(line), limitations: optional(line), doubt: optional(line),
+  bench: optional(line), behind: optional(list(line)),
   cost: orNull(object({ rate_per_s: number, p50_us: maybe, p99_us: maybe, leader_cpu_us: maybe, follower_cpu_us: maybe })),
 });
 
@@ -113,8 +116,9 @@ export const SECTION_ORDER = /** @type {(keyof Figures)[]} */ (Object.keys(FIGUR
 export const checkDataFile = object({
   system: line,
   machine: object({ cpu: line, cores: count, virtual: flag, note: optional(line) }),
+  not_measured: optional(line),
   sections: object(Object.fromEntries(SECTION_ORDER.map((section) => [section, optional(object({
     version: orNull(line), raftperf: line, commit: orNull(line), date, os: line, durability: orNull(line), method: line,
-    notes: optional(list(line)), figures: FIGURES[section],
+    notes: optional(list(line)), withheld: optional(line), figures: FIGURES[section],
   }))]))),
 });

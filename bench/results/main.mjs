@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { measureAccuracy, measureCapacity, measureRepeatability } from "./capacity.mjs";
 import { measureChaos, measureHistory, measurePartitions, measureRoundTrips } from "./faults.mjs";
 import { TOOL } from "./format.mjs";
-import { generate, PAGES } from "./page.mjs";
+import { charts, generate, PAGES } from "./page.mjs";
 import { Session, thisMachine } from "./session.mjs";
 import { hardware, readAll, replaceFile } from "./store.mjs";
 
@@ -72,6 +72,7 @@ function writePage(docs) {
     const file = path.join(docs, name);
     replaceFile(file, generate(name, fs.readFileSync(fs.existsSync(file) ? file : path.join(DOCS, name), "utf8"), machines));
   }
+  for (const [file, chart] of charts(machines)) replaceFile(path.join(docs, file), chart);
 }
 
 /** @param {string} program @param {string[]} systems @returns {Map<string, string[]>} Their durability classes. */

@@ -1,71 +1,107 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Fills the generated parts of the pages, each of which lies between `<!-- generated: NAME -->` and `<!-- end -->`.
+// Fills the generated parts of the pages, and draws their charts.
 import process from "node:process";
-import { table } from "../markdown.mjs";
-import { capacityTable, costTable, limitTable, repeatabilityTable } from "./capacity_tables.mjs";
-import { partitionTable, roundTripTable, scorecardTables } from "./fault_tables.mjs";
+import { isLibrary, SYSTEM_NAMES } from "../descriptions.mjs";
+import { table, withPart } from "../markdown.mjs";
+import { capacityTable, costTable, repeatabilityTable, rowsOf, targetOf } from "./capacity_tables.mjs";
+import { capacityChart } from "./chart.mjs";
+import { partitionTable, roundTripTable, scorecardTable } from "./fault_tables.mjs";
 import { TOOL } from "./format.mjs";
 import { hardware } from "./store.mjs";
 import { accuracyTable, controlTable, historyTable, verdictTable } from "./tool_tables.mjs";
 
 /** @typedef {import("./format.mjs").DataFile} DataFile */
 /** @typedef {import("./format.mjs").Figures} Figures */
-/** @typedef {{sections: (keyof Figures)[], draw: (files: DataFile[]) => string, brief?: boolean}} Part */
+/**
+ * @typedef {object} Part
+ * @property {keyof Figures} section
+ * @property {(files: DataFile[]) => string} draw
+ * @property {(system: string) => boolean} [covers] Otherwise it covers all.
+ * @property {string} [lead] Its heading and explanation, if the page has it only once it is measured.
+ * @property {boolean} [charted]
+ * @property {boolean} [brief] Its origin and what it leaves out are under an earlier part.
+ */
 
 /** @template {keyof Figures} S @param {S} section @param {(figures: Figures[S]) => string} draw @returns {Part} */
 const ofTool = (section, draw) =>
-  ({ sections: [section], draw: ([file]) => draw(/** @type {Figures[S]} */ (file.sections[section]?.figures)) });
+  ({ section, covers: (system) => system === TOOL, draw: ([file]) => draw(/** @type {Figures[S]} */ (file.sections[section]?.figures)) });
 
-/** @type {Record<string, Part>} A brief part has its origin and notes under an earlier one. */
-const PARTS = {
-  capacity: { sections: ["memory", "fsync"], draw: capacityTable },
-  limits: { sections: ["memory", "fsync"], draw: limitTable, brief: true },
-  cost: { sections: ["memory", "fsync"], draw: costTable, brief: true },
-  accuracy: ofTool("accuracy", accuracyTable),
-  repeatability: { sections: ["repeatability"], draw: repeatabilityTable },
-  control: ofTool("control", controlTable),
-  verdicts: ofTool("verdicts", verdictTable),
-  rtt: { sections: ["rtt"], draw: roundTripTable },
-  chaos: { sections: ["chaos"], draw: scorecardTables },
-  partitions: { sections: ["partitions"], draw: partitionTable },
-  history: ofTool("history", historyTable),
-};
+/** @param {"memory" | "fsync"} log @param {boolean} libraries @returns {Part} */
+const capacity = (log, libraries) =>
+  ({ section: log, covers: (system) => isLibrary(system) === libraries, draw: (files) => capacityTable(rowsOf(files, log)) });
 
-/** @type {Record<string, string[]>} The parts of each page in docs/. */
+/** @type {Record<string, Record<string, Part>>} The parts of each page in docs/. */
 export const PAGES = {
-  "RESULTS.md": ["machines", "capacity", "limits", "cost", "rtt", "chaos", "partitions"],
-  "VALIDATION.md": ["accuracy", "repeatability", "control", "verdicts", "history"],
+  "RESULTS.md": {
+    libraries: { ...capacity("fsync", true), charted: true },
+    services: capacity("fsync", false),
+    cost: { section: "fsync", draw: (files) => costTable(rowsOf(files, "fsync")), brief: true },
+    memory_libraries: { ...capacity("memory", true), lead: "## Libraries with logs in memory\n\nThe target is p99 up to 10 ms." },
+    memory_services: { ...capacity("memory", false), lead: "## Complete services with logs in memory\n\nThe target is p99 up to 10 ms." },
+    rtt: { section: "rtt", draw: roundTripTable, lead: "## Latency against round trip\n\n" +
+      "Each cell is one run with [emulated distance](FAULTS.md#emulated-distance). † means that the leader was not beside the client." },
+    chaos: { section: "chaos", draw: scorecardTable },
+    partitions: { section: "partitions", draw: partitionTable },
+  },
+  "VALIDATION.md": {
+    accuracy: { ...ofTool("accuracy", accuracyTable),
+      lead: "## Accuracy\n\nEach row is one `bench` against `raftperf-stub --capacity`, whose limit is known." },
+    repeatability: { section: "repeatability", draw: repeatabilityTable,
+      lead: "## Repeatability\n\nFive runs of `bench` with logs in memory are compared with one longer `search`. The deviation is from the median." },
+    control: { ...ofTool("control", controlTable), lead: "A server without Raft, measured in each round, shows how much the machine itself varies." },
+    verdicts: ofTool("verdicts", verdictTable),
+    history: ofTool("history", historyTable),
+  },
 };
 
 /** @param {Part} part @param {DataFile[]} files @returns {DataFile[]} */
-const having = (part, files) => files.filter((file) => part.sections.some((section) => file.sections[section]));
+const measured = (part, files) => files.filter((file) => file.sections[part.section] && (part.covers?.(file.system) ?? true));
 
-/** Who measured what, when and how; then the notes. @param {Part} part @param {DataFile[]} files @returns {string[]} */
-function remarks(part, files) {
-  /** @param {(origin: import("./format.mjs").Origin) => string[]} sentences @returns {string[]} */
-  const grouped = (sentences) => part.sections.flatMap((section) => {
+/** Why a measured section is not published. @param {Part} part @param {DataFile} file @returns {string | undefined} */
+function withheld({ section }, { sections }) {
+  const figures = section === "memory" || section === "fsync" ? sections[section]?.figures : undefined;
+  const isSuspect = figures && 2 * (figures.suspect ?? 0) > figures.runs;
+  return sections[section]?.withheld ?? (isSuspect ? `Its measurement was ${figures.doubt ?? "SUSPECT"}.` : undefined);
+}
+
+/** @param {Part} part @param {DataFile[]} files @returns {DataFile[]} */
+const published = (part, files) => measured(part, files).filter((file) => !withheld(part, file));
+
+/** The notes; who measured what, when and how; and what is left out. @param {Part} part @param {DataFile[]} all @returns {string[]} */
+function remarks(part, all) {
+  const files = measured(part, all);
+  /** @param {DataFile[]} some @param {(origin: import("./format.mjs").Origin) => string[]} sentences @returns {string[]} */
+  const grouped = (some, sentences) => {
     /** @type {Map<string, string[]>} */
     const systems = new Map();
-    for (const { system, sections } of files) {
-      const origin = sections[section];
+    for (const { system, sections } of some) {
+      const origin = sections[part.section];
       for (const sentence of origin ? sentences(origin) : []) systems.set(sentence, [...(systems.get(sentence) ?? []), system]);
     }
-    const log = part.sections.length > 1 ? ` (${section})` : "";
-    return [...systems].map(([sentence, names]) => (names.length < files.length ? `${names.join(", ")}${log}: ` : "") + sentence);
-  });
+    return [...systems].map(([sentence, names]) => (names.length < some.length ? `${names.join(", ")}: ` : "") + sentence);
+  };
+  const absent = files[0].system === TOOL ? []
+    : SYSTEM_NAMES.filter((name) => (part.covers?.(name) ?? true) && !files.some((file) => file.system === name));
+  const reasons = absent.flatMap((name) => all.find((file) => file.system === name)?.not_measured ?? []);
   return [
-    ...grouped(({ raftperf, commit, date, method }) => [`Measured by raftperf ${raftperf}${commit ? ` (${commit})` : ""} on ${date}: \`${method}\`.`]),
-    ...grouped((origin) => origin.notes ?? [])];
+    ...grouped(published(part, all), (origin) => origin.notes ?? []),
+    ...files.filter((file) => withheld(part, file)).map((file) => `Not shown: ${file.system}. ${withheld(part, file)}`),
+    ...(absent.length > 0 ? [[`Not measured: ${absent.join(", ")}.`, ...reasons].join(" ")] : []),
+    ...grouped(files, ({ raftperf, commit, date, method }) => [`Measured by raftperf ${raftperf}${commit ? ` (${commit})` : ""} on ${date}: \`${method}\`.`])];
 }
+
+/** @param {string} machine @returns {string} From docs/. */
+const chartFile = (machine) => `results/${machine}/libraries.svg`;
 
 /** @param {Part} part @param {string} machine @param {DataFile[]} all @param {boolean} named @returns {string} */
 function machinePart(part, machine, all, named) {
-  const files = having(part, all);
-  const absent = all.filter((file) => file.system !== TOOL && !files.includes(file)).map((file) => file.system);
-  const lines = part.brief ? []
-    : [...remarks(part, files), ...(files[0].system !== TOOL && absent.length > 0 ? [`Not measured: ${absent.join(", ")}.`] : [])];
-  return [named ? `On \`${machine}\`:\n` : "", part.draw(files), lines.map((line) => `- ${line}\n`).join("")].filter(Boolean).join("\n");
+  const files = published(part, all);
+  return [
+    named ? `On \`${machine}\`:\n` : "",
+    part.charted && files.length > 0 ? `![The confirmed rate and the edge of each library](${chartFile(machine)})\n` : "",
+    files.length > 0 ? part.draw(files) : "",
+    ...(part.brief ? [] : remarks(part, all).map((line) => `${line}\n`))].filter(Boolean).join("\n");
 }
 
 /** @param {Map<string, DataFile[]>} machines @returns {string} */
@@ -80,25 +116,26 @@ function machineTable(machines) {
 
 /** @param {string} file @param {string} page @param {Map<string, DataFile[]>} machines @returns {string} The page with current tables. */
 export function generate(file, page, machines) {
-  let result = page;
-  for (const name of PAGES[file]) {
-    const marker = `<!-- generated: ${name} -->`;
-    const begin = result.indexOf(marker) + marker.length;
-    const end = result.indexOf("<!-- ", begin);
-    if (begin < marker.length || !result.startsWith("<!-- end -->", end)) {
-      throw new Error(`${file} has no place for the table '${name}'; restore the lines ${marker} and <!-- end -->`);
-    }
-    const content = name === "machines" ? machineTable(machines)
-      : [...machines].filter(([, files]) => having(PARTS[name], files).length > 0)
-        .map(([machine, files]) => machinePart(PARTS[name], machine, files, machines.size > 1)).join("\n");
-    result = `${result.slice(0, begin)}\n\n${content || "Not measured.\n"}\n${result.slice(end)}`;
+  let result = file === "RESULTS.md" ? withPart(file, page, "machines", machineTable(machines)) : page;
+  for (const [name, part] of Object.entries(PAGES[file])) {
+    const content = [...machines].filter(([, files]) => measured(part, files).length > 0)
+      .map(([machine, files]) => machinePart(part, machine, files, machines.size > 1)).join("\n");
+    result = withPart(file, result, name, part.lead ? content && `${part.lead}\n\n${content}` : content || "Not measured.\n");
   }
   return result;
 }
 
+/** @param {Map<string, DataFile[]>} machines @returns {[string, string][]} The path from docs/ and the content of each chart. */
+export const charts = (machines) => [...machines].flatMap(([machine, files]) => {
+  const rows = rowsOf(published(PAGES["RESULTS.md"].libraries, files), "fsync");
+  const title = `Synced writes per second with ${rows[0] && targetOf(rows[0])}, on ${hardware(files[0].machine)}`;
+  return rows.length > 0 ? [[chartFile(machine), capacityChart(rows, title)]] : [];
+});
+
 /** Prints the tables of a new measurement. @param {DataFile} file @returns {boolean} Whether it meets its limits. */
 export function showNew(file) {
-  const tables = Object.values(PARTS).filter((part) => having(part, [file]).length > 0).map((part) => part.draw([file])).join("\n");
+  const tables = Object.values(PAGES).flatMap((parts) => Object.values(parts)).filter((part) => measured(part, [file]).length > 0)
+    .map((part) => part.draw([file])).join("\n");
   process.stdout.write(`${tables}\n`);
   return !tables.includes("**");
 }

@@ -69,7 +69,7 @@ export function save(folder, update) {
   const file = path.join(folder, `${update.system}.json`);
   const old = fs.existsSync(file) ? readFile(file) : update;
   const sections = Object.fromEntries(SECTION_ORDER.map((name) => [name, update.sections[name] ?? old.sections[name]]));
-  const data = { ...old, sections };
+  const data = { ...old, not_measured: undefined, sections };
   checkDataFile(data, "");
   replaceFile(file, `${layOut(data, "")}\n`);
 }

@@ -7,7 +7,7 @@ import { ROOT, Sandbox } from "./sandbox.mjs";
 
 const MAIN = ["node", `${ROOT}bench/results/main.mjs`];
 
-const SYSTEMS = ["etcd", "libraft", "braft"].map((name) =>
+const SYSTEMS = ["etcd", "libraft", "raft-rs", "etcd-raft", "braft"].map((name) =>
   ({ name, built: name !== "braft", remedy: "build it", durability: ["memory", "fsync"] }));
 const FAKE = `#!/bin/sh
 case $1 in
@@ -27,7 +27,7 @@ const name = out.split("/").at(-1);
 fs.appendFileSync("calls", name + "\\n");
 if (name === process.env.STOP) process.exit(130);
 if (name === process.env.FAIL) process.exit(3);
-const systems = args.filter((each) => ["etcd", "libraft"].includes(each));
+const systems = args.filter((each) => ["etcd", "libraft", "raft-rs", "etcd-raft"].includes(each));
 const rate = Number(/\\d$/.exec(name) ?? 3) * (args.includes("fsync") ? 100 : 1000);
 const estimate = (value) => ({ rate_per_s: value, range_per_s: { low: value / 2, high: value * 2 }, bound_by: "system" });
 for (const system of ["", ...systems]) {
@@ -37,9 +37,11 @@ for (const system of ["", ...systems]) {
     window: { achieved_per_s: 1e5 } }));
 }
 fs.writeFileSync(out + "/analysis", JSON.stringify({ answer: { systems: systems.map((system) => ({
-  system, ...estimate(2 * rate), confirmed_per_s: rate, max_throughput: estimate(5e4), at_common_rate: null,
-  missed_per_s: 3 * rate, missed: [{ criterion: "p99" }], bottleneck: "the disk is slow", doubt: null })) },
-  scorecard: [[0.1, 0], [1.6, 0], [1.7, 1.9]].map(([bound, s]) => ({ fault: "fault" + bound, outage_s: { median: s, min: s, max: s },
+  system, label: system, ...estimate(2 * rate), confirmed_per_s: rate, max_throughput: estimate(5e4), at_common_rate: null,
+  missed_per_s: 3 * rate, missed: [{ criterion: "p99" }], bottleneck: "the disk is slow",
+  doubt: system === process.env.DOUBT ? "SUSPECT: it was cold" : null })),
+  pairs: [{ a: "libraft", b: "raft-rs", low: 0.5, high: 0.9 }, { a: "libraft", b: "etcd-raft", low: 0.9, high: null }] },
+  scorecard: [{ k: [0.1, 0], i: [1.6, 0], r: [1.7, 1.9] }[args.at(-3)[0]] ?? []].map(([bound, s]) => ({ fault: args.at(-3), outage_s: { median: s, min: s, max: s },
     outage_bound_s: bound, recovery_s: null, suspect: 0, invalid: 0, safety: "ok" })) }));
 `;
 
@@ -79,6 +81,53 @@ for (const file of ["docs/RESULTS.md", "docs/VALIDATION.md"]) {
   });
 }
 
+test("the charts are what the data files generate", () => {
+  const box = new Bench();
+  fs.cpSync(`${ROOT}docs/results`, `${box.path}/docs/results`, { recursive: true, filter: (file) => !file.endsWith(".svg") });
+  assert.equal(box.run([...MAIN, "--docs", "docs"]).status, 0);
+  const charts = [...box.read("docs/RESULTS.md").matchAll(/\((results\/.*\.svg)\)/g)].map((link) => `docs/${link[1]}`);
+  assert.notDeepEqual(charts, []);
+  for (const chart of charts) assert.equal(box.read(chart), fs.readFileSync(ROOT + chart, "utf8"));
+});
+
+test("the data files of release 0.3 open, and each of their sections has a table", () => {
+  const box = new Bench();
+  fs.cpSync(`${ROOT}tests/tools/results-0.3`, `${box.path}/docs/results/old`, { recursive: true });
+  assert.deepEqual(box.run([...MAIN, "--docs", "docs"]), { status: 0, output: "" });
+  const pages = box.read("docs/RESULTS.md") + box.read("docs/VALIDATION.md");
+  for (const part of ["| libraft 0.15.0 | 47,800 | 65,900 (47,800 to 113,000) | 1 | ≥ 242,000 (212,000 to 291,000) |",
+    "| etcd 3.7.5 | 1,220 (1,160 to 1,510), in 5 of 5 runs |", "Not shown: ratis. Its measurement was SUSPECT.",
+    "| libraft | 0.232 | 0.703 | 2.37 | 30.6 |", "| libraft | stable | recovers 3.4 s |", "| 5,500 | 4,950 |", "| static-http | 105,000"]) {
+    assert.ok(pages.includes(part), part);
+  }
+  assert.doesNotMatch(pages, /^Not measured\.$/m);
+});
+
+test("libraries are ranked by the decided pairs of one bench, apart from services", () => {
+  const box = new Bench();
+  const ranks = () => Object.fromEntries([...box.read("docs/RESULTS.md").matchAll(/^\| (\S+) 1\.2 \|.* \| ([\d-]+) \| 50,000/gm)]
+    .map(([, system, rank]) => [system, rank]));
+  box.measure("etcd libraft raft-rs etcd-raft --sections fsync");
+  assert.deepEqual(ranks(), { "raft-rs": "1-2", "etcd-raft": "1-3", libraft: "2-3", etcd: "1" });
+  assert.doesNotMatch(box.read("docs/results/mine/libraries.svg"), />etcd</);
+  box.measure("raft-rs --sections fsync");
+  assert.deepEqual(ranks(), { "raft-rs": "1-3", "etcd-raft": "1-3", libraft: "1-3", etcd: "1" });
+});
+
+test("a row that is SUSPECT or withheld is in no table or chart, and is named with the reason", () => {
+  const box = new Bench();
+  box.measure("libraft raft-rs etcd-raft --sections fsync", { DOUBT: "raft-rs" });
+  const file = "docs/results/mine/libraft.json";
+  box.write(file, box.read(file).replace('"figures"', '"withheld": "It is too old.", "figures"'));
+  box.run([...MAIN, "--docs", "docs"]);
+  const page = box.read("docs/RESULTS.md");
+  assert.match(page, /^Not shown: raft-rs\. Its measurement was SUSPECT: it was cold\.$/m);
+  assert.match(page, /^Not shown: libraft\. It is too old\.$/m);
+  assert.match(page, /^Not measured: aeron, braft, /m);
+  assert.doesNotMatch(page, /^\| (raft-rs|libraft) /m);
+  assert.deepEqual(box.read("docs/results/mine/libraries.svg").match(/(?<=>)\S*raft\S*(?=<)/g), ["etcd-raft"]);
+});
+
 test("a measurement is stored with its origin, beside the figures of other machines", () => {
   const box = new Bench();
   fs.cpSync(`${ROOT}docs/results`, `${box.path}/docs/results`, { recursive: true });
@@ -89,9 +138,8 @@ test("a measurement is stored with its origin, beside the figures of other machi
     ["1.2", "9.9.9", "abc1234", "fsync", "bench --durability fsync --profile uniform --p99 50ms"]);
   assert.match(date, /^\d{4}-\d\d-\d\d$/);
   const page = box.read("docs/RESULTS.md");
-  for (const line of ["On `mine`:", "| etcd | memory | not measured |  |  |  |",
-    "| etcd 1.2 | fsync | 100 | 200 (100 to 400) | 50,000 (25,000 to 100,000) | 1 |",
-    "| etcd | At 300/s latency exceeds the target: the disk is slow. |",
+  for (const line of ["On `mine`:", "| etcd 1.2 | 100 | 200 (100 to 400) | 1 | 50,000 (25,000 to 100,000) |",
+    "- [etcd](../systems/etcd/README.md): At 300/s latency exceeds the target: the disk is slow.",
     ...fs.readFileSync(`${ROOT}docs/RESULTS.md`, "utf8").split("\n")]) {
     assert.ok(page.includes(`${line}\n`), line);
   }
@@ -151,7 +199,7 @@ test("a run that could not show a short outage gives a bound, and a single value
   const box = new Bench();
   const { status, output } = box.measure("etcd --sections chaos");
   assert.equal(status, 0, output);
-  assert.ok(box.read("docs/RESULTS.md").includes("| etcd | none | < 1.60 | 1.9 |"));
+  assert.ok(box.read("docs/RESULTS.md").includes("| etcd | none | < 1.60 | 1.9 | ok |"));
 });
 
 test("a malformed data file gets one error, before anything is measured or written", () => {
