@@ -23,14 +23,14 @@ function ticksAround(low, high) {
 
 /** @param {Row} row @param {number} y @param {(rate: number) => number} x @returns {string[]} */
 function marksOf({ system, figures: { confirmed_per_s: confirmed, edge_per_s: edge } }, y, x) {
-  const [low, high] = edge ? [x(edge.low ?? edge.value), x(edge.high ?? edge.value)] : [];
+  const [low, high] = edge ? [x(edge.low ?? edge.value), x(edge.high ?? edge.value)] : [Infinity, Infinity];
   return [
     `<text x="12" y="${y + 4}">${escaped(system)}</text>`,
     edge ? `<rect class="mark" opacity="0.3" x="${low}" y="${y - 5}" width="${high - low}" height="10"/>` : "",
     edge ? `<rect class="mark" x="${x(edge.value) - 1}" y="${y - 8}" width="2" height="16"/>` : "",
     edge?.at_least ? `<path class="mark" d="M${high + 2} ${y - 6}l10 6l-10 6z"/>` : "",
     confirmed ? `<circle class="mark" cx="${x(confirmed.value)}" cy="${y}" r="5"/>` : "",
-    confirmed ? `<text x="${Math.min(x(confirmed.value), low ?? Infinity) - 10}" y="${y + 4}" text-anchor="end">${text(confirmed.value)}</text>` : "",
+    confirmed ? `<text x="${Math.min(x(confirmed.value), low) - 10}" y="${y + 4}" text-anchor="end">${text(confirmed.value)}</text>` : "",
   ].filter(Boolean);
 }
 
