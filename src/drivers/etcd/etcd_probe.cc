@@ -167,7 +167,7 @@ class EtcdProbe final : public StatusProbe {
 
   Result<void> read(Timeout timeout) override {
     std::string request;
-    protozero::pbf_writer(request).add_bytes(1, "raftperf/ready");
+    protozero::pbf_writer(request).add_string(1, "raftperf/ready");
     TRY(client_.call("KV/Range", request, timeout));
     return {};
   }

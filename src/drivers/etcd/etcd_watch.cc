@@ -123,7 +123,7 @@ class EtcdFeed final : public WatchFeed {
                            find_field(find_field(message, kHeader).text(), kRevision).value});
     } else if (const auto asks = unconfirmed_.extract(watcher); asks && asks.mapped()) {
       std::string request;
-      protozero::pbf_writer(request).add_bytes(watch_request::kProgress, "");
+      protozero::pbf_writer(request).add_string(watch_request::kProgress, "");
       streams_.send(watcher, request);
     }
   }
