@@ -65,8 +65,8 @@ const combined = (runs) => bounded(runs.length === 1 ? estimate(runs[0]) : sprea
 /** @param {Result} run @returns {string} */
 function limitOf({ bound_by: bound, bottleneck, missed, missed_per_s: rate }) {
   const symptom = /^p\d/.test(missed[0]?.criterion ?? "p99") ? "latency exceeds the target" : "it does not keep up";
-  // The bottleneck of saturated CPUs already says so.
-  const cause = bound === "cores" && bottleneck ? symptom : BOUNDS[bound] ?? symptom;
+  // The bottleneck of saturated CPUs already says so, and the figure's ≥ stands for interference.
+  const cause = ["cores", "interference"].includes(bound) && bottleneck ? symptom : BOUNDS[bound] ?? symptom;
   const detail = bottleneck ? `: ${bottleneck}` : bound === "system" ? ", and no single cause was found" : "";
   return `${rate ? `At ${text(rate)}/s ${cause}` : cause[0].toUpperCase() + cause.slice(1)}${detail}.`;
 }

@@ -31,10 +31,13 @@ function confirmedText({ runs, confirmed_per_s: confirmed, confirmed_in: confirm
   return figureText(confirmed) + (runs > 1 ? `, in ${confirmedIn} of ${runs} runs` : "");
 }
 
+/** @param {string | undefined} limitations @returns {string} */
+const limitationText = (limitations) => (limitations ? ` Note that ${limitations.replace(/\((https:\S+)\)/g, "([source]($1))")}.` : "");
+
 /** The table, and under it what limits each system. @param {Row[]} rows @returns {string} */
 export function capacityTable(rows) {
   const limits = rows.map(({ system, figures: { limit, limitations } }) =>
-    `- [${system}](../systems/${system}/README.md): ${[limit ?? "Its limit was not recorded.", limitations].filter(Boolean).join(" ")}\n`);
+    `- [${system}](../systems/${system}/README.md): ${limit ?? "Its limit was not recorded."}${limitationText(limitations)}\n`);
   return `${table(["system", "confirmed rate, /s", "edge, /s", "rank", "maximum throughput, /s"], rows.map((row) => [
     `${row.system} ${row.version ?? ""}`.trim(), confirmedText(row.figures), figureText(row.figures.edge_per_s), rankOf(row, rows),
     figureText(row.figures.max_throughput_per_s)]))}\n${limits.join("")}`;

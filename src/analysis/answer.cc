@@ -46,6 +46,29 @@ Limit limit_of(const Point& missed, const Target& target) {
                                                                            : Limit::kSystem;
 }
 
+/// The last of the commonest bottlenecks at the rate that missed the target.
+void take_bottleneck(const std::vector<const SweepRow*>& rows, const Target& target,
+                     SystemAnswer& system) {
+  // Unless other programs hid it, a search has said whether the CPUs were the limit.
+  const auto agrees = [&](const SweepRow& row) {
+    return !system.capacity ||
+           (judge_trial(row, target).outcome == Trial::Outcome::kFailed &&
+            (system.capacity->bound == Bound::kInterference ||
+             saturates_shared_cores(row) == (system.capacity->bound == Bound::kCores)));
+  };
+  std::map<std::string, int> counts;
+  for (const SweepRow* row : rows) {
+    if (!system.missed_per_s || row->offered_per_s != system.missed_per_s || !agrees(*row)) {
+      continue;
+    }
+    const int count = ++counts[row->bottleneck_code];
+    if (count >= counts[system.bottleneck_code]) {
+      system.bottleneck = row->bottleneck;
+      system.bottleneck_code = row->bottleneck_code;
+    }
+  }
+}
+
 SystemAnswer answer_of(const Series& series, const Target& target) {
   SystemAnswer system{.label = series.label, .conditions = series.conditions};
   const std::vector<Point>& points = series.points;
@@ -198,16 +221,8 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
       const bool is_at_rate = row->offered_per_s && row->offered_per_s == sustained &&
                               row->load == LoadStatus::kCarried;
       system.changed = system.changed || (is_at_rate && row->findings.has("changed"));
-      // A search names its limit by several trials, and one of them may disagree.
-      const bool agrees =
-          !system.capacity ||
-          (saturates_shared_cores(*row) == (system.capacity->bound == Bound::kCores) &&
-           judge_trial(*row, target).outcome == Trial::Outcome::kFailed);
-      if (system.missed_per_s && row->offered_per_s == system.missed_per_s && agrees) {
-        system.bottleneck = row->bottleneck;
-        system.bottleneck_code = row->bottleneck_code;
-      }
     }
+    take_bottleneck(own, target, system);
     answer.systems.push_back(std::move(system));
   }
   std::stable_sort(answer.systems.begin(), answer.systems.end(),

@@ -227,6 +227,22 @@ TEST(CapacityText, OneTrialsBottleneckIsQuotedOnlyIfItAgreesWithTheHeadline) {
   }
 }
 
+TEST(CapacityText, TheCommonestBottleneckIsQuotedAlsoAmongNeighbours) {
+  for (const std::string usual : {"cores", "disk"}) {
+    auto rows = searched({{"a", 10'000}});
+    const auto last = std::ranges::max(rows, {}, &SweepRow::pass).pass;
+    for (SweepRow& row : rows) {
+      row.placement = "sharing this machine with the client";
+      row.steal_percent = 5;
+      row.bottleneck_code = row.pass < last ? usual : "stalls";
+      row.bottleneck = row.bottleneck_code;
+    }
+    const auto system = to_json(analysis::answer(rows))["systems"][0];
+    EXPECT_EQ(system["bound_by"], "interference");
+    EXPECT_EQ(system["bottleneck"], usual);
+  }
+}
+
 TEST(CapacityText, ExplainsAMissAtTheCommonRateBelowTheConfirmedRate) {
   for (const bool passes : {true, false}) {
     auto rows = searched({{"a", 10'000}});
