@@ -66,8 +66,10 @@ Pause AnswerPauses::until(Duration end, Duration from) const noexcept {
 }
 
 void AnswerPauses::failed(Duration due, Duration at) noexcept {
-  close_failures_before(std::min(due, waiting_from().value_or(due)));
-  failures_ = {failures_.end > start() ? std::min(failures_.start, due) : due, at};
+  // An older operation that still waits is unserved too, and `ended_otherwise` forgets it.
+  const Duration from = std::min(due, waiting_from().value_or(due));
+  close_failures_before(from);
+  failures_ = {failures_.end > start() ? std::min(failures_.start, from) : from, at};
 }
 
 void AnswerPauses::note(Duration at, const Answer& answer) noexcept {

@@ -93,6 +93,20 @@ TEST(Outage, IncludesRefusalsButNotTheQuietSpellAfterThem) {
   }
 }
 
+TEST(Outage, IsNotShortenedByAYoungOperationThatEndsBeforeThoseThatWait) {
+  for (const bool is_trace : {false, true}) {
+    AnswerPauses pauses;
+    if (is_trace) {
+      pauses.expect_quiet_spells();
+    }
+    answer_at_once(pauses, 2s);
+    pauses.became_due(2008ms);
+    fail_at_once(pauses, 3s, 3s);
+    answer_at_once(pauses, 3005ms);
+    expect_pause(longest_unserved(pauses), 2008ms, 3005ms);
+  }
+}
+
 TEST(Pauses, WaitingBeginsWithTheFirstOperationAfterTheLastAnswer) {
   AnswerPauses pauses;
   answer_at_once(pauses, 2s);
