@@ -26,7 +26,7 @@
  *            control: {throughput_per_s: Figure, deviation_percent: number},
  *            history: {pairs: number, cpu_ratio: Figure}}} Figures
  * @typedef {{version: string | null, raftperf: string, commit: string | null, date: string, os: string,
- *            durability: string | null, method: string, notes?: string[], withheld?: string}} Origin
+ *            durability: string | null, method: string, notes?: string[], withheld?: string, shown_because?: string}} Origin
  * @typedef {{[S in keyof Figures]?: Origin & {figures: Figures[S]}}} Sections
  * @typedef {{system: string, machine: Machine, not_measured?: string, sections: Sections}} DataFile
  * @typedef {(value: any, path: string) => void} Check Throws if the value at that path is not allowed.
@@ -119,6 +119,6 @@ export const checkDataFile = object({
   not_measured: optional(line),
   sections: object(Object.fromEntries(SECTION_ORDER.map((section) => [section, optional(object({
     version: orNull(line), raftperf: line, commit: orNull(line), date, os: line, durability: orNull(line), method: line,
-    notes: optional(list(line)), withheld: optional(line), figures: FIGURES[section],
+    notes: optional(list(line)), withheld: optional(line), shown_because: optional(line), figures: FIGURES[section],
   }))]))),
 });

@@ -50,8 +50,11 @@ export const PAGES = {
     repeatability: { section: "repeatability", draw: repeatabilityTable,
       lead: "## Repeatability\n\nFive runs of `bench` with logs in memory are compared with one longer `search`. The deviation is from the median." },
     control: { ...ofTool("control", controlTable), lead: "A server without Raft, measured in each round, shows how much the machine itself varies." },
-    verdicts: ofTool("verdicts", verdictTable),
-    history: ofTool("history", historyTable),
+    verdicts: { ...ofTool("verdicts", verdictTable), lead: "## Verdict error rates\n\n" +
+      "The table counts the runs that were SUSPECT or INVALID, or had the [finding](FINDINGS.md) `changed`. The steady runs are of libraft,\n" +
+      "etcd-raft and etcd, 3 s each at half of their closed-loop throughput. Every other case has a flaw that should be flagged." },
+    history: { ...ofTool("history", historyTable), lead: "## Cost of the linearizability check\n\n" +
+      "Runs with and without a history take turns, and the table has the median, lowest and highest ratio." },
   },
 };
 
@@ -61,7 +64,7 @@ const measured = (part, files) => files.filter((file) => file.sections[part.sect
 /** Why a measured section is not published. @param {Part} part @param {DataFile} file @returns {string | undefined} */
 function withheld({ section }, { sections }) {
   const figures = section === "memory" || section === "fsync" ? sections[section]?.figures : undefined;
-  const isSuspect = figures && 2 * (figures.suspect ?? 0) > figures.runs;
+  const isSuspect = figures && 2 * (figures.suspect ?? 0) > figures.runs && !sections[section]?.shown_because;
   return sections[section]?.withheld ?? (isSuspect ? `Its measurement was ${figures.doubt ?? "SUSPECT"}.` : undefined);
 }
 
@@ -85,6 +88,7 @@ function remarks(part, all) {
     : SYSTEM_NAMES.filter((name) => (part.covers?.(name) ?? true) && !files.some((file) => file.system === name));
   const reasons = absent.flatMap((name) => all.find((file) => file.system === name)?.not_measured ?? []);
   return [
+    ...grouped(published(part, all), ({ shown_because: reason }) => (reason ? [`SUSPECT, and shown because ${reason}`] : [])),
     ...grouped(published(part, all), (origin) => origin.notes ?? []),
     ...files.filter((file) => withheld(part, file)).map((file) => `Not shown: ${file.system}. ${withheld(part, file)}`),
     ...(absent.length > 0 ? [[`Not measured: ${absent.join(", ")}.`, ...reasons].join(" ")] : []),

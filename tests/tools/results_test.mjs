@@ -126,6 +126,11 @@ test("a row that is SUSPECT or withheld is in no table or chart, and is named wi
   assert.match(page, /^Not measured: aeron, braft, /m);
   assert.doesNotMatch(page, /^\| (raft-rs|libraft) /m);
   assert.deepEqual(box.read("docs/results/mine/libraries.svg").match(/(?<=>)\S*raft\S*(?=<)/g), ["etcd-raft"]);
+
+  const suspect = "docs/results/mine/raft-rs.json";
+  box.write(suspect, box.read(suspect).replace('"figures"', '"shown_because": "later runs agree.", "figures"'));
+  box.run([...MAIN, "--docs", "docs"]);
+  assert.match(box.read("docs/RESULTS.md"), /^\| raft-rs 1\.2 [^]*^raft-rs: SUSPECT, and shown because later runs agree\.$/m);
 });
 
 test("a measurement is stored with its origin, beside the figures of other machines", () => {
