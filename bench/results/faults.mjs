@@ -39,7 +39,7 @@ function scoreOf({ fault, outage_s: outage, outage_open: open, recovery_s: recov
   };
 }
 
-/** The faults that interrupt service. Each has its own `chaos`, which then repeats it three times for every system. */
+/** Three ways to lose the leader. Each has its own `chaos`, which then repeats it three times for every system. */
 const FAULTS = ["kill-leader@2s", "isolate-leader@2s+4s", "rolling-restart@2s"];
 
 /** @param {Session} session @param {string} system @returns {Promise<void>} */
