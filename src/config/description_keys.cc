@@ -353,9 +353,9 @@ data directory. The status probe must be able to add, promote and remove members
      .remarks = ""},
     {.path = "metrics",
      .introduction = R"md(
-Prometheus metrics for the [cost per operation](COST.md). The series of a metric are summed,
-whatever their labels. The name of a metric of durations ends in `_seconds`, `_milliseconds` or
-`_microseconds`.
+Prometheus metrics for the [cost per operation](DIAGNOSIS.md#cost-per-operation). The series of a
+metric are summed, whatever their labels. The name of a metric of durations ends in `_seconds`,
+`_milliseconds` or `_microseconds`.
 )md",
      .keys = kMetricsKeys,
      .remarks = ""},
