@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The entry point for every text file that a user may have edited; see docs/INPUT_FILES.md.
+// The entry point for every text file that a user may have edited; see docs/RECORD_FORMAT.md.
 #pragma once
 
 #include <cstddef>

@@ -232,7 +232,7 @@ struct SweepTable {
   std::vector<std::string> extra_cells;  ///< Likewise, one per row.
 };
 
-/// Reads a whole file in any of the forms in docs/INPUT_FILES.md. An error names the line and the
+/// Reads a whole file in any of the forms in docs/RECORD_FORMAT.md. An error names the line and the
 /// problem, or the kind of file if it is not a table.
 Result<SweepTable> read_sweep_csv(std::string_view text);
 
