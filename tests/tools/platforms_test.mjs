@@ -25,6 +25,7 @@ function install(platform, { lacks = "nothing", apt = true, complete = false, ca
   box.write("installed", "");
   box.mock("sudo", 'exec "$@"');
   Object.entries(cargo).forEach(([file, version]) => box.write(file, `#!/bin/sh\necho cargo ${version}\n`));
+  box.write("usr/lib/go-1.23/bin/go", "#!/bin/sh\necho go version go1.23.5\n"); // go_test.mjs covers older ones.
   for (const tool of ["env", "grep", "id", "ls", "sed", "tr"]) {
     fs.symlinkSync(`/usr/bin/${tool}`, `${box.path}/bin/${tool}`);
   }

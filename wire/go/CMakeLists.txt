@@ -1,25 +1,33 @@
 # The kit for servers in Go. raftperf_go_system(NAME [PROGRAM file] [TARGETS ...]) builds
 # systems/NAME/server as raftperf-NAME-server, with the versions of its go.sum.
 # Internal cache entries are also seen where the function is called.
-set(RAFTPERF_GO_NEEDED 1.19 CACHE INTERNAL "") # Debian 12's; tools/go fetches the servers' with it
+set(RAFTPERF_GO_NEEDED 1.19 CACHE INTERNAL "") # Debian 12's; the servers need more
 find_program(RAFTPERF_GO go HINTS /usr/local/go/bin)
 if(RAFTPERF_GO)
   execute_process(COMMAND ${RAFTPERF_GO} version OUTPUT_VARIABLE go_version ERROR_QUIET)
   string(REGEX MATCH "[0-9][0-9.]+" go_version "${go_version}")
 endif()
-if(NOT RAFTPERF_GO OR go_version VERSION_LESS RAFTPERF_GO_NEEDED)
-  unset(RAFTPERF_GO_COMMAND CACHE)
+
+# The scripts use the Go that was found here, whatever the PATH of a later build or test is.
+unset(RAFTPERF_GO_COMMAND CACHE)
+if(RAFTPERF_GO AND go_version VERSION_GREATER_EQUAL RAFTPERF_GO_NEEDED)
+  # For the kit and the linearizability checker, which need no newer toolchain.
+  set(RAFTPERF_GO_COMMAND ${CMAKE_COMMAND} -E env RAFTPERF_GO=${RAFTPERF_GO}
+    ${CMAKE_SOURCE_DIR}/tools/go --installed CACHE INTERNAL "")
+  raftperf_tool_test(wire.go LABEL unit COMMAND ${RAFTPERF_GO_COMMAND} test -count=1 .)
+endif()
+
+# RAFTPERF_GO_ENV is set only if the servers can be built.
+unset(RAFTPERF_GO_ENV CACHE)
+execute_process(COMMAND ${CMAKE_COMMAND} -E env RAFTPERF_GO=${RAFTPERF_GO} ${CMAKE_SOURCE_DIR}/tools/find-go
+  OUTPUT_VARIABLE newer_go OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+if(NOT newer_go)
   function(raftperf_go_system name)
-    raftperf_system(${name} NEEDS "go ${RAFTPERF_GO_NEEDED} or newer: apt-get install golang-go")
+    raftperf_system(${name} NEEDS "Go 1.21 or newer: on Debian, make deps SYSTEMS=${name}")
   endfunction()
   return()
 endif()
-
-# The scripts use the Go that was found here, whatever the PATH of a later build or test is.
-set(RAFTPERF_GO_ENV ${CMAKE_COMMAND} -E env RAFTPERF_GO=${RAFTPERF_GO} CACHE INTERNAL "")
-# For the kit and the linearizability checker, which need no newer toolchain.
-set(RAFTPERF_GO_COMMAND ${RAFTPERF_GO_ENV} ${CMAKE_SOURCE_DIR}/tools/go --installed CACHE INTERNAL "")
-raftperf_tool_test(wire.go LABEL unit COMMAND ${RAFTPERF_GO_COMMAND} test -count=1 .)
+set(RAFTPERF_GO_ENV ${CMAKE_COMMAND} -E env RAFTPERF_GO=${newer_go} CACHE INTERNAL "")
 
 function(raftperf_go_system name)
   cmake_parse_arguments(ARG "" "PROGRAM" "TARGETS" ${ARGN})
