@@ -16,8 +16,10 @@ sysctl -q -p /etc/sysctl.d/90-raftperf.conf
 # comes back with an empty instance store, or as another type.
 cat >/var/lib/cloud/scripts/per-boot/raftperf <<'BOOT'
 #!/bin/sh
-# A forgotten machine ends itself: shutting down terminates it.
+# A forgotten machine ends itself: shutting down terminates it. cloud-init reports a failure.
 shutdown -h +${minutes_max}
+status=$?
+[ $status = 0 ] || echo "the shutdown timer is not set, so this machine runs until: make destroy" >&2
 
 # /data is the instance store. A type without one (c6i) has no /data.
 rmdir /data 2>/dev/null
@@ -29,9 +31,11 @@ for disk in /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_*; do
   mount -o noatime "$disk" /data && chmod 1777 /data
   break
 done
+exit $status
 BOOT
 chmod +x /var/lib/cloud/scripts/per-boot/raftperf
-/var/lib/cloud/scripts/per-boot/raftperf || exit
+/var/lib/cloud/scripts/per-boot/raftperf
+status=$?
 
 if command -v snap >/dev/null; then
   timeout 60 snap refresh --hold
@@ -41,3 +45,4 @@ for _ in $(seq 300); do
   systemctl is-active apt-daily.service apt-daily-upgrade.service | grep -qx activating || break
   sleep 1
 done
+exit $status

@@ -73,6 +73,9 @@ resource "aws_instance" "machine" {
   user_data                            = templatefile("${path.module}/first_boot.sh", { minutes_max = ceil(var.hours_max * 60) })
   tags                                 = { Name = "${var.fleet}-${each.key}" }
 
+  # The machines' public addresses need the gateway, which must also outlive them.
+  depends_on = [aws_internet_gateway.fleet]
+
   metadata_options {
     http_tokens = "required" # IMDSv2 only
   }

@@ -97,6 +97,12 @@ Result<void> Cluster::provision(const StartOptions& options) {
       options.notice(fmt::format("{}: cloud-init {}; see /var/log/cloud-init-output.log there",
                                  hosts_[i]->machine().name, problem));
     }
+    if (lacks_shutdown_timer(*place_.fleet, hosts_[i]->machine(), (*facts_)[i])) {
+      options.notice(fmt::format(
+          "{}: no shutdown timer is set, so it is billed until `make destroy`; to set one, run "
+          "`sudo shutdown -h +MINUTES` there",
+          hosts_[i]->machine().name));
+    }
   }
   // Later runs on a persistent cluster may use any feature.
   const bool prepares_all = !options.is_for_one_run && place_.fleet->is_managed;

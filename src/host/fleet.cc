@@ -193,6 +193,9 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
     if (!found.boot_problem.empty()) {
       note("cloud-init", "done", found.boot_problem, Weight::kNote);
     }
+    if (lacks_shutdown_timer(inventory, machine, found)) {
+      note("shutdown timer", "set", "none: it runs until `make destroy`", Weight::kNote);
+    }
     if (!machine.instance.empty() && found.instance != machine.instance) {
       note("instance", machine.instance, found.instance);
     }
@@ -224,6 +227,12 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
     }
   }
   return differences;
+}
+
+bool lacks_shutdown_timer(const Inventory& inventory, const Machine& machine, const Facts& facts) {
+  const bool is_deployed = inventory.is_managed && !machine.instance.empty() &&
+                           (inventory.topology == "multi_az" || inventory.topology == "single_az");
+  return is_deployed && facts.problem.empty() && !facts.has_shutdown_timer;
 }
 
 std::optional<std::string> disk_problem(const Facts& facts) {
@@ -273,6 +282,7 @@ boot=/run/cloud-init
 if [ -e $boot/result.json ]; then echo "boot_result=$(tr -d '\n' <$boot/result.json)"
 elif [ -n "$(find -L $boot/status.json -mmin -15)" ]; then echo boot=running
 elif [ -e $boot/status.json ]; then echo boot=stalled; fi
+if grep -qsx MODE=poweroff /run/systemd/shutdown/scheduled; then echo has_shutdown_timer=yes; fi
 echo "home=$HOME"
 echo "architecture=$(uname -m)"
 echo "kernel=$(uname -r)"
@@ -356,7 +366,8 @@ Facts read_facts(const std::string& text) {
               .home_free_mib = number(answers["home_free_mib"]),
               .files_max = number(answers["files_max"]),
               .processors = number(answers["processors"]),
-              .ends_sessions = answers["ends_sessions"] == "yes"};
+              .ends_sessions = answers["ends_sessions"] == "yes",
+              .has_shutdown_timer = answers["has_shutdown_timer"] == "yes"};
   for (const std::string name : {"memory", "shm", "disk"}) {
     if (const auto kibibytes = parse_digits<std::uint64_t>(answers["free_kib_" + name], 10)) {
       facts.free_bytes[name] = *kibibytes * 1024;

@@ -96,6 +96,7 @@ struct Facts {
   std::vector<std::uint16_t> ports;  ///< TCP and UDP, that somebody listens on.
   bool is_booting = false;           ///< cloud-init is running, so the other facts may change.
   std::string boot_problem;          ///< Why cloud-init did not succeed.
+  bool has_shutdown_timer = false;   ///< logind has scheduled a power-off.
 };
 
 /// What a machine is asked, in plain shell, and how its answers are read. Without a home they are
@@ -141,6 +142,9 @@ inline auto notes_of(const Machine& machine, std::vector<Difference>& difference
 
 /// Compares .env with the machines.
 std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts);
+
+/// Whether a machine of `make deploy` would run, and be billed, beyond its `hours_max`.
+bool lacks_shutdown_timer(const Inventory& inventory, const Machine& machine, const Facts& facts);
 
 /// Why a class that keeps its data on a disk cannot be measured on a machine; nothing if it can.
 std::optional<std::string> disk_problem(const Facts& facts);

@@ -47,12 +47,15 @@ TEST(Versions, AreComparedByNumber) {
 }
 
 /// What the questions give on this machine, with a folder in place of /data and other mounts.
+/// The file "scheduled" beside that folder stands for logind's.
 Facts facts_with(const fs::path& data, const std::string& mounts) {
   const fs::path list = data.parent_path() / "mounts";
   std::ofstream(list) << "/dev/nvme0n1p1 / ext4 rw 0 0\n" << mounts;
   std::string text = questions({.name = "", .address = "", .inside = "localhost"});
   for (const auto& [from, to] :
-       {std::pair<std::string, fs::path>{"/data", data}, {"/proc/mounts", list}}) {
+       {std::pair<std::string, fs::path>{"/data", data},
+        {"/proc/mounts", list},
+        {"/run/systemd/shutdown/scheduled", data.parent_path() / "scheduled"}}) {
     for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos;
          at += to.string().size()) {
       text.replace(at, from.size(), to);
@@ -80,6 +83,17 @@ TEST(Facts, TellAFolderFromADisk) {
   const Facts with_disk = facts_with(data, "/dev/nvme1n1 " + data.string() + " ext4 rw 0 0\n");
   EXPECT_TRUE(with_disk.has_data_disk);
   EXPECT_FALSE(disk_problem(with_disk));
+  fs::remove_all(folder);
+}
+
+TEST(Facts, CountOnlyAPowerOffAsAShutdownTimer) {
+  std::string name = fs::temp_directory_path() / "raftperf-facts-XXXXXX";
+  const fs::path folder = ::mkdtemp(name.data());
+  EXPECT_FALSE(facts_with(folder / "disk", "").has_shutdown_timer);
+  for (const std::string mode : {"poweroff", "reboot", "halt", "dry-poweroff"}) {
+    std::ofstream(folder / "scheduled") << "USEC=1\nWARN_WALL=1\nMODE=" << mode << "\n";
+    EXPECT_EQ(facts_with(folder / "disk", "").has_shutdown_timer, mode == "poweroff") << mode;
+  }
   fs::remove_all(folder);
 }
 
@@ -112,6 +126,32 @@ TEST(Check, NamesWhatIsNotAsDescribed) {
             "node0: name a is 127.0.1.1 (by its /etc/hosts), not its address");
   // Nobody connects to the client.
   EXPECT_TRUE(compare(inventory, {good, unreachable}).empty());
+}
+
+TEST(Check, NotesADeployedMachineWithoutItsShutdownTimer) {
+  Inventory deployed;
+  deployed.topology = "multi_az";
+  deployed.is_managed = true;
+  deployed.client = {.name = "client", .address = "c", .inside = "c", .instance = "i", .zone = ""};
+  Facts facts;
+  facts.instance = "i";
+  facts.clock_source = "tsc";
+  facts.home_free_mib = 100'000;
+  const auto differences = compare(deployed, {facts});
+  ASSERT_EQ(differences.size(), 1U);
+  EXPECT_EQ(differences[0].what, "shutdown timer");
+  EXPECT_FALSE(first_error(differences)) << "a user may have cancelled it for a long sweep";
+  Inventory local = deployed;
+  local.topology = "local";
+  EXPECT_TRUE(compare(local, {facts}).empty());
+  Inventory own = deployed;
+  own.is_managed = false;
+  EXPECT_TRUE(compare(own, {facts}).empty());
+  facts.has_shutdown_timer = true;
+  EXPECT_TRUE(compare(deployed, {facts}).empty());
+  facts.has_shutdown_timer = false;
+  facts.problem = "does not answer";
+  EXPECT_FALSE(lacks_shutdown_timer(deployed, deployed.client, facts));
 }
 
 }  // namespace

@@ -402,6 +402,28 @@ func TestRetriesAreFew(t *testing.T) {
 	}
 }
 
+func TestMachinesWaitForTheGateway(t *testing.T) {
+	m := newModule(t)
+	m.planned("multi_az")
+	var plan struct {
+		Configuration struct {
+			Root struct {
+				Resources []struct {
+					Address   string
+					DependsOn []string `json:"depends_on"`
+				}
+			} `json:"root_module"`
+		}
+	}
+	m.read(&plan, "show", "-json", filepath.Join(m.folder, "plan"))
+	for _, each := range plan.Configuration.Root.Resources {
+		if each.Address == "aws_instance.machine" && slices.Contains(each.DependsOn, "aws_internet_gateway.fleet") {
+			return
+		}
+	}
+	t.Errorf("the machines do not depend on the gateway: %v", plan.Configuration.Root.Resources)
+}
+
 // The disk of a type that has one is mounted at each boot, and formatted only where it is empty.
 func TestEachBoot(t *testing.T) {
 	text, err := os.ReadFile("../../deploy/first_boot.sh")
@@ -417,7 +439,7 @@ func TestEachBoot(t *testing.T) {
 		}
 	}
 	for program, text := range map[string]string{
-		"shutdown":  "",
+		"shutdown":  `test -z "$SHUTDOWN_FAILS"`,
 		"sleep":     "",
 		"snap":      "exit 1",
 		"sysctl":    `cat "$3" >>` + root + `/calls; exit 1`,
@@ -466,6 +488,18 @@ func TestEachBoot(t *testing.T) {
 		if strings.Count(done, action) != times {
 			t.Errorf("expected %q %d times:\n%s", action, times, done)
 		}
+	}
+
+	// Without its timer a boot fails, which cloud-init reports, but everything else is still done.
+	for _, arguments := range [][]string{{"-c", script}, {boots + "/raftperf"}} {
+		command := exec.Command("sh", arguments...)
+		command.Env = append(os.Environ(), "PATH="+root+"/bin:"+os.Getenv("PATH"), "SHUTDOWN_FAILS=1")
+		if output, err := command.CombinedOutput(); err == nil || !strings.Contains(string(output), "the shutdown timer is not set") {
+			t.Errorf("a boot whose shutdown fails: %v\n%s", err, output)
+		}
+	}
+	if calls := content(root + "/calls"); strings.Count(calls, "mount -o") != 4 || strings.Count(calls, "snap refresh") != 2 {
+		t.Errorf("after shutdown failed:\n%s", calls)
 	}
 }
 
