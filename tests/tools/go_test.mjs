@@ -77,6 +77,8 @@ function debian({ release = "12", go = "1.19.8", mirror = "http://mirror.test/de
     case " $* " in
       " indextargets "*) echo ${mirror} ;;
       *"Dir::State::Lists="*" update "*) exit ${updateStatus} ;;
+      " update "*) ;;
+      " install -y "*) echo ": $last" >>installed ;;
       *" install -y "*) echo "$(cat "$sources"): $last" >>installed; mkdir -p usr/lib/go-1.23/bin; cp newer-go ${BACKPORT} ;;
       *) exit 100 ;;
     esac`);
@@ -94,6 +96,16 @@ test("Debian 12 gets the newest Go of its mirror's backports once, through a tem
     assert.deepEqual(fs.readdirSync(`${machine.path}/tmp`), []);
     assert.equal(machine.tool("go build").output, "1.23.5 GOTOOLCHAIN=go1.27.3 GOROOT= build\n");
   }
+});
+
+test("a Debian 12 without any Go gets both in one run", () => {
+  const { machine, installed } = debian({});
+  fs.rmSync(`${machine.path}/bin/go`);
+  machine.write("usr/sbin/policy-rc.d", "");
+  machine.mock("dpkg-query", "");
+  const { status, output } = machine.tool("install-packages etcd-raft");
+  assert.equal(status, 0, output);
+  assert.match(installed(), /^: golang-go\n.* bookworm-backports main: golang-1.23-go\n$/);
 });
 
 test("backports are used only on Debian 12, for a server in Go, and without a newer Go", () => {

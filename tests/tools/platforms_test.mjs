@@ -59,7 +59,7 @@ test("an unsupported platform that has every package is told so first, and goes 
 
 test("a system gets the packages of its kit, and etcd Debian's server only for tests", () => {
   const { installed } = install("debian 12", { systems: "raft-rs sofajraft etcd" });
-  assert.match(installed, / cargo-web rustc-web openjdk-17-jdk-headless maven jattach( golang-go)?\n/);
+  assert.match(installed, / cargo-web rustc-web openjdk-17-jdk-headless maven jattach golang-go\n/);
   assert.match(install("debian 12", { systems: "test-core etcd" }).installed, / etcd-server etcd-client\n/);
 });
 
