@@ -25,6 +25,7 @@ function install(platform, { lacks = "nothing", apt = true, complete = false, ca
   box.write("installed", "");
   box.mock("sudo", 'exec "$@"');
   Object.entries(cargo).forEach(([file, version]) => box.write(file, `#!/bin/sh\necho cargo ${version}\n`));
+  box.write("usr/lib/go-1.23/bin/go", "#!/bin/sh\necho go version go1.23.5\n"); // go_test.mjs covers older ones.
   for (const tool of ["env", "grep", "id", "ls", "sed", "tr"]) {
     fs.symlinkSync(`/usr/bin/${tool}`, `${box.path}/bin/${tool}`);
   }
@@ -58,7 +59,7 @@ test("an unsupported platform that has every package is told so first, and goes 
 
 test("a system gets the packages of its kit, and etcd Debian's server only for tests", () => {
   const { installed } = install("debian 12", { systems: "raft-rs sofajraft etcd" });
-  assert.match(installed, / cargo-web rustc-web openjdk-17-jdk-headless maven jattach( golang-go)?\n/);
+  assert.match(installed, / cargo-web rustc-web openjdk-17-jdk-headless maven jattach golang-go\n/);
   assert.match(install("debian 12", { systems: "test-core etcd" }).installed, / etcd-server etcd-client\n/);
 });
 
