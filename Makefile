@@ -24,7 +24,7 @@ endif
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench bench-knobs bench-shares bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-diagnosis bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
+.PHONY: help bench bench-knobs bench-shares bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -81,6 +81,12 @@ bench-diagnosis: build
 	node bench/diagnosis_cost.mjs $(BUILD)/raftperf $(BASELINE)
 	@$(MAKE) --no-print-directory build SYSTEMS=etcd
 	PATH=$(abspath $(BUILD)):$$PATH node bench/diagnosis_cost.mjs $(BUILD)/raftperf $(BASELINE) --system etcd
+
+## make bench-disk   whether machine --dir agrees with fio on the disk of DIR (the build directory)
+bench-disk: DIR := $(BUILD)
+bench-disk: build
+	@$(install) disk
+	node bench/disk.mjs $(BUILD)/raftperf --dir $(DIR)
 
 ## make bench-build BASELINE=COMMIT  the time of a first build, against that of another commit; resumes
 bench-build: PAIRS := 1

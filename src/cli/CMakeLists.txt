@@ -1,7 +1,7 @@
 raftperf_sources(sources tests)
 raftperf_library(cli
   SOURCES ${sources}
-  USES raftperf_experiment raftperf_arguments raftperf_toml PkgConfig::HTTPLIB)
+  USES raftperf_experiment raftperf_machine raftperf_arguments raftperf_toml PkgConfig::HTTPLIB)
 set_source_files_properties(metrics.cc PROPERTIES COMPILE_DEFINITIONS
   RAFTPERF_VERSION="${PROJECT_VERSION}")
 

@@ -50,7 +50,7 @@ inline constexpr std::array kExitMeanings{
         "or the load was not sustained (OVERLOADED); `search`: no rate met the target"},
     ExitMeaning{kSlow,
                 "sustained, but slower than the target that you asked for, as with `--p99 5ms`; "
-                "`ab`: worse by more than `--margin`"},
+                "`ab`: worse by more than `--margin`; `machine --dir`: too slow for etcd"},
     ExitMeaning{kInterrupted, "interrupted; the record holds what was measured"},
 };
 
@@ -114,6 +114,7 @@ std::unique_ptr<Command> make_chaos_command(const Arguments& root);
 std::unique_ptr<Command> make_cluster_command(const Arguments& root);
 std::unique_ptr<Command> make_compare_command(const Arguments& root);
 std::unique_ptr<Command> make_fleet_command(const Arguments& root);
+std::unique_ptr<Command> make_machine_command(const Arguments& root);
 std::unique_ptr<Command> make_report_command(const Arguments& root);
 std::unique_ptr<Command> make_run_command(const Arguments& root);
 std::unique_ptr<Command> make_search_command(const Arguments& root);

@@ -132,6 +132,16 @@ TEST_F(HowTo, PrintsTheFindingsOnANoisyMachine) {
   EXPECT_TRUE(json::parse(follow(0)).at("reasons").is_array());
 }
 
+TEST_F(HowTo, ChecksADisk) {
+  open("check-a-disk-for-etcd");
+  ASSERT_EQ(blocks_.size(), 1U);
+  const Ended ended = shell(blocks_.at(0));
+  const std::map<int, std::string> answers{
+      {0, "fast enough"}, {1, "No answer"}, {5, "too slow for etcd"}};
+  ASSERT_TRUE(answers.contains(ended.status)) << ended.err;
+  expect_in(ended.out, {answers.at(ended.status), "\nfdatasync   p50 "});
+}
+
 TEST_F(HowTo, FindsTheCauseOfSpikesAndRemovesIt) {
   // Twice as many snapshots, since the stalls of a busy machine hide some.
   open("find-latency-spikes", {{"snapshot_threshold=2000", "snapshot_threshold=1000"}});

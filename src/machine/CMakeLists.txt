@@ -1,0 +1,1 @@
+raftperf_layer(machine USES raftperf_report)
