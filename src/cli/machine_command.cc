@@ -1,15 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <fmt/format.h>
-
-#include <nlohmann/json.hpp>
-
 #include "base/json_text.h"
-#include "base/prefixed.h"
-#include "base/units.h"
 #include "cli/command.h"
 #include "cli/options.h"
 #include "engine/signals.h"
-#include "machine/disk_check.h"
+#include "machine/inquiry.h"
 
 namespace raftperf::cli {
 namespace {
@@ -18,34 +12,49 @@ namespace {
 class MachineCommand final : public Command {
  public:
   explicit MachineCommand(const Arguments& root)
-      : Command(root, "machine", "Check whether a disk is fast enough for etcd") {
-    arguments()
-        .add_option("--dir", directory_, "check the disk of this directory for etcd")
-        .type_name("DIR")
-        .required();
+      : Command(root, "machine", "Check what this machine can measure, or a disk for etcd"),
+        directory_(arguments()
+                       .add_option("--dir", inquiry_.directory,
+                                   "check only whether this disk is fast enough for etcd")
+                       .type_name("DIR")) {
     arguments().add_flag("--json", json_, "print JSON");
     options_.replace("measure", "20s");
     options_.add_to(arguments());
-    arguments().add_examples({"raftperf machine --dir /var/lib/etcd  # is this disk fast enough?"});
+    arguments().add_examples({"raftperf machine                      # cores, quota and pauses",
+                              "raftperf machine --dir /var/lib/etcd  # is this disk fast enough?"});
   }
 
-  Result<int> execute(const Place& /*place*/) override {
-    TRY(options_.resolve());
+  Result<int> execute(const Place& place) override {
+    TRY_ASSIGN(const analysis::Target target, read_target(options_));
+    inquiry_.is_about_disk = directory_.given();
+    if (inquiry_.is_about_disk && options_.source("p99") == "flag") {
+      return Error{"--p99 does not apply to --dir, whose limit is etcd's; leave it out"};
+    }
+    inquiry_.length = options_.duration("measure");
+    inquiry_.p99_target = load::Duration(target.p99_max_ns.value());
     const Interrupts interrupts(signals_);
-    TRY_ASSIGN(const auto disk,
-               prefixed(fmt::format("--dir {}: ", in_quotes(directory_)),
-                        machine::check_disk(directory_, options_.duration("measure"),
-                                            [this] { return signals_.stopping(); })));
-    const machine::Answer answer = machine::disk_answer(disk);
-    say(stdout, "{}",
-        json_ ? json_text(answer_json(answer, disk_json(disk))) + "\n" : answer_text(answer));
-    return answer.conclusion().status;
+    const auto interrupted = [this] { return signals_.stopping(); };
+    if (options_.text("on") != "fleet") {
+      TRY_ASSIGN(const auto reply, machine::inquire_here(inquiry_, interrupted));
+      return print(reply);
+    }
+    TRY_ASSIGN(const auto fleet, cluster::read_inventory(place.env, place.root));
+    const auto reply = machine::inquire_fleet(fleet, inquiry_, interrupted);
+    return reply ? print(*reply) : refused(reply.error(), kNoCluster);
   }
 
  private:
-  Options options_{[](const OptionSpec& spec) { return spec.name == "measure"; }};
+  [[nodiscard]] int print(const machine::Reply& reply) const {
+    say(stdout, "{}", json_ ? json_text(reply.json) + "\n" : reply.text);
+    return reply.status;
+  }
+
+  Options options_{[](const OptionSpec& spec) {
+    return spec.name == "measure" || spec.name == "p99" || spec.name == "on";
+  }};
+  machine::Inquiry inquiry_;
+  Argument directory_;
   run::Signals signals_;
-  std::string directory_;
   bool json_ = false;
 };
 

@@ -19,6 +19,7 @@
 #include "cli/variables.h"
 #include "cluster/host_main.h"
 #include "engine/distributed/clients.h"
+#include "machine/inquiry.h"
 #include "net/socket.h"
 
 namespace raftperf::cli {
@@ -147,7 +148,9 @@ int main(int argc, char** argv) {
   hold_standard_streams();
   // What this program does for itself, and for a raftperf elsewhere, is no subcommand.
   if (argc > 2 && std::string_view(argv[1]) == "host") {
-    return cluster::host_main(argc - 2, argv + 2, Place::find().executable);
+    return std::string_view(argv[2]) == "inquire"
+               ? machine::inquire_main()
+               : cluster::host_main(argc - 2, argv + 2, Place::find().executable);
   }
   if (argc == 2 && std::string_view(argv[1]) == "client") {
     return run::client_main(Place::find().executable);

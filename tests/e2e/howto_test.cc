@@ -128,8 +128,9 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
 
 TEST_F(HowTo, PrintsTheFindingsOnANoisyMachine) {
   open("noisy-machine", {{"--warmup auto --json", "--json"}});
-  ASSERT_EQ(blocks_.size(), 1U);
+  ASSERT_EQ(blocks_.size(), 2U);
   EXPECT_TRUE(json::parse(follow(0)).at("reasons").is_array());
+  expect_in(follow(1), {"\ncores  ", " adds p99 ", "\nCPU load  "});
 }
 
 TEST_F(HowTo, ChecksADisk) {

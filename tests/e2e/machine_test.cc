@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // `raftperf machine`, on disks and machines whose faults the test brings about.
+#include <sched.h>
+#include <unistd.h>
+
 #include <csignal>
 #include <fstream>
 #include <optional>
+#include <thread>
 
 #include "host/process.h"
 #include "host/sync_delay.h"
@@ -94,6 +98,64 @@ TEST_F(MachineCheck, SaysWhenADirectoryIsReadOnlyNearlyFullOrInMemory) {
   EXPECT_EQ(ended.status, 1);
   EXPECT_TRUE(ended.out.starts_with("No answer: this directory is in memory")) << ended.out;
   EXPECT_TRUE(has(ended.out, "10,029 of 2,300 bytes")) << ended.out;
+}
+
+std::string on_one_core() {
+  return "exec taskset -c " + std::to_string(::sched_getcpu()) + R"( "$0" "$@")";
+}
+
+/// The phase under CPU load.
+nlohmann::json loaded_phase(const Ended& ended) {
+  EXPECT_EQ(ended.status, 0) << ended.err;
+  const auto phase = nlohmann::json::parse(ended.out).at("phases").at(1);
+  EXPECT_EQ(phase["load"], "cpu");
+  return phase;
+}
+
+TEST_F(MachineCheck, SurveysWithoutLeavingAFile) {
+  const Ended ended = run({"machine", "--measure", "1s"}, {.shell = on_one_core()});
+  EXPECT_EQ(ended.status, 0) << ended.err;
+  for (const char* part : {"\ncores       1 allowed ", "\nquota  ", "\nidle  ", "\nCPU load  "}) {
+    EXPECT_TRUE(has(ended.out, part)) << part << " not in:\n" << ended.out;
+  }
+  EXPECT_NE(has(ended.out, "\nboth  "), has(ended.out, "not measured in")) << ended.out;
+  EXPECT_TRUE(entries_of(state()).empty());
+  expect_refusal(run({"machine", "--dir", ".", "--p99", "1s"}),
+                 "--p99 does not apply to --dir, whose limit is etcd's; leave it out");
+}
+
+TEST_F(MachineCheck, SeesAFreeze) {
+  Process tool = start({"machine", "--measure", "4s", "--json"});
+  while (tool.running()) {
+    tool.send_signal(SIGSTOP);
+    std::this_thread::sleep_for(200ms);
+    tool.send_signal(SIGCONT);
+    std::this_thread::sleep_for(100ms);
+  }
+  const Ended ended = tool.wait(kLong);
+  // A busy machine can only lengthen the freezes, and add pauses of its own.
+  EXPECT_GE(loaded_phase(ended)["added_p99_us"], 100'000) << ended.out;
+}
+
+TEST_F(MachineCheck, SeesACpuQuota) {
+  const bool is_version_1 = std::filesystem::exists("/sys/fs/cgroup/cpu/cpu.cfs_quota_us");
+  const std::string group = std::string("/sys/fs/cgroup/") + (is_version_1 ? "cpu/" : "") +
+                            "raftperf-test-" + std::to_string(::getpid());
+  const std::string limit = group + (is_version_1 ? "/cpu.cfs_quota_us" : "/cpu.max");
+  std::error_code code;
+  if (!std::filesystem::create_directory(group, code) || !std::filesystem::exists(limit)) {
+    std::filesystem::remove(group, code);
+    GTEST_SKIP() << "needs root and a control group with a CPU quota";
+  }
+  std::ofstream(limit) << "5000";  // Of 100,000 us: less than it gets on a busy machine.
+  const Ended ended = run({"machine", "--measure", "4s", "--json"},
+                          {.shell = "echo $$ >" + group + "/cgroup.procs; " + on_one_core()});
+  EXPECT_TRUE(eventually([&] { return std::filesystem::remove(group, code); }, kLong));
+  EXPECT_GE(loaded_phase(ended)["added_p99_us"], 20'000) << ended.out;
+  const auto survey = nlohmann::json::parse(ended.out);
+  EXPECT_EQ(survey["quota_cores"], 0.05);
+  EXPECT_LT(survey["obtained_cores"], 0.2);
+  EXPECT_EQ(survey["findings"].size(), 1U) << ended.out;
 }
 
 }  // namespace

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "machine/inquiry.h"
+
+#include <fmt/format.h>
+
+#include "base/json_text.h"
+#include "base/prefixed.h"
+#include "base/say.h"
+#include "base/units.h"
+#include "host/host.h"
+#include "machine/disk_check.h"
+#include "machine/survey_answer.h"
+#include "report/wrapping.h"
+
+namespace raftperf::machine {
+namespace {
+
+constexpr std::chrono::seconds kReplyGrace{60};
+
+Reply reply_of(const Answer& answer, const nlohmann::ordered_json& figures) {
+  return {.status = answer.conclusion().status,
+          .text = answer_text(answer),
+          .json = answer_json(answer, figures)};
+}
+
+Result<cluster::Json> ask_machine(cluster::Host& host, Inquiry inquiry,
+                                  const cluster::Interrupted& interrupted) {
+  if (!inquiry.is_about_disk) {  // The syncs go to the disk that a node would use.
+    TRY_ASSIGN(const cluster::Facts facts, cluster::ask_facts(host, interrupted));
+    inquiry.directory = facts.has_data_disk ? "/data" : cluster::remote_folder(facts);
+  }
+  return cluster::ask(host, "inquire",
+                      {{"is_about_disk", inquiry.is_about_disk},
+                       {"directory", inquiry.directory},
+                       {"length_ns", inquiry.length.count()},
+                       {"p99_target_ns", inquiry.p99_target.count()}},
+                      interrupted,
+                      std::chrono::ceil<std::chrono::milliseconds>(inquiry.length) + kReplyGrace);
+}
+
+Result<Reply> reply_to(const std::string& request) {
+  Inquiry inquiry;
+  try {
+    const auto json = cluster::Json::parse(request);
+    inquiry = {.is_about_disk = json.at("is_about_disk"),
+               .directory = json.at("directory"),
+               .length = load::Duration(json.at("length_ns").get<std::int64_t>()),
+               .p99_target = load::Duration(json.at("p99_target_ns").get<std::int64_t>())};
+  } catch (const cluster::Json::exception&) {
+    return Error{"the request was sent by another version; push a system again"};
+  }
+  return inquire_here(inquiry, nullptr);
+}
+
+/// The findings of all machines make one conclusion.
+Reply fleet_reply(const cluster::Hosts& hosts, const std::vector<Result<cluster::Json>>& replies) {
+  Answer answer;
+  auto machines = nlohmann::ordered_json::array();
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    const cluster::Json& reply = *replies[i];
+    machines.push_back({{"name", hosts[i]->machine().name}});
+    machines.back().update(nlohmann::ordered_json(reply));
+    answer.details += report::line(hosts[i]->machine().name, {reply.value("headline", "")});
+    for (const std::string& code : reply.value("findings", std::vector<std::string>())) {
+      answer.findings.push_back(conclude::statement(code));
+      answer.findings.back().advice = reply.value("advice", "");
+    }
+  }
+  answer.result = answer.findings.empty()
+                      ? fmt::format("All {} machines passed the check.", hosts.size())
+                      : fmt::format("The check found a problem on {} of {} machines.",
+                                    answer.findings.size(), hosts.size());
+  return reply_of(answer, {{"machines", machines}});
+}
+
+}  // namespace
+
+Result<Reply> inquire_here(const Inquiry& inquiry, const cluster::Interrupted& interrupted) {
+  if (inquiry.is_about_disk) {
+    TRY_ASSIGN(const DiskFigures disk,
+               prefixed(fmt::format("--dir {}: ", in_quotes(inquiry.directory)),
+                        check_disk(inquiry.directory, inquiry.length, interrupted)));
+    return reply_of(disk_answer(disk), disk_json(disk));
+  }
+  const Survey survey = survey_machine(inquiry.length, inquiry.directory, interrupted);
+  return reply_of(survey_answer(survey, inquiry.p99_target), survey_json(survey));
+}
+
+Result<Reply> inquire_fleet(const cluster::Inventory& fleet, const Inquiry& inquiry,
+                            const cluster::Interrupted& interrupted) {
+  TRY_ASSIGN(
+      const cluster::Hosts hosts,
+      cluster::connect(fleet, inquiry.is_about_disk ? fleet.nodes : fleet.machines(), interrupted));
+  const auto ask = [&](std::size_t i) { return ask_machine(*hosts[i], inquiry, interrupted); };
+  std::vector<Result<cluster::Json>> replies;
+  if (fleet.topology == "local") {  // They share cores and disk, and would disturb each other.
+    for (std::size_t i = 0; i < hosts.size() && cluster::first_error(replies); ++i) {
+      replies.push_back(ask(i));
+    }
+  } else {
+    replies = cluster::at_once(hosts.size(), ask);
+  }
+  TRY(cluster::first_error(replies));
+  return fleet_reply(hosts, replies);
+}
+
+int inquire_main() {
+  const auto request = read_all(STDIN_FILENO, "standard input");
+  const auto reply = request ? reply_to(*request) : Error{request.error()};
+  say(stdout, "{}\n",
+      json_text(reply ? reply->json : nlohmann::ordered_json{{"error", reply.error()}}, -1));
+  return kDone;
+}
+
+}  // namespace raftperf::machine
