@@ -311,10 +311,13 @@ class RigJudge {
 
   /// A busy client that keeps its schedule changes nothing, and lag shows when it does not.
   void saturation() {
+    const bool may_limit_rate = summary_.mode == LoadMode::kClosed;
+    const double runnable = summary_.busy_share + summary_.cpu_wait_share;
     if (summary_.busy_share > kBusyShareMax) {
-      const bool may_limit_rate = summary_.mode == LoadMode::kClosed;
       weigh_if(may_limit_rate,
                {"client_bound", 100 * summary_.busy_share, 100 * kBusyShareMax, "%"});
+    } else if (runnable > kBusyShareMax) {
+      weigh_if(may_limit_rate, {"client_cpu_wait", 100 * runnable, 100 * kBusyShareMax, "%"});
     }
   }
 

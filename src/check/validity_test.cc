@@ -194,6 +194,18 @@ TEST(Judgement, ANodeThatWasDownFromTheStartIsSaid) {
   EXPECT_EQ(codes(judged.reasons), "node_down");
 }
 
+TEST(Judgement, AClientThatWaitsForACoreIsNotCalledBusy) {
+  Summary summary = good();
+  summary.busy_share = 0.3;
+  summary.cpu_wait_share = 0.59;
+  summary.overslept_share = 0.1;
+  EXPECT_EQ(codes(judge_rig(summary, {}).notes), "");
+  summary.cpu_wait_share = 0.61;
+  EXPECT_EQ(codes(judge_rig(summary, {}).notes), "client_cpu_wait");
+  summary.mode = LoadMode::kClosed;
+  EXPECT_NE(codes(judge_rig(summary, {}).reasons).find("client_cpu_wait"), std::string::npos);
+}
+
 TEST(Judgement, AdvisesMoreWorkersOnlyWhereCoresAreFree) {
   Summary summary = good();
   summary.busy_share = 0.95;

@@ -52,6 +52,19 @@ std::optional<std::size_t> decisive_node(const Surroundings& surroundings) {
   return busiest;
 }
 
+std::optional<Bottleneck> used_up_client(const Summary& summary) {
+  if (summary.busy_share > load::kBusyShareMax) {
+    return Bottleneck{"client", fmt::format("the load generator was busy {} of the time",
+                                            percent(summary.busy_share))};
+  }
+  if (summary.busy_share + summary.cpu_wait_share > load::kBusyShareMax) {
+    return Bottleneck{"cores",
+                      fmt::format("the load generator ran {} of the time and waited for a core {}",
+                                  percent(summary.busy_share), percent(summary.cpu_wait_share))};
+  }
+  return std::nullopt;
+}
+
 /// Nothing where the node could have done more.
 std::optional<Bottleneck> used_up(const NodeActivity& node, const std::string& name) {
   if (node.thread_share >= kExhaustedShare) {
@@ -226,10 +239,8 @@ std::optional<Bottleneck> find_bottleneck(const Summary& summary, const Surround
   const std::string name =
       fmt::format("node{}{}", index.value_or(0), surroundings.leader ? " (leader)" : "");
   auto resource = used_up(node, name);
-  // After the nodes: where no core is free, whoever waits for one looks busy.
-  if (!resource && summary.busy_share > load::kBusyShareMax) {
-    resource = {"client", fmt::format("the load generator was busy {} of the time",
-                                      percent(summary.busy_share))};
+  if (!resource) {
+    resource = used_up_client(summary);
   }
   if (record.stalls && stalls_decide(summary, *record.stalls)) {
     return of_stalls(*record.stalls, resource);

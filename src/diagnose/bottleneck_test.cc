@@ -93,6 +93,16 @@ TEST(Bottleneck, IsTheClientWhereTheLeaderHadTime) {
   EXPECT_TRUE(bottleneck(surroundings, summary).starts_with("cores: ")) << "it waited for one";
 }
 
+TEST(Bottleneck, IsNotAClientThatWaitedOrOverslept) {
+  Summary summary = good();
+  summary.busy_share = 0.29;
+  summary.overslept_share = 0.66;
+  EXPECT_TRUE(bottleneck(three_nodes(), summary).starts_with("none: "));
+  std::swap(summary.overslept_share, summary.cpu_wait_share);
+  EXPECT_EQ(bottleneck(three_nodes(), summary),
+            "cores: the load generator ran 29 % of the time and waited for a core 66 %");
+}
+
 TEST(Bottleneck, IsNothingWhereTheClusterWaits) {
   Surroundings surroundings = three_nodes();
   EXPECT_EQ(

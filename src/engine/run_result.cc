@@ -31,7 +31,17 @@ RunResult sum_up(load::SummaryBuilder seconds, std::vector<WorkerReport> workers
   RunResult result{.summary = std::move(seconds).finish(totals), .workers = std::move(workers)};
   result.start = start;
   bool refusal_lasts = true;
+  double busiest = -1;
   for (const WorkerReport& report : result.workers) {
+    const load::Worker::Facts& facts = report.totals->facts;
+    const auto share = [&facts](load::Duration time) {
+      return std::chrono::duration<double>(time) / std::max(facts.looped, load::Duration{1});
+    };
+    if (share(facts.busy) > busiest) {
+      busiest = share(facts.busy);
+      result.summary.cpu_wait_share = share(report.cpu_wait);
+      result.summary.overslept_share = share(report.overslept);
+    }
     add(result.transport, report.transport);
     result.connections_at_start += report.connections_at_start;
     result.request_bytes = report.request_bytes;

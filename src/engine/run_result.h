@@ -18,7 +18,9 @@ struct WorkerReport {
   std::uint32_t request_bytes = 0;
   std::string pace;
   load::Refusal refusal;
-  load::Duration cpu_time{0};                ///< Of this thread, from start to end.
+  load::Duration cpu_time{0};  ///< Of this thread, from start to end.
+  load::Duration cpu_wait{0};  ///< This and the next: see TurnTime. Inside the window.
+  load::Duration overslept{0};
   std::optional<load::WorkerTotals> totals;  ///< None before its end.
 };
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "engine/thread_times.h"
 #include "engine/turn.h"
 
 namespace raftperf::run {
@@ -73,6 +74,7 @@ void WorkerThread::run(const drivers::DriverFactory& factory) {
   if (!ok) {
     return;
   }
+  ThreadStopwatch in_window;
   const auto start = start_.get_future().get();
   if (!start) {
     return;
@@ -81,13 +83,17 @@ void WorkerThread::run(const drivers::DriverFactory& factory) {
     pin(*options_.cpu);
   }
   worker_->start(*start);
-  loop(**driver);
+  loop(**driver, in_window);
   report_.transport = (*driver)->transport();
   report_.refusal = sink.refusal();
   report_.totals = worker_->totals();
+  const TurnTime turns = split_turn_time(report_.totals->facts.busy, in_window.total());
+  report_.totals->facts.busy = turns.busy;
+  report_.cpu_wait = turns.cpu_wait;
+  report_.overslept = turns.overslept;
 }
 
-void WorkerThread::loop(drivers::Driver& driver) {
+void WorkerThread::loop(drivers::Driver& driver, ThreadStopwatch& in_window) {
   options_.pace.can_be_woken = driver.wait_descriptor() >= 0;
   Pacer pacer(options_.pace);
   Pacer::prepare_thread();
@@ -97,7 +103,9 @@ void WorkerThread::loop(drivers::Driver& driver) {
   bool stopped = false;
   load::Duration waited{0};
   while (true) {
+    const load::Duration looped = worker_->facts().looped;  // Grows only inside the window.
     const load::TimePoint next = turn(*worker_, driver, waited);
+    in_window.switch_to(worker_->facts().looped != looped);
     if (worker_->finished()) {
       break;
     }
@@ -112,6 +120,7 @@ void WorkerThread::loop(drivers::Driver& driver) {
         worker_->answers_may_wait() ? Pacer::kNothingWakes : driver.wait_descriptor();
     waited = pacer.wait(next, descriptor, clock_);
   }
+  in_window.switch_to(false);
   report_.cpu_time = thread_cpu_time() - cpu_start;
   report_.pace = pacer.describe();
 }

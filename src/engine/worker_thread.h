@@ -13,6 +13,7 @@
 #include "engine/pacer.h"
 #include "engine/run_result.h"
 #include "engine/signals.h"
+#include "engine/thread_times.h"
 #include "load/worker.h"
 
 namespace raftperf::run {
@@ -48,7 +49,7 @@ class WorkerThread {
 
  private:
   void run(const drivers::DriverFactory& factory);
-  void loop(drivers::Driver& driver);
+  void loop(drivers::Driver& driver, ThreadStopwatch& in_window);
   void obey_signals(load::TimePoint now, std::uint64_t& leader_word, bool& stopped);
   void follow_members(drivers::Driver& driver);
 

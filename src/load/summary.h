@@ -114,9 +114,11 @@ struct Summary {
   std::uint64_t unknown = 0;       ///< Writes, whole run.
   std::uint64_t unanswered_at_window_start = 0;
   std::uint64_t unsent_at_window_start = 0;
-  double busy_share = 0;  ///< Of the busiest worker.
-  Duration paused{0};     ///< Inside the window, of the worker that was stopped for longest.
-  Duration under_way{0};  ///< Inside the window, of all operations added up.
+  double busy_share = 0;       ///< CPU time of the busiest worker, without that of idle turns.
+  double cpu_wait_share = 0;   ///< That worker had something to do, but no core.
+  double overslept_share = 0;  ///< It had something to do, but woke late or was paused.
+  Duration paused{0};          ///< Inside the window, of the worker that was stopped for longest.
+  Duration under_way{0};       ///< Inside the window, of all operations added up.
   InFlightSamples in_flight;
 
   [[nodiscard]] double measure_s() const noexcept;

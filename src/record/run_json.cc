@@ -218,6 +218,8 @@ void list(const Fields& fields, ClientRecord& client) {
   fields("workers", client.workers);
   fields("pace", client.pace);
   fields("busy_share", client.busy_share);
+  fields.later("cpu_wait_share", client.cpu_wait_share);
+  fields.later("overslept_share", client.overslept_share);
   fields("cpu_us_per_operation", client.cpu_us_per_operation);
   fields("connections_asked", client.connections_asked);
   fields("connections_at_start", client.connections_at_start);

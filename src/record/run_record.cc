@@ -130,6 +130,8 @@ void RunRecord::take(const load::Summary& summary, const load::RigJudgement& rig
   little_ratio = summary.little_ratio();
   in_flight_mean = summary.in_flight_mean();
   client.busy_share = summary.busy_share;
+  client.cpu_wait_share = summary.cpu_wait_share;
+  client.overslept_share = summary.overslept_share;
   rig = record_of(rig_judgement);
   load = record_of(load_judgement);
   findings = record_of(rig_judgement.results);

@@ -123,6 +123,8 @@ struct ClientRecord {
   std::uint32_t workers = 0;
   std::string pace;
   double busy_share = 0;
+  std::optional<double> cpu_wait_share{};  ///< Older records count these two as busy.
+  std::optional<double> overslept_share{};
   double cpu_us_per_operation = 0;
   std::uint32_t connections_asked = 0;
   std::uint32_t connections_at_start = 0;

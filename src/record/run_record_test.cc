@@ -52,6 +52,8 @@ ClientRecord full_client() {
   return {.workers = 36,
           .pace = "spin",
           .busy_share = 0.25,
+          .cpu_wait_share = 0.125,
+          .overslept_share = 0.0625,
           .cpu_us_per_operation = 0.75,
           .connections_asked = 37,
           .connections_at_start = 38,
@@ -354,7 +356,8 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/verification/differing_nodes" || pointer == "/undisturbed_response_ns" ||
          pointer == "/cost/0/slowest_syncs" || pointer == "/operations" || pointer == "/watch" ||
          pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
-         pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes";
+         pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
+         pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

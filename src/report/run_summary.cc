@@ -366,10 +366,17 @@ Blocks history(const RunRecord& record) {
 
 Blocks client(const RunRecord& record) {
   const record::ClientRecord& client = record.client;
-  std::vector<std::string> parts{
-      fmt::format("{} worker{}, {} busy", client.workers, client.workers == 1 ? "" : "s",
-                  percent_text(client.busy_share)),
-      fmt::format("{:.2f} us CPU per operation", client.cpu_us_per_operation)};
+  std::vector<std::string> parts{fmt::format("{} worker{}, {} busy", client.workers,
+                                             client.workers == 1 ? "" : "s",
+                                             percent_text(client.busy_share))};
+  constexpr double kShownFrom = 0.01;
+  if (client.cpu_wait_share >= kShownFrom) {
+    parts.push_back(percent_text(*client.cpu_wait_share) + " waiting for a core");
+  }
+  if (client.overslept_share >= kShownFrom) {
+    parts.push_back(percent_text(*client.overslept_share) + " oversleeping");
+  }
+  parts.push_back(fmt::format("{:.2f} us CPU per operation", client.cpu_us_per_operation));
   if (client.connections_asked > 0) {
     parts.push_back(
         fmt::format("connections {}/{}", client.connections_at_end, client.connections_asked));

@@ -202,6 +202,16 @@ load        OVERLOADED
 )");
 }
 
+TEST(RunSummary, TellsABusyClientFromOneThatWaited) {
+  record::RunRecord record = good();
+  record.client.cpu_wait_share = 0.4;
+  record.client.overslept_share = 0.25;
+  const std::string text = summary(record, Detail::kFull);
+  for (const char* part : {"3.10 % busy", "40.0 % waiting for a core", "25.0 % oversleeping"}) {
+    EXPECT_NE(text.find(part), std::string::npos) << text;
+  }
+}
+
 TEST(RunSummary, NamesTheBottleneckOfWhatWasMissed) {
   record::RunRecord record = good();
   record.bottleneck = {

@@ -145,9 +145,11 @@ void serialize(Archive& archive, raftperf::load::Interval& interval) {
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::run::WorkerReport& worker) {
-  auto& [transport, connections_at_start, request_bytes, pace, refusal, cpu_time, totals] = worker;
+  auto& [transport, connections_at_start, request_bytes, pace, refusal, cpu_time, cpu_wait,
+         overslept, totals] = worker;
   auto range = totals ? totals->turn_gap.range_max() : raftperf::load::Duration{};
-  archive(transport, connections_at_start, request_bytes, pace, refusal, cpu_time, range);
+  archive(transport, connections_at_start, request_bytes, pace, refusal, cpu_time, cpu_wait,
+          overslept, range);
   archive(totals ? *totals : totals.emplace(range));
 }
 
