@@ -128,8 +128,19 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
 
 TEST_F(HowTo, PrintsTheFindingsOnANoisyMachine) {
   open("noisy-machine", {{"--warmup auto --json", "--json"}});
-  ASSERT_EQ(blocks_.size(), 1U);
+  ASSERT_EQ(blocks_.size(), 2U);
   EXPECT_TRUE(json::parse(follow(0)).at("reasons").is_array());
+  expect_in(follow(1), {"\ncores  ", " adds p99 ", "\nCPU load  "});
+}
+
+TEST_F(HowTo, ChecksADisk) {
+  open("check-a-disk-for-etcd");
+  ASSERT_EQ(blocks_.size(), 1U);
+  const Ended ended = shell(blocks_.at(0));
+  const std::map<int, std::string> answers{
+      {0, "fast enough"}, {1, "No answer"}, {5, "too slow for etcd"}};
+  ASSERT_TRUE(answers.contains(ended.status)) << ended.err;
+  expect_in(ended.out, {answers.at(ended.status), "\nfdatasync   p50 "});
 }
 
 TEST_F(HowTo, FindsTheCauseOfSpikesAndRemovesIt) {
