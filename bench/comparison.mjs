@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks that `bench` agrees with itself, and confirms rates that hold. Each of three repeats is followed by two 20 s runs
+// Checks that the edges of `bench` agree, and that it confirms rates that hold. Each of three repeats is followed by two 20 s runs
 // per system at the confirmed rate. Prints Markdown, and exits 1 if a goal is missed. Five systems take about 70 minutes
 // on an idle machine; with the same --out it measures only what is missing there. --quick only tries the procedure.
 //   node bench/comparison.mjs build/raftperf [SYSTEM...] [--repeats 3] [--quick] [--port-base PORT] [--out DIR]
@@ -14,7 +14,7 @@ import { journal, watchRun } from "./trials.mjs";
 
 /**
  * @typedef {{ratio: number | null, low: number | null, high: number | null, decided: boolean}} Ratio
- * @typedef {Ratio & {a: string, b: string, max_throughput: Ratio}} Pair
+ * @typedef {Ratio & {a: string, b: string}} Pair
  * @typedef {{system: string, confirmed: number | null, edge: number | null, bound: string, options: string}} Found
  * @typedef {{minutes: number, systems: Found[], pairs: Pair[]}} Repeat
  * @typedef {{met: boolean, disturbed: boolean, text: string}} Later
@@ -41,7 +41,7 @@ async function bench(repeat) {
   const out = join(directory, `bench-${repeat + 1}`);
   rmSync(out, { recursive: true, force: true });
   const start = Date.now();
-  const { status } = spawnSync(program, ["bench", ...systems, ...ports, ...(values.quick ? ["--quick"] : []), "--out", out],
+  const { status } = spawnSync(program, ["bench", ...systems, ...ports, ...(values.quick ? ["--within", "90s"] : []), "--out", out],
     { stdio: ["ignore", 2, 2] });
   if (status === null || status === 130) process.exit(130);
   const minutes = (Date.now() - start) / 60e3;
@@ -90,11 +90,11 @@ for (let repeat = 0; repeat < repeats; ++repeat) {
 }
 
 /** a / b, however the repeat ordered them.
- * @param {Repeat} repeat @param {string[]} names @param {(pair: Pair) => Ratio} figure @returns {Ratio | undefined} */
-function ratioOf(repeat, [a, b], figure) {
+ * @param {Repeat} repeat @param {string[]} names @returns {Ratio | undefined} */
+function ratioOf(repeat, [a, b]) {
   const pair = repeat.pairs.find((each) => [a, b].includes(each.a) && [a, b].includes(each.b));
-  if (!pair || pair.a === a) return pair && figure(pair);
-  const { ratio, low, high, decided } = figure(pair);
+  if (!pair || pair.a === a) return pair;
+  const { ratio, low, high, decided } = pair;
   return { ratio: ratio && 1 / ratio, low: high && 1 / high, high: low && 1 / low, decided };
 }
 
@@ -103,7 +103,7 @@ function ratioText(pair) {
   if (!pair || (!pair.low && !pair.high)) return "none";
   if (!pair.high) return `at least ${text(pair.low)}`;
   if (!pair.low) return `at most ${text(pair.high)}`;
-  return `${pair.decided ? "" : "tie: "}${text(pair.ratio)} (${text(pair.low)} to ${text(pair.high)})`;
+  return `${pair.decided ? "" : "undecided: "}${text(pair.ratio)} (${text(pair.low)} to ${text(pair.high)})`;
 }
 
 const heads = all.map((_, i) => `repeat ${i + 1}`);
@@ -121,23 +121,10 @@ function contradictionText(ratios) {
   return goal(orders.size > 1 ? "yes" : "no", orders.size < 2);
 }
 
-/** The largest distance of a repeat from their geometric mean. @param {(Ratio | undefined)[]} ratios @returns {string} */
-function distanceText(ratios) {
-  const logs = ratios.map((each) => Math.log(each?.ratio ?? NaN));
-  const mean = logs.reduce((a, b) => a + b) / logs.length;
-  const distance = Math.expm1(Math.max(...logs.map((each) => Math.abs(each - mean))));
-  return goal(`${(100 * distance).toFixed(0)} %`, distance <= 0.15);
-}
-
 printTable(["ratio of edges", ...heads, "contradiction (limit: none)"], couples.map((names) => {
-  const ratios = all.map((repeat) => ratioOf(repeat, names, (pair) => pair));
+  const ratios = all.map((repeat) => ratioOf(repeat, names));
   return [names.join(" / "), ...ratios.map(ratioText), contradictionText(ratios)];
 }));
-printTable(["ratio of maximum throughputs", ...heads, "contradiction (limit: none)", "from their mean (limit: 15 %)"],
-  couples.map((names) => {
-    const ratios = all.map((repeat) => ratioOf(repeat, names, (pair) => pair.max_throughput));
-    return [names.join(" / "), ...ratios.map(ratioText), contradictionText(ratios), distanceText(ratios)];
-  }));
 
 const undisturbed = later.filter((each) => !each.disturbed);
 const met = undisturbed.filter((each) => each.met).length;

@@ -182,12 +182,14 @@ void Answer::add_unmeasured(const std::string& system, const std::string& why) {
 Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
   Answer answer{.target = target};
   std::map<Conditions, std::vector<const SweepRow*>> by_conditions;
+  std::vector<const SweepRow*> peaks;
   std::set<std::string> unsettled;
   for (const SweepRow& row : rows) {
-    by_conditions[row.conditions()].push_back(&row);
+    (is_closed_peak(row) ? peaks : by_conditions[row.conditions()]).push_back(&row);
     if (row.auto_warmup == "unsettled") {
       unsettled.insert(row.system);
     }
+    answer.has_reads = answer.has_reads || row.reads_scheduled > 0U;
     if (row.measurement_version) {
       answer.measurement_versions.insert(*row.measurement_version);
     }
@@ -197,7 +199,9 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
   answer.common_per_s = common_rate(rows);
   for (const Series& series : analyze(rows).series) {
     SystemAnswer system = answer_of(series, target);
-    const auto& own = by_conditions[series.conditions];
+    auto& own = by_conditions[series.conditions];
+    std::ranges::copy_if(peaks, std::back_inserter(own),
+                         [&](const SweepRow* row) { return belongs_to(*row, series.conditions); });
     take_search(own, answer, system);
     system.unsettled = unsettled.contains(series.conditions.system);
     if (system.unsettled) {

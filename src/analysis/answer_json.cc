@@ -24,22 +24,34 @@ Json bound_json(Bound bound) {
       bound, {"system", "cores", "client", "baseline", "interference", "untried", "in_flight"});
 }
 
-Json throughput_json(const Capacity& capacity) {
+Json ranks_json(const SystemAnswer& system, Question question) {
+  const auto found = system.ranks.find(question);
+  return found == system.ranks.end()
+             ? Json(nullptr)
+             : Json{{"best", found->second.best}, {"worst", found->second.worst}};
+}
+
+Json throughput_json(const SystemAnswer& system, const Capacity& capacity) {
   return capacity.throughput ? Json{{"rate_per_s", capacity.throughput->estimate_per_s},
                                     {"range_per_s", range_json(capacity.throughput)},
                                     {"bound_by", bound_json(capacity.throughput_bound)},
-                                    {"degrades", capacity.degrades}}
+                                    {"degrades", capacity.degrades},
+                                    {"rounds", capacity.rounds},
+                                    {"rank_range", ranks_json(system, Question::kThroughput)},
+                                    {"doubt", text_json(system.throughput_doubt)}}
                              : Json(nullptr);
 }
 
-Json common_json(const std::optional<Point>& point) {
+Json common_json(const SystemAnswer& system) {
+  const std::optional<Point>& point = system.common;
   if (!point) {
     return nullptr;
   }
   Json json{{"rate_per_s", point->offered_per_s},
             {"p50_us", micros_json(point->p50_ns)},
             {"p99_us", micros_json(point->p99_ns)},
-            {"client_cpu_us", optional_json(point->client_cpu_us)}};
+            {"client_cpu_us", optional_json(point->client_cpu_us)},
+            {"rank_range", ranks_json(system, Question::kLatency)}};
   for (std::size_t i = 0; i < kCostFigures.size(); ++i) {
     json[std::string(kCostFigures[i].key)] = optional_json(point->costs[i]);
   }
@@ -86,9 +98,8 @@ Json system_json(const SystemAnswer& system) {
                                 : Json(nullptr)},
           {"range_per_s", range_json(capacity.within_target)},
           {"rank", optional_json(system.rank)},
-          {"rank_range", system.ranks
-                             ? Json{{"best", system.ranks->best}, {"worst", system.ranks->worst}}
-                             : Json(nullptr)},
+          {"rank_range", ranks_json(system, Question::kEdge)},
+          {"stalled_share", optional_json(system.stalled_share)},
           {"rough", capacity.rough},
           {"recomputed", capacity.recomputed},
           {"passes", capacity.passes > 0
@@ -98,8 +109,8 @@ Json system_json(const SystemAnswer& system) {
           {"other_targets", other_targets_json(system)},
           {"bound_by", system.capacity ? bound_json(capacity.bound) : Json(nullptr)},
           {"in_flight_limit", optional_json(capacity.in_flight_limit)},
-          {"max_throughput", throughput_json(capacity)},
-          {"at_common_rate", common_json(system.common)},
+          {"max_throughput", throughput_json(system, capacity)},
+          {"at_common_rate", common_json(system)},
           {"warmup_unsettled", system.unsettled},
           {"limited_by", enum_name(system.limit, {"system", "range", "machine", "not_measured"})},
           {"missed_per_s", optional_json(system.missed_per_s)},
@@ -125,23 +136,13 @@ Json system_json(const SystemAnswer& system) {
           {"doubt", text_json(system.doubt)}};
 }
 
-Json ratio_json(const std::optional<PairRatio>& pair) {
-  const auto part = [&pair](double PairRatio::*value) {
-    const double number = pair ? (*pair).*value : 0;
-    return number > 0 && std::isfinite(number) ? Json(number) : Json(nullptr);
-  };
-  return {{"ratio", part(&PairRatio::ratio)},
-          {"low", part(&PairRatio::low)},
-          {"high", part(&PairRatio::high)},
-          {"decided", pair && pair->decided()}};
-}
-
 Json pairs_json(const Answer& answer) {
   Json pairs = Json::array();
   for (const SystemPair& pair : answer.pairs) {
     Json json{{"a", answer.systems[pair.a].label}, {"b", answer.systems[pair.b].label}};
-    json.update(ratio_json(pair.capacity));
-    json["max_throughput"] = ratio_json(pair.throughput);
+    json.update(to_json(pair.contrasts.at(Question::kEdge)));
+    json["max_throughput"] = to_json(pair.contrasts.at(Question::kThroughput));
+    json["p50"] = to_json(pair.contrasts.at(Question::kLatency));
     json["interleaved"] = pair.interleaved;
     pairs.push_back(std::move(json));
   }
@@ -149,6 +150,20 @@ Json pairs_json(const Answer& answer) {
 }
 
 }  // namespace
+
+Json to_json(const Contrast& contrast) {
+  const auto number = [](double value) {
+    return value > 0 && std::isfinite(value) ? Json(value) : Json(nullptr);
+  };
+  const Shift::Interval interval = contrast.interval.value_or(Shift::Interval{});
+  return {{"ratio", number(contrast.change.value_or(0))},
+          {"low", number(interval.low)},
+          {"high", number(interval.high)},
+          {"decided", contrast.decided()},
+          {"standing", to_string(contrast.standing())},
+          {"basis", contrast.change ? Json(enum_name(contrast.basis, {"apart", "rounds", "slices"}))
+                                    : Json(nullptr)}};
+}
 
 Json to_json(const Target& target) {
   return {{"p95_us", micros_json(target.p95_max_ns)},

@@ -36,13 +36,6 @@ Bound bound_of(const Trials& failed, const InFlightDemand& demand, bool is_distu
   if (most([&demand](const Trial& each) { return demand.held_back(each); })) {
     return Bound::kInFlight;
   }
-  if (is_disturbed) {
-    return Bound::kInterference;
-  }
-  // Before the client: where no core is free, the client falls behind like everything else.
-  if (most([](const Trial& each) { return saturates_shared_cores(*each.row); })) {
-    return Bound::kCores;
-  }
   const auto is_client = [](const Trial& each) {
     // A busy client that kept its schedule did not cause the latency.
     const bool was_late = each.row->rig_reasons.any_means(conclude::InSearch::kOnlyWorse);
@@ -50,7 +43,13 @@ Bound bound_of(const Trials& failed, const InFlightDemand& demand, bool is_distu
            (each.row->bottleneck_code == "client" && (each.saturated() || was_late) &&
             each.row->rig != RigStatus::kValid);
   };
-  return most(is_client) ? Bound::kClient : Bound::kSystem;
+  // Where no core is free, the client falls behind like everything else.
+  const bool lacks_cores =
+      most([](const Trial& each) { return saturates_shared_cores(*each.row); });
+  if (!lacks_cores && most(is_client)) {
+    return Bound::kClient;
+  }
+  return is_disturbed ? Bound::kInterference : lacks_cores ? Bound::kCores : Bound::kSystem;
 }
 
 /// A trial that passed shows that the machine can meet the target, whatever its baseline did.
@@ -81,18 +80,18 @@ RateRange rounded_range(double estimate, double low, double high) {
           .high_per_s = rounded_rate(high)};
 }
 
-/// The most that each pass achieved: a system may complete less under overload than just below it.
-/// Where there are no passes, the trials that saturated the system stand for them.
+/// The most that each closed peak, or each pass with an overload, achieved. Where there are
+/// neither, the trials that saturated the system stand for them.
 std::map<std::uint64_t, double> throughputs(const Counted& counted) {
   std::map<std::uint64_t, double> most;
   const Trials peaks =
       only(counted.trials, [](const Trial& each) { return each.is(Purpose::kPeak); });
   if (counted.passes > 0) {
     for (const Trial& peak : peaks) {
-      most[peak.pass()] = 0;
+      most[peak.group] = 0;
     }
     for (const Trial& trial : counted.trials) {
-      if (const auto found = most.find(trial.pass()); found != most.end()) {
+      if (const auto found = most.find(trial.group); found != most.end()) {
         found->second = std::max(found->second, trial.achieved_per_s());
       }
     }
@@ -128,7 +127,7 @@ void find_throughput(const Counted& counted, Capacity& capacity) {
   capacity.throughput =
       rounded_range(scatter.estimate, scatter.estimate / factor, scatter.estimate * factor);
   capacity.degrades = achieved.size() >= kPassesMin && falls_steadily(achieved);
-  if (counted.passes == 0) {
+  if (counted.passes == 0 || capacity.rounds > 0) {
     scatter.without.clear();
   }
   capacity.throughput_scatter = std::move(scatter);
@@ -136,10 +135,13 @@ void find_throughput(const Counted& counted, Capacity& capacity) {
 
 /// The edge without each pass in turn. Like the edge, it is at most the maximum throughput.
 PassScatter edge_scatter(const std::vector<Rung>& rungs, double edge, const Trials& trials,
-                         const PassScatter& throughput) {
+                         const Capacity& capacity) {
+  const PassScatter& throughput = capacity.throughput_scatter;
+  const bool has_passes = capacity.passes > 0;
   PassScatter scatter{.estimate = edge, .without = {}};
   for (const Trial& trial : trials) {
-    if (const std::uint64_t pass = trial.group; !scatter.without.contains(pass)) {
+    if (const std::uint64_t pass = trial.group;
+        !scatter.without.contains(pass) && !(has_passes && trial.pass() == 0)) {
       const double most = throughput.without.size() > 1 && throughput.without.contains(pass)
                               ? throughput.without.at(pass)
                               : throughput.estimate;
@@ -163,13 +165,13 @@ void find_range(const Trials& trials, const std::vector<Rung>& rungs, double edg
     capacity.within_target = rounded_range(passing, passing, passing);
     return;
   }
-  PassScatter scatter = edge_scatter(rungs, edge, trials, capacity.throughput_scatter);
+  PassScatter scatter = edge_scatter(rungs, edge, trials, capacity);
   const double factor = scatter.factor();
   double low = edge / factor;
   double high = std::min(edge * factor, std::max(edge, capacity.throughput->high_per_s));
   const bool all_agree =
       next == passed.end() && (failing == failed.begin() || (failing - 1)->rate_per_s < passing);
-  capacity.is_between = all_agree || failing->is(Purpose::kPeak) || capacity.passes < 2;
+  capacity.is_between = all_agree || !failing->is(Purpose::kLadder) || capacity.passes < 2;
   if (capacity.is_between) {
     low = std::min(low, passing);
     high = std::max(high, std::min(failing->rate_per_s, capacity.throughput->high_per_s));
@@ -222,10 +224,16 @@ Capacity capacity_of(std::span<const SweepRow> rows, const Target& target) {
   capacity.confirmed = capacity.recomputed
                            ? std::ranges::count(rows, "confirm", &SweepRow::trial) >= 2
                            : counted.passes + counted.left_out >= kPassesMin;
-  find_throughput(counted, capacity);
+  const Counted peaks = counted_peaks(rows);
+  capacity.rounds = peaks.passes;
+  find_throughput(capacity.rounds > 0 ? peaks : counted, capacity);
   Trials& trials = counted.trials;
   capacity.throughput_bound =
       bound_of(only(trials, &Trial::saturated), demand, counted.is_disturbed);
+  // A closed peak has no more clients than the limit that held the overloads back.
+  if (capacity.rounds > 0 && capacity.throughput_bound != Bound::kInFlight) {
+    capacity.throughput_bound = bound_of(peaks.trials, demand, peaks.is_disturbed);
+  }
   for (const Trial& trial : only(trials, [&](const Trial& t) { return demand.held_back(t); })) {
     capacity.in_flight_limit = std::max(capacity.in_flight_limit, trial.row->max_inflight);
   }
@@ -235,6 +243,9 @@ Capacity capacity_of(std::span<const SweepRow> rows, const Target& target) {
     double edge = std::min(*crossing, capacity.throughput->estimate_per_s);
     capacity.held = capacity.recomputed ? held_rate(decided_trials(rows, target))
                                         : confirmed_rate(rungs, rounded_rate(edge));
+    if (!capacity.held && !capacity.recomputed) {
+      capacity.promising_per_s = promising_rate(rungs, rounded_rate(edge));
+    }
     edge = std::max(edge, capacity.held ? capacity.held->rate_per_s : 0);
     find_range(trials, rungs, edge, capacity);
   }

@@ -37,6 +37,8 @@ constexpr bool is_lower_bound(Bound bound) { return bound >= Bound::kClient; }
 struct Capacity {
   std::optional<RateRange> within_target;  ///< The edge. None: no rate met the target.
   std::optional<HeldRate> held;            ///< The confirmed rate.
+  /// Without one: the rate that will be confirmed if further trials go as well as those so far.
+  std::optional<double> promising_per_s;
   Bound bound = Bound::kUntried;
   std::optional<RateRange> throughput;  ///< At any latency. None: nothing succeeded.
   Bound throughput_bound = Bound::kUntried;
@@ -49,13 +51,17 @@ struct Capacity {
   std::optional<std::uint64_t> in_flight_limit;  ///< The highest that held a trial back.
   std::size_t passes = 0;                        ///< As in `Counted`, and so is the next.
   std::size_t left_out = 0;
+  std::size_t rounds = 0;  ///< The closed peaks behind `throughput`; 0 if other trials gave it.
   /// The passes do not show where between those two rates the edge is, so the range spans them.
   bool is_between = false;
   bool confirmed = false;   ///< The search ran long enough for its figures.
-  bool lacks_hold = false;  ///< Trials met the target, but scatter too much for a confirmed rate.
+  bool lacks_hold = false;  ///< Trials met the target, but confirm no rate.
   bool rough = false;       ///< Its trials were under a second.
   bool degrades = false;    ///< Throughput fell steadily during the search.
   bool recomputed = false;  ///< From the trials of a release that searched without passes.
+
+  /// As after `bench --quick`: the edge is only a guess from the trials that placed the ladder.
+  [[nodiscard]] bool is_throughput_only() const { return rounds > 0 && passes == 0; }
 };
 
 /// From the rows of one system under one set of conditions, in the order they were measured.

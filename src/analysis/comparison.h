@@ -13,89 +13,13 @@
 #include <string_view>
 #include <vector>
 
+#include "analysis/contrast.h"
 #include "base/result.h"
 #include "record/sweep_row.h"
 
 namespace raftperf::analysis {
 
-/// Repeats of one point: under A, and under B. Two runs are taken to differ by chance and by
-/// the change, and by nothing else.
-struct Samples {
-  std::vector<double> a;
-  std::vector<double> b;
-};
-
-/// By how much values under B lie above those under A.
-struct Shift {
-  struct Interval {
-    double low = 0;
-    double high = 0;
-  };
-
-  double estimate = 0;
-  /// Holds the true shift with at least the confidence asked for; none: so few values do not
-  /// reach it, whatever they are.
-  std::optional<Interval> interval;
-  double confidence_max = 0;  ///< What so many values can reach: of the widest interval.
-
-  /// How large a shift must be for values that scatter like these to show it.
-  /// REQUIRES: interval.
-  [[nodiscard]] double visible() const;
-};
-
-/// The shift of one point, or the common one of several, each compared only with itself.
-///
-/// Estimate: the median of all differences b - a (Hodges and Lehmann 1963, Ann. Math. Statist.
-/// 34, 598). Interval: two of these differences, chosen by the exact distribution of Mann and
-/// Whitney's count (1947, Ann. Math. Statist. 18, 50; as interval: Moses 1965, Technometrics 7,
-/// 257); over several points their counts are added (van Elteren 1960, Bull. Inst. Int. Statist.
-/// 37, 351). Nothing is assumed of how values are distributed, so a tail that scatters by
-/// factors is no harm, and few repeats are no worse than they are. Ties widen the interval.
-/// From 5,000 pairs on the count is taken as normal.
-///
-/// None if no point has values on both sides. REQUIRES: 0.5 < confidence < 1.
-std::optional<Shift> shift_of(const std::vector<Samples>& points, double confidence);
-
-/// A smaller ratio is no change, even when it is certain.
-inline constexpr double kRatioMin = 1.01;
-
-/// The smallest number of repeats, the same of A and of B, with which one point has an interval.
-std::size_t repeats_needed(double confidence);
-
-/// The middle value, or the mean of the two in the middle. REQUIRES: not empty.
-double median(std::vector<double> values);
-
-inline constexpr double kConfidence = 0.95;
-
-enum class Metric : std::uint8_t {
-  kP50,
-  kP99,
-  kAchieved,
-  kFailed,
-  // Only of loads that read as well.
-  kReadsP50,
-  kReadsP99,
-  kWritesP50,
-  kWritesP99
-};
-inline constexpr std::array kMetrics{Metric::kP50,       Metric::kP99,      Metric::kAchieved,
-                                     Metric::kFailed,    Metric::kReadsP50, Metric::kReadsP99,
-                                     Metric::kWritesP50, Metric::kWritesP99};
-
-/// Which share of the scheduled operations that the metric is about was not answered ok; none: the
-/// row does not say.
-std::optional<double> failed_share(const SweepRow& row, Metric metric = Metric::kFailed);
-
-/// Of the interval from runs that took turns, in `compare`, `ab` and the best value of a sweep.
-double paired_confidence(Metric metric);
-
-/// "p50", "p99", "achieved", "failed", "reads p50", ...
-std::string_view to_string(Metric metric) noexcept;
-[[nodiscard]] constexpr bool is_latency(Metric metric) noexcept {
-  return metric != Metric::kAchieved && metric != Metric::kFailed;
-}
-
-/// Of B, seen from A.
+/// A `Standing` in the words of the JSON field `verdict`, which say why it is unresolved.
 enum class Verdict : std::uint8_t {
   kBetter,
   kWorse,
@@ -111,16 +35,18 @@ std::string_view to_string(Verdict verdict) noexcept;
 
 /// What became of one metric. Latencies are in ns, `achieved` is per second, `failed` the share of
 /// the scheduled operations that were not answered ok.
-struct Effect {
-  std::optional<double> a;  ///< Median of the runs; none for several points together.
-  std::optional<double> b;
-  std::optional<double> change;             ///< B / A; of `failed` B - A. So is the interval.
-  std::optional<Shift::Interval> interval;  ///< With `kConfidence`.
+struct Effect : Contrast {
+  std::optional<double> a{};  ///< Median of the runs; none for several points together.
+  std::optional<double> b{};
   /// The smallest change that would have shown: a factor, up or down; of `failed` a difference.
-  std::optional<double> visible;
-  double confidence_max = 0;  ///< What so many runs can reach.
+  std::optional<double> visible{};
   Verdict verdict = Verdict::kNotMeasured;
 };
+
+Effect effect_from(const Contrast& contrast);
+
+/// Follows `verdict`, which may also rest on single points or on a test without a ratio.
+Standing standing_of(const Effect& effect);
 
 /// Whether anybody expects this effect: nobody does of reads where there are none.
 [[nodiscard]] constexpr bool applies(Metric metric, const Effect& effect) noexcept {
@@ -129,21 +55,11 @@ struct Effect {
 
 using Effects = std::array<Effect, kMetrics.size()>;  ///< In the order of `kMetrics`.
 
-/// The runs of one point.
-struct PointRuns {
-  std::vector<const SweepRow*> a;
-  std::vector<const SweepRow*> b;
-};
-
 Effects effects_at(const PointRuns& point);
 
 /// Over several points, each compared only with itself, if the change is the same factor at all
 /// of them. `at_points` has the effects of each.
 Effects effects_over(const std::vector<PointRuns>& points, const std::vector<Effects>& at_points);
-
-/// The test itself, for values that are like those of `metric`; it leaves the medians out.
-/// REQUIRES: they are positive, except of `failed`.
-Effect effect_like(Metric metric, std::vector<Samples> points);
 
 struct CostFigure;
 

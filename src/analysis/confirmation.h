@@ -21,6 +21,9 @@ struct HeldRate {
 /// is predicted to meet the target 8 times in 10.
 std::optional<HeldRate> confirmed_rate(std::span<const Rung> rungs, double edge_per_s);
 
+/// The same from as few as `kPassesMin` trials, which are not yet enough to confirm it.
+std::optional<double> promising_rate(std::span<const Rung> rungs, double edge_per_s);
+
 /// For a search that release 0.3 stored, whose long trials were called holds: the highest rate
 /// that is below every undisturbed hold that failed, and at or above which two holds passed.
 std::optional<HeldRate> held_rate(std::span<const Trial> trials);

@@ -32,7 +32,8 @@ Effect effect_without_ratio(const std::vector<Samples>& points, bool more_is_bet
   if (!shift) {
     return {};
   }
-  Effect effect{.confidence_max = shift->confidence_max, .verdict = Verdict::kNoDifference};
+  Effect effect{{.confidence_max = shift->confidence_max}};
+  effect.verdict = Verdict::kNoDifference;
   if (!shift->interval) {
     effect.verdict = Verdict::kFewRuns;
   } else if (shift->interval->low > 0 || shift->interval->high < 0) {
@@ -44,7 +45,8 @@ Effect effect_without_ratio(const std::vector<Samples>& points, bool more_is_bet
 Effect cost_effect(const std::vector<Samples>& points, const CostFigure& figure) {
   const bool more_is_better = figure.quantity == CostFigure::Quantity::kEntriesPerSync;
   return all_values(points, [](double value) { return value > 0; })
-             ? effect_like(more_is_better ? Metric::kAchieved : Metric::kP50, points)
+             ? effect_from(
+                   unpaired_contrast(points, more_is_better ? Metric::kAchieved : Metric::kP50))
              : effect_without_ratio(points, more_is_better);
 }
 

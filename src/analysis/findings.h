@@ -13,8 +13,8 @@
 
 #include "analysis/capacity.h"
 #include "analysis/comfort_zone.h"
+#include "analysis/contrast.h"
 #include "analysis/latency_tail.h"
-#include "analysis/pair_ratio.h"
 #include "conclude/conclusion.h"
 #include "record/sweep_row.h"
 
@@ -108,20 +108,21 @@ record::Json to_json(const Findings& findings);
 // The question that most people measure for: how much load does each system carry within a latency
 // target? docs/ANALYSIS.md, "Sustained rate", has the rules.
 
-/// The places that a system may have, from 1.
-struct RankRange {
-  std::size_t best = 1;
-  std::size_t worst = 1;
+/// What a comparison of systems answers, each apart from the others.
+enum class Question : std::uint8_t {
+  kThroughput,  ///< Who completes the most.
+  kLatency,     ///< Who has the lowest p50 at the common rates.
+  kEdge,        ///< Who carries the most within the target.
 };
+inline constexpr std::array kQuestions{Question::kThroughput, Question::kLatency, Question::kEdge};
 
-/// Two searched systems. A ratio is a / b, and none where the trials give none. A lower bound, or a
-/// system without a rate, makes an end of its interval 0 or infinite.
+/// Two searched systems. A ratio is a / b, and has no interval where the trials give none. A system
+/// without a rate makes an end of its interval infinite.
 struct SystemPair {
   std::size_t a = 0;  ///< An index into `Answer::systems`, less than `b`.
   std::size_t b = 0;
-  bool interleaved = false;  ///< They were measured in turns.
-  std::optional<PairRatio> capacity;
-  std::optional<PairRatio> throughput;
+  bool interleaved = false;                  ///< They were measured in turns.
+  std::map<Question, Contrast> contrasts{};  ///< One for each question.
 };
 
 /// The merged latencies of all counted passes at one rate of a ladder.
@@ -181,12 +182,15 @@ struct SystemAnswer {
   std::optional<Capacity> capacity{};
   std::vector<MergedRate> curve{};  ///< By rising rate.
   std::vector<OtherTarget> other_targets{};
-  std::optional<std::size_t> rank{};  ///< From 1. None: one of its pairs is undecided.
-  std::optional<RankRange> ranks{};   ///< None: it cannot be compared.
-  std::string bottleneck_code{};      ///< Of `bottleneck`.
-  std::optional<Point> common{};      ///< At `Answer::common_per_s`.
-  bool changed = false;               ///< p50 changed during a run at the sustained rate.
-  bool unsettled = false;             ///< An automatic warm-up reached its time limit.
+  std::optional<std::size_t> rank{};      ///< By the edge. None: one of its pairs is undecided.
+  std::map<Question, RankRange> ranks{};  ///< Without those in which it cannot be compared.
+  std::string bottleneck_code{};          ///< Of `bottleneck`.
+  std::optional<Point> common{};          ///< At `Answer::common_per_s`.
+  bool changed = false;                   ///< p50 changed during a run at the sustained rate.
+  std::optional<double> stalled_share{};  ///< Of the time, at the rates next to the edge.
+  std::string throughput_doubt{};         ///< As `doubt`, of the runs that gave the throughput.
+  bool is_compiling = false;              ///< A JIT compiler was at work in most of those runs.
+  bool unsettled = false;                 ///< An automatic warm-up reached its time limit.
 
   // The set-up that was measured, as in `SweepRow`.
   std::string protocol{};
@@ -208,6 +212,11 @@ struct Answer {
   std::set<std::uint64_t> measurement_versions{};
   conclude::Statements statements{};  ///< What outranks the figures; a command may add its own.
   std::vector<SystemPair> pairs{};
+  std::set<double> compared_per_s{};  ///< The rates behind `Question::kLatency`.
+  bool has_reads = false;
+
+  /// System `first` against `second`; without a ratio if they were not compared.
+  [[nodiscard]] Contrast contrast(std::size_t first, std::size_t second, Question question) const;
 
   /// Names a system that could not be measured, and why. One that is in the answer stays as it is.
   void add_unmeasured(const std::string& system, const std::string& why);

@@ -16,6 +16,9 @@ class InFlightDemand {
   /// A system that fills this many slots misses the target, and has reached its throughput.
   [[nodiscard]] double slots(double rate_per_s, double measure_s) const;
 
+  /// The clients of a closed loop that saturates a system of about this throughput.
+  [[nodiscard]] double saturating_clients(double throughput_per_s) const;
+
   /// Whether the trial dropped operations at a lower limit, and might have passed or achieved more
   /// without it.
   [[nodiscard]] bool held_back(const Trial& trial) const;

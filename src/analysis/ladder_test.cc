@@ -54,11 +54,38 @@ TEST(MergedRungs, TheConfirmedRateNeedsRoomForItsScatter) {
   EXPECT_EQ(confirmed({0, 0, 1.2, 1.2}), 1000);
 }
 
+TEST(MergedRungs, ARateBorrowsTheTrialsOfHigherRatesFromThePassesThatLackIt) {
+  const auto confirmed = [](std::uint64_t passes, double excess_above) {
+    std::vector<SweepRow> rows;
+    for (std::uint64_t pass = 1; pass <= passes; ++pass) {
+      const bool lacks_lowest = pass > 4;
+      for (const auto& [rate, excess] :
+           {std::pair(1000.0, 0.0), {2000, lacks_lowest ? excess_above : 9}, {4000, 20}}) {
+        SweepRow row = comfortable(rate);
+        row.measure_s = 1;
+        row.trial = "ladder";
+        row.pass = pass;
+        row.tail_excess = excess;
+        row.p99_ns = excess > 1 ? 50'000'000 : 1'000'000;
+        store_target(kDefaultTarget, row);
+        if (rate > 1000 || !lacks_lowest) {
+          rows.push_back(row);
+        }
+      }
+    }
+    return capacity_of(rows, kDefaultTarget).held;
+  };
+  EXPECT_EQ(confirmed(8, 0.5).value().rate_per_s, 1000);
+  EXPECT_EQ(confirmed(8, 0.5).value().passes, 8);
+  EXPECT_FALSE(confirmed(7, 0.5));
+  EXPECT_FALSE(confirmed(8, 3));
+}
+
 TEST(PassScatter, ASharedDriftWidensEachIntervalButNotThatOfTheRatio) {
   const PassScatter a{.estimate = 200, .without = {{1, 180}, {2, 200}, {3, 220}}};
   const PassScatter b{.estimate = 100, .without = {{1, 90}, {2, 100}, {3, 110}}};
   EXPECT_NEAR(a.factor(), std::exp(2.920 * 0.1004 * 2 / std::sqrt(3)), 0.005);
-  EXPECT_NEAR(paired_by_pass(a, b).low, 2, 1e-9);
+  EXPECT_NEAR(paired_contrast(pseudo_values(b, a), Metric::kAchieved).interval->low, 2, 1e-9);
 }
 
 TEST(LatencyTail, MergesSharesAndNotPercentiles) {

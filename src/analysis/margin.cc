@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "analysis/student.h"
 #include "base/enum_name.h"
 #include "base/json_text.h"
 #include "load/judgement.h"
@@ -32,7 +33,13 @@ MarginOutcome judge_failures(const ValuePair& pair, double margin) {
   if (pair.repeats > 1 && pair.a_failed_more == pair.repeats) {
     return MarginOutcome::kWorse;
   }
-  const auto excess = pair.failed_excess(1 + margin);
+  // The margin applies both to the share that fails and to the share that is served.
+  std::vector<double> differences(pair.failed.a.size());
+  std::ranges::transform(pair.failed.a, pair.failed.b, differences.begin(),
+                         [margin](double own, double other) {
+                           return own - other - margin * std::min(other, 1 - other);
+                         });
+  const auto excess = paired_mean(differences, kConfidence);
   if (!excess) {
     return MarginOutcome::kUndecided;
   }
@@ -46,13 +53,13 @@ MarginResult judge_ratios(const ValuePair& pair, const std::map<Metric, double>&
   MarginResult result{.outcome = MarginOutcome::kWithin};
   double largest_excess = -HUGE_VAL;
   for (const auto& [metric, margin] : margins) {
-    const auto& ratios = pair.ratios.contains(metric) ? pair.ratios : pair.others;
-    if (!ratios.contains(metric)) {
+    if (!pair.contrasts.contains(metric)) {
       return {};
     }
-    const PairRatio& ratio = ratios.at(metric);
-    const double least = is_latency(metric) ? ratio.low - 1 : 1 - ratio.high;
-    const double most = is_latency(metric) ? ratio.high - 1 : 1 - ratio.low;
+    const Contrast& ratio = pair.contrasts.at(metric);
+    const auto [low, high] = *ratio.interval;
+    const double least = is_latency(metric) ? low - 1 : 1 - high;
+    const double most = is_latency(metric) ? high - 1 : 1 - low;
     const MarginOutcome outcome = outcome_of(least, most, margin);
     if (std::pair(outcome, most - margin) > std::pair(result.outcome, largest_excess)) {
       result = {.outcome = outcome, .metric = metric, .ratio = ratio};
@@ -89,12 +96,10 @@ MarginResult margin_result(const ValuePair& pair, const std::vector<Metric>& met
   result.failed = mean_of(pair.failed.a);
   result.failed_baseline = mean_of(pair.failed.b);
   result.fails_more = pair.reversed().a_wins_by_failures();
-  for (const auto* ratios : {&pair.ratios, &pair.others}) {
-    for (const auto& [metric, ratio] : *ratios) {
-      if (const PairRatio loss = is_latency(metric) ? ratio : ratio.inverse();
-          loss.low > 1 && loss.ratio >= kRatioMin) {
-        result.got_worse[metric] = ratio;
-      }
+  for (const auto& [metric, ratio] : pair.contrasts) {
+    const bool is_shown = is_latency(metric) || margins.contains(metric);
+    if (is_shown && ratio.standing() == Standing::kWorse) {
+      result.got_worse[metric] = ratio;
     }
   }
   return result;
@@ -114,11 +119,9 @@ MarginResult check_margin(const std::vector<ValueComparison>& comparisons,
 }
 
 record::Json to_json(const MarginCheck& check, const MarginResult& result) {
-  const auto bound = [&result](double PairRatio::*member) {
-    return result.ratio ? record::Json(*result.ratio.*member) : record::Json(nullptr);
-  };
+  const record::Json ratio = to_json(result.ratio.value_or(Contrast{}));
   record::Json got_worse = record::Json::array();
-  for (const auto& [metric, ratio] : result.got_worse) {
+  for (const auto& [metric, unused] : result.got_worse) {
     got_worse.push_back(metric_word(metric));
   }
   if (result.fails_more) {
@@ -129,14 +132,15 @@ record::Json to_json(const MarginCheck& check, const MarginResult& result) {
           {"margin", check.margin},
           {"outcome", enum_name(result.outcome, {"within", "undecided", "worse"})},
           {"metric", result.ratio ? record::Json(metric_word(result.metric)) : record::Json()},
-          {"ratio", bound(&PairRatio::ratio)},
-          {"low", bound(&PairRatio::low)},
-          {"high", bound(&PairRatio::high)},
+          {"ratio", ratio["ratio"]},
+          {"low", ratio["low"]},
+          {"high", ratio["high"]},
           {"repeats", result.repeats},
           {"p99_margin", optional_json(check.p99_margin)},
           {"failed_share", optional_json(result.failed)},
           {"baseline_failed_share", optional_json(result.failed_baseline)},
-          {"got_worse", got_worse}};
+          {"got_worse", got_worse},
+          {"basis", ratio["basis"]}};
 }
 
 }  // namespace raftperf::analysis

@@ -23,13 +23,13 @@ struct MarginResult {
   enum class Outcome : std::uint8_t { kWithin, kUndecided, kWorse };
 
   Outcome outcome = Outcome::kUndecided;
-  Metric metric = Metric::kFailed;   ///< The least favourable one; `kFailed` has no ratio.
-  std::optional<PairRatio> ratio{};  ///< Candidate / baseline.
-  std::size_t repeats = 0;           ///< That both builds have.
-  std::optional<double> failed{};    ///< The mean share of the candidate's operations.
+  Metric metric = Metric::kFailed;  ///< The least favourable one; `kFailed` has no ratio.
+  std::optional<Contrast> ratio{};  ///< Candidate / baseline.
+  std::size_t repeats = 0;          ///< That both builds have.
+  std::optional<double> failed{};   ///< The mean share of the candidate's operations.
   std::optional<double> failed_baseline{};
   /// Every metric in which the candidate is certainly worse, whether it is judged or not.
-  std::map<Metric, PairRatio> got_worse{};
+  std::map<Metric, Contrast> got_worse{};
   bool fails_more = false;  ///< Likewise.
 };
 

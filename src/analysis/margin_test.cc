@@ -64,6 +64,18 @@ TEST(Gate, PassesAnEqualBuildAndFailsOneThatRefusesMore) {
   }
 }
 
+TEST(Gate, TheMarginAlsoAppliesToTheShareThatIsServed) {
+  auto rows = runs_of({}, {}, false);
+  const auto outcome_with = [&rows](std::uint64_t ok_of_new) {
+    for (SweepRow& row : rows) {
+      row.ok = row.variant.ends_with("new") ? ok_of_new : 20'000;
+    }
+    return gate(rows).outcome;
+  };
+  EXPECT_EQ(outcome_with(13'000), Gate::kWorse) << "35 % less is served, and 9 % more fails";
+  EXPECT_EQ(outcome_with(18'000), Gate::kWithin);
+}
+
 TEST(Gate, ABaselineThatFailsDoesNotExcuseASlowCandidate) {
   EXPECT_EQ(gate(runs_of({.failed = 0.002}, {.per_s = 100}, true)).outcome, Gate::kWorse);
   EXPECT_NE(gate(runs_of({.failed = 0.002}, {.p50_ns = 1e7}, false)).outcome, Gate::kWithin);
@@ -73,7 +85,7 @@ TEST(Gate, ABaselineThatFailsDoesNotExcuseASlowCandidate) {
 TEST(Gate, AClosedLoopNamesAWorseTailAndJudgesItOnRequest) {
   const auto rows = runs_of({}, {.p99_ns = 9e6}, true);
   EXPECT_EQ(gate(rows).outcome, Gate::kWithin);
-  EXPECT_NEAR(gate(rows).got_worse.at(Metric::kP99).ratio, 3, 0.2);
+  EXPECT_NEAR(*gate(rows).got_worse.at(Metric::kP99).change, 3, 0.2);
   EXPECT_EQ(gate(rows, 0.5).outcome, Gate::kWorse);
   EXPECT_EQ(gate(runs_of({}, {}, true), 0.5).outcome, Gate::kWithin);
 }
@@ -122,7 +134,7 @@ TEST(Gate, CompareHasTheSameIntervalOfTheSameRuns) {
   const auto p99 =
       static_cast<std::size_t>(std::ranges::find(kMetrics, Metric::kP99) - kMetrics.begin());
   const Shift::Interval interval = effects_at(point).at(p99).interval.value();
-  const PairRatio ratio = gate(rows).got_worse.at(Metric::kP99);
+  const Shift::Interval ratio = gate(rows).got_worse.at(Metric::kP99).interval.value();
   EXPECT_NEAR(interval.low, ratio.low, 1e-9);
   EXPECT_NEAR(interval.high, ratio.high, 1e-9);
 }

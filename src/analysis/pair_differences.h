@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "analysis/comparison.h"
+#include "analysis/shift.h"
 
 namespace raftperf::analysis {
 

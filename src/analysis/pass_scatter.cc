@@ -32,16 +32,23 @@ double PassScatter::factor(double confidence) const {
   return std::exp(student_t(count - 1, confidence) * error);
 }
 
-PairRatio paired_by_pass(const PassScatter& a, const PassScatter& b) {
-  PassScatter ratio{.estimate = a.estimate / b.estimate, .without = {}};
-  for (const auto& [pass, figure] : a.without) {
-    ratio.without[pass] = figure / b.estimate;
-  }
-  for (const auto& [pass, figure] : b.without) {
-    ratio.without[pass] = (a.without.contains(pass) ? a.without.at(pass) : a.estimate) / figure;
-  }
-  const double factor = ratio.factor(kPairConfidence);
-  return {ratio.estimate, ratio.estimate / factor, ratio.estimate * factor};
+Samples pseudo_values(const PassScatter& a, const PassScatter& b) {
+  std::map<std::uint64_t, double> passes = a.without;
+  passes.insert(b.without.begin(), b.without.end());
+  const auto values_of = [&passes](const PassScatter& side) {
+    std::vector<double> values;
+    values.reserve(passes.size());
+    for (const auto& [pass, unused] : passes) {
+      values.push_back(
+          std::log(side.without.contains(pass) ? side.without.at(pass) : side.estimate));
+    }
+    const double mean = moments_of(values).mean;
+    for (double& value : values) {
+      value = side.estimate * std::exp(static_cast<double>(passes.size() - 1) * (mean - value));
+    }
+    return values;
+  };
+  return {.a = values_of(a), .b = values_of(b)};
 }
 
 }  // namespace raftperf::analysis

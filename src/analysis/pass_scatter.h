@@ -8,16 +8,13 @@
 #include <map>
 #include <span>
 
-#include "analysis/pair_ratio.h"
+#include "analysis/shift.h"
+#include "analysis/student.h"
 
 namespace raftperf::analysis {
 
 /// Of the range of a figure.
 inline constexpr double kPassConfidence = 0.9;
-/// Of a ratio. Passes stop on the width of a range, never on an order, so each pair is tested once.
-/// Skewed passes make the jackknife a little too narrow; at this level, equal systems are still
-/// ordered in fewer than 1 of 10 comparisons.
-inline constexpr double kPairConfidence = 0.95;
 
 struct Moments {
   double mean = 0;
@@ -36,8 +33,8 @@ struct PassScatter {
   [[nodiscard]] double factor(double confidence = kPassConfidence) const;
 };
 
-/// a / b. Passes with the same number are left out together, so a change of the machine's speed
-/// that both share does not widen the interval. REQUIRES: each has at least two passes.
-PairRatio paired_by_pass(const PassScatter& a, const PassScatter& b);
+/// The jackknife's pseudo-values: one for each pass of either side, which scatter as that pass
+/// moves the figure, and whose geometric mean is the estimate.
+Samples pseudo_values(const PassScatter& a, const PassScatter& b);
 
 }  // namespace raftperf::analysis

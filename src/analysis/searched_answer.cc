@@ -16,21 +16,38 @@ namespace {
 using Limit = SystemAnswer::Limit;
 
 std::string_view finding_of(const Capacity& capacity) {
-  return !capacity.confirmed ? "search_unconfirmed" : capacity.lacks_hold ? "search_no_hold" : "";
+  return !capacity.confirmed || capacity.promising_per_s ? "search_unconfirmed"
+         : capacity.lacks_hold                           ? "search_no_hold"
+                                                         : "";
 }
 
-/// What most of the trials next to the edge have against them.
-std::string doubt_of(const std::vector<Trial>& trials, const Capacity& capacity) {
+std::vector<Trial> next_to_edge(std::vector<Trial> trials, const Capacity& capacity) {
+  std::erase_if(trials, [&capacity](const Trial& each) {
+    return each.rate_per_s != capacity.passing_per_s && each.rate_per_s != capacity.failing_per_s;
+  });
+  return trials;
+}
+
+/// What most of the trials have against them.
+std::string doubt_of(const std::vector<Trial>& trials) {
   int balance = 0;
   std::set<std::string> reasons;
   for (const Trial& trial : trials) {
-    if (trial.rate_per_s == capacity.passing_per_s || trial.rate_per_s == capacity.failing_per_s) {
-      balance +=
-          trial.row->rig == RigStatus::kSuspect || trial.row->rig == RigStatus::kInvalid ? 1 : -1;
-      reasons.merge(reasons_of(*trial.row));
-    }
+    balance +=
+        trial.row->rig == RigStatus::kSuspect || trial.row->rig == RigStatus::kInvalid ? 1 : -1;
+    reasons.merge(reasons_of(*trial.row));
   }
   return balance > 0 ? fmt::format("SUSPECT: {}", fmt::join(reasons, ", ")) : "";
+}
+
+std::optional<double> stalled_share_of(const std::vector<Trial>& trials) {
+  std::vector<double> shares;
+  for (const Trial& trial : trials) {
+    if (trial.is(Purpose::kLadder) && trial.row->stalled_share) {
+      shares.push_back(*trial.row->stalled_share);
+    }
+  }
+  return shares.empty() ? std::nullopt : std::optional(moments_of(shares).mean);
 }
 
 MergedRate merged(const Rung& rung) {
@@ -139,15 +156,27 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
   system.missed.clear();
   system.missed_below_per_s.clear();
   const std::string_view finding = finding_of(capacity);
-  system.doubt = finding.empty() ? doubt_of(trials, capacity) : "";
-  if (!finding.empty()) {
+  const std::vector<Trial> nearest = next_to_edge(trials, capacity);
+  system.stalled_share = stalled_share_of(nearest);
+  const std::vector<Trial> peaks = counted_peaks(searched).trials;
+  system.throughput_doubt = doubt_of(peaks);
+  system.is_compiling =
+      2 * std::ranges::count_if(
+              peaks, [](const Trial& each) { return each.row->rig_reasons.has("jit"); }) >
+      std::ssize(peaks);
+  system.doubt = finding.empty() ? doubt_of(nearest) : "";
+  if (capacity.is_throughput_only()) {
+    system.doubt = "SUSPECT: only the throughput was repeated";
+  } else if (!finding.empty()) {
     system.add_doubt(finding);
   }
   std::vector<const SweepRow*> common;
-  for (const Trial& trial : trials) {
-    // Saturated trials too: they have the largest batches, and so the lowest cost.
-    if (const double cost_us = trial.row->leader_cpu_us.value_or(0); cost_us > 0) {
-      system.core_per_s = std::max(system.core_per_s.value_or(0), 1e6 / cost_us);
+  // Saturated trials too: they have the largest batches, and so the lowest cost.
+  for (const std::vector<Trial>* some : {&trials, &peaks}) {
+    for (const Trial& trial : *some) {
+      if (const double cost_us = trial.row->leader_cpu_us.value_or(0); cost_us > 0) {
+        system.core_per_s = std::max(system.core_per_s.value_or(0), 1e6 / cost_us);
+      }
     }
   }
   take_rungs(rungs_of(trials), system);

@@ -10,104 +10,186 @@
 namespace raftperf::analysis {
 namespace {
 
-constexpr std::size_t kTurnsMin = 3;
-// Servers whose speed never varies would otherwise be ordered by a rounding error.
-constexpr double kResolution = 1.01;
+using Runs = std::vector<const SweepRow*>;
 
-/// Whether the machine changed hands between the two often enough for a drift to affect both.
-bool took_turns(const std::vector<SweepRow>& rows, const SystemAnswer& a, const SystemAnswer& b) {
-  std::size_t turns = 0;
-  const SystemAnswer* last = nullptr;
+constexpr std::size_t kTurnsMin = 3;
+
+/// Which question a trial serves. Up to release 0.4 the passes gave the throughput too.
+Question question_of(const SweepRow& row) {
+  return is_closed_peak(row)                           ? Question::kThroughput
+         : row.trial == to_string(Purpose::kReference) ? Question::kLatency
+                                                       : Question::kEdge;
+}
+
+/// The trials of two systems for one question.
+struct Turns {
+  PointRuns runs;  ///< `b` has those of the first system, so that a contrast is first / second.
+  /// The machine changed hands between the two often enough for a drift to affect both.
+  bool interleaved = false;
+
+  [[nodiscard]] Pairing pairing() const { return interleaved ? Pairing::kByRound : Pairing::kNone; }
+};
+
+Turns turns_of(const std::vector<SweepRow>& rows, const SystemAnswer& first,
+               const SystemAnswer& second, Question question) {
+  Turns turns;
+  std::size_t changes = 0;
+  const Runs* last = nullptr;
   for (const SweepRow& row : rows) {
-    const SystemAnswer* own = row.conditions() == a.conditions   ? &a
-                              : row.conditions() == b.conditions ? &b
-                                                                 : nullptr;
-    if (own != nullptr && !row.trial.empty()) {
-      turns += std::exchange(last, own) == own ? 0U : 1U;
+    Runs* own = row.trial.empty() || question_of(row) != question ? nullptr
+                : belongs_to(row, first.conditions)               ? &turns.runs.b
+                : belongs_to(row, second.conditions)              ? &turns.runs.a
+                                                                  : nullptr;
+    if (own != nullptr) {
+      changes += std::exchange(last, own) == own ? 0U : 1U;
+    }
+    if (own != nullptr && disturbance(row).empty()) {
+      own->push_back(&row);
     }
   }
-  return turns >= 2 * kTurnsMin;
+  turns.interleaved = changes >= 2 * kTurnsMin;
+  return turns;
 }
 
-/// For systems that ran at different times: a range is the only measure of the machine's drift.
-PairRatio ratio_of_ranges(const RateRange& a, const RateRange& b) {
-  return {a.estimate_per_s / b.estimate_per_s, a.low_per_s / b.high_per_s,
-          a.high_per_s / b.low_per_s};
-}
-
-PairRatio ratio_of(const RateRange& a, const PassScatter& of_a, const RateRange& b,
-                   const PassScatter& of_b, bool interleaved) {
-  PairRatio pair = interleaved && std::min(of_a.without.size(), of_b.without.size()) >= kPassesMin
-                       ? paired_by_pass(of_a, of_b)
-                       : ratio_of_ranges(a, b);
-  pair.low = std::min(pair.low, pair.ratio / kResolution);
-  pair.high = std::max(pair.high, pair.ratio * kResolution);
-  return pair;
+/// Of a figure that all passes give together. Without turns, its range is the only measure of the
+/// machine's drift.
+Contrast by_passes(const RateRange& first, const PassScatter& of_first, const RateRange& second,
+                   const PassScatter& of_second, bool interleaved) {
+  if (interleaved && std::min(of_first.without.size(), of_second.without.size()) >= kPassesMin) {
+    return paired_contrast(pseudo_values(of_second, of_first), Metric::kAchieved);
+  }
+  return {.change = first.estimate_per_s / second.estimate_per_s,
+          .interval = Shift::Interval{first.low_per_s / second.high_per_s,
+                                      first.high_per_s / second.low_per_s}};
 }
 
 /// A figure that is only a lower bound leaves one end of the interval open, and so does one of a
-/// system that was still warming up. Other programs disturb interleaved systems alike.
-std::optional<PairRatio> opened(std::optional<PairRatio> pair, const SystemAnswer& a,
-                                const SystemAnswer& b, Bound Capacity::*limit, bool interleaved) {
+/// system that was still warming up. Other programs do not, if `shares_interference`.
+Contrast opened(Contrast contrast, const SystemAnswer& first, const SystemAnswer& second,
+                Bound Capacity::*limit, bool shares_interference) {
   const auto is_open = [&](const SystemAnswer& system) {
     const Bound bound = (*system.capacity).*limit;
-    return system.unsettled ||
-           (is_lower_bound(bound) && !(interleaved && bound == Bound::kInterference));
+    // The machine's noise alone can keep a warm-up from settling. Peaks come after it, and show
+    // for themselves whether a compiler is still at work.
+    const bool has_peaks = limit == &Capacity::throughput_bound && system.capacity->rounds > 0;
+    return (has_peaks ? system.is_compiling : system.unsettled) ||
+           (is_lower_bound(bound) && !(shares_interference && bound == Bound::kInterference));
   };
-  if (pair) {
-    pair->low = is_open(b) ? 0 : pair->low;
-    pair->high = is_open(a) ? HUGE_VAL : pair->high;
+  if (auto& interval = contrast.interval) {
+    // Servers whose speed never varies would otherwise be ordered by a rounding error.
+    interval->low = is_open(second) ? 0 : std::min(interval->low, *contrast.change / kRatioMin);
+    interval->high =
+        is_open(first) ? HUGE_VAL : std::max(interval->high, *contrast.change * kRatioMin);
   }
-  return pair;
+  return contrast;
 }
 
-std::optional<PairRatio> capacity_ratio(const Capacity& a, const Capacity& b, bool interleaved) {
+/// Whether neither left out disturbed passes that the other had to keep.
+bool share_passes(const SystemAnswer& first, const SystemAnswer& second, const Turns& turns) {
+  return turns.interleaved && first.capacity->left_out == 0 && second.capacity->left_out == 0;
+}
+
+Contrast edge_contrast(const SystemAnswer& first, const SystemAnswer& second, const Turns& turns) {
+  const Capacity& a = *first.capacity;
+  const Capacity& b = *second.capacity;
   // Where scatter left no edge, it may be above the lowest rate that failed.
   if (!a.confirmed || !b.confirmed || !a.within_target || (!b.within_target && b.lacks_hold)) {
-    return std::nullopt;
+    return {};
   }
   const RateRange none{.high_per_s = b.failing_per_s.value_or(HUGE_VAL)};
-  return ratio_of(*a.within_target, a.edge_scatter, b.within_target.value_or(none), b.edge_scatter,
-                  interleaved);
+  return opened(by_passes(*a.within_target, a.edge_scatter, b.within_target.value_or(none),
+                          b.edge_scatter, turns.interleaved),
+                first, second, &Capacity::bound, share_passes(first, second, turns));
 }
 
-std::optional<PairRatio> throughput_ratio(const Capacity& a, const Capacity& b, bool interleaved) {
+Contrast throughput_contrast(const SystemAnswer& first, const SystemAnswer& second,
+                             const Turns& rounds, const Turns& passes) {
+  const Capacity& a = *first.capacity;
+  const Capacity& b = *second.capacity;
   if (!a.throughput || !b.throughput) {
-    return std::nullopt;
+    return {};
   }
-  return ratio_of(*a.throughput, a.throughput_scatter, *b.throughput, b.throughput_scatter,
-                  interleaved);
+  // These are all rounds, disturbed or not.
+  if (const Contrast paired = contrast_of({rounds.runs}, Metric::kAchieved, rounds.pairing());
+      paired.basis != Contrast::Basis::kApart) {
+    return opened(paired, first, second, &Capacity::throughput_bound, true);
+  }
+  const auto is_repeated = [](const Capacity& each) {
+    return each.rounds > 0 ? each.rounds >= kPassesMin : each.confirmed;
+  };
+  if (!is_repeated(a) || !is_repeated(b)) {  // Its range says nothing.
+    return {.change = a.throughput->estimate_per_s / b.throughput->estimate_per_s};
+  }
+  return opened(by_passes(*a.throughput, a.throughput_scatter, *b.throughput, b.throughput_scatter,
+                          passes.interleaved),
+                first, second, &Capacity::throughput_bound,
+                a.rounds == 0 && share_passes(first, second, passes));
 }
 
-void rank_by_pairs(Answer& answer) {
-  std::vector<RankRange> ranks(answer.systems.size(), {1, answer.systems.size()});
-  for (const SystemPair& pair : answer.pairs) {
-    // The estimate of `a` is the higher one, so an interval that decides does so for `a`.
-    if (pair.capacity && pair.capacity->decided()) {
-      --ranks[pair.a].worst;
-      ++ranks[pair.b].best;
+Contrast latency_contrast(const Turns& turns, const std::set<double>& rates) {
+  std::vector<PointRuns> points;
+  for (const double rate : rates) {
+    PointRuns& point = points.emplace_back(turns.runs);
+    for (Runs* side : {&point.a, &point.b}) {
+      std::erase_if(*side, [rate](const SweepRow* row) { return row->offered_per_s != rate; });
     }
   }
-  for (std::size_t i = 0; i < ranks.size(); ++i) {
-    SystemAnswer& system = answer.systems[i];
-    if (!system.capacity || !system.capacity->confirmed) {
-      continue;
+  return contrast_of(points, Metric::kP50, turns.pairing());
+}
+
+/// The reference rates that all systems with such trials have.
+std::set<double> compared_rates(const std::vector<SweepRow>& rows) {
+  std::map<double, std::set<Conditions>> by_rate;
+  std::set<Conditions> all;
+  for (const SweepRow& row : rows) {
+    if (question_of(row) == Question::kLatency && row.offered_per_s) {
+      by_rate[*row.offered_per_s].insert(row.conditions());
+      all.insert(row.conditions());
     }
-    system.ranks = ranks[i];
-    if (ranks[i].best == ranks[i].worst &&
-        (ranks.size() > 1 || !is_lower_bound(system.capacity->bound))) {
-      system.rank = ranks[i].best;
+  }
+  std::set<double> rates;
+  for (const auto& [rate, systems] : by_rate) {
+    if (systems == all) {
+      rates.insert(rate);
+    }
+  }
+  return rates;
+}
+
+void rank_by(Question question, Answer& answer) {
+  Ranking ranking(answer.systems.size());
+  for (const SystemPair& pair : answer.pairs) {
+    ranking.add(pair.a, pair.b, pair.contrasts.at(question).standing());
+  }
+  for (std::size_t i = 0; i < answer.systems.size(); ++i) {
+    SystemAnswer& system = answer.systems[i];
+    if (system.capacity &&
+        (question == Question::kThroughput ? system.capacity->throughput.has_value()
+         : question == Question::kLatency  ? system.common.has_value()
+                                           : system.capacity->confirmed)) {
+      system.ranks[question] = ranking.of(i);
     }
   }
 }
 
 }  // namespace
 
+Contrast Answer::contrast(std::size_t first, std::size_t second, Question question) const {
+  for (const SystemPair& pair : pairs) {
+    if (pair.a == std::min(first, second) && pair.b == std::max(first, second)) {
+      const Contrast& found = pair.contrasts.at(question);
+      return first < second ? found : found.reversed();
+    }
+  }
+  return {};
+}
+
 void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
   if (!answer.unlike.empty() || !answer.violations.empty() ||
       answer.measurement_versions.size() > 1) {
     return;
   }
+  answer.compared_per_s = compared_rates(rows);
   for (std::size_t i = 0; i < answer.systems.size(); ++i) {
     for (std::size_t j = i + 1; j < answer.systems.size(); ++j) {
       const SystemAnswer& a = answer.systems[i];
@@ -115,18 +197,29 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
       if (!a.capacity || !b.capacity) {
         continue;
       }
-      const bool interleaved = took_turns(rows, a, b);
-      const auto capacity = capacity_ratio(*a.capacity, *b.capacity, interleaved);
-      const auto throughput = throughput_ratio(*a.capacity, *b.capacity, interleaved);
+      const Turns rounds = turns_of(rows, a, b, Question::kThroughput);
+      const Turns references = turns_of(rows, a, b, Question::kLatency);
+      const Turns passes = turns_of(rows, a, b, Question::kEdge);
       answer.pairs.push_back(
           {.a = i,
            .b = j,
-           .interleaved = interleaved,
-           .capacity = opened(capacity, a, b, &Capacity::bound, interleaved),
-           .throughput = opened(throughput, a, b, &Capacity::throughput_bound, interleaved)});
+           .interleaved =
+               a.capacity->is_throughput_only() ? rounds.interleaved : passes.interleaved,
+           .contrasts = {{Question::kThroughput, throughput_contrast(a, b, rounds, passes)},
+                         {Question::kLatency, latency_contrast(references, answer.compared_per_s)},
+                         {Question::kEdge, edge_contrast(a, b, passes)}}});
     }
   }
-  rank_by_pairs(answer);
+  for (const Question question : kQuestions) {
+    rank_by(question, answer);
+  }
+  for (SystemAnswer& system : answer.systems) {
+    if (const auto found = system.ranks.find(Question::kEdge);
+        found != system.ranks.end() && found->second.best == found->second.worst &&
+        (answer.systems.size() > 1 || !is_lower_bound(system.capacity->bound))) {
+      system.rank = found->second.best;
+    }
+  }
 }
 
 }  // namespace raftperf::analysis

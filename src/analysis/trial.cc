@@ -5,9 +5,11 @@
 #include <cmath>
 #include <set>
 
+#include "analysis/comparison.h"
 #include "analysis/latency_tail.h"
 #include "analysis/point.h"
 #include "base/enum_name.h"
+#include "config/options.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -70,13 +72,68 @@ double excess_of(const Trial& trial, const Target& target) {
   return trial.passed() ? std::min(excess, 1.0) : std::max(excess, 1.001);
 }
 
+/// What an open and a closed loop can have in common.
+std::pair<Conditions, Asked> without_loop(Conditions conditions) {
+  Asked asked = asked_of(SweepRow{conditions});
+  std::erase_if(asked, [](const auto& each) {
+    const record::OptionSpec* spec = record::find_option(each.first);
+    return spec != nullptr && spec->loop != record::OptionSpec::Loop::kBoth;
+  });
+  conditions.burst.reset();
+  conditions.variant.clear();
+  return {std::move(conditions), std::move(asked)};
+}
+
+/// Returns the number of groups that remain.
+std::size_t leave_out_disturbed(Counted& counted) {
+  std::set<std::uint64_t> all;
+  std::set<std::uint64_t> disturbed;
+  for (const Trial& trial : counted.trials) {
+    all.insert(trial.group);
+    if (trial.disturbed()) {
+      disturbed.insert(trial.group);
+    }
+  }
+  counted.is_disturbed = 2 * disturbed.size() > all.size();
+  if (!counted.is_disturbed) {
+    std::erase_if(counted.trials,
+                  [&](const Trial& each) { return disturbed.contains(each.group); });
+    counted.left_out = disturbed.size();
+  }
+  return all.size() - counted.left_out;
+}
+
+/// The passes have no overload, so one that placed the ladder shows where it ends.
+void close_ladder(const std::vector<Trial>& decided, std::vector<Trial>& passes) {
+  const double top = std::ranges::max(passes, {}, &Trial::rate_per_s).rate_per_s;
+  const auto overload = std::ranges::find_if(decided, [top](const Trial& each) {
+    return each.is(Purpose::kBracket) && each.saturated() && each.rate_per_s > top;
+  });
+  if (overload != decided.end() &&
+      std::ranges::none_of(passes, [](const Trial& each) { return each.is(Purpose::kPeak); })) {
+    passes.push_back(*overload);
+  }
+}
+
 }  // namespace
+
+bool is_closed_peak(const SweepRow& row) {
+  return row.trial == to_string(Purpose::kPeak) && !row.offered_per_s;
+}
+
+bool belongs_to(const SweepRow& row, const Conditions& conditions) {
+  return is_closed_peak(row) ? row.system == conditions.system &&
+                                   without_loop(row.conditions()) == without_loop(conditions)
+                             : row.conditions() == conditions;
+}
 
 std::string_view to_string(Purpose purpose) noexcept {
   return enum_name(purpose, {"start", "bracket", "ladder", "peak", "reference", "limited"});
 }
 
-bool Trial::saturated() const { return achieved_share(*row) < kSaturatedShare; }
+bool Trial::saturated() const {
+  return is_closed_peak(*row) || achieved_share(*row) < kSaturatedShare;
+}
 
 bool Trial::disturbed() const {
   return has_reason(*row, conclude::InSearch::kDisturbs) || row->steal_percent > kStealPercentMax;
@@ -114,27 +171,34 @@ std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& 
 }
 
 Counted counted_trials(std::span<const SweepRow> rows, const Target& target) {
-  Counted counted{.trials = decided_trials(rows, target)};
+  const std::vector<Trial> decided = decided_trials(rows, target);
+  Counted counted{.trials = decided};
   const bool has_passes =
-      std::ranges::any_of(counted.trials, [](const Trial& each) { return each.pass() > 0; });
+      std::ranges::any_of(decided, [](const Trial& each) { return each.pass() > 0; });
   std::erase_if(counted.trials,
                 [has_passes](const Trial& each) { return has_passes && each.pass() == 0; });
-  std::set<std::uint64_t> all;
-  std::set<std::uint64_t> disturbed;
   for (Trial& trial : counted.trials) {
     trial.group = has_passes ? trial.pass() : static_cast<std::uint64_t>(trial.row - rows.data());
-    all.insert(trial.group);
-    if (trial.disturbed()) {
-      disturbed.insert(trial.group);
+  }
+  const std::size_t groups = leave_out_disturbed(counted);
+  if (has_passes) {
+    counted.passes = groups;
+    close_ladder(decided, counted.trials);
+  }
+  return counted;
+}
+
+Counted counted_peaks(std::span<const SweepRow> rows) {
+  Counted counted;
+  for (const SweepRow& row : rows) {
+    if (is_closed_peak(row) && disturbance(row).empty() && row.achieved_per_s > 0) {
+      counted.trials.push_back({.row = &row,
+                                .rate_per_s = *row.achieved_per_s,
+                                .outcome = Trial::Outcome::kFailed,
+                                .group = counted.trials.size()});
     }
   }
-  counted.is_disturbed = 2 * disturbed.size() > all.size();
-  if (!counted.is_disturbed) {
-    std::erase_if(counted.trials,
-                  [&](const Trial& each) { return disturbed.contains(each.group); });
-    counted.left_out = disturbed.size();
-  }
-  counted.passes = has_passes ? all.size() - counted.left_out : 0;
+  counted.passes = leave_out_disturbed(counted);
   return counted;
 }
 

@@ -17,7 +17,7 @@ enum class Purpose : std::uint8_t {
   kStart,      ///< The closed loop that gives the first rate.
   kBracket,    ///< Up to saturation, then down to a rate that passes: it places the ladder.
   kLadder,     ///< One rate of one pass.
-  kPeak,       ///< Offered more than the system completes, for its maximum throughput.
+  kPeak,       ///< A closed loop that saturates the system; up to 0.4, an overload in a pass.
   kReference,  ///< At a round rate that other systems get too.
   kLimited,  ///< Any of these that the in-flight limit held back. It is repeated with a higher one.
 };
@@ -25,6 +25,12 @@ std::string_view to_string(Purpose purpose) noexcept;
 
 /// Fewer passes say too little about their scatter.
 inline constexpr std::size_t kPassesMin = 3;
+
+/// Whether the row is one of the rounds that give the maximum throughput.
+bool is_closed_peak(const SweepRow& row);
+
+/// Whether the row has these conditions. A closed peak lacks those that only an open loop has.
+bool belongs_to(const SweepRow& row, const Conditions& conditions);
 
 struct Trial {
   enum class Outcome : std::uint8_t { kPassed, kFailed, kInvalid };
@@ -45,7 +51,7 @@ struct Trial {
   [[nodiscard]] std::uint64_t pass() const { return row->pass.value_or(0); }
   [[nodiscard]] bool passed() const { return outcome == Outcome::kPassed; }
   [[nodiscard]] double achieved_per_s() const { return row->achieved_per_s.value_or(0); }
-  /// The system completed clearly less than it was offered.
+  /// The system completed clearly less than it was offered, or it is a closed peak.
   [[nodiscard]] bool saturated() const;
   /// Other programs, or other guests of the hypervisor, took enough CPU time to change the result.
   [[nodiscard]] bool disturbed() const;
@@ -75,6 +81,9 @@ struct Counted {
 /// A pass with a disturbed trial is left out whatever its outcome, since leaving out only misses
 /// would raise the figures.
 Counted counted_trials(std::span<const SweepRow> rows, const Target& target);
+
+/// The same for the closed peaks, each of which counts as a pass.
+Counted counted_peaks(std::span<const SweepRow> rows);
 
 /// To three significant digits. REQUIRES: rate > 0.
 double rounded_rate(double rate);

@@ -22,28 +22,11 @@ using load::kFailedShareMax;
 constexpr std::size_t kAllPairsUpTo = 32;  // Values; their pairs grow with the square.
 constexpr std::array kValueMetrics{Metric::kAchieved, Metric::kP50, Metric::kP99, Metric::kFailed};
 
-/// Repeat, direction, and a count that keeps apart the same repeat of several sweeps.
-using Round = std::tuple<std::uint64_t, std::string, std::size_t>;
-using RowsByLoad = std::map<double, const SweepRow*>;
-
-struct RoundResult {
-  std::map<Metric, double> figures{};
-  std::size_t overloaded_runs = 0;
-};
-
 struct Contender {
   ValueResult value;
-  std::map<Round, RowsByLoad> rows{};
-  std::map<Round, RoundResult> rounds{};  ///< Those that have every common load.
+  std::map<double, std::vector<const SweepRow*>> rows{};  ///< By load.
+  Rounds rounds{};                                        ///< Over the common loads.
 };
-
-std::optional<double> figure_of(const SweepRow& row, Metric metric) {
-  if (!is_latency(metric)) {
-    return metric == Metric::kAchieved ? row.achieved_per_s : failed_share(row);
-  }
-  const auto ns = metric == Metric::kP50 ? row.p50_ns : row.p99_ns;
-  return ns ? std::optional(static_cast<double>(*ns)) : std::nullopt;
-}
 
 std::vector<Contender> contenders_of(const std::vector<const SweepRow*>& rows) {
   std::map<Asked, Contender> by_value;
@@ -53,12 +36,8 @@ std::vector<Contender> contenders_of(const std::vector<const SweepRow*>& rows) {
     asked.erase("threads");
     Contender& contender = by_value[asked];
     contender.value.asked = std::move(asked);
-    const double load =
-        row->offered_per_s.value_or(static_cast<double>(row->outstanding.value_or(0)));
-    Round round{row->repeat.value_or(0), row->direction, 0};
-    while (!contender.rows[round].emplace(load, row).second) {
-      ++std::get<2>(round);
-    }
+    contender.rows[row->offered_per_s.value_or(static_cast<double>(row->outstanding.value_or(0)))]
+        .push_back(row);
   }
   std::vector<Contender> contenders;
   contenders.reserve(by_value.size());
@@ -69,62 +48,37 @@ std::vector<Contender> contenders_of(const std::vector<const SweepRow*>& rows) {
 }
 
 std::vector<double> common_loads(const std::vector<Contender>& contenders) {
-  std::map<double, std::set<const Contender*>> by_load;
+  std::map<double, std::size_t> values_at;
   for (const Contender& contender : contenders) {
-    for (const auto& [round, rows] : contender.rows) {
-      for (const auto& [load, row] : rows) {
-        by_load[load].insert(&contender);
-      }
+    for (const auto& [load, rows] : contender.rows) {
+      ++values_at[load];
     }
   }
   std::vector<double> loads;
-  for (const auto& [load, having] : by_load) {
-    if (having.size() == contenders.size()) {
+  for (const auto& [load, count] : values_at) {
+    if (count == contenders.size()) {
       loads.push_back(load);
     }
   }
   return loads;
 }
 
-/// Geometric means over the loads, so that each counts alike; of failures the arithmetic mean.
-std::optional<RoundResult> round_result(const RowsByLoad& rows, const std::vector<double>& loads) {
-  std::map<Metric, std::vector<double>> figures;
-  RoundResult result;
-  for (const double load : loads) {
-    if (!rows.contains(load)) {
-      return std::nullopt;
-    }
-    const SweepRow& row = *rows.at(load);
-    const bool fails = row.load == LoadStatus::kOverloaded || !row.failure.empty() ||
-                       failed_share(row).value_or(0) >= kFailedShareMax;
-    result.overloaded_runs += fails ? 1 : 0;
-    for (const Metric metric : kValueMetrics) {
-      if (const auto figure = figure_of(row, metric)) {
-        figures[metric].push_back(*figure);
-      }
-    }
-  }
-  const double weight = 1 / static_cast<double>(loads.size());
-  for (const auto& [metric, each] : figures) {
-    double mean = metric == Metric::kFailed ? 0 : 1;
-    for (const double figure : each) {
-      mean = metric == Metric::kFailed ? mean + figure * weight : mean * std::pow(figure, weight);
-    }
-    if (each.size() == loads.size()) {
-      result.figures[metric] = mean;
-    }
-  }
-  return result;
+std::size_t overloaded_runs(const std::vector<const SweepRow*>& round) {
+  return static_cast<std::size_t>(std::ranges::count_if(round, [](const SweepRow* row) {
+    return row->load == LoadStatus::kOverloaded || !row->failure.empty() ||
+           failed_share(*row).value_or(0) >= kFailedShareMax;
+  }));
 }
 
 void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& loads) {
   std::map<Round, std::size_t> values_in;
   for (Contender& contender : contenders) {
-    for (const auto& [round, rows] : contender.rows) {
-      if (auto result = round_result(rows, loads)) {
-        contender.rounds[round] = *std::move(result);
-        ++values_in[round];
-      }
+    std::vector<std::vector<const SweepRow*>> points(loads.size());
+    std::ranges::transform(loads, points.begin(),
+                           [&contender](double load) { return contender.rows.at(load); });
+    contender.rounds = rounds_of(points);
+    for (const auto& [round, runs] : contender.rounds) {
+      ++values_in[round];
     }
   }
   // Such as the run that checks for drift: it would move one value's medians alone.
@@ -134,10 +88,12 @@ void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& 
       std::erase_if(contender.rounds, is_alone);
     }
     std::map<Metric, std::vector<double>> figures;
-    for (const auto& [round, result] : contender.rounds) {
-      contender.value.overloaded_runs += result.overloaded_runs;
-      for (const auto& [metric, figure] : result.figures) {
-        figures[metric].push_back(figure);
+    for (const auto& [round, runs] : contender.rounds) {
+      contender.value.overloaded_runs += overloaded_runs(runs);
+      for (const Metric metric : kValueMetrics) {
+        if (const auto figure = figure_of(runs, metric)) {
+          figures[metric].push_back(*figure);
+        }
       }
     }
     for (const auto& [metric, each] : figures) {
@@ -147,31 +103,30 @@ void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& 
   }
 }
 
-ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<Metric>& metrics) {
+ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<double>& loads) {
   ValuePair pair;
-  std::map<Metric, Samples> samples;
   for (const auto& [round, of_a] : a.rounds) {
     if (!b.rounds.contains(round)) {
       continue;
     }
-    const RoundResult& of_b = b.rounds.at(round);
+    const auto& of_b = b.rounds.at(round);
     ++pair.repeats;
-    pair.a_failed_more += of_a.overloaded_runs > of_b.overloaded_runs ? 1 : 0;
-    pair.b_failed_more += of_b.overloaded_runs > of_a.overloaded_runs ? 1 : 0;
-    for (const Metric metric : kValueMetrics) {
-      if (of_a.figures.contains(metric) && of_b.figures.contains(metric)) {
-        samples[metric].a.push_back(of_a.figures.at(metric));
-        samples[metric].b.push_back(of_b.figures.at(metric));
-      }
+    pair.a_failed_more += overloaded_runs(of_a) > overloaded_runs(of_b) ? 1U : 0U;
+    pair.b_failed_more += overloaded_runs(of_b) > overloaded_runs(of_a) ? 1U : 0U;
+    const auto failed_of_a = figure_of(of_a, Metric::kFailed);
+    if (const auto failed_of_b = figure_of(of_b, Metric::kFailed); failed_of_a && failed_of_b) {
+      pair.failed.a.push_back(*failed_of_a);
+      pair.failed.b.push_back(*failed_of_b);
     }
   }
-  for (const auto& [metric, both] : samples) {
-    const bool decides = std::ranges::count(metrics, metric) > 0;
-    if (metric == Metric::kFailed) {
-      pair.failed = both;
-    } else if (const auto ratio = paired_ratio(both.a, both.b, paired_confidence(metric));
-               ratio && (decides || is_latency(metric))) {
-      (decides ? pair.ratios : pair.others)[metric] = *ratio;
+  std::vector<PointRuns> points(loads.size());
+  std::ranges::transform(loads, points.begin(), [&](double load) {
+    return PointRuns{.a = b.rows.at(load), .b = a.rows.at(load)};
+  });
+  for (const Metric metric : kValueMetrics) {
+    if (const Contrast contrast = contrast_of(points, metric, Pairing::kByRound);
+        contrast.basis != Contrast::Basis::kApart) {
+      pair.contrasts[metric] = contrast;
     }
   }
   return pair;
@@ -179,8 +134,8 @@ ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<Metr
 
 /// Less is better: the usual number of overloaded runs in a repeat, the failed share where it
 /// matters, then the deciding figures.
-std::tuple<std::size_t, double, double> standing_of(const ValueResult& value,
-                                                    const std::vector<Metric>& metrics) {
+std::tuple<std::size_t, double, double> order_of(const ValueResult& value,
+                                                 const std::vector<Metric>& metrics) {
   double cost = 0;
   for (const Metric metric : metrics) {
     const auto figure = value.figures.find(metric);
@@ -195,27 +150,34 @@ std::tuple<std::size_t, double, double> standing_of(const ValueResult& value,
           std::floor(failed / kFailedShareMax), cost};
 }
 
-void rank_contenders(std::vector<Contender>& contenders, ValueComparison& comparison) {
+/// Slices may show another order than the medians of the unsliced runs.
+void order_contenders(std::vector<Contender>& contenders, const ValueComparison& comparison) {
   std::ranges::stable_sort(contenders, {}, [&comparison](const Contender& each) {
-    return standing_of(each.value, comparison.metrics);
+    return order_of(each.value, comparison.metrics);
   });
+  if (pair_of(contenders[0], contenders[1], comparison.loads).standing(comparison.metrics) ==
+      Standing::kWorse) {
+    std::swap(contenders[0], contenders[1]);
+  }
+}
+
+void rank_contenders(const std::vector<Contender>& contenders, ValueComparison& comparison) {
   const bool has_all_pairs = contenders.size() <= kAllPairsUpTo;
-  std::vector<std::size_t> defeats(contenders.size());
+  Ranking ranking(contenders.size());
   for (std::size_t a = 0; a < (has_all_pairs ? contenders.size() : 1); ++a) {
     for (std::size_t b = a + 1; b < contenders.size(); ++b) {
       ValuePair& pair =
-          comparison.pairs.emplace_back(pair_of(contenders[a], contenders[b], comparison.metrics));
+          comparison.pairs.emplace_back(pair_of(contenders[a], contenders[b], comparison.loads));
       pair.a = a;
       pair.b = b;
-      defeats[b] += pair.a_wins() ? 1U : 0U;
-      defeats[a] += pair.reversed().a_wins() ? 1U : 0U;
+      ranking.add(a, b, pair.standing(comparison.metrics));
       comparison.repeats = std::max(comparison.repeats, pair.repeats);
     }
   }
   for (std::size_t i = 0; i < contenders.size(); ++i) {
     ValueResult& value = comparison.values.emplace_back(contenders[i].value);
-    if (comparison.repeats > 1 && value.repeats > 1 && (has_all_pairs || defeats[i] == 0)) {
-      value.rank = defeats[i] + 1;
+    if (comparison.repeats > 1 && value.repeats > 1 && (has_all_pairs || ranking.of(i).best == 1)) {
+      value.rank = ranking.of(i).best;
     }
   }
 }
@@ -226,8 +188,8 @@ bool ran_apart(const std::vector<Contender>& contenders) {
   std::set<std::string> lasts;
   for (const Contender& contender : contenders) {
     std::set<std::string> starts;
-    for (const auto& [round, rows] : contender.rows) {
-      starts.insert(rows.begin()->second->start_utc);
+    for (const auto& [round, runs] : contender.rounds) {
+      starts.insert(runs.front()->start_utc);
     }
     starts.erase("");
     if (starts.size() > 1) {
@@ -278,6 +240,7 @@ std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>&
     return std::nullopt;
   }
   take_rounds(contenders, comparison.loads);
+  order_contenders(contenders, comparison);
   rank_contenders(contenders, comparison);
   label_values(comparison.values);
   comparison.is_interleaved = !ran_apart(contenders);
@@ -314,45 +277,47 @@ ValuePair ValuePair::reversed() const {
                   .a_failed_more = b_failed_more,
                   .b_failed_more = a_failed_more,
                   .failed = {.a = failed.b, .b = failed.a}};
-  for (const auto& [metric, ratio] : others) {
-    other.others[metric] = ratio.inverse();
-  }
-  for (const auto& [metric, ratio] : ratios) {
-    other.ratios[metric] = ratio.inverse();
+  for (const auto& [metric, contrast] : contrasts) {
+    other.contrasts[metric] = contrast.reversed();
   }
   return other;
 }
 
-std::optional<MeanInterval> ValuePair::failed_excess(double factor) const {
-  std::vector<double> differences(failed.a.size());
-  std::ranges::transform(failed.a, failed.b, differences.begin(),
-                         [factor](double own, double other) { return own - factor * other; });
-  return paired_mean(differences, paired_confidence(Metric::kFailed));
-}
-
 bool ValuePair::a_wins_by_failures() const {
-  const auto excess = failed_excess();
   return (repeats > 1 && b_failed_more == repeats) ||
-         (excess && excess->high < 0 && excess->mean <= -kFailedShareMax);
+         (contrasts.contains(Metric::kFailed) &&
+          contrasts.at(Metric::kFailed).standing() == Standing::kBetter);
 }
 
 bool ValuePair::a_is_flattered() const {
-  const auto excess = failed_excess();
-  return 2 * a_failed_more >= repeats || (excess && excess->mean >= kFailedShareMax);
+  return 2 * a_failed_more >= repeats || (contrasts.contains(Metric::kFailed) &&
+                                          contrasts.at(Metric::kFailed).change >= kFailedShareMax);
 }
 
-std::optional<Metric> ValuePair::a_wins_by() const {
-  std::optional<Metric> better;
-  for (const auto& [metric, ratio] : ratios) {
-    const PairRatio advantage = is_latency(metric) ? ratio.inverse() : ratio;
-    if (advantage.high < 1 && advantage.ratio <= 1 / kRatioMin) {
-      return std::nullopt;
-    }
-    if (!better && advantage.low > 1 && advantage.ratio >= kRatioMin) {
-      better = metric;
-    }
+std::optional<Metric> ValuePair::a_wins_by(const std::vector<Metric>& metrics) const {
+  const auto first_that_is = [&](Standing wanted) {
+    return std::ranges::find_if(metrics, [&](Metric metric) {
+      return contrasts.contains(metric) && contrasts.at(metric).standing() == wanted;
+    });
+  };
+  const auto better = first_that_is(Standing::kBetter);
+  const bool wins = better != metrics.end() && first_that_is(Standing::kWorse) == metrics.end();
+  return wins && !a_is_flattered() ? std::optional(*better) : std::nullopt;
+}
+
+Standing ValuePair::standing(const std::vector<Metric>& metrics) const {
+  const ValuePair other = reversed();
+  if (a_wins_by_failures() || a_wins_by(metrics)) {
+    return Standing::kBetter;
   }
-  return a_is_flattered() ? std::nullopt : better;
+  if (other.a_wins_by_failures() || other.a_wins_by(metrics)) {
+    return Standing::kWorse;
+  }
+  const bool is_equal = std::ranges::all_of(metrics, [&](Metric metric) {
+    return contrasts.contains(metric) && contrasts.at(metric).standing() == Standing::kEqual;
+  });
+  return is_equal && !a_is_flattered() && !other.a_is_flattered() ? Standing::kEqual
+                                                                  : Standing::kUnresolved;
 }
 
 std::optional<ValuePair> ValueComparison::pair(std::size_t a, std::size_t b) const {
@@ -368,7 +333,7 @@ std::optional<ValuePair> ValueComparison::pair(std::size_t a, std::size_t b) con
 std::vector<std::size_t> ValueComparison::leaders() const {
   std::vector<std::size_t> found{0};
   for (const ValuePair& each : pairs) {
-    if (each.a == 0 && !each.a_wins()) {
+    if (each.a == 0 && each.standing(metrics) != Standing::kBetter) {
       found.push_back(each.b);
     }
   }
@@ -408,16 +373,16 @@ void add_to_answer(const std::vector<ValueComparison>& comparisons, record::Json
   for (const ValueComparison& comparison : comparisons) {
     const auto& values = comparison.values;
     for (const ValuePair& pair : comparison.pairs) {
-      for (const auto& [metric, ratio] : pair.ratios) {
-        answer["pairs"].push_back({{"a", values[pair.a].label},
-                                   {"b", values[pair.b].label},
-                                   {"metric", metric_word(metric)},
-                                   {"ratio", ratio.ratio},
-                                   {"low", ratio.low},
-                                   {"high", ratio.high},
-                                   {"decided", ratio.decided()},
-                                   {"interleaved", comparison.is_interleaved},
-                                   {"system", comparison.system}});
+      for (const Metric metric : comparison.metrics) {
+        if (!pair.contrasts.contains(metric)) {
+          continue;
+        }
+        record::Json json{{"a", values[pair.a].label},
+                          {"b", values[pair.b].label},
+                          {"metric", metric_word(metric)}};
+        json.update(to_json(pair.contrasts.at(metric)));
+        json.update({{"interleaved", comparison.is_interleaved}, {"system", comparison.system}});
+        answer["pairs"].push_back(std::move(json));
       }
     }
     record::Json table = record::Json::array();

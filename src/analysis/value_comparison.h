@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "analysis/comparison.h"
-#include "analysis/pair_ratio.h"
 
 namespace raftperf::analysis {
 
@@ -32,20 +31,18 @@ struct ValuePair {
   std::size_t repeats = 0;
   std::size_t a_failed_more = 0;  ///< Repeats in which it had more overloaded runs than the other.
   std::size_t b_failed_more = 0;
-  std::map<Metric, PairRatio> ratios{};  ///< a / b, of the deciding metrics that have one.
-  std::map<Metric, PairRatio> others{};  ///< The same of p50 and p99, where they do not decide.
-  Samples failed{};                      ///< The failed share in each repeat.
+  std::map<Metric, Contrast> contrasts{};  ///< a / b, of the metrics that have an interval.
+  Samples failed{};                        ///< The failed share in each repeat.
 
   [[nodiscard]] ValuePair reversed() const;
-  /// The failed share of `a`, less `factor` times that of `b`.
-  [[nodiscard]] std::optional<MeanInterval> failed_excess(double factor = 1) const;
   /// `b` was overloaded more often in every repeat, or failed a larger share of its operations.
   [[nodiscard]] bool a_wins_by_failures() const;
   /// Percentiles improve when slow operations fail, so then the figures of `a` prove no advantage.
   [[nodiscard]] bool a_is_flattered() const;
-  /// The metric in which `a` is better, if it is worse in none.
-  [[nodiscard]] std::optional<Metric> a_wins_by() const;
-  [[nodiscard]] bool a_wins() const { return a_wins_by_failures() || a_wins_by(); }
+  /// The first of `metrics` in which `a` is better, if it is worse in none.
+  [[nodiscard]] std::optional<Metric> a_wins_by(const std::vector<Metric>& metrics) const;
+  /// Of `a`: by failures, or else by all of `metrics`.
+  [[nodiscard]] Standing standing(const std::vector<Metric>& metrics) const;
 };
 
 struct ValueComparison {

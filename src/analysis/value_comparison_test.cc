@@ -164,7 +164,7 @@ TEST(ValueComparison, AnInvalidRunLosesOnlyItsRepeat) {
   rows[0].achieved_per_s = 1e6;
   const ValueComparison comparison = compare_values(rows).at(0);
   EXPECT_EQ(comparison.repeats, 5U);
-  EXPECT_NEAR(comparison.pairs.at(0).ratios.at(Metric::kAchieved).ratio, 2, 0.15);
+  EXPECT_NEAR(*comparison.pairs.at(0).contrasts.at(Metric::kAchieved).change, 2, 0.15);
   EXPECT_EQ(comparison.notes.at(0), "1 run left out: measurement INVALID");
   rows.resize(4);
   EXPECT_EQ(outcome_of(rows, 0.1), MarginIs::kUndecided);
@@ -184,7 +184,7 @@ TEST(ValueComparison, SeveralLoadsCountAlikeAndABetterMedianNeedsNoWorseTail) {
       rows.back().repeat = repeat;
     }
   }
-  EXPECT_NEAR(compare_values(rows).at(0).pairs.at(0).ratios.at(Metric::kP50).ratio, 0.5, 1e-9);
+  EXPECT_NEAR(*compare_values(rows).at(0).pairs.at(0).contrasts.at(Metric::kP50).change, 0.5, 1e-9);
   EXPECT_EQ(winner_of(rows), "rtt=1ms");
   for (SweepRow& row : rows) {
     row.p99_ns = row.variant == "rtt=1ms" ? 9'000'000 : 5'000'000;

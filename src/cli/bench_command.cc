@@ -3,6 +3,7 @@
 #include "base/say.h"
 #include "cli/console.h"
 #include "cli/default_system.h"
+#include "cli/machine_warning.h"
 #include "cli/print_answer.h"
 #include "cli/search_budget.h"
 #include "cli/selftest_command.h"
@@ -14,25 +15,25 @@ namespace {
 
 constexpr const char* kWithin = "3m";
 constexpr double kPrecisionPercent = 10;
-constexpr std::chrono::seconds kQuickWithin{38};       // A minute with the selftest and the report.
+constexpr std::chrono::seconds kQuickWithin{32};       // Five systems stay under three minutes.
 constexpr std::chrono::minutes kKubernetesWithin{20};  // Each trial preloads its own database.
-constexpr double kQuickPrecision = 0.3;
 
 /// `raftperf bench [SYSTEM...]`: from nothing to the answer: how much load does each system carry
 /// within the target on this machine?
 class BenchCommand final : public Command {
  public:
   explicit BenchCommand(const Arguments& root)
-      : Command(root, "bench", "Compare the capacity of systems, 2 to 5 minutes each"),
+      : Command(root, "bench", "Compare throughput, latency and capacity, 2 to 5 minutes each"),
         options_([](const OptionSpec& spec) { return spec.suits_many_loads(); }) {
     arguments().add_option("systems", systems_, "system names or description files [libraft]");
     arguments().add_flag("--markdown", markdown_, "print the comparison for a pull request");
-    arguments().add_flag("--quick", quick_, "a rough result, in about half a minute per system");
+    arguments().add_flag("--quick", quick_,
+                         "only the throughput, in about half a minute per system");
     options_.replace("profile", "uniform");  // or their operations would not be alike
     budget_.add_to(arguments(), options_);
     arguments().add_examples(
         {"raftperf bench                               # libraft",
-         "raftperf bench libraft openraft etcd         # which one sustains more?",
+         "raftperf bench libraft openraft etcd         # which one is fastest?",
          "raftperf bench openraft --durability fsync   # with a durable log"});
   }
 
@@ -75,7 +76,9 @@ class BenchCommand final : public Command {
         tested != kDone) {
       return tested;
     }
-    const auto statements = experiment::run_bench(plans, console.start(), folder, problems);
+    const experiment::Context& context = console.start();
+    warn_of_machine(plans, context);
+    const auto statements = experiment::run_bench(plans, context, folder, problems);
     return folder.rows().empty()
                ? conclusion_of(statements).status
                : print_answer(place, folder, goal.target, output, problems, statements, words);
@@ -85,7 +88,7 @@ class BenchCommand final : public Command {
   /// Leaves alone what the user has chosen.
   Result<void> shorten(experiment::SearchGoal& goal) {
     goal.within = budget_.within_option.given() ? goal.within : kQuickWithin;
-    goal.precision = budget_.precision_option.given() ? goal.precision : kQuickPrecision;
+    goal.has_passes = false;
     for (const auto& [name, value] :
          {std::pair("warmup", "200ms"), std::pair("measure", "400ms")}) {
       TRY(options_.given(name) ? Result<void>() : options_.set(name, value));

@@ -11,6 +11,7 @@
 #include "experiment/sweep/timetable.h"
 #include "report/answer.h"
 #include "report/capacity_text.h"
+#include "report/ranking.h"
 #include "report/report.h"
 #include "report/terminal.h"
 
@@ -74,6 +75,16 @@ void Console::system_started(const std::string& system, std::size_t position, st
 
 void Console::warmed_up(const record::AutoWarmupRecord& warmup) {
   say(stream_, "warm-up {} after {:.0f} s\n", warmup.status, warmup.length_s);
+}
+
+void Console::round_started(std::uint64_t round, std::uint64_t count) {
+  say(stream_, "{}throughput: round {} of at most {}\n", round == 1 ? "\n" : "", round, count);
+  std::fflush(stream_);
+}
+
+void Console::throughput_measured(const std::vector<analysis::SweepRow>& rows) {
+  say(stream_, "\n{}\n", report::wrapped(report::throughput_sentence(analysis::answer(rows)), 0));
+  std::fflush(stream_);
 }
 
 void Console::pass_ended(const std::string& system, std::span<const experiment::TrialRequest> pass,

@@ -33,6 +33,8 @@ class Console final : public experiment::Listener {
   void run_ended() override { progress_.close(); }
   void system_started(const std::string& system, std::size_t position, std::size_t count) override;
   void warmed_up(const record::AutoWarmupRecord& warmup) override;
+  void round_started(std::uint64_t round, std::uint64_t count) override;
+  void throughput_measured(const std::vector<analysis::SweepRow>& rows) override;
   void pass_ended(const std::string& system, std::span<const experiment::TrialRequest> pass,
                   const analysis::Capacity& capacity, load::Duration left) override;
   void point_started(const std::string& name, std::size_t position, std::size_t count,

@@ -10,6 +10,7 @@
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "cli/console.h"
+#include "cli/machine_warning.h"
 #include "cli/print_answer.h"
 #include "cli/search_budget.h"
 #include "experiment/search_runner.h"
@@ -128,7 +129,9 @@ class SearchCommand final : public Command {
       say(stream, "in each trial a follower is down for {} and must catch up\n", away_);
     }
     std::fflush(stream);
-    SearchRunner runner(plan, console.start(), folder);
+    const experiment::Context& context = console.start();
+    warn_of_machine({&plan, 1}, context);
+    SearchRunner runner(plan, context, folder);
     runner.search();
     const analysis::Capacity capacity = analysis::capacity_of(runner.rows(), target);
     analysis::Answer answer = analysis::answer(runner.rows(), target);

@@ -276,6 +276,9 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const 
         fs::path(options_.text("hdr-out")).filename().string());
   }
   experiment::SweepRunner runner(console.start(), folder, plan.time_per_system);
+  if (plan.has_slices) {
+    runner.use_slices();
+  }
   const SweepOutcome outcome = runner.measure(runs, progress.to_do);
   if (!outcome.cannot_go_on.empty()) {
     say(stderr, "raftperf: {}; run the same command to resume\n", outcome.cannot_go_on);

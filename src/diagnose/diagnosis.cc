@@ -85,6 +85,14 @@ record::StallsRecord stalls_record(const std::vector<Stall>& stalls,
                                    const std::vector<ThreadEvidence>& threads,
                                    const load::Summary& summary, const record::RunRecord& record) {
   record::StallsRecord result{.count = stalls.size()};
+  if (const double window_s = record.window.measure_s; window_s > 0) {
+    double stalled_s = 0;
+    for (const Stall& stall : stalls) {
+      const double inside_s = std::min(stall.to_s, window_s) - std::max(stall.from_s, 0.0);
+      stalled_s += stall.is_clients ? 0 : std::max(inside_s, 0.0);
+    }
+    result.time_share = stalled_s / window_s;
+  }
   if (stalls.empty()) {
     return result;
   }

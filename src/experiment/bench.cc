@@ -87,15 +87,15 @@ conclude::Statements run_bench(const std::vector<SearchPlan>& plans, const Conte
     contestants.push_back(&runners.emplace_back(plan, context, folder, runners.size()));
   }
   const auto seed = static_cast<std::uint64_t>(context.now().time_since_epoch().count());
-  Tournament(contestants, context, seed).bench();
+  Tournament(contestants, context, folder, seed).bench();
   for (std::size_t i = 0; i < plans.size(); ++i) {
     const SearchRunner& runner = runners[i];
     if (!runner.problem().empty()) {
       problems[plans[i].system] = runner.problem();
       statements.push_back(runner.statements().front());
     } else if (const auto found = analysis::capacity_of(runner.rows(), plans[i].search.target);
-               runner.status() == kDone && !context.signals.stopping() && !found.within_target &&
-               is_lower_bound(found.bound)) {
+               plans[i].search.has_passes && runner.status() == kDone &&
+               !context.signals.stopping() && !found.within_target && is_lower_bound(found.bound)) {
       // The headline names the limit.
       problems[plans[i].system] = "no usable figure: the machine or the client was the limit";
       statements.push_back(conclude::statement("no_figure"));

@@ -26,9 +26,9 @@ Result<std::vector<SearchPlan>> plan_bench(const std::vector<std::string>& syste
                                            const Options& options, const SearchGoal& goal,
                                            const Place& place);
 
-/// Searches each system's capacity and measures a rate common to all. A system that fails is added
-/// to `problems`, and the others are still measured. Returns what the command adds to the findings
-/// of its rows. Blocks.
+/// Measures each system's throughput, its capacity, and rates common to all. A system that fails is
+/// added to `problems`, and the others are still measured. Returns what the command adds to the
+/// findings of its rows. Blocks.
 conclude::Statements run_bench(const std::vector<SearchPlan>& plans, const Context& context,
                                sweep::SweepFolder& folder, Problems& problems);
 

@@ -217,7 +217,7 @@ TEST_F(Bench, ComparesADescriptionFileWithAShippedSystemAtACommonRate) {
                                     return row.trial == "reference" &&
                                            row.offered_per_s == last.offered_per_s;
                                   }),
-            2);
+            2 * 5);
 }
 
 TEST_F(Bench, TakesTurnsWithOneClusterRunningAndEndsOnceAllArePrecise) {
@@ -241,7 +241,8 @@ TEST_F(Bench, TakesTurnsWithOneClusterRunningAndEndsOnceAllArePrecise) {
 
 TEST_F(Bench, StopsNoClusterBeforeTheLastTrial) {
   ASSERT_EQ(bench({"libraft", describe("mine")}), kDone) << notices_;
-  EXPECT_EQ(std::ranges::count(results_.rows(), "reference", &analysis::SweepRow::trial), 2);
+  EXPECT_EQ(std::ranges::count(results_.rows(), "reference", &analysis::SweepRow::trial),
+            2 * 2 * 5);
   EXPECT_EQ(measurer_.runs_after_a_stop, 0);
   EXPECT_FALSE(measurer_.is_running());
 }
@@ -268,7 +269,12 @@ TEST_F(Bench, RepeatsATrialWithAnElectionAfterAThaw) {
 }
 
 TEST_F(Bench, NeverAgainFreezesASystemThatDidNotResume) {
-  measurer_.change = [this](const run::Plan& plan, run::SessionResult& result) {
+  int crowded_before = 0;
+  measurer_.change = [&](const run::Plan& plan, run::SessionResult& result) {
+    // It idles beside the other's peaks, but beside no trial whose latency counts.
+    if (std::exchange(crowded_before, measurer_.crowded_runs) < measurer_.crowded_runs) {
+      EXPECT_EQ(plan.load.mode, load::LoadMode::kClosed);
+    }
     if (plan.system == "mine" && measurer_.thaws()) {
       result.error = {run::SessionFailure::kCluster, "no stable leader"};
     }
@@ -276,7 +282,6 @@ TEST_F(Bench, NeverAgainFreezesASystemThatDidNotResume) {
   ASSERT_EQ(bench({"libraft", describe("mine")}), kDone) << notices_;
   EXPECT_EQ(notices_, "mine: no stable leader; trying again\n");
   EXPECT_EQ(measurer_.clusters, 3);
-  EXPECT_EQ(measurer_.crowded_runs, 0);
   expect_capacity_of("mine");
 }
 

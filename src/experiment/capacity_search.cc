@@ -6,6 +6,8 @@
 #include <map>
 #include <numbers>
 
+#include "analysis/in_flight_demand.h"
+
 namespace raftperf::experiment {
 namespace {
 
@@ -16,8 +18,8 @@ using analysis::Trial;
 constexpr double kOperationsMin = 150;  // A run needs 100; Poisson arrivals scatter.
 constexpr double kStepUp = 1.6;
 constexpr double kStepDown = 0.5;
-constexpr double kOverload = 1.2;
-constexpr double kReferenceLength = 3;
+// In a shorter peak, one snapshot more or less would decide the throughput.
+constexpr double kPeakMinS = 1;
 constexpr std::size_t kUndecidedMax = 3;
 
 constexpr double kLadderStep = std::numbers::sqrt2;
@@ -32,9 +34,7 @@ double offered(double rate, const SearchOptions& options) {
 }
 
 TrialRequest request(Purpose purpose, double rate, const SearchOptions& options) {
-  return {.purpose = purpose,
-          .rate_per_s = offered(rate, options),
-          .measure_s = (purpose == Purpose::kReference ? kReferenceLength : 1) * options.short_s};
+  return {.purpose = purpose, .rate_per_s = offered(rate, options), .measure_s = options.short_s};
 }
 
 double most_achieved(std::span<const Trial> trials) {
@@ -48,6 +48,11 @@ double most_achieved(std::span<const Trial> trials) {
 /// Whether the system kept up with the highest rate that may be offered.
 bool is_at_ceiling(const Trial& trial, const SearchOptions& options) {
   return trial.rate_per_s >= options.highest_per_s && !trial.saturated();
+}
+
+bool meets_ceiling(std::span<const Trial> trials, const SearchOptions& options) {
+  return std::ranges::any_of(
+      trials, [&options](const Trial& each) { return is_at_ceiling(each, options); });
 }
 
 /// Every rate that a pass may have, with its number of trials so far.
@@ -123,7 +128,8 @@ bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
           (rows.size() > kUndecidedMax &&
            std::ranges::count(rows.last(kUndecidedMax), to_string(Purpose::kLimited),
                               &SweepRow::trial) == 0 &&
-           analysis::decided_trials(rows.last(kUndecidedMax), options.target).empty()));
+           analysis::decided_trials(rows.last(kUndecidedMax), options.target).empty() &&
+           analysis::counted_peaks(rows.last(kUndecidedMax)).trials.empty()));
 }
 
 std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,
@@ -149,6 +155,26 @@ std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,
   return request(Purpose::kBracket, std::min(lowest->rate_per_s, most) * kStepDown, options);
 }
 
+std::optional<TrialRequest> peak_trial(std::uint64_t round, std::span<const SweepRow> rows,
+                                       const SearchOptions& options) {
+  const std::vector<Trial> trials = analysis::decided_trials(rows, options.target);
+  if (trials.empty() || meets_ceiling(trials, options)) {
+    return std::nullopt;
+  }
+  const Trial& most = *std::ranges::max_element(trials, {}, &Trial::achieved_per_s);
+  // Only by the trials that placed the ladder, so that all rounds have the same clients.
+  const auto placing = rows.first(static_cast<std::size_t>(
+      std::ranges::find_if(rows, analysis::is_closed_peak) - rows.begin()));
+  const double needed = std::ceil(
+      analysis::rounded_rate(std::max(1.0, analysis::InFlightDemand(placing, options.target)
+                                               .saturating_clients(most.achieved_per_s()))));
+  const auto clients = static_cast<std::uint64_t>(needed);
+  return TrialRequest{.purpose = Purpose::kPeak,
+                      .measure_s = std::max(options.short_s, kPeakMinS),
+                      .round = round,
+                      .clients = std::min(clients, most.row->max_inflight.value_or(clients))};
+}
+
 std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const SweepRow> rows,
                                       const analysis::Capacity& capacity,
                                       const SearchOptions& options) {
@@ -165,26 +191,24 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const Swee
                std::ssize(rates));
   std::ptrdiff_t begin = end - 2 * kRungsEachSide;
   // It reaches down to the confirmed rate, or one rung further while none of its rates qualifies.
-  if (capacity.held) {
-    begin = std::min(begin, position(capacity.held->rate_per_s) - 1);
+  const auto candidate = capacity.held ? capacity.held->rate_per_s : capacity.promising_per_s;
+  if (candidate) {
+    begin = std::min(begin, position(*candidate) - 1);
   } else if (capacity.within_target && capacity.passes >= analysis::kPassesMin) {
     --begin;
   }
-  const bool has_peak = std::ranges::none_of(
-      trials, [&options](const Trial& each) { return is_at_ceiling(each, options); });
-  const bool needs_lower_rates = !capacity.held && capacity.passes >= analysis::kPassesMin;
-  if (!has_peak && !needs_lower_rates && std::ranges::all_of(trials, &Trial::passed)) {
+  const bool needs_lower_rates = !capacity.held &&
+                                 capacity.promising_per_s < options.highest_per_s &&
+                                 capacity.passes >= analysis::kPassesMin;
+  if (meets_ceiling(trials, options) && !needs_lower_rates &&
+      std::ranges::all_of(trials, &Trial::passed)) {
     return {{.purpose = Purpose::kLadder,
              .rate_per_s = options.highest_per_s,
              .measure_s = options.short_s,
              .pass = number}};
   }
-  // The overload comes first. What it or a thaw leaves behind then meets the highest rung, which
-  // matters least.
+  // What a thaw leaves behind meets the highest rung, which matters least.
   std::vector<TrialRequest> pass;
-  if (has_peak) {
-    pass.push_back(request(Purpose::kPeak, kOverload * most_achieved(trials), options));
-  }
   for (std::ptrdiff_t i = end - 1; i >= std::max<std::ptrdiff_t>(begin, 0); --i) {
     pass.push_back(request(Purpose::kLadder, rates[static_cast<std::size_t>(i)], options));
   }
@@ -197,7 +221,8 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const Swee
 
 bool is_precise(const analysis::Capacity& capacity, const SearchOptions& options) {
   const auto& range = capacity.within_target;
-  return capacity.passes >= kPassesEnough && !capacity.lacks_hold &&
+  return capacity.passes >= kPassesEnough &&
+         (!capacity.lacks_hold || (capacity.rough && capacity.promising_per_s)) &&
          (range ? range->high_per_s <= range->low_per_s * (1 + options.precision)
                 : capacity.failing_per_s <= lowest_rate(options));
 }

@@ -18,6 +18,7 @@ struct SearchOptions {
   double short_s = 1;          ///< The window of a trial.
   double precision = 0.1;      ///< The relative width of a range that needs no further pass.
   double highest_per_s = 1e7;  ///< No trial offers more.
+  bool has_passes = true;      ///< False: the throughput is the result.
 };
 
 struct TrialRequest {
@@ -26,6 +27,8 @@ struct TrialRequest {
   double measure_s = 0;
   bool with_baseline = false;  ///< Offer the same load to the no-op server first.
   std::uint64_t pass = 0;
+  std::uint64_t round = 0;    ///< Of a peak or a reference trial, from 1.
+  std::uint64_t clients = 0;  ///< Of a peak.
 };
 
 /// The lowest rate at which a short trial has enough operations to be judged.
@@ -40,6 +43,12 @@ bool is_hopeless(std::span<const analysis::SweepRow> rows, const SearchOptions& 
 /// once it is placed.
 std::optional<TrialRequest> placing_trial(std::span<const analysis::SweepRow> rows,
                                           const SearchOptions& options);
+
+/// The closed loop of one round, for the maximum throughput. None if the system keeps up with the
+/// highest rate. REQUIRES: the ladder is placed.
+std::optional<TrialRequest> peak_trial(std::uint64_t round,
+                                       std::span<const analysis::SweepRow> rows,
+                                       const SearchOptions& options);
 
 /// The trials of the pass `number`, by falling rate. `capacity` is that of `rows`.
 /// REQUIRES: the ladder is placed.

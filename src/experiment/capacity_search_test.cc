@@ -23,7 +23,7 @@ class Ladder : public ExperimentTest {
   Capacity search(const Model& model) {
     now_s_ = 0;
     ModelContestant system("x", model, now_s_, 1);
-    Tournament({&system}, context_, 0).search();
+    Tournament({&system}, context_, results_, 0).search();
     rows_ = system.rows();
     truth_ = system.true_edge();
     return analysis::capacity_of(rows_, analysis::kDefaultTarget);
@@ -91,7 +91,7 @@ TEST_F(Ladder, StallsCountAlthoughMostTrialsMissThem) {
   expect_truth(found, 0.1);
 }
 
-TEST_F(Ladder, APassIsAPeakAndFourFallingRatesAroundTheEdge) {
+TEST_F(Ladder, APassIsFourFallingRatesAroundTheEdgeAndNoOverload) {
   search({});
   std::vector<double> rates;
   for (const SweepRow& row : rows_) {
@@ -99,7 +99,7 @@ TEST_F(Ladder, APassIsAPeakAndFourFallingRatesAroundTheEdge) {
       rates.push_back(*row.offered_per_s);
     }
   }
-  EXPECT_EQ(rates, (std::vector<double>{48'000, 19'000, 13'400, 9500, 6720}));
+  EXPECT_EQ(rates, (std::vector<double>{19'000, 13'400, 9500, 6720}));
 }
 
 TEST_F(Ladder, FollowsAnEdgeThatTheDescentMissed) {
@@ -231,7 +231,7 @@ TEST_F(Ladder, NoticesASystemThatSlowsDown) {
   EXPECT_FALSE(search({.deviation = 0.2}).degrades);
   EXPECT_TRUE(search({.change = [](SweepRow& row) {
                 row.achieved_per_s =
-                    std::min(*row.achieved_per_s, 40'000 * std::pow(0.95, *row.pass));
+                    std::min(*row.achieved_per_s, 40'000 * std::pow(0.95, *row.repeat));
               }}).degrades);
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "experiment/capacity_search.h"
+#include "experiment/slices.h"
 #include "workload/time.h"
 
 namespace raftperf::experiment {
@@ -33,10 +34,18 @@ class Contestant {
   /// What a trial is expected to take.
   [[nodiscard]] virtual load::Duration cost_of(const TrialRequest& trial) const = 0;
 
-  /// Whether the cluster can wait while another is measured.
+  /// Whether the cluster can stay up while another is measured, be it idle or frozen.
+  [[nodiscard]] virtual bool can_stay() const = 0;
+  /// Whether it can be frozen meanwhile, so that it does not disturb another's latency.
   [[nodiscard]] virtual bool can_wait() const = 0;
-  /// Takes the cluster off the CPUs until the next trial. REQUIRES: `can_wait`.
+  /// Takes the cluster off the CPUs until the next trial, if it `can_wait`.
   virtual void wait() = 0;
+
+  /// Hands over the last trial, if it is a peak that can be repeated in slices.
+  virtual std::optional<Unsliced> take_unsliced() = 0;
+  /// `took` is its part of their time. The cluster is no longer frozen.
+  virtual void keep_slices(const Result<SliceOutcome>& outcome, load::Duration took) = 0;
+
   virtual void stop_cluster() = 0;
 };
 

@@ -34,6 +34,10 @@ class Listener {
   virtual void system_started(const std::string& /*system*/, std::size_t /*position*/,
                               std::size_t /*count*/) {}
   virtual void warmed_up(const record::AutoWarmupRecord& /*warmup*/) {}
+  /// Of the rounds for the throughput, from 1. There may be time for fewer than `count`.
+  virtual void round_started(std::uint64_t /*round*/, std::uint64_t /*count*/) {}
+  /// `rows` are those of all systems so far; passes follow.
+  virtual void throughput_measured(const std::vector<analysis::SweepRow>& /*rows*/) {}
   /// `capacity` is what all its passes so far give; `left` is the most that all systems in turns
   /// may still take.
   virtual void pass_ended(const std::string& /*system*/, std::span<const TrialRequest> /*pass*/,

@@ -50,11 +50,14 @@ class ModelContestant final : public Contestant {
     return duration(trial.measure_s + kOverheadS);
   }
   [[nodiscard]] bool can_wait() const override { return true; }
+  [[nodiscard]] bool can_stay() const override { return true; }
   void wait() override {}
+  std::optional<Unsliced> take_unsliced() override { return std::nullopt; }
+  void keep_slices(const Result<SliceOutcome>& /*outcome*/, load::Duration /*took*/) override {}
   void stop_cluster() override {}
 
   void measure(const TrialRequest& trial) override {
-    if (rows_.empty() || rows_.back().pass != trial.pass) {
+    if (rows_.empty() || rows_.back().pass != trial.pass || trial.round > 0) {
       const double radius = std::sqrt(-2 * std::log(uniform()));
       const double normal = radius * wave(uniform());
       is_burst_ = uniform() < model_.bursts;
@@ -110,7 +113,7 @@ class ModelContestant final : public Contestant {
 
   [[nodiscard]] analysis::SweepRow row_of(const TrialRequest& trial, double speed) const {
     const double most = model_.throughput_per_s * speed;
-    const double rate = trial.rate_per_s > 0 ? trial.rate_per_s : most / 2;
+    const double rate = trial.rate_per_s > 0 ? trial.rate_per_s : trial.round > 0 ? most : most / 2;
     double slow = queued_share(rate / speed);
     if (const double period = model_.stall_period_s; period > 0) {
       const double stalls =
@@ -131,6 +134,7 @@ class ModelContestant final : public Contestant {
     row.rig_reasons = conclude::Codes(is_burst_ ? "steal" : "");
     row.trial = to_string(trial.purpose);
     row.pass = trial.pass;
+    row.repeat = trial.round;
     store_target(options_.target, row);
     return row;
   }

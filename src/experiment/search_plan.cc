@@ -10,10 +10,10 @@
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "experiment/in_flight_limit.h"
+#include "experiment/slices.h"
 #include "experiment/systems.h"
 #include "measure/warm_up.h"
 #include "plan/load_request.h"
-#include "plan/plan_faults.h"
 #include "plan/plan_objects.h"
 #include "plan/plan_preset.h"
 
@@ -25,8 +25,6 @@ using Seconds = std::chrono::duration<double>;
 
 constexpr int kRunsMin = 6;
 constexpr double kPassesTypical = 20;
-/// The knob with which a server goes on after a freeze as if there had been none.
-constexpr const char* kMaxPause = "max_pause";
 
 /// Each rate stands for a number of nodes, up to the one after the workload's colon.
 Result<void> plan_in_nodes(SearchPlan& plan) {
@@ -56,9 +54,18 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
     request.rate_per_s = trial.rate_per_s;
     name = fmt::format("-open-{:.10g}", trial.rate_per_s);
   }
-  const auto repeat = 1 + std::ranges::count_if(earlier, [&trial](const analysis::SweepRow& row) {
-                        return row.offered_per_s == trial.rate_per_s;
-                      });
+  if (trial.clients > 0) {
+    request.clients =
+        std::max(trial.clients, options.count(options.given("threads") ? "threads" : "workers"));
+  }
+  auto repeat = static_cast<std::uint64_t>(
+      1 + std::ranges::count_if(earlier, [&trial](const analysis::SweepRow& row) {
+        return row.offered_per_s == trial.rate_per_s;
+      }));
+  if (trial.round > 0) {
+    name = fmt::format("{}-{}", is_open ? name : "", to_string(trial.purpose));
+    repeat = trial.round;
+  }
   TRY_ASSIGN(auto plan, run::plan_request(request, options, argument, place));
   if (is_open && !options.given("max-inflight")) {
     request.in_flight =
@@ -71,17 +78,16 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
       plan = *std::move(raised);
     }
   }
-  SweepRun run = at_point(
-      {.system = system, .conditions = system + name, .repeat = static_cast<std::uint64_t>(repeat)},
-      std::move(plan));
+  SweepRun run =
+      at_point({.system = system, .conditions = system + name, .repeat = repeat}, std::move(plan));
   run.session.reuses_nodes = true;
-  if (takes_turns && run.session.starts_nodes && run.session.servers->knobs.contains(kMaxPause)) {
-    run.session.start.knobs.emplace(kMaxPause, "86400s");
+  if (takes_turns) {
+    prepare_for_freeze(run.session);
   }
   if (run.session.fleet) {
     run.session.start.limit = std::chrono::ceil<std::chrono::seconds>(within);
   }
-  if (is_open && !trial.with_baseline) {
+  if ((is_open || trial.round > 0) && !trial.with_baseline) {
     run.session.stub_program.clear();
   }
   return run;
@@ -104,27 +110,20 @@ bool SearchPlan::can_lift_limit(const TrialRequest& trial, const SweepRun& run,
 Result<void> plan_turns(SearchPlan& plan, const Place& place) {
   TRY_ASSIGN(const auto first,
              plan.run_of({.measure_s = plan.search.short_s}, ClusterState::kCold, {}, place));
-  const run::Plan& session = first.session;
-  if (!session.starts_nodes) {
-    plan.takes_turns = true;
-    return {};
-  }
-  // A thaw may start an election. The new leader of a JVM would run code that is not compiled yet,
-  // that of an emulated network would be at another distance, and without a status nobody could
-  // wait for it. A fleet has room for one cluster.
-  const cluster::SystemDescriptor& system = session.servers.value();
-  plan.takes_turns = (!runs_on_jvm(system) || system.knobs.contains(kMaxPause)) && !session.fleet &&
-                     !run::needs_emulated_network(session) && !session.status_protocol.is_untold();
+  // A fleet has room for one cluster, and an emulated network too.
+  plan.stays = !first.session.starts_nodes || is_own_here(first.session);
+  plan.takes_turns = !first.session.starts_nodes || survives_freeze(first.session);
   return {};
 }
 
 Result<SearchPlan> plan_search(const std::string& system, const Options& options,
                                const SearchGoal& goal, const Place& place) {
-  SearchPlan plan{.system = name_of(system, place),
-                  .argument = system,
-                  .options = options,
-                  .search = {.target = goal.target, .precision = goal.precision},
-                  .within = goal.within};
+  SearchPlan plan{
+      .system = name_of(system, place),
+      .argument = system,
+      .options = options,
+      .search = {.target = goal.target, .precision = goal.precision, .has_passes = goal.has_passes},
+      .within = goal.within};
   const auto share = std::chrono::floor<std::chrono::seconds>(plan.within / kShortTrialsPerBudget);
   const load::Duration window =
       options.given("measure") ? options.duration("measure") : std::max(share, 1s);

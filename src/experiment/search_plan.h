@@ -20,7 +20,8 @@ inline constexpr int kShortTrialsPerBudget = 120;
 struct SearchGoal {
   analysis::Target target;
   load::Duration within{0};
-  double precision = 0;  ///< See SearchOptions.
+  double precision = 0;  ///< See SearchOptions, also for the next.
+  bool has_passes = true;
 };
 
 enum class ClusterState : std::uint8_t { kCold, kWarm };
@@ -34,7 +35,9 @@ struct SearchPlan {
   /// `bench` names the closed loop's directory without the number of clients, and gives a JVM's
   /// warm-up time on top of `within`.
   bool is_bench = false;
-  /// Its cluster can wait while others are measured, and go on as it was.
+  /// Its cluster can stay up while others are measured.
+  bool stays = false;
+  /// It can also be frozen meanwhile, unless raftperf did not start it, and go on as it was.
   bool takes_turns = false;
 
   /// `earlier` are the system's rows so far. The error is a usage mistake.

@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 
 constexpr int kAttemptsMax = 3;
 constexpr auto kLongWarmup = 15s;
-constexpr double kReferenceShare = 0.05;  // Of the budget of `bench`, kept for the common rate.
+constexpr double kReferenceShare = 0.1;  // Of the budget of `bench`, kept for the common rates.
 
 load::Duration seconds(double count) {
   return std::chrono::round<load::Duration>(std::chrono::duration<double>(count));
@@ -56,17 +56,17 @@ SearchRunner::SearchRunner(const SearchPlan& plan, const Context& context,
       context_(context),
       folder_(folder),
       cluster_(cluster),
-      left_(std::chrono::round<load::Duration>(plan.within *
-                                               (plan.is_bench ? 1 - kReferenceShare : 1))) {}
+      left_(std::chrono::round<load::Duration>(
+          plan.within * (plan.is_bench && plan.search.has_passes ? 1 - kReferenceShare : 1))) {}
 
-void SearchRunner::search() { Tournament({this}, context_, 0).search(); }
+void SearchRunner::search() { Tournament({this}, context_, folder_, 0).search(); }
 
 load::Duration SearchRunner::cost_of(const TrialRequest& trial) const {
   return seconds(trial.measure_s) + overhead_ / std::max(1, warm_trials_);
 }
 
 void SearchRunner::wait() {
-  if (!has_nodes_ || std::exchange(is_frozen_, true)) {
+  if (!has_nodes_ || !can_wait_ || std::exchange(is_frozen_, true)) {
     return;
   }
   context_.measurer.select(cluster_);
@@ -79,7 +79,26 @@ void SearchRunner::wait() {
   }
 }
 
+void SearchRunner::keep_slices(const Result<SliceOutcome>& outcome, load::Duration took) {
+  left_ -= took;
+  if (!outcome) {
+    stop_cluster();
+    return fail("search_unfinished", outcome.error());
+  }
+  is_frozen_ = false;
+  rows_.back() = outcome->row;
+  if (outcome->alarm && outcome->alarm->is_violation()) {
+    fail("safety_violated", "safety violated: " + outcome->alarm->safety_detail);
+  } else if (!outcome->problem.empty()) {
+    context_.listener.notice(fmt::format("{}: {}; continuing on a new cluster, without slices",
+                                         plan_.system, outcome->problem));
+    slices_work_ = false;
+    stop_cluster();
+  }
+}
+
 void SearchRunner::stop_cluster() {
+  unsliced_.reset();
   context_.measurer.select(cluster_);
   context_.measurer.release();
   has_nodes_ = is_frozen_ = false;
@@ -93,7 +112,8 @@ void SearchRunner::conclude_search() {
   const analysis::Capacity capacity = analysis::capacity_of(rows_, plan_.search.target);
   // An edge from fewer passes is a result too, and says that it is not confirmed.
   if (ending_ || (capacity.confirmed && capacity.throughput) ||
-      (capacity.passes > 0 && capacity.within_target)) {
+      (capacity.passes > 0 && capacity.within_target) ||
+      (!plan_.search.has_passes && capacity.throughput)) {
     return;
   }
   if (!is_hopeless(rows_, plan_.search)) {
@@ -139,6 +159,7 @@ Result<bool> SearchRunner::attempt(const TrialRequest& trial) {
   if (is_cold || thaws || rows_.back().load != LoadStatus::kCarried) {
     session.idle_p50 = idle_p50_;  // The session waits until the cluster has drained.
   }
+  unsliced_.reset();
   const auto start = context_.now();
   context_.measurer.select(cluster_);
   const run::SessionResult result = context_.measure(session);
@@ -214,6 +235,8 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
     context_.listener.notice(fmt::format("{}: {}; continuing on a new cluster", plan_.system, why));
     stop_cluster();
     headroom_ = context_.headroom();
+  } else if (analysis::is_closed_peak(*row) && slices_work_ && can_slice(run.session)) {
+    unsliced_ = {.cluster = cluster_, .plan = run.session, .record = record, .row = *row};
   }
 }
 

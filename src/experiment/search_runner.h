@@ -2,7 +2,9 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "conclude/conclusion.h"
@@ -36,8 +38,11 @@ class SearchRunner final : public Contestant {
   void conclude_search() override;
   [[nodiscard]] load::Duration time_left() const override { return left_; }
   [[nodiscard]] load::Duration cost_of(const TrialRequest& trial) const override;
+  [[nodiscard]] bool can_stay() const override { return plan_.stays; }
   [[nodiscard]] bool can_wait() const override { return can_wait_; }
   void wait() override;
+  std::optional<Unsliced> take_unsliced() override { return std::exchange(unsliced_, {}); }
+  void keep_slices(const Result<SliceOutcome>& outcome, load::Duration took) override;
   void stop_cluster() override;
 
   /// Why the search ended early, if it did; beside the findings of its rows.
@@ -62,6 +67,8 @@ class SearchRunner final : public Contestant {
   load::Duration overhead_{0};  ///< Of all trials on a warm cluster, beyond their windows.
   int warm_trials_ = 0;
   bool can_wait_ = plan_.takes_turns;
+  bool slices_work_ = true;
+  std::optional<Unsliced> unsliced_;
   bool has_nodes_ = false;  ///< That it started.
   bool is_frozen_ = false;
   Headroom headroom_ = context_.headroom();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <fmt/format.h>
+#include <gtest/gtest.h>
 
 #include <algorithm>
 #include <chrono>
@@ -42,6 +43,25 @@ class SimulatedMeasurer final : public run::Measurer {
     states_[selected_] = plan.reuses_nodes && !result.error ? State::kRunning : State::kStopped;
     return result;
   }
+  std::vector<run::SlicedResult> measure_in_slices(
+      std::span<const run::SlicedPlan> sliced) override {
+    const load::ScheduleOptions& schedule = sliced.front().plan.load.schedule;
+    now += schedule.warmup + schedule.measure + overhead + thaw;
+    const auto count = static_cast<double>(sliced.size());
+    std::vector<run::SlicedResult> results;
+    for (const auto& [cluster, plan] : sliced) {
+      EXPECT_NE(states_.at(cluster), State::kStopped);
+      run::SessionResult result{.record = record_of(plan), .folder = plan.out.value()};
+      std::filesystem::create_directories(result.folder);
+      change_sliced(plan, result);
+      result.record.window.achieved_per_s /= count;
+      result.record.cluster.server_cpu_share = {*result.record.cluster.server_cpu_share[0] / count};
+      states_[cluster] = result.error ? State::kStopped : State::kRunning;
+      results.push_back({std::move(result), schedule.measure / std::ssize(sliced)});
+    }
+    ++slicings;
+    return results;
+  }
   void release() override { states_[selected_] = State::kStopped; }
   void select(std::size_t cluster) override { selected_ = cluster; }
   Result<void> freeze() override {
@@ -66,8 +86,11 @@ class SimulatedMeasurer final : public run::Measurer {
   load::Duration overhead{0};
   load::Duration thaw{0};
   std::function<void(const run::Plan&, run::SessionResult&)> change = [](auto&, auto&) {};
+  /// Gets the figures as they would be if the cluster's slices followed each other.
+  std::function<void(const run::Plan&, run::SessionResult&)> change_sliced = [](auto&, auto&) {};
 
-  std::vector<run::Plan> plans;
+  std::vector<run::Plan> plans;  ///< Without those in slices.
+  int slicings = 0;
   std::vector<int> cluster_of_run;  ///< From 1.
   int clusters = 0;
   int freezes = 0;
@@ -99,6 +122,7 @@ class SimulatedMeasurer final : public run::Measurer {
     made.load.status = offered <= capacity ? LoadStatus::kCarried : LoadStatus::kOverloaded;
     made.safety.status = SafetyStatus::kOk;
     made.cluster.idle_p50_ns = 1'000'000;
+    made.cluster.server_cpu_share = {2.0};
     return made;
   }
 

@@ -36,6 +36,8 @@ struct SweepSchedule {
   std::vector<Omission> left_out{};
   load::Duration time_per_system = load::Duration::max();
   bool checks_drift = true;  ///< False where a first point that comes last is a mere repeat.
+  /// The two runs of each repeat follow each other, and are then repeated in slices.
+  bool has_slices = false;
 };
 
 SweepRun at_point(const sweep::Point& point, run::Plan session);

@@ -5,6 +5,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
+#include <utility>
 
 #include "analysis/findings.h"
 #include "conclude/statements.h"
@@ -49,13 +51,39 @@ SweepOutcome SweepRunner::measure(const std::vector<SweepRun>& runs,
       continue;
     }
     announce(runs, to_do, position);
-    measure_point(run);
+    const bool opens_repeat =
+        has_slices_ && position + 1 < to_do.size() &&
+        runs[to_do[position + 1]].planned.point.repeat == run.planned.point.repeat;
+    measure_point(run, opens_repeat || !held_.empty());
+    if (!opens_repeat) {
+      finish_repeat();
+    }
     outcome_.interrupted = context_.signals.stopping();
     if (outcome_.interrupted || !outcome_.cannot_go_on.empty()) {
       break;
     }
   }
+  finish_repeat();
   return outcome_;
+}
+
+void SweepRunner::finish_repeat() {
+  const std::vector<Unsliced> held = std::exchange(held_, {});
+  if (held.size() > 1 && outcome_.cannot_go_on.empty() && !context_.signals.stopping()) {
+    const auto outcomes = add_slices(held, context_, folder_);
+    if (!outcomes) {
+      outcome_.cannot_go_on = outcomes.error();
+    }
+    for (std::size_t i = 0; outcomes && i < held.size(); ++i) {
+      if (const std::string& problem = outcomes->at(i).problem; !problem.empty()) {
+        context_.listener.notice(fmt::format("{}: no slices: {}", held[i].row.folder, problem));
+      }
+    }
+  }
+  for (const Unsliced& run : held | std::views::reverse) {  // Selects the first cluster last.
+    context_.measurer.select(run.cluster);
+    context_.measurer.release();
+  }
 }
 
 void SweepRunner::announce(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& to_do,
@@ -66,7 +94,7 @@ void SweepRunner::announce(const std::vector<SweepRun>& runs, const std::vector<
                                   to_do.size(), expected_time(runs, rest, timetable_));
 }
 
-void SweepRunner::measure_point(const SweepRun& run) {
+void SweepRunner::measure_point(const SweepRun& run, bool holds) {
   const auto place = folder_.make_room(run.planned.point.name());
   if (!place) {
     outcome_.cannot_go_on = place.error();
@@ -78,18 +106,40 @@ void SweepRunner::measure_point(const SweepRun& run) {
     session.hdr_out = *place / session.hdr_out->filename();
   }
   session.idle_p50 = idle_p50(run.planned.point.system);
+  if (holds) {
+    session.reuses_nodes = true;
+    session.idle_p50.reset();
+    prepare_for_freeze(session);
+    if (!held_.empty() && survives_freeze(held_.front().plan) && !context_.measurer.freeze()) {
+      finish_repeat();
+    }
+    context_.measurer.select(held_.size());
+  }
   const auto start = context_.now();
   const run::SessionResult result = context_.measure(session);
   time_used_[run.planned.point.system] += context_.now() - start;
-  if (context_.signals.stopping() && !conclude::is_alarming(result.record)) {
-    return;  // What it measured is in its folder, but it is no point of the sweep.
+  std::optional<analysis::SweepRow> row;
+  // What such a run measured is in its folder, but it is no point of the sweep.
+  const bool is_cut_short = context_.signals.stopping() && !conclude::is_alarming(result.record);
+  if (!is_cut_short && result.error && !held_.empty()) {
+    // Its flags may name a port or a file that only one cluster can have.
+    context_.listener.notice(fmt::format("{}: {}; continuing with one cluster at a time",
+                                         run.planned.point.name(), result.error->message));
+    has_slices_ = false;
+    finish_repeat();
+    return measure_point(run, false);
   }
-  if (result.error) {
+  if (!is_cut_short && result.error) {
     note_failure(run, *result.error);
-    return;
+  } else if (!is_cut_short) {
+    timetable_.finished(run.planned.point.system, run.length(), context_.now() - start);
+    row = keep(run, result);
   }
-  timetable_.finished(run.planned.point.system, run.length(), context_.now() - start);
-  keep(run, result);
+  if (holds && row && !conclude::is_alarming(result.record)) {
+    held_.push_back({held_.size(), std::move(session), result.record, *std::move(row)});
+  } else if (holds) {
+    context_.measurer.release();
+  }
 }
 
 /// The fastest that a lone client was before any of the system's runs, those of an earlier session
@@ -124,14 +174,15 @@ void SweepRunner::note_failure(const SweepRun& run, const run::SessionError& err
   context_.listener.notice(text);
 }
 
-void SweepRunner::keep(const SweepRun& run, const run::SessionResult& result) {
+std::optional<analysis::SweepRow> SweepRunner::keep(const SweepRun& run,
+                                                    const run::SessionResult& result) {
   const sweep::Point& point = run.planned.point;
   failures_[point.system] = 0;
   outcome_.problems.erase(point.system);
   const auto stored = store_row(point, result, folder_);
   if (!stored) {
     outcome_.cannot_go_on = stored.error();
-    return;
+    return std::nullopt;
   }
   const analysis::SweepRow& row = *stored;
   ++outcome_.measured;
@@ -152,6 +203,7 @@ void SweepRunner::keep(const SweepRun& run, const run::SessionResult& result) {
       context_.listener.notice("skipping the remaining points of " + point.system);
     }
   }
+  return row;
 }
 
 }  // namespace raftperf::experiment

@@ -7,6 +7,7 @@
 
 #include "conclude/conclusion.h"
 #include "experiment/context.h"
+#include "experiment/slices.h"
 #include "experiment/sweep_run.h"
 
 namespace raftperf::experiment {
@@ -34,14 +35,20 @@ class SweepRunner {
               load::Duration time_per_system = load::Duration::max())
       : context_(context), folder_(folder), time_per_system_(time_per_system) {}
 
+  /// As `SweepSchedule::has_slices`. The first cluster of a repeat then stays up beside the second.
+  void use_slices() { has_slices_ = true; }
+
   /// Those of the runs, by their index, in this order. Blocks.
   SweepOutcome measure(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& to_do);
 
  private:
-  void measure_point(const SweepRun& run);
+  /// With `holds` its nodes stay up, and the run joins `held_`.
+  void measure_point(const SweepRun& run, bool holds);
+  /// Repeats the held runs in slices if both were measured, and stops their clusters.
+  void finish_repeat();
   [[nodiscard]] load::Duration idle_p50(const std::string& system) const;
   void note_failure(const SweepRun& run, const run::SessionError& error);
-  void keep(const SweepRun& run, const run::SessionResult& result);
+  std::optional<analysis::SweepRow> keep(const SweepRun& run, const run::SessionResult& result);
   void announce(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& to_do,
                 std::size_t position) const;
 
@@ -52,6 +59,8 @@ class SweepRunner {
   sweep::Timetable timetable_;
   std::map<std::string, int> failures_;  ///< By system, in a row.
   SweepOutcome outcome_;
+  bool has_slices_ = false;
+  std::vector<Unsliced> held_;
 };
 
 }  // namespace raftperf::experiment

@@ -9,9 +9,19 @@
 
 namespace raftperf::experiment {
 
+namespace {
+
+constexpr std::uint64_t kPeakRounds = 10;
+constexpr double kPeakShare = 0.3;  // Of the time, where passes follow.
+// Of two rates that are ten times apart, the lower shows what a single operation costs.
+constexpr std::size_t kComparedRates = 2;
+constexpr std::uint64_t kReferenceRounds = 5;
+
+}  // namespace
+
 Tournament::Tournament(const std::vector<Contestant*>& contestants, const Context& context,
-                       std::uint64_t seed)
-    : context_(context), seed_(scramble(seed)) {
+                       sweep::SweepFolder& folder, std::uint64_t seed)
+    : context_(context), folder_(folder), seed_(scramble(seed)) {
   for (Contestant* contestant : contestants) {
     entries_.push_back({.contestant = contestant});
   }
@@ -30,12 +40,14 @@ void Tournament::search() {
       context_.listener.system_started(entry.contestant->name(), i, entries_.size());
     }
     place_ladder(entry);
-    if (can_wait(entry)) {
+    if (can_stay(entry)) {
       waiting.push_back(&entry);
     } else {
+      measure_throughput({&entry});
       finish_alone(entry, !waiting.empty() || i + 1 < entries_.size());
     }
   }
+  measure_throughput(waiting);
   while (!waiting.empty()) {
     const auto leaving =
         std::ranges::find_if(waiting, [this](const Entry* each) { return !can_wait(*each); });
@@ -46,12 +58,7 @@ void Tournament::search() {
       break;
     }
   }
-  for (Entry* entry : waiting) {
-    references(*entry);
-  }
-  for (Entry* entry : waiting) {
-    measure_references(*entry, false);
-  }
+  measure_references(waiting, false);
   // Only now: a virtual machine can pause while its host takes back the memory of a stopped
   // cluster.
   for (const Entry& entry : entries_) {
@@ -71,28 +78,97 @@ void Tournament::place_ladder(Entry& entry) {
   entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
 }
 
+void Tournament::measure_throughput(const Group& group) {
+  if (group.empty()) {
+    return;
+  }
+  const bool has_passes = group.front()->contestant->options().has_passes;
+  const auto kept_for_passes =
+      std::chrono::round<load::Duration>(time_left(group) * (has_passes ? 1 - kPeakShare : 0));
+  std::uint64_t round = 1;
+  load::Duration longest{0};
+  for (const Entry* entry : group) {
+    const Contestant& contestant = *entry->contestant;
+    // A guess until a round is over. Slices take about twice as long as the peaks.
+    if (const auto peak = peak_trial(round, contestant.rows(), contestant.options())) {
+      longest += contestant.cost_of(*peak) * (group.size() > 1 ? 3 : 1);
+    }
+  }
+  while (round <= kPeakRounds && longest <= time_left(group) - kept_for_passes) {
+    const load::Duration before = time_left(group);
+    if (!run_peaks(group, round)) {
+      break;
+    }
+    longest = std::max(round > 1 ? longest : load::Duration{0}, before - time_left(group));
+    ++round;
+  }
+  for (Entry* entry : group) {
+    entry->capacity =
+        analysis::capacity_of(entry->contestant->rows(), entry->contestant->options().target);
+  }
+  if (round > 1 && has_passes && has_references_ && !context_.signals.stopping()) {
+    context_.listener.throughput_measured(folder_.rows());
+  }
+}
+
+bool Tournament::run_peaks(const Group& group, std::uint64_t round) {
+  bool has_begun = false;
+  for (Entry* entry : shuffled(group)) {
+    const Contestant& contestant = *entry->contestant;
+    const auto peak = peak_trial(round, contestant.rows(), contestant.options());
+    if (peak && can_go_on(*entry)) {
+      if (!std::exchange(has_begun, true)) {
+        context_.listener.round_started(round, kPeakRounds);
+      }
+      measure(*entry, *peak);
+    }
+  }
+  run_slices(group);
+  return has_begun;
+}
+
+void Tournament::run_slices(const Group& group) {
+  std::vector<Unsliced> runs;
+  std::vector<Contestant*> sliced;
+  for (const Entry* entry : group) {
+    if (auto run = entry->contestant->take_unsliced()) {
+      runs.push_back(*std::move(run));
+      sliced.push_back(entry->contestant);
+    }
+  }
+  if (runs.size() < 2 || context_.signals.stopping()) {
+    return;
+  }
+  const auto start = context_.now();
+  const auto outcomes = add_slices(runs, context_, folder_);
+  const load::Duration took = (context_.now() - start) / std::ssize(runs);
+  for (std::size_t i = 0; i < sliced.size(); ++i) {
+    sliced[i]->keep_slices(
+        outcomes ? Result<SliceOutcome>(outcomes->at(i)) : Error{outcomes.error()}, took);
+  }
+}
+
 bool Tournament::run_round(const Group& group) {
-  std::map<std::uint64_t, std::pair<Entry*, std::vector<TrialRequest>>> shuffled;
+  std::map<const Entry*, std::vector<TrialRequest>> passes;
   load::Duration cost{0};
   bool is_needed = false;
-  for (Entry* entry : group) {
-    if (!can_go_on(*entry)) {
+  for (const Entry* entry : group) {
+    const Contestant& contestant = *entry->contestant;
+    if (!can_go_on(*entry) || !contestant.options().has_passes) {
       return false;
     }
-    const Contestant& contestant = *entry->contestant;
     is_needed = is_needed || !is_precise(entry->capacity, contestant.options());
-    auto pass =
+    passes[entry] =
         pass_trials(entry->passes + 1, contestant.rows(), entry->capacity, contestant.options());
-    for (const TrialRequest& trial : pass) {
+    for (const TrialRequest& trial : passes[entry]) {
       cost += contestant.cost_of(trial);
     }
-    shuffled[scramble(++seed_)] = {entry, std::move(pass)};
   }
   if (!is_needed || cost > time_left(group)) {
     return false;
   }
-  for (const auto& [order, turn] : shuffled) {
-    run_pass(*turn.first, turn.second, group);
+  for (Entry* entry : shuffled(group)) {
+    run_pass(*entry, passes[entry], group);
   }
   return true;
 }
@@ -115,16 +191,17 @@ void Tournament::run_pass(Entry& entry, const std::vector<TrialRequest>& pass, c
 void Tournament::finish_alone(Entry& entry, bool others_search) {
   for (const Group alone{&entry}; run_round(alone);) {
   }
-  measure_references(entry, others_search);
+  measure_references({&entry}, others_search);
   entry.contestant->stop_cluster();
 }
 
 void Tournament::measure(Entry& entry, const TrialRequest& trial) {
-  if (Contestant* before = std::exchange(running_, entry.contestant);
-      before != nullptr && before != running_) {
-    before->wait();
+  for (const Entry& other : entries_) {
+    if (&other != &entry) {
+      other.contestant->wait();
+    }
   }
-  running_->measure(trial);
+  entry.contestant->measure(trial);
 }
 
 bool Tournament::can_go_on(const Entry& entry) const {
@@ -134,30 +211,48 @@ bool Tournament::can_go_on(const Entry& entry) const {
 
 /// Waiting clusters keep their memory and their logs, so together they may use half of what was
 /// free.
-bool Tournament::can_wait(const Entry& entry) const {
-  return entry.contestant->can_wait() && can_go_on(entry) &&
+bool Tournament::can_stay(const Entry& entry) const {
+  return entry.contestant->can_stay() && can_go_on(entry) &&
          context_.headroom().depleted_since(headroom_).empty();
 }
 
-std::vector<TrialRequest> Tournament::references(Entry& entry) {
-  Contestant& contestant = *entry.contestant;
-  contestant.conclude_search();
-  if (!has_references_ || !can_go_on(entry)) {
-    return {};
-  }
-  auto trials = reference_trials(contestant.rows(), contestant.options());
-  std::erase_if(trials, [this](const auto& trial) { return trial.rate_per_s > common_per_s_; });
-  common_per_s_ = trials.empty() ? common_per_s_ : trials.front().rate_per_s;
-  return trials;
+bool Tournament::can_wait(const Entry& entry) const {
+  return can_stay(entry) && entry.contestant->can_wait();
 }
 
-void Tournament::measure_references(Entry& entry, bool others_search) {
-  for (const TrialRequest& trial : references(entry)) {
-    measure(entry, trial);
-    if (!others_search) {
-      break;
+void Tournament::measure_references(const Group& group, bool others_search) {
+  std::map<const Entry*, std::vector<TrialRequest>> trials;
+  for (Entry* entry : group) {
+    Contestant& contestant = *entry->contestant;
+    contestant.conclude_search();
+    if (has_references_ && contestant.options().has_passes && can_go_on(*entry)) {
+      const auto& own = trials[entry] = reference_trials(contestant.rows(), contestant.options());
+      common_per_s_ = std::min(common_per_s_, own.empty() ? HUGE_VAL : own.front().rate_per_s);
     }
   }
+  for (auto& [entry, own] : trials) {
+    std::erase_if(own, [this](const auto& trial) { return trial.rate_per_s > common_per_s_; });
+    const std::size_t needed = others_search         ? own.size()
+                               : entries_.size() > 1 ? kComparedRates
+                                                     : 1;
+    own.resize(std::min(own.size(), needed));
+  }
+  const std::uint64_t rounds = entries_.size() > 1 ? kReferenceRounds : analysis::kPassesMin;
+  for (std::uint64_t round = 1; round <= rounds; ++round) {
+    for (Entry* entry : shuffled(group)) {
+      for (TrialRequest trial : trials[entry]) {
+        trial.round = round;
+        measure(*entry, trial);
+      }
+    }
+  }
+}
+
+Tournament::Group Tournament::shuffled(Group group) {
+  for (std::size_t left = group.size(); left > 1; --left) {
+    std::swap(group[left - 1], group[scramble(++seed_) % left]);
+  }
+  return group;
 }
 
 load::Duration Tournament::time_left(const Group& group) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The searches of one or more systems. They take turns by pass, so that a drifting machine affects
-// all alike. docs/CAPACITY.md has the method.
+// The searches of one or more systems. They take turns, so that a drifting machine affects all
+// alike: first in rounds for the throughput, then in passes over the ladder, and last at common
+// rates. docs/CAPACITY.md has the method.
 #pragma once
 
 #include <cmath>
@@ -17,11 +18,11 @@ class Tournament {
  public:
   /// Everything is borrowed. `seed` shuffles the turns. REQUIRES: all have one target.
   Tournament(const std::vector<Contestant*>& contestants, const Context& context,
-             std::uint64_t seed);
+             sweep::SweepFolder& folder, std::uint64_t seed);
 
   /// Blocks until every range is narrow enough, or the time is used up. Then it stops the clusters.
   void search();
-  /// The same, with a trial at a rate common to all systems before their clusters stop.
+  /// The same, with trials at rates common to all systems before their clusters stop.
   void bench();
 
  private:
@@ -34,6 +35,11 @@ class Tournament {
   using Group = std::vector<Entry*>;
 
   void place_ladder(Entry& entry);
+  /// Rounds of one peak for each, which are then repeated in slices.
+  void measure_throughput(const Group& group);
+  /// False if no system has a peak.
+  bool run_peaks(const Group& group, std::uint64_t round);
+  void run_slices(const Group& group);
   /// One pass for each. False if none is needed or there is no time for all.
   bool run_round(const Group& group);
   void run_pass(Entry& entry, const std::vector<TrialRequest>& pass, const Group& group);
@@ -42,19 +48,19 @@ class Tournament {
   void measure(Entry& entry, const TrialRequest& trial);
   [[nodiscard]] bool can_go_on(const Entry& entry) const;
   [[nodiscard]] bool can_wait(const Entry& entry) const;
-  /// The reference trials that a system still needs, and lowers the common rate to its highest.
-  std::vector<TrialRequest> references(Entry& entry);
+  [[nodiscard]] bool can_stay(const Entry& entry) const;
   /// While others search on, the common rate may still fall, so it measures all lower reference
   /// rates too.
-  void measure_references(Entry& entry, bool others_search);
+  void measure_references(const Group& group, bool others_search);
+  [[nodiscard]] Group shuffled(Group group);
   [[nodiscard]] static load::Duration time_left(const Group& group);
 
   const Context& context_;
+  sweep::SweepFolder& folder_;
   const Headroom headroom_ = context_.headroom();
   std::vector<Entry> entries_;
   std::uint64_t seed_;
   bool has_references_ = false;
-  Contestant* running_ = nullptr;  ///< All other clusters are frozen or stopped.
   double common_per_s_ = HUGE_VAL;
 };
 

@@ -51,7 +51,7 @@ class Duels : public ExperimentTest {
       double now_s = 7.0 * duel;
       ModelContestant a("a", model(1), now_s, 2 * seed);
       ModelContestant b("b", model(factor), now_s, 2 * seed + 1);
-      Tournament({&a, &b}, context_, seed).bench();
+      Tournament({&a, &b}, context_, results_, seed).bench();
       const analysis::Answer answer = analysis::answer(rows);
       for (const analysis::SystemAnswer& system : answer.systems) {
         const double truth = (system.label == "a" ? a : b).true_edge();
@@ -110,7 +110,7 @@ TEST_P(NoisyDuels, OfSystemsThirtyPercentApart) {
   if (GetParam() <= 1) {
     EXPECT_GE(found.ordered_rightly, 0.9);
   }
-  EXPECT_LE(found.ordered_wrongly, (1 - analysis::kPairConfidence) / 2);
+  EXPECT_LE(found.ordered_wrongly, (1 - analysis::kConfidence) / 2);
   EXPECT_GE(found.confirmed_over_truth, 0.6);
 }
 

@@ -7,6 +7,7 @@
 
 #include "config/server_choice.h"
 #include "experiment/plan_sweep.h"
+#include "experiment/slices.h"
 #include "plan/make_plan.h"
 
 namespace raftperf::experiment {
@@ -45,6 +46,7 @@ Result<SweepSchedule> plan_two_builds(const TwoBuilds& builds, const Options& fl
                      (point.values.front().text == builds.baseline) == (point.repeat % 2 == 0));
   });
   schedule.checks_drift = false;
+  schedule.has_slices = can_slice(schedule.runs.front().session);
   for (SweepRun& each : schedule.runs) {
     each.session.stub_program.clear();  // The no-op baseline would be the same for both builds.
   }

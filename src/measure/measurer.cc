@@ -2,6 +2,7 @@
 #include "measure/measurer.h"
 
 #include <algorithm>
+#include <future>
 #include <map>
 #include <utility>
 
@@ -9,6 +10,7 @@
 #include "measure/frozen_nodes.h"
 #include "measure/measure_here.h"
 #include "measure/measure_on_fleet.h"
+#include "measure/sliced_sessions.h"
 
 namespace raftperf::run {
 namespace {
@@ -20,12 +22,8 @@ class ClusterMeasurer final : public Measurer {
   SessionResult measure(const Plan& plan, const SessionCallbacks& callbacks) override {
     Held& held = selected();
     SessionResult result;
-    if (const auto thawed = std::exchange(held.is_frozen, false)
-                                ? thaw_nodes(held.nodes, plan, signals_)
-                                : Result<void>();
-        !thawed) {
-      result.error = {SessionFailure::kCluster,
-                      "the cluster did not resume after a freeze: " + thawed.error()};
+    if (auto error = thaw(held, plan)) {
+      result.error = std::move(error);
     } else if (plan.fleet) {
       result = measure_on_fleet(plan, held.lease, signals_, callbacks);
     } else {
@@ -40,12 +38,7 @@ class ClusterMeasurer final : public Measurer {
     return result;
   }
 
-  void release() override {
-    Held& held = selected();
-    held.lease.release();
-    held.nodes = {};
-    held.is_frozen = false;
-  }
+  void release() override { selected().release(); }
 
   void select(std::size_t cluster) override {
     if (cluster != selected_ && !selected().lease.has_nodes()) {
@@ -60,9 +53,43 @@ class ClusterMeasurer final : public Measurer {
     return freeze_nodes(held.nodes);
   }
 
+  std::vector<SlicedResult> measure_in_slices(std::span<const SlicedPlan> plans) override {
+    std::vector<std::future<std::optional<SessionError>>> thaws;
+    for (const SlicedPlan& each : plans) {
+      thaws.push_back(std::async(std::launch::async, [this, &each] {
+        return thaw(clusters_.at(each.cluster), each.plan);
+      }));
+    }
+    std::vector<SlicedResult> results(plans.size());
+    std::vector<SlicedSession> sessions;
+    for (std::size_t i = 0; i < plans.size(); ++i) {
+      results[i].session.error = thaws[i].get();
+      if (Held& held = clusters_.at(plans[i].cluster); !results[i].session.error) {
+        sessions.push_back({.plan = &plans[i].plan, .lease = &held.lease, .nodes = &held.nodes});
+      }
+    }
+    std::vector<SlicedResult> measured = run_sliced_sessions(sessions, signals_);
+    auto next = measured.begin();
+    for (std::size_t i = 0; i < plans.size(); ++i) {
+      if (!results[i].session.error) {
+        results[i] = std::move(*next++);
+      }
+      if (results[i].session.error) {
+        clusters_.at(plans[i].cluster).release();
+      }
+    }
+    return results;
+  }
+
  private:
   struct Held {
     Held(const Place& place, const Signals& signals) : lease(place, signals) {}
+
+    void release() {
+      lease.release();
+      nodes = {};
+      is_frozen = false;
+    }
 
     ClusterLease lease;
     cluster::RunningNodes nodes;
@@ -71,10 +98,22 @@ class ClusterMeasurer final : public Measurer {
 
   Held& selected() { return clusters_.try_emplace(selected_, place_, signals_).first->second; }
 
-  /// A frozen cluster may have the ports of --port-base. Without it, any start avoids taken ports.
+  std::optional<SessionError> thaw(Held& held, const Plan& plan) const {
+    const auto thawed = std::exchange(held.is_frozen, false)
+                            ? thaw_nodes(held.nodes, plan, signals_)
+                            : Result<void>();
+    if (thawed) {
+      return std::nullopt;
+    }
+    return SessionError{SessionFailure::kCluster,
+                        "the cluster did not resume after a freeze: " + thawed.error()};
+  }
+
+  /// A waiting cluster may have the ports of --port-base. Without it, any start avoids taken ports.
   bool needs_other_ports(const Plan& plan) {
     return plan.starts_here() && plan.start.port_base && !selected().lease.has_nodes() &&
-           std::ranges::any_of(clusters_, [](const auto& each) { return each.second.is_frozen; });
+           std::ranges::any_of(clusters_,
+                               [](const auto& each) { return each.second.lease.has_nodes(); });
   }
 
   static Plan on_free_ports(Plan plan) {

@@ -229,7 +229,8 @@ class Session {
   }
 
   Result<RunResult> execute_load() {
-    ObserverCallbacks observed{.progress = state_.callbacks.progress};
+    ObserverCallbacks observed{.progress = state_.callbacks.progress,
+                               .agree_on_start = state_.callbacks.join_slices};
     observed.second = [this](const SecondReport& second) {
       outputs_->on_second(second);
       call_hooks(&SessionHook::second, second);

@@ -16,6 +16,8 @@ struct SessionCallbacks {
   std::function<void(const Progress&)> progress = [](const auto&) {};
   cluster::Notice notice = cluster::kNobody;  ///< Something is not as it should be.
   cluster::Notice step = cluster::kNobody;    ///< What is being done.
+  /// Only of a run in slices: blocks until all clients are connected, and returns their start.
+  std::function<load::TimePoint()> join_slices{};
 };
 
 enum class SessionFailure {

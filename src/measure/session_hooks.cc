@@ -45,8 +45,10 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_state_hook(state));
   hooks.push_back(make_objects_hook(state));
   hooks.push_back(make_history_hook(state));
-  hooks.push_back(make_flamegraph_hook(state));
-  hooks.push_back(make_diagnosis_hook(state));
+  if (!state.callbacks.join_slices) {  // Every freeze would be examined as a stall.
+    hooks.push_back(make_flamegraph_hook(state));
+    hooks.push_back(make_diagnosis_hook(state));
+  }
   std::erase(hooks, nullptr);
   return hooks;
 }

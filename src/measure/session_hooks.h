@@ -9,7 +9,7 @@
 namespace raftperf::run {
 
 /// A feature that takes part in a session. The functions are called in the order in which they are
-/// declared; an Error ends the session. A hook only observes: it adds facts to the record and
+/// declared; an Error ends the session. A hook sets no verdict: it adds facts to the record and
 /// findings to `Surroundings::observed`, from which the session derives the verdicts.
 class SessionHook {
  public:

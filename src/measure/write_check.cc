@@ -91,9 +91,9 @@ void WriteCheck::finish(const load::Summary& summary, load::Surroundings& surrou
     }
   }
   // A write of earlier load that timed out can be applied at any later time.
-  evidence_.sole_writer = (state_.is_fresh_cluster() || footprint_.has_prefix()) &&
-                          !state_.wrote_before && !state_.record.auto_warmup &&
-                          !state_.record.cluster.idle_p50_ns;
+  evidence_.sole_writer =
+      (state_.is_fresh_cluster() || state_.nodes_are_new || footprint_.has_prefix()) &&
+      !state_.wrote_before && !state_.record.auto_warmup && !state_.record.cluster.idle_p50_ns;
   if (is_mix) {
     check_objects(state_, evidence_);
   } else {

@@ -305,6 +305,7 @@ void list(const Fields& fields, StallsRecord& stalls) {
   fields("p99_without_ns", stalls.p99_without_ns);
   fields("causes", stalls.causes);
   fields("list", stalls.list);
+  fields.later("time_share", stalls.time_share);
 }
 
 void list(const Fields& fields, EventRecord& event) {

@@ -113,7 +113,8 @@ void add_workload_and_faults(RunRecord& record) {
                    0.9,
                    1200,
                    {{"snapshot", 1, "all nodes", 1, 34.5, 1.5, 300}},
-                   {{2.5, 34.5, 7, "snapshot"}}};
+                   {{2.5, 34.5, 7, "snapshot"}},
+                   0.02};
   record.faults[0].outcome = "recovers";
   record.faults[0].returned = {2, "no pattern", 77.5, 78.5};
   record.faults[0].action = "started";
@@ -357,7 +358,8 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/cost/0/slowest_syncs" || pointer == "/operations" || pointer == "/watch" ||
          pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
          pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
-         pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share";
+         pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
+         pointer == "/stalls/time_share";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

@@ -58,6 +58,8 @@ struct StallsRecord {
   std::optional<std::int64_t> p99_without_ns;  ///< An estimate for the operations outside stalls.
   std::vector<CauseRecord> causes;             ///< The largest share first.
   std::vector<StallRecord> list;  ///< In time order; only the longest if there are many.
+  /// Of the window, without the stalls in which the load generator itself did not run.
+  std::optional<double> time_share{};
 };
 
 }  // namespace raftperf::record

@@ -173,6 +173,10 @@ inline constexpr std::array kColumns{
     Column{"kubernetes_nodes", &SweepRow::kubernetes_nodes, "/workload/kubernetes/nodes"},
     Column{"per_node_per_s", &SweepRow::per_node_per_s, "/workload/kubernetes/per_node_per_s"},
     Column{"assumptions", &SweepRow::assumptions, "/workload/kubernetes/assumptions"},
+    Column{"stalled_share", &SweepRow::stalled_share, "/stalls/time_share"},
+    Column{"busy_cores", &SweepRow::busy_cores},
+    Column{"sliced_per_s", &SweepRow::sliced_per_s},
+    Column{"sliced_busy_cores", &SweepRow::sliced_busy_cores},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

@@ -270,6 +270,9 @@ std::string disturbance(const SweepRow& row) {
   if (row.is_violation()) {
     return "a safety violation";
   }
+  if (row.trial == kSlicesTrial) {
+    return "frozen in slices";
+  }
   // The fault of a search is part of what it measures.
   return row.load == LoadStatus::kFaulted && row.trial.empty() ? "a planned fault" : "";
 }

@@ -194,6 +194,13 @@ struct SweepRow : Conditions {
   std::optional<double> per_node_per_s;
   std::string assumptions;
 
+  std::optional<double> stalled_share;  ///< `record::StallsRecord::time_share`.
+  // Of a closed loop that was repeated in slices. Cores are those that nodes and client kept busy,
+  // and the sliced figures refer to the time for which the cluster was not frozen.
+  std::optional<double> busy_cores;
+  std::optional<double> sliced_per_s;
+  std::optional<double> sliced_busy_cores;
+
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
 
@@ -202,9 +209,11 @@ struct SweepRow : Conditions {
 
 inline constexpr std::string_view kLogSeparator = " | ";
 inline constexpr const char* kInvalidRig = "measurement INVALID";
+/// The `trial` of a run in slices, which has a row of its own only if the system failed in it.
+inline constexpr const char* kSlicesTrial = "slices";
 
-/// Why a run says nothing about its cluster: `kInvalidRig`, "a safety violation" or "a planned
-/// fault"; empty: it does.
+/// Why a run says nothing about its cluster: `kInvalidRig`, "a safety violation", "frozen in
+/// slices" or "a planned fault"; empty: it does.
 std::string disturbance(const SweepRow& row);
 
 /// What speaks against the measurement of a run, in words: "p50 changed during the run".

@@ -52,27 +52,15 @@ bool is_searched(const Answer& answer) {
                              [](const SystemAnswer& each) { return each.capacity.has_value(); });
 }
 
-bool is_known(const SystemAnswer& system) {
-  return system.rate_per_s || system.limit == Limit::kSystem;
+/// As after `bench --quick`.
+bool is_throughput_only(const Answer& answer) {
+  return is_searched(answer) && std::ranges::all_of(answer.systems, [](const SystemAnswer& each) {
+           return !each.capacity || each.capacity->is_throughput_only();
+         });
 }
 
-/// "20,000/s", "6,000/s or more", "less than 2,000/s". REQUIRES: is_known(system).
-std::string carried_text(const SystemAnswer& system) {
-  const auto rate = headline_rate(system);
-  const bool lacks_hold = system.capacity && system.capacity->lacks_hold;
-  if (!rate) {
-    return "less than " + offered_text(system.missed_per_s.value_or(0)) +
-           (lacks_hold ? " (not confirmed)" : "");
-  }
-  if (lacks_hold) {
-    return fmt::format("about {}{} (not confirmed)", offered_text(*rate),
-                       system.limit == Limit::kSystem ? "" : " or more");
-  }
-  if (system.capacity && !system.capacity->held && system.limit == Limit::kSystem) {
-    return fmt::format("{} ({})", offered_text(*system.rate_per_s),
-                       range_text(*system.capacity->within_target));
-  }
-  return offered_text(*rate) + (system.limit == Limit::kSystem ? "" : " or more");
+bool is_known(const SystemAnswer& system) {
+  return system.rate_per_s || system.limit == Limit::kSystem;
 }
 
 Cell carried_cell(const SystemAnswer& system) {
@@ -89,8 +77,14 @@ Cell carried_cell(const SystemAnswer& system) {
           Tone::kStrong};
 }
 
+/// Of the figure that is the system's result.
+const std::string& doubt_of(const SystemAnswer& system) {
+  return system.capacity && system.capacity->is_throughput_only() ? system.throughput_doubt
+                                                                  : system.doubt;
+}
+
 Cell belief_cell(const SystemAnswer& system) {
-  if (system.doubt.empty()) {
+  if (doubt_of(system).empty()) {
     return {"yes", Tone::kGood};
   }
   if (system.doubt == "not judged") {
@@ -119,6 +113,9 @@ std::string about_text(double per_s) {
 
 /// Why a system's answer is no higher rate, and whether it can be believed; empty: nothing to say.
 std::string system_note(const SystemAnswer& system) {
+  if (system.capacity && system.capacity->is_throughput_only()) {
+    return doubt_of(system).empty() ? "" : system.label + ": " + doubt_of(system);
+  }
   std::string text;
   if (system.limit == Limit::kSystem && !system.missed.empty()) {
     text = fmt::format("at {} {}{}{}", offered_text(*system.missed_per_s),
@@ -217,16 +214,28 @@ std::vector<Cell> point_cells(const analysis::Point& point, bool cpu) {
 std::vector<Table> answer_tables(const Answer& answer) {
   const bool cpu = has_cpu(answer);
   const bool searched = is_searched(answer);
-  Table table{.columns = {{"system", Align::kText}, {"sustains"}}};
-  const std::vector<Column> capacity{
-      {"edge, /s"}, {"max throughput"}, {"rank"}, {"limit", Align::kText}};
-  append(table.columns, searched ? capacity : point_columns(cpu));
+  const bool is_quick = is_throughput_only(answer);
+  Table table{.columns = {{"system", Align::kText}, {searched ? "throughput" : "sustains"}}};
+  using Columns = std::vector<Column>;
+  append(table.columns,
+         is_quick   ? Columns{{"its range, /s"}, {"limit", Align::kText}}
+         : searched ? Columns{{"sustains"}, {"edge, /s"}, {"stalled"}, {"limit", Align::kText}}
+                    : point_columns(cpu));
   table.columns.push_back({"valid", Align::kText});
   Table common{.columns = {{"at " + offered_text(answer.common_per_s.value_or(0)), Align::kText}}};
   append(common.columns, point_columns(cpu));
-  for (const SystemAnswer& system : answer.systems) {
-    std::vector<Cell> row{{system.label, Tone::kStrong}, carried_cell(system)};
-    append(row, searched ? capacity_cells(system) : point_cells(system.at, cpu));
+  for (const std::size_t i : order_by(analysis::Question::kThroughput, answer)) {
+    const SystemAnswer& system = answer.systems[i];
+    std::vector<Cell> row{{system.label, Tone::kStrong}};
+    if (searched) {
+      row.push_back(throughput_cell(system));
+    }
+    if (!is_quick) {
+      row.push_back(carried_cell(system));
+    }
+    append(row, is_quick   ? throughput_cells(system)
+                : searched ? capacity_cells(system)
+                           : point_cells(system.at, cpu));
     row.push_back(belief_cell(system));
     table.rows.push_back(std::move(row));
     if (system.common) {
@@ -277,8 +286,8 @@ std::string common_rate_note(const Answer& answer) {
   }
   return labels.empty() ? ""
                         : fmt::format(
-                              "p99 of {} at {} exceeds the target, but is from one short "
-                              "trial, in which a single pause can set it; a confirmed rate "
+                              "p99 of {} at {} exceeds the target, but is from a few short "
+                              "trials, in which single pauses can set it; a confirmed rate "
                               "is from many trials",
                               listed(labels), offered_text(answer.common_per_s.value_or(0)));
 }
@@ -294,8 +303,10 @@ std::vector<std::string> answer_notes(const Answer& answer) {
   if (answer.systems.empty()) {
     return notes;
   }
-  if (std::ranges::any_of(answer.systems, is_known)) {  // Else they are in the headline.
-    notes = capacity_caveats(answer);
+  notes = ranking_notes(answer);
+  // Else they are in the headline.
+  if (std::ranges::any_of(answer.systems, is_known) || is_throughput_only(answer)) {
+    append(notes, capacity_caveats(answer));
   }
   add(std::ranges::any_of(answer.systems, [](const auto& each) { return !each.curve.empty(); })
           ? "Ranges and intervals describe this machine during this measurement."
@@ -322,15 +333,14 @@ std::vector<std::string> answer_notes(const Answer& answer) {
     add(system_note(system));
   }
   append(notes, limitation_notes(answer));
-  add(core_note(answer));
+  add(is_throughput_only(answer) ? "" : core_note(answer));
   add(has_cpu(answer) && (!is_searched(answer) || answer.common_per_s)
           ? "leader, follower, client: CPU time per operation"
           : "");
   return notes;
 }
 
-/// Names only the first of many systems, or of searched ones, whose ranks say more than their
-/// rates.
+/// Names only the first of many systems.
 std::string rate_sentence(const Answer& answer, const std::vector<const SystemAnswer*>& known) {
   if (known.front()->per_node_per_s) {
     std::string sentences;
@@ -340,13 +350,9 @@ std::string rate_sentence(const Answer& answer, const std::vector<const SystemAn
     return fmt::format("{}The target is {}.", sentences, target_text(answer.target));
   }
   constexpr std::size_t kListedMax = 3;
-  const bool is_ranked =
-      is_searched(answer) && answer.systems.size() > 1 && known.front() == &answer.systems.front();
-  const SystemAnswer& first = is_ranked ? answer.systems[leader_of(answer)] : *known.front();
+  const SystemAnswer& first = *known.front();
   std::vector<std::string> parts{first.label + " sustains " + carried_text(first)};
-  if (is_ranked) {
-    parts.front() += lead_clause(answer);
-  } else if (known.size() > kListedMax && !mixes_no_log(answer)) {
+  if (known.size() > kListedMax && !mixes_no_log(answer)) {
     parts.front() += fmt::format(", the highest of {} figures", known.size());
   } else {
     for (const SystemAnswer* system : std::span(known).subspan(1)) {
@@ -380,6 +386,24 @@ std::string search_options(const analysis::Conditions& conditions) {
 }
 
 }  // namespace
+
+std::string carried_text(const SystemAnswer& system) {
+  const auto rate = headline_rate(system);
+  const bool lacks_hold = system.capacity && system.capacity->lacks_hold;
+  if (!rate) {
+    return "less than " + offered_text(system.missed_per_s.value_or(0)) +
+           (lacks_hold ? " (not confirmed)" : "");
+  }
+  if (lacks_hold) {
+    return fmt::format("about {}{} (not confirmed)", offered_text(*rate),
+                       system.limit == Limit::kSystem ? "" : " or more");
+  }
+  if (system.capacity && !system.capacity->held && system.limit == Limit::kSystem) {
+    return fmt::format("{} ({})", offered_text(*system.rate_per_s),
+                       range_text(*system.capacity->within_target));
+  }
+  return offered_text(*rate) + (system.limit == Limit::kSystem ? "" : " or more");
+}
 
 std::string listed(const std::vector<std::string>& parts) {
   std::string text;
@@ -419,7 +443,16 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
       unknown.push_back(system.label);
     }
   }
+  const bool is_in_nodes = !known.empty() && known.front()->per_node_per_s;
+  const bool is_ranked = !answer.pairs.empty() && !is_in_nodes;
+  if (is_throughput_only(answer)) {
+    return conclusion_of(answer.statements,
+                         is_ranked ? ranking_sentences(answer) : throughput_sentence(answer));
+  }
   std::string text = known.empty() ? "" : rate_sentence(answer, known);
+  if (is_ranked && !known.empty()) {
+    text = ranking_sentences(answer);
+  }
   if (!unknown.empty() && (known.empty() || !is_searched(answer))) {
     text += fmt::format(
         "{}This machine cannot tell how much {} sustain{} with {}: the no-op baseline misses that "
@@ -431,6 +464,10 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
     for (const std::string& caveat : capacity_caveats(answer)) {
       text += " " + caveat;
     }
+  }
+  // Only `bench` has a common rate; `search` is asked about the target alone.
+  if (is_ranked ? known.empty() : answer.common_per_s && !is_in_nodes) {
+    text.insert(0, throughput_sentence(answer) + " ");
   }
   return conclusion_of(answer.statements, text);
 }

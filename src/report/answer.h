@@ -16,6 +16,8 @@ namespace raftperf::report {
 std::string listed(const std::vector<std::string>& parts);
 /// "p99 up to 10 ms"
 std::string target_text(const analysis::Target& target);
+/// "20,000/s", "6,000/s or more", "less than 2,000/s". REQUIRES: it has a rate or missed one.
+std::string carried_text(const analysis::SystemAnswer& system);
 /// "With p99 up to 10 ms openraft carries 60,000/s and libraft 20,000/s or more."
 std::string answer_sentence(const analysis::Answer& answer);
 

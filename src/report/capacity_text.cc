@@ -8,7 +8,6 @@
 #include "base/enum_name.h"
 #include "base/numbers.h"
 #include "report/answer.h"
-#include "report/ranking.h"
 
 namespace raftperf::report {
 namespace {
@@ -29,14 +28,18 @@ std::string labels_where(const analysis::Answer& answer, Holds holds) {
   return listed(labels);
 }
 
+std::string bound_text(Bound bound) {
+  return std::string(enum_name(
+      bound, {"system", "CPUs", "client", "machine", "neighbour", "untried", "in-flight"}));
+}
+
 /// In one word; the notes have the details.
 std::string limit_text(const SystemAnswer& system) {
   if (!system.capacity) {
     return "-";
   }
   if (system.capacity->bound != Bound::kSystem) {
-    return std::string(enum_name(system.capacity->bound, {"", "CPUs", "client", "machine",
-                                                          "neighbour", "untried", "in-flight"}));
+    return bound_text(system.capacity->bound);
   }
   if (!system.missed.empty() && system.missed.front().criterion == analysis::Criterion::kCatchUp) {
     return "catch-up";
@@ -86,7 +89,10 @@ std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
     }
   };
   const auto bound_by = [](Bound bound) {
-    return [bound](const SystemAnswer& each) { return each.capacity->bound == bound; };
+    return [bound](const SystemAnswer& each) {
+      const analysis::Capacity& capacity = *each.capacity;
+      return (capacity.is_throughput_only() ? capacity.throughput_bound : capacity.bound) == bound;
+    };
   };
   const bool compares = !answer.pairs.empty();
   add("This machine's CPUs, shared by the client and the nodes, were the limit for",
@@ -106,7 +112,9 @@ std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
   add("CPU time taken by other programs or virtual machines was the limit for",
       bound_by(Bound::kInterference));
   add("The trials were too short for periodic stalls, so the figures are rough for",
-      [](const SystemAnswer& each) { return each.capacity->rough; });
+      [](const SystemAnswer& each) {
+        return each.capacity->rough && !each.capacity->is_throughput_only();
+      });
   add("An earlier release searched without passes, so the edge was recomputed from its trials for",
       [](const SystemAnswer& each) { return each.capacity->recomputed; });
   if (!std::ranges::all_of(answer.pairs, &analysis::SystemPair::interleaved)) {
@@ -119,14 +127,26 @@ std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
 std::vector<Cell> capacity_cells(const SystemAnswer& system) {
   const analysis::Capacity capacity = system.capacity.value_or(analysis::Capacity{});
   const auto& range = capacity.within_target;
-  const auto& most = capacity.throughput;
   return {!range                           ? "-"
           : is_lower_bound(capacity.bound) ? "from " + bare_rate(range->low_per_s)
                                            : range_text(*range),
-          most ? (is_lower_bound(capacity.throughput_bound) ? "≥ " : "") +
-                     offered_text(most->estimate_per_s)
-               : "-",
-          rank_text(system), limit_text(system)};
+          system.stalled_share ? percent_text(*system.stalled_share) : "-", limit_text(system)};
+}
+
+Cell throughput_cell(const SystemAnswer& system) {
+  if (!system.capacity || !system.capacity->throughput) {
+    return {"-", Tone::kQuiet};
+  }
+  return {(is_lower_bound(system.capacity->throughput_bound) ? "≥ " : "") +
+              offered_text(system.capacity->throughput->estimate_per_s),
+          Tone::kStrong};
+}
+
+std::vector<Cell> throughput_cells(const SystemAnswer& system) {
+  if (!system.capacity || !system.capacity->throughput) {
+    return {"-", "-"};
+  }
+  return {range_text(*system.capacity->throughput), bound_text(system.capacity->throughput_bound)};
 }
 
 std::optional<Table> other_targets_table(const analysis::Answer& answer) {

@@ -25,7 +25,12 @@ std::optional<double> headline_rate(const analysis::SystemAnswer& system);
 /// compared.
 std::vector<std::string> capacity_caveats(const analysis::Answer& answer);
 
-/// Range, maximum throughput, rank and limit.
+Cell throughput_cell(const analysis::SystemAnswer& system);
+
+/// The range and the limit of the throughput.
+std::vector<Cell> throughput_cells(const analysis::SystemAnswer& system);
+
+/// The range of the edge, the stalled time next to it, and its limit.
 std::vector<Cell> capacity_cells(const analysis::SystemAnswer& system);
 
 /// The edge of each searched system at the other targets; none if no search had passes.

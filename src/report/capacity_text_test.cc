@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/capacity_text.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "analysis/rows_for_test.h"
@@ -12,9 +13,10 @@
 namespace raftperf::report {
 namespace {
 
+using analysis::Question;
 using analysis::SweepRow;
 
-/// Three passes of systems with sharp edges at these capacities.
+/// Three passes, as release 0.4 made them, of systems with sharp edges at these capacities.
 std::vector<SweepRow> searched(const std::map<std::string, double>& systems) {
   std::vector<SweepRow> rows;
   const auto add = [&](const auto& system, const char* purpose, double rate, std::uint64_t pass) {
@@ -41,6 +43,11 @@ std::vector<SweepRow> searched(const std::map<std::string, double>& systems) {
   return rows;
 }
 
+std::string rank_text(const analysis::SystemAnswer& system) {
+  const auto [best, worst] = system.ranks.at(Question::kEdge);
+  return best == worst ? std::to_string(best) : fmt::format("{}-{}", best, worst);
+}
+
 /// Gives each trial of `system` below its capacity this excess in the first pass.
 void add_stalls(std::vector<SweepRow>& rows, const std::string& system, double excess) {
   for (SweepRow& row : rows) {
@@ -53,7 +60,8 @@ void add_stalls(std::vector<SweepRow>& rows, const std::string& system, double e
 
 TEST(CapacityText, TheConfirmedRateLeads) {
   const auto answer = analysis::answer(searched({{"a", 10'000}}));
-  EXPECT_EQ(answer_sentence(answer), "With p99 up to 10 ms a sustains 9,700/s.");
+  EXPECT_EQ(answer_sentence(answer),
+            "a completes up to 10,000 writes/s. With p99 up to 10 ms a sustains 9,700/s.");
   const auto json = to_json(answer)["systems"][0];
   EXPECT_EQ(json["confirmed_per_s"], 9700);
   EXPECT_EQ(json["confirmed_by"]["runs"], 3);
@@ -80,10 +88,10 @@ TEST(CapacityText, ScatterLeavesNoConfirmedRateButTheThroughputAndTheRatios) {
   const auto answer = analysis::answer(rows);
   EXPECT_TRUE(to_json(answer)["systems"][0]["confirmed_per_s"].is_null());
   EXPECT_TRUE(answer.systems[0].doubt.starts_with("SUSPECT: latency varied too much"));
-  EXPECT_NE(answer_sentence(answer).find("/s (not confirmed), ahead of b"), std::string::npos)
+  EXPECT_NE(answer_sentence(answer).find("a sustains the most: about "), std::string::npos)
       << answer_sentence(answer);
   EXPECT_NE(answer_text(answer, Format::kMarkdown).find("| not confirmed |"), std::string::npos);
-  EXPECT_NEAR(answer.pairs.at(0).throughput.value().ratio, 5, 0.01);
+  EXPECT_NEAR(answer.contrast(0, 1, Question::kThroughput).change.value(), 5, 0.01);
 }
 
 TEST(CapacityText, OnePassThatMissesAtEveryRateDoesNotDecideAnOrder) {
@@ -120,7 +128,9 @@ TEST(CapacityText, OverlappingRangesAreNotRanked) {
   EXPECT_EQ(answer.systems[0].rank, 1U);
   EXPECT_FALSE(answer.systems[1].rank || answer.systems[2].rank);
   EXPECT_EQ(rank_text(answer.systems[1]), "2-3");
-  EXPECT_TRUE(answer_sentence(answer).ends_with(", ahead of the other 2 systems."));
+  EXPECT_EQ(answer_sentence(answer),
+            "a completes the most writes: 4.90 times b, 5.00 times c. In p50, a, b and c cannot be "
+            "told apart. With p99 up to 10 ms, a sustains the most: 48,500/s.");
 }
 
 TEST(CapacityText, NoSystemIsAheadOfOneThatWasNotMeasured) {
@@ -129,11 +139,8 @@ TEST(CapacityText, NoSystemIsAheadOfOneThatWasNotMeasured) {
     answer.add_unmeasured("z", "it is not built");
     return answer_sentence(answer);
   };
-  EXPECT_TRUE(with_missing({{"a", 50'000}}).ends_with("; it is not ranked against z."));
-  EXPECT_TRUE(with_missing({{"a", 50'000}, {"b", 10'000}})
-                  .ends_with(", ahead of 1 of the other 2 systems."));
-  EXPECT_TRUE(with_missing({{"a", 10'200}, {"b", 10'000}})
-                  .ends_with(", not clearly ahead of the other 2 systems."));
+  EXPECT_EQ(with_missing({{"a", 50'000}}).find("the most"), std::string::npos);
+  EXPECT_TRUE(with_missing({{"a", 50'000}, {"b", 10'000}}).ends_with(" Not compared: z."));
 }
 
 TEST(CapacityText, ATieAtTheTopLeavesTheOtherRanksAndOneShortSentence) {
@@ -145,10 +152,88 @@ TEST(CapacityText, ATieAtTheTopLeavesTheOtherRanksAndOneShortSentence) {
     EXPECT_EQ(answer.systems[i].rank, i + 1);
   }
   const std::string sentence = answer_sentence(answer);
-  EXPECT_TRUE(sentence.ends_with(", ahead of 4 of the other 5 systems.")) << sentence;
-  EXPECT_LT(sentence.size(), 100U);
-  EXPECT_EQ(pair_table(answer).value().rows.size(), 5U);
-  EXPECT_NE(answer_text(answer).find("tie: 1.02 ("), std::string::npos) << answer_text(answer);
+  EXPECT_TRUE(
+      sentence.starts_with("a completes the most writes: from 1.02 times b to 26 times f. "))
+      << sentence;
+  EXPECT_TRUE(sentence.ends_with(" With p99 up to 10 ms, a and b cannot be told apart."))
+      << sentence;
+  EXPECT_EQ(pair_table(answer).value().rows.size(), 3 * (1 + 5U));
+}
+
+/// Five rounds at the common rate.
+void add_references(std::vector<SweepRow>& rows,
+                    const std::map<std::string, std::int64_t>& p50_us) {
+  std::erase_if(rows, [](const SweepRow& row) { return row.trial == "reference"; });
+  for (std::uint64_t round = 1; round <= 5; ++round) {
+    for (const auto& [system, us] : p50_us) {
+      SweepRow& row = rows.emplace_back(analysis::comfortable(1000, us));
+      row.system = system;
+      row.trial = "reference";
+      row.repeat = round;
+      row.leader_cpu_us = static_cast<double>(us) / 2;
+      row.follower_cpu_us = static_cast<double>(us) / 4;
+    }
+  }
+}
+
+TEST(CapacityText, AnswersThatDisagreeComeWithTheirCause) {
+  auto rows = searched({{"a", 10'000}, {"b", 20'000}});
+  add_references(rows, {{"a", 400}, {"b", 200}});
+  for (SweepRow& row : rows) {
+    if (row.system == "a" && row.trial == "peak") {
+      row.achieved_per_s = 30'000;
+      row.offered_per_s = 36'000;
+    } else if (row.system == "a") {
+      row.bottleneck_code = "stalls";
+      row.stalled_share = 0.02;
+    }
+  }
+  const auto answer = analysis::answer(rows);
+  EXPECT_EQ(
+      answer_sentence(answer),
+      "a completes the most writes: 1.50 times b. b answers soonest. a answers later, because "
+      "at 1,000/s it takes 150 us more CPU time per operation. With p99 up to 10 ms, b "
+      "sustains the most: 19,400/s. a sustains less, because it stalls for 2.00 % of the time.");
+  const auto json = to_json(answer);
+  EXPECT_EQ(json["systems"][0]["label"], "b");
+  EXPECT_EQ(json["systems"][0]["rank"], 1);
+  EXPECT_EQ(json["systems"][0]["max_throughput"]["rank_range"]["best"], 2);
+  EXPECT_EQ(json["systems"][1]["stalled_share"], 0.02);
+  EXPECT_EQ(json["pairs"][0]["p50"]["standing"], "better");
+  EXPECT_EQ(ranking_table(answer).value().rows.at(0).at(0).text, "a");
+}
+
+TEST(CapacityText, ThreeCleanSecondsConfirmNoRate) {
+  auto rows = searched({{"a", 10'000}});
+  for (SweepRow& row : rows) {
+    row.measure_s = 1;
+  }
+  const auto system = analysis::answer(rows).systems.at(0);
+  EXPECT_FALSE(system.capacity->held);
+  EXPECT_TRUE(system.doubts.has("search_unconfirmed"));
+}
+
+TEST(CapacityText, ASystemThatHadToKeepItsDisturbedPassesCannotLoseToOneThatDidNot) {
+  auto rows = searched({{"a", 12'000}, {"b", 10'000}});
+  for (SweepRow& row : rows) {
+    row.steal_percent = row.pass == 1U || (row.system == "b" && row.pass == 2U) ? 5 : 0;
+  }
+  const auto answer = analysis::answer(rows);
+  EXPECT_EQ(answer.systems.at(0).capacity->left_out, 1U);
+  EXPECT_FALSE(answer.contrast(0, 1, Question::kEdge).decided());
+  EXPECT_FALSE(answer.contrast(0, 1, Question::kThroughput).decided());
+}
+
+TEST(CapacityText, InterferenceDoesNotHideThatTheClientWasTheLimit) {
+  auto rows = searched({{"a", 50'000}, {"b", 10'000}});
+  for (SweepRow& row : rows) {
+    row.bottleneck_code = row.system == "b" ? "client" : "";
+    row.rig = RigStatus::kSuspect;
+    row.rig_reasons = conclude::Codes("rig_share_p99 steal");
+  }
+  const auto answer = analysis::answer(rows);
+  EXPECT_EQ(answer.systems.at(1).capacity->bound, analysis::Bound::kClient);
+  EXPECT_FALSE(answer.contrast(0, 1, Question::kEdge).decided());
 }
 
 TEST(CapacityText, AnOrderOnSharedCoresIsOneOfCpuCost) {
@@ -183,7 +268,7 @@ TEST(CapacityText, ALowerBoundIsNamedAndLeavesTheRanksAboveItOpen) {
   const auto answer = analysis::answer(rows);
   EXPECT_FALSE(answer.systems[0].rank || answer.systems[1].rank);
   EXPECT_EQ(answer.systems[2].rank, 3U);
-  EXPECT_TRUE(answer_sentence(answer).ends_with(", ahead of 1 of the other 2 systems."));
+  EXPECT_TRUE(answer_sentence(answer).ends_with(", a and b cannot be told apart."));
   EXPECT_EQ(capacity_caveats(answer).at(0), "The load generator was the limit for b.");
   const auto pairs = to_json(answer)["pairs"];
   EXPECT_TRUE(pairs[0]["low"].is_null() && pairs[2]["high"].is_null()) << pairs;
@@ -206,7 +291,8 @@ TEST(CapacityText, MissesOnADisturbedMachineAreNotChargedToTheSystem) {
   }
   const auto answer = analysis::answer(rows);
   EXPECT_EQ(answer_sentence(answer),
-            "No run gives a sustained rate. CPU time taken by other programs or virtual machines "
+            "a completes at least 50,000 writes/s. No run gives a sustained rate. CPU time taken "
+            "by other programs or virtual machines "
             "was the limit for a.");
   EXPECT_FALSE(answer.systems[0].rank);
   EXPECT_EQ(to_json(answer)["systems"][0]["bound_by"], "interference");
@@ -282,10 +368,10 @@ TEST(CapacityText, ASystemThatWasStillWarmingUpIsSuspectAndCannotLose) {
   const auto answer = with_unsettled("b");
   EXPECT_EQ(answer.systems[0].doubt, "");
   EXPECT_TRUE(answer.systems[1].doubt.starts_with("SUSPECT: the warm-up never settled"));
-  EXPECT_FALSE(answer.pairs.at(0).capacity.value().decided());
-  EXPECT_FALSE(answer.pairs.at(0).throughput.value().decided());
+  EXPECT_FALSE(answer.contrast(0, 1, Question::kEdge).decided());
+  EXPECT_FALSE(answer.contrast(0, 1, Question::kThroughput).decided());
   EXPECT_EQ(rank_text(answer.systems[1]), "1-2");
-  EXPECT_TRUE(pair_table(answer).value().rows.at(0).at(1).text.starts_with("at most "));
+  EXPECT_TRUE(pair_table(answer).value().rows.at(1).at(1).text.starts_with("at most "));
 }
 
 TEST(CapacityText, ASystemThatWasStillWarmingUpCanWin) {

@@ -9,6 +9,7 @@
 #include "base/numbers.h"
 #include "base/table.h"
 #include "config/options.h"
+#include "report/contrast_text.h"
 #include "report/cost_text.h"
 #include "report/terminal.h"
 #include "report/wrapping.h"
@@ -68,6 +69,16 @@ std::string head_of(Metric metric) {
              : fmt::format("{} {}", to_string(metric), is_latency(metric) ? "ms" : "%");
 }
 
+/// Its standing; the remarks explain the word that says why it is unresolved.
+std::string verdict_text(const Effect& effect) {
+  const std::string reason(to_string(effect.verdict));
+  const std::size_t colon = reason.find(':');
+  return std::string(to_string(standing_of(effect))) +
+         (effect.verdict == Verdict::kMixed ? ": mixed"
+          : colon == std::string::npos      ? ""
+                                            : reason.substr(colon));
+}
+
 /// `first` has the row's title and both medians.
 void add_effect(std::vector<Cell> first, Metric metric, const Effect& effect, Table& table) {
   const std::string interval = effect.interval
@@ -76,7 +87,7 @@ void add_effect(std::vector<Cell> first, Metric metric, const Effect& effect, Ta
                                    : "-";
   first.insert(first.end(), {effect.change ? change_text(metric, *effect.change) : "-", interval,
                              effect.visible ? visible_text(metric, *effect.visible) : "-",
-                             std::string(to_string(effect.verdict))});
+                             verdict_text(effect)});
   table.rows.push_back(std::move(first));
 }
 
@@ -156,6 +167,14 @@ std::string remarks(const Comparison& comparison) {
     });
   };
   std::string text;
+  if (std::ranges::count(comparison.together, analysis::Standing::kEqual, analysis::standing_of) >
+      0) {
+    text += fmt::format("equal: {}, or for failed within 0.1 % of the operations\n", margin_text());
+  }
+  if (std::ranges::count(comparison.together, analysis::Contrast::Basis::kSlices, &Effect::basis) >
+      0) {
+    text += "ok ops/s: B/A is from short slices, and A and B from unsliced runs\n";
+  }
   if (any(Verdict::kFewRuns)) {
     const std::size_t needed = analysis::repeats_needed(analysis::kConfidence);
     text += fmt::format("runs: too few for {:.0f} % confidence; use {} of A and {} of B\n",
@@ -170,15 +189,14 @@ std::string remarks(const Comparison& comparison) {
   return text;
 }
 
-/// "better in p50; no difference seen in p99, achieved, failed"
+/// "better in p50; unresolved in p99; equal in achieved, failed"
 std::string answer(const Effects& effects) {
   std::vector<std::pair<std::string, std::string>> groups;
   for (std::size_t i = 0; i < effects.size(); ++i) {
     if (!applies(kMetrics[i], effects[i])) {
       continue;
     }
-    const std::string words(to_string(effects[i].verdict));
-    const std::string verdict = words.substr(0, words.find(':'));
+    const std::string verdict(to_string(standing_of(effects[i])));
     const std::string metric(to_string(kMetrics[i]));
     const auto group = std::find_if(groups.begin(), groups.end(),
                                     [&](const auto& each) { return each.first == verdict; });

@@ -154,6 +154,9 @@ class Reader {
     row.pass = known->pass;
     row.excess = known->excess;
     row.slower_than = known->slower_than;
+    row.busy_cores = known->busy_cores;
+    row.sliced_per_s = known->sliced_per_s;
+    row.sliced_busy_cores = known->sliced_busy_cores;
     store_target(analysis::stored_target({&*known, 1}).value_or(analysis::Target{}), row);
     row.folder = known->folder;
     if (record::has_numbered_secret(known->variant)) {

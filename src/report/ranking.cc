@@ -5,147 +5,320 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
+#include <numeric>
 
 #include "base/numbers.h"
+#include "report/answer.h"
 #include "report/capacity_text.h"
+#include "report/contrast_text.h"
 #include "report/sections.h"
-#include "report/set_up.h"
 
 namespace raftperf::report {
 namespace {
 
+using analysis::Answer;
+using analysis::Contrast;
+using analysis::Question;
+using analysis::Standing;
 using analysis::SystemAnswer;
+using Positions = std::vector<std::size_t>;
 
-constexpr std::size_t kAllPairsUpTo = 4;  // Systems.
-constexpr std::size_t kChartColumns = 44;
+constexpr std::size_t kAllPairsUpTo = 3;  // Systems.
+constexpr std::size_t kListedMax = 3;
+constexpr double kBarColumns = 32;
 
-std::vector<const SystemAnswer*> with_ranges(const analysis::Answer& answer) {
-  std::vector<const SystemAnswer*> systems;
-  for (const SystemAnswer& system : answer.systems) {
-    if (system.capacity && system.capacity->within_target && !mixes_no_log(answer)) {
-      systems.push_back(&system);
+Positions ranked_in(Question question, const Answer& answer) {
+  Positions order = order_by(question, answer);
+  std::erase_if(order, [&](std::size_t i) { return !answer.systems[i].ranks.contains(question); });
+  return order;
+}
+
+/// The first system of a question, and how it stands to each of the others.
+struct Lead {
+  std::size_t first = 0;
+  Positions level{};      ///< The first, and those that it does not beat.
+  Positions beaten{};     ///< The best first.
+  bool are_equal = true;  ///< All of `level` to the first.
+};
+
+/// None with fewer than two systems.
+std::optional<Lead> lead_in(Question question, const Answer& answer) {
+  const Positions order = ranked_in(question, answer);
+  if (order.size() < 2) {
+    return std::nullopt;
+  }
+  Lead lead{.first = order.front(), .level = {order.front()}};
+  for (const std::size_t other : std::span(order).subspan(1)) {
+    const Standing standing = answer.contrast(lead.first, other, question).standing();
+    (standing == Standing::kBetter ? lead.beaten : lead.level).push_back(other);
+    lead.are_equal =
+        lead.are_equal && standing != Standing::kWorse && standing != Standing::kUnresolved;
+  }
+  return lead;
+}
+
+/// "a and b", or "the 4 systems" for many.
+std::string level_text(const Lead& lead, const Answer& answer) {
+  if (lead.level.size() > kListedMax) {
+    return lead.beaten.empty() ? fmt::format("the {} systems", lead.level.size())
+                               : fmt::format("{} of the systems", lead.level.size());
+  }
+  std::vector<std::string> labels;
+  for (const std::size_t i : lead.level) {
+    labels.push_back(answer.systems[i].label);
+  }
+  return listed(labels);
+}
+
+std::string undecided_text(const Lead& lead, const Answer& answer) {
+  return level_text(lead, answer) +
+         (lead.are_equal ? " are equal " + margin_text() : " cannot be told apart");
+}
+
+/// "1.14 times b, 1.50 times c"; of many, the next and the last.
+std::string multiples_text(const Lead& lead, const Answer& answer) {
+  const auto multiple = [&](std::size_t other) {
+    const Contrast contrast = answer.contrast(lead.first, other, Question::kThroughput);
+    return fmt::format(
+        "{} times {}",
+        std::isinf(contrast.interval->high) ? ratio_text(contrast) : factor_text(*contrast.change),
+        answer.systems[other].label);
+  };
+  if (lead.beaten.size() > kListedMax) {
+    return fmt::format("from {} to {}", multiple(lead.beaten.front()),
+                       multiple(lead.beaten.back()));
+  }
+  std::string text;
+  for (const std::size_t other : lead.beaten) {
+    text += (text.empty() ? "" : ", ") + multiple(other);
+  }
+  return text;
+}
+
+const char* operations_of(const Answer& answer) {
+  return answer.has_reads ? "operations" : "writes";
+}
+
+std::string latency_sentence(const Lead& lead, const Answer& answer) {
+  return lead.level.size() == 1 ? answer.systems[lead.first].label + " answers soonest."
+                                : fmt::format("In p50, {}.", undecided_text(lead, answer));
+}
+
+std::string edge_sentence(const Lead& lead, const Answer& answer) {
+  const SystemAnswer& first = answer.systems[lead.first];
+  return fmt::format("With {}, {}.", target_text(answer.target),
+                     lead.level.size() == 1
+                         ? fmt::format("{} sustains the most: {}", first.label, carried_text(first))
+                         : undecided_text(lead, answer));
+}
+
+/// Empty without evidence, as is the next.
+std::string cause_of_lower_edge(const SystemAnswer& system) {
+  if (system.bottleneck_code == "stalls" && system.stalled_share > 0) {
+    return fmt::format("it stalls for {} of the time", percent_text(*system.stalled_share));
+  }
+  return system.bottleneck.empty() || !system.missed_per_s
+             ? ""
+             : fmt::format("at {} {}", offered_text(*system.missed_per_s), system.bottleneck);
+}
+
+std::string cause_of_later_answer(const SystemAnswer& late, const SystemAnswer& soon) {
+  const auto cpu_us = [](const analysis::Point& point) {
+    return point.leader_cpu_us.value_or(0) + point.follower_cpu_us.value_or(0);
+  };
+  const double more_us = cpu_us(*late.common) - cpu_us(*soon.common);
+  const double later_us =
+      static_cast<double>(late.common->p50_ns.value_or(0) - soon.common->p50_ns.value_or(0)) / 1000;
+  // It must account for most of the difference.
+  return later_us > 0 && 2 * more_us > later_us
+             ? fmt::format("at {} it takes {:.0f} us more CPU time per operation",
+                           offered_text(late.common->offered_per_s), more_us)
+             : "";
+}
+
+/// Empty unless the system that completes the most loses this question to its first.
+std::string disagreement(Question question, const Lead& lead, const Answer& answer) {
+  const auto most = lead_in(Question::kThroughput, answer);
+  if (!most || std::ranges::count(lead.beaten, most->first) == 0 ||
+      std::ranges::count(most->beaten, lead.first) == 0) {
+    return "";
+  }
+  const SystemAnswer& system = answer.systems[most->first];
+  const std::string cause = question == Question::kEdge
+                                ? cause_of_lower_edge(system)
+                                : cause_of_later_answer(system, answer.systems[lead.first]);
+  return fmt::format(" {} {}{}.", system.label,
+                     question == Question::kEdge ? "sustains less" : "answers later",
+                     cause.empty() ? ", which is unexplained" : ", because " + cause);
+}
+
+/// A system's throughput relative to that of the first.
+struct Relative {
+  const SystemAnswer* system = nullptr;
+  Contrast contrast;
+};
+
+std::vector<Relative> relative_throughputs(const Answer& answer) {
+  const Positions order = ranked_in(Question::kThroughput, answer);
+  std::vector<Relative> all;
+  for (const std::size_t i : order) {
+    const Contrast contrast = i == order.front()
+                                  ? Contrast{.change = 1}
+                                  : answer.contrast(i, order.front(), Question::kThroughput);
+    if (contrast.change) {
+      all.push_back({&answer.systems[i], contrast});
     }
   }
-  return systems;
+  return all.size() < 2 ? std::vector<Relative>() : all;
 }
 
-std::string factor_text(double ratio) {
-  return fmt::format("{:.{}f}", ratio, ratio < 1.995 ? 2 : ratio < 19.95 ? 1 : 0);
-}
-
-Cell ratio_cell(const std::optional<analysis::PairRatio>& pair) {
-  if (!pair || (pair->low <= 0 && std::isinf(pair->high))) {
-    return {"cannot tell", Tone::kQuiet};
+std::string question_title(Question question, const Answer& answer) {
+  if (question != Question::kLatency) {
+    return question == Question::kThroughput ? "throughput" : "edge";
   }
-  const bool is_open = std::isinf(pair->high) || pair->low <= 0;
-  const std::string text = std::isinf(pair->high) ? "at least " + factor_text(pair->low)
-                           : pair->low <= 0
-                               ? "at most " + factor_text(pair->high)
-                               : fmt::format("{} ({} to {})", factor_text(pair->ratio),
-                                             factor_text(pair->low), factor_text(pair->high));
-  // With an open end the two may be any distance apart, which is no tie.
-  return pair->decided() ? Cell(text) : Cell((is_open ? "" : "tie: ") + text, Tone::kQuiet);
+  std::vector<std::string> rates;
+  rates.reserve(answer.compared_per_s.size());
+  for (const double rate : answer.compared_per_s) {
+    rates.push_back(offered_text(rate));
+  }
+  return "p50 at " + listed(rates);
 }
 
 }  // namespace
 
-std::size_t leader_of(const analysis::Answer& answer) {
-  const auto confirmed = [](const SystemAnswer& system) {
-    return system.ranks && system.ranks->best == 1 && system.capacity && system.capacity->held
-               ? system.capacity->held->rate_per_s
-               : 0;
-  };
-  return static_cast<std::size_t>(std::ranges::max_element(answer.systems, {}, confirmed) -
-                                  answer.systems.begin());
+std::vector<std::size_t> order_by(Question question, const Answer& answer) {
+  // Less is better: the defeats, then the sum of its ratios' logarithms.
+  std::vector<std::pair<std::size_t, double>> costs;
+  for (std::size_t i = 0; i < answer.systems.size(); ++i) {
+    const auto& ranks = answer.systems[i].ranks;
+    auto& [best, cost] =
+        costs.emplace_back(ranks.contains(question) ? ranks.at(question).best : SIZE_MAX, 0);
+    for (std::size_t other = 0; other < answer.systems.size(); ++other) {
+      const double ratio = answer.contrast(i, other, question).change.value_or(1);
+      cost += (question == Question::kLatency ? 1 : -1) * std::log(std::clamp(ratio, 1e-9, 1e9));
+    }
+  }
+  Positions order(costs.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::stable_sort(order, {}, [&costs](std::size_t i) { return costs[i]; });
+  return order;
 }
 
-std::string lead_clause(const analysis::Answer& answer) {
-  const std::size_t leader = leader_of(answer);
-  const std::size_t others = answer.systems.size() - 1;
-  const auto ahead =
-      static_cast<std::size_t>(std::ranges::count_if(answer.pairs, [leader](const auto& pair) {
-        return pair.a == leader && pair.capacity && pair.capacity->decided();
-      }));
-  const std::string all =
-      others == 1 ? answer.systems[1 - leader].label : fmt::format("the other {} systems", others);
-  if (!answer.systems[leader].ranks || answer.pairs.empty()) {
-    return "; it is not ranked against " + all;
+std::string throughput_sentence(const Answer& answer) {
+  const auto lead = lead_in(Question::kThroughput, answer);
+  if (!lead) {
+    std::vector<std::string> parts;
+    for (const SystemAnswer& system : answer.systems) {
+      if (const auto& capacity = system.capacity; capacity && capacity->throughput) {
+        parts.push_back(
+            fmt::format("{} completes {} {} {}/s", system.label,
+                        is_lower_bound(capacity->throughput_bound) ? "at least" : "up to",
+                        bare_rate(capacity->throughput->estimate_per_s), operations_of(answer)));
+      }
+    }
+    return parts.empty() ? "" : listed(parts) + ".";
   }
-  if (ahead == 0 || ahead == others) {
-    return (ahead == 0 ? ", not clearly ahead of " : ", ahead of ") + all;
+  const std::string& first = answer.systems[lead->first].label;
+  if (lead->level.size() == 1) {
+    return fmt::format("{} completes the most {}: {}.", first, operations_of(answer),
+                       multiples_text(*lead, answer));
   }
-  return fmt::format(", ahead of {} of {}", ahead, all);
+  return fmt::format("In throughput, {}{}.", undecided_text(*lead, answer),
+                     lead->beaten.empty()
+                         ? ""
+                         : fmt::format("; {} completes {}", first, multiples_text(*lead, answer)));
 }
 
-std::string rank_text(const SystemAnswer& system) {
-  const auto& ranks = system.ranks;
-  return system.rank                            ? std::to_string(*system.rank)
-         : ranks && ranks->best != ranks->worst ? fmt::format("{}-{}", ranks->best, ranks->worst)
-                                                : "-";
+std::string ranking_sentences(const Answer& answer) {
+  std::string text = throughput_sentence(answer);
+  if (const auto lead = lead_in(Question::kLatency, answer)) {
+    text += " " + latency_sentence(*lead, answer) + disagreement(Question::kLatency, *lead, answer);
+  }
+  if (const auto lead = lead_in(Question::kEdge, answer)) {
+    text += " " + edge_sentence(*lead, answer) + disagreement(Question::kEdge, *lead, answer);
+  }
+  std::vector<std::string> missing;
+  for (const SystemAnswer& system : answer.systems) {
+    if (!system.ranks.contains(Question::kThroughput)) {
+      missing.push_back(system.label);
+    }
+  }
+  return missing.empty() ? text : fmt::format("{} Not compared: {}.", text, listed(missing));
 }
 
-std::optional<Table> ranking_table(const analysis::Answer& answer) {
-  const auto systems = with_ranges(answer);
-  if (systems.size() < 2) {
-    return std::nullopt;
-  }
-  double lowest = HUGE_VAL;
-  double highest = 0;
-  for (const SystemAnswer* system : systems) {
-    lowest = std::min(lowest, system->capacity->within_target->low_per_s);
-    highest = std::max(highest, system->capacity->within_target->high_per_s);
-  }
-  const double span = std::max(std::log(highest / lowest), 1.0);
-  const auto column = [&](double per_s) {
-    return static_cast<std::size_t>(
-        std::lround(std::log(per_s / lowest) / span * (kChartColumns - 1)));
-  };
+std::optional<Table> ranking_table(const Answer& answer) {
   Table table{
-      .columns = {{"", Align::kText}, {"edge and its range, logarithmic", Align::kText}, {""}}};
-  for (const SystemAnswer* system : systems) {
-    const analysis::RateRange& range = *system->capacity->within_target;
-    std::string bar(column(range.low_per_s), ' ');
-    bar.resize(column(range.high_per_s) + 1, '-');
-    bar[column(range.estimate_per_s)] = 'o';
-    table.rows.push_back({system->label, bar + (is_lower_bound(system->capacity->bound) ? ">" : ""),
-                          offered_text(range.estimate_per_s)});
+      .columns = {{"", Align::kText}, {"relative throughput", Align::kText}, {"", Align::kText}}};
+  for (const auto& [system, contrast] : relative_throughputs(answer)) {
+    const auto length = std::lround(std::min(*contrast.change, 1.25) * kBarColumns);
+    table.rows.push_back({system->label, std::string(static_cast<std::size_t>(length), '#'),
+                          table.rows.empty() ? factor_text(1) : ratio_text(contrast)});
   }
-  return table;
+  return table.rows.empty() ? std::nullopt : std::optional(table);
 }
 
-std::optional<Table> pair_table(const analysis::Answer& answer) {
-  Table table{.columns = {{"ratio", Align::kText}, {"edge"}, {"max throughput"}}};
-  for (const analysis::SystemPair& pair : answer.pairs) {
-    if (answer.systems.size() <= kAllPairsUpTo || pair.b == pair.a + 1) {
-      table.rows.push_back({answer.systems[pair.a].label + " / " + answer.systems[pair.b].label,
-                            ratio_cell(pair.capacity), ratio_cell(pair.throughput)});
+std::optional<Table> pair_table(const Answer& answer) {
+  Table table{.columns = {{"ratio", Align::kText}, {"95 % interval"}, {"verdict", Align::kText}}};
+  for (const Question question : analysis::kQuestions) {
+    const Positions order = ranked_in(question, answer);
+    if (order.size() > 1) {
+      table.rows.push_back({question_title(question, answer)});
+    }
+    for (std::size_t i = 0; i < order.size(); ++i) {
+      const std::size_t end =
+          order.size() <= kAllPairsUpTo ? order.size() : std::min(i + 2, order.size());
+      for (std::size_t j = i + 1; j < end; ++j) {
+        const Contrast contrast = answer.contrast(order[i], order[j], question);
+        table.rows.push_back(
+            {answer.systems[order[i]].label + " / " + answer.systems[order[j]].label,
+             ratio_text(contrast), standing_cell(contrast.standing())});
+      }
     }
   }
   return table.rows.empty() ? std::nullopt : std::optional(table);
 }
 
+std::vector<std::string> ranking_notes(const Answer& answer) {
+  std::map<std::size_t, std::vector<double>> gains;
+  bool has_slices = false;
+  for (const analysis::SystemPair& pair : answer.pairs) {
+    const Contrast& contrast = pair.contrasts.at(Question::kThroughput);
+    has_slices = has_slices || contrast.basis == Contrast::Basis::kSlices;
+    if (const auto gain = contrast.distortion) {
+      gains[*gain > 1 ? pair.a : pair.b].push_back(std::max(*gain, 1 / *gain));
+    }
+  }
+  std::vector<std::string> notes;
+  if (has_slices) {
+    notes.emplace_back(
+        "Throughput ratios are from short slices, which cancel the machine's changes of speed. The "
+        "throughputs themselves are from unsliced runs, and scatter more.");
+  }
+  for (const auto& [system, each] : gains) {
+    notes.push_back(distortion_note(answer.systems[system].label, analysis::median(each)));
+  }
+  return notes;
+}
+
 Figures ranking_chart(const Subject& subject) {
   record::Json rows = record::Json::array();
-  for (const SystemAnswer* system : with_ranges(subject.answer)) {
-    const analysis::Capacity& capacity = *system->capacity;
-    const analysis::RateRange& range = *capacity.within_target;
-    rows.push_back(
-        {{"label", system->label},
-         {"colour", subject.colour_of(system->conditions.system)},
-         {"rank", rank_text(*system)},
-         {"confirmed", capacity.held ? record::Json(capacity.held->rate_per_s) : record::Json()},
-         {"edge", range.estimate_per_s},
-         {"low", range.low_per_s},
-         {"high", range.high_per_s},
-         {"open", is_lower_bound(capacity.bound)}});
+  for (const auto& [system, contrast] : relative_throughputs(subject.answer)) {
+    const double ratio = *contrast.change;
+    const auto [low, high] = contrast.interval.value_or(analysis::Shift::Interval{ratio, ratio});
+    rows.push_back({{"label", system->label},
+                    {"colour", subject.colour_of(system->conditions.system)},
+                    {"ratio", ratio},
+                    {"low", low > 0 ? low : ratio},
+                    {"high", std::isinf(high) ? ratio : high},
+                    {"figure", rows.empty() ? factor_text(1) : ratio_text(contrast)},
+                    {"per_s", system->capacity->throughput->estimate_per_s}});
   }
-  if (rows.size() < 2) {
+  if (rows.empty()) {
     return {};
   }
-  return {{.title = "Capacity by rank",
-           .caption =
-               "Dot: the confirmed rate. Tick and band: the edge and its range. An arrow marks "
-               "a lower bound. The axis is logarithmic.",
+  return {{.title = "Throughput relative to " + rows.front()["label"].get<std::string>(),
+           .caption = "The line at the end of a bar is the 95 % interval of its ratio.",
            .kind = "ranking",
            .data = {{"rows", rows}}}};
 }

@@ -1,30 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Several searched systems beside each other: who leads, by how much, and how certain that is.
+// Several searched systems beside each other: who leads in each question, by how much, and how
+// certain that is.
 #pragma once
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "analysis/findings.h"
 #include "base/table.h"
 
 namespace raftperf::report {
 
-/// The position of the system that the headline names: of those that may rank first, the one with
-/// the highest confirmed rate, or else the first. REQUIRES: there is a system.
-std::size_t leader_of(const analysis::Answer& answer);
+/// Positions in `answer.systems`, the best first. Those that have no figure for it come last.
+std::vector<std::size_t> order_by(analysis::Question question, const analysis::Answer& answer);
 
-/// How that system stands to the others, to follow its rate: ", ahead of etcd".
-std::string lead_clause(const analysis::Answer& answer);
+/// "a completes the most writes: 1.14 times b." Of systems that cannot be compared, the throughput
+/// of each. Empty if none has one.
+std::string throughput_sentence(const analysis::Answer& answer);
 
-/// "2", "2-3" or "-".
-std::string rank_text(const analysis::SystemAnswer& system);
+/// That sentence, who answers soonest, who carries the most within the target, and why the answers
+/// differ if they do. REQUIRES: the answer has pairs.
+std::string ranking_sentences(const analysis::Answer& answer);
 
-/// The ranges of the edges on one logarithmic axis, for a terminal; none with fewer than two.
+/// The throughput of each system relative to the first, as bars for a terminal; none without pairs.
 std::optional<Table> ranking_table(const analysis::Answer& answer);
 
-/// The ratios with their intervals; of many systems, only those of neighbours.
+/// For each question the ratios, with intervals and verdicts; of many systems, only of neighbours.
 std::optional<Table> pair_table(const analysis::Answer& answer);
+
+/// Where the ratios come from.
+std::vector<std::string> ranking_notes(const analysis::Answer& answer);
 
 }  // namespace raftperf::report

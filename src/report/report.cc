@@ -15,6 +15,7 @@
 #include "conclude/statements.h"
 #include "report/answer.h"
 #include "report/capacity_text.h"
+#include "report/ranking.h"
 #include "report/run_conclusion.h"
 #include "report/run_details.h"
 #include "report/scorecard.h"
@@ -175,18 +176,22 @@ Section opening_section(const Subject& subject) {
       for (const analysis::SystemAnswer& system : systems) {
         highest = std::max(highest, headline_rate(system).value_or(0));
       }
-      for (std::size_t i = 0; i < systems.size(); ++i) {
-        const std::string colour = subject.colour_of(systems[i].conditions.system);
+      const auto order = order_by(analysis::Question::kThroughput, subject.answer);
+      for (std::size_t i = 0; i < order.size(); ++i) {
+        const analysis::SystemAnswer& system = systems[order[i]];
+        const std::string colour = subject.colour_of(system.conditions.system);
         table->rows[i].front().colour = colour;
-        table->rows[i][1].colour = headline_rate(systems[i]) ? colour : "";
-        table->rows[i][1].share = headline_rate(systems[i]).value_or(0) / std::max(1.0, highest);
+        if (table->columns[1].title == "sustains") {  // The throughput has its own chart.
+          table->rows[i][1].colour = headline_rate(system) ? colour : "";
+          table->rows[i][1].share = headline_rate(system).value_or(0) / std::max(1.0, highest);
+        }
+      }
+      if (Figures ranking = ranking_chart(subject); !ranking.empty()) {
+        opening.add(std::move(ranking));
       }
       opening.blocks.push_back(std::move(block));
       if (Figures chart = answer_chart(subject); !chart.empty()) {
         opening.add(std::move(chart));
-      }
-      if (Figures ranking = ranking_chart(subject); !ranking.empty()) {
-        opening.add(std::move(ranking));
       }
     } else {
       opening.blocks.push_back(std::move(block));

@@ -13,7 +13,7 @@ Section measured_section(const Subject& subject);
 Section comfort_section(const Subject& subject);
 Section knee_section(const Subject& subject);
 Section cost_section(const Subject& subject);
-/// The searched systems by rank, with their ranges; empty with fewer than two.
+/// The throughput of the searched systems, relative to the first; empty with fewer than two.
 Figures ranking_chart(const Subject& subject);
 /// Latency over the offered rate, of all systems.
 Figures answer_chart(const Subject& subject);

@@ -10,6 +10,7 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "report/answer.h"
+#include "report/contrast_text.h"
 #include "report/printed.h"
 
 namespace raftperf::report {
@@ -19,19 +20,11 @@ using analysis::Metric;
 using analysis::ValueComparison;
 using analysis::ValueResult;
 
-std::string value_factor_text(double factor) {
-  return factor >= 999.5 ? fmt::format("{:.0e}", factor)
-                         : fmt::format("{:.{}f}", factor,
-                                       factor < 0.1  ? 3
-                                       : factor < 10 ? 2
-                                                     : 0);
-}
-
 /// "1.32 times the throughput of X (1.21 to 1.44)"
-std::string multiple_text(Metric metric, const analysis::PairRatio& ratio, const std::string& of) {
-  return fmt::format("{} times the {}{} ({} to {})", value_factor_text(ratio.ratio),
+std::string multiple_text(Metric metric, const analysis::Contrast& ratio, const std::string& of) {
+  return fmt::format("{} times the {}{} ({} to {})", factor_text(*ratio.change),
                      metric_word(metric), of.empty() ? "" : " of " + of,
-                     value_factor_text(ratio.low), value_factor_text(ratio.high));
+                     factor_text(ratio.interval->low), factor_text(ratio.interval->high));
 }
 
 std::string winner_text(const ValueComparison& comparison) {
@@ -41,18 +34,21 @@ std::string winner_text(const ValueComparison& comparison) {
     return "one repeat cannot tell which value is best; measure more repeats";
   }
   std::vector<std::string> tied;
+  bool are_equal = true;
   for (const std::size_t i : comparison.leaders()) {
     tied.push_back(values[i].label);
+    are_equal = are_equal && (i == 0 || comparison.pair(0, i)->standing(comparison.metrics) ==
+                                            analysis::Standing::kEqual);
   }
   if (tied.size() > 1) {
     return (tied.size() > kTiedNamedMax ? fmt::format("{} values", tied.size()) : listed(tied)) +
-           " tie: these runs show none of them to be better";
+           (are_equal ? " are equal " + margin_text() : " cannot be told apart by these runs");
   }
   const analysis::ValuePair& next = comparison.pairs.front();
-  const auto metric = next.a_wins_by_failures() ? std::nullopt : next.a_wins_by();
+  const auto metric = next.a_wins_by_failures() ? std::nullopt : next.a_wins_by(comparison.metrics);
   return fmt::format(
       "{} is {}{}", values[0].label, values.size() > 2 ? "best" : "better",
-      metric ? ", with " + multiple_text(*metric, next.ratios.at(*metric), values[1].label)
+      metric ? ", with " + multiple_text(*metric, next.contrasts.at(*metric), values[1].label)
              : fmt::format(": {} {}", values[1].label,
                            next.b_failed_more == next.repeats
                                ? "was overloaded more often in every repeat"
@@ -72,16 +68,13 @@ Cell figure_cell(const ValueResult& value, Metric metric) {
 }
 
 Cell relative_cell(const std::optional<analysis::ValuePair>& pair, Metric metric) {
-  if (!pair || !pair->ratios.contains(metric)) {
-    return {"-", Tone::kQuiet};
-  }
-  const analysis::PairRatio& ratio = pair->ratios.at(metric);
-  return fmt::format("{} ({}-{})", value_factor_text(ratio.ratio), value_factor_text(ratio.low),
-                     value_factor_text(ratio.high));
+  return pair && pair->contrasts.contains(metric) ? Cell(ratio_text(pair->contrasts.at(metric)))
+                                                  : Cell("-", Tone::kQuiet);
 }
 
 Table values_table(const ValueComparison& comparison) {
-  Table table{.columns = {{comparison.system, Align::kText}, {"rank"}}, .rows = {}};
+  Table table{.columns = {{comparison.system, Align::kText}, {"rank"}, {"verdict", Align::kText}},
+              .rows = {}};
   std::vector shown{Metric::kP50, Metric::kP99, Metric::kFailed};
   if (comparison.is_closed()) {
     shown.insert(shown.begin(), Metric::kAchieved);
@@ -99,12 +92,14 @@ Table values_table(const ValueComparison& comparison) {
   }
   for (std::size_t i = 0; i < comparison.values.size(); ++i) {
     const ValueResult& value = comparison.values[i];
+    const auto pair = comparison.pair(i, 0);
     std::vector<Cell> row{{value.label, Tone::kStrong},
-                          value.rank ? std::to_string(*value.rank) : "-"};
+                          value.rank ? std::to_string(*value.rank) : "-",
+                          pair ? standing_cell(pair->standing(comparison.metrics)) : "-"};
     for (const Metric metric : shown) {
       row.push_back(figure_cell(value, metric));
       if (decides(metric)) {
-        row.push_back(relative_cell(comparison.pair(i, 0), metric));
+        row.push_back(relative_cell(pair, metric));
       }
     }
     table.rows.push_back(std::move(row));
@@ -129,6 +124,15 @@ std::vector<std::string> values_notes(const ValueComparison& comparison) {
           : fmt::format(
                 "medians of {} repeats {}; ratios are paired by repeat, with 95 % confidence",
                 comparison.repeats, at)};
+  const analysis::ValuePair& pair = comparison.pairs.front();
+  if (const auto found = pair.contrasts.find(Metric::kAchieved); found != pair.contrasts.end()) {
+    if (const auto gain = found->second.distortion) {
+      notes.push_back(distortion_note(comparison.values[*gain > 1 ? pair.a : pair.b].label,
+                                      std::max(*gain, 1 / *gain)));
+    } else if (found->second.basis == analysis::Contrast::Basis::kSlices) {
+      notes.emplace_back("the ratio is from short slices, and the medians from unsliced runs");
+    }
+  }
   for (const ValueResult& value : comparison.values) {
     if (value.overloaded_runs > 0) {
       notes.push_back(fmt::format("{}: overloaded, or operations failed, in {} of {} runs",

@@ -19,7 +19,7 @@ using ValueComparisons = std::vector<analysis::ValueComparison>;
 /// value is best, but not how much load it sustains.
 bool values_lead(const ValueComparisons& comparisons, const analysis::Answer& answer);
 
-/// The winner or the tie, a sentence for each system.
+/// The winner, or that the first values are equal or unresolved; a sentence for each system.
 std::string values_sentence(const ValueComparisons& comparisons);
 
 /// The sentence after whatever `statements` put before it, then each table with its notes.

@@ -45,7 +45,7 @@ TEST_F(Bench, NamesAMissingSystemBesideTheOthersInEveryOutput) {
               brief(),
           {.environment = {{"RAFTPERF_ROOT", here()}}});
   ASSERT_EQ(ended.status, 3) << ended.err << ended.out;
-  expect_in(ended.out, "max throughput");
+  expect_in(ended.out, "| throughput |");
   expect_in(ended.out, "\n- untold: untold-server is not there");
   expect_in(ended.err, "\nnext        " RAFTPERF_PROGRAM " search sim\n");
   expect_in(read_file(out() / "report.html"), "untold: untold-server is not there");

@@ -63,6 +63,7 @@ TEST_F(Builds, ASlowBuildFailsTheJob) {
       EXPECT_GE(row.p50_ns, 399 * kMillisecond);
     }
   }
+  EXPECT_TRUE(std::ranges::any_of(rows(), [](const auto& row) { return row.sliced_per_s > 0; }));
   if (!was_undisturbed()) {
     EXPECT_NE(ended.status, 0);
     return;

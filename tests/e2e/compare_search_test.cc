@@ -39,8 +39,7 @@ TEST_F(Compare, SaysInWordsWhetherItHelped) {
   EXPECT_EQ(text.status, 0) << text.err;
   EXPECT_NE(text.out.find("changed   set: pipeline=1 in A, pipeline=4 in B\n"), std::string::npos)
       << text.out;
-  EXPECT_TRUE(text.out.ends_with(
-      "B against A: better in p50, p99; no difference seen in achieved, failed\n"))
+  EXPECT_TRUE(text.out.ends_with("B against A: better in p50, p99; equal in achieved, failed\n"))
       << text.out;
   std::istringstream lines(text.out);
   for (std::string line; std::getline(lines, line);) {
@@ -91,7 +90,9 @@ TEST_F(Search, LeavesARecordOfEveryRunAndSaysWhereTheEdgeIs) {
   const auto json = nlohmann::json::parse(ended.out);
   const auto table = analysis::read_sweep_csv(read_file(out() / "sweep.csv"));
   ASSERT_TRUE(table.ok()) << table.error();
-  ASSERT_EQ(table->rows.size(), json["runs"].size() + 1) << "and the closed loop before them";
+  const auto peaks = std::ranges::count(table->rows, "peak", &analysis::SweepRow::trial);
+  ASSERT_EQ(std::ssize(table->rows), std::ssize(json["runs"]) + 1 + peaks)
+      << "and the closed loops";
   const double pause_s = longest_pause_s(table->rows);
   const auto& system = json["answer"]["systems"][0];
   if (system["rate_per_s"].is_null()) {

@@ -208,13 +208,13 @@ TEST_F(HowTo, PreviewsZones) {
 }
 
 TEST_F(HowTo, MeasuresBothSidesOfAChange) {
-  open("catch-regressions",
+  open("check-your-branch",
        {{"\"2s\"", "\"0s\""}, {"\"5s\"", "\"200ms\""}, {"repeats = 5", "repeats = 1"}});
-  ASSERT_EQ(blocks_.size(), 3U);
-  follow(0);
+  ASSERT_EQ(blocks_.size(), 6U);
+  follow(3);
   expect_in(read_file(here() / "results/ab/sweep.csv"),
             {",set=snapshot_threshold=100000,", ",set=snapshot_threshold=1000,"});
-  follow(2);
+  follow(5);
   EXPECT_EQ(record_in("gate")["books"]["scheduled"], 500);
 }
 
@@ -225,7 +225,7 @@ TEST_F(HowTo, ChecksABranch) {
        {{"openraft $old $new --out results/branch\n", ab + "\n"},
         {"openraft $old $new --out results/branch --margin", ab + " --margin"},
         {"executable=$old executable=$new", "executable=./old executable=./new"}});
-  ASSERT_EQ(blocks_.size(), 3U);
+  ASSERT_EQ(blocks_.size(), 6U);
   for (const char* name : {"old", "new"}) {
     std::filesystem::copy_file(RAFTPERF_PROGRAM "-libraft-server", here() / name);
   }
@@ -250,7 +250,7 @@ TEST_F(HowTo, ChecksABranch) {
 }
 
 TEST_F(HowTo, TheGatePassesOnlyWithoutARegression) {
-  open("catch-regressions");
+  open("check-your-branch");
   std::filesystem::create_directories(here() / "results/ab");
   const auto gate = [&](int repeats, int candidate_us) {
     std::ofstream table(here() / "results/ab/sweep.csv");
@@ -261,7 +261,7 @@ TEST_F(HowTo, TheGatePassesOnlyWithoutARegression) {
                            candidate_us + i);
     }
     table.close();
-    return shell(blocks_.at(1)).status;
+    return shell(blocks_.at(4)).status;
   };
   EXPECT_EQ(gate(5, 400), 0);
   EXPECT_EQ(gate(5, 300), 0);

@@ -30,16 +30,29 @@ class Turns : public LibraftTest {
     return read_file("/proc/" + std::to_string(pid) + "/status").find("State:\tT") !=
            std::string::npos;
   }
+
+  Process start_twins(const Words& more) {
+    std::string description = read_file("systems/libraft/system.toml");
+    const std::string name = R"(name = "libraft")";
+    std::ofstream(here() / "twin.toml")
+        << description.replace(description.find(name), name.size(), R"(name = "twin")");
+    return start(Words{"bench", "libraft", "./twin.toml", "--cluster-size", "3", "--warmup", "0",
+                       "--measure", "300ms", "--threads", "2", "--port-base", port(), "--out",
+                       out()} +
+                 more);
+  }
+
+  [[nodiscard]] bool has_folder_of_slices() const {
+    std::error_code gone;
+    const std::filesystem::directory_iterator entries(out(), gone);
+    return std::any_of(begin(entries), end(entries), [](const auto& entry) {
+      return entry.path().string().ends_with("-slices");
+    });
+  }
 };
 
 TEST_F(Turns, TheWaitingClusterIsFrozenGoesOnAndEndsWithAKilledTool) {
-  std::string description = read_file("systems/libraft/system.toml");
-  const std::string name = R"(name = "libraft")";
-  std::ofstream(here() / "twin.toml")
-      << description.replace(description.find(name), name.size(), R"(name = "twin")");
-  // Without --port-base: the second cluster would take ports outside this test's block.
-  Process tool = start({"bench", "libraft", "./twin.toml", "--cluster-size", "3", "--warmup", "0",
-                        "--measure", "300ms", "--threads", "2", "--out", out()});
+  Process tool = start_twins({});
   const auto has_resumed = [this] {
     const std::string table = read_file(out() / "sweep.csv");
     return table.find("\nlibraft,", table.find("\ntwin,")) != std::string::npos;
@@ -55,6 +68,29 @@ TEST_F(Turns, TheWaitingClusterIsFrozenGoesOnAndEndsWithAKilledTool) {
   tool.wait(kLong);
   EXPECT_TRUE(eventually([&] { return std::ranges::none_of(nodes, is_alive); }, kLong));
 }
+
+class TurnsInSlices : public Turns, public ::testing::WithParamInterface<int> {};
+
+TEST_P(TurnsInSlices, LeaveNoLibraftProcessAfterASignal) {
+  Process tool = start_twins({"--quick", "--within", "5m"});
+  std::vector<pid_t> nodes;
+  const auto is_slicing = [&] {
+    nodes = node_processes();
+    return has_folder_of_slices() && nodes.size() == 6 && std::ranges::any_of(nodes, is_frozen);
+  };
+  ASSERT_TRUE(eventually([&] { return is_slicing() || !tool.running(); }, 3 * kLong));
+  ASSERT_TRUE(tool.running()) << tool.out() << tool.err();
+  tool.send_signal(GetParam());
+  const Ended ended = tool.wait(kLong);
+  if (GetParam() == SIGINT) {
+    EXPECT_EQ(ended.status, 130) << ended.out << ended.err;
+    EXPECT_FALSE(has_folder_of_slices());
+    EXPECT_TRUE(std::ranges::none_of(nodes, is_alive));
+  }
+  EXPECT_TRUE(eventually([&] { return std::ranges::none_of(nodes, is_alive); }, kLong));
+}
+
+INSTANTIATE_TEST_SUITE_P(Signal, TurnsInSlices, ::testing::Values(SIGINT, SIGKILL));
 
 }  // namespace
 }  // namespace raftperf::e2e

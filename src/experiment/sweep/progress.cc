@@ -72,7 +72,7 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
     by_name.emplace(point->point.name(), point);
   }
   for (const analysis::SweepRow& row : rows) {
-    if (!has_system(points, row.system)) {
+    if (!has_system(points, row.system) || row.trial == analysis::kSlicesTrial) {
       progress.done.push_back(row);
       continue;
     }

@@ -24,7 +24,7 @@ const figures = (() => {
       case "flamegraph":
         return { left: 0 };
       case "ranking":
-        return { ...base, left: wide ? 190 : 110, right: 38, top: 8, height: 40 * data.rows.length };
+        return { ...base, left: wide ? 150 : 110, right: 38, top: 8, height: 40 * data.rows.length };
       case "ranges":
         return { ...base, left: wide ? 230 : 8, right: 24, top: 24, bottom: 28,
                  height: (wide ? 34 : 50) * data.rows.length };

@@ -291,30 +291,26 @@ const rateCharts = (() => {
                    under: [limit("x", base.x, bound)] });
   }
 
-  // A row for each searched system: {label, colour, rank, confirmed, edge, low, high, open}.
+  // A bar for each searched system: {label, colour, ratio, low, high, figure, per_s}.
   function ranking(data, size) {
     const rows = data.rows.map((row, id) => ({
-      ...row, id, series: row.label, name: row.rank === "-" ? row.label : `${row.rank}. ${row.label}`,
-      figure: row.confirmed ? text.rate(row.confirmed).replace(".0/", "/") : "",
-      tip: [[row.label, `rank ${row.rank}`], ["confirmed", row.confirmed ? text.rate(row.confirmed) : "none"],
-            ["edge", text.rate(row.edge)], ["range", `${text.rate(row.low)} to ${text.rate(row.high)}`]] }));
-    const axis = parts.logAxis("edge", parts.logDomain(rows.flatMap((row) => [row.confirmed, row.low, row.high]), 1.3),
-                               "operations per second", parts.rateLabel, size.width / 55);
+      ...row, id, series: row.label,
+      tip: [[row.label, row.figure], ["unsliced", text.rate(row.per_s)]] }));
+    const most = Math.max(...rows.map((row) => row.high));
+    const axis = { field: "ratio", type: "quantitative", scale: { domain: [0, most], nice: false },
+                   axis: { title: "relative throughput", tickCount: Math.max(2, size.width / 90) } };
     const y = { field: "id", type: "ordinal", axis: null };
-    const color = parts.coloured(rows);
-    const at = (field, mark, filter, more) => ({
-      transform: [{ filter }], mark, encoding: { x: { ...axis, field }, y, color, ...more } });
-    const confirmed = "isValid(datum.confirmed)";
+    const ink = parts.colour("ink");
     return {
       data: { values: rows },
       layer: [
-        at("low", { type: "rule", strokeWidth: 12, opacity: 0.3 }, "true", { x2: { field: "high" } }),
-        at("edge", { type: "tick", thickness: 2, size: 18, opacity: 1 }, "true"),
-        at("high", { type: "point", shape: "triangle-right", filled: true, size: 150, xOffset: 7 }, "datum.open"),
-        at("confirmed", { type: "point", filled: true, size: 110, opacity: 1 }, confirmed),
-        at("confirmed", { type: "text", dy: -15, fontWeight: 600 }, confirmed, { text: { field: "figure" } }),
-        { mark: { type: "text", align: "left", x: 1 - size.left, fontSize: 13, limit: size.left - 8 },
-          encoding: { y, text: { field: "name" } } },
+        { mark: { type: "bar", size: 14, yOffset: 7 }, encoding: { x: axis, y, color: parts.coloured(rows) } },
+        { mark: { type: "rule", strokeWidth: 2, yOffset: 7, color: ink },
+          encoding: { x: { ...axis, field: "low" }, x2: { field: "high" }, y } },
+        { mark: { type: "text", align: "left", x: 4, dy: -9, fontWeight: 600 },
+          encoding: { y, text: { field: "figure" } } },
+        { mark: { type: "text", align: "left", x: 1 - size.left, dy: 7, fontSize: 13, limit: size.left - 8 },
+          encoding: { y, text: { field: "label" } } },
         { mark: parts.invisible, encoding: { x: axis, y, ...parts.tooltip } },
       ],
     };

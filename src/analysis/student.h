@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The ratio of two things that were measured in turns. A change of the machine's speed that both
-// values of a turn share cancels in their quotient.
+// Student's interval of a mean.
 #pragma once
 
 #include <algorithm>
@@ -12,19 +11,8 @@
 #include <numeric>
 #include <optional>
 #include <span>
-#include <vector>
 
 namespace raftperf::analysis {
-
-struct PairRatio {
-  double ratio = 1;
-  double low = 0;
-  double high = 0;
-
-  /// Whether the interval says which side is greater.
-  [[nodiscard]] bool decided() const { return low > 1 || high < 1; }
-  [[nodiscard]] PairRatio inverse() const { return {1 / ratio, 1 / high, 1 / low}; }
-};
 
 /// The t for which Student's distribution has `confidence` between -t and t.
 /// REQUIRES: degrees >= 1, and 0 < confidence < 1.
@@ -64,24 +52,6 @@ inline std::optional<MeanInterval> paired_mean(std::span<const double> differenc
   }
   const double margin = student_t(count - 1, confidence) * std::sqrt(squares / (count - 1) / count);
   return MeanInterval{mean, mean - margin, mean + margin};
-}
-
-/// a / b, where `a[i]` and `b[i]` were measured in the same turn: the geometric mean of the
-/// quotients, with Student's interval on their logarithms. A value without a partner is left out,
-/// as is a turn with a value that is not positive. None: fewer than two turns remain.
-inline std::optional<PairRatio> paired_ratio(std::span<const double> a, std::span<const double> b,
-                                             double confidence) {
-  std::vector<double> differences;
-  for (std::size_t i = 0; i < std::min(a.size(), b.size()); ++i) {
-    if (a[i] > 0 && b[i] > 0) {
-      differences.push_back(std::log(a[i] / b[i]));
-    }
-  }
-  const auto logs = paired_mean(differences, confidence);
-  if (!logs) {
-    return std::nullopt;
-  }
-  return PairRatio{std::exp(logs->mean), std::exp(logs->low), std::exp(logs->high)};
 }
 
 }  // namespace raftperf::analysis

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "analysis/contrast.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "analysis/student.h"
+#include "base/enum_name.h"
+#include "load/judgement.h"
+
+namespace raftperf::analysis {
+namespace {
+
+// Up to this factor, the cores that one side gains on the other in slices are taken out again.
+// Beyond it the cluster works in another way, with other batches, and slices are not used.
+constexpr double kGainMax = 1.1;
+// Noise alone must hardly ever replace a narrow interval by a wide one.
+constexpr double kDisagreementConfidence = 0.999;
+
+double on_scale(double value, Metric metric) {
+  return metric == Metric::kFailed ? value : std::log(value);
+}
+
+double off_scale(double value, Metric metric) {
+  return metric == Metric::kFailed ? value : std::exp(value);
+}
+
+Contrast contrast_from(const std::optional<Shift>& shift, Metric metric, Contrast::Basis basis) {
+  Contrast contrast{.metric = metric, .basis = basis};
+  if (shift) {
+    contrast.change = off_scale(shift->estimate, metric);
+    contrast.confidence_max = shift->confidence_max;
+  }
+  if (shift && shift->interval) {
+    contrast.interval = {.low = off_scale(shift->interval->low, metric),
+                         .high = off_scale(shift->interval->high, metric)};
+  }
+  return contrast;
+}
+
+Contrast paired_at(const Samples& rounds, Metric metric, double confidence) {
+  std::vector<double> differences(rounds.a.size());
+  std::ranges::transform(rounds.a, rounds.b, differences.begin(), [metric](double a, double b) {
+    return on_scale(b, metric) - on_scale(a, metric);
+  });
+  std::optional<Shift> shift;
+  if (const auto mean = paired_mean(differences, confidence)) {
+    shift = {.estimate = mean->mean,
+             .interval = Shift::Interval{mean->low, mean->high},
+             .confidence_max = 1};
+  }
+  return contrast_from(shift, metric, Contrast::Basis::kRounds);
+}
+
+/// Of the rounds in which both sides have a figure.
+template <typename FigureOf>
+Samples by_round(const Rounds& a, const Rounds& b, const FigureOf& figure) {
+  Samples samples;
+  for (const auto& [round, of_a] : a) {
+    const std::optional<double> own = figure(of_a);
+    const std::optional<double> other = b.contains(round) ? figure(b.at(round)) : std::nullopt;
+    if (own && other) {
+      samples.a.push_back(*own);
+      samples.b.push_back(*other);
+    }
+  }
+  return samples;
+}
+
+/// A wait that elapses while a cluster is frozen is a gift to it, and shows as more busy cores.
+/// Unless it mostly waits, that count hardly depends on the machine's speed, so short unsliced runs
+/// give it well.
+double gain_in_slices(const SweepRow& row) { return *row.sliced_busy_cores / *row.busy_cores; }
+
+double sliced_without_gain(const SweepRow& row) { return *row.sliced_per_s / gain_in_slices(row); }
+
+double sliced_over_unsliced(const SweepRow& row) {
+  return sliced_without_gain(row) / *row.achieved_per_s;
+}
+
+Samples sliced_by_round(const Rounds& a, const Rounds& b, double (*figure)(const SweepRow&)) {
+  return by_round(a, b, [figure](const std::vector<const SweepRow*>& round) {
+    const SweepRow& row = *round.front();
+    const bool has_slices = round.size() == 1 && row.achieved_per_s > 0 && row.busy_cores > 0 &&
+                            row.sliced_per_s > 0 && row.sliced_busy_cores > 0;
+    return has_slices ? std::optional(figure(row)) : std::nullopt;
+  });
+}
+
+/// Replaces the contrast of `rounds` unsliced runs by that of their slices, if most have some.
+Contrast with_slices(Contrast unsliced, std::size_t rounds, const Rounds& a, const Rounds& b) {
+  constexpr Metric kMetric = Metric::kAchieved;
+  const Samples samples = sliced_by_round(a, b, sliced_without_gain);
+  Contrast sliced = paired_contrast(samples, kMetric);
+  if (!sliced.interval || 2 * samples.a.size() <= rounds) {
+    return unsliced;
+  }
+  const Samples gains = sliced_by_round(a, b, gain_in_slices);
+  const double gain = *paired_contrast(gains, kMetric).change;
+  const Contrast rest =
+      paired_at(sliced_by_round(a, b, sliced_over_unsliced), kMetric, kDisagreementConfidence);
+  if (std::max(gain, 1 / gain) > kGainMax || rest.standing() <= Standing::kWorse) {
+    unsliced.distortion = gain * *rest.change;
+    return unsliced;
+  }
+  sliced.basis = Contrast::Basis::kSlices;
+  // Where both sides wait alike, the machine's speed may matter less without slices than with them.
+  const bool both_wait = std::min(median(gains.a), median(gains.b)) > kGainMax;
+  const auto width = [](const Contrast& each) { return each.interval->high / each.interval->low; };
+  return both_wait && width(unsliced) < width(sliced) ? unsliced : sliced;
+}
+
+Rounds side_rounds(const std::vector<PointRuns>& points,
+                   std::vector<const SweepRow*> PointRuns::*side) {
+  std::vector<std::vector<const SweepRow*>> runs(points.size());
+  std::ranges::transform(points, runs.begin(), side);
+  return rounds_of(runs);
+}
+
+std::vector<double> known_figures(const std::vector<const SweepRow*>& rows, Metric metric) {
+  std::vector<double> figures;
+  for (const SweepRow* row : rows) {
+    if (const auto figure = figure_of(*row, metric)) {
+      figures.push_back(*figure);
+    }
+  }
+  return figures;
+}
+
+Contrast uncensored_contrast(const std::vector<PointRuns>& points, Metric metric, Pairing pairing) {
+  if (pairing == Pairing::kByRound) {
+    const Rounds a = side_rounds(points, &PointRuns::a);
+    const Rounds b = side_rounds(points, &PointRuns::b);
+    const Samples rounds =
+        by_round(a, b, [metric](const auto& round) { return figure_of(round, metric); });
+    if (const Contrast paired = paired_contrast(rounds, metric); paired.interval) {
+      return metric == Metric::kAchieved ? with_slices(paired, rounds.a.size(), a, b) : paired;
+    }
+  }
+  std::vector<Samples> samples;
+  samples.reserve(points.size());
+  for (const PointRuns& point : points) {
+    samples.push_back({.a = known_figures(point.a, metric), .b = known_figures(point.b, metric)});
+  }
+  return unpaired_contrast(std::move(samples), metric);
+}
+
+}  // namespace
+
+std::string_view to_string(Standing standing) noexcept {
+  return enum_name(standing, {"better", "worse", "equal", "unresolved"});
+}
+
+bool Contrast::decided() const {
+  const double same = off_scale(0, metric);
+  return interval && (interval->low > same || interval->high < same);
+}
+
+Standing Contrast::standing() const {
+  if (!interval) {
+    return Standing::kUnresolved;
+  }
+  const bool is_share = metric == Metric::kFailed;
+  const double shift = on_scale(*change, metric);
+  if (decided() && std::abs(shift) >= (is_share ? load::kFailedShareMax : std::log(kRatioMin))) {
+    const bool is_better = (shift > 0) == (metric == Metric::kAchieved);
+    const Standing seen = is_better ? Standing::kBetter : Standing::kWorse;
+    return (is_better ? b_is_censored : a_is_censored) ? Standing::kUnresolved : seen;
+  }
+  const double allowed = is_share ? load::kFailedShareMax : std::log1p(kEqualMargin);
+  const bool is_inside =
+      on_scale(interval->low, metric) >= -allowed && on_scale(interval->high, metric) <= allowed;
+  return is_inside && !a_is_censored && !b_is_censored ? Standing::kEqual : Standing::kUnresolved;
+}
+
+Contrast Contrast::reversed() const {
+  const auto inverse = [this](double value) {
+    return metric == Metric::kFailed ? 0 - value : 1 / value;
+  };
+  Contrast other = *this;
+  other.change = change ? std::optional(inverse(*change)) : std::nullopt;
+  if (interval) {
+    other.interval = {.low = inverse(interval->high), .high = inverse(interval->low)};
+  }
+  other.distortion = distortion ? std::optional(1 / *distortion) : std::nullopt;
+  std::swap(other.a_is_censored, other.b_is_censored);
+  return other;
+}
+
+Rounds rounds_of(const std::vector<std::vector<const SweepRow*>>& points) {
+  Rounds rounds;
+  for (const auto& runs : points) {
+    std::map<std::pair<std::uint64_t, std::string>, std::size_t> seen;
+    for (const SweepRow* row : runs) {
+      if (row->repeat) {
+        rounds[{*row->repeat, row->direction, seen[{*row->repeat, row->direction}]++}].push_back(
+            row);
+      }
+    }
+  }
+  std::erase_if(rounds, [&points](const auto& each) { return each.second.size() < points.size(); });
+  return rounds;
+}
+
+std::optional<double> figure_of(std::span<const SweepRow* const> round, Metric metric) {
+  const double weight = 1 / static_cast<double>(round.size());
+  double mean = off_scale(0, metric);
+  for (const SweepRow* row : round) {
+    const auto figure = figure_of(*row, metric);
+    if (!figure) {
+      return std::nullopt;
+    }
+    mean = metric == Metric::kFailed ? mean + *figure * weight : mean * std::pow(*figure, weight);
+  }
+  return mean;
+}
+
+Contrast contrast_of(const std::vector<PointRuns>& points, Metric metric, Pairing pairing) {
+  Contrast contrast = uncensored_contrast(points, metric, pairing);
+  for (const PointRuns& point : points) {
+    contrast.a_is_censored = contrast.a_is_censored || is_censored(point.a, metric);
+    contrast.b_is_censored = contrast.b_is_censored || is_censored(point.b, metric);
+  }
+  return contrast;
+}
+
+Contrast paired_contrast(const Samples& rounds, Metric metric) {
+  // p50 and p99 are judged together, and share the risk of a false order.
+  return paired_at(rounds, metric, is_latency(metric) ? 1 - (1 - kConfidence) / 2 : kConfidence);
+}
+
+Contrast unpaired_contrast(std::vector<Samples> points, Metric metric) {
+  for (Samples& point : points) {
+    for (std::vector<double>* side : {&point.a, &point.b}) {
+      std::ranges::transform(*side, side->begin(),
+                             [metric](double value) { return on_scale(value, metric); });
+    }
+  }
+  return contrast_from(shift_of(points, kConfidence), metric, Contrast::Basis::kApart);
+}
+
+bool is_censored(const std::vector<const SweepRow*>& rows, Metric metric) {
+  std::vector<double> failed;
+  for (const SweepRow* row : rows) {
+    if (const auto share = failed_share(*row, metric)) {
+      failed.push_back(*share);
+    }
+  }
+  const bool is_median =
+      metric == Metric::kP50 || metric == Metric::kReadsP50 || metric == Metric::kWritesP50;
+  // A tenth of what lies beyond the percentile. For p99 that is the limit of a sustained load.
+  return is_latency(metric) && !failed.empty() &&
+         median(failed) >= (is_median ? 0.05 : load::kFailedShareMax);
+}
+
+void Ranking::add(std::size_t first, std::size_t second, Standing standing) {
+  if (standing == Standing::kBetter || standing == Standing::kWorse) {
+    --ranges_.at(standing == Standing::kBetter ? first : second).worst;
+    ++ranges_.at(standing == Standing::kBetter ? second : first).best;
+  }
+}
+
+}  // namespace raftperf::analysis

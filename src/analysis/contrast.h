@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The one comparison behind `bench`, `ab`, `compare` and the best value of a sweep: B against A in
+// one figure. docs/ANALYSIS.md, "Comparisons", has the method.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "analysis/metric.h"
+#include "analysis/shift.h"
+
+namespace raftperf::analysis {
+
+inline constexpr double kConfidence = 0.95;
+/// A smaller ratio is no change, even when it is certain.
+inline constexpr double kRatioMin = 1.01;
+/// Two sides are equal if they certainly differ by less than this share.
+inline constexpr double kEqualMargin = 0.05;
+
+/// Of B, seen from A.
+enum class Standing : std::uint8_t { kBetter, kWorse, kEqual, kUnresolved };
+
+/// "better", "worse", "equal" or "unresolved".
+std::string_view to_string(Standing standing) noexcept;
+
+struct Contrast {
+  /// What the two sides had in common, and so what the interval cancels.
+  enum class Basis : std::uint8_t { kApart, kRounds, kSlices };
+
+  Metric metric = Metric::kAchieved;
+  std::optional<double> change{};  ///< B / A; of `failed` B - A. So is the interval.
+  /// None with too few runs. An end is 0 or infinite where a side is only a lower bound.
+  std::optional<Shift::Interval> interval{};
+  double confidence_max = 0;  ///< What so many runs can reach.
+  Basis basis = Basis::kApart;
+  /// Where slices were measured and not used: how many times as much B gained from them as A.
+  std::optional<double> distortion{};
+  // So many operations of that side failed that the percentile lacks its slow ones.
+  bool a_is_censored = false;
+  bool b_is_censored = false;
+
+  /// A censored side looks faster than it is, so it can be worse, but neither better nor equal.
+  [[nodiscard]] Standing standing() const;
+  /// Whether the interval says which side is greater.
+  [[nodiscard]] bool decided() const;
+  /// A against B.
+  [[nodiscard]] Contrast reversed() const;
+};
+
+/// `ratio`, `low`, `high`, `decided`, `standing` and `basis`. An open end is null.
+record::Json to_json(const Contrast& contrast);
+
+/// The runs of one point.
+struct PointRuns {
+  std::vector<const SweepRow*> a;
+  std::vector<const SweepRow*> b;
+};
+
+/// Repeat, direction, and a count that keeps apart the same repeat of several sweeps.
+using Round = std::tuple<std::uint64_t, std::string, std::size_t>;
+/// One side's run at each point, in the rounds that have them all.
+using Rounds = std::map<Round, std::vector<const SweepRow*>>;
+
+/// `points` has one side's runs at each point.
+Rounds rounds_of(const std::vector<std::vector<const SweepRow*>>& points);
+
+/// The geometric mean over the runs of a round, so that each point counts alike; of `failed` the
+/// arithmetic mean. None if a run lacks the figure.
+std::optional<double> figure_of(std::span<const SweepRow* const> round, Metric metric);
+
+enum class Pairing : std::uint8_t { kByRound, kNone };
+
+/// Over all points, each compared only with itself. Runs are paired if that is asked for and they
+/// share two rounds, and their throughput then comes from slices if those did not distort it.
+Contrast contrast_of(const std::vector<PointRuns>& points, Metric metric, Pairing pairing);
+
+/// `a[i]` and `b[i]` are of the same round. REQUIRES: they are positive, except of `failed`.
+Contrast paired_contrast(const Samples& rounds, Metric metric);
+/// For values that have no partner. REQUIRES: as above.
+Contrast unpaired_contrast(std::vector<Samples> points, Metric metric);
+
+/// Whether so much failed in these runs that it can have moved the percentile.
+bool is_censored(const std::vector<const SweepRow*>& rows, Metric metric);
+
+/// The places that a contender may have, from 1.
+struct RankRange {
+  std::size_t best = 1;
+  std::size_t worst = 1;
+};
+
+/// Ranks from the standings of pairs.
+class Ranking {
+ public:
+  explicit Ranking(std::size_t contenders) : ranges_(contenders, {1, contenders}) {}
+
+  /// `standing` is that of `first` against `second`. REQUIRES: each pair once.
+  void add(std::size_t first, std::size_t second, Standing standing);
+  [[nodiscard]] RankRange of(std::size_t contender) const { return ranges_.at(contender); }
+
+ private:
+  std::vector<RankRange> ranges_;
+};
+
+}  // namespace raftperf::analysis

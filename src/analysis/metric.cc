@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "analysis/metric.h"
+
+#include "base/enum_name.h"
+
+namespace raftperf::analysis {
+namespace {
+
+template <typename T>
+std::optional<double> positive(const std::optional<T>& value) {
+  return value && *value > 0 ? std::optional(static_cast<double>(*value)) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<double> failed_share(const SweepRow& row, Metric metric) {
+  const bool reads = metric == Metric::kReadsP50 || metric == Metric::kReadsP99;
+  const bool writes = metric == Metric::kWritesP50 || metric == Metric::kWritesP99;
+  const auto& ok = reads ? row.reads_ok : writes ? row.writes_ok : row.ok;
+  const auto scheduled = positive(reads    ? row.reads_scheduled
+                                  : writes ? row.writes_scheduled
+                                           : row.scheduled);
+  if (scheduled && ok) {
+    return 1 - static_cast<double>(*ok) / *scheduled;
+  }
+  if (row.dropped && positive(row.offered_per_s) && positive(row.measure_s)) {
+    return static_cast<double>(*row.dropped) / (*row.offered_per_s * *row.measure_s);
+  }
+  return std::nullopt;
+}
+
+std::optional<double> figure_of(const SweepRow& row, Metric metric) {
+  switch (metric) {
+    case Metric::kP50:
+      return positive(row.p50_ns);
+    case Metric::kP99:
+      return positive(row.p99_ns);
+    case Metric::kAchieved:
+      return positive(row.achieved_per_s);
+    case Metric::kFailed:
+      return failed_share(row, metric);
+    case Metric::kReadsP50:
+      return positive(row.reads_p50_ns);
+    case Metric::kReadsP99:
+      return positive(row.reads_p99_ns);
+    case Metric::kWritesP50:
+      return positive(row.writes_p50_ns);
+    case Metric::kWritesP99:
+      return positive(row.writes_p99_ns);
+  }
+  return std::nullopt;
+}
+
+std::string_view to_string(Metric metric) noexcept {
+  return enum_name(metric, {"p50", "p99", "achieved", "failed", "reads p50", "reads p99",
+                            "writes p50", "writes p99"});
+}
+
+}  // namespace raftperf::analysis

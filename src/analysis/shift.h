@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The interval for runs that have no partner.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+namespace raftperf::analysis {
+
+/// Repeats of one point: under A, and under B. Two runs are taken to differ by chance and by
+/// the change, and by nothing else.
+struct Samples {
+  std::vector<double> a;
+  std::vector<double> b;
+};
+
+/// By how much values under B lie above those under A.
+struct Shift {
+  struct Interval {
+    double low = 0;
+    double high = 0;
+  };
+
+  double estimate = 0;
+  /// Holds the true shift with at least the confidence asked for; none: so few values do not
+  /// reach it, whatever they are.
+  std::optional<Interval> interval;
+  double confidence_max = 0;  ///< What so many values can reach: of the widest interval.
+
+  /// How large a shift must be for values that scatter like these to show it.
+  /// REQUIRES: interval.
+  [[nodiscard]] double visible() const;
+};
+
+/// The shift of one point, or the common one of several, each compared only with itself.
+///
+/// Estimate: the median of all differences b - a (Hodges and Lehmann 1963, Ann. Math. Statist.
+/// 34, 598). Interval: two of these differences, chosen by the exact distribution of Mann and
+/// Whitney's count (1947, Ann. Math. Statist. 18, 50; as interval: Moses 1965, Technometrics 7,
+/// 257); over several points their counts are added (van Elteren 1960, Bull. Inst. Int. Statist.
+/// 37, 351). Nothing is assumed of how values are distributed, so a tail that scatters by
+/// factors is no harm, and few repeats are no worse than they are. Ties widen the interval.
+/// From 5,000 pairs on the count is taken as normal.
+///
+/// None if no point has values on both sides. REQUIRES: 0.5 < confidence < 1.
+std::optional<Shift> shift_of(const std::vector<Samples>& points, double confidence);
+
+/// The smallest number of repeats, the same of A and of B, with which one point has an interval.
+std::size_t repeats_needed(double confidence);
+
+/// The middle value, or the mean of the two in the middle. REQUIRES: not empty.
+double median(std::vector<double> values);
+
+}  // namespace raftperf::analysis

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <span>
+
+#include "experiment/context.h"
+#include "experiment/search_plan.h"
+
+namespace raftperf::cli {
+
+/// Warns if this machine will make the results of these searches invalid. Takes a few seconds, and
+/// does nothing unless one starts its cluster here. REQUIRES: none has started yet.
+void warn_of_machine(std::span<const experiment::SearchPlan> plans,
+                     const experiment::Context& context);
+
+}  // namespace raftperf::cli
