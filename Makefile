@@ -24,7 +24,7 @@ endif
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench bench-knobs bench-shares bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
+.PHONY: help bench bench-knobs bench-shares bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-ratios bench-gate bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -65,6 +65,17 @@ bench-streams:
 bench-comparison:
 	@$(MAKE) --no-print-directory build SYSTEMS=libraft,openraft,aeron,etcd
 	node bench/comparison.mjs $(BUILD)/raftperf
+
+## make bench-ratios  whether the throughput ratios of bench repeat, and agree with runs that are never frozen
+## make bench-gate    whether ab --margin 5% passes a copy, and no build with a tenth less throughput; resumes; QUICK=1
+bench-ratios: libraries := etcd-raft openraft raft-rs hashicorp-raft dragonboat
+bench-ratios:
+	@$(MAKE) --no-print-directory build SYSTEMS=libraft,etcd-raft,openraft,raft-rs,hashicorp-raft,dragonboat,aeron,ratis,sofajraft
+	@status=0; check() { node bench/ratios.mjs $(BUILD)/raftperf "$$@" || status=1; }; \
+	  check repeats $(libraries); check unsliced $(libraries) libraft; \
+	  check unsliced etcd-raft aeron ratis sofajraft --warmup 60s --bench '--warmup auto --within 3m'; exit $$status
+bench-gate:
+	node bench/gate.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)
 
 ## make bench-knobs  whether one knob makes a library of SYSTEMS over 25 % faster; resumes; QUICK=1
 ## make bench-shares whose CPU time a saturated leader of SYSTEMS spends; resumes; QUICK=1
