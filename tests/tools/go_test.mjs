@@ -31,8 +31,9 @@ class Machine extends Sandbox {
   /** @param {string} command A script of tools/ and its arguments. @param {Record<string, string>} variables */
   tool(command, variables = {}) {
     const [name, ...args] = command.split(" ");
+    // Without JAVA_HOME, install-packages would also search /usr/bin, and find the host's go.
     return this.run([`${ROOT}tools/${name}`, ...args],
-      { PATH: `${this.path}/bin`, DPKG_ROOT: this.path, TMPDIR: `${this.path}/tmp`, ...variables });
+      { PATH: `${this.path}/bin`, JAVA_HOME: this.path, DPKG_ROOT: this.path, TMPDIR: `${this.path}/tmp`, ...variables });
   }
 }
 
