@@ -84,6 +84,10 @@ async function checkRepeats() {
     [...rows, ["seconds (goal: under 180)", ...all.map(({ seconds }) => goal(seconds.toFixed(0), seconds < 180))]]);
 }
 
+/** `bench` starts openraft behind the wire protocol, but `cluster start openraft` behind HTTP.
+ * @param {string} system @returns {string} */
+const serverOf = (system) => (system === "openraft" ? "openraft-wire" : system);
+
 /** The clusters all stay up, and idle while another is measured.
  * @returns {Promise<Record<string, number[]>>} By system, the throughput in each round. */
 async function measureUnsliced() {
@@ -93,21 +97,21 @@ async function measureUnsliced() {
   const run = (system, warmup) => {
     const out = join(directory, "run");
     rmSync(out, { recursive: true, force: true });
-    const { stdout, stderr } = spawnSync(program, ["cluster", "client", system, "--profile", "uniform", "--threads", "1000",
+    const { stdout, stderr } = spawnSync(program, ["cluster", "client", serverOf(system), "--profile", "uniform", "--threads", "1000",
       "--warmup", warmup, "--measure", "1s", "--json", "--out", out], { env, encoding: "utf8", maxBuffer: 1 << 28 });
     if (!stdout) throw new Error(`${system} left no record: ${stderr}`);
     return JSON.parse(stdout).window.achieved_per_s;
   };
   try {
     systems.forEach((system, i) => {
-      raftperf(["cluster", "start", system, "--durability", "memory", "--port-base", String(25000 + 400 * i)]);
+      raftperf(["cluster", "start", serverOf(system), "--durability", "memory", "--port-base", String(25000 + 400 * i)]);
       run(system, values.warmup ?? "3s");
     });
     for (let round = 0; round < ROUNDS; ++round) {
       for (const system of round % 2 === 0 ? systems : systems.toReversed()) rounds[system].push(run(system, "300ms"));
     }
   } finally {
-    for (const system of systems) spawnSync(program, ["cluster", "stop", system], { env });
+    for (const system of systems) spawnSync(program, ["cluster", "stop", serverOf(system)], { env });
   }
   return rounds;
 }

@@ -5,7 +5,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 #include "analysis/findings.h"
@@ -80,8 +79,8 @@ void SweepRunner::finish_repeat() {
       }
     }
   }
-  for (const Unsliced& run : held | std::views::reverse) {  // Selects the first cluster last.
-    context_.measurer.select(run.cluster);
+  for (std::size_t i = held.size(); i > 0; --i) {  // Selects the first cluster last.
+    context_.measurer.select(held[i - 1].cluster);
     context_.measurer.release();
   }
 }
