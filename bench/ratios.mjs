@@ -4,7 +4,7 @@
 // only what is missing there. It needs an idle machine.
 //   node bench/ratios.mjs PROGRAM repeats SYSTEM...   three runs of `bench --quick`, 20 minutes apart
 //   node bench/ratios.mjs PROGRAM unsliced SYSTEM...  one `bench --quick`, against 40 rounds of runs that are never frozen
-// Options: --out DIR; --bench 'OPTIONS' for `bench`; --warmup TIME before the 40 rounds; --no-wait ends with status 75
+// Options: --out DIR; --bench='OPTIONS' for `bench`; --warmup TIME before the 40 rounds; --no-wait ends with status 75
 // instead of waiting for the next of the three runs.
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
