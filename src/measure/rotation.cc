@@ -13,6 +13,9 @@ using namespace std::chrono_literals;
 
 // A shorter slice gives more to a system that waits, and a longer one cancels less noise.
 constexpr load::Duration kSlice = 25ms;
+// A freeze and a thaw wake every thread, at some 20 us of CPU time each. With this much for each
+// thread, that takes 2 % of a slice on two cores.
+constexpr load::Duration kSlicePerThread = 500us;
 // The mean time for which a cluster is frozen. hashicorp/raft's leader steps down after 500 ms,
 // which is also why the order is fixed: a shuffled one would double the longest freeze.
 constexpr load::Duration kFreezeMax = 200ms;
@@ -28,7 +31,8 @@ std::vector<load::Duration> rotate(const Rotating& rotating, load::TimePoint cou
                                    load::TimePoint end) {
   CHECK(rotating.clusters > 1);
   const load::Duration mean =
-      std::min(kSlice, kFreezeMax / static_cast<std::int64_t>(rotating.clusters - 1));
+      std::min(std::max(kSlice, kSlicePerThread * rotating.threads),
+               kFreezeMax / static_cast<std::int64_t>(rotating.clusters - 1));
   std::vector<load::Duration> ran(rotating.clusters);
   for (std::size_t i = 0; i < rotating.clusters; ++i) {
     rotating.freeze(i);

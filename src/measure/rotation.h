@@ -4,6 +4,7 @@
 // within one rotation.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <span>
 #include <vector>
@@ -15,6 +16,7 @@ namespace raftperf::run {
 /// What a rotation acts on.
 struct Rotating {
   std::size_t clusters = 0;
+  std::int64_t threads = 0;  ///< Of the cluster that has most.
   std::function<void(std::size_t)> freeze;
   std::function<void(std::size_t)> thaw;
   /// Returns the time at which it woke.

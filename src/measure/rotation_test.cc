@@ -17,6 +17,7 @@ class Rotation : public ::testing::Test {
   std::vector<load::Duration> run(std::size_t clusters, load::TimePoint interrupted_at) {
     frozen_since_.assign(clusters, std::nullopt);
     const Rotating rotating{.clusters = clusters,
+                            .threads = threads_,
                             .freeze = [this](std::size_t i) { frozen_since_[i] = now_; },
                             .thaw = [this](std::size_t i) { thaw(i); },
                             .sleep_until = [this](load::TimePoint until) { return sleep(until); },
@@ -30,6 +31,7 @@ class Rotation : public ::testing::Test {
 
   static constexpr load::TimePoint kStart{100s};
   load::TimePoint now_ = kStart;
+  std::int64_t threads_ = 20;
   load::Duration longest_freeze_{0};
   std::set<load::Duration> lengths_;
 
@@ -60,6 +62,15 @@ TEST_F(Rotation, OfManyClustersFreezesNoneForAsLongAsALease) {
   for (const load::Duration ran : run(12, load::TimePoint::max())) {
     EXPECT_LT(std::chrono::abs(ran - 1s), 80ms);
   }
+  EXPECT_LT(longest_freeze_, 260ms);
+}
+
+TEST_F(Rotation, GivesLongerSlicesToManyThreadsAsFarAsLeasesAllow) {
+  threads_ = 200;
+  run(2, load::TimePoint::max());
+  EXPECT_GT(*lengths_.rbegin(), 100ms);
+  now_ = kStart;
+  run(12, load::TimePoint::max());
   EXPECT_LT(longest_freeze_, 260ms);
 }
 

@@ -9,6 +9,7 @@
 #include <future>
 #include <thread>
 
+#include "base/files.h"
 #include "host/job.h"
 #include "measure/rotation.h"
 
@@ -67,6 +68,14 @@ class Member {
     }
   }
 
+  [[nodiscard]] std::int64_t threads() const {
+    std::int64_t count = 0;
+    for (const cluster::Process& process : processes_) {
+      count += std::ssize(entries_of(fmt::format("/proc/{}/task", process.identity().pid)));
+    }
+    return count;
+  }
+
  private:
   SessionResult run(const SlicedSession& session, const Start& start) {
     auto processes = processes_of(session.nodes->keepers);
@@ -105,6 +114,7 @@ std::vector<load::Duration> rotate_members(const std::vector<Member*>& members,
                                            load::TimePoint counted_from, load::TimePoint end,
                                            const Signals& signals) {
   const Rotating rotating{.clusters = members.size(),
+                          .threads = std::ranges::max(members, {}, &Member::threads)->threads(),
                           .freeze = [&](std::size_t i) { members[i]->signal_nodes(SIGSTOP); },
                           .thaw = [&](std::size_t i) { members[i]->signal_nodes(SIGCONT); },
                           .sleep_until =
