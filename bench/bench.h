@@ -91,8 +91,8 @@ bool print_http_peers();
 /// memory.
 bool print_etcd_peers();
 
-/// Prints the Markdown tables of docs/VALIDATION.md: "protocols", "http", or both if `only` is
-/// empty.
+/// Prints the Markdown tables of docs/VALIDATION.md: "protocols", "http" or "witness", or the first
+/// two if `only` is empty.
 bool print_cost_tables(const std::string& only);
 
 /// Three nodes on this machine, which end with this process or by `stop`. Borrows `system`.

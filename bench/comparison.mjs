@@ -64,7 +64,7 @@ async function runLater(found, name) {
   try {
     const record = await watchRun(program, command, join(directory, name), () => {});
     const carried = record.load.status === "CARRIED";
-    const disturbed = record.rig.reasons.some((/** @type {{code: string}} */ { code }) => ["steal", "neighbour"].includes(code));
+    const disturbed = record.rig.reasons.some((/** @type {{code: string}} */ { code }) => ["machine_pauses", "quota_pauses", "steal", "neighbour"].includes(code));
     const p99 = record.response_ns.p99;
     return { met: carried && p99 <= TARGET_NS, disturbed,
       text: text(p99 / 1e6) + (carried ? "" : " OVERLOADED") + (disturbed ? " (disturbed)" : "") };

@@ -4,10 +4,14 @@
 #include <fmt/format.h>
 #include <sched.h>
 
+#include <cmath>
 #include <cstdlib>
+#include <optional>
 
 #include "bench/bench.h"
 #include "bench/peer_tools.h"
+#include "engine/run.h"
+#include "host/pause_witness.h"
 #include "host/process.h"
 #include "stub/stub_process.h"
 
@@ -160,9 +164,52 @@ Result<void> print_protocol_table() {
   return {};
 }
 
+/// The same closed loop with and without a witness of pauses. The machine's speed changes within a
+/// second, so only many short runs in alternating order can show 1 %.
+Result<void> print_witness_table() {
+  constexpr int kPairs = 600;
+  run::RunPlan plan;
+  std::optional<ReservedCore> core(std::in_place);
+  TRY_ASSIGN(const auto server, stub::StubProcess::start({}));
+  plan.cpus = core->cpus();
+  core.reset();  // The witness watches the worker's core too.
+  plan.schedule.warmup = 10ms;
+  plan.schedule.measure = 50ms;
+  plan.workload.kind = load::OperationKind::kAppend;
+  plan.pace = run::Pace::kSpin;
+  plan.outstanding = 400;
+  plan.leader = 0;
+  plan.driver.nodes = {server.endpoint()};
+  double sum = 0;
+  double sum_of_squares = 0;
+  for (int pair = 0; pair < kPairs; ++pair) {
+    double log_ratio = 0;
+    for (const bool is_watched : {pair % 2 == 0, pair % 2 != 0}) {
+      std::optional<cluster::PauseWitness> witness;
+      if (is_watched) {
+        witness.emplace(load::TimePoint{}, cluster::Stops::kIgnore);
+      }
+      TRY_ASSIGN(const auto result, run::execute(plan, drivers::kWireDriver, run::Signals{}, {}));
+      log_ratio += (is_watched ? 1 : -1) * std::log(result.summary.achieved_per_s());
+    }
+    sum += log_ratio;
+    sum_of_squares += log_ratio * log_ratio;
+  }
+  const double mean = sum / kPairs;
+  const double error = 2 * std::sqrt((sum_of_squares / kPairs - mean * mean) / (kPairs - 1));
+  fmt::print(
+      "| throughput | ratio (two standard errors) | pairs of runs |\n| --- | ---: | ---: |\n"
+      "| with the witness / without | {:.3f} ({:.3f} to {:.3f}) | {} |\n",
+      std::exp(mean), std::exp(mean - error), std::exp(mean + error), kPairs);
+  return {};
+}
+
 Result<void> print_tables(const std::string& only) {
+  if (only == "witness") {
+    return print_witness_table();
+  }
   if (!only.empty() && only != "http" && only != "protocols") {
-    return Error{fmt::format("unknown table '{}'; use http or protocols", only)};
+    return Error{fmt::format("unknown table '{}'; use http, protocols or witness", only)};
   }
   if (only != "http") {
     TRY(print_protocol_table());

@@ -5,8 +5,8 @@
 // HOST:PORT` is one row of wire against a raftperf-stub that runs already, for a profiler. `peers`:
 // beside other load generators, on HTTP or on etcd. `instructions [--rewrite]`: how many an
 // operation takes, against bench/instructions.txt. `pace`: what real-time priority does to servers
-// on the same cores; `taskset` says which cores. `cost [http | protocols]`: the tables of
-// docs/VALIDATION.md.
+// on the same cores; `taskset` says which cores. `cost [http | protocols | witness]`: the tables
+// of docs/VALIDATION.md.
 #include <benchmark/benchmark.h>
 
 #include <string>

@@ -94,13 +94,14 @@ async function repeat(count, command, disturb) {
   return records;
 }
 
-/** Half of the throughput that 100 closed-loop clients reach. @returns {Promise<RunRecord[]>} */
+/** Half of the throughput that 100 closed-loop clients reach. The logs are in memory, because synced writes make some machines pause,
+ * and such a run is flagged rightly. @returns {Promise<RunRecord[]>} */
 async function steady() {
   const records = [];
   for (const system of systems) {
-    const full = await measure(`${system} --threads 100 --warmup 0.5s --measure 2s`);
+    const full = await measure(`${system} --durability memory --threads 100 --warmup 0.5s --measure 2s`);
     const rate = Math.round(full.window.achieved_per_s / 2);
-    const command = `${system} --rate ${rate} --warmup 1s --measure 3s`;
+    const command = `${system} --durability memory --rate ${rate} --warmup 1s --measure 3s`;
     records.push(...(await repeat(Number(values.runs ?? 7), command)));
   }
   return records;

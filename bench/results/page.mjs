@@ -52,7 +52,7 @@ export const PAGES = {
     control: { ...ofTool("control", controlTable), lead: "A server without Raft, measured in each round, shows how much the machine itself varies." },
     verdicts: { ...ofTool("verdicts", verdictTable), lead: "## Verdict error rates\n\n" +
       "The table counts the runs that were SUSPECT or INVALID, or had the [finding](FINDINGS.md) `changed`. The steady runs are of libraft,\n" +
-      "etcd-raft and etcd, 3 s each at half of their closed-loop throughput. Every other case has a flaw that should be flagged." },
+      "etcd-raft and etcd with logs in memory, 3 s each at half of their closed-loop throughput. Every other case has a flaw that should be flagged." },
     history: { ...ofTool("history", historyTable), lead: "## Cost of the linearizability check\n\n" +
       "Runs with and without a history take turns, and the table has the median, lowest and highest ratio." },
   },

@@ -15,8 +15,9 @@ namespace raftperf::analysis {
 namespace {
 
 constexpr double kSaturatedShare = 0.95;
-// A short burst sets a trial's p99 long before its mean steal time makes the run SUSPECT. Less than
-// this is a tick or two of the kernel's accounting.
+// For stored trials that had no witness of pauses. A short burst sets a trial's p99 long before its
+// mean steal time makes the run SUSPECT. Less than this is a tick or two of the kernel's
+// accounting.
 constexpr double kStealPercentMax = 2;
 
 bool has_reason(const SweepRow& row, conclude::InSearch meaning) {
@@ -136,7 +137,8 @@ bool Trial::saturated() const {
 }
 
 bool Trial::disturbed() const {
-  return has_reason(*row, conclude::InSearch::kDisturbs) || row->steal_percent > kStealPercentMax;
+  return has_reason(*row, conclude::InSearch::kDisturbs) ||
+         (!row->paused_share && row->steal_percent > kStealPercentMax);
 }
 
 Tail Trial::baseline() const { return {row->floor_p95_ns, row->floor_p99_ns, row->floor_p99_9_ns}; }

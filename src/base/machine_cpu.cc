@@ -72,14 +72,24 @@ std::optional<MachineCpu> machine_cpu(const std::filesystem::path& root, double 
   return cpu;
 }
 
+std::vector<std::size_t> allowed_cores() {
+  std::vector<std::size_t> cores;
+  cpu_set_t allowed;
+  if (::sched_getaffinity(::getpid(), sizeof allowed, &allowed) == 0) {
+    for (std::size_t core = 0; core < CPU_SETSIZE; ++core) {
+      if (CPU_ISSET(core, &allowed)) {
+        cores.push_back(core);
+      }
+    }
+  }
+  return cores;
+}
+
 AllowedCpu allowed_cpu(const std::filesystem::path& root, double now_s) {
   AllowedCpu reading{.at_s = now_s, .own_s = static_cast<double>(std::clock()) / CLOCKS_PER_SEC};
-  cpu_set_t allowed;
-  if (::sched_getaffinity(::getpid(), sizeof allowed, &allowed) != 0) {
-    return reading;
-  }
+  const std::vector<std::size_t> allowed = allowed_cores();
   for (const CpuLine& line : read_cpu_lines(root)) {
-    if (CPU_ISSET(line.cpu, &allowed)) {
+    if (std::ranges::binary_search(allowed, line.cpu)) {
       ++reading.cores;
       reading.programs_s +=
           now_s - static_cast<double>(line.idle + line.interrupts + line.stolen) / ticks_per_s();

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <vector>
 
 namespace raftperf {
 
@@ -20,6 +21,9 @@ struct MachineCpu {
 /// `root` is the folder that holds proc.
 std::optional<MachineCpu> machine_cpu(const std::filesystem::path& root = "/",
                                       double now_s = monotonic_s());
+
+/// The numbers of the cores that this process may run on, in order.
+std::vector<std::size_t> allowed_cores();
 
 /// One reading of the CPUs that this process may run on. Times are in seconds.
 struct AllowedCpu {

@@ -1,2 +1,2 @@
-raftperf_layer(check USES raftperf_diagnose TEST_USES PkgConfig::HTTPLIB)
+raftperf_layer(check USES raftperf_diagnose TEST_USES raftperf_engine PkgConfig::HTTPLIB)
 add_subdirectory(porcupine)

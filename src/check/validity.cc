@@ -8,27 +8,18 @@
 #include <utility>
 
 #include "check/change.h"
+#include "check/margins.h"
 #include "check/noise.h"
-#include "load/outage_bound.h"
+#include "check/pause_judge.h"
 
 namespace raftperf::load {
 namespace {
 
-// The margins: a problem is SUSPECT if it could change a result by more, and otherwise a note.
-constexpr double kLatencyMargin = 0.25;
-constexpr double kThroughputMargin = 0.05;
-// The latency margin as a share of the inflated value.
-constexpr double kLatencyShareMargin = kLatencyMargin / (1 + kLatencyMargin);
-constexpr double kTailShare = 0.01;  // Fewer delayed operations cannot set p99.
-constexpr double kStandardErrors = 3;
-// Noise excuses no more than these: in a short run the problem itself looks like noise.
-constexpr double kNoisyShareMax = 0.5;
+// Noise excuses no more than this: in a short run the problem itself looks like noise.
 constexpr double kNoisyDriftMax = 2;
 
-// A queue at half capacity responds 25 % later if its server loses this share: 0.5 / (0.9 - 0.5).
-constexpr double kStealLatencyMargin = 0.1;
 constexpr double kCpuShareNoted = 0.05;
-// Tick-based accounting and the nodes' supervisors can explain less than this.
+// Tick-based accounting can explain less than this.
 constexpr double kNeighbourShareMin = 0.1;
 constexpr double kCompilerCoresMin = 0.05;
 constexpr double kQuotaPeriodS = 0.1;
@@ -40,8 +31,6 @@ constexpr double kDatedShareMin = 0.99;  // with fewer dated answers p99 may be 
 constexpr double kDriftShareMax = 0.2;
 constexpr Duration kDriftMin = std::chrono::microseconds{50};
 constexpr double kStealShareMax = 0.01;
-constexpr double kPausedShareMax = 0.01;
-constexpr double kPausedShareInvalid = 0.1;
 constexpr double kLittleOffMax = 0.1;
 // Sampling a small number of operations in flight scatters by itself; a deviation
 // within so many standard errors of the sampled mean says nothing about the load generator.
@@ -67,19 +56,13 @@ struct Part {
   std::span<const SecondLatency> seconds;
 };
 
-/// The share of a percentile above which a delay exceeds both the margin and the sampling noise.
-double share_margin(std::span<const SecondLatency> seconds, Duration SecondLatency::*percentile) {
-  const double error = noise_per_second(seconds, percentile) /
-                       std::sqrt(std::max(1.0, static_cast<double>(seconds.size())));
-  return std::clamp(1 - std::exp(-kStandardErrors * error), kLatencyShareMargin, kNoisyShareMax);
-}
-
 class RigJudge {
  public:
   RigJudge(const Summary& summary, const Surroundings& surroundings)
       : summary_(summary),
         surroundings_(surroundings),
-        load_(judge_load(summary, surroundings).status) {}
+        load_(judge_load(summary, surroundings).status),
+        pauses_(summary, surroundings, load_) {}
 
   RigJudgement judge() && {
     for (const Finding& finding : surroundings_.observed) {
@@ -90,7 +73,9 @@ class RigJudge {
       timing({summary_.books, summary_.histograms, summary_.by_second});
     }
     misses();
-    pauses();
+    if (summary_.steps.empty()) {
+      pauses({summary_.histograms.response, summary_.by_second, {0, summary_.measure_s()}});
+    }
     reading();
     shared_timestamps();
     saturation();
@@ -101,11 +86,12 @@ class RigJudge {
     if (summary_.steps.empty()) {
       cap(summary_.books, summary_.histograms);
     }
-    // A node that was restarted compiles again, and its CPU time is incomplete.
     if (!surroundings_.fault_planned) {
       waits();
-      neighbour();
-      compiler();
+    }
+    neighbour();
+    if (!surroundings_.fault_planned) {
+      compiler();  // A node that was restarted compiles again.
     }
     cluster();
     steps();
@@ -139,6 +125,8 @@ class RigJudge {
     for (const StepSummary& step : summary_.steps) {
       RigJudge own = *this;
       own.timing({step.books, step.histograms, step.by_second});
+      const auto from_s = static_cast<double>(step.step.first);
+      own.pauses({step.histograms.response, step.by_second, {from_s, from_s + step.length_s}});
       own.cap(step.books, step.histograms);
       judged.push_back(std::move(own.judgement_));
     }
@@ -247,31 +235,10 @@ class RigJudge {
     }
   }
 
-  /// In an open loop lag says it. In a closed one no operation is due while the client stands
-  /// still: the rate falls, and every percentile stays.
-  void pauses() {
-    const double measure_s = summary_.measure_s();
-    const double paused = measure_s > 0 ? micros(summary_.paused) / 1e6 / measure_s : 0;
-    const bool closed = summary_.mode == LoadMode::kClosed;
-    // In either loop the pause may be reported as an outage of the cluster.
-    const auto outage = summary_.outage();
-    const bool explains_outage = outage && load_ == LoadStatus::kCarried &&
-                                 summary_.steps.empty() &&
-                                 2 * summary_.paused > outage->end - outage->start;
-    // In an open loop it is the cause of the lateness that has made the run INVALID.
-    if ((closed || judgement_.status == RigStatus::kInvalid) && paused > kPausedShareInvalid) {
-      find({"client_paused", 100 * paused, 100 * kPausedShareInvalid, "%", Weight::kSevere});
-    } else if (explains_outage && judgement_.status == RigStatus::kValid) {
-      const double half_outage_s = micros(outage->end - outage->start) / 2e6;
-      find({"client_paused", 100 * paused, 100 * half_outage_s / measure_s, "%"});
-    } else if (closed) {
-      // No operation waits meanwhile, so a long one is no outage, but it leaves the same gap.
-      const Duration usual = summary_.usual_latency().value_or(Duration{0});
-      const Duration least = std::max(kOutageMin, kUsualLatencies * usual);
-      const bool leaves_gap = std::ranges::any_of(
-          summary_.client_pauses, [least](const Pause& each) { return each.length() >= least; });
-      weigh({"client_paused", 100 * paused, 100 * kPausedShareMax, "%"},
-            100 * (leaves_gap ? kPausedShareMax : kThroughputMargin));
+  /// After `timing`, whose findings the pauses may explain.
+  void pauses(const PauseJudge::Part& part) {
+    for (const Finding& finding : pauses_.findings(part, judgement_)) {
+      find(finding);
     }
   }
 
@@ -302,7 +269,7 @@ class RigJudge {
     }
     // On shared cores a short gap is usually a server's time slice, in which it wrote the batch.
     const bool own_pause = surroundings_.core_of_its_own ||
-                           micros(summary_.paused) / 1e6 > kPausedShareMax * summary_.measure_s();
+                           micros(summary_.paused) / 1e6 > kPausedShareNoted * summary_.measure_s();
     const double affected = share(summary_.uncertain_arrivals, summary_.books.ok);
     const double margin = share_margin(summary_.by_second, &SecondLatency::p99);
     weigh_if(own_pause && affected > kTailShare && error > margin * micros(*service),
@@ -407,13 +374,16 @@ class RigJudge {
              {"little", *ratio, 1 + std::copysign(kLittleOffMax, *ratio - 1), ""});
   }
 
+  /// What the witness of pauses does not explain: time that is taken in short pieces, or from cores
+  /// that it does not watch.
   void machine() {
-    const bool rate_is_result =
-        summary_.mode == LoadMode::kClosed || load_ == LoadStatus::kOverloaded;
     weigh({"steal", 100 * surroundings_.steal_share.value_or(0), 100 * kStealShareMax, "%"},
-          100 * (rate_is_result ? kThroughputMargin : kStealLatencyMargin));
-    weigh({"throttled", static_cast<double>(surroundings_.throttled_periods), 0, ""},
-          std::floor(kTailShare * summary_.measure_s() / kQuotaPeriodS));
+          100 * (lost_time_margin(summary_.mode, load_) + pauses_.own_machine_share()));
+    // The witness has seen the quota if it accounts for more time than the finding allows.
+    if (pauses_.own_machine_share() <= kTailShare) {
+      weigh({"throttled", static_cast<double>(surroundings_.throttled_periods), 0, ""},
+            std::floor(kTailShare * summary_.measure_s() / kQuotaPeriodS));
+    }
   }
 
   [[nodiscard]] bool is_machine_saturated() const {
@@ -502,6 +472,7 @@ class RigJudge {
   const Summary& summary_;
   const Surroundings& surroundings_;
   LoadStatus load_;
+  PauseJudge pauses_;
   RigJudgement judgement_;
 };
 

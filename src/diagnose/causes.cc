@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "diagnose/event_evidence.h"
+#include "diagnose/wording.h"
 
 namespace raftperf::diagnose {
 namespace {
@@ -137,7 +138,7 @@ std::vector<Attribution> attribute(const std::vector<Stall>& stalls,
                                    const record::RunRecord& record) {
   std::vector<Span> of_cluster;
   for (const Stall& stall : stalls) {
-    if (!stall.is_clients) {
+    if (!stall.is_foreign) {
       of_cluster.push_back({stall.from_s, stall.to_s});
     }
   }
@@ -151,9 +152,14 @@ std::vector<Attribution> attribute(const std::vector<Stall>& stalls,
   attributions.reserve(stalls.size());
   for (const Stall& stall : stalls) {
     const Span span{stall.from_s, stall.to_s};
-    attributions.push_back(
-        stall.is_clients ? Attribution{.cause = kClient}
-                         : with_events(by_threads(threads, quorum, span), events, quorum, span));
+    if (stall.machine != nullptr) {
+      attributions.push_back(
+          {.cause = kMachine, .thread_words = machine_words(stall.machine->name) + " stood still"});
+    } else {
+      attributions.push_back(
+          stall.is_foreign ? Attribution{.cause = kClient}
+                           : with_events(by_threads(threads, quorum, span), events, quorum, span));
+    }
   }
   return attributions;
 }

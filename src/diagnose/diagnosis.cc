@@ -89,7 +89,7 @@ record::StallsRecord stalls_record(const std::vector<Stall>& stalls,
     double stalled_s = 0;
     for (const Stall& stall : stalls) {
       const double inside_s = std::min(stall.to_s, window_s) - std::max(stall.from_s, 0.0);
-      stalled_s += stall.is_clients ? 0 : std::max(inside_s, 0.0);
+      stalled_s += stall.is_foreign ? 0 : std::max(inside_s, 0.0);
     }
     result.time_share = stalled_s / window_s;
   }
@@ -135,7 +135,7 @@ std::vector<record::EventRecord> most_telling(std::vector<record::EventRecord> e
 
 void explain(const load::Summary& summary, const load::Surroundings& surroundings,
              const Observations& observations, record::RunRecord& record) {
-  const std::vector<Stall> stalls = find_stalls(summary);
+  const std::vector<Stall> stalls = find_stalls(summary, surroundings.machines);
   std::vector<Span> times;
   times.reserve(stalls.size());
   for (const Stall& stall : stalls) {

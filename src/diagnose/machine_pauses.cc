@@ -2,6 +2,7 @@
 #include "diagnose/machine_pauses.h"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <vector>
 
@@ -55,6 +56,17 @@ MachinePauses sum_up_pauses(std::span<const load::Pause> pauses, load::Window wi
   }
   sum.imposed_p99 = p99_imposed_by(std::move(lengths), window.end - window.start);
   return sum;
+}
+
+record::PausesRecord pauses_record(const load::WatchedMachine& machine, load::Window window) {
+  const auto ms = [](load::Duration time) { return std::round(1e4 * seconds_of(time)) / 10; };
+  const MachinePauses sum = sum_up_pauses(machine.pauses, window);
+  return {.machine = machine.name,
+          .count = sum.count,
+          .paused_ms = ms(sum.total),
+          .longest_ms = ms(sum.longest),
+          .period_ms = sum.period ? std::optional(ms(*sum.period)) : std::nullopt,
+          .quota_cores = machine.quota_cores};
 }
 
 }  // namespace raftperf::diagnose

@@ -5,7 +5,9 @@
 #include <optional>
 #include <span>
 
+#include "load/judgement.h"
 #include "load/pauses.h"
+#include "record/stall_record.h"
 
 namespace raftperf::diagnose {
 
@@ -22,5 +24,7 @@ struct MachinePauses {
 
 /// REQUIRES: `pauses` is in order, and lies in `window`.
 MachinePauses sum_up_pauses(std::span<const load::Pause> pauses, load::Window window);
+
+record::PausesRecord pauses_record(const load::WatchedMachine& machine, load::Window window);
 
 }  // namespace raftperf::diagnose

@@ -2,8 +2,7 @@
 #include "diagnose/stalls.h"
 
 #include <algorithm>
-
-#include "diagnose/spans.h"
+#include <cmath>
 
 namespace raftperf::diagnose {
 namespace {
@@ -31,21 +30,58 @@ double longest_overlap(const Spans& client, Span wait) {
   return longest_s;
 }
 
+/// The pauses that are not the system's.
+class ForeignPauses {
+ public:
+  ForeignPauses(const load::Summary& summary, std::span<const load::WatchedMachine> machines)
+      : client_(spans_of(summary.client_pauses, summary.window)) {
+    for (const load::WatchedMachine& machine : machines) {
+      machines_.emplace_back(&machine, spans_of(machine.pauses, summary.window));
+    }
+  }
+
+  struct Cover {
+    double length_s = 0;
+    const load::WatchedMachine* machine = nullptr;
+  };
+
+  [[nodiscard]] const Spans& client() const noexcept { return client_; }
+
+  /// The one that covers most of `wait`. A client that stood still with its machine is not at
+  /// fault.
+  [[nodiscard]] Cover cover_of(Span wait) const {
+    Cover cover;
+    for (const auto& [machine, pauses] : machines_) {
+      if (const double length_s = longest_overlap(pauses, wait); length_s > cover.length_s) {
+        cover = {.length_s = length_s, .machine = machine};
+      }
+    }
+    const double client_s = longest_overlap(client_, wait);
+    return {.length_s = std::max(client_s, cover.length_s),
+            .machine = 2 * cover.length_s >= client_s ? cover.machine : nullptr};
+  }
+
+ private:
+  Spans client_;
+  std::vector<std::pair<const load::WatchedMachine*, Spans>> machines_;
+};
+
 /// A closed loop that pauses finds its responses waiting, so no operation waits for the cluster.
-void add_pauses_of_closed_loop(const load::Summary& summary, const Spans& client, double least_s,
-                               std::vector<Stall>& stalls) {
+void add_pauses_of_closed_loop(const load::Summary& summary, const ForeignPauses& foreign,
+                               double least_s, std::vector<Stall>& stalls) {
   std::vector<Span> times;
   times.reserve(stalls.size());
   for (const Stall& stall : stalls) {
     times.push_back({stall.from_s, stall.to_s});
   }
   const Spans found(std::move(times));
-  for (const Span& pause : client.all()) {
+  for (const Span& pause : foreign.client().all()) {
     if (pause.length() >= least_s && found.touching(pause).empty()) {
       stalls.push_back({.from_s = pause.from,
                         .to_s = pause.to,
                         .operations = summary.slots,
-                        .is_clients = true});
+                        .is_foreign = true,
+                        .machine = foreign.cover_of(pause).machine});
     }
   }
   std::ranges::sort(stalls, {}, &Stall::from_s);
@@ -71,31 +107,38 @@ load::Duration stall_threshold(load::Duration usual) {
   return std::max(load::kStallMin, kUsualLatenciesInStall * usual);
 }
 
-std::vector<Stall> find_stalls(const load::Summary& summary) {
+Spans spans_of(std::span<const load::Pause> pauses, load::Window window) {
+  std::vector<Span> spans;
+  spans.reserve(pauses.size());
+  for (const load::Pause& pause : pauses) {
+    // A little shorter, so that it stays apart from the one after the next turn.
+    spans.push_back({seconds_of(pause.start - window.start),
+                     seconds_of(pause.end - window.start - std::chrono::microseconds{1})});
+  }
+  return Spans(std::move(spans));
+}
+
+std::vector<Stall> find_stalls(const load::Summary& summary,
+                               std::span<const load::WatchedMachine> machines) {
   const auto at = [&summary](load::Duration offset) {
     return seconds_of(offset - summary.window.start);
   };
-  std::vector<Span> paused;
-  paused.reserve(summary.client_pauses.size());
-  for (const load::Pause& pause : summary.client_pauses) {
-    // A little shorter, so that it stays apart from the one after the next turn.
-    paused.push_back({at(pause.start), at(pause.end - std::chrono::microseconds{1})});
-  }
-  const Spans client(std::move(paused));
+  const ForeignPauses foreign(summary, machines);
   const double least_s = seconds_of(stall_threshold(usual_wait(summary)));
   std::vector<Stall> stalls;
   for (const load::Pause& pause : summary.pauses) {
     const Span wait{at(pause.waiting_from), at(pause.end)};
-    const double own_s = longest_overlap(client, wait);
-    const bool is_clients = 2 * own_s >= wait.length();
+    const ForeignPauses::Cover cover = foreign.cover_of(wait);
+    const bool is_foreign = 2 * cover.length_s >= wait.length();
     // Twice, because a pause that begins in a planned sleep is seen only from the sleep's end.
-    if (wait.length() - (is_clients ? 0 : 2 * own_s) < least_s) {
+    if (wait.length() - (is_foreign ? 0 : 2 * cover.length_s) < least_s) {
       continue;
     }
     Stall stall{.from_s = wait.from,
                 .to_s = wait.to,
                 .operations = pause.delayed,
-                .is_clients = is_clients};
+                .is_foreign = is_foreign,
+                .machine = is_foreign ? cover.machine : nullptr};
     if (pause.answered_before > 0) {
       stall.answered_before =
           static_cast<double>(pause.answered_before) - static_cast<double>(summary.warmup_books.ok);
@@ -103,7 +146,7 @@ std::vector<Stall> find_stalls(const load::Summary& summary) {
     stalls.push_back(stall);
   }
   if (summary.mode == load::LoadMode::kClosed) {
-    add_pauses_of_closed_loop(summary, client, least_s, stalls);
+    add_pauses_of_closed_loop(summary, foreign, least_s, stalls);
   }
   return stalls;
 }
@@ -140,6 +183,34 @@ std::optional<TailEffect> tail_effect(const load::Summary& summary,
             : std::nullopt;
   }
   return effect;
+}
+
+load::Duration latency_without(const std::vector<Stall>& stalls, const load::Histogram& response,
+                               const load::Quantile& quantile, load::LoadMode mode) {
+  const double usual_s = seconds_of(response.at(load::kP50).value_or(load::Duration{0}));
+  const std::vector<double> delays_s = longest_delays_s(stalls);
+  const auto delayed_beyond = [&](load::Duration latency) {
+    double count = 0;
+    for (std::size_t i = 0; i < stalls.size(); ++i) {
+      const double spare = std::clamp(1 - (seconds_of(latency) - usual_s) / delays_s[i], 0.0, 1.0);
+      // A quarter more for the histogram's resolution, and for the first responses after it.
+      const bool reaches = 1.25 * (delays_s[i] + usual_s) >= seconds_of(latency);
+      count += static_cast<double>(stalls[i].operations) *
+               (mode == load::LoadMode::kOpen ? spare : static_cast<double>(reaches));
+    }
+    return std::min(response.count() - 1, static_cast<std::uint64_t>(std::llround(count)));
+  };
+  // As the percentile falls, more of the delayed operations lie beyond it.
+  for (std::uint64_t removed = 0;;) {
+    const load::Duration latency =
+        response.at_rank(load::nearest_rank(response.count() - removed, quantile))
+            .value_or(load::Duration{0});
+    const std::uint64_t beyond = delayed_beyond(latency);
+    if (beyond <= removed) {
+      return latency;
+    }
+    removed = beyond;
+  }
 }
 
 }  // namespace raftperf::diagnose

@@ -5,8 +5,11 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
+#include "diagnose/spans.h"
+#include "load/judgement.h"
 #include "load/summary.h"
 
 namespace raftperf::diagnose {
@@ -17,7 +20,9 @@ struct Stall {
   std::uint64_t operations = 0;
   /// Ok responses since the start of the window; none for a pause of the client alone.
   std::optional<double> answered_before{};
-  bool is_clients = false;  ///< The load generator did not run for most of it.
+  /// Not the system's: the load generator or a whole machine did not run for most of it.
+  bool is_foreign = false;
+  const load::WatchedMachine* machine = nullptr;  ///< The one that did not, if any.
 
   [[nodiscard]] double length_s() const noexcept { return to_s - from_s; }
 };
@@ -25,8 +30,12 @@ struct Stall {
 /// The shortest wait that is a stall, where operations usually take this long.
 load::Duration stall_threshold(load::Duration usual);
 
-/// In order; they do not overlap.
-std::vector<Stall> find_stalls(const load::Summary& summary);
+/// In order; they do not overlap, and they refer to `machines`.
+std::vector<Stall> find_stalls(const load::Summary& summary,
+                               std::span<const load::WatchedMachine> machines);
+
+/// In seconds since the start of the window.
+Spans spans_of(std::span<const load::Pause> pauses, load::Window window);
 
 struct TailEffect {
   double share = 0;  ///< Of the operations at or above p99.
@@ -36,6 +45,12 @@ struct TailEffect {
 /// An estimate that takes the delayed operations for the slowest. Nothing without a p99.
 std::optional<TailEffect> tail_effect(const load::Summary& summary,
                                       const std::vector<Stall>& stalls);
+
+/// An estimate of a percentile of `response` without the operations that `stalls` delayed. These
+/// arrived evenly in an open loop, and all waited to the end in a closed one.
+/// REQUIRES: `response` is not empty.
+load::Duration latency_without(const std::vector<Stall>& stalls, const load::Histogram& response,
+                               const load::Quantile& quantile, load::LoadMode mode);
 
 inline double seconds_of(load::Duration time) {
   return std::chrono::duration<double>(time).count();

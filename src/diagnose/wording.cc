@@ -49,4 +49,31 @@ std::string rhythm_words(const record::StallsRecord& stalls) {
              : fmt::format("{} times, for about {}", report::count_text(main.count), length);
 }
 
+std::string machine_words(const std::string& machine) {
+  return machine == "all"      ? "the machine"
+         : machine == "client" ? "the client's machine"
+                               : "the machine of " + machine;
+}
+
+std::string quota_words(std::optional<double> quota_cores, bool is_periodic) {
+  return quota_cores   ? fmt::format(", at its CPU quota of {:.2f} cores", *quota_cores)
+         : is_periodic ? ", like one whose host has a CPU quota"
+                       : "";
+}
+
+std::string pause_words(const std::vector<record::PausesRecord>& machines) {
+  const auto worst = std::ranges::max_element(machines, {}, &record::PausesRecord::paused_ms);
+  if (worst == machines.end() || worst->count == 0) {
+    return "";
+  }
+  const std::string mean = length_words(worst->paused_ms / static_cast<double>(worst->count));
+  const std::string rhythm =
+      worst->period_ms ? fmt::format("for about {} every {}", mean, length_words(*worst->period_ms))
+      : worst->count == 1 ? "once, for " + mean
+                          : fmt::format("{} times, for up to {}", report::count_text(worst->count),
+                                        length_words(worst->longest_ms));
+  return fmt::format("{} stopped {}{}", machine_words(worst->machine), rhythm,
+                     quota_words(worst->quota_cores, worst->period_ms.has_value()));
+}
+
 }  // namespace raftperf::diagnose

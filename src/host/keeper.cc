@@ -11,12 +11,15 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <ctime>
+#include <memory>
 #include <utility>
 
 #include "base/files.h"
 #include "host/event_log.h"
 #include "host/job.h"
 #include "host/keeper_client.h"
+#include "host/machine_report.h"
 #include "host/node_faults.h"
 #include "host/node_log.h"
 #include "host/plain_numbers.h"
@@ -89,6 +92,8 @@ class Keeper {
   struct Caller {
     FileDescriptor connection;
     std::string request;  ///< What has arrived so far.
+    std::unique_ptr<PauseWitness> witness{};
+    Witnessed untold{};
   };
 
   Result<void> prepare() {
@@ -253,9 +258,8 @@ class Keeper {
       return;
     }
     caller.request.resize(end);
-    if (caller.request == "threads") {
-      tell(caller.connection,
-           to_text(threads_.sample(process_ ? members() : std::vector<pid_t>())));
+    if (const auto answer = answer_that_stays(caller)) {
+      tell(caller.connection, *answer);
       caller.request.clear();
       return;
     }
@@ -278,11 +282,42 @@ class Keeper {
     }
   }
 
+  /// Nothing for a request that ends its connection.
+  std::optional<std::string> answer_that_stays(Caller& caller) {
+    if (caller.request == "threads") {
+      return to_text(threads_.sample(process_ ? members() : std::vector<pid_t>()));
+    }
+    if (caller.request == "machine") {
+      (void)note_usage();
+      const std::chrono::microseconds own{std::clock()};
+      return to_text(MachineReading{.identity = machine_identity(),
+                                    .at = Clock::now().time_since_epoch(),
+                                    .spent = own + cpu_of_ended_ + cpu_of_running_});
+    }
+    if (!spec_.word.empty() && caller.request == spec_.word + " witness") {
+      caller.witness = std::make_unique<PauseWitness>(load::TimePoint{}, Stops::kCount);
+      return std::string(kKeeperDone);
+    }
+    if (caller.request == "pauses") {
+      if (const auto witness = std::move(caller.witness)) {
+        caller.untold = witness->finish();
+      }
+      return take_pauses_text(caller.untold);
+    }
+    return std::nullopt;
+  }
+
+  std::optional<NodeUsage> note_usage() {
+    auto usage = process_ ? read_usage(members()) : std::nullopt;
+    cpu_of_running_ = usage ? std::max(cpu_of_running_, usage->cpu) : cpu_of_running_;
+    return usage;
+  }
+
   /// Then what the machine sends is not from this node.
   [[nodiscard]] bool is_on_loopback() const { return spec_.address.starts_with("127."); }
 
   std::string usage_text() {
-    auto usage = read_usage(members());
+    auto usage = note_usage();
     if (!usage) {
       return "not running";
     }
@@ -337,6 +372,7 @@ class Keeper {
       process_->signal(order == " stop" ? SIGSTOP : SIGCONT);
       return std::string(kKeeperDone);
     }
+    (void)note_usage();
     if (order == " kill") {
       process_->signal(SIGKILL);
     }
@@ -377,6 +413,7 @@ class Keeper {
     if (const auto written = folder_.write("end", end); !written) {
       (void)fail(written.error());
     }
+    cpu_of_ended_ += std::exchange(cpu_of_running_, {});
     process_->reap();
     process_.reset();
   }
@@ -416,6 +453,8 @@ class Keeper {
   Clock::time_point look_at_;            ///< When it looks for new ones.
   std::vector<std::uint64_t> restarts_;  ///< Offsets in the log.
   std::string unplanned_exit_;           ///< What watchers were told, while the program is down.
+  std::chrono::nanoseconds cpu_of_ended_{0};    ///< The program's earlier lives.
+  std::chrono::nanoseconds cpu_of_running_{0};  ///< As `note_usage` last saw it.
   TrafficMeter traffic_;
   std::vector<FileDescriptor> watchers_;
   std::vector<Caller> callers_;

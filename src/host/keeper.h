@@ -17,6 +17,9 @@ namespace raftperf::cluster {
 ///   usage          what the program and its children have used: a `NodeUsage` as text
 ///   traffic        what they have sent and received: a `NodeTraffic` as text
 ///   threads        what their threads are doing: a `ThreadSample` as text; the connection stays
+///   machine        a `MachineReading` as text; the connection stays, as with the next two
+///   WORD witness   watches the machine's pauses until `pauses`, or until the caller leaves
+///   pauses         the next of those, by CLOCK_MONOTONIC; none when all have been told
 ///   watch          no answer, but a line for each end of the program, as long as the caller stays
 ///   WORD stop      SIGSTOP; or continue, SIGCONT; or kill, SIGKILL: the data stay
 ///   WORD end       stops the program in an orderly way: the data stay

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -77,6 +78,21 @@ struct NodeActivity {
   double compiler_share = 0;  ///< The part of `cpu_share` used by JIT compiler threads.
 };
 
+/// A machine of the client or of nodes, with the times in which it stood still.
+struct WatchedMachine {
+  std::string name;                     ///< As `record::PausesRecord::machine`.
+  std::vector<Pause> pauses{};          ///< In order, and cut to the window.
+  std::optional<double> quota_cores{};  ///< Of a control group that used up its quota.
+  bool is_decisive = true;  ///< No operation completes without it, which is untrue of a follower's.
+};
+
+/// The responses to what was due in some seconds of the window.
+struct JudgedSeconds {
+  std::shared_ptr<const Histogram> response;
+  std::int64_t first = 0;
+  std::int64_t end = 0;
+};
+
 /// What a judgement needs and the load generator cannot know by itself. Absent is unknown, and an
 /// unknown is not judged.
 struct Surroundings {
@@ -101,6 +117,11 @@ struct Surroundings {
   std::optional<Duration> fastest_service{};
   std::vector<std::uint64_t> completed_by_second{};  ///< Ok responses in each second of the window.
   std::vector<Finding> observed{};                   ///< By the session and its hooks.
+  std::vector<WatchedMachine> machines{};            ///< The client's first.
+  std::vector<Quantile> judged{
+      kP99};  ///< The percentiles of the tail that are reported or limited.
+  /// Of a run with faults that misses its target even apart from them: the seconds that show it.
+  std::optional<JudgedSeconds> slow_apart_from_faults{};
 };
 
 /// All that decides which advice fits a run.

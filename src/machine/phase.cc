@@ -7,11 +7,11 @@
 #include <future>
 #include <thread>
 
+#include "base/cpu_quota.h"
 #include "base/machine_cpu.h"
 #include "diagnose/stalls.h"
+#include "host/pause_witness.h"
 #include "machine/synced_log.h"
-#include "observe/pause_witness.h"
-#include "record/environment.h"
 
 namespace raftperf::machine {
 namespace {
@@ -107,23 +107,21 @@ Result<Phase> run_phase(const PhaseRequest& request) {
   for (int i = 0; has_syncs(request.strain) && i < kSyncingThreads; ++i) {
     strainers.start_syncing(request.directory);
   }
-  for (std::size_t i = computes ? observe::allowed_cores().size() : 0; i > 0; --i) {
+  for (std::size_t i = computes ? allowed_cores().size() : 0; i > 0; --i) {
     strainers.start_computing();
   }
   const AllowedCpu cpu_from = allowed_cpu();
   const auto machine_from = machine_cpu();
-  const auto quota_from = record::cpu_quota();
+  const auto quota_from = cpu_quota();
   const load::TimePoint start = steady_clock::now();
-  observe::PauseWitness witness(start);
+  cluster::PauseWitness witness(start, cluster::Stops::kCount);
   Phase phase{.strain = request.strain, .speeds = speeds_of_slices(strainers, request)};
-  const std::vector<load::Pause> pauses = witness.finish();
+  const std::vector<load::Pause> pauses = witness.finish().pauses;
   phase.length = steady_clock::now() - start;
   phase.syncs_per_s = static_cast<double>(strainers.syncs()) / seconds_of(phase.length);
   phase.steal_share = steal_share(machine_from, machine_cpu());
   const AllowedCpu cpu_to = allowed_cpu();
-  if (const auto quota_to = record::cpu_quota(); quota_from && quota_to) {
-    phase.throttled_periods = quota_to->throttled_periods - quota_from->throttled_periods;
-  }
+  phase.throttled_periods = throttled_between(quota_from, cpu_quota()).value_or(0);
   TRY(strainers.finish());
   phase.pauses = diagnose::sum_up_pauses(pauses, {.end = phase.length});
   const double elapsed_s = cpu_to.at_s - cpu_from.at_s;

@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
+#include "base/cpu_quota.h"
+#include "base/machine_cpu.h"
 #include "host/directories.h"
 #include "machine/survey_answer.h"
 #include "machine/synced_log.h"
-#include "observe/pause_witness.h"
-#include "record/environment.h"
 
 namespace raftperf::machine {
 namespace {
@@ -24,9 +24,9 @@ class Surveyor {
  public:
   Surveyor(fs::path directory, cluster::Interrupted interrupted)
       : interrupted_(std::move(interrupted)) {
-    survey_.cores = observe::allowed_cores().size();
+    survey_.cores = allowed_cores().size();
     survey_.directory = std::move(directory);
-    if (const auto quota = record::cpu_quota()) {
+    if (const auto quota = cpu_quota()) {
       survey_.quota_cores = quota->cores;
     }
   }

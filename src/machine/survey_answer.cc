@@ -10,6 +10,7 @@
 #include "base/json_text.h"
 #include "base/numbers.h"
 #include "diagnose/stalls.h"
+#include "diagnose/wording.h"
 #include "report/wrapping.h"
 
 namespace raftperf::machine {
@@ -71,11 +72,8 @@ conclude::Statement pause_finding(const Survey& survey, const Phase& phase) {
       pauses.period
           ? "every " + time_text(*pauses.period)
           : fmt::format("{} times in {:.1f} s", pauses.count, diagnose::seconds_of(phase.length)));
-  if (is_own_quota) {
-    text += fmt::format(", at its CPU quota of {:.2f} cores", *survey.quota_cores);
-  } else if (pauses.period) {
-    text += ", like one whose host has a CPU quota";
-  }
+  text += diagnose::quota_words(is_own_quota ? survey.quota_cores : std::nullopt,
+                                pauses.period.has_value());
   text += fmt::format(". That alone gives a p99 of {}", time_text(pauses.imposed_p99));
   auto finding = statement(is_own_quota              ? "quota_pauses"
                            : has_syncs(phase.strain) ? "sync_pauses"

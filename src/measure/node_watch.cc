@@ -2,7 +2,6 @@
 #include "measure/node_watch.h"
 
 #include <algorithm>
-#include <cmath>
 #include <future>
 
 namespace raftperf::run {
@@ -63,33 +62,7 @@ NodeActivities activities_between(const cluster::NodeUsages& from, const cluster
   return activities;
 }
 
-std::optional<double> neighbour_share_between(const AllowedCpu& from, const AllowedCpu& to,
-                                              const cluster::NodeUsages& nodes_from,
-                                              const cluster::NodeUsages& nodes_to) {
-  constexpr double kLengthMinS = 0.5;
-  constexpr double kSameClockS = 2;
-  const double length_s = to.at_s - from.at_s;
-  if (from.cores == 0 || from.cores != to.cores || length_s < kLengthMinS) {
-    return std::nullopt;
-  }
-  double cores = (to.programs_s - from.programs_s - (to.own_s - from.own_s)) / length_s;
-  bool any_here = false;
-  const NodeActivities nodes = activities_between(nodes_from, nodes_to);
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (!nodes[i]) {
-      return std::nullopt;
-    }
-    // Not by address: a node in a network namespace has its own, but shares this kernel's clock.
-    if (std::abs(std::chrono::duration<double>(nodes_to[i]->at).count() - to.at_s) < kSameClockS) {
-      any_here = true;
-      cores -= nodes[i]->cpu_share;
-    }
-  }
-  return any_here ? std::optional(std::clamp(cores / to.cores, 0.0, 1.0)) : std::nullopt;
-}
-
 void NodeWatch::window_started() {
-  cpu_at_start_ = allowed_cpu();
   next_ = std::chrono::steady_clock::now() + 1s;
   ask();
 }
@@ -110,7 +83,6 @@ void NodeWatch::sampled() {
 
 void NodeWatch::window_ended() {
   if (next_) {
-    cpu_at_end_ = allowed_cpu();
     next_.reset();
     ++second_;
     ask();

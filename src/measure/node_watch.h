@@ -30,13 +30,6 @@ using NodeSeconds = std::vector<record::NodeSecond>;
 
 NodeActivities activities_between(const cluster::NodeUsages& from, const cluster::NodeUsages& to);
 
-/// The share of the allowed CPUs that neither this process nor the nodes used between two readings.
-/// Unknown if no node runs here, if the CPU time of any node is unknown (it may run here, in a
-/// container), or if the readings are too close for the kernel's 10 ms ticks.
-std::optional<double> neighbour_share_between(const AllowedCpu& from, const AllowedCpu& to,
-                                              const cluster::NodeUsages& nodes_from,
-                                              const cluster::NodeUsages& nodes_to);
-
 /// Watches what the nodes do in each second of the window. Everything but `whole` is called on the
 /// observer's thread, which never waits for an answer.
 class NodeWatch {
@@ -54,10 +47,6 @@ class NodeWatch {
 
   /// Of the whole window. Waits for the last answer. REQUIRES: the observer has ended.
   [[nodiscard]] NodeActivities whole();
-  /// REQUIRES: `whole` was called.
-  [[nodiscard]] std::optional<double> neighbour_share() const {
-    return neighbour_share_between(cpu_at_start_, cpu_at_end_, first_, last_);
-  }
   // The readings at both ends of the window. REQUIRES: `whole` was called.
   [[nodiscard]] const cluster::NodeUsages& first() const { return first_; }
   [[nodiscard]] const cluster::NodeUsages& last() const { return last_; }
@@ -78,8 +67,6 @@ class NodeWatch {
   std::deque<Reading> under_way_;
   cluster::NodeUsages first_;
   cluster::NodeUsages last_;
-  AllowedCpu cpu_at_start_;
-  AllowedCpu cpu_at_end_;
 };
 
 }  // namespace raftperf::run

@@ -38,23 +38,6 @@ TEST(ActivityBetween, AddsUpCompilerThreads) {
   EXPECT_DOUBLE_EQ(activity_between(readings.from, readings.to)->compiler_share, 0.8);
 }
 
-TEST(NeighbourShare, IsWhatNeitherClientNorLocalNodesUsed) {
-  const Readings local;
-  Readings remote;
-  remote.from.at += 100s;
-  remote.to.at += 100s;
-  // Of 8 CPU seconds 6 were used: 1 by the client and 3 by the local node.
-  const AllowedCpu from{.cores = 4, .at_s = 10, .programs_s = 50, .own_s = 2};
-  const AllowedCpu to{.cores = 4, .at_s = 12, .programs_s = 56, .own_s = 3};
-  EXPECT_EQ(neighbour_share_between(from, to, {local.from, remote.from}, {local.to, remote.to}),
-            0.25);
-  EXPECT_FALSE(
-      neighbour_share_between(from, to, {local.from, local.from}, {local.to, std::nullopt}));
-  EXPECT_FALSE(neighbour_share_between(from, to, {remote.from}, {remote.to}));
-  EXPECT_FALSE(neighbour_share_between(from, to, {}, {}));
-  EXPECT_FALSE(neighbour_share_between(to, to, {local.from}, {local.to}));
-}
-
 TEST(ActivityBetween, IsAShareOfTheTime) {
   const Readings readings;
   const auto activity = activity_between(readings.from, readings.to);

@@ -10,6 +10,7 @@
 #include "measure/hooks/flamegraph_hook.h"
 #include "measure/hooks/history_hook.h"
 #include "measure/hooks/log_hook.h"
+#include "measure/hooks/machine_hook.h"
 #include "measure/hooks/membership_hook.h"
 #include "measure/hooks/network_hook.h"
 #include "measure/hooks/objects_hook.h"
@@ -28,6 +29,7 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   SessionHooks hooks;
   hooks.push_back(make_progress_hook());
   hooks.push_back(make_usage_hook(state, outputs));
+  hooks.push_back(make_machine_hook(state));
   // Faults are healed before the checks read from the nodes.
   hooks.push_back(make_fault_hook(state));
   hooks.push_back(make_failure_hook(state));

@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
+#include "base/cpu_quota.h"
 #include "base/prefixed.h"
 #include "cluster/push.h"
 #include "config/server_choice.h"
 #include "net/socket.h"
-#include "record/environment.h"
 
 namespace raftperf::run {
 namespace {
@@ -111,7 +111,7 @@ Result<void> plan_clients(const Options& options, const Place& place, Plan& plan
 
 void plan_cores(Plan& plan) {
   plan.servers_here = servers_here(plan);
-  const auto quota = record::cpu_quota();
+  const auto quota = cpu_quota();
   share_cores(plan.load, plan.servers_here, quota ? std::optional(quota->cores) : std::nullopt);
 }
 

@@ -12,6 +12,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "base/cpu_quota.h"
 #include "record/environment.h"
 #include "record/histogram_log.h"
 #include "record/results_folder.h"

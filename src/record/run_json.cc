@@ -308,6 +308,15 @@ void list(const Fields& fields, StallsRecord& stalls) {
   fields.later("time_share", stalls.time_share);
 }
 
+void list(const Fields& fields, PausesRecord& pauses) {
+  fields("machine", pauses.machine);
+  fields("count", pauses.count);
+  fields("paused_ms", pauses.paused_ms);
+  fields("longest_ms", pauses.longest_ms);
+  fields("period_ms", pauses.period_ms);
+  fields("quota_cores", pauses.quota_cores);
+}
+
 void list(const Fields& fields, EventRecord& event) {
   fields("at_s", event.at_s);
   fields("node", event.node);
@@ -557,6 +566,7 @@ void list(const Fields& fields, RunRecord& record) {
   fields.later("change", record.change);
   fields.later("bottleneck", record.bottleneck);
   fields.later("stalls", record.stalls);
+  fields.later("pauses", record.pauses);
   fields("cluster", record.cluster);
   fields("verification", record.verification);
   if (fields.writes() || fields.has("safety")) {

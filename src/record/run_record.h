@@ -305,6 +305,7 @@ struct RunRecord {
   std::optional<load::Change> change;
   std::optional<BottleneckRecord> bottleneck;  ///< None where it is not known.
   std::optional<StallsRecord> stalls;          ///< None in older records.
+  std::vector<PausesRecord> pauses;            ///< Of each machine that was watched.
   ClusterRecord cluster;
   VerificationRecord verification;
   SafetyRecord safety;

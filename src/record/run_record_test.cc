@@ -106,6 +106,7 @@ void add_workload_and_faults(RunRecord& record) {
                     69.5,
                     "no index",
                     true}};
+  record.pauses = {{"node1", 3, 45.5, 20.5, 100, 0.5}};
   record.stalls = {1,
                    1.5,
                    300,
@@ -359,7 +360,7 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
          pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
          pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
-         pointer == "/stalls/time_share";
+         pointer == "/stalls/time_share" || pointer == "/pauses";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

@@ -22,6 +22,7 @@ inline constexpr std::string_view kStopped = "stopped";   ///< By a signal or a 
 inline constexpr std::string_view kCpuWait = "cpu_wait";  ///< Runnable, but not running.
 inline constexpr std::string_view kSteal = "steal";       ///< The hypervisor ran something else.
 inline constexpr std::string_view kClient = "client";     ///< The load generator itself paused.
+inline constexpr std::string_view kMachine = "machine";   ///< A whole machine stood still.
 inline constexpr std::string_view kBusy = "busy";         ///< A thread computed throughout.
 inline constexpr std::string_view kBlocked = "blocked";   ///< In a system call other than a sync.
 inline constexpr std::string_view kUnexplained = "unexplained";
@@ -58,8 +59,19 @@ struct StallsRecord {
   std::optional<std::int64_t> p99_without_ns;  ///< An estimate for the operations outside stalls.
   std::vector<CauseRecord> causes;             ///< The largest share first.
   std::vector<StallRecord> list;  ///< In time order; only the longest if there are many.
-  /// Of the window, without the stalls in which the load generator itself did not run.
+  /// Of the window, without the stalls in which the load generator or a machine did not run.
   std::optional<double> time_share{};
+};
+
+/// The times in the window in which one machine stood still.
+struct PausesRecord {
+  /// "client", the first node on it ("node1"), or "all" if client and nodes share it.
+  std::string machine;
+  std::uint64_t count = 0;
+  double paused_ms = 0;
+  double longest_ms = 0;
+  std::optional<double> period_ms{};
+  std::optional<double> quota_cores{};  ///< Of a control group that used up its quota.
 };
 
 }  // namespace raftperf::record

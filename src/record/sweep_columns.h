@@ -177,6 +177,7 @@ inline constexpr std::array kColumns{
     Column{"busy_cores", &SweepRow::busy_cores},
     Column{"sliced_per_s", &SweepRow::sliced_per_s},
     Column{"sliced_busy_cores", &SweepRow::sliced_busy_cores},
+    Column{"paused_share", &SweepRow::paused_share},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

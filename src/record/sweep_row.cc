@@ -314,6 +314,11 @@ SweepRow sweep_row(const record::RunRecord& record) {
   row.thin = fmt::format("{}", fmt::join(record.response.thin, " "));
   row.rig_reasons = codes(record.rig.reasons);
   row.steal_percent = measured(record.rig, "steal");
+  if (!record.pauses.empty() && record.window.measure_s > 0) {
+    row.paused_share =
+        std::ranges::max(record.pauses, {}, &record::PausesRecord::paused_ms).paused_ms / 1e3 /
+        record.window.measure_s;
+  }
   row.load_reasons = codes(record.load.reasons);
   row.findings = codes(record.findings);
   take_failures(record.failures, row);

@@ -194,6 +194,8 @@ struct SweepRow : Conditions {
   std::optional<double> per_node_per_s;
   std::string assumptions;
 
+  /// Of the window, on the machine that was paused for longest. Absent where none was watched.
+  std::optional<double> paused_share;
   std::optional<double> stalled_share;  ///< `record::StallsRecord::time_share`.
   // Of a closed loop that was repeated in slices. Cores are those that nodes and client kept busy,
   // and the sliced figures refer to the time for which the cluster was not frozen.

@@ -12,6 +12,7 @@
 #include "host/process.h"
 #include "host/sync_delay.h"
 #include "tests/e2e/fixture.h"
+#include "tests/e2e/quota_group.h"
 
 namespace raftperf::e2e {
 namespace {
@@ -138,19 +139,13 @@ TEST_F(MachineCheck, SeesAFreeze) {
 }
 
 TEST_F(MachineCheck, SeesACpuQuota) {
-  const bool is_version_1 = std::filesystem::exists("/sys/fs/cgroup/cpu/cpu.cfs_quota_us");
-  const std::string group = std::string("/sys/fs/cgroup/") + (is_version_1 ? "cpu/" : "") +
-                            "raftperf-test-" + std::to_string(::getpid());
-  const std::string limit = group + (is_version_1 ? "/cpu.cfs_quota_us" : "/cpu.max");
-  std::error_code code;
-  if (!std::filesystem::create_directory(group, code) || !std::filesystem::exists(limit)) {
-    std::filesystem::remove(group, code);
-    GTEST_SKIP() << "needs root and a control group with a CPU quota";
+  const QuotaGroup group;
+  if (!group.exists()) {
+    GTEST_SKIP() << QuotaGroup::kNeeds;
   }
-  std::ofstream(limit) << "5000";  // Of 100,000 us: less than it gets on a busy machine.
+  group.limit_to(5ms);  // Less than it gets on a busy machine.
   const Ended ended = run({"machine", "--measure", "4s", "--json"},
-                          {.shell = "echo $$ >" + group + "/cgroup.procs; " + on_one_core()});
-  EXPECT_TRUE(eventually([&] { return std::filesystem::remove(group, code); }, kLong));
+                          {.shell = group.enter() + "; " + on_one_core()});
   EXPECT_GE(loaded_phase(ended)["added_p99_us"], 20'000) << ended.out;
   const auto survey = nlohmann::json::parse(ended.out);
   EXPECT_EQ(survey["quota_cores"], 0.05);

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "observe/log_events.h"
+#include "tests/e2e/quota_group.h"
 #include "tests/e2e/server_test_base.h"
 
 namespace raftperf::e2e {
@@ -161,9 +162,107 @@ wait)sh",
   const record::CauseRecord waits = of_cause("cpu_wait");
   EXPECT_TRUE(waits.detail.ends_with("main thread waiting for a CPU")) << waits.detail;
   const auto is_of_nodes = [](const record::StallRecord& stall) {
-    return stall.cause != "client" && stall.cause != "steal";
+    return stall.cause != "client" && stall.cause != "steal" && stall.cause != "machine";
   };
   EXPECT_EQ(longest(is_of_nodes).cause, "cpu_wait") << said;
+}
+
+class MachinePause : public StallCause {
+ protected:
+  /// Stops them all for 300 ms of each second. Returns a time in the last stop.
+  static WallClock::time_point freeze_periodically(const std::vector<pid_t>& pids) {
+    const auto signal_all = [&pids](int number) {
+      for (const pid_t pid : pids) {
+        EXPECT_TRUE(pid > 1 && ::kill(pid, number) == 0);
+      }
+    };
+    WallClock::time_point middle;
+    for (int i = 0; i < 3; ++i) {
+      signal_all(SIGSTOP);
+      middle = WallClock::now() + 150ms;
+      std::this_thread::sleep_for(300ms);
+      signal_all(SIGCONT);
+      std::this_thread::sleep_for(700ms);
+    }
+    return middle;
+  }
+
+  static std::vector<pid_t> node_pids(const Process& tool) {
+    std::vector<pid_t> pids;
+    for (const NodeNotice& node : nodes_of(tool, 3)) {
+      pids.push_back(node.pid);
+    }
+    return pids;
+  }
+
+  [[nodiscard]] bool blames(const std::string& code) const {
+    return std::ranges::count(result.rig.reasons, code, &record::FindingRecord::code) > 0;
+  }
+  /// Whatever the width at which it was wrapped.
+  [[nodiscard]] bool says(const std::string& words) const {
+    std::string text = said;
+    std::ranges::replace(text, '\n', ' ');
+    return has(text, words);
+  }
+};
+
+TEST_F(MachinePause, OfClientAndNodesTogetherIsNotValid) {
+  Process tool = begin("libraft", patient + Words{"--measure", "300s"});
+  std::vector<pid_t> all{tool.pid()};
+  for (const pid_t node : node_pids(tool)) {
+    all.push_back(node);
+    all.push_back(std::stoi(shell(fmt::format("awk '/^PPid/{{print $2}}' /proc/{}/status", node))));
+  }
+  const auto frozen = freeze_periodically(all);
+  finish_after(tool, 2);
+  EXPECT_EQ(stall_at(frozen).cause, "machine") << said;
+  EXPECT_NE(result.rig.status, RigStatus::kValid);
+  EXPECT_TRUE(blames("machine_pauses") && !blames("client_paused")) << said;
+  EXPECT_TRUE(says(", because the machine stopped ")) << said;
+  ASSERT_EQ(result.pauses.size(), 1U);
+  EXPECT_GE(result.pauses[0].paused_ms, 700);
+}
+
+TEST_F(MachinePause, IsNoneIfOnlyTheServersStop) {
+  Process tool = begin("libraft", patient + Words{"--measure", "300s"});
+  const auto frozen = freeze_periodically(node_pids(tool));
+  finish_after(tool, 2);
+  EXPECT_EQ(stall_at(frozen).cause, "stopped") << said;
+  EXPECT_TRUE(says("all nodes, stopped by a signal")) << said;
+  ASSERT_EQ(result.pauses.size(), 1U);
+  // This machine may have had pauses of its own; a fifth of a stop would matter.
+  EXPECT_TRUE(!blames("machine_pauses") || result.pauses[0].paused_ms >= 50) << said;
+}
+
+TEST_F(MachinePause, IsNoneIfOnlyTheClientOfARunningClusterStops) {
+  const auto stub = start_stub({});
+  Process tool = start(run_against(to_string(stub.endpoint()),
+                                   {"--rate", "500", "--warmup", "0", "--measure", "300s"}));
+  ASSERT_TRUE(tool.says(" s at qps=", 120s)) << tool.err();
+  const auto frozen = freeze_periodically({tool.pid()});
+  finish_after(tool, 2);
+  EXPECT_EQ(stall_at(frozen).cause, "client") << said;
+  EXPECT_EQ(result.pauses.at(0).machine, "client");
+}
+
+TEST_F(MachinePause, UnderACpuQuotaIsNotValid) {
+  const QuotaGroup group;
+  if (!group.exists()) {
+    GTEST_SKIP() << QuotaGroup::kNeeds;
+  }
+  Process tool = begin(
+      "libraft",
+      {"--threads", "50", "--warmup", "0", "--measure", "300s", "--set", "election_timeout=3s"},
+      {.shell = group.enter()});
+  group.limit_to(10ms);  // Less than it gets on a busy machine.
+  const std::ptrdiff_t goal = recorded_s() + 4;
+  EXPECT_TRUE(eventually([&] { return recorded_s() >= goal; }, kLong));
+  tool.send_signal(SIGINT);
+  finish(tool);
+  EXPECT_NE(result.rig.status, RigStatus::kValid);
+  EXPECT_TRUE(blames("quota_pauses")) << said;
+  EXPECT_TRUE(says(", because the machine stopped ") && says("at its CPU quota of 0.10 cores"))
+      << said;
 }
 
 using StallPeriod = CausedStalls;

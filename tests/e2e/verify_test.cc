@@ -36,8 +36,10 @@ TEST_F(Verify, StopsTheLeaderAsAPlannedFault) {
         record::read_record(out() / (is_open ? "stall-open" : "stall-closed") / "run.json").value();
     const bool was_starved =
         own.rig.status == RigStatus::kInvalid &&
-        std::ranges::count(own.rig.reasons, is_open ? "rig_late" : "client_paused",
-                           &record::FindingRecord::code) > 0;
+        std::ranges::any_of(own.rig.reasons, [is_open](const record::FindingRecord& reason) {
+          return reason.code == (is_open ? "rig_late" : "client_paused") ||
+                 conclude::is_machine_pause(reason.code);
+        });
     EXPECT_TRUE(checks[i]["outcome"] != "undecided" || was_starved) << checks[i];
     EXPECT_TRUE(checks[i]["outcome"] != "FAIL" || (i != 1 && i != 2)) << checks[i];
   }

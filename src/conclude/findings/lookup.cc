@@ -36,6 +36,10 @@ Definition definition_of(std::string_view code) noexcept {
                           : Definition{.code = code, .effect = Effect::kSuspect, .words = code};
 }
 
+bool is_machine_pause(std::string_view code) noexcept {
+  return code == "machine_pauses" || code == "quota_pauses";
+}
+
 std::string_view advice_for(const Definition& definition, Circumstances circumstances) noexcept {
   for (const Advice& advice : definition.advice) {
     if (!advice.text.empty() && (advice.when & ~circumstances) == 0) {

@@ -42,7 +42,8 @@ std::string_view search_words(InSearch meaning) {
 
 std::string advice_text(const Advice& advice) {
   constexpr std::array kNames{"closed loop", "shared cores",       "`--warmup auto`",
-                              "`--nodes`",   "everything refused", "after an outage"};
+                              "`--nodes`",   "everything refused", "after an outage",
+                              "synced logs"};
   std::vector<std::string_view> names;
   for (std::size_t bit = 0; bit < kNames.size(); ++bit) {
     if ((advice.when >> bit & 1U) != 0) {

@@ -57,6 +57,7 @@ inline constexpr Circumstances kAutoWarmup = 1U << 2U;
 inline constexpr Circumstances kExternal = 1U << 3U;   ///< raftperf did not start the cluster.
 inline constexpr Circumstances kRefusing = 1U << 4U;   ///< It refused everything until the end.
 inline constexpr Circumstances kDisrupted = 1U << 5U;  ///< It lost a node or its leader.
+inline constexpr Circumstances kSynced = 1U << 6U;     ///< raftperf started it with synced logs.
 
 struct Advice {
   Circumstances when = kAlways;
@@ -82,6 +83,9 @@ const Definition* find_definition(std::string_view code) noexcept;
 
 /// For a code from a stored result. An unknown one stands for itself and spoils a trial.
 Definition definition_of(std::string_view code) noexcept;
+
+/// Whether the finding is that a whole machine stood still.
+bool is_machine_pause(std::string_view code) noexcept;
 
 /// Empty if there is none.
 std::string_view advice_for(const Definition& definition, Circumstances circumstances) noexcept;

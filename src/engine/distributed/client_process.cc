@@ -13,13 +13,13 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "base/cpu_quota.h"
 #include "base/files.h"
 #include "base/machine_cpu.h"
 #include "check/validity.h"
 #include "engine/clock.h"
 #include "engine/distributed/client_messages.h"
 #include "engine/distributed/ranks.h"
-#include "record/environment.h"
 
 namespace raftperf::run {
 namespace {
@@ -108,7 +108,7 @@ class ClientProcess {
     unpack(body, order);
     RunPlan& plan = order.plan;
     plan.client = static_cast<std::uint32_t>(ranks_.rank());
-    const auto quota = record::cpu_quota();
+    const auto quota = cpu_quota();
     const std::uint32_t beside = (clients_here() - 1) * plan.workers;
     const auto servers = std::ranges::count_if(plan.driver.nodes, net::is_this_machine);
     share_cores(plan, static_cast<std::uint64_t>(servers) + beside,

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Whether pauses that are not the system's have changed a figure by more than the margins.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "diagnose/stalls.h"
+#include "load/judgement.h"
+
+namespace raftperf::load {
+
+/// Of the window. Less is not even a note.
+inline constexpr double kPausedShareNoted = 0.01;
+
+class PauseJudge {
+ public:
+  /// The whole window, or one step of it.
+  struct Part {
+    const Histogram& response;
+    std::span<const SecondLatency> seconds;
+    diagnose::Span time;
+  };
+
+  /// Both arguments must outlive it.
+  PauseJudge(const Summary& summary, const Surroundings& surroundings, LoadStatus load);
+
+  /// At most one about a machine, and one about the load generator. `so_far` has the findings about
+  /// its lateness.
+  [[nodiscard]] std::vector<Finding> findings(const Part& part, const RigJudgement& so_far) const;
+
+  /// Of the window, for which the client's machine stood still; 0 if it was not watched.
+  [[nodiscard]] double own_machine_share() const;
+
+ private:
+  [[nodiscard]] std::optional<Finding> of_client(RigStatus so_far) const;
+  [[nodiscard]] std::optional<Finding> of_lost_time(const WatchedMachine& machine,
+                                                    diagnose::Span time) const;
+  [[nodiscard]] std::optional<Finding> of_tail(const Part& part) const;
+
+  const Summary& summary_;
+  const Surroundings& surroundings_;
+  LoadStatus load_;
+  std::vector<diagnose::Stall> foreign_;
+};
+
+}  // namespace raftperf::load

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "measure/hooks/machine_hook.h"
+
+#include <algorithm>
+#include <future>
+#include <nlohmann/json.hpp>
+
+#include "base/cpu_quota.h"
+#include "base/json_text.h"
+#include "diagnose/machine_pauses.h"
+#include "observe/machine_watch.h"
+#include "observe/neighbours.h"
+
+namespace raftperf::run {
+namespace {
+
+class MachineHook final : public SessionHook {
+ public:
+  explicit MachineHook(SessionState& state) : state_(state) {}
+
+  Result<void> before_load() override {
+    // Slices share the machine's pauses evenly, and each of their sessions would add a witness.
+    if (!state_.callbacks.join_slices) {
+      watch_.emplace(state_.running.keepers);
+    }
+    return {};
+  }
+
+  void window_started() override { from_ = read_now(); }
+  void window_ended() override { to_ = read_now(); }
+
+  void after_load(const RunResult& result, load::Surroundings& surroundings) override {
+    surroundings.steal_share = steal_share(from_.machine, to_.machine);
+    surroundings.throttled_periods = throttled_between(from_.quota, to_.quota).value_or(0);
+    if (from_.use.valid() && to_.use.valid() && !state_.plan.client_hosts) {
+      surroundings.neighbour_share = observe::neighbour_share(from_.use.get(), to_.use.get());
+    }
+    if (state_.plan.durability == "fsync" && !state_.plan.is_external) {
+      surroundings.circumstances |= conclude::kSynced;
+    }
+    for (const record::OptionRecord& option : state_.plan.options) {
+      const auto* limited =
+          std::ranges::find(load::kQuantiles, option.name, &load::Quantile::field);
+      if (limited != load::kQuantiles.end() && limited != &load::kP99 && !option.value.empty()) {
+        surroundings.judged.push_back(*limited);
+      }
+    }
+    if (watch_) {
+      const load::Window window = result.summary.window;
+      surroundings.machines = watch_->finish(result.start, window, surroundings.leader);
+      for (const load::WatchedMachine& machine : surroundings.machines) {
+        state_.record.pauses.push_back(diagnose::pauses_record(machine, window));
+      }
+    }
+  }
+
+  void describe(const RunResult& /*result*/) override {
+    record::Json environment = *state_.record.environment;
+    environment["cpu"]["busy_share_in_window"] =
+        optional_json(busy_share(from_.machine, to_.machine));
+    environment["cpu"]["throttled_periods_in_window"] =
+        optional_json(throttled_between(from_.quota, to_.quota));
+    state_.record.environment = std::make_shared<const record::Json>(std::move(environment));
+  }
+
+ private:
+  /// Of the client's machine, at one end of the window.
+  struct Reading {
+    std::optional<MachineCpu> machine;
+    std::optional<CpuQuota> quota;
+    std::future<observe::CpuUse> use;
+  };
+
+  [[nodiscard]] Reading read_now() const {
+    return {.machine = machine_cpu(),
+            .quota = cpu_quota(),
+            .use = std::async(std::launch::async, observe::read_cpu_use, state_.running.keepers)};
+  }
+
+  SessionState& state_;
+  std::optional<observe::MachineWatch> watch_;
+  Reading from_;
+  Reading to_;
+};
+
+}  // namespace
+
+std::unique_ptr<SessionHook> make_machine_hook(SessionState& state) {
+  return std::make_unique<MachineHook>(state);
+}
+
+}  // namespace raftperf::run
