@@ -73,7 +73,7 @@ bench-ratios:
 	@$(MAKE) --no-print-directory build SYSTEMS=libraft,etcd-raft,openraft,raft-rs,hashicorp-raft,dragonboat,aeron,ratis,sofajraft
 	@status=0; check() { node bench/ratios.mjs $(BUILD)/raftperf "$$@" || status=1; }; \
 	  check repeats $(libraries); check unsliced $(libraries) libraft; \
-	  check unsliced etcd-raft aeron ratis sofajraft --warmup 60s --bench='--warmup auto --within 3m'; exit $$status
+	  check unsliced etcd-raft aeron ratis sofajraft --warmup 120s --bench='--warmup auto --within 3m'; exit $$status
 bench-gate:
 	node bench/gate.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)
 

@@ -167,7 +167,8 @@ Result<void> print_protocol_table() {
 /// The same closed loop with and without a witness of pauses. The machine's speed changes within a
 /// second, so only many short runs in alternating order can show 1 %.
 Result<void> print_witness_table() {
-  constexpr int kPairs = 600;
+  constexpr int kBlocks = 60;
+  constexpr int kPairsPerBlock = 10;
   run::RunPlan plan;
   std::optional<ReservedCore> core(std::in_place);
   TRY_ASSIGN(const auto server, stub::StubProcess::start({}));
@@ -182,25 +183,29 @@ Result<void> print_witness_table() {
   plan.driver.nodes = {server.endpoint()};
   double sum = 0;
   double sum_of_squares = 0;
-  for (int pair = 0; pair < kPairs; ++pair) {
-    double log_ratio = 0;
-    for (const bool is_watched : {pair % 2 == 0, pair % 2 != 0}) {
+  for (int block = 0; block < kBlocks; ++block) {
+    double with = 0;
+    double without = 0;
+    for (int i = 0; i < 2 * kPairsPerBlock; ++i) {
       std::optional<cluster::PauseWitness> witness;
-      if (is_watched) {
+      if (i % 4 == 1 || i % 4 == 2) {
         witness.emplace(load::TimePoint{}, cluster::Stops::kIgnore);
       }
       TRY_ASSIGN(const auto result, run::execute(plan, drivers::kWireDriver, run::Signals{}, {}));
-      log_ratio += (is_watched ? 1 : -1) * std::log(result.summary.achieved_per_s());
+      (witness ? with : without) += result.summary.achieved_per_s();
     }
-    sum += log_ratio;
-    sum_of_squares += log_ratio * log_ratio;
+    if (with == 0 || without == 0) {
+      return Error{"the stub answered nothing"};
+    }
+    sum += std::log(with / without);
+    sum_of_squares += std::pow(std::log(with / without), 2);
   }
-  const double mean = sum / kPairs;
-  const double error = 2 * std::sqrt((sum_of_squares / kPairs - mean * mean) / (kPairs - 1));
+  const double mean = sum / kBlocks;
+  const double error = 2 * std::sqrt((sum_of_squares / kBlocks - mean * mean) / (kBlocks - 1));
   fmt::print(
       "| throughput | ratio (two standard errors) | pairs of runs |\n| --- | ---: | ---: |\n"
       "| with the witness / without | {:.3f} ({:.3f} to {:.3f}) | {} |\n",
-      std::exp(mean), std::exp(mean - error), std::exp(mean + error), kPairs);
+      std::exp(mean), std::exp(mean - error), std::exp(mean + error), kBlocks * kPairsPerBlock);
   return {};
 }
 

@@ -4,8 +4,8 @@
 // only what is missing there. It needs an idle machine.
 //   node bench/ratios.mjs PROGRAM repeats SYSTEM...   three runs of `bench --quick`, 20 minutes apart
 //   node bench/ratios.mjs PROGRAM unsliced SYSTEM...  one `bench --quick`, against 40 rounds of runs that are never frozen
-// Options: --out DIR; --bench='OPTIONS' for `bench`; --warmup TIME before the 40 rounds; --no-wait ends with status 75
-// instead of waiting for the next of the three runs.
+// Options: --out DIR; --bench='OPTIONS' for `bench`; --warmup TIME of all but the first system before the 40 rounds;
+// --no-wait ends with status 75 instead of waiting for the next of the three runs.
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -105,7 +105,7 @@ async function measureUnsliced() {
   try {
     systems.forEach((system, i) => {
       raftperf(["cluster", "start", serverOf(system), "--durability", "memory", "--port-base", String(25000 + 400 * i)]);
-      run(system, values.warmup ?? "3s");
+      run(system, i > 0 && values.warmup ? values.warmup : "3s");
     });
     for (let round = 0; round < ROUNDS; ++round) {
       for (const system of round % 2 === 0 ? systems : systems.toReversed()) rounds[system].push(run(system, "300ms"));

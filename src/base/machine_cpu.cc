@@ -17,13 +17,12 @@ namespace raftperf {
 
 namespace {
 
-/// A CPU's line in /proc/stat, in clock ticks. User and system time are left out: most kernels
-/// sample them at each timer tick, which a periodic load can miss or hit every time. A tickless
-/// kernel measures idle time exactly, so busy time is taken to be the rest.
+/// A CPU's line in /proc/stat, in clock ticks. User, system and interrupt time are left out: most
+/// kernels sample them at each timer tick, which a periodic load can miss or hit every time. A
+/// tickless kernel measures idle time exactly, so busy time is taken to be the rest.
 struct CpuLine {
   std::size_t cpu = 0;
   std::uint64_t idle = 0;  ///< With iowait.
-  std::uint64_t interrupts = 0;
   std::uint64_t stolen = 0;
 };
 
@@ -43,7 +42,7 @@ std::vector<CpuLine> read_cpu_lines(const std::filesystem::path& root) {
       fields >> tick;
     }
     if (ticks != decltype(ticks){}) {
-      cpus.push_back({cpu, ticks[3] + ticks[4], ticks[5] + ticks[6], ticks[7]});
+      cpus.push_back({cpu, ticks[3] + ticks[4], ticks[7]});
     }
   }
   return cpus;
@@ -91,8 +90,7 @@ AllowedCpu allowed_cpu(const std::filesystem::path& root, double now_s) {
   for (const CpuLine& line : read_cpu_lines(root)) {
     if (std::ranges::binary_search(allowed, line.cpu)) {
       ++reading.cores;
-      reading.programs_s +=
-          now_s - static_cast<double>(line.idle + line.interrupts + line.stolen) / ticks_per_s();
+      reading.programs_s += now_s - static_cast<double>(line.idle + line.stolen) / ticks_per_s();
     }
   }
   return reading;

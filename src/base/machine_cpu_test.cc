@@ -34,13 +34,14 @@ constexpr const char* kBefore = "100 0 100 800 0 0 0 0";
 // One second later: 20 ticks idle, 5 in iowait, 5 in interrupts and 10 stolen.
 TEST_F(MachineCpuTest, BusyTimeDoesNotDependOnWhatTheTimerTicksSampled) {
   for (const char* after :
-       {"130 0 130 820 5 2 3 10", "101 0 104 820 5 2 3 10", "170 0 130 820 5 2 3 10"}) {
+       {"130 0 130 820 5 2 3 10", "101 0 104 820 5 2 3 10", "170 0 130 820 5 2 60 10"}) {
     const auto from = machine_cpu(machine(kBefore), 10);
     const auto to = machine_cpu(machine(after), 11);
     EXPECT_EQ(busy_share(from, to), 0.65) << after;
     EXPECT_EQ(steal_share(from, to), 0.1) << after;
     const double programs_before_s = allowed_cpu(machine(kBefore), 10).programs_s;
-    EXPECT_NEAR(allowed_cpu(machine(after), 11).programs_s - programs_before_s, 0.6, 1e-9) << after;
+    EXPECT_NEAR(allowed_cpu(machine(after), 11).programs_s - programs_before_s, 0.65, 1e-9)
+        << after;
   }
 }
 
