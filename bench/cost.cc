@@ -6,7 +6,9 @@
 
 #include <cmath>
 #include <cstdlib>
+#include <list>
 #include <optional>
+#include <thread>
 
 #include "bench/bench.h"
 #include "bench/peer_tools.h"
@@ -164,10 +166,11 @@ Result<void> print_protocol_table() {
   return {};
 }
 
-/// The same closed loop with and without a witness of pauses. The machine's speed changes within a
-/// second, so only many short runs in alternating order can show 1 %.
+/// The same closed loop with and without witnesses of pauses, in short runs of alternating order.
+/// The machine's changes of speed would hide the cost of one witness, so several run at once.
 Result<void> print_witness_table() {
-  constexpr int kBlocks = 60;
+  constexpr int kWitnesses = 10;
+  constexpr int kBlocks = 50;
   constexpr int kPairsPerBlock = 10;
   run::RunPlan plan;
   std::optional<ReservedCore> core(std::in_place);
@@ -187,12 +190,14 @@ Result<void> print_witness_table() {
     double with = 0;
     double without = 0;
     for (int i = 0; i < 2 * kPairsPerBlock; ++i) {
-      std::optional<cluster::PauseWitness> witness;
-      if (i % 4 == 1 || i % 4 == 2) {
-        witness.emplace(load::TimePoint{}, cluster::Stops::kIgnore);
+      const bool is_watched = i % 4 == 1 || i % 4 == 2;
+      std::list<cluster::PauseWitness> witnesses;
+      while (is_watched && witnesses.size() < kWitnesses) {
+        witnesses.emplace_back(load::TimePoint{}, cluster::Stops::kIgnore);
+        std::this_thread::sleep_for(400us);  // Wakes at one instant would share their interrupt.
       }
       TRY_ASSIGN(const auto result, run::execute(plan, drivers::kWireDriver, run::Signals{}, {}));
-      (witness ? with : without) += result.summary.achieved_per_s();
+      (is_watched ? with : without) += result.summary.achieved_per_s();
     }
     if (with == 0 || without == 0) {
       return Error{"the stub answered nothing"};
@@ -202,10 +207,12 @@ Result<void> print_witness_table() {
   }
   const double mean = sum / kBlocks;
   const double error = 2 * std::sqrt((sum_of_squares / kBlocks - mean * mean) / (kBlocks - 1));
-  fmt::print(
-      "| throughput | ratio (two standard errors) | pairs of runs |\n| --- | ---: | ---: |\n"
-      "| with the witness / without | {:.3f} ({:.3f} to {:.3f}) | {} |\n",
-      std::exp(mean), std::exp(mean - error), std::exp(mean + error), kBlocks * kPairsPerBlock);
+  fmt::print("| throughput, with / without | ratio (two standard errors) |\n| --- | ---: |\n");
+  for (const auto& [label, part] : {std::pair(fmt::format("{} witnesses", kWitnesses), 1.0),
+                                    std::pair(std::string("each of them"), 1.0 / kWitnesses)}) {
+    fmt::print("| {} | {:.3f} ({:.3f} to {:.3f}) |\n", label, std::exp(part * mean),
+               std::exp(part * (mean - error)), std::exp(part * (mean + error)));
+  }
   return {};
 }
 

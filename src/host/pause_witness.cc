@@ -20,9 +20,9 @@
 namespace raftperf::cluster {
 namespace {
 
-// A pause is seen from the first wake that is due in it, so up to this much of it is missed. A
-// wake costs several microseconds in a virtual machine.
-constexpr load::Duration kWakeEvery = std::chrono::milliseconds{2};
+// A wake costs tens of microseconds in a virtual machine. At this distance, every pause that is
+// long enough for a stall makes one late by kMachinePauseMin.
+constexpr load::Duration kWakeEvery = std::chrono::milliseconds{5};
 // Shorter ones cannot be told from the wait for a time slice.
 constexpr load::Duration kMachinePauseMin = std::chrono::milliseconds{5};
 constexpr std::size_t kWitnessesMax = 4;
@@ -104,9 +104,11 @@ void PauseWitness::watch(const std::stop_token& stop, load::TimePoint origin, St
     if (woke - due < kMachinePauseMin || (ignores_stops && times_blocked() > blocked + 1)) {
       continue;
     }
-    core.late.add({.start = due, .end = woke});
+    const load::Pause gap{.start = due - kWakeEvery / 2,
+                          .end = woke};  // It began during the sleep.
+    core.late.add(gap);
     if (2 * (time_queued(schedstat) - queued) < woke - due) {
-      core.absent.add({.start = due, .end = woke});
+      core.absent.add(gap);
     }
   }
 }
