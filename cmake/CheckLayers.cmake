@@ -4,8 +4,10 @@ cmake_minimum_required(VERSION 3.22)
 string(REPLACE "," ";" LAYERS "${LAYERS}")
 get_filename_component(src ${ROOT}/src ABSOLUTE)
 
-# The position of the innermost layer that contains the path; -1 if none does.
+# The position of the innermost layer that contains the path; -1 if none does. The module
+# src/kubernetes has a directory for each layer that it extends.
 function(layer_of path result)
+  string(REGEX REPLACE "^kubernetes/" "" path "${path}")
   set(index -1)
   while(index EQUAL -1 AND path MATCHES "^(.+)/[^/]+$")
     set(path ${CMAKE_MATCH_1})

@@ -70,10 +70,13 @@ macro(raftperf_default name)
   endif()
 endmacro()
 
-# raftperf_sources(sources tests): the library sources and the tests of the current directory.
+# raftperf_sources(sources tests): the library sources and the tests of the current directory, and
+# those of its part of src/kubernetes.
 macro(raftperf_sources sources tests)
-  file(GLOB ${sources} CONFIGURE_DEPENDS *.cc)
-  file(GLOB ${tests} CONFIGURE_DEPENDS *_test.cc)
+  file(RELATIVE_PATH raftperf_part ${CMAKE_SOURCE_DIR}/src ${CMAKE_CURRENT_SOURCE_DIR})
+  set(raftperf_part ${CMAKE_SOURCE_DIR}/src/kubernetes/${raftperf_part})
+  file(GLOB ${sources} CONFIGURE_DEPENDS *.cc ${raftperf_part}/*.cc)
+  file(GLOB ${tests} CONFIGURE_DEPENDS *_test.cc ${raftperf_part}/*_test.cc)
   list(FILTER ${sources} EXCLUDE REGEX "(_test|_fuzz|_plugin|/main)\\.cc$")
 endmacro()
 

@@ -8,7 +8,7 @@
 #include "cli/search_budget.h"
 #include "cli/selftest_command.h"
 #include "experiment/bench.h"
-#include "plan/plan_preset.h"
+#include "kubernetes/plan/plan_model.h"
 
 namespace raftperf::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include "base/prefixed.h"
 #include "base/say.h"
 #include "base/units.h"
-#include "plan/plan_preset.h"
+#include "kubernetes/plan/plan_model.h"
 
 namespace raftperf::cli {
 

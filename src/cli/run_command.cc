@@ -14,9 +14,9 @@
 #include "base/json_text.h"
 #include "base/numbers.h"
 #include "cli/progress_line.h"
+#include "kubernetes/plan/plan_model.h"
 #include "measure/measurer.h"
 #include "plan/make_plan.h"
-#include "plan/plan_preset.h"
 #include "report/run_conclusion.h"
 
 namespace raftperf::cli {

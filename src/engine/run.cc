@@ -11,8 +11,6 @@
 #include "engine/worker_thread.h"
 #include "load/history.h"
 #include "load/last_values.h"
-#include "load/objects.h"
-#include "load/write_log.h"
 
 namespace raftperf::run {
 namespace {
@@ -47,11 +45,9 @@ WorkerThreadOptions options_of(const RunPlan& plan, load::Window window, std::ui
         plan.history->add_worker(slots, load::History::kEntriesMax / plan.workers);
   } else if (plan.last_values != nullptr) {
     options.worker.hook = load::track_last_values(plan.last_values, slots);
-  } else if (!plan.workload.mix.empty()) {
-    options.worker.hook = load::Objects::hook(plan.objects, slots);
   }
-  if (plan.writes != nullptr) {
-    options.worker.hook = load::WriteLog::hook(plan.writes, slots, options.worker.hook);
+  if (plan.add_hook) {
+    plan.add_hook(options.worker);
   }
   options.pace = {.pace = plan.pace,
                   .mode = plan.mode,

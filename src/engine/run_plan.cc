@@ -29,7 +29,6 @@ drivers::DriverConfig driver_config(const RunPlan& plan) {
     config.key_max = plan.history->first_key() + std::numeric_limits<std::uint32_t>::max();
   }
   config.read_values = plan.records_history();
-  config.revisions = plan.writes != nullptr;
   for (const load::Group& group : plan.workload.mix.groups) {
     config.groups.push_back(group.name);
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -14,8 +14,6 @@
 namespace raftperf::load {
 class History;
 struct LastValues;
-class Objects;
-class WriteLog;
 }  // namespace raftperf::load
 
 namespace raftperf::run {
@@ -25,22 +23,6 @@ enum class HistoryCheck : std::uint8_t {
   kLinearizable,
   kNoReads,             ///< Requested for a profile without reads: only the write count is checked.
   kLinearizableWrites,  ///< Reads may be stale.
-};
-
-/// Where watchers open their streams.
-enum class WatchFrom : std::uint8_t {
-  kNow,     ///< Once, before the load.
-  kOldest,  ///< Again and again, at the oldest revision that is stored.
-  kFuture,  ///< Again and again, at a revision that the load has yet to reach.
-};
-
-constexpr std::string_view to_string(WatchFrom from) noexcept {
-  return enum_name(from, {"now", "oldest", "future"});
-}
-
-struct WatchPlan {
-  std::uint32_t watchers = 0;  ///< Of all keys, beside those of a mix's watched groups.
-  WatchFrom from = WatchFrom::kNow;
 };
 
 /// One run, every option resolved.
@@ -67,19 +49,14 @@ struct RunPlan {
   load::SendTo send_to = load::SendTo::kLeader;
   HistoryCheck check = HistoryCheck::kOff;
   load::Duration check_timeout = std::chrono::seconds{60};
-  WatchPlan watch{};
-  load::Duration compact_every{0};  ///< 0: never.
-  std::uint64_t state_bytes = 0;    ///< Loaded before the warm-up, beside the workload's keys.
+  std::uint64_t state_bytes = 0;  ///< Loaded before the warm-up, beside the workload's keys.
   // State of this process, which is not sent to other clients. Any may be null.
   std::shared_ptr<load::LastValues> last_values{};  ///< Left by the preload.
   std::shared_ptr<load::History> history{};         ///< Records the next execution.
-  std::shared_ptr<load::Objects> objects{};         ///< Of a mix, once they are preloaded.
-  std::shared_ptr<load::WriteLog> writes{};         ///< For the watchers of the next execution.
+  /// May replace or wrap the hook of each worker.
+  std::function<void(load::WorkerOptions&)> add_hook{};
   std::uint32_t spare_nodes = 0;  ///< Room for members that `Signals` name during the load.
 
-  [[nodiscard]] bool has_watchers() const noexcept {
-    return watch.watchers > 0 || std::ranges::any_of(workload.mix.groups, &load::Group::watched);
-  }
   /// How many keys the workload can touch.
   [[nodiscard]] std::uint64_t key_count() const noexcept {
     return workload.keys > 0 ? workload.keys : outstanding;

@@ -12,10 +12,10 @@
 #include "experiment/in_flight_limit.h"
 #include "experiment/slices.h"
 #include "experiment/systems.h"
+#include "kubernetes/plan/plan_model.h"
+#include "kubernetes/plan/plan_objects.h"
 #include "measure/warm_up.h"
 #include "plan/load_request.h"
-#include "plan/plan_objects.h"
-#include "plan/plan_preset.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -133,7 +133,7 @@ Result<SearchPlan> plan_search(const std::string& system, const Options& options
   TRY_ASSIGN(const auto closed, plan.run_of(trial, ClusterState::kCold, {}, place));
   trial.rate_per_s = lowest_rate(plan.search);
   TRY_ASSIGN(const auto open, plan.run_of(trial, ClusterState::kWarm, {}, place));
-  TRY(run::check_timed_parts(options, open.session.load));
+  TRY(run::check_timed_parts(options, open.session));
   const load::Duration least = kRunsMin * sweep::Timetable().expected(system, closed.length());
   if (plan.within < least) {
     return Error{fmt::format("--within {}: {} runs alone take {}; example: 10m",

@@ -18,6 +18,7 @@ RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length)
 RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
+RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, model)
 
 /// A fleet has no emulated network.
 template <typename Archive>
@@ -46,17 +47,17 @@ void serialize(Archive& archive, Json& json) {
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::run::Plan& plan) {
-  auto& [run, kubernetes, check_perf, faults, system, protocol, status_protocol, status_port_offset,
+  auto& [run, objects, check_perf, faults, system, protocol, status_protocol, status_port_offset,
          metrics, log_patterns, profile, reads_may_be_stale, durability, snapshot_knob, limitations,
          plugin_dir, stub_program, stub_arguments, running, version, servers_here, leader_wanted,
          idle_p50, client_hosts, is_external, key_root, verify, preflight, flamegraph, auto_warmup,
          reuses_nodes, out, hdr_out, options, fleet_facts, servers, starts_nodes, start, fleet] =
       plan;
-  archive(run, kubernetes, check_perf, faults, system, protocol, status_protocol,
-          status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
-          snapshot_knob, limitations, stub_program, stub_arguments, running, version, leader_wanted,
-          idle_p50, client_hosts, is_external, key_root, verify, preflight, auto_warmup,
-          reuses_nodes, out, hdr_out, options, fleet_facts);
+  archive(run, objects, check_perf, faults, system, protocol, status_protocol, status_port_offset,
+          metrics, log_patterns, profile, reads_may_be_stale, durability, snapshot_knob,
+          limitations, stub_program, stub_arguments, running, version, leader_wanted, idle_p50,
+          client_hosts, is_external, key_root, verify, preflight, auto_warmup, reuses_nodes, out,
+          hdr_out, options, fleet_facts);
 }
 
 }  // namespace cereal

@@ -302,8 +302,8 @@ class Session {
       state_.record.safety =
           combine_safety(state_.record.safety, writes_.evidence(), *state_.history);
     }
-    if (state_.watches) {
-      state_.record.safety = record::combine(state_.record.safety, *state_.watches);
+    for (const record::SafetyRecord& check : state_.checks) {
+      state_.record.safety = record::combine(state_.record.safety, check);
     }
     state_.record.window.interrupted = result.summary.interrupted && state_.signals.stopping();
     describe_run(state_, result);

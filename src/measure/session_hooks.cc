@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/session_hooks.h"
 
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "kubernetes/measure/hooks.h"
 #include "measure/hooks/check_perf_hook.h"
-#include "measure/hooks/compaction_hook.h"
 #include "measure/hooks/diagnosis_hook.h"
 #include "measure/hooks/discovery_hook.h"
 #include "measure/hooks/failure_hook.h"
@@ -12,7 +16,6 @@
 #include "measure/hooks/log_hook.h"
 #include "measure/hooks/membership_hook.h"
 #include "measure/hooks/network_hook.h"
-#include "measure/hooks/objects_hook.h"
 #include "measure/hooks/outage_hook.h"
 #include "measure/hooks/preflight.h"
 #include "measure/hooks/preload_hook.h"
@@ -20,7 +23,6 @@
 #include "measure/hooks/refusal_hook.h"
 #include "measure/hooks/state_hook.h"
 #include "measure/hooks/usage_hook.h"
-#include "measure/hooks/watch_hook.h"
 
 namespace raftperf::run {
 
@@ -31,8 +33,8 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   // Faults are healed before the checks read from the nodes.
   hooks.push_back(make_fault_hook(state));
   hooks.push_back(make_failure_hook(state));
-  hooks.push_back(make_compaction_hook(state));
-  hooks.push_back(make_watch_hook(state, outputs));
+  ObjectHooks objects = make_object_hooks(state, outputs);
+  std::ranges::move(objects.beside_load, std::back_inserter(hooks));
   hooks.push_back(make_membership_hook(state));
   hooks.push_back(make_check_perf_hook(state));
   hooks.push_back(make_outage_hook(state));
@@ -43,7 +45,7 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_refusal_hook(state));
   hooks.push_back(make_preload_hook(state));
   hooks.push_back(make_state_hook(state));
-  hooks.push_back(make_objects_hook(state));
+  hooks.push_back(std::move(objects.preload));
   hooks.push_back(make_history_hook(state));
   if (!state.callbacks.join_slices) {  // Every freeze would be examined as a stall.
     hooks.push_back(make_flamegraph_hook(state));

@@ -145,14 +145,8 @@ void SessionOutputs::log_histograms(const load::Interval& interval) {
   }
 }
 
-void SessionOutputs::write_watch_lag(const std::vector<load::WatchLag::Second>& seconds) {
-  const auto us = [](load::Duration lag) { return static_cast<double>(lag.count()) / 1e3; };
-  std::string csv = "second,node,events,p50_us,p99_us,max_us\n";
-  for (const load::WatchLag::Second& each : seconds) {
-    csv += fmt::format("{},{},{},{:.1f},{:.1f},{:.1f}\n", each.second, each.member, each.events,
-                       us(each.p50), us(each.p99), us(each.max));
-  }
-  note(write_file(folder_.file("watch.csv"), csv));
+void SessionOutputs::write(const std::string& name, const std::string& text) {
+  note(write_file(folder_.file(name), text));
 }
 
 void SessionOutputs::write_distribution(const load::Summary& summary) {

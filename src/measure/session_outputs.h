@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "engine/run.h"
-#include "load/watch_lag.h"
 #include "measure/session.h"
 #include "record/histogram_log.h"
 #include "record/results_folder.h"
@@ -35,8 +34,8 @@ class SessionOutputs {
 
   /// The percentile distribution, where it was asked for.
   void write_distribution(const load::Summary& summary);
-  /// watch.csv.
-  void write_watch_lag(const std::vector<load::WatchLag::Second>& seconds);
+  /// A further file of the results.
+  void write(const std::string& name, const std::string& text);
   /// Writes run.json, marks an INVALID run, and returns where it all is.
   std::filesystem::path finish(const record::RunRecord& record);
   /// Why a file is missing or cut short; empty: all are whole.

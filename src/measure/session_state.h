@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,6 +13,7 @@
 #include "cluster/monitor.h"
 #include "host/keeper.h"
 #include "measure/session.h"
+#include "record/safety.h"
 
 namespace raftperf::fault {
 class EmulatedNetwork;
@@ -41,10 +42,12 @@ struct SessionState {
   bool wrote_before =
       false;             ///< An earlier write of unknown outcome may be applied during the run.
   bool refused = false;  ///< Makes an error a SessionFailure::kRefused.
-  std::uint64_t changes_before = 0;         ///< Leader changes before the load.
-  std::optional<HistoryVerdict> history{};  ///< Of a requested check; the session combines it.
-  std::optional<record::SafetyRecord> watches{};  ///< Likewise.
-  std::atomic<std::uint64_t> compacted{0};        ///< The revision of our latest compaction.
+  std::uint64_t changes_before = 0;            ///< Leader changes before the load.
+  std::optional<HistoryVerdict> history{};     ///< Of a requested check; the session combines it.
+  std::vector<record::SafetyRecord> checks{};  ///< Likewise, of any other.
+  /// Replaces the count of writes, for a load whose deletions leave nothing to count. It is given
+  /// what comparing the nodes showed, and sets the record's `verification` and `safety`.
+  std::function<void(const record::SafetyEvidence&)> check_stored{};
   record::RunRecord record{};
 
   /// Without those that joined during the load.

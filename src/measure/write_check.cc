@@ -7,7 +7,6 @@
 
 #include "fault/failures.h"
 #include "fault/kind.h"
-#include "measure/object_check.h"
 
 namespace raftperf::run {
 
@@ -71,14 +70,14 @@ std::size_t WriteCheck::follow_members() {
 void WriteCheck::finish(const load::Summary& summary, load::Surroundings& surroundings) {
   state_.record.verification.acknowledged = summary.acknowledged;
   state_.record.verification.unknown = summary.unknown;
-  const bool is_mix = verification_ && state_.load.objects;
+  const bool reads_back = verification_ && state_.check_stored;
   if (verification_ && !state_.client_lost) {
     if (fault::needs(state_.plan.faults.schedule, &fault::Needs::packet_filter)) {
       verification_->allow_for_partition();
     }
     const std::size_t members = follow_members();
-    evidence_ = is_mix ? verification_->compare_replicas(state_.record.verification, members)
-                       : verification_->finish(state_.record.verification, members);
+    evidence_ = reads_back ? verification_->compare_replicas(state_.record.verification, members)
+                           : verification_->finish(state_.record.verification, members);
   } else {
     state_.record.verification.status = VerificationStatus::kNotDone;
     state_.record.verification.detail = why_not_verified();
@@ -94,8 +93,8 @@ void WriteCheck::finish(const load::Summary& summary, load::Surroundings& surrou
   evidence_.sole_writer =
       (state_.is_fresh_cluster() || state_.nodes_are_new || footprint_.has_prefix()) &&
       !state_.wrote_before && !state_.record.auto_warmup && !state_.record.cluster.idle_p50_ns;
-  if (is_mix) {
-    check_objects(state_, evidence_);
+  if (reads_back) {
+    state_.check_stored(evidence_);
   } else {
     state_.record.safety = record::judge_safety(state_.record.verification, evidence_);
   }

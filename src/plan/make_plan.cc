@@ -3,10 +3,10 @@
 
 #include "config/secrets.h"
 #include "config/server_choice.h"
+#include "kubernetes/plan/plan_objects.h"
 #include "plan/plan_faults.h"
 #include "plan/plan_flamegraph.h"
 #include "plan/plan_load.h"
-#include "plan/plan_objects.h"
 #include "plan/plan_placement.h"
 #include "plan/plan_preset.h"
 #include "plan/plan_system.h"

@@ -16,6 +16,7 @@
 #include "engine/run.h"
 #include "fault/fault_plan.h"
 #include "host/fleet.h"
+#include "kubernetes/plan/objects_plan.h"
 #include "record/run_record.h"
 
 namespace raftperf::run {
@@ -27,7 +28,7 @@ inline constexpr load::Duration kLeadIn = std::chrono::milliseconds{300};
 struct Plan {
   // The workload, and the checks on it.
   RunPlan load;
-  std::optional<record::KubernetesRecord> kubernetes;
+  ObjectsPlan objects;
   std::string check_perf;  ///< The size of that workload; empty for any other.
 
   // Faults and links.

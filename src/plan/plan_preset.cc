@@ -11,12 +11,12 @@
 #include "base/nearest.h"
 #include "base/prefixed.h"
 #include "base/units.h"
+#include "kubernetes/plan/plan_model.h"
 
 namespace raftperf::run {
 namespace {
 
 constexpr std::array kWorkloads{"ycsb-a", "ycsb-b", "ycsb-c", "kubernetes", "check-perf"};
-constexpr std::uint64_t kModelNodesMax = 100'000;
 
 /// As in etcdctl's check.go.
 struct CheckPerfLoad {
@@ -26,36 +26,6 @@ struct CheckPerfLoad {
 };
 constexpr std::array<CheckPerfLoad, 4> kCheckPerfLoads{
     {{"s", 150, 50}, {"m", 1000, 200}, {"l", 8000, 500}, {"xl", 15000, 1000}}};
-
-std::string workload_name(const Options& options) {
-  const std::string& text = options.text("workload");
-  return text.substr(0, text.find(':'));
-}
-
-std::optional<std::string> workload_argument(const Options& options) {
-  const std::string& text = options.text("workload");
-  const std::size_t colon = text.find(':');
-  return colon == std::string::npos ? std::nullopt : std::optional(text.substr(colon + 1));
-}
-
-Result<void> plan_kubernetes(Options& options) {
-  TRY_ASSIGN(const KubernetesLoad load, kubernetes_load(options));
-  const bool has_other_load = options.given("rate") || options.given("threads");
-  if (load.nodes && has_other_load) {
-    return Error{"the number of nodes sets the rate; omit it, or --rate and --threads"};
-  }
-  if (!load.nodes && !has_other_load && !options.has_value("mode")) {
-    options.set_default("mode", "closed", "default");
-  }
-  if (load.nodes) {
-    const double rate = static_cast<double>(*load.nodes) * load.model.per_node_per_s();
-    options.set_default("rate", fmt::format("{:.{}f}", rate, rate < 10 ? 3 : 1), "system");
-  }
-  options.set_default("p99", kKubernetesP99, "system");
-  options.set_default("timeout", "30s", "system");
-  options.set_default("value-size", std::to_string(load.model.pod_bytes), "system");
-  return {};
-}
 
 Result<void> plan_check_perf(Options& options) {
   const auto* const found =
@@ -84,31 +54,19 @@ Result<void> plan_check_perf(Options& options) {
 
 }  // namespace
 
-bool is_kubernetes(const Options& options) { return workload_name(options) == "kubernetes"; }
+std::string workload_name(const Options& options) {
+  const std::string& text = options.text("workload");
+  return text.substr(0, text.find(':'));
+}
+
+std::optional<std::string> workload_argument(const Options& options) {
+  const std::string& text = options.text("workload");
+  const std::size_t colon = text.find(':');
+  return colon == std::string::npos ? std::nullopt : std::optional(text.substr(colon + 1));
+}
 
 std::string check_perf_size(const Options& options) {
   return workload_name(options) == "check-perf" ? workload_argument(options).value_or("s") : "";
-}
-
-Result<KubernetesLoad> kubernetes_load(const Options& options) {
-  KubernetesLoad load;
-  if (const auto argument = workload_argument(options)) {
-    const auto nodes = parse_count(*argument);
-    if (!nodes || *nodes < 1 || *nodes > kModelNodesMax) {
-      return Error{fmt::format("from 1 to {} nodes; example: kubernetes:500", kModelNodesMax)};
-    }
-    load.nodes = *nodes;
-  }
-  if (options.has_value("pods-per-node")) {
-    load.model.pods_per_node = static_cast<double>(options.count("pods-per-node"));
-  }
-  if (options.has_value("pod-lifetime")) {
-    load.model.pod_lifetime = options.duration("pod-lifetime");
-  }
-  if (options.given("value-size")) {
-    load.model.pod_bytes = static_cast<std::uint32_t>(options.count("value-size"));
-  }
-  return load;
 }
 
 Result<void> plan_preset(Options& options) {

@@ -3,28 +3,16 @@
 // The values of --workload: each stands for defaults of other options.
 #pragma once
 
-#include <cstdint>
 #include <optional>
+#include <string>
 
 #include "plan/option_values.h"
-#include "workload/kubernetes.h"
 
 namespace raftperf::run {
 
-/// Of `--workload kubernetes`.
-struct KubernetesLoad {
-  load::KubernetesModel model;
-  std::optional<std::uint64_t> nodes;  ///< None unless they follow the colon.
-};
-
-// The API latencies that Kubernetes promises. It gives no bound for watch events, so they get that
-// of a single object.
-inline constexpr const char* kKubernetesP99 = "1s";
-inline constexpr const char* kKubernetesP99Of = "list=30s,watch=1s";
-
-[[nodiscard]] bool is_kubernetes(const Options& options);
-/// REQUIRES: is_kubernetes(options).
-Result<KubernetesLoad> kubernetes_load(const Options& options);
+/// Of `--workload NAME:ARGUMENT`.
+[[nodiscard]] std::string workload_name(const Options& options);
+[[nodiscard]] std::optional<std::string> workload_argument(const Options& options);
 
 /// The size of `--workload check-perf:SIZE`; empty for any other workload.
 [[nodiscard]] std::string check_perf_size(const Options& options);

@@ -127,37 +127,6 @@ void list(const Fields& fields, VerbRecord& verb) {
   list(fields, verb.part);
 }
 
-void list(const Fields& fields, WatchViolationRecord& violation) {
-  fields("kind", violation.kind);
-  fields("count", violation.count);
-  fields("example", violation.example);
-}
-
-void list(const Fields& fields, WatchStallRecord& stall) {
-  fields("at_s", stall.at_s);
-  fields("length_s", stall.length_s);
-  fields("during", stall.during);
-}
-
-void list(const Fields& fields, WatchRecord& watch) {
-  fields("watchers", watch.watchers);
-  fields("from", watch.from);
-  fields("events", watch.events);
-  fields("matched", watch.matched);
-  fields("undelivered", watch.undelivered);
-  fields("compacted", watch.compacted);
-  fields("reconnects", watch.reconnects);
-  fields("cpu_s", watch.cpu_s);
-  fields("stalls", watch.stalls);
-  fields("violations", watch.violations);
-}
-
-void list(const Fields& fields, KubernetesRecord& model) {
-  fields("nodes", model.nodes);
-  fields("per_node_per_s", model.per_node_per_s);
-  fields("assumptions", model.assumptions);
-}
-
 void list(const Fields& fields, CheckPerfRecord& check) {
   fields("size", check.size);
   fields("passed", check.passed);

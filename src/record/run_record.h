@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "kubernetes/record/records.h"
 #include "load/judgement.h"
 #include "load/operation.h"
 #include "load/summary.h"
@@ -18,7 +19,6 @@
 #include "record/fault_record.h"
 #include "record/flamegraph_record.h"
 #include "record/stall_record.h"
-#include "record/watch_record.h"
 
 namespace raftperf::record {
 
@@ -198,13 +198,6 @@ struct VerificationRecord {
 struct SafetyRecord {
   SafetyStatus status = SafetyStatus::kUndecided;
   std::string detail;
-};
-
-/// The cluster whose load `--workload kubernetes` stands for.
-struct KubernetesRecord {
-  std::uint64_t nodes = 0;
-  double per_node_per_s = 0;
-  std::string assumptions;
 };
 
 /// The verdict of `--workload check-perf`.

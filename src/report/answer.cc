@@ -14,9 +14,9 @@
 
 #include "base/escape.h"
 #include "base/numbers.h"
+#include "kubernetes/report/kubernetes_text.h"
 #include "report/capacity_text.h"
 #include "report/cost_table.h"
-#include "report/kubernetes_text.h"
 #include "report/printed.h"
 #include "report/ranking.h"
 #include "report/sections.h"

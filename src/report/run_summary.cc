@@ -12,10 +12,10 @@
 #include "base/json_text.h"
 #include "base/numbers.h"
 #include "base/table.h"
+#include "kubernetes/report/run_blocks.h"
 #include "report/answer.h"
 #include "report/failure_counts.h"
 #include "report/function_costs.h"
-#include "report/kubernetes_text.h"
 #include "report/outage_text.h"
 #include "report/printed.h"
 #include "report/run_conclusion.h"
@@ -24,7 +24,6 @@
 #include "report/stall_text.h"
 #include "report/terminal.h"
 #include "report/wait_text.h"
-#include "report/watch_text.h"
 #include "report/wrapping.h"
 
 namespace raftperf::report {
@@ -237,20 +236,6 @@ Blocks failures(const RunRecord& record, const SweepRow& row) {
   return field("failed", parts);
 }
 
-Blocks watches(const RunRecord& record) {
-  return record.watch ? field("watches", watch_parts(*record.watch)) : Blocks();
-}
-
-Blocks model(const RunRecord& record) {
-  if (!record.workload || !record.workload->kubernetes) {
-    return {};
-  }
-  const record::KubernetesRecord& model = *record.workload->kubernetes;
-  const std::vector<std::string> lines =
-      model_lines(model.assumptions, model.per_node_per_s, record.option("nodes").empty());
-  return field("model", {lines.front()}) + field("", {lines.back()});
-}
-
 Blocks outage(const RunRecord& record) {
   const std::string text = outage_text(record);
   const std::vector<std::string> nodes = node_event_parts(record);
@@ -428,9 +413,9 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
   const bool is_carried = record.load.status == LoadStatus::kCarried;
   const SweepRow row = analysis::sweep_row(record);
   Blocks text = responses(record) + rates(record) + auto_warmup(record) + failures(record, row) +
-                wait_lines(record) + watches(record) + misses(record) +
+                wait_lines(record) + watch_blocks(record) + misses(record) +
                 bottleneck(record, row, target, detail) + outage(record) + events(record) +
-                run_cost_text(record, row.client_cpu_us) + workload(record) + model(record) +
+                run_cost_text(record, row.client_cpu_us) + workload(record) + model_blocks(record) +
                 cluster(record) + network(record) + safety(record) + history(record) +
                 flamegraph_lines(record);
   if (is_full || !is_valid) {

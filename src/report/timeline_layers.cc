@@ -12,9 +12,9 @@
 
 #include "base/text_input.h"
 #include "base/units.h"
+#include "kubernetes/report/watch_text.h"
 #include "record/csv_lines.h"
 #include "report/run_series.h"
-#include "report/watch_text.h"
 
 namespace raftperf::report {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "base/random.h"
+#include "kubernetes/workload/mix.h"
 #include "workload/key_space.h"
-#include "workload/mix.h"
 #include "workload/operation.h"
 
 namespace raftperf::load {

@@ -12,11 +12,13 @@ function check(file, header) {
 test("earlier layers may be included", () => {
   assert.equal(check("high/a.cc", "low/part/b.h").status, 0);
   assert.equal(check("low/top/a.cc", "high/b.h").status, 0);
+  assert.equal(check("kubernetes/high/a.cc", "kubernetes/low/b.h").status, 0);
 });
 
 test("a later layer or an unlisted directory fails and is named", () => {
   for (const [file, header] of [["low/a.h", "high/b.h"], ["low/a.cc", "../high/b.h"],
-    ["high/a.cc", "low/top/b.h"], ["other/a.cc", "low/b.h"]]) {
+    ["high/a.cc", "low/top/b.h"], ["other/a.cc", "low/b.h"], ["low/a.cc", "kubernetes/high/b.h"],
+    ["kubernetes/low/a.cc", "high/b.h"], ["kubernetes/a.cc", "low/b.h"]]) {
     const { status, output } = check(file, header);
     assert.equal(status, 1);
     assert.ok(output.includes(file), output);

@@ -109,8 +109,12 @@ TEST(Tidy, NoBannedWords) {
     if (!file.is_cpp() || file.name == "tests/tidy/tidy_test.cc") {
       continue;
     }
+    constexpr std::string_view kModule =
+        "src/kubernetes/";  // Its parts follow their layers' rules.
+    const std::string place =
+        file.name.starts_with(kModule) ? "src/" + file.name.substr(kModule.size()) : file.name;
     for (const Ban& ban : kBans) {
-      if (!file.name.starts_with(ban.where) || (file.is_test() && !ban.in_tests) ||
+      if (!place.starts_with(ban.where) || (file.is_test() && !ban.in_tests) ||
           is_probe_deadline(file, ban)) {
         continue;
       }

@@ -6,7 +6,7 @@
 #include <protozero/pbf_writer.hpp>
 
 #include "drivers/etcd/etcd_names.h"
-#include "load/objects.h"
+#include "kubernetes/load/objects.h"
 #include "net/protobuf.h"
 
 namespace raftperf::drivers {

@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "drivers/object_store.h"
 #include "drivers/status_source.h"
+#include "kubernetes/drivers/object_store.h"
 #include "net/socket.h"
 
 namespace raftperf::drivers {

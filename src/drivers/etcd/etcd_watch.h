@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "drivers/object_store.h"
 #include "drivers/tcp/tls.h"
+#include "kubernetes/drivers/object_store.h"
 #include "net/socket.h"
 
 namespace raftperf::drivers {

@@ -15,7 +15,6 @@ RAFTPERF_FIELDS(raftperf::load::RateChange, from, to)
 RAFTPERF_FIELDS(raftperf::load::Group, name, objects, value_size, watched)
 RAFTPERF_FIELDS(raftperf::load::Share, verb, group, weight)
 RAFTPERF_FIELDS(raftperf::load::Mix, groups, shares, page_size, lists_at)
-RAFTPERF_FIELDS(raftperf::run::WatchPlan, watchers, from)
 RAFTPERF_FIELDS(raftperf::load::WorkloadOptions, kind, read_percent, value_size, key_first, salt,
                 keys, key_size, distribution, mix)
 RAFTPERF_FIELDS(raftperf::drivers::DriverConfig, nodes, connections, in_flight_max, operation,
@@ -38,11 +37,11 @@ template <typename Archive>
 void serialize(Archive& archive, raftperf::run::RunPlan& plan) {
   auto& [mode, schedule, outstanding, workers, clients, client, workload, timeout, drain, no_leader,
          send_stamp, leader, nodes_down, pace, core_of_its_own, realtime_share, cpus, driver,
-         send_to, check, check_timeout, watch, compact_every, state_bytes, last_values, history,
-         objects, writes, spare_nodes] = plan;
+         send_to, check, check_timeout, state_bytes, last_values, history, add_hook, spare_nodes] =
+      plan;
   archive(mode, schedule, outstanding, workers, clients, client, workload, timeout, drain,
           no_leader, send_stamp, leader, nodes_down, pace, driver, send_to, check, check_timeout,
-          watch, compact_every, state_bytes);
+          state_bytes);
 }
 
 }  // namespace cereal

@@ -75,7 +75,7 @@ class PreloadHook final : public SessionHook {
 
   void describe(const RunResult&) override {
     state_.record.workload = workload_of(state_.load, *state_.factory);
-    state_.record.workload->kubernetes = state_.plan.kubernetes;
+    state_.record.workload->kubernetes = state_.plan.objects.model;
   }
 
  private:

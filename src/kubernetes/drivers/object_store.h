@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What a protocol offers for mixes and watches, beside its driver. Everything stays below the
+// prefix of the StatusSource that it was made with.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "kubernetes/load/objects.h"
+#include "kubernetes/load/watch_check.h"
+
+namespace raftperf::drivers {
+
+/// One connection to one member, with a stream for each watcher. Discard it after an Error. A
+/// deadline limits the wait for room to send. One thread.
+class WatchFeed {
+ public:
+  struct Request {
+    std::uint32_t watcher = 0;
+    std::string_view group{};  ///< Empty: all keys.
+    std::uint64_t from = 0;    ///< The first revision.
+    bool asks_for_progress = false;
+  };
+
+  virtual ~WatchFeed() = default;
+
+  /// Opens the watcher's stream in place of its earlier one, without waiting for the server.
+  virtual Result<void> watch(const Request& request, load::TimePoint deadline) = 0;
+  /// Whether the server has confirmed every stream.
+  [[nodiscard]] virtual bool is_established() const = 0;
+  /// Returns when something has arrived, or the time is over.
+  virtual void wait(std::chrono::milliseconds timeout) = 0;
+  /// Appends what has arrived, without member and time, and returns the kernel's receive timestamp
+  /// as `net::Received` has it. Does not wait for input.
+  virtual Result<load::Duration> receive(std::vector<load::WatchNotice>& notices,
+                                         load::TimePoint deadline) = 0;
+};
+
+/// Control traffic to one member. Every call blocks. One thread.
+class ObjectStore {
+ public:
+  struct Batch {
+    std::uint64_t objects = 0;
+    std::uint64_t revision = 0;
+  };
+
+  virtual ~ObjectStore() = default;
+
+  virtual Result<std::uint64_t> revision() = 0;
+  /// Creates as many of the group's objects from `first` on as fit into one request.
+  virtual Result<Batch> create(const load::Group& group, std::uint64_t first) = 0;
+  /// A linearizable read of the group's keys.
+  virtual Result<load::Objects::Stored> stored(const load::Group& group) = 0;
+  /// Discards the history before `revision` of all keys, not only ours. Returns when it is gone.
+  virtual Result<void> compact(std::uint64_t revision) = 0;
+  /// Those numbered from 1 to `count`. One that was never granted is no Error.
+  virtual Result<void> revoke_leases(std::uint64_t count) = 0;
+  virtual Result<std::unique_ptr<WatchFeed>> open_feed(load::TimePoint deadline) = 0;
+};
+
+}  // namespace raftperf::drivers

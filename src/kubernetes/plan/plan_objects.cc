@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "kubernetes/plan/plan_objects.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <sstream>
+
+#include "base/nearest.h"
+#include "base/numbers.h"
+#include "base/prefixed.h"
+#include "base/units.h"
+#include "drivers/protocol.h"
+#include "kubernetes/plan/plan_model.h"
+#include "plan/run_keys.h"
+#include "record/part_latencies.h"
+
+namespace raftperf::run {
+namespace {
+
+using load::Verb;
+
+constexpr std::uint32_t kDefaultPageKeys = 500;  // As kubectl and informers ask for.
+constexpr std::uint64_t kClosedLoopNodes = 100;
+constexpr std::uint64_t kObjectsMax = 20'000'000;  // The client remembers each.
+/// The knob of a server's own compaction, which Kubernetes leaves off.
+constexpr const char* kRetentionKnob = "history_retention";
+
+double weight_of(const load::Mix& mix, Verb verb) {
+  const auto found = std::ranges::find(mix.shares, verb, &load::Share::verb);
+  return found == mix.shares.end() ? 0 : found->weight;
+}
+
+Result<load::Mix> parse_mix(const std::string& text, const load::WorkloadOptions& workload) {
+  constexpr std::uint64_t kDefaultObjects = 1000;
+  load::Mix mix{.groups = {{.name = "objects",
+                            .objects = workload.keys > 0 ? workload.keys : kDefaultObjects,
+                            .value_size = workload.value_size}},
+                .shares = {},
+                .page_size = kDefaultPageKeys};
+  const std::span verbs = std::span(record::kParts).first(record::kWatchPart);
+  std::istringstream entries(text + ",");
+  for (std::string entry; std::getline(entries, entry, ',');) {
+    const std::string name = entry.substr(0, entry.find('='));
+    const auto known = std::ranges::find(verbs, name);
+    if (known == verbs.end()) {
+      return Error{fmt::format("{} is not one of {}", in_quotes(name), fmt::join(verbs, ", "))};
+    }
+    const auto verb = static_cast<Verb>(known - verbs.begin());
+    const double weight =
+        name == entry ? 1 : parse_digits<double>(entry.substr(name.size() + 1)).value_or(0);
+    if (!(weight > 0 && weight <= 1e9) || weight_of(mix, verb) > 0) {
+      return Error{fmt::format("{} needs one weight above 0; example: update=90,get=10", name)};
+    }
+    mix.shares.push_back({.verb = verb, .weight = weight});
+  }
+  if (weight_of(mix, Verb::kDelete) >
+      weight_of(mix, Verb::kCreate) + weight_of(mix, Verb::kLease)) {
+    return Error{"it would run out of objects; give create at least the weight of delete"};
+  }
+  return mix;
+}
+
+std::string lifetime_text(load::Duration lifetime) {
+  const auto minutes = std::chrono::floor<std::chrono::minutes>(lifetime);
+  return minutes == lifetime
+             ? fmt::format("{} min", minutes.count())
+             : report::seconds_text(std::chrono::duration<double>(lifetime).count());
+}
+
+Result<void> plan_kubernetes_mix(const Options& options, Plan& plan) {
+  TRY_ASSIGN(const KubernetesLoad chosen, kubernetes_load(options));
+  const load::KubernetesModel& model = chosen.model;
+  const load::ScheduleOptions& schedule = plan.load.schedule;
+  const bool is_open = plan.load.mode == load::LoadMode::kOpen;
+  if (is_open && schedule.is_changing()) {
+    return Error{"a cluster of one size has one rate; compare sizes with `raftperf search`"};
+  }
+  const double rate = schedule.rate.per_second();
+  const std::uint64_t nodes = chosen.nodes.value_or(
+      is_open ? static_cast<std::uint64_t>(std::max(1.0, std::round(rate / model.per_node_per_s())))
+              : kClosedLoopNodes);
+  load::Mix& mix = plan.load.workload.mix = model.mix(nodes);
+  if (is_open) {
+    const std::chrono::duration<double> middle = schedule.warmup + schedule.measure / 2;
+    mix.lists_at = static_cast<std::uint64_t>(rate * middle.count());
+  }
+  if (!plan.is_external) {
+    plan.objects.compact_every =
+        std::min(load::KubernetesModel::kCompactionInterval, schedule.measure / 3);
+  }
+  plan.objects.model = {
+      .nodes = nodes,
+      .per_node_per_s = model.per_node_per_s(),
+      .assumptions =
+          fmt::format("{:g} pods per node, of {} B and replaced every {}; a heartbeat every 10 s",
+                      model.pods_per_node, report::count_text(model.pod_bytes),
+                      lifetime_text(model.pod_lifetime))};
+  return {};
+}
+
+Result<void> plan_mix_of_objects(const Options& options, Plan& plan) {
+  const bool is_model = is_kubernetes(options);
+  if (!is_model && !options.has_value("mix")) {
+    return {};
+  }
+  for (const char* name : {is_model ? "mix" : "workload", is_model ? "keys" : "reads", "reads",
+                           "key-size", "key-distribution", "check"}) {
+    if (options.given(name) && options.text(name) != "off") {
+      return Error{fmt::format("it chooses its own operations and keys; omit --{}", name)};
+    }
+  }
+  if (is_model) {
+    TRY(plan_kubernetes_mix(options, plan));
+  } else {
+    TRY_ASSIGN(plan.load.workload.mix, parse_mix(options.text("mix"), plan.load.workload));
+  }
+  if (plan.load.workload.mix.objects() > kObjectsMax) {
+    return Error{fmt::format("it has more than {} objects", report::count_text(kObjectsMax))};
+  }
+  return {};
+}
+
+Result<void> plan_watchers(const Options& options, Plan& plan) {
+  const RunPlan& load = plan.load;
+  ObjectsPlan& objects = plan.objects;
+  if (options.has_value("watchers")) {
+    objects.watchers = static_cast<std::uint32_t>(options.count("watchers"));
+  }
+  for (const WatchFrom from : {WatchFrom::kOldest, WatchFrom::kFuture}) {
+    objects.watch_from = to_string(from) == options.text("watch-from") ? from : objects.watch_from;
+  }
+  if (!objects.has_watchers(load.workload.mix)) {
+    return objects.watch_from == WatchFrom::kNow ? Result<void>()
+                                                 : Error{"--watch-from: needs --watchers"};
+  }
+  const std::vector<Verb> verbs = load.workload.mix.verbs();
+  const bool only_reads =
+      verbs.empty() ? load.workload.read_percent == 100 : std::ranges::all_of(verbs, load::is_read);
+  return only_reads ? Error{"--watchers: this load only reads, so they would receive nothing"}
+                    : Result<void>();
+}
+
+Result<void> plan_compaction(const Options& options, Plan& plan) {
+  if (options.has_value("compact-every")) {
+    plan.objects.compact_every = options.duration("compact-every");
+  }
+  if (plan.objects.compact_every == load::Duration{0}) {
+    return {};
+  }
+  if (plan.is_external) {
+    return Error{"--compact-every: raftperf compacts only a cluster that it started; omit --nodes"};
+  }
+  if (plan.starts_nodes && plan.servers->knobs.contains(kRetentionKnob)) {
+    plan.start.knobs.emplace(kRetentionKnob, "0");
+  }
+  return {};
+}
+
+/// The first option in use that needs an ObjectStore; empty if there is none.
+std::string_view object_option(const Options& options) {
+  for (const std::string_view name : {"mix", "watchers", "watch-from", "compact-every"}) {
+    if (options.has_value(name)) {
+      return name;
+    }
+  }
+  return is_kubernetes(options) ? "workload" : "";
+}
+
+}  // namespace
+
+Result<void> plan_objects(const Options& options, Plan& plan) {
+  for (const char* name : {"pods-per-node", "pod-lifetime"}) {
+    if (options.has_value(name) && !is_kubernetes(options)) {
+      return Error{fmt::format("--{}: needs --workload kubernetes", name)};
+    }
+  }
+  const std::string_view option = object_option(options);
+  if (option.empty()) {
+    return check_timed_parts(options, plan);
+  }
+  const std::string prefix = fmt::format("--{} {}: ", option, in_quotes(options.text(option)));
+  drivers::DriverConfig driver = plan.load.driver;
+  const std::string& protocol = plan.status_protocol.protocol;
+  if (drivers::protocol_named(protocol).make_store == nullptr || plan.protocol != "grpc" ||
+      assign_key_prefix(protocol, plan.key_root, driver).empty()) {
+    return Error{fmt::format("{}needs etcd's API and keys below raftperf/, which {} does not have",
+                             prefix, plan.system)};
+  }
+  if (options.has_value("client-hosts")) {
+    return Error{prefix + "needs one client process; use --workers instead of --client-hosts"};
+  }
+  TRY(prefixed(prefix, plan_mix_of_objects(options, plan)));
+  TRY(plan_watchers(options, plan));
+  TRY(plan_compaction(options, plan));
+  return check_timed_parts(options, plan);
+}
+
+Result<void> check_timed_parts(const Options& options, const Plan& plan) {
+  const RunPlan& load = plan.load;
+  const ObjectsPlan& objects = plan.objects;
+  TRY_ASSIGN(const auto limits,
+             prefixed("--p99-of: ", record::parse_part_latencies(options.text("p99-of"))));
+  for (std::size_t part = 0; part < limits.size(); ++part) {
+    const bool is_watch = part == record::kWatchPart;
+    const bool is_timed =
+        is_watch ? objects.has_watchers(load.workload.mix) && objects.watch_from == WatchFrom::kNow
+                 : std::ranges::count(load.workload.mix.verbs(), static_cast<Verb>(part)) > 0;
+    if (limits.at(part) && !is_timed) {
+      return Error{fmt::format("--p99-of {}: this load has none; add {}", record::kParts.at(part),
+                               is_watch ? "--watchers, without --watch-from" : "it to --mix")};
+    }
+  }
+  return {};
+}
+
+}  // namespace raftperf::run
