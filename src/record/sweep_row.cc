@@ -12,6 +12,7 @@
 
 #include "base/units.h"
 #include "config/options.h"
+#include "kubernetes/record/sizing.h"
 #include "load/judgement.h"
 #include "record/cost.h"
 #include "record/part_latencies.h"
@@ -330,6 +331,7 @@ SweepRow sweep_row(const record::RunRecord& record) {
         std::ranges::max(record.watch->stalls, {}, &record::WatchStallRecord::length_s).during;
   }
   take_costs(record, row);
+  take_sizing(record, row);
   take_faults(record.faults, row);
   row.outage_ended_by = timeout_ended_outage(record) ? "timeout" : "";
   if (record.workload && record.reads) {  // older records did not count misses
