@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 #include <vector>
 
 #include "base/result.h"
@@ -9,9 +10,14 @@
 
 namespace raftperf::run {
 
-/// The instants at which operations are due, in rising order, from a list or a CSV table of times
+struct Arrivals {
+  std::vector<load::Duration> due;  ///< In rising order.
+  /// How the file was understood: "200 arrivals in 1.99 s: offsets in ms, from column 'time_ms'".
+  std::string reading;
+};
+
+/// The instants at which operations are due, from a list or a CSV table of times
 /// (docs/MEASUREMENT.md), replayed `speed` times as fast. An error names the file and the line.
-Result<std::vector<load::Duration>> read_arrivals(const std::filesystem::path& file,
-                                                  double speed = 1);
+Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed = 1);
 
 }  // namespace raftperf::run

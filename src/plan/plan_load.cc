@@ -63,18 +63,18 @@ Result<void> plan_mode(Options& options, RunPlan& plan) {
 }
 
 /// Recorded instants take the place of a rate. Unless it is asked for there is no warm-up, and the
-/// measurement lasts until the last of them, in whole seconds.
-Result<void> plan_recording(Options& options, const std::string& file,
-                            load::ScheduleOptions& schedule) {
+/// measurement lasts until the last of them, in whole seconds. Returns how the file was read.
+Result<std::string> plan_recording(Options& options, const std::string& file,
+                                   load::ScheduleOptions& schedule) {
   const double speed =
       options.has_value("speed") ? parse_digits<double>(options.text("speed")).value_or(0) : 1;
   if (!(speed > 0 && std::isfinite(speed))) {
     return Error{
         fmt::format("--speed {}: must be a number above 0; example: 100", options.text("speed"))};
   }
-  auto due = read_arrivals(file, speed);
-  if (!due) {
-    return Error{fmt::format("--arrival {}{}", due.error(), did_you_mean(file, kPatterns))};
+  auto arrivals = read_arrivals(file, speed);
+  if (!arrivals) {
+    return Error{fmt::format("--arrival {}{}", arrivals.error(), did_you_mean(file, kPatterns))};
   }
   for (const char* name : {"rate", "burst"}) {
     if (options.given(name)) {
@@ -84,11 +84,12 @@ Result<void> plan_recording(Options& options, const std::string& file,
   }
   options.set_default("warmup", "0s", "default");
   const load::Duration warmup = warmup_of(options);
-  const load::Duration end = (due->back() / load::kIntervalLength + 1) * load::kIntervalLength;
+  const load::Duration end =
+      (arrivals->due.back() / load::kIntervalLength + 1) * load::kIntervalLength;
   options.set_default("measure", format_duration(std::max(end - warmup, load::kIntervalLength)),
                       "default");
-  schedule.recorded = std::make_shared<const std::vector<load::Duration>>(*std::move(due));
-  return {};
+  schedule.recorded = std::make_shared<const std::vector<load::Duration>>(std::move(arrivals->due));
+  return arrivals->reading;
 }
 
 /// Commas separate steps, but the tool itself prints 12500 as "12,500".
@@ -112,6 +113,7 @@ Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
   if (file.empty() && options.given("speed")) {
     return Error{"--speed needs a file of arrivals; example: --arrival trace.csv --speed 100"};
   }
+  std::string reading;
   if (file.empty()) {
     schedule.offer(parse_rates(options.text("rate")).value());
     warn_of_other_reading(options.text("rate"));
@@ -119,7 +121,7 @@ Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
     schedule.arrival = options.text("arrival") == "poisson" ? load::ArrivalPattern::kPoisson
                                                             : load::ArrivalPattern::kUniform;
   } else {
-    TRY(plan_recording(options, file, schedule));
+    TRY_ASSIGN(reading, plan_recording(options, file, schedule));
   }
   schedule.warmup = warmup_of(options);
   schedule.measure = options.duration("measure");
@@ -127,6 +129,9 @@ Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
     TRY(prefixed(file.empty() ? fmt::format("--rate {}: ", options.text("rate"))
                               : fmt::format("--arrival {}: ", file),
                  load::ArrivalSchedule::create(schedule)));
+  }
+  if (!reading.empty()) {
+    say(stderr, "{}: {}\n", file, reading);
   }
   return {};
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
@@ -21,7 +22,8 @@ class ArrivalFile : public testing::Test {
 
   [[nodiscard]] Result<std::vector<load::Duration>> read(const std::string& text) const {
     EXPECT_TRUE(write_file(folder_ / "trace.txt", text).ok());
-    return read_arrivals(folder_ / "trace.txt");
+    TRY_ASSIGN(Arrivals arrivals, read_arrivals(folder_ / "trace.txt"));
+    return std::move(arrivals.due);
   }
   /// Without the folder.
   [[nodiscard]] std::string error_of(const std::string& text) const {
@@ -52,8 +54,70 @@ TEST_F(ArrivalFile, MayBeATableWithAbsoluteTimes) {
     ASSERT_TRUE(due.ok()) << due.error();
     EXPECT_EQ(*due, expected) << text;
   }
-  EXPECT_EQ(*read_arrivals(folder_ / "trace.txt", 10),
+  EXPECT_EQ(read_arrivals(folder_ / "trace.txt", 10)->due,
             (std::vector<load::Duration>{0s, 25ms, 200ms}));
+}
+
+/// Three rows, 0, 0.25 and 2 s after the first. `{0}` is the row's number, `{1}` a date, `{2}` a
+/// time of day, `{3}` seconds and `{4}` ms.
+std::string table_of(const std::string& header, const std::string& row) {
+  std::string text = header.empty() ? "" : header + "\n";
+  int number = 0;
+  for (const int ms : {0, 250, 2000}) {
+    text += fmt::format(fmt::runtime(row + "\n"), ++number, "2026-01-13",
+                        fmt::format("18:17:0{:.3f}", ms / 1000.0), ms / 1000.0, ms);
+  }
+  return text;
+}
+
+TEST_F(ArrivalFile, FindsTheColumnAndItsUnit) {
+  for (const std::string& text :
+       {table_of("id,event_time,op", "{0},{1} {2},put"),
+        table_of("id,Time (UTC)", "{0},{1}T{2}Z"),
+        table_of("id,logged", "{0},{1} {2}"),
+        table_of("", "{0},{1} {2}"),
+        table_of("id,offset", "{0},{3}"),
+        table_of("id,time", "170000000{0},{3}"),
+        table_of("x,op", "{3},put"),
+        table_of("", "{3},"),
+        table_of("op,time\n# a comment", "\"two\nlines\",{3}"),
+        table_of("", "{3};{0}"),
+        table_of("time_ms", "{4}"),
+        table_of("op;elapsedMicros", "put;{4}000"),
+        table_of("time [ns]", "{4}000000"),
+        table_of("start,time", "{1} {2},0.004"),
+        table_of("end_at,start_at", "{1} 19:00:0{0},{1} {2}"),
+        table_of("time,logged_at", "{3},{1} {2}"),
+        table_of("date,time,op", "{1},{2},put"),
+        table_of("timestamp,2xx,5xx", "{1} {2},1,0"),
+        table_of("sep=;\ntimestamp;a,b,c", "{1} {2};put"),
+        table_of("Requests of the shop\nExported,2026-01-14 09:00:00\n\nid,time", "{0},{3}"),
+        table_of("id,time", "{0},{3}") + "Total,199\n"}) {
+    const auto due = read(text);
+    ASSERT_TRUE(due.ok()) << text << due.error();
+    EXPECT_EQ(*due, (std::vector<load::Duration>{0s, 250ms, 2s})) << text;
+  }
+}
+
+TEST_F(ArrivalFile, SaysWhatItRead) {
+  ASSERT_TRUE(read(table_of("id,time_ms", "{0},{4}") + "Sum,2250\n").ok());
+  EXPECT_EQ(read_arrivals(folder_ / "trace.txt")->reading,
+            "3 arrivals in 2 s: offsets in ms, from column 'time_ms', without the totals");
+}
+
+TEST_F(ArrivalFile, RefusesWhatIsAmbiguous) {
+  for (const auto& [text, words] :
+       {std::pair(table_of("id,op", "{0},put"), "cannot tell which column"),
+        {table_of("", "{0},put,{4}0"), "cannot tell which column"},
+        {table_of("id,sent,received", "{0},{1} {2},{1} {2}"), "'sent' or 'received'"},
+        {table_of("time,created", "{3},{1} 1{0}:00:00"), "'time' or 'created'"},
+        {table_of("timestamp,op", "1.7683{0}E+12,put"), "lost their last digits"},
+        {table_of("timestamp", "1768330000"), "all its times are the same"},
+        {table_of("time", "46035.7618{0}"), "start only at 46036 s"},
+        {table_of("", "{1} 18:17:03,25{0}"), "decimal mark or begin a column"},
+        {table_of("id,time\n0,soon", "{0},{3}"), "trace.txt:2: 'soon' is not a time"}}) {
+    EXPECT_NE(error_of(text).find(words), std::string::npos) << text << error_of(text);
+  }
 }
 
 TEST_F(ArrivalFile, AMistakeNamesFileAndLine) {

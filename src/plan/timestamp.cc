@@ -17,23 +17,25 @@ constexpr double kUnixSecondsMin = 1e8;
 constexpr double kUnixSecondsMax = 9e9;  // In ns, a later one does not fit into 64 bits.
 constexpr double kNanosPerSecond = 1e9;
 
-std::optional<Timestamp> from_number(double number) {
+std::optional<Timestamp> from_number(double number, std::optional<std::chrono::nanoseconds> unit) {
   if (!std::isfinite(number) || number < 0) {
     return std::nullopt;
   }
-  double unit_ns = kNanosPerSecond;
-  while (unit_ns > 1 && number * unit_ns > kUnixSecondsMax * kNanosPerSecond) {
+  double unit_ns = unit ? static_cast<double>(unit->count()) : kNanosPerSecond;
+  while (!unit && unit_ns > 1 && number * unit_ns > kUnixSecondsMax * kNanosPerSecond) {
     unit_ns /= 1000;
   }
   const double seconds = number * unit_ns / kNanosPerSecond;
-  if (seconds > kUnixSecondsMax || (unit_ns < kNanosPerSecond && seconds < kUnixSecondsMin)) {
+  if (seconds > kUnixSecondsMax ||
+      (!unit && unit_ns < kNanosPerSecond && seconds < kUnixSecondsMin)) {
     return std::nullopt;
   }
   const double whole = std::floor(number);
   const auto ns = static_cast<std::int64_t>(whole) * static_cast<std::int64_t>(unit_ns) +
                   std::llround((number - whole) * unit_ns);
   return Timestamp{.value = std::chrono::nanoseconds{ns},
-                   .is_absolute = seconds >= kUnixSecondsMin};
+                   .is_absolute = seconds >= kUnixSecondsMin,
+                   .unit = std::chrono::nanoseconds{std::llround(unit_ns)}};
 }
 
 std::optional<Timestamp> from_date(std::string text) {
@@ -68,10 +70,11 @@ std::optional<Timestamp> from_date(std::string text) {
 
 }  // namespace
 
-std::optional<Timestamp> parse_timestamp(std::string text) {
+std::optional<Timestamp> parse_timestamp(std::string text,
+                                         std::optional<std::chrono::nanoseconds> unit) {
   std::ranges::replace(text, ',', '.');
   const auto number = parse_digits<double>(text);
-  return number ? from_number(*number) : from_date(std::move(text));
+  return number ? from_number(*number, unit) : from_date(std::move(text));
 }
 
 }  // namespace raftperf::run

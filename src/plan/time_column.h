@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Which column of a trace holds its times, and in which unit.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+
+namespace raftperf::run {
+
+using Cells = std::vector<std::string>;
+
+struct TimeColumn {
+  std::size_t index = 0;
+  std::optional<std::size_t> clock{};  ///< Holds the time of day, where `index` has only the date.
+  std::optional<std::chrono::nanoseconds> unit{};  ///< That its name gives.
+  std::string name{};  ///< Quoted, or its number; empty for a plain list.
+
+  /// Empty if the row lacks it.
+  [[nodiscard]] std::string cell_of(const Cells& row) const;
+};
+
+/// Whether a column of this name is likely to hold times.
+bool names_time(const std::string& name);
+
+/// By the header, which may be empty, and the first rows. Where no column holds times, it is the
+/// one that should, so that reading it names the mistake. An Error if there is more than one
+/// reading. REQUIRES: a row.
+Result<TimeColumn> find_time_column(const Cells& header, const std::vector<Cells>& rows);
+
+}  // namespace raftperf::run
