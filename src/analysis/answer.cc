@@ -12,6 +12,7 @@
 #include "analysis/searched_answer.h"
 #include "analysis/system_pairs.h"
 #include "analysis/trial.h"
+#include "base/escape.h"
 #include "conclude/statements.h"
 #include "config/options.h"
 
@@ -69,6 +70,33 @@ void take_bottleneck(const std::vector<const SweepRow*>& rows, const Target& tar
   }
 }
 
+/// A limit that the user gave is unchecked for a system of which no run timed that part, or none at
+/// the rate that would be its answer.
+void add_unchecked_limits(const std::vector<SweepRow>& rows, Answer& answer) {
+  std::map<std::string, Tail> timed;
+  for (const SweepRow& row : rows) {
+    if (row.rig == RigStatus::kInvalid) {
+      continue;
+    }
+    const record::PartLatencies parts = tail_of(row).p99_of_ns;
+    record::PartLatencies& any = timed[row.system].p99_of_ns;
+    std::ranges::transform(parts, any, any.begin(),
+                           [](const auto& a, const auto& b) { return a ? a : b; });
+  }
+  for (const SystemAnswer& system : answer.systems) {
+    if (system.limit == Limit::kNotMeasured && system.at.runs > 0) {
+      timed[system.conditions.system] = system.at.tail();
+    }
+  }
+  for (const auto& [system, tail] : timed) {
+    if (const auto parts = tail.unmeasured(answer.target); !parts.empty()) {
+      answer.statements.push_back(conclude::statement(
+          "target_unchecked", fmt::format("The target was not checked for {}: {}",
+                                          printable_text(system), untimed_text(parts))));
+    }
+  }
+}
+
 SystemAnswer answer_of(const Series& series, const Target& target) {
   SystemAnswer system{.label = series.label, .conditions = series.conditions};
   const std::vector<Point>& points = series.points;
@@ -91,10 +119,13 @@ SystemAnswer answer_of(const Series& series, const Target& target) {
       system.missed_below_per_s.push_back(points[i].offered_per_s);
     }
   }
-  if (!system.at.tail().answers(target) && system.at.overload().empty()) {
+  const std::vector<std::string_view> unmeasured = system.at.tail().unmeasured(target);
+  if ((!system.at.tail().answers(target) || (above > 0 && !unmeasured.empty())) &&
+      system.at.overload().empty()) {
     system.rate_per_s.reset();
     system.limit = Limit::kNotMeasured;
-    system.doubt = "its runs do not have the percentile of the target";
+    system.doubt = unmeasured.empty() ? "its runs do not have the percentile of the target"
+                                      : untimed_text(unmeasured);
   }
   // An operation costs less the more of them there are: each wake-up serves several.
   for (const Point& point : points) {
@@ -235,6 +266,7 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
                    });
   answer.unlike = unlike_of(answer.systems);
   compare_systems(rows, answer);
+  add_unchecked_limits(rows, answer);
   // Systems that offered rates, and of which no run can be used.
   for (const SweepRow& row : rows) {
     if (row.offered_per_s && row.fault.empty() && disturbance(row) == kInvalidRig) {

@@ -145,7 +145,7 @@ std::map<std::string, Values> asked_values(const Runs& a, const Runs& b) {
   for (auto& [key, both] : all) {
     both = values(a, b, [&name = key](const Run& run) {
       const std::string value = value_of(run.asked, name);
-      return value.empty() ? "default" : value;
+      return !value.empty() ? value : name == "tls" ? "off" : "default";
     });
   }
   return all;

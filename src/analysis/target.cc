@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "analysis/target.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "base/enum_name.h"
 
 namespace raftperf::analysis {
@@ -12,40 +15,54 @@ std::string_view to_string(Criterion criterion) noexcept {
 
 namespace {
 
-/// A cell that somebody has spoilt counts as empty.
-record::PartLatencies parts_in(const std::string& cell) {
-  const auto parsed = record::parse_part_latencies(cell);
-  return parsed ? *parsed : record::PartLatencies();
+/// None if the row has no target.
+std::optional<Target> target_in(const SweepRow& row) {
+  Target target{row.target_p95_ns, row.target_p99_ns, row.target_p99_9_ns, row.target_p99_over_p50,
+                record::stored_part_latencies(row.target_p99_of)};
+  target.mark_given(row.target_given);
+  return target == Target{} ? std::nullopt : std::optional(target);
+}
+
+/// False if `target` differs from what was found so far.
+bool join_target(const Target& target, std::optional<Target>& found) {
+  if (found && *found != target) {
+    return false;
+  }
+  found = found ? found->with(target) : target;
+  return true;
 }
 
 }  // namespace
 
-void store_target(const Target& target, SweepRow& row) {
-  row.target_p95_ns = target.p95_max_ns;
-  row.target_p99_ns = target.p99_max_ns;
-  row.target_p99_9_ns = target.p99_9_max_ns;
-  row.target_p99_over_p50 = target.p99_over_p50_max;
-  row.target_p99_of = record::to_text(target.p99_of_max_ns);
-}
-
 std::optional<Target> stored_target(std::span<const SweepRow> rows) {
   std::optional<Target> found;
   for (const SweepRow& row : rows) {
-    const Target target{row.target_p95_ns, row.target_p99_ns, row.target_p99_9_ns,
-                        row.target_p99_over_p50, parts_in(row.target_p99_of)};
-    if (target == Target{}) {
-      continue;
-    }
-    if (found && *found != target) {
+    if (const auto target = target_in(row); target && !join_target(*target, found)) {
       return std::nullopt;
     }
-    found = target;
   }
   return found;
 }
 
+std::optional<Target> common_target(std::span<const SweepRow> rows, const Target& given) {
+  std::optional<Target> found;
+  for (const SweepRow& row : rows) {
+    const auto target = target_in(row);
+    // A search has chosen its rates for its target, even for the default.
+    const bool counts = target && (!target->is_default() || !row.trial.empty());
+    if (counts && !join_target(target->with(given), found)) {
+      return std::nullopt;
+    }
+  }
+  return found.value_or(kDefaultTarget.with(given));
+}
+
+std::string untimed_text(const std::vector<std::string_view>& parts) {
+  return fmt::format("no {} was timed", fmt::join(parts, " or "));
+}
+
 Tail tail_of(const SweepRow& row) {
-  return {row.p95_ns, row.p99_ns, row.p99_9_ns, parts_in(row.p99_of)};
+  return {row.p95_ns, row.p99_ns, row.p99_9_ns, record::stored_part_latencies(row.p99_of)};
 }
 
 Tail tail_of(const record::StepRecord& step) {
@@ -73,6 +90,16 @@ std::vector<Failure> Tail::beyond(const Target& target) const {
 bool Tail::answers(const Target& target) const noexcept {
   return (p95_ns || !target.p95_max_ns) && (p99_ns || !target.p99_max_ns) &&
          (p99_9_ns || !target.p99_9_max_ns);
+}
+
+std::vector<std::string_view> Tail::unmeasured(const Target& target) const {
+  std::vector<std::string_view> parts;
+  for (std::size_t i = 0; i < record::kParts.size(); ++i) {
+    if (target.gives_part(i) && !p99_of_ns.at(i)) {
+      parts.push_back(record::kParts.at(i));
+    }
+  }
+  return parts;
 }
 
 }  // namespace raftperf::analysis

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "record/part_latencies.h"
 #include "record/sweep_row.h"
+#include "record/target.h"
 
 namespace raftperf::analysis {
 
@@ -38,30 +38,12 @@ struct Failure {
   std::string_view part{};  ///< Of kP99OfPart: one of `record::kParts`.
 };
 
-/// What somebody wants of the latencies, beside the load being carried. It is no part of a
-/// measurement: the same runs can be held against any target.
-struct Target {
-  std::optional<std::int64_t> p95_max_ns;
-  std::optional<std::int64_t> p99_max_ns;
-  std::optional<std::int64_t> p99_9_max_ns;
-  std::optional<double> p99_over_p50_max;
-  record::PartLatencies p99_of_max_ns{};
-
-  friend bool operator==(const Target&, const Target&) = default;
-};
-
-/// The percentiles that a target can limit, by their names.
-inline constexpr std::array kTargetPercentiles{std::pair{"p95", &Target::p95_max_ns},
-                                               std::pair{"p99", &Target::p99_max_ns},
-                                               std::pair{"p99.9", &Target::p99_9_max_ns}};
-
-/// Where nobody chose another.
-inline constexpr Target kDefaultTarget{.p99_max_ns = 10'000'000};
-
-/// Notes in a trial's row which target its search had.
-void store_target(const Target& target, SweepRow& row);
-/// The target of the searches among `rows`; none if there is none, or if they differ.
+/// The target that all of `rows` with one have; none if there is none, or if they differ.
 std::optional<Target> stored_target(std::span<const SweepRow> rows);
+
+/// What `rows` are judged by: their stored target, or else the default, with the limits of `given`
+/// in place of its own. None if their targets still differ then.
+std::optional<Target> common_target(std::span<const SweepRow> rows, const Target& given);
 
 /// Percentiles that a target can limit.
 struct Tail {
@@ -74,7 +56,12 @@ struct Tail {
   [[nodiscard]] std::vector<Failure> beyond(const Target& target) const;
   /// Whether all percentiles that the target limits are known.
   [[nodiscard]] bool answers(const Target& target) const noexcept;
+  /// The parts for which the user gave a limit, and of which nothing was timed.
+  [[nodiscard]] std::vector<std::string_view> unmeasured(const Target& target) const;
 };
+
+/// "no list was timed", of the result of `Tail::unmeasured`.
+std::string untimed_text(const std::vector<std::string_view>& parts);
 
 /// That of a run.
 Tail tail_of(const SweepRow& row);

@@ -133,7 +133,9 @@ Error refuse(std::string_view text, std::string_view what) {
 
 constexpr std::string_view kTo = "..";  // between the two ends of a steady change
 constexpr std::uint64_t kSecond = 1'000'000'000;
-constexpr std::array<Unit, 6> kDurationUnits{{
+constexpr std::array<Unit, 8> kDurationUnits{{
+    {"w", 604'800 * kSecond},
+    {"d", 86'400 * kSecond},
     {"h", 3600 * kSecond},
     {"m", 60 * kSecond},
     {"s", kSecond},
@@ -229,8 +231,8 @@ std::string format_duration(std::chrono::nanoseconds duration) {
   const bool negative = duration.count() < 0;
   const auto ns = negative ? 0 - static_cast<std::uint64_t>(duration.count())
                            : static_cast<std::uint64_t>(duration.count());
-  // Hours and minutes are left out: "90s" is as short as "1m30s" and one number.
-  for (const Unit& unit : std::span(kDurationUnits).subspan(2)) {
+  // Units above the second are left out: "90s" is as short as "1m30s" and one number.
+  for (const Unit& unit : std::span(kDurationUnits).subspan(4)) {
     if (ns % unit.factor == 0) {
       return (negative ? "-" : "") + std::to_string(ns / unit.factor).append(unit.suffix);
     }

@@ -25,7 +25,7 @@ namespace raftperf {
 inline constexpr std::uint64_t kRateMicroHertzMax = 1'000'000'000'000'000;
 
 /// A duration: "30" (a bare number is seconds), "30s", "500ms", "50us", "10ns",
-/// "2m", "1h", "1.5s", "1m30s" (units falling, a fraction only in the last part).
+/// "2m", "1h", "1d", "1w", "1.5s", "1m30s" (units falling, a fraction only in the last part).
 /// 0 is a duration; finer than 1 ns or above 292 years is refused.
 Result<std::chrono::nanoseconds> parse_duration(std::string_view text);
 

@@ -12,7 +12,9 @@
 #include "report/answer.h"
 #include "report/printed.h"
 #include "report/report.h"
+#include "report/run_conclusion.h"
 #include "report/scorecard.h"
+#include "report/sections.h"
 #include "report/terminal.h"
 #include "report/value_text.h"
 
@@ -21,9 +23,16 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string opening_markdown(const analysis::Answer& answer,
+std::string opening_markdown(const report::Subject& subject,
                              const report::ValueComparisons& comparisons,
                              const analysis::Scorecard& card) {
+  const analysis::Answer& answer = subject.answer;
+  if (is_single_run(subject.inputs)) {
+    return printed(report::concluding(
+                       report::run_conclusion(subject.inputs.runs.front().record, answer.target),
+                       {{.blocks = report::answer_section(subject).blocks}}),
+                   report::Format::kMarkdown);
+  }
   if (report::values_lead(comparisons, answer)) {
     return report::values_text(comparisons, answer.statements, report::Format::kMarkdown);
   }
@@ -34,6 +43,22 @@ std::string opening_markdown(const analysis::Answer& answer,
          (comparisons.empty()
               ? ""
               : "\n" + report::values_text(comparisons, {}, report::Format::kMarkdown));
+}
+
+record::Json analysis_json(const report::Subject& subject,
+                           const report::ValueComparisons& comparisons,
+                           const analysis::Scorecard& card) {
+  record::Json json{{"answer", to_json(subject.answer)},
+                    {"series", to_json(subject.findings)},
+                    {"scorecard", analysis::to_json(card)},
+                    {"safety_violations", conclude::violation_lines(subject.inputs.rows)},
+                    {"run", nullptr}};
+  add_to_answer(comparisons, json["answer"]);
+  if (is_single_run(subject.inputs)) {
+    report::add_conclusion(subject.inputs.runs.front().record, subject.answer.target, {},
+                           json["run"]);
+  }
+  return json;
 }
 
 /// `raftperf analyze PATH...`: comfort zone, knee and cost of load, from records or a CSV.
@@ -59,22 +84,16 @@ class AnalyzeCommand final : public Command {
     if (!(p99_over_p50_max_ >= 1 && p99_over_p50_max_ <= 1000)) {
       return Error{fmt::format("--bound {}: from 1 to 1000; example: 3", p99_over_p50_max_)};
     }
-    TRY_ASSIGN(const auto target, read_chosen_target(target_));
+    TRY_ASSIGN(const auto given, read_given_target(target_));
     TRY_ASSIGN(const auto inputs, report::read_inputs(paths_));
-    const report::Subject subject(inputs, target_for(target, inputs.rows), p99_over_p50_max_);
+    const report::Subject subject(inputs, target_for(given, inputs.rows), p99_over_p50_max_);
     const analysis::Findings& findings = subject.findings;
     const analysis::Scorecard card = analysis::scorecard(inputs.rows);
     const auto comparisons = analysis::compare_values(inputs.rows);
     if (json_) {
-      record::Json answer = to_json(subject.answer);
-      add_to_answer(comparisons, answer);
-      say(stdout, "{}\n",
-          json_text(record::Json{{"answer", answer},
-                                 {"series", to_json(findings)},
-                                 {"scorecard", analysis::to_json(card)},
-                                 {"safety_violations", conclude::violation_lines(inputs.rows)}}));
+      say(stdout, "{}\n", json_text(analysis_json(subject, comparisons, card)));
     } else if (markdown_) {
-      say(stdout, "{}", opening_markdown(subject.answer, comparisons, card));
+      say(stdout, "{}", opening_markdown(subject, comparisons, card));
       if (!card.empty()) {
         say(stdout, "\n{}", report::scorecard_text(card, report::Format::kMarkdown));
       }
@@ -101,7 +120,7 @@ class AnalyzeCommand final : public Command {
     if (const int status = conclusion_of(subject.answer.statements).status; status != kDone) {
       return status;
     }
-    if (findings.series.empty() && card.empty() && comparisons.empty()) {
+    if (findings.series.empty() && card.empty() && comparisons.empty() && !is_single_run(inputs)) {
       return Error{
           "found no open-loop run to analyse; example: raftperf analyze "
           "sweep/published/sweep.csv"};

@@ -22,7 +22,7 @@ class ChaosCommand final : public Command {
   }
 
   Result<int> execute(const Place& place) override {
-    TRY(read_target(front_.options()));
+    TRY(read_given_target(front_.options()));
     TRY_ASSIGN(const auto plan,
                experiment::plan_chaos(systems_, front_.options(), front_.for_planning(place),
                                       partitions_ ? "partitions" : "chaos"));

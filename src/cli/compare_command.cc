@@ -62,10 +62,10 @@ Result<void> check_between(const std::vector<std::string>& between, const analys
 /// How much load each side carries, as systems named A and B. A side with several series has none
 /// of its own answer.
 analysis::Answer answer_of(const analysis::Side& a, const analysis::Side& b,
-                           const std::optional<analysis::Target>& chosen) {
+                           const analysis::Target& given) {
   std::vector<analysis::SweepRow> rows = analysis::chosen_of(a);
   std::ranges::move(analysis::chosen_of(b), std::back_inserter(rows));
-  const analysis::Target target = target_for(chosen, rows);
+  const analysis::Target target = target_for(given, rows);
   analysis::Answer both{.target = target};
   for (const auto& [name, side] : {std::pair{"A", &a}, std::pair{"B", &b}}) {
     analysis::Answer own = analysis::answer(analysis::chosen_of(*side), target);
@@ -115,7 +115,7 @@ class CompareCommand final : public Command {
     if (choose) {
       TRY(check_between(between_, a, b));
     }
-    TRY_ASSIGN(const auto target, read_chosen_target(target_));
+    TRY_ASSIGN(const auto target, read_given_target(target_));
     std::vector<std::string> violations;
     const int status = print_leading(a, b, violations);
     const auto compared = analysis::compare(a, b);

@@ -25,7 +25,8 @@ class MachineCommand final : public Command {
   }
 
   Result<int> execute(const Place& place) override {
-    TRY_ASSIGN(const analysis::Target target, read_target(options_));
+    TRY(options_.resolve());
+    TRY_ASSIGN(const analysis::Target target, target_of(options_));
     inquiry_.is_about_disk = directory_.given();
     if (inquiry_.is_about_disk && options_.source("p99") == "flag") {
       return Error{"--p99 does not apply to --dir, whose limit is etcd's; leave it out"};

@@ -65,7 +65,7 @@ std::string manual_page(const Arguments& app, std::string_view version) {
       ".SH SYNOPSIS\n\\fBraftperf\\fR \\fICOMMAND\\fR [\\fIWORD\\fR...] [\\fB\\-\\-OPTION\\fR "
       "\\fIVALUE\\fR...]\n"
       ".SH DESCRIPTION\n{}.\n.PP\n"
-      "Times are written 10 (seconds), 500ms or 1m30s; rates and counts take k and M. "
+      "Times are written 10 (seconds), 500ms, 1m30s or 1d; rates and counts take k and M. "
       "Defaults are in brackets.\n.SH COMMANDS\n",
       version, troff(app.description()));
   const std::vector<Entry> of_run = app.named_by({"run"}).entries();

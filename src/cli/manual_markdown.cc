@@ -15,7 +15,7 @@ constexpr const char* kIntroduction = R"(# Command reference
 
 <!-- Generated from the option definitions by `make reference`. Do not edit. -->
 
-Times are written `10` (seconds), `500ms` or `1m30s`; latency targets need a unit. Rates and counts
+Times are written `10` (seconds), `500ms`, `1m30s` or `1d`; latency targets need a unit. Rates and counts
 accept `k` and `M`. Defaults are in brackets. An option that would have no effect is rejected.
 The default in-flight limit is the system's own, or else a tenth of the rate and at least 1,000.
 

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <chrono>
-#include <optional>
 #include <span>
 #include <string>
 
 #include "analysis/target.h"
 #include "plan/option_values.h"
+#include "plan/plan_target.h"
 
 namespace raftperf::cli {
 
@@ -22,22 +22,15 @@ Result<std::chrono::seconds> read_limit(const std::string& text, std::chrono::se
 /// Picks the options that say what results are held against.
 bool is_target(const OptionSpec& spec);
 
-/// What these options ask of the latencies. The default holds only where no other limit is given.
-/// REQUIRES: resolved options.
-Result<analysis::Target> target_of(const Options& options);
-
 /// Where results go: what --out names, or results/UTC-`what`.
 std::string out_of(const Options& options, const std::string& what);
 
-/// Resolves the options of a command that measures nothing, and returns their target.
-Result<analysis::Target> read_target(Options& options);
+/// Resolves the options, and returns the limits among them that the user gave.
+Result<analysis::Target> read_given_target(Options& options);
 
-/// The same, but none if the user gave no limit.
-Result<std::optional<analysis::Target>> read_chosen_target(Options& options);
-
-/// The target for stored results: the chosen one, or else that of the searches among `rows`, or
-/// else the default. Warns if the searches had different ones.
-analysis::Target target_for(const std::optional<analysis::Target>& chosen,
+/// The target for stored results: theirs, with the `given` limits in place of its own. Warns if
+/// they have no common one.
+analysis::Target target_for(const analysis::Target& given,
                             std::span<const analysis::SweepRow> rows);
 
 }  // namespace raftperf::cli

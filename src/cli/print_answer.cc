@@ -43,7 +43,7 @@ Result<void> write_page(const Place& place, const fs::path& folder, const fs::pa
                         const std::map<std::string, std::string>& problems) {
   TRY(note_unmeasured(folder, problems));
   TRY(holds_other_file(page) ? supersede(page) : Result<void>());
-  TRY(write_report(place, {folder}, page, target));
+  TRY(write_report(place, {folder}, page, [&target](auto /*rows*/) { return target; }));
   return {};
 }
 

@@ -55,13 +55,14 @@ class ReportCommand final : public Command {
   }
 
   Result<int> execute(const Place& place) override {
-    TRY_ASSIGN(const auto target, read_chosen_target(target_));
+    TRY_ASSIGN(const auto given, read_given_target(target_));
     if (holds_other_file(output_)) {
       return Error{fmt::format(
           "-o {}: exists and is not a raftperf report; remove it or name another file", output_)};
     }
     TRY_ASSIGN(const auto written,
-               write_report(place, {paths_.begin(), paths_.end()}, output_, target));
+               write_report(place, {paths_.begin(), paths_.end()}, output_,
+                            [&given](auto rows) { return target_for(given, rows); }));
     // Where the page itself goes to standard output nothing else may stand in it.
     std::error_code ignored;
     say(fs::equivalent(output_, "/dev/stdout", ignored) ? stderr : stdout, "{}{}\n", written.text,

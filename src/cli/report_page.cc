@@ -8,8 +8,6 @@
 #include "base/files.h"
 #include "base/text_input.h"
 #include "base/units.h"
-#include "cli/options.h"
-#include "conclude/statements.h"
 #include "host/shell_text.h"
 #include "report/printed.h"
 #include "report/report.h"
@@ -26,11 +24,18 @@ std::string command_of(const std::vector<fs::path>& paths, const fs::path& outpu
   for (const fs::path& path : paths) {
     words.push_back(path.string());
   }
-  for (const auto& [name, limit] : analysis::kTargetPercentiles) {
-    if (target.*limit) {
+  for (std::size_t i = 0; i < analysis::kTargetPercentiles.size(); ++i) {
+    if (const auto& [name, limit] = analysis::kTargetPercentiles.at(i); target.given[i]) {
       words.insert(words.end(), {fmt::format("--{}", name),
                                  format_duration(std::chrono::nanoseconds{*(target.*limit)})});
     }
+  }
+  record::PartLatencies parts;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    parts.at(i) = target.gives_part(i) ? target.p99_of_max_ns.at(i) : std::nullopt;
+  }
+  if (parts != record::PartLatencies()) {
+    words.insert(words.end(), {"--p99-of", record::to_text(parts)});
   }
   words.insert(words.end(), {"-o", output.string()});
   return cluster::command_line(words);
@@ -55,17 +60,15 @@ bool holds_other_file(const fs::path& path) {
 }
 
 Result<WrittenReport> write_report(const Place& place, const std::vector<fs::path>& paths,
-                                   const fs::path& output,
-                                   const std::optional<analysis::Target>& chosen) {
+                                   const fs::path& output, const TargetOf& target_of_rows) {
   TRY_ASSIGN(const auto inputs, report::read_inputs(paths));
-  const analysis::Target target = target_for(chosen, inputs.rows);
+  const analysis::Target target = target_of_rows(inputs.rows);
   report::Document document = report::make_report(inputs, target);
   document.directory = output.parent_path();
   document.command = command_of(paths, output, target);
   TRY_ASSIGN(const auto page, report::html_page(document, page_folder(place)));
   TRY(write_file(output, page));
-  return WrittenReport{.text = report::text_page(document),
-                       .status = conclusion_of(conclude::statements_of(inputs.rows)).status};
+  return WrittenReport{.text = report::text_page(document), .status = document.status};
 }
 
 }  // namespace raftperf::cli

@@ -2,7 +2,8 @@
 #pragma once
 
 #include <filesystem>
-#include <optional>
+#include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -22,11 +23,12 @@ struct WrittenReport {
   int status = kDone;
 };
 
+using TargetOf = std::function<analysis::Target(std::span<const analysis::SweepRow>)>;
+
 /// Writes the page on everything under `paths` and returns what the terminal shows of it.
-/// Without a `chosen` target, that of the stored searches applies.
 Result<WrittenReport> write_report(const Place& place,
                                    const std::vector<std::filesystem::path>& paths,
                                    const std::filesystem::path& output,
-                                   const std::optional<analysis::Target>& chosen);
+                                   const TargetOf& target_of_rows);
 
 }  // namespace raftperf::cli

@@ -3,14 +3,12 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
-#include "analysis/findings.h"
 #include "base/json_text.h"
 #include "base/numbers.h"
 #include "cli/progress_line.h"
@@ -22,37 +20,14 @@
 namespace raftperf::cli {
 namespace {
 
-/// Whether the latencies were within the target. With faults, the latency apart from them counts.
-bool met(const record::RunRecord& record, const analysis::Target& target) {
-  const auto is_within = [&target](const record::StepRecord& step) {
-    return analysis::tail_of(step).beyond(target).empty();
-  };
-  // These are known for the whole run only.
-  if (!analysis::Tail{.p99_of_ns = p99_of_parts(record)}.beyond(target).empty()) {
-    return false;
-  }
-  if (record.load.status == LoadStatus::kFaulted) {
-    return record.undisturbed && is_within({.response = *record.undisturbed});
-  }
-  if (!record.steps.empty()) {
-    return std::all_of(record.steps.begin(), record.steps.end(), is_within);
-  }
-  return analysis::tail_of(analysis::sweep_row(record)).beyond(target).empty();
-}
-
-/// Nobody is failed by a target that he did not choose.
-conclude::Statements statements_of(const run::SessionResult& result, const Options& options,
-                                   const analysis::Target& target) {
+conclude::Statements statements_of(const run::SessionResult& result) {
   conclude::Statements statements;
   if (result.record.window.interrupted) {
     statements.push_back(conclude::statement("command_interrupted"));
   }
-  const bool is_chosen = options.first_given(is_target) != nullptr || run::is_kubernetes(options);
-  if (is_chosen && !met(result.record, target)) {
-    statements.push_back(conclude::statement("over_target"));
-  }
   if (!result.trouble.empty()) {
-    statements.push_back(conclude::statement("not_written"));
+    statements.push_back(
+        conclude::statement("not_written", "The results could not all be written"));
   }
   return statements;
 }
@@ -65,18 +40,12 @@ bool print_result(const run::SessionResult& result, const Options& options,
   if (output == Output::kJson) {
     record::Json json = record::to_json(result.record);
     json["folder"] = result.folder.string();
-    json["target"] = to_json(target);
-    json["target"]["met"] = met(result.record, target);
-    const auto conclusion =
-        report::run_conclusion(result.record, target, statements_of(result, options, target));
-    json["conclusion"] = {{"headline", conclusion.headline},
-                          {"advice", conclusion.advice},
-                          {"exit_status", static_cast<int>(conclusion.status)}};
+    report::add_conclusion(result.record, target, statements_of(result), json);
     say(stdout, "{}\n", json_text(json, after_lines ? -1 : 2));
   } else {
     say(after_lines ? stderr : stdout, "\n{}{:<12}{}{}\n",
-        report::run_summary(result.record, target, detail), "record", result.folder.string(),
-        result.trouble.empty() ? "" : ": " + result.trouble);
+        report::run_summary(result.record, target, detail, statements_of(result)), "record",
+        result.folder.string(), result.trouble.empty() ? "" : ": " + result.trouble);
   }
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
     say(stderr, "raftperf: standard output: {}; the record is in {}\n", std::strerror(errno),
@@ -126,7 +95,6 @@ class RunCommand final : public Command {
 
 Result<int> run_once(Options& options, const std::string& system, const Place& place, Output output,
                      report::Detail detail) {
-  TRY_ASSIGN(const auto target, target_of(options));
   TRY_ASSIGN(const auto session, make_plan(options, system, place));
   ProgressLine progress(output);
   TRY(progress.set_up(options));
@@ -143,11 +111,11 @@ Result<int> run_once(Options& options, const std::string& system, const Place& p
                                           : "no_cluster";
     return conclude::conclusion_of({conclude::statement(code)}).status;
   }
-  conclude::Statements statements = statements_of(result, options, target);
-  if (!print_result(result, options, target, output, detail)) {
+  conclude::Statements statements = statements_of(result);
+  if (!print_result(result, options, session.target, output, detail)) {
     statements.push_back(conclude::statement("not_written"));
   }
-  return report::run_conclusion(result.record, target, statements).status;
+  return report::run_conclusion(result.record, session.target, statements).status;
 }
 
 std::unique_ptr<Command> make_run_command(const Arguments& root) {

@@ -25,7 +25,7 @@ class SweepCommand final : public Command {
   }
 
   Result<int> execute(const Place& place) override {
-    TRY(read_target(front_.options()));
+    TRY(read_given_target(front_.options()));
     TRY_ASSIGN(auto runs, experiment::plan_sweep(plan_, systems_, front_.options(),
                                                  front_.for_planning(place)));
     for (const record::OptionRecord& option : runs.front().planned.options) {

@@ -178,10 +178,10 @@ void print_json(const SweepOutcome& outcome, std::size_t to_do, const fs::path& 
 }
 
 /// The `answer` of `analyze --json`, and the outcome of the check.
-Json answer_and_margin(const std::vector<analysis::SweepRow>& rows, const analysis::Target& target,
+Json answer_and_margin(const std::vector<analysis::SweepRow>& rows, const analysis::Answer& answer,
                        const std::optional<analysis::MarginCheck>& check) {
   const auto comparisons = analysis::compare_values(rows);
-  Json json{{"answer", to_json(analysis::answer(rows, target))}};
+  Json json{{"answer", to_json(answer)}};
   add_to_answer(comparisons, json["answer"]);
   if (check) {
     json["margin"] = to_json(*check, check_margin(comparisons, *check));
@@ -200,12 +200,12 @@ void SweepFrontEnd::add_to(const Arguments& arguments) {
 
 Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const std::string& name,
                                    const Place& place) const {
-  TRY_ASSIGN(const auto target, target_of(options_));
+  TRY_ASSIGN(const auto given, given_target(options_));
   const fs::path folder =
       options_.has_value("out") ? fs::path(options_.text("out")) : fs::path("results") / name;
   print_omissions(json_ || markdown_ ? stderr : stdout, plan.left_out);
   if (!dry_run_) {
-    return measure(plan, folder, target, place);
+    return measure(plan, folder, given, place);
   }
   TRY_ASSIGN(const auto rows, sweep::read_rows_of(folder));
   TRY_ASSIGN(const auto progress, progress_in(folder, plan.runs, rows));
@@ -252,7 +252,7 @@ void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
 }
 
 Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const fs::path& out,
-                                   const analysis::Target& target, const Place& place) const {
+                                   const analysis::Target& given, const Place& place) const {
   const std::vector<SweepRun>& runs = plan.runs;
   // After `--progress json` nothing but JSON stands on standard output, an object a line.
   const bool in_lines = options_.text("progress") == "json";
@@ -291,13 +291,15 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const 
     own.push_back(report::margin_statement(
         *margin_, check_margin(analysis::compare_values(folder.rows()), *margin_)));
   }
+  const analysis::Target target = target_for(given, folder.rows());
   if (output == Output::kJson) {
-    conclude::Statements all = conclude::statements_of(folder.rows());
+    const analysis::Answer answer = analysis::answer(folder.rows(), target);
+    conclude::Statements all = answer.statements;
     all.insert(all.end(), own.begin(), own.end());
     const conclude::Conclusion conclusion = conclusion_of(all);
     say(stream, "{}", printed(report::concluding(conclusion)));
     print_json(outcome, progress.to_do.size(), folder.path(), drift, folder.rows(), plan.left_out,
-               answer_and_margin(folder.rows(), target, margin_), in_lines ? -1 : 2);
+               answer_and_margin(folder.rows(), answer, margin_), in_lines ? -1 : 2);
     return conclusion.status;
   }
   print_end(stream, outcome, progress.to_do.size(), folder.path(), drift);

@@ -39,8 +39,8 @@ class SweepFrontEnd {
   void print_schedule(const experiment::SweepSchedule& plan, const sweep::Progress& progress,
                       const std::filesystem::path& folder, const Place& place) const;
   [[nodiscard]] Result<int> measure(const experiment::SweepSchedule& plan,
-                                    const std::filesystem::path& out,
-                                    const analysis::Target& target, const Place& place) const;
+                                    const std::filesystem::path& out, const analysis::Target& given,
+                                    const Place& place) const;
 
   Options options_{
       [](const OptionSpec& spec) { return spec.is_of_many_runs() || spec.name == "hdr-out"; }};

@@ -92,7 +92,7 @@ Monitor::Subscription::~Subscription() {
 
 std::uint64_t Monitor::leader_changes() const {
   const std::scoped_lock lock(mutex_);
-  return changes_;
+  return changes_.count();
 }
 
 std::vector<NodeView> Monitor::nodes() const {
@@ -217,8 +217,8 @@ void Monitor::publish(const LeaderView& view) {
     return;
   }
   if (view.leader >= 0) {
-    if (last_leader_ && *last_leader_ != view) {
-      ++changes_;
+    if (last_leader_) {
+      changes_.add(*last_leader_, view);
     }
     if (last_leader_ && last_leader_->leader != view.leader) {
       log_.record(EventCode::kLeaderChanged, view.leader,

@@ -14,6 +14,7 @@
 
 #include "base/result.h"
 #include "cluster/cluster_probe.h"
+#include "cluster/election_count.h"
 #include "drivers/status_probe.h"
 #include "host/event_log.h"
 #include "net/socket.h"
@@ -124,7 +125,7 @@ class Monitor {
   std::vector<NodeView> views_;                      // GUARDED_BY mutex_
   std::vector<Silence> silences_;                    // GUARDED_BY mutex_
   LeaderView published_;                             // GUARDED_BY mutex_
-  std::uint64_t changes_ = 0;                        // GUARDED_BY mutex_
+  ElectionCount changes_;                            // GUARDED_BY mutex_
   std::optional<LeaderView> last_leader_;            // GUARDED_BY mutex_; the latest that was one.
   std::function<void(const LeaderView&)> listener_;  // GUARDED_BY mutex_
   std::vector<std::thread> threads_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/bench.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <deque>
 #include <set>
@@ -78,7 +80,8 @@ conclude::Statements run_bench(const std::vector<SearchPlan>& plans, const Conte
                                sweep::SweepFolder& folder, Problems& problems) {
   conclude::Statements statements;
   if (!problems.empty()) {
-    statements.push_back(conclude::statement("no_cluster"));
+    statements.push_back(conclude::statement(
+        "no_cluster", fmt::format("{} could not be measured", problems.begin()->first)));
   }
   std::deque<SearchRunner> runners;
   std::vector<Contestant*> contestants;

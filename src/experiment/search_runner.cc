@@ -155,9 +155,6 @@ Result<bool> SearchRunner::attempt(const TrialRequest& trial) {
   run::Plan& session = run->session;
   session.out = *out;
   const bool is_cold = state_ == ClusterState::kCold;
-  if (!session.reuses_nodes && has_nodes_) {
-    stop_cluster();
-  }
   const bool thaws = std::exchange(is_frozen_, false);
   if (is_cold || thaws || rows_.back().load != LoadStatus::kCarried) {
     session.idle_p50 = idle_p50_;  // The session waits until the cluster has drained.
@@ -172,7 +169,7 @@ Result<bool> SearchRunner::attempt(const TrialRequest& trial) {
     overhead_ += took - seconds(trial.measure_s);
     ++warm_trials_;
   }
-  has_nodes_ = session.starts_nodes && session.reuses_nodes && !result.error;
+  has_nodes_ = session.starts_nodes && !result.error;
   can_wait_ = can_wait_ && !(thaws && result.error);
   if (context_.signals.stopping() && !conclude::is_alarming(result.record)) {
     ending_ = interruption();
@@ -272,6 +269,10 @@ conclude::Statements SearchRunner::statements() const {
 
 void SearchRunner::fail(std::string_view code, const std::string& why) {
   ending_ = conclude::statement(code);
+  if (ending_->effect != conclude::Effect::kViolation) {  // Its run's row states that.
+    ending_->text =
+        fmt::format("The search of {} ended: {}", plan_.system, why.substr(0, why.find('\n')));
+  }
   problem_ = why;
   context_.listener.notice(plan_.system + ": " + why);
 }

@@ -38,7 +38,9 @@ Result<analysis::SweepRow> store_row(const sweep::Point& point, const run::Sessi
   if (!trial.empty() && !row.fault.empty()) {  // Such a search must not join one without a fault.
     row.variant += (row.variant.empty() ? "fault=" : " fault=") + row.fault;
   }
-  store_target(target, row);
+  if (target != analysis::Target()) {
+    store_target(target, row);
+  }
   if (!trial.empty()) {
     row.pass = pass;
     measure_tail(result.folder / "run.hlog", target, row);

@@ -20,16 +20,19 @@ constexpr int kFailuresMax = 3;
 
 conclude::Statements statements_of(const SweepOutcome& outcome) {
   conclude::Statements statements;
-  const auto add_if = [&statements](bool holds, std::string_view code, const char* text = "") {
+  const auto add_if = [&statements](bool holds, std::string_view code, const std::string& text) {
     if (holds) {
       statements.push_back(conclude::statement(code, text));
     }
   };
   add_if(outcome.interrupted, "command_interrupted",
          "The sweep was interrupted, so points are missing");
-  add_if(outcome.failed > 0, "no_cluster");
-  add_if(outcome.invalid > 0, "runs_invalid");
-  add_if(!outcome.cannot_go_on.empty(), "not_written");
+  add_if(outcome.failed > 0, "no_cluster",
+         fmt::format("There was no cluster for {} of the points", outcome.failed));
+  add_if(outcome.invalid > 0, "runs_invalid",
+         fmt::format("The measurement of {} of the points is INVALID", outcome.invalid));
+  add_if(!outcome.cannot_go_on.empty(), "not_written",
+         "The sweep could not go on: " + outcome.cannot_go_on);
   return statements;
 }
 

@@ -46,6 +46,9 @@ struct Step {
   std::chrono::steady_clock::time_point time;
   std::uint64_t leader_changes = 0;  ///< The monitor's count at that time.
   record::FaultRecord record;        ///< Without its time and the effect on the load.
+  /// It is what the fault is meant to measure, and so must fall within the load. Others complete
+  /// it.
+  bool is_event = false;
 
   /// `monitor` may be null.
   static Step now(const cluster::Monitor* monitor);

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 #include <optional>
+#include <span>
 
 namespace raftperf::fault {
 namespace {
@@ -11,6 +13,32 @@ namespace {
 using Steps = std::vector<record::FaultRecord>;
 
 constexpr double kSlackS = 0.1;
+
+// A node that has caught up, or a new leader, may still disturb the cluster for so long.
+constexpr double kAftermathS = 5;
+constexpr double kNeverS = std::numeric_limits<double>::infinity();
+
+/// Whether the step leaves nothing to heal.
+bool is_instant(const record::FaultRecord& step) {
+  return step.action == "moved" || step.action == "transferred" || step.action == "removed" ||
+         step.action == "promoted";
+}
+
+/// Until when what happens after step `last` can be due to the faults so far.
+double reach_of(const Steps& steps, std::size_t last) {
+  double over_s = steps[last].at_s;
+  std::ptrdiff_t in_force = 0;
+  for (const record::FaultRecord& step : std::span(steps).first(last + 1)) {
+    if (!step.healing) {
+      in_force += is_instant(step) ? 0 : 1;
+      continue;
+    }
+    in_force -= step.action == "added" ? 0 : 1;
+    const double unknown_s = step.catch_up_unknown.empty() ? kNeverS : 0;
+    over_s = std::max(over_s, step.at_s + step.catch_up_s.value_or(unknown_s));
+  }
+  return in_force > 0 ? kNeverS : over_s + kAftermathS;
+}
 
 std::optional<std::size_t> cause_of(const Service::Outage& outage, const Steps& steps) {
   // An outage starts at the last response, which precedes its cause by up to one arrival interval,
@@ -67,9 +95,16 @@ std::optional<double> recovered_at(const Service& service, const Steps& steps, d
 
 void attribute_impact(const Service& service, Steps& steps) {
   std::vector<double> resumed_s(steps.size());
+  std::vector<double> reach_s(steps.size());
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    reach_s[i] = reach_of(steps, i);
+  }
   for (const Service::Outage& outage : service.outages) {
-    if (const auto cause = cause_of(outage, steps)) {
+    // A cluster that ends without service has not got over its faults, however late that shows.
+    if (const auto cause = cause_of(outage, steps);
+        cause && (outage.start_s <= reach_s[*cause] || outage.end_s >= service.length_s)) {
       record::FaultRecord& step = steps[*cause];
+      reach_s[*cause] = std::max(reach_s[*cause], outage.end_s + kAftermathS);
       if (outage.end_s - outage.start_s > step.outage_s) {
         step.outage_s = outage.end_s - outage.start_s;
         step.outage_ended_by_timeout = outage.ended_by_timeout;
@@ -81,8 +116,8 @@ void attribute_impact(const Service& service, Steps& steps) {
   }
   for (const Service::Second& second : service.seconds) {
     for (std::size_t i = steps.size(); i-- > 0;) {
-      if (first_second(steps, i) <= second.start_s) {
-        steps[i].failed += second.failed;
+      if (first_second(steps, i) <= second.start_s && steps[i].at_s < service.length_s) {
+        steps[i].failed += second.start_s <= reach_s[i] ? second.failed : 0;
         break;
       }
     }

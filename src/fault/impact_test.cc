@@ -75,5 +75,25 @@ TEST(Impact, ReportsNoRecoveryIfServiceDoesNotResume) {
   EXPECT_EQ(steps[1].recovery_s, std::nullopt);
 }
 
+TEST(Impact, AStallLongAfterAFinishedChangeIsNotItsOutage) {
+  Service service{.length_s = 25, .outages = {{18.6, 19}}, .seconds = {{18, 40}}};
+  const auto last_step = [&service](std::vector<record::FaultRecord> steps) {
+    attribute_impact(service, steps);
+    return steps.back();
+  };
+  const auto replacement = [](double catch_up_s) {
+    return std::vector<record::FaultRecord>{
+        {.at_s = 6, .action = "removed"},
+        {.healing = true, .at_s = 7, .catch_up_s = catch_up_s, .action = "added"},
+        {.at_s = 7.3, .action = "promoted"}};
+  };
+  EXPECT_EQ(last_step(replacement(1)).outage_s, 0);
+  EXPECT_EQ(last_step(replacement(1)).failed, 0U);
+  EXPECT_GT(last_step(replacement(11)).outage_s, 0) << "the new member was catching up";
+  EXPECT_GT(last_step({{.at_s = 2}}).outage_s, 0) << "the fault lasts";
+  service.outages = {{18.6, 25}};
+  EXPECT_TRUE(last_step(replacement(1)).outage_open);
+}
+
 }  // namespace
 }  // namespace raftperf::fault

@@ -224,6 +224,7 @@ bool Injector::take_turn(Entry& entry, Clock::time_point due) {
     step = procedure.back();
   } else {
     step.record = entry.effect->injection();
+    step.is_event = true;
     entry.steps.push_back(step);
   }
   entry.visited.insert(entry.visited.end(), step.record.nodes.begin(), step.record.nodes.end());

@@ -78,6 +78,7 @@ struct Refusal {
   TimePoint since;
   bool lasts = false;  ///< No ok has come since.
   int node = kNoNode;  ///< That gave the words.
+  TimePoint due{};     ///< Of the operation that got them: the books count it there.
 };
 
 /// Sees every report as a driver makes it, before the worker books it: for the drivers'
@@ -137,11 +138,12 @@ class CompletionSink final {
                 std::string_view words = {}) noexcept {
     if (completion.outcome == Outcome::kOk) {
       refusal_.lasts = false;
-    } else if (!refusal_.lasts && !words.empty()) {
+    } else if (!refusal_.lasts && !words.empty() && worker_.node_of(completion.id) != kNoNode) {
       refusal_.words.assign(words.substr(0, Refusal::kWordsMax));
       refusal_.since = arrival.time();
       refusal_.lasts = true;
       refusal_.node = worker_.node_of(completion.id);
+      refusal_.due = worker_.due_time_of(completion.id);
     }
     if (tap_ != nullptr) [[unlikely]] {
       tap_->completed(completion, arrival);

@@ -81,6 +81,39 @@ TEST(Routing, ARequestThatMayHaveBeenAppliedIsRepeatedOnlyWhileItsNodeLives) {
   }
 }
 
+TEST(Routing, AWriteThatMayHaveBeenAppliedIsRepeatedOnce) {
+  for (const std::uint32_t read_percent : {0U, 100U}) {
+    HandDriven load({.mode = LoadMode::kClosed,
+                     .slots = 1,
+                     .workload = {.read_percent = read_percent},
+                     .nodes = 3,
+                     .leader = 0});
+    int attempts = 0;
+    load.run(100, [&attempts](const Operation&) {
+      return ++attempts <= 2
+                 ? Completion{.outcome = Outcome::kUnknown, .reason = Reason::kUnprocessed}
+                 : Response(Completion{});
+    });
+    const Summary summary = load.finish();
+    EXPECT_EQ(summary.counts.resent_unproven, read_percent == 0 ? 1U : 2U);
+    EXPECT_EQ(summary.books.count(Unknown::kConnectionLost), read_percent == 0 ? 1U : 0U);
+  }
+}
+
+TEST(Routing, ARefusalIsDatedByItsOperation) {
+  HandDriven load({.mode = LoadMode::kClosed, .slots = 1, .nodes = 3, .leader = 0});
+  Completion refusal{.outcome = Outcome::kUnknown, .reason = Reason::kLost};
+  load.run(500, [&refusal](const Operation& operation) {
+    refusal.id = operation.id;
+    return Response();
+  });
+  load.sink.complete(refusal, load.sink.arrived(), "timed out");
+  EXPECT_GT(load.sink.refusal().since - load.sink.refusal().due, 400ms);
+  load.run(10, serve);
+  load.sink.complete(refusal, load.sink.arrived(), "too late to count");
+  EXPECT_EQ(load.sink.refusal().words, "timed out");
+}
+
 TEST(Routing, AnOutageThatOnlyTheTimeoutEndsSaysSo) {
   for (const LoadMode mode : {LoadMode::kOpen, LoadMode::kClosed}) {
     HandDriven load({.mode = mode, .slots = 2000, .timeout = 1s, .nodes = 3, .leader = 0});

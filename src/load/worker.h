@@ -101,6 +101,8 @@ class Worker final {
   void driver_waits_for(Wait wait) noexcept { driver_wait_ = wait; }
   /// Where an attempt went; kNoNode if it is over.
   [[nodiscard]] int node_of(OperationId id) const noexcept;
+  /// REQUIRES: the attempt is not over.
+  [[nodiscard]] TimePoint due_time_of(OperationId id) const noexcept;
   void bad_stamp() noexcept { ++facts_.bad_stamps; }
   [[nodiscard]] TimeSource& clock() noexcept { return clock_; }
   [[nodiscard]] TimePoint last_arrival() const noexcept { return last_arrival_; }

@@ -20,7 +20,8 @@ constexpr Duration kArrivalErrorMin = std::chrono::microseconds{250};
 // A backlog can meet the end of several connections in a row. A server that refuses an operation
 // more often than this is shedding load.
 constexpr std::uint8_t kResendsMax = 32;
-constexpr std::uint8_t kUnprovenResendsMax = 5;  // As in curl.
+// A read may be repeated although it was served. A write is repeated once: RFC 9110, 9.2.2.
+constexpr std::uint8_t kUnprovenResendsOfRead = 5;
 
 Unknown unknown_by(Reason reason) noexcept {
   switch (reason) {
@@ -55,8 +56,8 @@ Unknown unknown_by(Reason reason) noexcept {
     return;
     case Outcome::kUnknown:
       // Not into a history, which has one entry for each operation.
-      if (completion.reason == Reason::kUnprocessed && slot.resends < kUnprovenResendsMax &&
-          !options_.hook) {
+      if (completion.reason == Reason::kUnprocessed && !options_.hook &&
+          (slot.is_read ? slot.resends < kUnprovenResendsOfRead : !slot.is_unproven)) {
         ++slot.tally->counts.resent_unproven;
         slot.is_unproven = true;
         resend(index, now);
@@ -126,6 +127,10 @@ void Worker::link_down(std::uint32_t node, TimePoint now) noexcept {
 int Worker::node_of(OperationId id) const noexcept {
   const std::uint32_t index = table_.find_sent(id);
   return index == kNoSlot ? kNoNode : static_cast<int>(table_[index].node);
+}
+
+TimePoint Worker::due_time_of(OperationId id) const noexcept {
+  return table_[table_.find_sent(id)].intended_start;
 }
 
 void Worker::expire(TimePoint now) {

@@ -71,10 +71,14 @@ WorkerOptions open(const ArrivalSchedule& schedule, std::uint32_t slots) {
 }
 
 TEST(CompletionSink, KeepsWhatTheServerSaidAsARefusalBegan) {
-  Bench bench(closed(1));
+  Bench bench(closed(5));
+  std::vector<Operation> sent = bench.turn(kStart);
+  ASSERT_EQ(sent.size(), 5U);
+  std::size_t answered = 0;
   const auto answer = [&](TimePoint now, Outcome outcome, std::string_view words) {
     bench.clock.set(now);
-    bench.sink.complete({.outcome = outcome}, bench.sink.arrived(), words);
+    bench.sink.complete({.id = sent.at(answered++).id, .outcome = outcome}, bench.sink.arrived(),
+                        words);
   };
   answer(kStart + 1s, Outcome::kRejected, "slow down");
   answer(kStart + 2s, Outcome::kOk, "");

@@ -11,15 +11,22 @@ namespace cereal {
 RAFTPERF_FIELDS(raftperf::cluster::Keepers, nodes, word)
 RAFTPERF_FIELDS(raftperf::cluster::MetricsSource, path, port_offset, started_only, syncs,
                 compactions, defragmentations, entries, defragmenting, cpu_seconds, resident_bytes,
-                network_bytes, snapshots_installed, commits, database_bytes, quota_bytes)
+                network_bytes, snapshots_installed)
 RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers, peers, spares)
 RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy)
 RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length)
 RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
-RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, first_compaction,
-                history, model)
+RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, model)
+
+template <typename Archive>
+void serialize(Archive& archive, raftperf::analysis::Target& target) {
+  auto& [p95, p99, p99_9, p99_over_p50, p99_of, given] = target;
+  std::string names = target.given_names();
+  archive(p95, p99, p99_9, p99_over_p50, p99_of, names);
+  target.mark_given(names);
+}
 
 /// A fleet has no emulated network.
 template <typename Archive>
@@ -48,17 +55,17 @@ void serialize(Archive& archive, Json& json) {
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::run::Plan& plan) {
-  auto& [run, objects, check_perf, faults, system, protocol, status_protocol, status_port_offset,
-         metrics, log_patterns, profile, reads_may_be_stale, durability, snapshot_knob, limitations,
-         plugin_dir, stub_program, stub_arguments, running, version, servers_here, leader_wanted,
-         idle_p50, client_hosts, is_external, key_root, verify, preflight, flamegraph, auto_warmup,
-         reuses_nodes, out, hdr_out, options, fleet_facts, servers, starts_nodes, start, fleet] =
-      plan;
-  archive(run, objects, check_perf, faults, system, protocol, status_protocol, status_port_offset,
-          metrics, log_patterns, profile, reads_may_be_stale, durability, snapshot_knob,
-          limitations, stub_program, stub_arguments, running, version, leader_wanted, idle_p50,
-          client_hosts, is_external, key_root, verify, preflight, auto_warmup, reuses_nodes, out,
-          hdr_out, options, fleet_facts);
+  auto& [run, objects, check_perf, target, faults, system, protocol, status_protocol,
+         status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
+         snapshot_knob, limitations, plugin_dir, stub_program, stub_arguments, running, version,
+         servers_here, leader_wanted, idle_p50, client_hosts, is_external, key_root, verify,
+         preflight, flamegraph, auto_warmup, reuses_nodes, out, hdr_out, options, fleet_facts,
+         servers, starts_nodes, start, fleet] = plan;
+  archive(run, objects, check_perf, target, faults, system, protocol, status_protocol,
+          status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
+          snapshot_knob, limitations, stub_program, stub_arguments, running, version, leader_wanted,
+          idle_p50, client_hosts, is_external, key_root, verify, preflight, auto_warmup,
+          reuses_nodes, out, hdr_out, options, fleet_facts);
 }
 
 }  // namespace cereal

@@ -13,7 +13,8 @@ using namespace std::chrono_literals;
 const Place kClient{.executable = "/client/raftperf", .build = "/client", .root = "/client"};
 
 Plan sample() {
-  Plan plan = planning::plan("libraft", {"--rate", "1k..5k", "--out", "there"}).value();
+  Plan plan =
+      planning::plan("libraft", {"--rate", "1k..5k", "--out", "there", "--p95", "3ms"}).value();
   plan.load.schedule.recorded = std::make_shared<const std::vector<load::Duration>>(3, 7ms);
   plan.load.workload.keys = 100'000'000;
   plan.load.driver.settings["password"] = "a,b\n\xff";
@@ -28,6 +29,7 @@ Plan sample() {
 TEST(PlanCodec, TheClientGetsTheSamePlanWithItsOwnPrograms) {
   const Plan sent = sample();
   const auto received = decode_plan(encode_plan(sent), kClient);
+  EXPECT_EQ(received.value().target.given_names(), "p95");
   ASSERT_TRUE(received.ok()) << received.error();
   EXPECT_EQ(received->load.schedule.changes.at(0).to.per_second(), 5000);
   EXPECT_EQ(*received->load.schedule.recorded, *sent.load.schedule.recorded);

@@ -101,6 +101,7 @@ void describe_run(SessionState& state, const RunResult& result) {
   state.record.profile = state.plan.profile;
   state.record.durability = state.plan.durability;
   state.record.options = state.plan.options;
+  state.record.target = state.plan.target;
   if (result.request_bytes > 0 && state.load.workload.mix.empty()) {
     state.record.request_bytes = result.request_bytes;
   }

@@ -10,6 +10,7 @@
 #include "plan/plan_placement.h"
 #include "plan/plan_preset.h"
 #include "plan/plan_system.h"
+#include "plan/plan_target.h"
 #include "plan/plan_workload.h"
 
 namespace raftperf::run {
@@ -20,6 +21,7 @@ Result<Plan> make_plan(Options& options, const std::string& system, const Place&
   plan.system = system;
   plan.plugin_dir = place.build;
   plan.profile = options.text("profile");
+  TRY_ASSIGN(plan.target, target_of(options));
   TRY(plan_preset(options));
   plan.check_perf = check_perf_size(options);
   TRY(plan_load(options, plan.load));

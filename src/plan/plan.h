@@ -31,6 +31,8 @@ struct Plan {
   ObjectsPlan objects;
   std::string check_perf;  ///< The size of that workload; empty for any other.
 
+  analysis::Target target;
+
   // Faults and links.
   fault::FaultPlan faults;
 

@@ -52,6 +52,9 @@ struct FaultRecord {
   /// Of a power loss: nodes that had written a snapshot during the load; none: unknown.
   std::optional<std::uint64_t> nodes_with_snapshot{};
   std::optional<JoinRecord> joined{};  ///< Of the step that added a learner.
+
+  /// Whether it came after a window of this length, so that no load measured its effect.
+  [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }
 };
 
 /// A failure of the system under test that nobody planned, or a fault that could not be healed.

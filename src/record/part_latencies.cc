@@ -51,6 +51,11 @@ Result<PartLatencies> parse_part_latencies(std::string_view text) {
   return latencies;
 }
 
+PartLatencies stored_part_latencies(std::string_view text) {
+  const auto parsed = parse_part_latencies(text);
+  return parsed ? *parsed : PartLatencies();
+}
+
 PartLatencies p99_of_parts(const RunRecord& record) {
   PartLatencies latencies;
   for (const VerbRecord& each : record.verbs) {

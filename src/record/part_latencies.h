@@ -28,6 +28,8 @@ inline constexpr std::int64_t kFailedPartNs = 86'400'000'000'000;
 /// "update=20ms,watch=1s"
 std::string to_text(const PartLatencies& latencies);
 Result<PartLatencies> parse_part_latencies(std::string_view text);
+/// Of a stored result, in which a text that somebody has spoilt counts as empty.
+PartLatencies stored_part_latencies(std::string_view text);
 
 PartLatencies p99_of_parts(const RunRecord& record);
 

@@ -4,6 +4,8 @@
 // them: a new field is a member of its struct, a line here, and a line in docs/RECORD_FORMAT.md.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -458,13 +460,28 @@ void list(const Fields& fields, NodeCostRecord& node) {
   fields("resident_end_bytes", node.resident_end_bytes);
   fields("compactions", node.compactions);
   fields("defragmentations", node.defragmentations);
-  fields.later("sync_p99_us", node.sync_p99_us);
-  fields.later("commit_p99_us", node.commit_p99_us);
-  fields.later("resident_peak_bytes", node.resident_peak_bytes);
-  fields.later("database_bytes", node.database_bytes);
-  fields.later("quota_bytes", node.quota_bytes);
   fields("response_ns", node.response);
   fields("unknown", node.unknown);
+}
+
+/// In us, as wherever else a target is printed.
+void list(const Fields& fields, analysis::Target& target) {
+  for (const auto& [name, ns] :
+       {std::pair("p95_us", &target.p95_max_ns), std::pair("p99_us", &target.p99_max_ns),
+        std::pair("p99_9_us", &target.p99_9_max_ns)}) {
+    constexpr double kLongestUs = 9e15;
+    auto us = *ns ? std::optional(static_cast<double>(**ns) / 1000) : std::nullopt;
+    fields(name, us);
+    *ns = us ? std::optional<std::int64_t>(std::llround(1000 * std::clamp(*us, 0.0, kLongestUs)))
+             : std::nullopt;
+  }
+  fields("p99_over_p50", target.p99_over_p50_max);
+  std::string parts = to_text(target.p99_of_max_ns);
+  fields("p99_of", parts);
+  target.p99_of_max_ns = stored_part_latencies(parts);
+  std::string given = target.given_names();
+  fields("given", given);
+  target.mark_given(given);
 }
 
 /// What is timed apart from the whole.
@@ -476,7 +493,6 @@ void list_parts(const Fields& fields, RunRecord& record) {
     }
   }
   fields.later("operations", record.verbs);
-  fields.later("leases", record.leases);
   fields.later("watch", record.watch);
   if (fields.writes() || fields.has("watch_lag_ns")) {
     list_latency(fields, "watch_lag_ns", record.watch_lag);
@@ -501,6 +517,7 @@ void list(const Fields& fields, RunRecord& record) {
   fields("durability", record.durability);
   fields("request_bytes", record.request_bytes);
   list_options(fields.at("options"), record.options);
+  fields.later("target", record.target);
   fields("window", record.window);
   fields("warmup", record.warmup_books);
   fields("books", record.books);

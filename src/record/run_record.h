@@ -19,6 +19,7 @@
 #include "record/fault_record.h"
 #include "record/flamegraph_record.h"
 #include "record/stall_record.h"
+#include "record/target.h"
 
 namespace raftperf::record {
 
@@ -27,7 +28,7 @@ using Json = nlohmann::ordered_json;  // Who does more than pass it on includes 
 /// Raised when a field changes its name, place or meaning.
 inline constexpr int kRecordVersion = 3;
 /// Raised by any change of the program that can move a number.
-inline constexpr int kMeasurementVersion = 8;
+inline constexpr int kMeasurementVersion = 7;
 
 /// The durability class of a server that writes no log.
 inline constexpr const char* kNoLog = "no-log";
@@ -267,6 +268,7 @@ struct RunRecord {
   std::string durability;
   std::optional<std::uint32_t> request_bytes;
   std::vector<OptionRecord> options;
+  std::optional<analysis::Target> target;  ///< None in older records.
   WindowRecord window;
   load::Books books;
   load::Books warmup_books;
@@ -286,7 +288,6 @@ struct RunRecord {
   std::vector<VerbRecord> verbs;     ///< Only of a mix, which has neither of the two above.
   std::optional<WatchRecord> watch;
   LatencyRecord watch_lag;
-  std::optional<LeaseRecord> leases;
   std::optional<CheckPerfRecord> check_perf;
   std::vector<StepRecord> steps;  ///< None where the load stays the same.
   std::optional<double> little_ratio;

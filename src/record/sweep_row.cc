@@ -12,7 +12,6 @@
 
 #include "base/units.h"
 #include "config/options.h"
-#include "kubernetes/record/sizing.h"
 #include "load/judgement.h"
 #include "record/cost.h"
 #include "record/part_latencies.h"
@@ -56,8 +55,18 @@ std::optional<std::uint64_t> number(const record::RunRecord& record, std::string
   return value ? std::optional(*value) : std::nullopt;
 }
 
+/// Whichever option, address or description turned it on; empty if none did.
+std::string tls_variant(const record::RunRecord& record) {
+  const auto has = [&record](const std::string& setting) {
+    const record::Json::json_pointer place("/settings/driver/" + setting);
+    return record.environment && record.environment->contains(place) &&
+           record.environment->at(place) != "";
+  };
+  return has("tls_cert") ? "tls=mutual" : has("tls_ca") ? "tls=on" : "";
+}
+
 std::string variant(const record::RunRecord& record) {
-  std::string text;
+  std::string text = tls_variant(record);
   for (const record::OptionRecord& option : record.options) {
     const bool chosen = option.source != "default" && option.source != "system";
     const record::OptionSpec* spec = record::find_option(option.name);
@@ -162,7 +171,10 @@ void take_faults(const std::vector<record::FaultRecord>& faults, SweepRow& row) 
       row.catch_up = fault.catch_up_s ? "reached" : "unknown";
     }
   }
-  row.recovery = unavailable ? "unavailable" : faults.back().recovery_s ? "recovered" : "degraded";
+  const auto last = std::find_if(faults.rbegin(), faults.rend() - 1, [&row](const auto& fault) {
+    return !fault.is_after(row.measure_s.value_or(0));
+  });
+  row.recovery = unavailable ? "unavailable" : last->recovery_s ? "recovered" : "degraded";
   if (row.recovery != "recovered") {
     row.recovery_s.reset();
   }
@@ -286,6 +298,15 @@ std::set<std::string> reasons_of(const SweepRow& row) {
   return reasons;
 }
 
+void store_target(const Target& target, SweepRow& row) {
+  row.target_p95_ns = target.p95_max_ns;
+  row.target_p99_ns = target.p99_max_ns;
+  row.target_p99_9_ns = target.p99_9_max_ns;
+  row.target_p99_over_p50 = target.p99_over_p50_max;
+  row.target_p99_of = record::to_text(target.p99_of_max_ns);
+  row.target_given = target.given_names();
+}
+
 SweepRow sweep_row(const record::RunRecord& record) {
   SweepRow row;
   const record::Json json = to_json(record);
@@ -330,8 +351,8 @@ SweepRow sweep_row(const record::RunRecord& record) {
     row.watch_stalled =
         std::ranges::max(record.watch->stalls, {}, &record::WatchStallRecord::length_s).during;
   }
+  store_target(record.target.value_or(Target()), row);
   take_costs(record, row);
-  take_sizing(record, row);
   take_faults(record.faults, row);
   row.outage_ended_by = timeout_ended_outage(record) ? "timeout" : "";
   if (record.workload && record.reads) {  // older records did not count misses

@@ -153,7 +153,7 @@ struct SweepRow : Conditions {
   std::optional<std::int64_t> fastest_member_p99_ns;  ///< With `--send-to all`.
   std::optional<std::int64_t> slowest_member_p99_ns;
 
-  // The latency target of the capacity search that a trial belongs to.
+  // The latency target. Of older runs, only the trials of a capacity search have one.
   std::optional<std::int64_t> target_p95_ns;
   std::optional<std::int64_t> target_p99_ns;
   std::optional<std::int64_t> target_p99_9_ns;
@@ -201,14 +201,7 @@ struct SweepRow : Conditions {
   std::optional<double> sliced_per_s;
   std::optional<double> sliced_busy_cores;
 
-  // What one orders a machine by: of each figure, that of the worst member.
-  std::optional<double> member_cores;
-  std::optional<double> member_peak_bytes;
-  std::optional<double> member_disk_bytes_per_s;
-  std::optional<double> database_bytes;
-  std::optional<double> quota_bytes;
-  std::optional<double> sync_p99_us;
-  std::optional<double> commit_p99_us;
+  std::string target_given;  ///< `Target::given_names`.
 
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
@@ -230,6 +223,8 @@ std::set<std::string> reasons_of(const SweepRow& row);
 
 /// A record as a row; `repeat`, `direction` and `folder` are left to the caller.
 SweepRow sweep_row(const record::RunRecord& record);
+
+void store_target(const Target& target, SweepRow& row);
 
 // Rows as CSV (RFC 4180): the eight columns of the published sweep first, in their order,
 // then ours. Columns are found by name, so files may be edited, joined and reordered.

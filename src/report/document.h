@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/exit_status.h"
 #include "base/result.h"
 #include "base/table.h"
 #include "record/run_record.h"
@@ -104,6 +105,7 @@ struct Document {
   std::vector<Document> others{};     ///< Of other machines: nothing in them is comparable.
   std::string command{};              ///< Makes the page again.
   std::filesystem::path directory{};  ///< Where the page is written; links are relative to it.
+  ExitStatus status = kDone;          ///< Of the command that reads the stored results.
 };
 
 /// Text as it may stand between tags and in quoted attributes.

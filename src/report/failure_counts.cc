@@ -51,4 +51,15 @@ std::string failures_text(const FailureCounts& counts) {
   return text;
 }
 
+std::string shortfall_text(const std::string& achieved, const std::string& failed,
+                           const std::vector<record::FindingRecord>& reasons) {
+  const std::string limit =
+      reasons.empty()
+          ? ""
+          : fmt::format(" (limit {})", value_text(reasons.front().limit, reasons.front().unit));
+  const bool is_rate = !reasons.empty() && reasons.front().code == "achieved";
+  return fmt::format("{} succeeded{}{}", achieved, is_rate ? limit : "",
+                     failed.empty() ? "" : " and " + failed + " failed" + (is_rate ? "" : limit));
+}
+
 }  // namespace raftperf::report

@@ -16,4 +16,9 @@ void add_failures(const analysis::SweepRow& row, const record::RunRecord* record
 /// The most frequent first: "1,000 not sent, no leader; 8 no answer in time".
 std::string failures_text(const FailureCounts& counts);
 
+/// "3,999/s succeeded and 20.0 % failed (limit 0.10 %)", with the limit of the first of `reasons`,
+/// for which a load is OVERLOADED. `failed` may be empty.
+std::string shortfall_text(const std::string& achieved, const std::string& failed,
+                           const std::vector<record::FindingRecord>& reasons);
+
 }  // namespace raftperf::report

@@ -157,7 +157,9 @@ class Reader {
     row.busy_cores = known->busy_cores;
     row.sliced_per_s = known->sliced_per_s;
     row.sliced_busy_cores = known->sliced_busy_cores;
-    store_target(analysis::stored_target({&*known, 1}).value_or(analysis::Target{}), row);
+    if (const auto target = analysis::stored_target({&*known, 1})) {
+      store_target(*target, row);
+    }
     row.folder = known->folder;
     if (record::has_numbered_secret(known->variant)) {
       row.variant = known->variant;  // An old record alone cannot tell its credential from others.

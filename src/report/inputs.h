@@ -24,6 +24,11 @@ struct Inputs {
   std::map<std::string, std::string> unmeasured{};  ///< System -> why it could not be measured.
 };
 
+/// Then its own conclusion is that of every command.
+inline bool is_single_run(const Inputs& inputs) {
+  return inputs.rows.size() == 1 && inputs.runs.size() == 1 && inputs.unmeasured.empty();
+}
+
 /// In the folder of a sweep: `Inputs::unmeasured` as a JSON object.
 inline constexpr const char* kUnmeasuredFile = "unmeasured.json";
 

@@ -3,7 +3,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/escape.h"
+#include "base/numbers.h"
+#include "base/units.h"
+#include "load/outage_bound.h"
 
 namespace raftperf::report {
 
@@ -21,6 +26,35 @@ std::string outage_text(const record::RunRecord& record) {
   return outage->at_s + outage->length_s + kRoundingS >= record.window.measure_s
              ? fmt::format("at least {} and lasting to the end", text)
              : text;
+}
+
+double shortest_outage_s(const record::RunRecord& record) {
+  const std::uint64_t burst = parse_digits<std::uint64_t>(record.option("burst")).value_or(1);
+  // An outage can raise the median far above the usual latency.
+  const auto p50_ns = record.window.outage ? std::nullopt : record.response.at(load::kP50);
+  return load::outage_bound_s(record.window.offered_per_s, burst, p50_ns);
+}
+
+std::string fault_cost_text(const record::RunRecord& record) {
+  const auto worst = std::ranges::max_element(record.faults, {}, &record::FaultRecord::outage_s);
+  if (worst != record.faults.end() && worst->outage_s > 0) {
+    return fmt::format("an outage of {}{:.2f} s",
+                       worst->outage_open               ? "at least "
+                       : worst->outage_ended_by_timeout ? "at most "
+                                                        : "",
+                       worst->outage_s);
+  }
+  if (const auto& outage = record.window.outage) {
+    // Older records have no row for a fault.
+    return fmt::format("{} outage of {:.2f} s at {:.1f} s",
+                       record.faults.empty() ? "an" : "only an unrelated", outage->length_s,
+                       outage->at_s);
+  }
+  const double shortest_s = shortest_outage_s(record);
+  return fmt::format(
+      "no outage{}, a worst latency of {}",
+      no_outage_text(shortest_s) == "none" ? "" : fmt::format(" of {:.2f} s or more", shortest_s),
+      latency_text(record.response.max));
 }
 
 std::vector<std::string> node_event_parts(const record::RunRecord& record) {

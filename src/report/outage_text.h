@@ -16,6 +16,13 @@ inline constexpr const char* kTimeoutBound =
 /// "1.25 s without service, starting at 2.00 s", or its bound. Empty if there was no outage.
 std::string outage_text(const record::RunRecord& record);
 
+/// What its faults cost the clients of a run: "an outage of 1.25 s", or else "no outage, a worst
+/// latency of 3.8 s".
+std::string fault_cost_text(const record::RunRecord& record);
+
+/// The shortest outage that the run could have shown.
+double shortest_outage_s(const record::RunRecord& record);
+
 /// Which nodes were silent and where the load moved, as one clause each; the first few.
 std::vector<std::string> node_event_parts(const record::RunRecord& record);
 

@@ -214,6 +214,9 @@ std::vector<Section> answer_sections(const Subject& subject, Section (*rates)(co
 }
 
 conclude::Conclusion conclusion_of(const Subject& subject) {
+  if (is_single_run(subject.inputs)) {
+    return run_conclusion(subject.inputs.runs.front().record, subject.answer.target);
+  }
   if (const auto comparisons = analysis::compare_values(subject.inputs.rows);
       values_lead(comparisons, subject.answer)) {
     return conclusion_of(subject.answer.statements, values_sentence(comparisons));
@@ -235,10 +238,6 @@ void add_group(const Subject& subject, std::vector<Section>& sections, const cha
       sections.push_back(std::move(section));
     }
   }
-}
-
-bool is_single_run(const Inputs& inputs) {
-  return inputs.rows.size() == 1 && inputs.runs.size() == 1 && inputs.unmeasured.empty();
 }
 
 /// What happened in the run and why, in place of what only several loads can show.
@@ -297,11 +296,8 @@ std::vector<Section> grouped_sections(const Subject& subject) {
 Document report_on(const Inputs& inputs, const analysis::Target& target,
                    const std::vector<std::string>& all_systems) {
   const Subject subject(inputs, target, analysis::kP99OverP50Max, all_systems);
-  // The scorecard's sentence says more of a run with a fault.
-  const bool speaks_for_itself = is_single_run(inputs) && inputs.rows.front().fault.empty();
-  Document document =
-      concluding(speaks_for_itself ? run_conclusion(inputs.runs.front().record, target)
-                                   : conclusion_of(subject));
+  Document document = concluding(conclusion_of(subject));
+  document.status = conclude::conclusion_of(subject.answer.statements).status;
   document.title = title_of(subject.systems) + " under load";
   document.facts = facts(inputs);
   document.conditions = shared_text(inputs);
@@ -320,11 +316,13 @@ Document make_report(const Inputs& inputs, const analysis::Target& target) {
   Document document = report_on(places.front(), target, systems);
   for (std::size_t i = 1; i < places.size(); ++i) {
     document.others.push_back(report_on(places[i], target, systems));
+    document.status = document.status == kDone ? document.others.back().status : document.status;
   }
   // A violation or a failure on any of the machines leads the whole report.
   if (const auto all = conclude::conclusion_of(conclude::statements_of(inputs.rows));
       all.status != conclude::conclusion_of(conclude::statements_of(places.front().rows)).status) {
     document.standfirst.insert(0, all.headline + " ");
+    document.status = all.status;
   }
   return document;
 }

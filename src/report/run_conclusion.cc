@@ -5,11 +5,17 @@
 
 #include <algorithm>
 #include <cmath>
+#include <nlohmann/json.hpp>
 
+#include "analysis/findings.h"
+#include "analysis/run_verdict.h"
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "conclude/statements.h"
 #include "report/answer.h"
+#include "report/deciding_stall.h"
+#include "report/failure_counts.h"
+#include "report/outage_text.h"
 #include "report/run_details.h"
 #include "report/stall_text.h"
 #include "report/terminal.h"
@@ -17,7 +23,7 @@
 namespace raftperf::report {
 namespace {
 
-using analysis::SweepRow;
+using analysis::RunVerdict;
 using record::RunRecord;
 
 /// "p50 0.14 ms, p99 1.2 ms"; empty if nothing was answered.
@@ -47,84 +53,153 @@ std::string change_words(const load::Change& change) {
                          : fmt::format("at {:.0f} s", change.from_s));
 }
 
+/// "3,999/s succeeded and 20.0 % failed (limit 0.10 %)"
+std::string shortfall_words(const RunRecord& record) {
+  return shortfall_text(offered_text(std::round(record.window.achieved_per_s)),
+                        percent_text(failed_share(record.books)), record.load.reasons);
+}
+
+/// "5,000/s", "the load of 100 clients"
+std::string offered_words(const RunRecord& record) {
+  const auto model = record.workload ? record.workload->kubernetes : std::nullopt;
+  return record.window.offered_per_s && model
+             ? fmt::format("the load of {} Kubernetes nodes", count_text(model->nodes))
+         : record.window.offered_per_s ? offered_text(*record.window.offered_per_s)
+         : !record.steps.empty()       ? changing_load_text(record)
+                                 : fmt::format("the load of {} clients", record.option("threads"));
+}
+
+std::string limit_words(const analysis::Failure& miss) {
+  if (miss.criterion == analysis::Criterion::kP99OverP50) {
+    return fmt::format(" (limit {:g})", miss.limit);
+  }
+  return miss.measured >= static_cast<double>(record::kFailedPartNs)
+             ? ""
+             : fmt::format(" (limit {})", latency_text(std::llround(miss.limit)));
+}
+
+/// "p99 is 26 ms (limit 10 ms), because requests stall for 30 ms every 1.6 s (at a snapshot)"
+std::string miss_words(const RunRecord& record, const RunVerdict& verdict) {
+  if (!verdict.has_responses) {
+    return "no operation succeeded";
+  }
+  std::vector<std::string> figures;
+  std::string because;
+  for (const analysis::Failure& miss : verdict.missed) {
+    const bool is_apart = record.load.status == LoadStatus::kFaulted && miss.part.empty();
+    figures.push_back(failure_text(miss) + (is_apart ? " even apart from the fault" : "") +
+                      limit_words(miss));
+    because = because.empty() ? deciding_stall(record, miss) : because;
+  }
+  const auto& floor = record.floor.response;
+  const bool is_machine =
+      because.empty() && floor &&
+      !analysis::tail_of(record::StepRecord{.response = *floor}).beyond(verdict.checked).empty();
+  return listed(figures) + because +
+         (is_machine ? "; the no-op baseline also misses the target on this machine" : "");
+}
+
+/// Ends a sentence on a load that was carried.
+std::string target_clause(const RunRecord& record, const RunVerdict& verdict) {
+  if (verdict.is_slow()) {
+    return "; it misses the target: " + miss_words(record, verdict);
+  }
+  return verdict.is_met() ? ", within the target of " + target_text(verdict.checked) : "";
+}
+
 /// In place of an average rate or a median that none of the run's seconds had.
-std::string change_sentence(const RunRecord& record, const SweepRow& row,
-                            const std::string& offered, const analysis::Target& target) {
+std::string change_sentence(const RunRecord& record, const RunVerdict& verdict) {
   const std::string change = change_words(*record.change);
   if (record.load.status == LoadStatus::kOverloaded) {
-    return fmt::format("{} did not sustain {}: {}, and {} failed", record.system, offered, change,
-                       percent_text(failed_share(record.books)));
+    return fmt::format("{} did not sustain {}: {}; {}", record.system, offered_words(record),
+                       change, shortfall_words(record));
   }
   return fmt::format(
-      "{} {}, but {}; over the whole run p99 was {}, {} the target of {}", record.system,
-      record.window.offered_per_s ? "kept up with " + offered
+      "{} {}, but {}; over the whole run p99 was {}{}", record.system,
+      record.window.offered_per_s ? "kept up with " + offered_words(record)
                                   : fmt::format("served {} clients", record.option("threads")),
-      change, latency_text(row.p99_ns),
-      analysis::tail_of(row).beyond(target).empty() ? "within" : "slower than",
-      target_text(target));
+      change, latency_text(record.response.at(load::kP99)), target_clause(record, verdict));
+}
+
+std::string fault_sentence(const RunRecord& record, const RunVerdict& verdict) {
+  // The default is worth naming only with a figure that misses it.
+  const bool is_told = !verdict.checked.is_default() || !verdict.missed.empty();
+  const std::string target =
+      !is_told ? ""
+      : verdict.is_met()
+          ? "; apart from the fault, it is within the target of " + target_text(verdict.checked)
+          : target_clause(record, verdict);
+  return fmt::format("{} at {} with {}: {}, and {} failed{}", record.system, offered_words(record),
+                     schedule_text(record.option("fault")), fault_cost_text(record),
+                     percent_text(failed_share(record.books)), target);
+}
+
+/// The sentence on the steps names only p50 and p99 of one that is usable.
+std::string steps_words(const RunRecord& record, const RunVerdict& verdict) {
+  std::string sentence = steps_sentence(record, verdict.checked);
+  const bool has_slow_step = std::ranges::any_of(
+      verdict.missed, [](const analysis::Failure& miss) { return miss.part.empty(); });
+  const bool is_usable = std::ranges::none_of(record.steps, [](const record::StepRecord& step) {
+    return step.rig && step.rig->status == RigStatus::kInvalid;
+  });
+  if (record.load.status == LoadStatus::kOverloaded || verdict.is_met() ||
+      (!verdict.is_slow() && !is_usable)) {
+    return sentence;
+  }
+  if (!has_slow_step && is_usable) {
+    return fmt::format("{} sustained {}{}", record.system, changing_load_text(record),
+                       target_clause(record, verdict));
+  }
+  const bool is_all_said =
+      is_usable && verdict.checked == analysis::Target{.p99_max_ns = verdict.checked.p99_max_ns} &&
+      deciding_stall(record, verdict.missed.front()).empty();
+  return is_all_said ? sentence : sentence + "; " + miss_words(record, verdict);
 }
 
 /// What became of the load.
-std::string result_sentence(const RunRecord& record, const SweepRow& row,
-                            const analysis::Target& target) {
-  const std::string latencies = latency_words(record);
+std::string result_sentence(const RunRecord& record, const RunVerdict& verdict) {
   if (const auto& check = record.check_perf) {
-    return printable_text(fmt::format("{} {} the rule of `etcdctl check perf --load {}`: {}",
+    const bool is_failed = verdict.is_slow() && !verdict.checked.is_default();
+    return printable_text(fmt::format("{} {} the rule of `etcdctl check perf --load {}`: {}{}",
                                       record.system, check->passed ? "passes" : "fails",
-                                      check->size, check->detail));
+                                      check->size, check->detail,
+                                      is_failed ? target_clause(record, verdict) : ""));
   }
-  const auto model = record.workload ? record.workload->kubernetes : std::nullopt;
-  const std::string offered =
-      record.window.offered_per_s && model
-          ? fmt::format("the load of {} Kubernetes nodes", count_text(model->nodes))
-      : record.window.offered_per_s ? offered_text(*record.window.offered_per_s)
-      : !record.steps.empty()       ? changing_load_text(record)
-                              : fmt::format("the load of {} clients", record.option("threads"));
   if (record.load.status == LoadStatus::kFaulted) {
-    const record::StepRecord apart{.response =
-                                       record.undisturbed.value_or(record::LatencyRecord())};
-    const bool is_slow = record.undisturbed && !analysis::tail_of(apart).beyond(target).empty();
-    return fmt::format(
-        "{} at {} with {}: {} failed{}", record.system, offered,
-        schedule_text(record.option("fault")), percent_text(failed_share(record.books)),
-        is_slow
-            ? fmt::format("; even apart from the fault, p99 was {}, slower than the target of {}",
-                          latency_text(apart.response.at(load::kP99)), target_text(target))
-            : "");
+    return fault_sentence(record, verdict);
   }
   if (!record.steps.empty()) {
-    return steps_sentence(record, target);
+    return steps_words(record, verdict);
   }
   if (record.change) {
-    return change_sentence(record, row, offered, target);
+    return change_sentence(record, verdict);
   }
+  const std::string latencies = latency_words(record);
   if (record.load.status == LoadStatus::kOverloaded) {
-    return fmt::format(
-        "{} did not sustain {}{}: {} succeeded and {} failed{}", record.system, offered,
-        because_of_stalls(record), offered_text(std::round(record.window.achieved_per_s)),
-        percent_text(failed_share(record.books)), latencies.empty() ? "" : "; " + latencies);
+    return fmt::format("{} did not sustain {}{}: {}{}", record.system, offered_words(record),
+                       because_of_stalls(record), shortfall_words(record),
+                       latencies.empty() ? "" : "; " + latencies);
+  }
+  if (record.window.offered_per_s && !verdict.missed.empty()) {
+    return fmt::format("{} misses the target at {}: {}", record.system, offered_words(record),
+                       miss_words(record, verdict));
   }
   const std::string carried =
       record.window.offered_per_s
-          ? fmt::format("{} sustained {}", record.system, offered)
+          ? fmt::format("{} sustained {}", record.system, offered_words(record))
           : fmt::format("{} served {} clients at {}/s", record.system, record.option("threads"),
                         count_text(static_cast<std::uint64_t>(record.window.achieved_per_s)));
-  const std::vector<analysis::Failure> missed = analysis::tail_of(row).beyond(target);
-  const bool slow = !missed.empty();
-  if (slow && !missed.front().part.empty()) {
-    return fmt::format("{}, but {}, which misses the target of {}", carried,
-                       failure_text(missed.front()), target_text(target));
-  }
-  if (misses_only_by_stalls(record, target)) {
-    return fmt::format("{} misses p99 {} at {}{}", record.system, latency_text(target.p99_max_ns),
-                       offered, because_of_stalls(record));
-  }
-  const analysis::Tail floor{row.floor_p95_ns, row.floor_p99_ns, row.floor_p99_9_ns};
-  return fmt::format("{}{}{}, {} the target of {}{}", carried, latencies.empty() ? "" : ": ",
-                     latencies, slow ? "slower than" : "within", target_text(target),
-                     slow && !floor.beyond(target).empty()
-                         ? ", which the no-op baseline also misses on this machine"
-                         : "");
+  return fmt::format("{}{}{}{}", carried, latencies.empty() ? "" : ": ", latencies,
+                     target_clause(record, verdict));
+}
+
+/// Empty unless many requests were repeated although the server may have applied them.
+std::string repetition_sentence(const RunRecord& record) {
+  const auto found = std::ranges::find(record.findings, "sent_twice", &record::FindingRecord::code);
+  return found == record.findings.end()
+             ? ""
+             : fmt::format(" {} of the requests got no response, and were sent again (limit {}).",
+                           value_text(found->measured, "%"), value_text(found->limit, "%"));
 }
 
 /// Empty unless the leader changed without a planned fault to explain it.
@@ -150,29 +225,44 @@ std::string election_sentence(const RunRecord& record) {
                      first == events.end() ? "" : (once ? " " : ", first ") + when(first->at_s));
 }
 
+/// What an INVALID run's reason rests on: ": 62, limit 100".
+std::string evidence_of(const RunRecord& record, const record::FindingRecord& reason) {
+  if (reason.code == "fault_missed") {
+    const std::string lead = std::string(load::words_of(reason.code)) + ": ";
+    for (const record::EventRecord& event : record.cluster.events) {
+      if (event.detail.starts_with(lead)) {
+        return ": " + printable_text(event.detail.substr(lead.size()));
+      }
+    }
+  }
+  return reason.limit > 0 ? ": " + finding_text(reason.measured, reason.limit, reason.unit) : "";
+}
+
 /// The most serious reason against the measurement, and of equal ones the first in the table.
-std::string_view main_reason(const RunRecord& record) {
+std::string main_reason(const RunRecord& record) {
   const auto rank = [](const record::FindingRecord& reason) {
     return std::pair(conclude::parse_effect(reason.effect).value_or(conclude::Effect::kSuspect),
                      reason.effect.empty() ? nullptr : conclude::find_definition(reason.code));
   };
   // With some usable steps, that is the reason for the verdict.
   const auto& reasons = record.rig.reasons;
-  return load::words_of(reasons.front().code == "step"
-                            ? reasons.front().code
-                            : std::ranges::min_element(reasons, {}, rank)->code);
+  const record::FindingRecord& main = reasons.front().code == "step"
+                                          ? reasons.front()
+                                          : *std::ranges::min_element(reasons, {}, rank);
+  return std::string(load::words_of(main.code)) +
+         (record.rig.status == RigStatus::kInvalid ? evidence_of(record, main) : "");
 }
 
-std::string result_text(const RunRecord& record, const analysis::Target& target) {
+std::string result_text(const RunRecord& record, const RunVerdict& verdict) {
   if (record.safety.status == SafetyStatus::kViolated) {
     return "";
   }
   const RigStatus status = record.rig.status;
-  return fmt::format("{}.{} The measurement is {}{}{}.",
+  return fmt::format("{}.{}{} The measurement is {}{}{}.",
                      status == RigStatus::kInvalid
                          ? fmt::format("This run gives no usable result for {}", record.system)
-                         : result_sentence(record, analysis::sweep_row(record), target),
-                     election_sentence(record), status,
+                         : result_sentence(record, verdict),
+                     election_sentence(record), repetition_sentence(record), status,
                      record.rig.reasons.empty() ? "" : ", because ",
                      record.rig.reasons.empty() ? "" : main_reason(record));
 }
@@ -181,12 +271,32 @@ std::string result_text(const RunRecord& record, const analysis::Target& target)
 
 conclude::Conclusion run_conclusion(const RunRecord& record, const analysis::Target& target,
                                     conclude::Statements of_command) {
+  const RunVerdict verdict = analysis::judge_run(record, target);
   std::ranges::move(conclude::statements_of(record), std::back_inserter(of_command));
-  if (record.load.status == LoadStatus::kOverloaded ||
-      !analysis::tail_of(analysis::sweep_row(record)).beyond(target).empty()) {
+  if (verdict.is_slow() && !target.is_default()) {
+    of_command.push_back(conclude::statement("over_target"));
+  }
+  std::string result = result_text(record, verdict);
+  if (!verdict.unmeasured.empty() && !result.empty() && record.rig.status != RigStatus::kInvalid) {
+    of_command.push_back(conclude::statement("target_unchecked"));
+    result.insert(0, fmt::format("The target was not checked: {}. ",
+                                 analysis::untimed_text(verdict.unmeasured)));
+  }
+  if (record.load.status == LoadStatus::kOverloaded || !verdict.missed.empty()) {
     std::ranges::move(cause_statements(record), std::back_inserter(of_command));
   }
-  return conclusion_of(std::move(of_command), result_text(record, target));
+  return conclusion_of(std::move(of_command), result);
+}
+
+void add_conclusion(const RunRecord& record, const analysis::Target& target,
+                    conclude::Statements of_command, record::Json& json) {
+  const conclude::Conclusion conclusion = run_conclusion(record, target, std::move(of_command));
+  json["target"] = analysis::to_json(target);
+  json["target"]["given"] = target.given_names();
+  json["target"]["met"] = analysis::judge_run(record, target).is_met();
+  json["conclusion"] = {{"headline", conclusion.headline},
+                        {"advice", conclusion.advice},
+                        {"exit_status", static_cast<int>(conclusion.status)}};
 }
 
 }  // namespace raftperf::report

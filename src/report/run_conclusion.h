@@ -12,4 +12,8 @@ namespace raftperf::report {
 conclude::Conclusion run_conclusion(const record::RunRecord& record, const analysis::Target& target,
                                     conclude::Statements of_command = {});
 
+/// Adds that as `conclusion`, and the target with whether it was met as `target`.
+void add_conclusion(const record::RunRecord& record, const analysis::Target& target,
+                    conclude::Statements of_command, record::Json& json);
+
 }  // namespace raftperf::report

@@ -34,5 +34,56 @@ TEST(RunConclusion, NamesTheKubernetesLoadInNodes) {
   }
 }
 
+record::RunRecord with_fault() {
+  record::RunRecord run{.system = "etcd", .mode = "open"};
+  run.options = {{"fault", "stop-follower@1s+3s", "flag"}};
+  run.window = {.measure_s = 6, .offered_per_s = 100};
+  run.rig.status = RigStatus::kValid;
+  run.load.status = LoadStatus::kFaulted;
+  run.response.quantiles.fill(2'000'000);
+  run.undisturbed = run.response;
+  run.response.max = 3'800'000'000;
+  run.faults = {{.fault = "stop-follower@1s+3s", .at_s = 1, .confirmed = true}};
+  return run;
+}
+
+TEST(RunConclusion, AFaultLeadsWithItsOutageOrElseItsWorstLatency) {
+  record::RunRecord run = with_fault();
+  const auto says = [&run](const std::string& cost) {
+    EXPECT_EQ(run_conclusion(run, analysis::kDefaultTarget).headline,
+              "etcd at 100/s with stop-follower@1s+3s: " + cost +
+                  ", and 0.00 % failed. The measurement is VALID.");
+  };
+  says("no outage, a worst latency of 3.8 s");
+  run.window.outage = {.at_s = 4, .length_s = 0.5};
+  says("only an unrelated outage of 0.50 s at 4.0 s");
+  run.faults.front().outage_s = 4.61;
+  says("an outage of 4.61 s");
+  run.faults.front().outage_open = true;
+  says("an outage of at least 4.61 s");
+}
+
+TEST(RunConclusion, AFaultThatMissesTheTargetNamesFigureLimitAndStall) {
+  record::RunRecord run = with_fault();
+  run.watch_lag.quantiles.fill(2'800'000'000);
+  run.watch.emplace().stalls = {{.at_s = 1, .length_s = 3, .during = "fault"}};
+  analysis::Target target;
+  target.p99_of_max_ns[record::kWatchPart] = 500'000'000;
+  const conclude::Conclusion conclusion = run_conclusion(run, target);
+  EXPECT_EQ(conclusion.status, kSlow);
+  EXPECT_NE(conclusion.headline.find("it misses the target: watch p99 is 2.8 s (limit 500 ms), "
+                                     "because watch events stall for 3.0 s at 1.0 s"),
+            std::string::npos)
+      << conclusion.headline;
+}
+
+TEST(RunConclusion, AFaultThatDidNotHappenSaysWhy) {
+  record::RunRecord run = with_fault();
+  run.rig = {RigStatus::kInvalid, {{.code = "fault_missed", .measured = 1}}};
+  run.cluster.events = {{.detail = "the planned fault did not happen: unhealthy cluster"}};
+  EXPECT_TRUE(run_conclusion(run, analysis::kDefaultTarget)
+                  .headline.ends_with("the planned fault did not happen: unhealthy cluster."));
+}
+
 }  // namespace
 }  // namespace raftperf::report

@@ -10,8 +10,6 @@
 
 #include "base/escape.h"
 #include "base/numbers.h"
-#include "base/units.h"
-#include "load/outage_bound.h"
 #include "report/outage_text.h"
 #include "report/terminal.h"
 
@@ -42,10 +40,7 @@ Cell step_outage_cell(const record::RunRecord& record, const record::FaultRecord
   if (outage && outage->at_s < fault.at_s && fault.at_s < outage->at_s + outage->length_s) {
     return "ongoing";  // It counts for an earlier step.
   }
-  const std::uint64_t burst = parse_digits<std::uint64_t>(record.option("burst")).value_or(1);
-  // An outage can raise the median far above the usual latency.
-  const auto p50_ns = outage ? std::nullopt : record.response.at(load::kP50);
-  return no_outage_text(load::outage_bound_s(record.window.offered_per_s, burst, p50_ns));
+  return no_outage_text(shortest_outage_s(record));
 }
 
 Cell step_catch_up_cell(const record::FaultRecord& fault) {
@@ -61,6 +56,32 @@ std::string step_text(const record::FaultRecord& fault) {
     return fault.healing ? "healed" : "injected";
   }
   return printable_text(fault.action);
+}
+
+std::vector<Cell> step_row(const record::RunRecord& record, const record::FaultRecord& fault) {
+  const bool no_service = std::ranges::any_of(record.faults, &record::FaultRecord::outage_open);
+  const bool is_late = fault.is_after(record.window.measure_s);
+  return {"  " + step_text(fault),
+          fmt::format("{:.2f}", fault.at_s),
+          is_late ? Cell("-") : step_outage_cell(record, fault),
+          is_late            ? Cell("-")
+          : fault.recovery_s ? Cell(fmt::format("{:.1f}", *fault.recovery_s))
+                             : Cell(no_service ? "no service" : "over target", Tone::kDoubt),
+          count_text(fault.elections),
+          is_late ? "-" : count_text(fault.failed),
+          step_catch_up_cell(fault)};
+}
+
+/// `members` includes the new one. REQUIRES: a step that added a learner.
+std::string join_text(const record::FaultRecord& fault, int members) {
+  const record::JoinRecord joined = fault.joined.value_or(record::JoinRecord());
+  return fmt::format(
+      "promoted after {:.2f} s, served reads after {:.2f} s; {}", joined.promoted_s,
+      fault.catch_up_s.value_or(0),
+      members == 2 ? "a cluster of two tolerates no failure at any time"
+      : joined.exposed_s > 0
+          ? fmt::format("no further failure could be tolerated for {:.2f} s", joined.exposed_s)
+          : "a further failure could be tolerated throughout");
 }
 
 std::string return_text(const record::ReturnRecord& returned) {
@@ -179,7 +200,7 @@ Table fault_table(const record::RunRecord& record) {
   const auto add_note = [&table](const std::string& text) {
     table.rows.push_back({Cell(wrapped("  " + printable_text(text), 4))});
   };
-  const bool no_service = std::ranges::any_of(record.faults, &record::FaultRecord::outage_open);
+  auto members = static_cast<int>(record.cluster.nodes.size());
   for (std::size_t i = 0; i < record.faults.size(); ++i) {
     const record::FaultRecord& fault = record.faults[i];
     if (i == 0 || fault.fault != record.faults[i - 1].fault ||
@@ -187,12 +208,8 @@ Table fault_table(const record::RunRecord& record) {
       table.rows.push_back({Cell(
           wrapped(printable_text(fault_label({.fault = fault.fault, .nodes = fault.nodes})), 0))});
     }
-    table.rows.push_back(
-        {"  " + step_text(fault), fmt::format("{:.2f}", fault.at_s),
-         step_outage_cell(record, fault),
-         fault.recovery_s ? Cell(fmt::format("{:.1f}", *fault.recovery_s))
-                          : Cell(no_service ? "no service" : "over target", Tone::kDoubt),
-         count_text(fault.elections), count_text(fault.failed), step_catch_up_cell(fault)});
+    table.rows.push_back(step_row(record, fault));
+    members = std::max(members, fault.joined && !fault.nodes.empty() ? fault.nodes.front() + 1 : 0);
     if (!fault.confirmed) {
       add_note("NOT CONFIRMED: " + fault.evidence);
     } else if (!fault.action.empty() && !fault.evidence.empty()) {
@@ -205,12 +222,7 @@ Table fault_table(const record::RunRecord& record) {
       add_note("catch-up is unknown: " + fault.catch_up_unknown);
     }
     if (fault.joined) {
-      add_note(fmt::format("promoted after {:.2f} s, served reads after {:.2f} s; {}",
-                           fault.joined->promoted_s, fault.catch_up_s.value_or(0),
-                           fault.joined->exposed_s > 0
-                               ? fmt::format("no further failure could be tolerated for {:.2f} s",
-                                             fault.joined->exposed_s)
-                               : "a further failure could be tolerated throughout"));
+      add_note(join_text(fault, members));
     }
     if (fault.returned) {
       add_note(return_text(*fault.returned));

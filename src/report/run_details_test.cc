@@ -207,6 +207,58 @@ TEST(RunDetails, AnotherWorkloadOrRoundTripIsAnotherSeries) {
   }
 }
 
+record::RunRecord replaced(std::size_t members) {
+  record::RunRecord record = plain();
+  record.cluster.nodes.resize(members);
+  const auto step = [](const char* action, double at_s) {
+    return record::FaultRecord{.fault = "replace-leader@6s",
+                               .at_s = at_s,
+                               .nodes = {0},
+                               .confirmed = true,
+                               .action = action};
+  };
+  record.faults = {step("removed", 6), step("added", 9), step("promoted", 12)};
+  record.faults[1].healing = true;
+  record.faults[1].recovery_s = 0;
+  record.faults[1].joined = {.promoted_s = 3, .exposed_s = 6};
+  record.cluster.events = {{.at_s = 11.5, .node = 0, .code = "member_added"},
+                           {.at_s = 11.7, .node = 1, .code = "member_added"}};
+  return record;
+}
+
+TEST(RunDetails, AStepAfterTheLoadHasNoFigures) {
+  expect_summary(replaced(3), {"promoted  12.00          -            -          0            -"});
+  EXPECT_EQ(analysis::sweep_row(replaced(3)).recovery, "recovered");
+}
+
+TEST(RunDetails, APlannedChangeOfTheMembersHasOneTime) {
+  const std::string text = run_summary(replaced(3), analysis::kDefaultTarget);
+  EXPECT_EQ(text.find("node0 was added"), std::string::npos) << text;
+  EXPECT_NE(text.find("node1 was added by 11.7 s"), std::string::npos) << text;
+}
+
+TEST(RunDetails, TwoMembersNeverTolerateAFailure) {
+  expect_summary(replaced(2), {"a cluster of two"});
+  expect_summary(replaced(3), {"tolerated for 6.00 s"});
+}
+
+TEST(RunDetails, TlsIsTheChangeOfAComparison) {
+  const auto with = [](const char* settings) {
+    record::RunRecord record = plain();
+    record.environment = std::make_shared<const record::Json>(
+        record::Json{{"settings", {{"driver", record::Json::parse(settings)}}}});
+    return analysis::Side{.rows = {analysis::sweep_row(record)}};
+  };
+  for (const auto& [settings, word] :
+       {std::pair(R"({"tls_ca": "system"})", "on"),
+        {R"({"tls_ca": "ca.crt", "tls_cert": "a.crt"})", "mutual"}}) {
+    const auto compared = analysis::compare(with(R"({"tls_ca": ""})"), with(settings));
+    ASSERT_TRUE(compared.ok()) << compared.error();
+    EXPECT_NE(comparison_text(*compared).find(std::string("tls: off in A, ") + word + " in B"),
+              std::string::npos);
+  }
+}
+
 }  // namespace
 
 }  // namespace raftperf::report

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "analysis/run_verdict.h"
 #include "base/escape.h"
 #include "base/json_text.h"
 #include "base/numbers.h"
@@ -247,14 +248,23 @@ Blocks outage(const RunRecord& record) {
 Blocks bottleneck(const RunRecord& record, const SweepRow& row, const analysis::Target& target,
                   Detail detail) {
   const bool is_missed = record.load.status == LoadStatus::kOverloaded ||
-                         !analysis::tail_of(row).beyond(target).empty();
+                         !analysis::tail_of(row).beyond(target).empty() ||
+                         !analysis::judge_run(record, target).missed.empty();
   const bool is_asked = is_missed || detail == Detail::kFull;
   // A periodic stall would miss the target at another rate.
   const bool has_period = record.stalls && record.stalls->period_s;
   return (is_asked || has_period ? stall_lines(record) : Blocks()) +
-         (is_asked && record.bottleneck && because_of_stalls(record).empty()
+         (is_asked && record.bottleneck && !is_limited_by_stalls(record)
               ? field("bottleneck", {record.bottleneck->detail})
               : Blocks());
+}
+
+/// That has the time of a change of the members; its event says only when it was noticed.
+bool is_in_fault_table(const RunRecord& record, const record::EventRecord& event) {
+  return std::ranges::any_of(record.faults, [&event](const record::FaultRecord& step) {
+    return event.code == "member_" + step.action &&
+           std::ranges::count(step.nodes, event.node.value_or(-1)) > 0;
+  });
 }
 
 /// What the cluster's events say about every number above.
@@ -275,7 +285,8 @@ Blocks events(const RunRecord& record) {
       text += field("left behind", {event.detail});
     } else if (event.code == "members") {
       text += field("members", {event.detail});
-    } else if (event.code.starts_with("member_") && event.node) {
+    } else if (event.code.starts_with("member_") && event.node &&
+               !is_in_fault_table(record, event)) {
       text += field("members", {fmt::format("node{} was {} by {:.1f} s: {}", *event.node,
                                             printable_text(event.code.substr(7)), event.at_s,
                                             printable_text(event.detail))});
@@ -407,17 +418,18 @@ double failed_share(const load::Books& books) {
   return due > 0 ? 1 - static_cast<double>(books.ok) / due : 0;
 }
 
-std::string run_summary(const RunRecord& record, const analysis::Target& target, Detail detail) {
+std::string run_summary(const RunRecord& record, const analysis::Target& target, Detail detail,
+                        conclude::Statements of_command) {
   const bool is_full = detail == Detail::kFull;
   const bool is_valid = record.rig.status == RigStatus::kValid;
   const bool is_carried = record.load.status == LoadStatus::kCarried;
   const SweepRow row = analysis::sweep_row(record);
   Blocks text = responses(record) + rates(record) + auto_warmup(record) + failures(record, row) +
-                wait_lines(record) + object_blocks(record) + misses(record) +
+                wait_lines(record) + watch_blocks(record) + misses(record) +
                 bottleneck(record, row, target, detail) + outage(record) + events(record) +
-                sizing_blocks(row) + run_cost_text(record, row.client_cpu_us) + workload(record) +
-                model_blocks(record) + cluster(record) + network(record) + safety(record) +
-                history(record) + flamegraph_lines(record);
+                run_cost_text(record, row.client_cpu_us) + workload(record) + model_blocks(record) +
+                cluster(record) + network(record) + safety(record) + history(record) +
+                flamegraph_lines(record);
   if (is_full || !is_valid) {
     text += judgement("measurement", record.rig) + (is_full ? notes(record.rig) : Blocks()) +
             generator(record);
@@ -430,9 +442,10 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
   if (is_full) {
     text += books(record) + counts(record) + client(record) + floor(record);
   }
-  return printed(concluding(run_conclusion(record, target), {{.blocks = faults(record)},
-                                                             {.blocks = steps(record, target)},
-                                                             {.blocks = std::move(text)}}));
+  return printed(concluding(run_conclusion(record, target, std::move(of_command)),
+                            {{.blocks = faults(record)},
+                             {.blocks = steps(record, target)},
+                             {.blocks = std::move(text)}}));
 }
 
 }  // namespace raftperf::report

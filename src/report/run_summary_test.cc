@@ -120,7 +120,7 @@ TEST(RunSummary, OfAnInvalidRunSaysWhyAndWhatToDo) {
   const std::string text = summary(record);
   EXPECT_EQ(text.substr(0, text.find("response  ")) + text.substr(text.find("measurement INVALID")),
             R"(This run gives no usable result for libraft. The measurement is INVALID, because
-the load generator delayed p99.
+the load generator delayed p99: 61.3 %, limit 50.0 %.
 advice      try --pace spin, more --workers, or a lower rate
 
 ms             p50      p90      p95      p99    p99.9   p99.99       max
@@ -180,8 +180,8 @@ TEST(RunSummary, OfAnOverloadedRunShowsTheDropped) {
   record.cluster.leader_at_end = 2;
   record.cluster.term_at_end = 3;
   EXPECT_EQ(summary(record),
-            R"(libraft did not sustain 5,000/s: 3,999/s succeeded and 20.0 % failed; p50 0.12
-ms, p99 0.6 ms. The measurement is VALID.
+            R"(libraft did not sustain 5,000/s: 3,999/s succeeded and 20.0 % failed (limit 0.10
+%); p50 0.12 ms, p99 0.6 ms. The measurement is VALID.
 advice      lower the rate
 
 ms             p50      p90      p95      p99    p99.9   p99.99       max
@@ -312,7 +312,7 @@ TEST(RunSummary, SaysWhetherItWasFastEnough) {
     return text.substr(0, text.find("\n\n"));
   };
   EXPECT_NE(with(600'000).find("within"), std::string::npos);
-  EXPECT_NE(with(599'999).find("slower than"), std::string::npos);
+  EXPECT_NE(with(599'999).find("p99 is 0.6 ms (limit 0.6 ms)"), std::string::npos);
   EXPECT_EQ(with(500'000).find("baseline"), std::string::npos);
   record.floor.response = latency(110, 10'000);
   EXPECT_NE(with(500'000).find("baseline"), std::string::npos) << "it is the machine";

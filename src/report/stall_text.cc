@@ -15,11 +15,6 @@ namespace {
 
 constexpr std::size_t kCausesShown = 3;
 
-bool is_limited_by_stalls(const record::RunRecord& record) {
-  return record.bottleneck && record.bottleneck->code == "stalls" && record.stalls &&
-         !record.stalls->causes.empty();
-}
-
 /// The median alone would hide an outage among short stalls.
 std::string lengths(const record::StallsRecord& stalls) {
   constexpr double kAlikeFactor = 3;
@@ -59,16 +54,9 @@ Blocks overview(const record::StallsRecord& stalls) {
 
 }  // namespace
 
-std::string because_of_stalls(const record::RunRecord& record) {
-  return is_limited_by_stalls(record) && record.stalls
-             ? " because it stalls " + diagnose::rhythm_words(*record.stalls)
-             : "";
-}
-
-bool misses_only_by_stalls(const record::RunRecord& record, const analysis::Target& target) {
-  const auto without = record.stalls ? record.stalls->p99_without_ns : std::nullopt;
-  return is_limited_by_stalls(record) && target.p99_max_ns && without &&
-         without <= target.p99_max_ns && record.response.at(load::kP99) > target.p99_max_ns;
+bool is_limited_by_stalls(const record::RunRecord& record) {
+  return record.bottleneck && record.bottleneck->code == "stalls" && record.stalls &&
+         !record.stalls->causes.empty();
 }
 
 conclude::Statements cause_statements(const record::RunRecord& record) {

@@ -30,8 +30,8 @@ TEST(StallText, LeadsWithTheStallsAndAdvisesByTheirCause) {
   const conclude::Conclusion conclusion =
       run_conclusion(run_with_snapshots(), analysis::kDefaultTarget, {});
   EXPECT_EQ(conclusion.headline,
-            "libraft misses p99 10 ms at 30,000/s because it stalls for 34 ms every 1.7 s. The "
-            "measurement is VALID.");
+            "libraft misses the target at 30,000/s: p99 is 18 ms (limit 10 ms), because requests "
+            "stall for 34 ms every 1.7 s (all nodes, at a snapshot). The measurement is VALID.");
   EXPECT_TRUE(conclusion.advice.starts_with("take snapshots less often")) << conclusion.advice;
   EXPECT_EQ(printed(stall_lines(run_with_snapshots())),
             "stalls      18 of about 34 ms   every 1.7 s   100 % of the tail from p99\n"
@@ -43,6 +43,24 @@ TEST(StallText, BlamesNoStallsForATargetThatIsMetOrMissedAnyway) {
   for (const std::int64_t limit_ns : {1'000'000, 50'000'000}) {
     const auto conclusion = run_conclusion(run_with_snapshots(), {.p99_max_ns = limit_ns}, {});
     EXPECT_EQ(conclusion.headline.find("because"), std::string::npos) << conclusion.headline;
+  }
+}
+
+TEST(StallText, NamesTheOneLongStallAmongShortOnes) {
+  record::RunRecord run = run_with_snapshots();
+  run.response.quantiles.fill(1'960'000'000);
+  run.response.quantiles[0] = 1'000'000;
+  run.response.count = 1000;
+  run.stalls->causes.push_back({"stopped", 0.4, "node0, stopped by a signal", 1, 2000});
+  run.stalls->list = {{1, 34, 3, "snapshot"}, {3.1, 2000, 200, "stopped"}};
+  for (const analysis::Target& target :
+       {analysis::Target{.p99_max_ns = 1'000'000'000}, {.p95_max_ns = 1'000'000'000}}) {
+    const conclude::Conclusion conclusion = run_conclusion(run, target);
+    EXPECT_EQ(conclusion.status, kSlow);
+    EXPECT_NE(conclusion.headline.find(" is 1.96 s (limit 1 s), because of a stall of 2.0 s at 3.1 "
+                                       "s (node0, stopped by a signal)."),
+              std::string::npos)
+        << conclusion.headline;
   }
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/numbers.h"
 #include "report/answer.h"
+#include "report/failure_counts.h"
 #include "report/sections.h"
 
 namespace raftperf::report {
@@ -112,9 +113,9 @@ std::string steps_sentence(const RunRecord& record, const analysis::Target& targ
                        is_machine ? ", and so was the no-op baseline" : "");
   }
   const double failed = failed_share(missed->books);
-  return fmt::format("{} failed {}: {} succeeded{}; {}", before, place_of(*missed),
-                     rough_text(missed->achieved_per_s),
-                     failed > 0 ? fmt::format(" and {} failed", percent_text(failed)) : "",
+  return fmt::format("{} failed {}: {}; {}", before, place_of(*missed),
+                     shortfall_text(rough_text(missed->achieved_per_s),
+                                    failed > 0 ? percent_text(failed) : "", missed->load.reasons),
                      latencies(*missed));
 }
 

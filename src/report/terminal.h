@@ -12,6 +12,7 @@
 #include "analysis/comparison.h"
 #include "analysis/target.h"
 #include "base/table.h"
+#include "conclude/conclusion.h"
 #include "record/run_record.h"
 
 namespace raftperf::report {
@@ -32,7 +33,7 @@ double failed_share(const load::Books& books);
 /// were measured on. How the load generator did is shown in full detail, or if the measurement is
 /// not VALID.
 std::string run_summary(const record::RunRecord& record, const analysis::Target& target,
-                        Detail detail = Detail::kSummary);
+                        Detail detail = Detail::kSummary, conclude::Statements of_command = {});
 
 // Of a load that changes; empty for any other.
 

@@ -37,6 +37,21 @@ TEST_F(Conclusion, ACheckThatTimesOutFailsTheRunAndItsAnalysis) {
   EXPECT_EQ(run({"analyze", out()}).status, 1);
 }
 
+TEST_F(Conclusion, EveryCommandJudgesARunByItsOwnTarget) {
+  const Ended ended = run({"run", "sim", "--threads", "20", "--set", "service_time=20ms", "--p95",
+                           "3ms", "--warmup", "0", "--measure", "1s", "--out", out(), "--json"});
+  const auto printed = nlohmann::json::parse(ended.out);
+  EXPECT_EQ(printed["target"]["met"], false);
+  EXPECT_EQ(nlohmann::json::parse(run({"analyze", out(), "--json"}).out)["run"],
+            (nlohmann::json{{"target", printed["target"]}, {"conclusion", printed["conclusion"]}}));
+  for (const char* command : {"analyze", "report"}) {
+    const std::string lead = lead_of(run({command, out()}).out);
+    EXPECT_TRUE(lead.starts_with(printed["conclusion"]["headline"].get<std::string>())) << lead;
+  }
+  const auto looser = nlohmann::json::parse(run({"analyze", out(), "--p95", "1m", "--json"}).out);
+  EXPECT_EQ(looser["run"]["target"]["met"], true);
+}
+
 TEST_F(Conclusion, AnInterruptedRunSaysSoInEveryOutput) {
   Process tool =
       start({"run", "sim", "--rate", "200", "--warmup", "0", "--measure", "120s", "--out", out()});

@@ -88,7 +88,7 @@ TEST_F(Output, JsonOfARunIsTheRecordAndNothingElse) {
   ASSERT_FALSE(printed.is_discarded()) << ended.out;
   EXPECT_EQ(printed["folder"], out().string());
   printed.erase("folder");
-  printed.erase("target");
+  printed["target"].erase("met");
   EXPECT_EQ(printed.at("conclusion").at("exit_status"), ended.status);
   printed.erase("conclusion");
   EXPECT_EQ(printed, nlohmann::json::parse(read_file(out() / "run.json")));

@@ -59,6 +59,13 @@ test("one pause is one stall, and no change of level", () => Place.with(async (p
   assert.ok(!record.rig.reasons.some(({ code }) => code === "drift"), said);
 }));
 
+test("writes that are applied and never answered are named in the headline", () => Place.with(async (place) => {
+  const server = await node(place, { dropEvery: 50 });
+  const { record, said } = await place.measure([describe(place), "--nodes", `127.0.0.1:${server.port}`, "--threads", "1", "--measure", "2s"]);
+  assert.ok(record.findings.some(({ code }) => code === "sent_twice"), said);
+  assert.match(said, /got\s+no\s+response,\s+and\s+were\s+sent\s+again/);
+}));
+
 test("a limit of the client's own is named instead of the rate", () => Place.with(async (place) => {
   const server = await go(place, { flags: ["-delay", "50ms"] });
   const { record, said } = await place.measure([describe(place), "--nodes", `127.0.0.1:${server.port}`, ...STEADY, "--max-inflight", "4"]);

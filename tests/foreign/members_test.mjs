@@ -48,6 +48,14 @@ test("with a transfer first, writes stop for under 0.2 s", (t) => Place.with(asy
   assert.ok(ours <= theirs + 100, `${ours} ms against ${theirs} ms\n${said}`);
 }));
 
+test("a removal that etcd accepts only after the load is no result", () => Place.with(async (place) => {
+  const { record, said, status } = await place.measure(own("--measure", "1s", "--fault", "replace-leader@200ms"));
+  // etcd refuses it for five seconds, which a slow start can use up.
+  const isLate = step(record, "removed").at_s >= 1;
+  assert.equal(record.rig.reasons.some(({ code }) => code === "fault_missed"), isLate, said);
+  assert.ok(!isLate || (status === 1 && /after\s+the\s+load\s+had\s+ended/.test(said)), said);
+}));
+
 /** When a member first lists a fourth, and when that one first serves a linearizable read. */
 async function pollNewMember(hasEnded) {
   const ask = (node, route) => fetch(`http://127.0.0.1:${BASE + node}/v3/${route}`, { method: "POST", body: '{"key":"eA=="}' })

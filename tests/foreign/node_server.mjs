@@ -8,10 +8,11 @@ import http from "node:http";
 import http2 from "node:http2";
 import https from "node:https";
 
-const { port, grpc, tls, idleMs, options = {}, properties = {}, pause, message = [0, 0, 0, 0, 0] } = JSON.parse(process.argv[2]);
+const { port, grpc, tls, idleMs, options = {}, properties = {}, pause, dropEvery, message = [0, 0, 0, 0, 0] } = JSON.parse(process.argv[2]);
 const DELAY_MS = 2;
 const secure = tls && { ...options, cert: fs.readFileSync(tls.cert), key: fs.readFileSync(tls.key) };
 let requests = 0;
+let served = 0;
 let pausedUntil = 0;
 
 /** @param {import("node:stream").Readable} request @param {string} path @param {() => void} respond */
@@ -39,7 +40,7 @@ if (grpc) {
 } else {
   const server = secure ? https.createServer(secure) : http.createServer(options);
   Object.assign(server, properties);
-  server.on("request", (request, response) => serve(request, `${request.url}`, () => response.end("ok")));
+  server.on("request", (request, response) => serve(request, `${request.url}`, () => (++served % dropEvery === 0 ? request.socket.end() : response.end("ok"))));
   process.on("SIGHUP", () => server.closeIdleConnections());
   server.listen(port, "127.0.0.1");
 }

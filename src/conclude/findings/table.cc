@@ -21,8 +21,8 @@ constexpr std::string_view kOutage = "the cluster had an outage: see logs/ in th
 constexpr std::string_view kOutageElsewhere = "the cluster had an outage: see the servers' logs";
 constexpr std::string_view kQuotaAdvice =
     "free space with `etcdctl compact REVISION` and "
-    "`etcdctl defrag --cluster --command-timeout 5m`, or lower the load "
-    "(for Kubernetes, the number of nodes), the preload, --value-size or --measure";
+    "`etcdctl defrag --cluster --command-timeout 5m`, or lower the load, "
+    "--keys, --value-size or --measure";
 
 // clang-format off
 constexpr Definition kDefinitions[] = {
@@ -62,6 +62,8 @@ constexpr Definition kDefinitions[] = {
     {"check_unsupported", kSetUp, kUnfinished, kCounts, "a requested check cannot be done on this profile",
      {{{kAlways, "choose a --profile that supports the check, or leave the check out"}}}},
     {"check_unfinished", kSetUp, kUnfinished, kCounts, "a requested check did not finish"},
+    {"target_unchecked", kSetUp, kUnfinished, kCounts, "a limit of --p99-of had no samples",
+     {{{kAlways, "measure longer, give that kind more weight, or leave its limit out"}}}},
     {"check_failed", kSetUp, kUnfinished, kCounts, "a check of `selftest` or `verify` did not pass"},
     {"search_unfinished", kSetUp, kUnfinished, kEndsSystem, "the search ended without a result"},
     {"margin_undecided", kSetUp, kUnfinished, kCounts, "`ab` could not decide whether the new build is within --margin",
@@ -82,7 +84,7 @@ constexpr Definition kDefinitions[] = {
     {"client_lost", kLoadGenerator, kInvalid, kSpoils, "a client was lost",
      {{{kAlways, "see cluster.events in run.json"}}}},
     {"fault_missed", kSetUp, kInvalid, kSpoils, "the planned fault did not happen",
-     {{{kAlways, "see cluster.events in run.json"}}}},
+     {{{kAlways, "remove what held it back, or give it more time with --measure"}}}},
     {"few_scheduled", kSetUp, kInvalid, kSpoils, "there were too few operations",
      {{{kAlways, "measure longer, or with more load"}}}},
     {"histogram_overflow", kLoadGenerator, kInvalid, kSpoils, "latencies are longer than the run",
@@ -108,7 +110,7 @@ constexpr Definition kDefinitions[] = {
     {"stall_compaction", kSystem, kResult, kCounts, "the cluster stalls at compactions",
      {{{kAlways, "compact more often, so that each compaction has less to do"}}}},
     {"stall_defragmentation", kSystem, kResult, kCounts, "the cluster stalls at a defragmentation",
-     {{{kAlways, "defragment one member at a time, while it does not lead and has no clients"}}}},
+     {{{kAlways, "defragment one member at a time, while it has no clients"}}}},
     {"stall_garbage_collection", kSystem, kResult, kCounts, "the cluster stalls in garbage collection",
      {{{kAlways, "give the servers a larger heap, or a collector with shorter pauses"}}}},
     {"stall_election", kSystem, kResult, kCounts, "the cluster stalls during elections",
@@ -157,6 +159,8 @@ constexpr Definition kDefinitions[] = {
      {{{kAlways, "run both builds with --flamegraph; `compare` lists the functions that grew"}}}},
     {"within_margin", kSystem, kResult, kCounts, "the new build is not worse by more than --margin"},
     {"stale_read", kSystem, kResult, kCounts, "a read was stale, which the check allows"},
+    {"sent_twice", kSystem, kResult, kCounts, "requests got no response, and were sent again",
+     {{{kAlways, "find out why the server closes connections: it may have applied them twice"}}}},
     {"leader_changed", kSystem, kResult, kCounts, "the leader changed"},
     {"changed", kSystem, kResult, kCounts, "latency or throughput changed during the run"},
 

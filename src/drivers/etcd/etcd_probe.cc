@@ -144,8 +144,7 @@ class EtcdProbe final : public StatusProbe {
     return std::optional(Storage{.bytes = find_field(reply, kDbSize).value,
                                  .quota_bytes = quota_ == 0 ? kDefaultQuota : quota_,
                                  .quota_assumed = quota_ == 0,
-                                 .full = full,
-                                 .member = fmt::format("node{} ({})", node_, address_)});
+                                 .full = full});
   }
 
   std::vector<Member> members(Timeout timeout) override {

@@ -85,6 +85,7 @@ class HttpDriver final : public TcpDriver {
     exchange.busy = true;
     exchange.in_pieces = false;
     last_[operation.id.slot()] = connection + 1;
+    distrusted_[operation.id.slot()] = 0;
     send(connection, {out_.data(), request_of(operation).write(operation, out_.data())});
     ++stats_.frames_sent;
     return 1;
@@ -129,6 +130,7 @@ class HttpDriver final : public TcpDriver {
     bool in_pieces = false;              ///< The request needed more than one send.
     bool awaited = false;                ///< It is being made for an operation that waits.
     std::uint32_t unused_since = kUsed;  ///< The node's entry of `reloads_`, until its first reply.
+    std::uint64_t number = 0;            ///< From 1, in the order in which connections were made.
     ReplyReader reader;
     std::string unsent;  ///< The end of a request that the kernel did not take.
   };
@@ -172,6 +174,7 @@ class HttpDriver final : public TcpDriver {
         idle_(config.nodes.size(), IdleQueue(config.connections)),
         reloads_(config.nodes.size()),
         last_(config.in_flight_max),
+        distrusted_(config.in_flight_max),
         in_(kInputSize, '\0') {
     std::size_t size = 0;
     for (const auto* templates : {&requests_, &gets_}) {
@@ -194,7 +197,8 @@ class HttpDriver final : public TcpDriver {
       if (links_.state(connection) != State::kReady) [[unlikely]] {
         continue;
       }
-      if (exchanges_[connection].unused_since >= reloads_[operation.node]) [[likely]] {
+      if (exchanges_[connection].unused_since >= reloads_[operation.node] &&
+          exchanges_[connection].number > distrusted_[operation.id.slot()]) [[likely]] {
         return connection;
       }
       exchanges_[connection].awaited = true;
@@ -370,6 +374,7 @@ class HttpDriver final : public TcpDriver {
       idle_[links_.node(connection)].push(connection);
     }
     exchange.unused_since = reloads_[links_.node(connection)];
+    exchange.number = ++connections_made_;
   }
 
   void make_idle(std::size_t connection) noexcept {
@@ -402,6 +407,9 @@ class HttpDriver final : public TcpDriver {
       reloads = std::max(reloads, exchange.unused_since + 1);
     }
     const bool is_certain = exchange.broken || close == Close::kCrossed;
+    if (exchange.busy && !is_certain) {
+      distrusted_[exchange.id.slot()] = connections_made_;
+    }
     end_request(connection, is_certain ? load::Outcome::kRejected : load::Outcome::kUnknown,
                 load::Reason::kUnprocessed);
     links_.closed_idle(connection, why);
@@ -428,6 +436,10 @@ class HttpDriver final : public TcpDriver {
   std::vector<std::uint32_t>
       reloads_;                    ///< By node: how often it has dropped its unused connections.
   std::vector<std::size_t> last_;  ///< By slot: connection of its last operation + 1.
+  /// By slot: its next request takes no connection up to this number. A write is repeated only
+  /// once, and a server that has dropped one connection may be dropping all that it has.
+  std::vector<std::uint64_t> distrusted_;
+  std::uint64_t connections_made_ = 0;
   KnownHead known_head_;
   std::string out_;  ///< The request that is being written.
   std::string in_;   ///< What was received last.

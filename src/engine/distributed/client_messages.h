@@ -105,7 +105,7 @@ RAFTPERF_FIELDS(raftperf::load::Counts, attempts, redirects, mismatches, at_cap,
                 misses, resent, resent_unproven, waited_ns)
 RAFTPERF_FIELDS(raftperf::load::Histograms, response, service, lag, burst_lag, held, read_delay)
 RAFTPERF_FIELDS(raftperf::load::Tally, books, counts, histograms)
-RAFTPERF_FIELDS(raftperf::load::Refusal, words, since, lasts, node)
+RAFTPERF_FIELDS(raftperf::load::Refusal, words, since, lasts, node, due)
 RAFTPERF_FIELDS(raftperf::load::InFlightSamples, count, sum, sum_of_squares, max_in_second_half)
 RAFTPERF_FIELDS(raftperf::load::Worker::Facts, late_replies, bad_stamps, unanswered_at_window_start,
                 unsent_at_window_start, acknowledged, busy, looped, paused, under_way,

@@ -123,6 +123,7 @@ class MemberChange final : public Effect {
       return probe.remove_member(id, kChangeTimeout);
     }));
     note("removed", "");
+    steps_.back().is_event = true;
     return repeat("the removal", [&]() -> Result<void> {
       const bool is_seen = views()[node].membership == NodeView::Membership::kRemoved;
       return is_seen ? Result<void>() : Error{"the member is still listed"};
@@ -140,6 +141,7 @@ class MemberChange final : public Effect {
     (void)controls_.nodes.act(node_, cluster::NodeControl::Action::kKill);
     note("added", "");
     steps_.back().record.healing = true;
+    steps_.back().is_event = targets_.empty();
     TRY(controls_.nodes.act(node_, cluster::NodeControl::Action::kJoin, learner.members));
     started_ = Clock::now();
     return learner.id;

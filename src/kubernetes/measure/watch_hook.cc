@@ -42,15 +42,10 @@ record::SafetyRecord verdict_of(const record::WatchRecord& watch, const std::str
   if (watch.matched == 0) {
     return {.detail = "the watchers received no event"};
   }
-  return {
-      SafetyStatus::kOk,
-      fmt::format("{} watch events are ordered, unique and complete{}{}",
-                  report::count_text(watch.matched),
-                  watch.compacted > 0 ? ", apart from those that were compacted first" : "",
-                  watch.unchecked > 0
-                      ? fmt::format("; {} others match no acknowledged write and were not checked",
-                                    report::count_text(watch.unchecked))
-                      : "")};
+  return {SafetyStatus::kOk,
+          fmt::format("{} watch events are ordered, unique and complete{}",
+                      report::count_text(watch.matched),
+                      watch.compacted > 0 ? ", apart from those that were compacted first" : "")};
 }
 
 std::string lag_csv(const std::vector<load::WatchLag::Second>& seconds) {
@@ -80,16 +75,16 @@ class WatchHook final : public SessionHook {
         state_.load.workload.mix.lists_at) {
       const auto longest = lists->second.histograms.response.max();
       const auto at_s = static_cast<double>(interval.index);
-      lists_.emplace_back(at_s, at_s + 1 + to_seconds(longest.value_or(state_.load.timeout)));
+      lists_ = {lists_ ? lists_->first : at_s,
+                std::max(lists_ ? lists_->second : 0,
+                         at_s + 1 + to_seconds(longest.value_or(state_.load.timeout)))};
     }
-    tell_lag();
   }
 
   void after_load(const RunResult& result, load::Surroundings& surroundings) override {
     state_.load.add_hook = other_hook_;
     state_.load.driver.revisions = false;
     watchers_->finish(std::max(state_.load.drain, state_.load.timeout), state_.signals);
-    tell_lag();
     const load::WatchLag& lag = watchers_->check().lag();
     state_.record.watch_lag = record::summarize(lag.total());
     record::WatchRecord& watch = state_.record.watch.emplace(counts());
@@ -108,36 +103,19 @@ class WatchHook final : public SessionHook {
   }
 
  private:
-  void tell_lag() {
-    if (state_.callbacks.watch_lag) {
-      watchers_->take_recent_lag(state_.callbacks.watch_lag);
-    }
-  }
-
-  [[nodiscard]] bool is_stored(std::uint64_t revision) const {
-    const auto store = open_store(state_);
-    const auto stored = store ? (*store)->is_stored(revision) : Result<bool>(false);
-    return stored.ok() && *stored;
-  }
-
   Result<void> start() {
     TRY_ASSIGN(const auto store, open_store(state_));
     TRY_ASSIGN(const std::uint64_t revision, store->revision());
     const auto connect =
         [this](std::uint32_t member) -> Result<std::unique_ptr<drivers::WatchFeed>> {
       TRY_ASSIGN(const auto there, open_store(state_, member));
-      return there->open_feed(state_.load.workload.mix.groups,
-                              std::chrono::steady_clock::now() + kFeedConnectTimeout);
+      return there->open_feed(std::chrono::steady_clock::now() + kFeedConnectTimeout);
     };
-    watchers_.emplace(
-        state_.load, state_.plan.objects,
-        Watchers::Cluster{.members = [this] { return serving_nodes(state_); },
-                          .connect = connect,
-                          .compacted = [this] { return shared_->compacted.load(); },
-                          .is_stored = [this](std::uint64_t old) { return is_stored(old); },
-                          .revision = revision,
-                          .has_earlier_writes = state_.wrote_before || state_.record.auto_warmup ||
-                                                state_.record.cluster.idle_p50_ns});
+    watchers_.emplace(state_.load, state_.plan.objects,
+                      Watchers::Cluster{.members = [this] { return serving_nodes(state_); },
+                                        .connect = connect,
+                                        .compacted = [this] { return shared_->compacted.load(); },
+                                        .revision = revision});
     state_.load.driver.revisions = true;
     other_hook_ = state_.load.add_hook;
     state_.load.add_hook = [other = other_hook_,
@@ -159,8 +137,7 @@ class WatchHook final : public SessionHook {
                               .undelivered = totals.undelivered,
                               .compacted = totals.compacted,
                               .reconnects = watchers_->effort().reconnects,
-                              .cpu_s = to_seconds(watchers_->effort().cpu_time),
-                              .unchecked = totals.unchecked};
+                              .cpu_s = to_seconds(watchers_->effort().cpu_time)};
     for (const auto& [defect, violation] : totals.violations) {
       watch.violations.push_back(
           {std::string(to_string(defect)), violation.count, violation.example});
@@ -185,10 +162,7 @@ class WatchHook final : public SessionHook {
         })) {
       return "compaction";
     }
-    return std::ranges::any_of(lists_,
-                               [&](const auto& each) { return meets(each.first, each.second); })
-               ? "list"
-               : "";
+    return lists_ && meets(lists_->first, lists_->second) ? "list" : "";
   }
 
   void judge_watchers(load::Surroundings& surroundings) const {
@@ -217,7 +191,7 @@ class WatchHook final : public SessionHook {
   SessionOutputs& outputs_;
   std::optional<Watchers> watchers_;
   std::function<void(load::WorkerOptions&)> other_hook_;
-  std::vector<std::pair<double, double>> lists_;  ///< When those of `Mix::lists_at` ran, in s.
+  std::optional<std::pair<double, double>> lists_;  ///< When those of `Mix::lists_at` ran, in s.
 };
 
 }  // namespace

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/hooks/fault_hook.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "config/secrets.h"
@@ -39,6 +41,23 @@ fault::Service service_of(const load::Summary& summary, load::Duration p99_targe
   return service;
 }
 
+/// The reason for each fault that came when no load was there to measure it.
+std::vector<std::string> late_events(const std::vector<fault::Step>& steps,
+                                     const RunResult& result) {
+  const load::Window window = result.summary.window;
+  std::vector<std::string> reasons;
+  for (const fault::Step& step : steps) {
+    if (const load::Duration at = step.time - result.start; step.is_event && at >= window.end) {
+      const std::string& action = step.record.action;
+      reasons.push_back(fmt::format("{}: {} only at {:.1f} s, after the load had ended at {:.1f} s",
+                                    step.record.fault, action.empty() ? "injected" : action,
+                                    seconds(at - window.start),
+                                    seconds(window.end - window.start)));
+    }
+  }
+  return reasons;
+}
+
 class FaultHook final : public SessionHook {
  public:
   explicit FaultHook(SessionState& state)
@@ -65,16 +84,16 @@ class FaultHook final : public SessionHook {
 
   void after_load(const RunResult& result, load::Surroundings& surroundings) override {
     const std::uint64_t changes_at_end = state_.monitor ? state_.monitor->leader_changes() : 0;
-    const auto outcome =
-        injector_->settle([this] { return state_.signals.stopping(); },
-                          [this](const std::string& fault) {
-                            state_.callbacks.notice("waiting for the end of " + fault);
-                          });
+    auto outcome = injector_->settle([this] { return state_.signals.stopping(); },
+                                     [this](const std::string& fault) {
+                                       state_.callbacks.notice("waiting for the end of " + fault);
+                                     });
     for (auto [time, failure] : outcome.failures) {
       failure.at_s = seconds(time - (result.start + result.summary.window.start));
       state_.record.failures.push_back(std::move(failure));
     }
     state_.record.undisturbed = undisturbed_.response();
+    std::ranges::move(late_events(outcome.steps, result), std::back_inserter(outcome.missed));
     if (!outcome.missed.empty()) {
       surroundings.observed.push_back({"fault_missed", static_cast<double>(outcome.missed.size())});
     }

@@ -19,6 +19,7 @@ class RefusalHook final : public SessionHook {
     if (result.summary.outage() && was_disrupted(result)) {
       surroundings.circumstances |= conclude::kDisrupted;
     }
+    note_repetitions(result.summary, surroundings);
     if (result.refusal.words.empty()) {
       return;
     }
@@ -29,8 +30,9 @@ class RefusalHook final : public SessionHook {
     // Where everything is refused, no node stands out.
     const bool names_node =
         !refuses_all && result.refusal.node != load::kNoNode && state_.load.driver.nodes.size() > 1;
+    const load::Duration shown = refuses_all ? at : result.refusal.due - result.start;
     state_.record.cluster.events.push_back(
-        {.at_s = std::chrono::duration<double>(at - window.start).count(),
+        {.at_s = std::chrono::duration<double>(shown - window.start).count(),
          .node = names_node ? std::optional(result.refusal.node) : std::nullopt,
          .code = refuses_all ? "refuses_all" : "refused",
          .detail = record::server_line(
@@ -47,6 +49,17 @@ class RefusalHook final : public SessionHook {
   }
 
  private:
+  /// Had they not been repeated, so many would have failed the run. A fault is expected to end
+  /// connections.
+  static void note_repetitions(const load::Summary& summary, load::Surroundings& surroundings) {
+    const double share = static_cast<double>(summary.counts.resent_unproven) /
+                         std::max(1.0, static_cast<double>(summary.books.scheduled));
+    if (share >= load::kFailedShareMax && !surroundings.fault_planned) {
+      surroundings.observed.push_back(
+          {"sent_twice", 100 * share, 100 * load::kFailedShareMax, "%"});
+    }
+  }
+
   [[nodiscard]] bool was_disrupted(const RunResult& result) const {
     const load::Books& books = result.summary.books;
     const bool load_moved =
