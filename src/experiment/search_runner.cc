@@ -269,6 +269,10 @@ conclude::Statements SearchRunner::statements() const {
 
 void SearchRunner::fail(std::string_view code, const std::string& why) {
   ending_ = conclude::statement(code);
+  if (ending_->effect != conclude::Effect::kViolation) {  // Its run's row states that.
+    ending_->text =
+        fmt::format("The search of {} ended: {}", plan_.system, why.substr(0, why.find('\n')));
+  }
   problem_ = why;
   context_.listener.notice(plan_.system + ": " + why);
 }

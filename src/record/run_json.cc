@@ -4,6 +4,8 @@
 // them: a new field is a member of its struct, a line here, and a line in docs/RECORD_FORMAT.md.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -125,37 +127,6 @@ void list(const Fields& fields, PartRecord& part) {
 void list(const Fields& fields, VerbRecord& verb) {
   fields("kind", verb.verb);
   list(fields, verb.part);
-}
-
-void list(const Fields& fields, WatchViolationRecord& violation) {
-  fields("kind", violation.kind);
-  fields("count", violation.count);
-  fields("example", violation.example);
-}
-
-void list(const Fields& fields, WatchStallRecord& stall) {
-  fields("at_s", stall.at_s);
-  fields("length_s", stall.length_s);
-  fields("during", stall.during);
-}
-
-void list(const Fields& fields, WatchRecord& watch) {
-  fields("watchers", watch.watchers);
-  fields("from", watch.from);
-  fields("events", watch.events);
-  fields("matched", watch.matched);
-  fields("undelivered", watch.undelivered);
-  fields("compacted", watch.compacted);
-  fields("reconnects", watch.reconnects);
-  fields("cpu_s", watch.cpu_s);
-  fields("stalls", watch.stalls);
-  fields("violations", watch.violations);
-}
-
-void list(const Fields& fields, KubernetesRecord& model) {
-  fields("nodes", model.nodes);
-  fields("per_node_per_s", model.per_node_per_s);
-  fields("assumptions", model.assumptions);
 }
 
 void list(const Fields& fields, CheckPerfRecord& check) {
@@ -502,6 +473,26 @@ void list(const Fields& fields, NodeCostRecord& node) {
   fields("unknown", node.unknown);
 }
 
+/// In us, as wherever else a target is printed.
+void list(const Fields& fields, analysis::Target& target) {
+  for (const auto& [name, ns] :
+       {std::pair("p95_us", &target.p95_max_ns), std::pair("p99_us", &target.p99_max_ns),
+        std::pair("p99_9_us", &target.p99_9_max_ns)}) {
+    constexpr double kLongestUs = 9e15;
+    auto us = *ns ? std::optional(static_cast<double>(**ns) / 1000) : std::nullopt;
+    fields(name, us);
+    *ns = us ? std::optional<std::int64_t>(std::llround(1000 * std::clamp(*us, 0.0, kLongestUs)))
+             : std::nullopt;
+  }
+  fields("p99_over_p50", target.p99_over_p50_max);
+  std::string parts = to_text(target.p99_of_max_ns);
+  fields("p99_of", parts);
+  target.p99_of_max_ns = stored_part_latencies(parts);
+  std::string given = target.given_names();
+  fields("given", given);
+  target.mark_given(given);
+}
+
 /// What is timed apart from the whole.
 void list_parts(const Fields& fields, RunRecord& record) {
   for (const auto& [name, part] :
@@ -535,6 +526,7 @@ void list(const Fields& fields, RunRecord& record) {
   fields("durability", record.durability);
   fields("request_bytes", record.request_bytes);
   list_options(fields.at("options"), record.options);
+  fields.later("target", record.target);
   fields("window", record.window);
   fields("warmup", record.warmup_books);
   fields("books", record.books);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "kubernetes/record/records.h"
 #include "load/judgement.h"
 #include "load/operation.h"
 #include "load/summary.h"
@@ -18,7 +19,7 @@
 #include "record/fault_record.h"
 #include "record/flamegraph_record.h"
 #include "record/stall_record.h"
-#include "record/watch_record.h"
+#include "record/target.h"
 
 namespace raftperf::record {
 
@@ -200,13 +201,6 @@ struct SafetyRecord {
   std::string detail;
 };
 
-/// The cluster whose load `--workload kubernetes` stands for.
-struct KubernetesRecord {
-  std::uint64_t nodes = 0;
-  double per_node_per_s = 0;
-  std::string assumptions;
-};
-
 /// The verdict of `--workload check-perf`.
 struct CheckPerfRecord {
   std::string size;
@@ -274,6 +268,7 @@ struct RunRecord {
   std::string durability;
   std::optional<std::uint32_t> request_bytes;
   std::vector<OptionRecord> options;
+  std::optional<analysis::Target> target;  ///< None in older records.
   WindowRecord window;
   load::Books books;
   load::Books warmup_books;

@@ -145,6 +145,7 @@ void add_workload_and_faults(RunRecord& record) {
 
 void add_details(RunRecord& record) {
   record.window.busiest_per_s = 647;
+  record.target = {1001, 2002, 3003, 2.5, {4000}, 0b1010};
   record.counts.resent = 5;
   record.counts.resent_unproven = 2;
   record.counts.waited_ns = {1, 2, 3, 4};
@@ -360,7 +361,7 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
          pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
          pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
-         pointer == "/stalls/time_share" || pointer == "/pauses";
+         pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

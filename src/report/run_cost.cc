@@ -136,7 +136,7 @@ Blocks slow_syncs_line(const Nodes& nodes) {
     return {};
   }
   if (others > 0 && parts.size() + others == nodes.size()) {
-    parts.emplace_back("none on the other nodes");
+    parts.emplace_back(others == 1 ? "none on the other node" : "none on the other nodes");
   }
   return field("slow syncs", parts);
 }

@@ -8,14 +8,15 @@
 #include <string_view>
 #include <vector>
 
+#include "analysis/run_verdict.h"
 #include "base/escape.h"
 #include "base/json_text.h"
 #include "base/numbers.h"
 #include "base/table.h"
+#include "kubernetes/report/run_blocks.h"
 #include "report/answer.h"
 #include "report/failure_counts.h"
 #include "report/function_costs.h"
-#include "report/kubernetes_text.h"
 #include "report/outage_text.h"
 #include "report/printed.h"
 #include "report/run_conclusion.h"
@@ -24,7 +25,6 @@
 #include "report/stall_text.h"
 #include "report/terminal.h"
 #include "report/wait_text.h"
-#include "report/watch_text.h"
 #include "report/wrapping.h"
 
 namespace raftperf::report {
@@ -237,20 +237,6 @@ Blocks failures(const RunRecord& record, const SweepRow& row) {
   return field("failed", parts);
 }
 
-Blocks watches(const RunRecord& record) {
-  return record.watch ? field("watches", watch_parts(*record.watch)) : Blocks();
-}
-
-Blocks model(const RunRecord& record) {
-  if (!record.workload || !record.workload->kubernetes) {
-    return {};
-  }
-  const record::KubernetesRecord& model = *record.workload->kubernetes;
-  const std::vector<std::string> lines =
-      model_lines(model.assumptions, model.per_node_per_s, record.option("nodes").empty());
-  return field("model", {lines.front()}) + field("", {lines.back()});
-}
-
 Blocks outage(const RunRecord& record) {
   const std::string text = outage_text(record);
   const std::vector<std::string> nodes = node_event_parts(record);
@@ -262,14 +248,23 @@ Blocks outage(const RunRecord& record) {
 Blocks bottleneck(const RunRecord& record, const SweepRow& row, const analysis::Target& target,
                   Detail detail) {
   const bool is_missed = record.load.status == LoadStatus::kOverloaded ||
-                         !analysis::tail_of(row).beyond(target).empty();
+                         !analysis::tail_of(row).beyond(target).empty() ||
+                         !analysis::judge_run(record, target).missed.empty();
   const bool is_asked = is_missed || detail == Detail::kFull;
   // A periodic stall would miss the target at another rate.
   const bool has_period = record.stalls && record.stalls->period_s;
   return (is_asked || has_period ? stall_lines(record) : Blocks()) +
-         (is_asked && record.bottleneck && because_of_stalls(record).empty()
+         (is_asked && record.bottleneck && !is_limited_by_stalls(record)
               ? field("bottleneck", {record.bottleneck->detail})
               : Blocks());
+}
+
+/// That has the time of a change of the members; its event says only when it was noticed.
+bool is_in_fault_table(const RunRecord& record, const record::EventRecord& event) {
+  return std::ranges::any_of(record.faults, [&event](const record::FaultRecord& step) {
+    return event.code == "member_" + step.action &&
+           std::ranges::count(step.nodes, event.node.value_or(-1)) > 0;
+  });
 }
 
 /// What the cluster's events say about every number above.
@@ -290,7 +285,8 @@ Blocks events(const RunRecord& record) {
       text += field("left behind", {event.detail});
     } else if (event.code == "members") {
       text += field("members", {event.detail});
-    } else if (event.code.starts_with("member_") && event.node) {
+    } else if (event.code.starts_with("member_") && event.node &&
+               !is_in_fault_table(record, event)) {
       text += field("members", {fmt::format("node{} was {} by {:.1f} s: {}", *event.node,
                                             printable_text(event.code.substr(7)), event.at_s,
                                             printable_text(event.detail))});
@@ -422,15 +418,16 @@ double failed_share(const load::Books& books) {
   return due > 0 ? 1 - static_cast<double>(books.ok) / due : 0;
 }
 
-std::string run_summary(const RunRecord& record, const analysis::Target& target, Detail detail) {
+std::string run_summary(const RunRecord& record, const analysis::Target& target, Detail detail,
+                        conclude::Statements of_command) {
   const bool is_full = detail == Detail::kFull;
   const bool is_valid = record.rig.status == RigStatus::kValid;
   const bool is_carried = record.load.status == LoadStatus::kCarried;
   const SweepRow row = analysis::sweep_row(record);
   Blocks text = responses(record) + rates(record) + auto_warmup(record) + failures(record, row) +
-                wait_lines(record) + watches(record) + misses(record) +
+                wait_lines(record) + watch_blocks(record) + misses(record) +
                 bottleneck(record, row, target, detail) + outage(record) + events(record) +
-                run_cost_text(record, row.client_cpu_us) + workload(record) + model(record) +
+                run_cost_text(record, row.client_cpu_us) + workload(record) + model_blocks(record) +
                 cluster(record) + network(record) + safety(record) + history(record) +
                 flamegraph_lines(record);
   if (is_full || !is_valid) {
@@ -445,9 +442,10 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
   if (is_full) {
     text += books(record) + counts(record) + client(record) + floor(record);
   }
-  return printed(concluding(run_conclusion(record, target), {{.blocks = faults(record)},
-                                                             {.blocks = steps(record, target)},
-                                                             {.blocks = std::move(text)}}));
+  return printed(concluding(run_conclusion(record, target, std::move(of_command)),
+                            {{.blocks = faults(record)},
+                             {.blocks = steps(record, target)},
+                             {.blocks = std::move(text)}}));
 }
 
 }  // namespace raftperf::report
