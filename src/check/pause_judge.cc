@@ -58,9 +58,7 @@ PauseJudge::PauseJudge(const Summary& summary, const Surroundings& surroundings,
     : summary_(summary),
       surroundings_(surroundings),
       load_(load),
-      foreign_(diagnose::find_stalls(summary, surroundings.machines)) {
-  std::erase_if(foreign_, [](const diagnose::Stall& stall) { return !stall.is_foreign; });
-}
+      stalls_(diagnose::find_stalls(summary, surroundings.machines)) {}
 
 std::vector<Finding> PauseJudge::findings(const Part& part, const RigJudgement& so_far) const {
   std::vector<Finding> found;
@@ -158,17 +156,22 @@ std::optional<Finding> PauseJudge::of_tail(const Part& part) const {
             : part.time;
   std::vector<diagnose::Stall> stalls;
   std::map<const WatchedMachine*, double> stalled_s;
-  for (const diagnose::Stall& stall : foreign_) {
+  double own_s = 0;
+  for (const diagnose::Stall& stall : stalls_) {
     if (stall.to_s > time.from && stall.from_s < time.to) {
       stalls.push_back(stall);
-      stalled_s[stall.machine] += stall.length_s();
+      (stall.is_foreign ? stalled_s[stall.machine] : own_s) += stall.length_s();
     }
   }
-  if (stalls.empty() || response.empty()) {
+  if (stalled_s.empty() || response.empty()) {
     return std::nullopt;
   }
-  const auto* culprit =
-      std::ranges::max_element(stalled_s, {}, [](const auto& each) { return each.second; })->first;
+  const auto [culprit, culprit_s] =
+      *std::ranges::max_element(stalled_s, {}, [](const auto& each) { return each.second; });
+  // A machine that causes most of the stalled time also lengthens the system's own stalls.
+  if (culprit == nullptr || culprit_s <= own_s) {
+    std::erase_if(stalls, [](const diagnose::Stall& stall) { return !stall.is_foreign; });
+  }
   const double margin = share_margin(part.seconds, &SecondLatency::p99);
   for (const Quantile& quantile : surroundings_.judged) {
     const double measured_s = seconds_of(response.at(quantile).value_or(Duration{0}));

@@ -43,7 +43,7 @@ class PauseJudge {
   const Summary& summary_;
   const Surroundings& surroundings_;
   LoadStatus load_;
-  std::vector<diagnose::Stall> foreign_;
+  std::vector<diagnose::Stall> stalls_;
 };
 
 }  // namespace raftperf::load

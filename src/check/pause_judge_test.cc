@@ -128,6 +128,13 @@ TEST_F(Paused, PausesThatDoNotSetP99ChangeNothing) {
   EXPECT_EQ(record.rig.notes.at(0).code, "machine_pauses");
 }
 
+TEST_F(Paused, TheMachineIsNamedIfItCausesMostOfTheStalledTime) {
+  pause_machine({15ms, 200ms, 100ms});
+  pause_server({70ms, 2s, 1s});
+  EXPECT_EQ(verdict(), "SUSPECT machine_pauses");
+  EXPECT_EQ(record.bottleneck.value().code, "machine");
+}
+
 TEST_F(Paused, ARarePauseMattersOnlyForAHigherPercentile) {
   pause_machine({40ms, 20s});
   EXPECT_EQ(verdict(), "VALID");

@@ -242,16 +242,13 @@ std::optional<Bottleneck> find_bottleneck(const Summary& summary, const Surround
   if (!resource) {
     resource = used_up_client(summary);
   }
-  const Bottleneck machine{"machine", pause_words(record.pauses)};
-  if (record.stalls && stalls_decide(summary, *record.stalls)) {
-    return record.stalls->causes.front().cause == record::cause::kMachine
-               ? machine
-               : of_stalls(*record.stalls, resource);
-  }
   // A paused machine makes its cores look busy, and its threads look starved.
   if (std::ranges::any_of(record.rig.reasons, conclude::is_machine_pause,
                           &record::FindingRecord::code)) {
-    return machine;
+    return Bottleneck{"machine", pause_words(record.pauses)};
+  }
+  if (record.stalls && stalls_decide(summary, *record.stalls)) {
+    return of_stalls(*record.stalls, resource);
   }
   const load::Duration p50 = summary.histograms.response.at(load::kP50).value_or(load::Duration{0});
   const double p50_s = seconds_of(p50);

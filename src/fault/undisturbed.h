@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <memory>
 #include <optional>
 
+#include "load/judgement.h"
 #include "load/latency_recorder.h"
 #include "record/run_record.h"
 
@@ -21,21 +23,29 @@ class Undisturbed {
     }
     // An operation that is due just before a fault can still be caught by it.
     if ((second.index + 1) * load::kIntervalLength < first_fault_) {
-      (before_ ? *before_ : before_.emplace(response.range_max())).add(response);
-    } else if (!best_ || response.at(load::kP99)->count() < best_->at(load::kP99)) {
-      best_ = record::summarize(response);
+      if (!before_) {
+        before_ = std::make_shared<load::Histogram>(response.range_max());
+      }
+      before_->add(response);
+      seconds_ = {.response = before_, .first = 0, .end = second.index + 1};
+    } else if (!before_ &&
+               (!seconds_ || response.at(load::kP99) < seconds_->response->at(load::kP99))) {
+      const auto best = std::make_shared<load::Histogram>(response.range_max());
+      best->add(response);
+      seconds_ = {.response = best, .first = second.index, .end = second.index + 1};
     }
   }
 
-  /// None if nothing succeeded.
+  /// None if nothing succeeded, as for the next.
+  [[nodiscard]] const std::optional<load::JudgedSeconds>& seconds() const { return seconds_; }
   [[nodiscard]] std::optional<record::LatencyRecord> response() const {
-    return before_ ? record::summarize(*before_) : best_;
+    return seconds_ ? std::optional(record::summarize(*seconds_->response)) : std::nullopt;
   }
 
  private:
   load::Duration first_fault_;
-  std::optional<load::Histogram> before_;
-  std::optional<record::LatencyRecord> best_;
+  std::shared_ptr<load::Histogram> before_;
+  std::optional<load::JudgedSeconds> seconds_;
 };
 
 }  // namespace raftperf::fault

@@ -196,7 +196,7 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
   }
   if (capacity.left_out > 0) {
     remarks.push_back(fmt::format(
-        "{} {} not counted, because other programs or virtual machines took CPU time",
+        "{} {} not counted, because the machine paused or other programs took CPU time",
         capacity.left_out,
         capacity.passes > 0 ? fmt::format("of {} passes {}", capacity.passes + capacity.left_out,
                                           capacity.left_out == 1 ? "was" : "were")

@@ -12,6 +12,7 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "conclude/statements.h"
+#include "diagnose/wording.h"
 #include "report/answer.h"
 #include "report/deciding_stall.h"
 #include "report/failure_counts.h"
@@ -249,6 +250,10 @@ std::string main_reason(const RunRecord& record) {
   const record::FindingRecord& main = reasons.front().code == "step"
                                           ? reasons.front()
                                           : *std::ranges::min_element(reasons, {}, rank);
+  if (const std::string pauses = diagnose::pause_words(record.pauses);
+      conclude::is_machine_pause(main.code) && !pauses.empty()) {
+    return printable_text(pauses);
+  }
   return std::string(load::words_of(main.code)) +
          (record.rig.status == RigStatus::kInvalid ? evidence_of(record, main) : "");
 }

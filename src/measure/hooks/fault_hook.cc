@@ -93,6 +93,10 @@ class FaultHook final : public SessionHook {
       state_.record.failures.push_back(std::move(failure));
     }
     state_.record.undisturbed = undisturbed_.response();
+    if (const auto& apart = undisturbed_.seconds();
+        apart && apart->response->at(load::kP99) > state_.plan.faults.p99_target) {
+      surroundings.slow_apart_from_faults = apart;
+    }
     std::ranges::move(late_events(outcome.steps, result), std::back_inserter(outcome.missed));
     if (!outcome.missed.empty()) {
       surroundings.observed.push_back({"fault_missed", static_cast<double>(outcome.missed.size())});

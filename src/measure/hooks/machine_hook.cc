@@ -38,11 +38,10 @@ class MachineHook final : public SessionHook {
     if (state_.plan.durability == "fsync" && !state_.plan.is_external) {
       surroundings.circumstances |= conclude::kSynced;
     }
-    for (const record::OptionRecord& option : state_.plan.options) {
-      const auto* limited =
-          std::ranges::find(load::kQuantiles, option.name, &load::Quantile::field);
-      if (limited != load::kQuantiles.end() && limited != &load::kP99 && !option.value.empty()) {
-        surroundings.judged.push_back(*limited);
+    for (const auto& [name, limit] : analysis::kTargetPercentiles) {
+      if (state_.plan.target.*limit && limit != &analysis::Target::p99_max_ns) {
+        surroundings.judged.push_back(
+            *std::ranges::find(load::kQuantiles, std::string_view(name), &load::Quantile::name));
       }
     }
     if (watch_) {

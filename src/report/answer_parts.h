@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The tables and notes below an answer's headline, and what all three ask about the answer.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "analysis/findings.h"
+#include "report/document.h"
+
+namespace raftperf::report {
+
+/// REQUIRES: the machine was the limit.
+inline analysis::Bound machine_bound(const analysis::SystemAnswer& system) {
+  return system.capacity ? system.capacity->bound : analysis::Bound::kBaseline;
+}
+
+inline bool is_searched(const analysis::Answer& answer) {
+  return std::ranges::any_of(
+      answer.systems, [](const analysis::SystemAnswer& each) { return each.capacity.has_value(); });
+}
+
+/// As after `bench --quick`.
+inline bool is_throughput_only(const analysis::Answer& answer) {
+  return is_searched(answer) &&
+         std::ranges::all_of(answer.systems, [](const analysis::SystemAnswer& each) {
+           return !each.capacity || each.capacity->is_throughput_only();
+         });
+}
+
+inline bool is_known(const analysis::SystemAnswer& system) {
+  return system.rate_per_s || system.limit == analysis::SystemAnswer::Limit::kSystem;
+}
+
+/// Of the figure that is the system's result.
+inline const std::string& doubt_of(const analysis::SystemAnswer& system) {
+  return system.capacity && system.capacity->is_throughput_only() ? system.throughput_doubt
+                                                                  : system.doubt;
+}
+
+/// Sweep tables of other load generators have no CPU time.
+inline bool has_cpu(const analysis::Answer& answer) {
+  return std::any_of(
+      answer.systems.begin(), answer.systems.end(), [](const analysis::SystemAnswer& system) {
+        return system.at.leader_cpu_us || system.at.follower_cpu_us || system.at.client_cpu_us;
+      });
+}
+
+template <typename T>
+void append(std::vector<T>& to, const std::vector<T>& more) {
+  to.insert(to.end(), more.begin(), more.end());
+}
+
+/// A row for each system; after a search, latency and cost follow in a table of their own.
+std::vector<Table> answer_tables(const analysis::Answer& answer);
+
+/// What ends each answer, and what makes them unlike; a line each.
+std::vector<std::string> answer_notes(const analysis::Answer& answer);
+
+}  // namespace raftperf::report
