@@ -54,7 +54,8 @@ async function real(place) {
 async function modelled(place) {
   const address = await startEtcd(place, program);
   const tool = place.start([program, "run", "etcd", "--nodes", address, "--workload", `kubernetes:${NODES}`, "--pods-per-node",
-    `${PODS_PER_NODE}`, "--pod-lifetime", `${LIFETIME_S}s`, "--value-size", `${POD_BYTES}`, "--warmup", "0", "--measure", "26s"]);
+    `${PODS_PER_NODE}`, "--pod-lifetime", `${LIFETIME_S}s`, "--value-size", `${POD_BYTES}`,
+    "--api-servers", "1", "--warmup", "0", "--measure", "26s"]);
   await until(() => tool.output().includes(" s at qps="), tool.output);
   return ratesDuring(address, Object.values(COUNTERS), () => sleep(20_000));
 }

@@ -198,7 +198,8 @@ struct SystemAnswer {
   std::string limitations{};
   std::optional<double> per_node_per_s{};
   std::string assumptions{};
-  std::string watch_stalled{};  ///< At `missed_per_s`.
+  std::string watch_stalled{};      ///< At `missed_per_s`.
+  std::optional<SweepRow> sized{};  ///< At the sustained rate, with the worst sizing of its trials.
 };
 
 struct Answer {

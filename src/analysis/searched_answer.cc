@@ -9,6 +9,7 @@
 #include <map>
 
 #include "analysis/ladder.h"
+#include "kubernetes/record/sizing.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -82,6 +83,12 @@ void take_rungs(const std::vector<Rung>& rungs, SystemAnswer& system) {
     if (rung.trials.front()->is(Purpose::kLadder)) {
       system.curve.push_back(merged(rung));
     }
+    if (rung.rate_per_s == (capacity.held ? capacity.held->rate_per_s : capacity.passing_per_s)) {
+      system.sized = *rung.trials.front()->row;
+      for (const Trial* trial : rung.trials) {
+        raise_sizing(*system.sized, *trial->row);
+      }
+    }
     if (rung.rate_per_s == capacity.passing_per_s) {
       std::vector<const SweepRow*> rows(rung.trials.size());
       std::ranges::transform(rung.trials, rows.begin(), &Trial::row);
@@ -146,7 +153,7 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
   const Capacity& capacity = system.capacity.emplace(capacity_of(searched, answer.target));
   system.per_node_per_s =
       searched.front().per_node_per_s > 0 ? searched.front().per_node_per_s : std::nullopt;
-  system.assumptions = searched.front().assumptions;
+  system.assumptions = trials.front().row->assumptions;
   const auto& range = capacity.within_target;
   system.rate_per_s = range ? std::optional(range->estimate_per_s) : std::nullopt;
   system.limit = capacity.bound == Bound::kUntried ? Limit::kRange

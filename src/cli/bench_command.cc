@@ -15,8 +15,7 @@ namespace {
 
 constexpr const char* kWithin = "3m";
 constexpr double kPrecisionPercent = 10;
-constexpr std::chrono::seconds kQuickWithin{32};       // Five systems stay under three minutes.
-constexpr std::chrono::minutes kKubernetesWithin{20};  // Each trial preloads its own database.
+constexpr std::chrono::seconds kQuickWithin{32};  // Five systems stay under three minutes.
 
 /// `raftperf bench [SYSTEM...]`: from nothing to the answer: how much load does each system carry
 /// within the target on this machine?
@@ -45,9 +44,7 @@ class BenchCommand final : public Command {
     TRY_ASSIGN(auto goal, budget_.goal(options_));
     if (quick_) {
       TRY(shorten(goal));
-    } else if (!budget_.within_option.given() && run::is_kubernetes(options_)) {
-      goal.within = kKubernetesWithin;
-    } else if (!budget_.within_option.given()) {
+    } else if (!budget_.within_option.given() && !run::is_kubernetes(options_)) {
       goal.within = experiment::default_bench_time(options_);
       TRY(options_.set("measure", std::string(options_.text("measure"))));
     }

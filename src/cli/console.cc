@@ -18,10 +18,10 @@
 namespace raftperf::cli {
 namespace {
 
-Table pass_table() {
+Table pass_table(report::PerNode per_node_per_s) {
   return {.columns = {{"pass", Align::kNumber, 4},
                       {"system", Align::kText, 14},
-                      {"edge, /s", Align::kNumber, 8},
+                      {report::edge_title(per_node_per_s), Align::kNumber, 8},
                       {"its range", Align::kNumber, 18},
                       {"throughput", Align::kNumber, 11},
                       {"used", Align::kNumber, 4},
@@ -44,6 +44,8 @@ const experiment::Context& Console::start() {
 
 run::SessionCallbacks Console::run_started(const run::Plan& plan) {
   using Runs = ProgressLine::Runs;
+  const auto& model = plan.objects.model;
+  per_node_per_s_ = model ? std::optional(model->per_node_per_s) : std::nullopt;
   auto callbacks =
       progress_.callbacks(plan, shows_ == Shows::kEverySecond ? Runs::kOne : Runs::kMany);
   if (shows_ == Shows::kEverySecond) {
@@ -56,6 +58,9 @@ run::SessionCallbacks Console::run_started(const run::Plan& plan) {
           "clients; `raftperf run --rate` sends a fixed load",
           nodes);
       say(stderr, "{}\n", report::wrapped(warning, 2));
+    }
+    if (model && plan.load.mode == load::LoadMode::kOpen) {
+      progress_.notice(fmt::format("trying {} nodes", report::count_text(model->nodes)));
     }
     callbacks.step = [this](const std::string& text) {
       if (text.starts_with("warming up") || text.starts_with("writing keys") ||
@@ -90,14 +95,15 @@ void Console::throughput_measured(const std::vector<analysis::SweepRow>& rows) {
 void Console::pass_ended(const std::string& system, std::span<const experiment::TrialRequest> pass,
                          const analysis::Capacity& capacity, load::Duration left) {
   if (!std::exchange(has_pass_header_, true)) {
-    say(stream_, "\n{}", to_text(pass_table()));
+    say(stream_, "\n{}", to_text(pass_table(per_node_per_s_)));
   }
   const auto& edge = capacity.within_target;
-  Table table = pass_table();
+  Table table = pass_table(per_node_per_s_);
   table.rows.push_back(
       {std::to_string(pass.front().pass), system,
-       edge ? report::bare_rate(edge->estimate_per_s) : "-",
-       edge && capacity.passes >= analysis::kPassesMin ? report::range_text(*edge) : "-",
+       edge ? report::bare_rate(edge->estimate_per_s, per_node_per_s_) : "-",
+       edge && capacity.passes >= analysis::kPassesMin ? report::range_text(*edge, per_node_per_s_)
+                                                       : "-",
        capacity.throughput ? report::offered_text(capacity.throughput->estimate_per_s) : "-",
        std::to_string(capacity.passes), left.count() > 0 ? sweep::rough_text(left) : "-"});
   say(stream_, "{}", rows_text(table));

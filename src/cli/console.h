@@ -46,6 +46,7 @@ class Console final : public experiment::Listener {
   Shows shows_;
   std::set<std::string> saturated_;  ///< External clusters that the user has been warned about.
   bool has_pass_header_ = false;
+  std::optional<double> per_node_per_s_;  ///< Of the latest run, if it has the Kubernetes load.
   ProgressLine progress_;
   run::Signals signals_;
   std::optional<Interrupts> interrupts_;

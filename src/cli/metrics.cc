@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <map>
 #include <mutex>
 #include <system_error>
 #include <thread>
@@ -86,15 +87,22 @@ class Text {
 
   void histogram(std::string_view name, std::string_view help, const Buckets& buckets) {
     family(name, "histogram", help);
+    series(buckets, "");
+  }
+
+  /// Of the current family, which is a histogram.
+  void series(const Buckets& buckets, const std::string& labels) {
+    const std::string lead = labels.empty() ? "" : labels + ",";
     std::uint64_t below = 0;
     for (std::size_t i = 0; i < kBounds.size(); ++i) {
       below += buckets.counts[i];
-      sample(below, fmt::format("le=\"{}\"", static_cast<double>(kBounds[i]) / kNsPerSecond),
+      sample(below,
+             fmt::format("{}le=\"{}\"", lead, static_cast<double>(kBounds[i]) / kNsPerSecond),
              "_bucket");
     }
-    sample(buckets.count, "le=\"+Inf\"", "_bucket");
-    sample(buckets.sum_s, "", "_sum");
-    sample(buckets.count, "", "_count");
+    sample(buckets.count, lead + "le=\"+Inf\"", "_bucket");
+    sample(buckets.sum_s, labels, "_sum");
+    sample(buckets.count, labels, "_count");
   }
 
   [[nodiscard]] std::string take() && { return std::move(text_); }
@@ -103,6 +111,27 @@ class Text {
   std::string_view name_;
   std::string text_;
 };
+
+/// One kind of operation of a mix.
+struct KindNumbers {
+  Buckets response;
+  std::uint64_t failed = 0;
+};
+
+void write_kinds(const std::map<load::Verb, KindNumbers>& kinds, Text& text) {
+  if (kinds.empty()) {
+    return;
+  }
+  const auto label = [](load::Verb verb) { return fmt::format("kind=\"{}\"", to_string(verb)); };
+  text.family("kind_response_seconds", "histogram", "Latency of each kind of operation of a mix.");
+  for (const auto& [verb, numbers] : kinds) {
+    text.series(numbers.response, label(verb));
+  }
+  text.family("kind_failures_total", "counter", "Operations of each kind that did not succeed.");
+  for (const auto& [verb, numbers] : kinds) {
+    text.sample(numbers.failed, label(verb));
+  }
+}
 
 /// A label's value, in which anything may stand.
 std::string label_value(std::string_view value) {
@@ -137,6 +166,8 @@ struct Metrics::Numbers {
     load::Counts counts;
     Buckets response;
     Buckets lag;
+    std::map<load::Verb, KindNumbers> kinds;
+    std::optional<Buckets> watch_lag;  ///< None without watchers.
     std::optional<run::Progress> now;  ///< None between runs.
   };
 
@@ -228,6 +259,16 @@ void Metrics::add(const run::SecondReport& second) {
   values.counts.add(second.interval.counts);
   values.response.add(second.interval.histograms.response);
   values.lag.add(second.interval.histograms.lag);
+  for (const auto& [verb, tally] : second.interval.by_verb) {
+    values.kinds[verb].response.add(tally.histograms.response);
+    values.kinds[verb].failed += tally.books.scheduled - tally.books.ok;
+  }
+}
+
+void Metrics::add_watch_lag(const load::Histogram& lags) {
+  const std::lock_guard lock(numbers_->mutex);
+  std::optional<Buckets>& all = numbers_->values.watch_lag;
+  (all ? *all : all.emplace()).add(lags);
 }
 
 void Metrics::update(const run::Progress& now) {
@@ -266,6 +307,12 @@ std::string Metrics::text() const {
   text.histogram("response_seconds",
                  "Latency of successful operations, from their scheduled start.", values.response);
   text.histogram("lag_seconds", "Delay from scheduled start to send; open loop only.", values.lag);
+  write_kinds(values.kinds, text);
+  if (values.watch_lag) {
+    text.histogram("watch_lag_seconds",
+                   "From a write's scheduled start until a watcher has its event.",
+                   *values.watch_lag);
+  }
   text.gauge("offered_rate", "Scheduled operations per second.", now.offered_per_s);
   text.gauge("in_flight_operations", "Operations in flight.", now.in_flight);
   text.gauge("leader_node", "Number of the node that leads, from 0; -1 if none is known.",

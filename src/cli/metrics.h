@@ -25,6 +25,7 @@ class Metrics {
 
   void begin(const run::Plan& run);
   void add(const run::SecondReport& second);
+  void add_watch_lag(const load::Histogram& lags);
   void update(const run::Progress& now);
   /// The run is over: nobody leads and nothing is in flight, as far as we know.
   void end();

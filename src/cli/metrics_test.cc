@@ -148,5 +148,20 @@ TEST(ProgressAsJson, HasErrorsByReasonAndNullForWhatIsNotKnown) {
   EXPECT_EQ(json["failed_by"]["unknown"]["timeout"], 0);
 }
 
+TEST(Metrics, HasEachKindOfAMixAndTheLagOfWatches) {
+  Metrics metrics;
+  EXPECT_EQ(metrics.text().find("watch_lag"), std::string::npos);
+  load::Interval interval(20s, load::Reads::kNone, std::array{load::Verb::kList});
+  load::Tally& lists = interval.by_verb.at(load::Verb::kList);
+  lists.histograms.response.record(2s);
+  lists.books = {.scheduled = 3, .ok = 1};
+  metrics.add({.interval = interval});
+  metrics.add_watch_lag(lists.histograms.response);
+  EXPECT_EQ(value_of(metrics, R"(kind_response_seconds_bucket{kind="list",le="1.5"})"), "0");
+  EXPECT_EQ(value_of(metrics, R"(kind_response_seconds_bucket{kind="list",le="3"})"), "1");
+  EXPECT_EQ(value_of(metrics, R"(kind_failures_total{kind="list"})"), "2");
+  EXPECT_EQ(value_of(metrics, "watch_lag_seconds_count"), "1");
+}
+
 }  // namespace
 }  // namespace raftperf::cli

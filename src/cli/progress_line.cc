@@ -159,6 +159,7 @@ run::SessionCallbacks ProgressLine::callbacks(const run::Plan& session, Runs run
   if (metrics_) {
     metrics_->begin(session);
     callbacks.second = [this](const run::SecondReport& second) { metrics_->add(second); };
+    callbacks.watch_lag = [this](const load::Histogram& lags) { metrics_->add_watch_lag(lags); };
     callbacks.progress = [this, show = callbacks.progress](const run::Progress& now) {
       metrics_->update(now);
       show(now);

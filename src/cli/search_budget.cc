@@ -5,6 +5,7 @@
 
 #include "base/prefixed.h"
 #include "base/units.h"
+#include "kubernetes/plan/plan_model.h"
 
 namespace raftperf::cli {
 
@@ -32,6 +33,9 @@ Result<experiment::SearchGoal> SearchBudget::goal(const Options& options) const 
   }
   experiment::SearchGoal read{.precision = precision_percent / 100};
   TRY_ASSIGN(read.within, prefixed("--within ", parse_duration(within)));
+  if (!within_option.given() && run::is_kubernetes(options)) {
+    read.within = run::kKubernetesWithin;
+  }
   TRY_ASSIGN(read.target, target_of(options));
   return read;
 }

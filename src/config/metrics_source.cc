@@ -78,7 +78,10 @@ MetricsSource read_metrics(TomlReader& top, const std::map<std::string, std::uin
                        .cpu_seconds = read_metric(*table, "cpu_seconds"),
                        .resident_bytes = read_metric(*table, "resident_bytes"),
                        .network_bytes = table->texts("network_bytes"),
-                       .snapshots_installed = read_metric(*table, "snapshots_installed")};
+                       .snapshots_installed = read_metric(*table, "snapshots_installed"),
+                       .commits = read_duration_metric(*table, "commits"),
+                       .database_bytes = read_metric(*table, "database_bytes"),
+                       .quota_bytes = read_metric(*table, "quota_bytes")};
   for (const std::string& name : source.network_bytes) {
     check_metric(*table, "network_bytes", name);
   }

@@ -29,6 +29,10 @@ struct MetricsSource {
   std::string resident_bytes;
   std::vector<std::string> network_bytes;  ///< Added up.
   std::string snapshots_installed;         ///< Those received from a leader.
+  // Of the database behind the log.
+  std::string commits{};  ///< A histogram of durations.
+  std::string database_bytes{};
+  std::string quota_bytes{};
 };
 
 /// The seconds in one unit of a duration metric, by the end of its name; 0 if that names none.

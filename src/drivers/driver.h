@@ -45,7 +45,9 @@ struct DriverConfig {
   bool revisions = false;             ///< A write's `Completion::value` must be its revision.
   std::string key_prefix{};           ///< Of the run.
   std::vector<std::string> groups{};  ///< Of a mix.
-  std::uint32_t page_size = 0;        ///< Of its lists.
+  std::uint32_t page_size = 0;        ///< Of its lists, as the next: see `load::Mix`.
+  std::uint32_t page_bytes_max = 0;
+  std::chrono::seconds lease_ttl{0};
 };
 
 /// What the transport did so far. Counts of the driver's own I/O, not of operations.
@@ -125,7 +127,7 @@ class Driver {
 using DriverPtr = std::unique_ptr<Driver>;
 
 /// Raised when Driver, DriverConfig or anything they contain changes.
-inline constexpr int kPluginAbi = 8;
+inline constexpr int kPluginAbi = 9;
 
 /// How many connections a worker has to each node.
 enum class Connections : std::uint8_t {

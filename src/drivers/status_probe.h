@@ -72,6 +72,7 @@ struct Storage {
   std::uint64_t quota_bytes = 0;
   bool quota_assumed = false;  ///< The node does not report it: this is the system's default.
   bool full = false;           ///< It refuses writes until an operator steps in.
+  std::string member{};        ///< "node1 (10.0.0.2:2379)"
 };
 
 /// Asks one node for its state, and for the two things that a cluster needs besides:

@@ -33,6 +33,8 @@ drivers::DriverConfig driver_config(const RunPlan& plan) {
     config.groups.push_back(group.name);
   }
   config.page_size = plan.workload.mix.page_size;
+  config.page_bytes_max = plan.workload.mix.page_bytes_max;
+  config.lease_ttl = plan.workload.mix.lease_ttl;
   return config;
 }
 

@@ -138,15 +138,17 @@ std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,
     return TrialRequest{.purpose = Purpose::kStart, .measure_s = options.short_s};
   }
   const std::vector<Trial> trials = analysis::decided_trials(rows, options.target);
+  const bool climbs = options.first_per_s > 0;
   if (trials.empty()) {
-    return request(Purpose::kBracket, rows.front().achieved_per_s.value_or(0), options);
+    return request(Purpose::kBracket,
+                   climbs ? options.first_per_s : rows.front().achieved_per_s.value_or(0), options);
   }
   const double most = most_achieved(trials);
   const auto [lowest, highest] = std::ranges::minmax_element(trials, {}, &Trial::rate_per_s);
   // A stall at the end of a trial looks like saturation, until a higher rate is achieved.
   const bool saturated = std::ranges::any_of(
       trials, [most](const Trial& each) { return each.saturated() && each.rate_per_s >= most; });
-  if (!saturated && highest->rate_per_s < options.highest_per_s) {
+  if (!saturated && (!climbs || highest->passed()) && highest->rate_per_s < options.highest_per_s) {
     return request(Purpose::kBracket, highest->rate_per_s * kStepUp, options);
   }
   if (std::ranges::any_of(trials, &Trial::passed) || lowest->rate_per_s <= lowest_rate(options)) {

@@ -8,8 +8,10 @@
 
 #include "base/check.h"
 #include "experiment/systems.h"
+#include "kubernetes/plan/plan_model.h"
 #include "plan/make_plan.h"
 #include "plan/plan_faults.h"
+#include "plan/plan_preset.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -137,6 +139,11 @@ Result<SweepSchedule> plan_chaos(const std::vector<std::string>& systems, const 
     if (faults_of(system) == nullptr) {
       return Error{
           fmt::format("{}: missing key `fault` (example: fault = [\"kill-leader@2s\"])", file)};
+    }
+    if (run::is_kubernetes(flags) && run::workload_argument(flags)) {  // It has a rate of its own.
+      std::erase_if(system.settings, [](const sweep::Setting& setting) {
+        return setting.line != 0 && (setting.option == "rate" || setting.option == "burst");
+      });
     }
     for (const std::string& fault : *faults_of(system)) {
       TRY_ASSIGN(const Options options, options_with(fault, system, flags));

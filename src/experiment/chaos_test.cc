@@ -40,6 +40,16 @@ TEST_F(ChaosCheck, IsLeftOutAndNamedWithoutReads) {
   EXPECT_EQ(plan.left_out.back().reason, "profile uniform has no reads");
 }
 
+TEST_F(ChaosCheck, TakesTheRateOfAKubernetesCluster) {
+  ASSERT_TRUE(options_.give("workload", "kubernetes:96").ok());
+  std::filesystem::permissions(write("etcd", ""), std::filesystem::perms::owner_all);
+  const auto plan = plan_chaos({"etcd"}, options_, place_);
+  ASSERT_TRUE(plan.ok()) << plan.error();
+  const run::Plan& first = plan->runs.at(0).session;
+  EXPECT_EQ(first.load.schedule.rate.per_second(), 20);
+  EXPECT_EQ(first.objects.history, std::chrono::minutes(10));
+}
+
 TEST_F(ChaosCheck, SeesOperationsThatOverlap) {
   const SweepSchedule plan = plan_with("");
   ASSERT_FALSE(plan.runs.empty());

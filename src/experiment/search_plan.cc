@@ -28,13 +28,25 @@ constexpr double kPassesTypical = 20;
 
 /// Each rate stands for a number of nodes, up to the one after the workload's colon.
 Result<void> plan_in_nodes(SearchPlan& plan) {
-  constexpr double kTrialMinS = 10;  // For a restart and two compactions, apart from each other.
+  constexpr std::chrono::seconds kTrialMin{10};  // For a compaction, lists and an expiry in turn.
+  constexpr double kFirstShare = 1.0 / 16;
   TRY_ASSIGN(const auto load, prefixed("--workload: ", run::kubernetes_load(plan.options)));
   const std::uint64_t nodes = load.nodes.value_or(load::KubernetesModel::kSupportedNodes);
-  plan.search.highest_per_s =
-      analysis::rounded_rate(static_cast<double>(nodes) * load.model.per_node_per_s());
+  TRY(prefixed("--workload: ", run::check_object_count(load.model.mix(nodes))));
+  // A rate has three digits. It is rounded up, or the search would end just short of those nodes.
+  const double per_node = load.model.per_node_per_s();
+  SearchOptions& search = plan.search;
+  search.highest_per_s = analysis::rounded_rate(static_cast<double>(nodes) * per_node);
+  for (double rate = search.highest_per_s;
+       std::round(search.highest_per_s / per_node) < static_cast<double>(nodes);) {
+    rate *= 1.0005;
+    search.highest_per_s = analysis::rounded_rate(rate);
+  }
+  search.first_per_s = kFirstShare * search.highest_per_s;
   if (!plan.options.given("measure")) {
-    plan.search.short_s = std::max(plan.search.short_s, kTrialMinS);
+    search.short_s =
+        std::max(search.short_s,
+                 Seconds(std::max(kTrialMin, run::shortest_window(search.highest_per_s))).count());
   }
   return plan.options.give("workload", "kubernetes");
 }
@@ -80,7 +92,8 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
   }
   SweepRun run =
       at_point({.system = system, .conditions = system + name, .repeat = repeat}, std::move(plan));
-  run.session.reuses_nodes = true;
+  // The memory and the database file of an earlier size would be taken for this one's.
+  run.session.reuses_nodes = !(is_open && run.session.objects.model && run.session.starts_nodes);
   run.session.target = search.target;
   if (takes_turns) {
     prepare_for_freeze(run.session);

@@ -155,6 +155,9 @@ Result<bool> SearchRunner::attempt(const TrialRequest& trial) {
   run::Plan& session = run->session;
   session.out = *out;
   const bool is_cold = state_ == ClusterState::kCold;
+  if (!session.reuses_nodes && has_nodes_) {
+    stop_cluster();
+  }
   const bool thaws = std::exchange(is_frozen_, false);
   if (is_cold || thaws || rows_.back().load != LoadStatus::kCarried) {
     session.idle_p50 = idle_p50_;  // The session waits until the cluster has drained.
@@ -169,7 +172,7 @@ Result<bool> SearchRunner::attempt(const TrialRequest& trial) {
     overhead_ += took - seconds(trial.measure_s);
     ++warm_trials_;
   }
-  has_nodes_ = session.starts_nodes && !result.error;
+  has_nodes_ = session.starts_nodes && session.reuses_nodes && !result.error;
   can_wait_ = can_wait_ && !(thaws && result.error);
   if (context_.signals.stopping() && !conclude::is_alarming(result.record)) {
     ending_ = interruption();

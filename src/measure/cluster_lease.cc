@@ -23,7 +23,7 @@ constexpr std::chrono::seconds kAroundTheRun = 120s;  // Floor, leader, verifica
 std::chrono::seconds limit_of(const Plan& plan) {
   const RunPlan& run = plan.load;
   constexpr std::uint64_t kPreloadBytesPerSMin = 1U << 20U;
-  const std::chrono::seconds preload{(run.state_bytes + run.workload.mix.object_bytes()) /
+  const std::chrono::seconds preload{(run.state_bytes + run.workload.mix.preload_bytes()) /
                                      kPreloadBytesPerSMin};
   return std::chrono::ceil<std::chrono::seconds>(run.schedule.warmup + run.schedule.measure +
                                                  run.drain + run.timeout) +

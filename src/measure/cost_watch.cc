@@ -101,6 +101,8 @@ void CostWatch::report_ready() {
         row.resident_bytes = nodes[i].resident_bytes;
       }
       nodes[i] = row;
+      auto& peak = evidence_[i].resident_peak_bytes;
+      peak = std::max(peak, row.resident_bytes);
     }
     report_(second, nodes);
   }

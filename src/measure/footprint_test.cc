@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include "kubernetes/workload/model.h"
 #include "measure/quota_guard.h"
 #include "plan/run_keys.h"
 
@@ -31,6 +32,17 @@ TEST(QuotaGuard, LeavesAQuarterOfTheQuota) {
   const cluster::Storage half{.bytes = 500, .quota_bytes = 1000};
   EXPECT_TRUE(check_room(half, {.in_flight = 49, .planned = 200}).ok());
   EXPECT_FALSE(check_room(half, {.in_flight = 50, .planned = 200}).ok());
+}
+
+TEST(QuotaGuard, CountsWholePagesAndNamesTheMember) {
+  RunPlan plan;
+  plan.workload.mix = load::KubernetesModel{.pod_bytes = 2048}.mix(155);  // etcd stores 26 MiB.
+  const auto room = check_room({.quota_bytes = 32U << 20U, .member = "node1 (a:1)"},
+                               {.preload = estimate_growth(plan, 18).preload});
+  ASSERT_FALSE(room.ok());
+  for (const char* part : {"the database of node1 (a:1)", "the number of nodes"}) {
+    EXPECT_NE(room.error().find(part), std::string::npos) << room.error();
+  }
 }
 
 TEST(QuotaGuard, ForecastCoversTheDeletionOfTheKeys) {

@@ -11,14 +11,15 @@ namespace cereal {
 RAFTPERF_FIELDS(raftperf::cluster::Keepers, nodes, word)
 RAFTPERF_FIELDS(raftperf::cluster::MetricsSource, path, port_offset, started_only, syncs,
                 compactions, defragmentations, entries, defragmenting, cpu_seconds, resident_bytes,
-                network_bytes, snapshots_installed)
+                network_bytes, snapshots_installed, commits, database_bytes, quota_bytes)
 RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers, peers, spares)
 RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy)
 RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length)
 RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
-RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, model)
+RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, first_compaction,
+                history, model)
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::analysis::Target& target) {

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "engine/preload.h"
 
@@ -32,6 +33,13 @@ constexpr std::string_view kAlarm =
     "etcd has the NOSPACE alarm and refuses all writes (database space exceeded); repair it with "
     "`etcdctl compact REVISION`, `etcdctl defrag --cluster --command-timeout 5m` and "
     "`etcdctl alarm disarm`";
+
+/// What one revision of so many bytes takes. A leaf has at least two entries, in whole pages.
+double stored_bytes(double entry) {
+  constexpr double kPage = 4096;
+  const double half_a_leaf = 3 * entry > kPage ? std::ceil(2 * entry / kPage) * kPage / 2 : 0;
+  return std::max(kPageFactor * entry, half_a_leaf);
+}
 
 double quota_limit_of(const Storage& storage) {
   return static_cast<double>(storage.quota_bytes) * kLimitPercent / 100;
@@ -64,14 +72,19 @@ double planned_operations(const load::ScheduleOptions& schedule) {
   return all * kPlannedMaxS / std::max(kPlannedMaxS, warmup_s + measure_s);
 }
 
-/// None if no node responds.
-std::optional<SizeForecast::Sample> sample_of(const std::vector<NodeView>& nodes, double now_s) {
+/// The size is that of the node with the least room, as if its limit were `limit`. `limits` are
+/// the nodes' own, where known. None if no node responds.
+std::optional<SizeForecast::Sample> sample_of(const std::vector<NodeView>& nodes,
+                                              const std::map<std::size_t, double>& limits,
+                                              double limit, double now_s) {
   SizeForecast::Sample sample{.at_s = now_s};
   bool responds = false;
-  for (const NodeView& node : nodes) {
-    if (node.last) {
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (const NodeView& node = nodes[i]; node.last) {
+      const double bytes = static_cast<double>(node.last->database_bytes) + limit -
+                           (limits.contains(i) ? limits.at(i) : limit);
       responds = responds || node.contact == NodeView::Contact::kAnswers;
-      sample.bytes = std::max(sample.bytes, node.last->database_bytes);
+      sample.bytes = std::max(sample.bytes, static_cast<std::uint64_t>(std::max(0.0, bytes)));
       sample.commit_index = std::max(sample.commit_index, node.last->commit_index);
       sample.applied_index = std::max(sample.applied_index, node.last->applied_index);
     }
@@ -84,17 +97,29 @@ std::optional<SizeForecast::Sample> sample_of(const std::vector<NodeView>& nodes
 GrowthEstimate estimate_growth(const RunPlan& plan, std::size_t prefix_bytes) {
   const auto key_bytes =
       static_cast<double>(std::max<std::size_t>(prefix_bytes, plan.workload.key_size));
-  const double per_deletion = kPageFactor * (key_bytes + kRevisionOverhead);
+  const auto per_value = [key_bytes](std::uint32_t size) {
+    return stored_bytes(key_bytes + kRevisionOverhead + size);
+  };
+  const double per_deletion = per_value(0);
   const load::Mix& mix = plan.workload.mix;
-  const double per_write =
-      per_deletion + kPageFactor * (mix.empty() ? plan.workload.value_size : mix.written_bytes());
-  const auto objects = static_cast<double>(mix.objects() + state_plan(plan).workload.keys);
+  const load::WorkloadOptions state = state_plan(plan).workload;
+  double per_write = mix.empty() ? per_value(plan.workload.value_size) : 0;
+  for (const load::Share& share : mix.shares) {
+    const bool has_value = !is_read(share.verb) && share.verb != load::Verb::kDelete;
+    per_write += per_value(has_value ? mix.groups[share.group].value_size : 0) * share.weight /
+                 mix.total_weight();
+  }
+  double stored = static_cast<double>(state.keys) * per_value(state.value_size);
+  for (std::size_t i = 0; i < mix.groups.size(); ++i) {
+    stored += static_cast<double>(mix.groups[i].objects + mix.old_revisions(i)) *
+              per_value(mix.groups[i].value_size);
+  }
+  const auto objects = static_cast<double>(mix.objects() + state.keys);
   GrowthEstimate growth{
       .per_write = per_write,
       .in_flight = plan.workload.read_percent == 100 ? 0 : per_write * plan.outstanding,
       .preload = (per_write + per_deletion) * static_cast<double>(keys_to_preload(plan)) +
-                 2 * per_deletion * objects +
-                 kPageFactor * static_cast<double>(mix.object_bytes() + plan.state_bytes),
+                 per_deletion * objects + stored,
       .per_deletion = per_deletion,
       .keys = static_cast<double>(plan.key_count()) + objects};
   if (plan.mode == load::LoadMode::kOpen) {
@@ -114,9 +139,9 @@ Result<void> check_room(const Storage& storage, const GrowthEstimate& growth) {
   const double needed = growth.preload + growth.planned + growth.in_flight;
   if (needed >= room_in(storage)) {
     return Error{
-        fmt::format("this run needs about {:.1f} MiB, but the database uses {} and raftperf stays "
-                    "below {} %; {}",
-                    needed / kMiB, usage_of(storage), kLimitPercent,
+        fmt::format("this run needs about {:.1f} MiB, but the database of {} uses {} and raftperf "
+                    "stays below {} %; {}",
+                    needed / kMiB, storage.member, usage_of(storage), kLimitPercent,
                     advice_for(conclude::definition_of("quota"), conclude::kAlways))};
   }
   return {};
@@ -170,9 +195,9 @@ Result<std::unique_ptr<QuotaGuard>> QuotaGuard::start(const cluster::StatusSourc
     TRY_ASSIGN(guard->fast_monitor_,
                cluster::Monitor::start(source, nodes, guard->unused_events_, {.interval = kTick}));
   }
-  guard->thread_ = std::jthread([self = guard.get(), growth, &user](const std::stop_token& stop) {
-    self->watch(stop, growth, user);
-  });
+  guard->thread_ =
+      std::jthread([self = guard.get(), growth, limits = guard->limits_, &user](
+                       const std::stop_token& stop) { self->watch(stop, growth, limits, user); });
   return guard;
 }
 
@@ -191,8 +216,8 @@ Result<std::optional<Storage>> QuotaGuard::read_storage() {
       problem = read.error();
     } else if (const std::optional<Storage>& node = *read) {
       const Storage others = worst.value_or(*node);
-      worst = node->quota_bytes < others.quota_bytes ? *node : others;
-      worst->bytes = std::max(node->bytes, others.bytes);
+      worst = room_in(*node) < room_in(others) ? *node : others;
+      limits_[i] = quota_limit_of(*node);
       worst->full = node->full || others.full;
     }
   }
@@ -203,14 +228,14 @@ Result<std::optional<Storage>> QuotaGuard::read_storage() {
 }
 
 void QuotaGuard::watch(const std::stop_token& stop, const GrowthEstimate& growth,
-                       const Signals& user) {
+                       const std::map<std::size_t, double>& limits, const Signals& user) {
   const cluster::Monitor& monitor = fast_monitor_ ? *fast_monitor_ : monitor_;
   SizeForecast forecast(growth);
   const auto began = std::chrono::steady_clock::now();
   while (!stop.stop_requested()) {
     const double now_s =
         std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
-    if (const auto sample = sample_of(monitor.nodes(), now_s)) {
+    if (const auto sample = sample_of(monitor.nodes(), limits, quota_limit_of(before_), now_s)) {
       forecast.add(*sample);
     }
     if (const double bytes = forecast.bytes_at(now_s);

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <chrono>
 #include <deque>
+#include <map>
 #include <memory>
 #include <string>
 #include <thread>
@@ -80,15 +81,17 @@ class QuotaGuard {
   QuotaGuard(cluster::Probes probes, const cluster::Monitor& monitor)
       : probes_(std::move(probes)), monitor_(monitor) {}
 
-  /// The largest size and the smallest quota among the nodes that respond.
+  /// Of the node with the least room among those that respond; `full` if any is.
   Result<std::optional<cluster::Storage>> read_storage();
-  void watch(const std::stop_token& stop, const GrowthEstimate& growth, const Signals& user);
+  void watch(const std::stop_token& stop, const GrowthEstimate& growth,
+             const std::map<std::size_t, double>& limits, const Signals& user);
 
   cluster::Probes probes_;
   const cluster::Monitor& monitor_;
   cluster::EventLog unused_events_;
   std::unique_ptr<cluster::Monitor> fast_monitor_;  ///< Only where little room is left.
   cluster::Storage before_;
+  std::map<std::size_t, double> limits_;  ///< In bytes, by node.
   bool has_grown_ = true;
   Signals signals_;
   std::atomic<double> tripped_at_bytes_{0};

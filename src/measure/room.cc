@@ -44,11 +44,13 @@ Result<void> check_quota(const SessionState& state, std::uint64_t bytes) {
   }
   TRY_ASSIGN(const auto probes,
              cluster::make_probes(state.plan.status_protocol, state.monitor->addresses()));
-  const auto storage = probes.front()->storage(std::chrono::seconds(2));
-  if (storage && *storage && (*storage)->quota_bytes < kCopiesInQuota * bytes) {
-    return Error{fmt::format("a quota of about {}, but it is {} (--set quota=SIZE)",
-                             mebibytes(kCopiesInQuota * bytes),
-                             mebibytes((*storage)->quota_bytes))};
+  for (const auto& probe : probes) {
+    const auto storage = probe->storage(std::chrono::seconds(2));
+    if (storage && *storage && (*storage)->quota_bytes < kCopiesInQuota * bytes) {
+      return Error{fmt::format("a quota of about {}, but that of {} is {} (--set quota=SIZE)",
+                               mebibytes(kCopiesInQuota * bytes), (*storage)->member,
+                               mebibytes((*storage)->quota_bytes))};
+    }
   }
   return {};
 }
@@ -68,7 +70,7 @@ Result<void> check_all(const SessionState& state, std::uint64_t bytes) {
 }  // namespace
 
 Result<void> check_room_for_preload(const SessionState& state) {
-  const std::uint64_t bytes = state.load.state_bytes + state.load.workload.mix.object_bytes();
+  const std::uint64_t bytes = state.load.state_bytes + state.load.workload.mix.preload_bytes();
   // Nodes that have served an earlier run use the room that they took then.
   const bool is_reused = state.plan.starts_nodes && !state.nodes_are_new;
   if (bytes == 0 || state.plan.is_external || is_reused) {
@@ -76,8 +78,9 @@ Result<void> check_room_for_preload(const SessionState& state) {
   }
   const auto checked = check_all(state, bytes);
   return checked ? checked
-                 : Error{fmt::format("preloading {} needs {}; choose a smaller state",
-                                     mebibytes(bytes), checked.error())};
+                 : Error{fmt::format("preloading {} needs {}; choose {}", mebibytes(bytes),
+                                     checked.error(),
+                                     state.plan.objects.model ? "fewer nodes" : "a smaller state")};
 }
 
 std::string preload_progress(std::uint64_t done, std::uint64_t total, std::string_view unit) {

@@ -10,7 +10,7 @@
 
 namespace raftperf::run {
 
-/// What a session tells while it runs. The first two come from another thread.
+/// What a session tells while it runs. The first two, and `watch_lag`, come from another thread.
 struct SessionCallbacks {
   std::function<void(const SecondReport&)> second = [](const auto&) {};
   std::function<void(const Progress&)> progress = [](const auto&) {};
@@ -18,6 +18,8 @@ struct SessionCallbacks {
   cluster::Notice step = cluster::kNobody;    ///< What is being done.
   /// Only of a run in slices: blocks until all clients are connected, and returns their start.
   std::function<load::TimePoint()> join_slices{};
+  /// The lags of watch events since the last call. May be empty.
+  std::function<void(const load::Histogram&)> watch_lag{};
 };
 
 enum class SessionFailure {

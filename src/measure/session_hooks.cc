@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <utility>
 
 #include "kubernetes/measure/hooks.h"
 #include "measure/hooks/check_perf_hook.h"
@@ -45,7 +44,7 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_refusal_hook(state));
   hooks.push_back(make_preload_hook(state));
   hooks.push_back(make_state_hook(state));
-  hooks.push_back(std::move(objects.preload));
+  std::ranges::move(objects.preload, std::back_inserter(hooks));
   hooks.push_back(make_history_hook(state));
   if (!state.callbacks.join_slices) {  // Every freeze would be examined as a stall.
     hooks.push_back(make_flamegraph_hook(state));

@@ -47,6 +47,10 @@ std::string take_metrics(const NodeEvidence& evidence, const record::WindowRecor
     return "its metrics could not be read" + (error.empty() ? " in time" : ": " + error);
   }
   cost.sync_mean_us = change->sync_mean_us();
+  cost.sync_p99_us = p99_us(change->syncs_up_to_s);
+  cost.commit_p99_us = p99_us(change->commits_up_to_s);
+  cost.database_bytes = change->database_bytes;
+  cost.quota_bytes = change->quota_bytes;
   if (const auto slowest = change->slowest_syncs()) {
     cost.slowest_syncs = {.count = static_cast<std::uint64_t>(slowest->count),
                           .over_us = slowest->over_s * 1e6};
@@ -140,6 +144,7 @@ Reasons take_all(const NodeEvidence& evidence, const record::WindowRecord& windo
   }
   if (!take_usage(evidence, window, cost)) {
     cost.entries_per_sync = cost.sync_mean_us = std::nullopt;
+    cost.sync_p99_us = cost.commit_p99_us = std::nullopt;
     cost.compactions = cost.defragmentations = std::nullopt;
     return {kRestarted, kRestarted, kRestarted, kRestarted, kRestarted, kRestarted};
   }
@@ -153,6 +158,8 @@ Reasons take_all(const NodeEvidence& evidence, const record::WindowRecord& windo
 void complete_cost(const NodeEvidence& evidence, const record::WindowRecord& window,
                    record::NodeCostRecord& cost) {
   Reasons reasons = take_all(evidence, window, cost);
+  cost.resident_peak_bytes =
+      std::max({evidence.resident_peak_bytes, cost.resident_start_bytes, cost.resident_end_bytes});
   if (window.achieved_per_s <= 0) {
     reasons.cpu = reasons.disk = reasons.network = reasons.packets = "no operation succeeded";
   }

@@ -19,6 +19,7 @@ struct NodeEvidence {
   NodeReadings readings{};
   std::string not_scraped{};  ///< Why not, as a clause; empty if it was.
   std::uint16_t client_port = 0;
+  std::optional<std::uint64_t> resident_peak_bytes{};  ///< Of the seconds of the window.
 };
 
 /// Adds to `cost` what it lacks beyond `record::derive_cost`, and a reason for each figure that

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "drivers/http/metrics_probe.h"
 #include "record/stall_record.h"
@@ -36,6 +37,21 @@ std::optional<Timed> read_timed(std::string_view page, const std::string& name) 
   return Timed{.count = *count, .seconds = *sum * cluster::seconds_per_unit(name)};
 }
 
+std::optional<std::uint64_t> read_bytes(std::string_view page, const std::string& name) {
+  const auto bytes = amount(page, name);
+  return bytes ? std::optional(static_cast<std::uint64_t>(*bytes)) : std::nullopt;
+}
+
+std::map<double, double> read_buckets(std::string_view page, const std::string& name) {
+  std::map<double, double> counts_up_to_s;
+  if (!name.empty()) {
+    for (const auto& [bound, count] : drivers::metric_buckets(page, name)) {
+      counts_up_to_s[bound * cluster::seconds_per_unit(name)] = count;
+    }
+  }
+  return counts_up_to_s;
+}
+
 std::optional<double> minus(std::optional<double> to, std::optional<double> from) {
   return to && from && *to >= *from ? std::optional(*to - *from) : std::nullopt;
 }
@@ -53,9 +69,11 @@ MetricsSample change_between(const MetricsSample& from, const MetricsSample& to)
   change.syncs = minus(to.syncs, from.syncs);
   change.compactions = minus(to.compactions, from.compactions);
   change.defragmentations = minus(to.defragmentations, from.defragmentations);
-  for (auto& [bound, count] : change.syncs_up_to_s) {
-    const auto earlier = from.syncs_up_to_s.find(bound);
-    count -= earlier == from.syncs_up_to_s.end() ? count : earlier->second;
+  for (const auto buckets : {&MetricsSample::syncs_up_to_s, &MetricsSample::commits_up_to_s}) {
+    for (auto& [bound, count] : change.*buckets) {
+      const auto earlier = (from.*buckets).find(bound);
+      count -= earlier == (from.*buckets).end() ? count : earlier->second;
+    }
   }
   change.entries = minus(to.entries, from.entries);
   change.cpu_s = minus(to.cpu_s, from.cpu_s);
@@ -96,6 +114,22 @@ std::optional<SyncBucket> MetricsSample::slowest_syncs() const {
   return slowest;
 }
 
+std::optional<double> p99_us(const std::map<double, double>& counts_up_to_s) {
+  const double rank = counts_up_to_s.empty() ? 0 : 0.99 * counts_up_to_s.rbegin()->second;
+  double below = 0;
+  double lower_s = 0;
+  for (const auto& [upper_s, count] : counts_up_to_s) {
+    if (rank > 0 && count >= rank) {
+      return 1e6 * (std::isinf(upper_s)
+                        ? lower_s
+                        : std::lerp(lower_s, upper_s, (rank - below) / (count - below)));
+    }
+    below = count;
+    lower_s = upper_s;
+  }
+  return std::nullopt;
+}
+
 MetricsSample read_sample(std::string_view page, const cluster::MetricsSource& source,
                           double at_s) {
   MetricsSample sample{.at_s = at_s,
@@ -107,19 +141,18 @@ MetricsSample read_sample(std::string_view page, const cluster::MetricsSource& s
                        .process_start = amount(page, "process_start_time_seconds"),
                        .defragmenting = amount(page, source.defragmenting).value_or(0) > 0};
   if (sample.syncs) {
-    for (const auto& [bound, count] : drivers::metric_buckets(page, source.syncs)) {
-      sample.syncs_up_to_s[bound * cluster::seconds_per_unit(source.syncs)] = count;
-    }
+    sample.syncs_up_to_s = read_buckets(page, source.syncs);
   }
+  sample.commits_up_to_s = read_buckets(page, source.commits);
   for (const std::string& name : source.network_bytes) {
     // A metric with labels has no series until its first use, such as a peer's without peers.
     if (const auto bytes = amount(page, name)) {
       sample.network_bytes = sample.network_bytes.value_or(0) + *bytes;
     }
   }
-  if (const auto bytes = amount(page, source.resident_bytes)) {
-    sample.resident_bytes = static_cast<std::uint64_t>(*bytes);
-  }
+  sample.resident_bytes = read_bytes(page, source.resident_bytes);
+  sample.database_bytes = read_bytes(page, source.database_bytes);
+  sample.quota_bytes = read_bytes(page, source.quota_bytes);
   return sample;
 }
 

@@ -39,12 +39,18 @@ struct MetricsSample {
   std::optional<double> process_start{};
   bool defragmenting = false;
   std::map<double, double> syncs_up_to_s{};  ///< Cumulative counts, by upper bound.
+  std::map<double, double> commits_up_to_s{};
+  std::optional<std::uint64_t> database_bytes{};  ///< A gauge, as the next.
+  std::optional<std::uint64_t> quota_bytes{};
 
   /// Of a change; nothing without a sync.
   [[nodiscard]] std::optional<double> sync_mean_us() const;
   /// Of a change: the highest bucket with a sync. Nothing without a histogram.
   [[nodiscard]] std::optional<SyncBucket> slowest_syncs() const;
 };
+
+/// As Prometheus' `histogram_quantile` interpolates it. Nothing without a count.
+std::optional<double> p99_us(const std::map<double, double>& counts_up_to_s);
 
 MetricsSample read_sample(std::string_view page, const cluster::MetricsSource& source, double at_s);
 

@@ -97,5 +97,22 @@ TEST(ServerMetrics, ARestartIsNoChange) {
   EXPECT_FALSE(history.change());
 }
 
+TEST(ServerMetrics, TheP99IsThatOfTheWindowAsPrometheusComputesIt) {
+  const cluster::MetricsSource source{.commits = "c_seconds", .database_bytes = "db"};
+  MetricsHistory history(0);
+  history.add(
+      read_sample("c_seconds_bucket{le=\"0.016\"} 9000\nc_seconds_bucket{le=\"0.032\"} 9000\n"
+                  "c_seconds_bucket{le=\"+Inf\"} 9000\ndb 5\n",
+                  source, 0));
+  history.add(
+      read_sample("c_seconds_bucket{le=\"0.016\"} 9098\nc_seconds_bucket{le=\"0.032\"} 9100\n"
+                  "c_seconds_bucket{le=\"+Inf\"} 9100\ndb 7\n",
+                  source, 1));
+  const MetricsSample change = history.change().value();
+  EXPECT_NEAR(p99_us(change.commits_up_to_s).value(), 24'000, 1);
+  EXPECT_EQ(change.database_bytes, 7U);
+  EXPECT_EQ(p99_us(change.syncs_up_to_s), std::nullopt);
+}
+
 }  // namespace
 }  // namespace raftperf::observe

@@ -460,6 +460,11 @@ void list(const Fields& fields, NodeCostRecord& node) {
   fields("resident_end_bytes", node.resident_end_bytes);
   fields("compactions", node.compactions);
   fields("defragmentations", node.defragmentations);
+  fields.later("sync_p99_us", node.sync_p99_us);
+  fields.later("commit_p99_us", node.commit_p99_us);
+  fields.later("resident_peak_bytes", node.resident_peak_bytes);
+  fields.later("database_bytes", node.database_bytes);
+  fields.later("quota_bytes", node.quota_bytes);
   fields("response_ns", node.response);
   fields("unknown", node.unknown);
 }
@@ -493,6 +498,7 @@ void list_parts(const Fields& fields, RunRecord& record) {
     }
   }
   fields.later("operations", record.verbs);
+  fields.later("leases", record.leases);
   fields.later("watch", record.watch);
   if (fields.writes() || fields.has("watch_lag_ns")) {
     list_latency(fields, "watch_lag_ns", record.watch_lag);

@@ -28,7 +28,7 @@ using Json = nlohmann::ordered_json;  // Who does more than pass it on includes 
 /// Raised when a field changes its name, place or meaning.
 inline constexpr int kRecordVersion = 3;
 /// Raised by any change of the program that can move a number.
-inline constexpr int kMeasurementVersion = 7;
+inline constexpr int kMeasurementVersion = 8;
 
 /// The durability class of a server that writes no log.
 inline constexpr const char* kNoLog = "no-log";
@@ -288,6 +288,7 @@ struct RunRecord {
   std::vector<VerbRecord> verbs;     ///< Only of a mix, which has neither of the two above.
   std::optional<WatchRecord> watch;
   LatencyRecord watch_lag;
+  std::optional<LeaseRecord> leases;
   std::optional<CheckPerfRecord> check_perf;
   std::vector<StepRecord> steps;  ///< None where the load stays the same.
   std::optional<double> little_ratio;

@@ -151,13 +151,19 @@ void add_details(RunRecord& record) {
   record.verification.differing_nodes = {2};
   record.undisturbed = record.response;
   record.cost.at(0).slowest_syncs = {.count = 7, .over_us = 512'000};
+  record.cost.at(0).sync_p99_us = 8000;
+  record.cost.at(0).commit_p99_us = 16'000;
+  record.cost.at(0).resident_peak_bytes = 81;
+  record.cost.at(0).database_bytes = 82;
+  record.cost.at(0).quota_bytes = 83;
 }
 
 void add_objects_and_members(RunRecord& record) {
   record.verbs = {{"update", part(13000)}};
   record.watch = {
-      3, "oldest", 60, 59, 1, 2, 4, 0.5, {{1.5, 0.25, "list"}}, {{"missing", 2, "one"}}};
+      3, "oldest", 60, 59, 1, 2, 4, 0.5, 7, {{1.5, 0.25, "list"}}, {{"missing", 2, "one"}}};
   record.watch_lag = latency(15000);
+  record.leases = {5, 4, 1, 1000, 2000, 3000};
   record.check_perf = {"m", true, "no errors"};
   record.cluster.joined = {"d:4"};
   record.workload->state_bytes = 61;
@@ -356,8 +362,12 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/verification/replicas_differ" || pointer == "/window/busiest_per_s" ||
          pointer.starts_with("/counts/resent") || pointer == "/counts/waited_ns" ||
          pointer == "/verification/differing_nodes" || pointer == "/undisturbed_response_ns" ||
-         pointer == "/cost/0/slowest_syncs" || pointer == "/operations" || pointer == "/watch" ||
-         pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
+         pointer == "/cost/0/slowest_syncs" || pointer == "/leases" ||
+         pointer == "/watch/unchecked" || pointer == "/cost/0/sync_p99_us" ||
+         pointer == "/cost/0/commit_p99_us" || pointer == "/cost/0/resident_peak_bytes" ||
+         pointer == "/cost/0/database_bytes" || pointer == "/cost/0/quota_bytes" ||
+         pointer == "/operations" || pointer == "/watch" || pointer == "/watch_lag_ns" ||
+         pointer == "/check_perf" || pointer.ends_with("/joined") ||
          pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
          pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
          pointer == "/target" || pointer == "/stalls/time_share";

@@ -177,6 +177,13 @@ inline constexpr std::array kColumns{
     Column{"busy_cores", &SweepRow::busy_cores},
     Column{"sliced_per_s", &SweepRow::sliced_per_s},
     Column{"sliced_busy_cores", &SweepRow::sliced_busy_cores},
+    Column{"member_cores", &SweepRow::member_cores},
+    Column{"member_peak_bytes", &SweepRow::member_peak_bytes},
+    Column{"member_disk_bytes_per_s", &SweepRow::member_disk_bytes_per_s},
+    Column{"database_bytes", &SweepRow::database_bytes},
+    Column{"quota_bytes", &SweepRow::quota_bytes},
+    Column{"sync_p99_us", &SweepRow::sync_p99_us},
+    Column{"commit_p99_us", &SweepRow::commit_p99_us},
     Column{"target_given", &SweepRow::target_given},
 };
 

@@ -12,6 +12,7 @@
 
 #include "base/units.h"
 #include "config/options.h"
+#include "kubernetes/record/sizing.h"
 #include "load/judgement.h"
 #include "record/cost.h"
 #include "record/part_latencies.h"
@@ -353,6 +354,7 @@ SweepRow sweep_row(const record::RunRecord& record) {
   }
   store_target(record.target.value_or(Target()), row);
   take_costs(record, row);
+  take_sizing(record, row);
   take_faults(record.faults, row);
   row.outage_ended_by = timeout_ended_outage(record) ? "timeout" : "";
   if (record.workload && record.reads) {  // older records did not count misses

@@ -201,6 +201,15 @@ struct SweepRow : Conditions {
   std::optional<double> sliced_per_s;
   std::optional<double> sliced_busy_cores;
 
+  // What one orders a machine by: of each figure, that of the worst member.
+  std::optional<double> member_cores;
+  std::optional<double> member_peak_bytes;
+  std::optional<double> member_disk_bytes_per_s;
+  std::optional<double> database_bytes;
+  std::optional<double> quota_bytes;
+  std::optional<double> sync_p99_us;
+  std::optional<double> commit_p99_us;
+
   std::string target_given;  ///< `Target::given_names`.
 
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }

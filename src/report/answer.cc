@@ -68,12 +68,13 @@ Cell carried_cell(const SystemAnswer& system) {
     return {system.limit == Limit::kMachine ? "cannot tell" : "-", Tone::kQuiet};
   }
   if (!headline_rate(system)) {
-    return {"< " + offered_text(system.missed_per_s.value_or(0)), Tone::kStrong};
+    return {"< " + load_text(system, system.missed_per_s.value_or(0), Rounding::kUp),
+            Tone::kStrong};
   }
   if (system.capacity && system.capacity->lacks_hold) {
     return {"not confirmed", Tone::kDoubt};
   }
-  return {(system.limit == Limit::kSystem ? "" : "≥ ") + offered_text(*headline_rate(system)),
+  return {(system.limit == Limit::kSystem ? "" : "≥ ") + load_text(system, *headline_rate(system)),
           Tone::kStrong};
 }
 
@@ -118,11 +119,11 @@ std::string system_note(const SystemAnswer& system) {
   }
   std::string text;
   if (system.limit == Limit::kSystem && !system.missed.empty()) {
-    text = fmt::format("at {} {}{}{}", offered_text(*system.missed_per_s),
+    text = fmt::format("at {} {}{}{}", load_text(system, *system.missed_per_s, Rounding::kUp),
                        failure_text(system.missed.front()), system.bottleneck.empty() ? "" : "; ",
                        system.bottleneck);
   } else if (system.limit == Limit::kMachine) {
-    text = fmt::format("at {} {}, and {}", offered_text(*system.missed_per_s),
+    text = fmt::format("at {} {}, and {}", load_text(system, *system.missed_per_s, Rounding::kUp),
                        failure_text(system.missed.front()), machine_cause(system));
   } else if (system.limit == Limit::kRange) {
     text = "no higher rate was measured";
@@ -130,7 +131,7 @@ std::string system_note(const SystemAnswer& system) {
   if (!system.missed_below_per_s.empty()) {
     std::vector<std::string> rates;
     for (const double rate : system.missed_below_per_s) {
-      rates.push_back(offered_text(rate));
+      rates.push_back(load_text(system, rate));
     }
     text += fmt::format("; {} missed the target although higher rates met it", listed(rates));
   }
@@ -217,10 +218,12 @@ std::vector<Table> answer_tables(const Answer& answer) {
   const bool is_quick = is_throughput_only(answer);
   Table table{.columns = {{"system", Align::kText}, {searched ? "throughput" : "sustains"}}};
   using Columns = std::vector<Column>;
-  append(table.columns,
-         is_quick   ? Columns{{"its range, /s"}, {"limit", Align::kText}}
-         : searched ? Columns{{"sustains"}, {"edge, /s"}, {"stalled"}, {"limit", Align::kText}}
-                    : point_columns(cpu));
+  append(table.columns, is_quick   ? Columns{{"its range, /s"}, {"limit", Align::kText}}
+                        : searched ? Columns{{"sustains"},
+                                             {edge_title(answer.systems.front().per_node_per_s)},
+                                             {"stalled"},
+                                             {"limit", Align::kText}}
+                                   : point_columns(cpu));
   table.columns.push_back({"valid", Align::kText});
   Table common{.columns = {{"at " + offered_text(answer.common_per_s.value_or(0)), Align::kText}}};
   append(common.columns, point_columns(cpu));
@@ -311,10 +314,7 @@ std::vector<std::string> answer_notes(const Answer& answer) {
   add(std::ranges::any_of(answer.systems, [](const auto& each) { return !each.curve.empty(); })
           ? "Ranges and intervals describe this machine during this measurement."
           : "");
-  if (const SystemAnswer& first = answer.systems.front(); first.per_node_per_s) {
-    append(notes,
-           model_lines(first.assumptions, *first.per_node_per_s, first.conditions.cluster.empty()));
-  }
+  append(notes, model_notes(answer));
   add(common_rate_note(answer));
   add(version_note(answer));
   add(alike_note(answer, "payload", "payload", payload_text));

@@ -7,6 +7,7 @@
 
 #include "base/enum_name.h"
 #include "base/numbers.h"
+#include "kubernetes/report/kubernetes_text.h"
 #include "report/answer.h"
 
 namespace raftperf::report {
@@ -54,26 +55,34 @@ std::string limit_text(const SystemAnswer& system) {
 }
 
 /// A ladder shows only that an edge beyond its ends is there.
-std::string other_edge_text(const analysis::Capacity& capacity) {
+std::string other_edge_text(const SystemAnswer& system, const analysis::Capacity& capacity) {
   const auto& range = capacity.within_target;
   if (!range) {
-    return capacity.failing_per_s ? "< " + offered_text(*capacity.failing_per_s) : "-";
+    return capacity.failing_per_s ? "< " + load_text(system, *capacity.failing_per_s, Rounding::kUp)
+                                  : "-";
   }
   if (capacity.is_between && range->high_per_s > kWideRange * range->low_per_s) {
-    return "≥ " + offered_text(range->low_per_s);
+    return "≥ " + load_text(system, range->low_per_s);
   }
-  return (is_lower_bound(capacity.bound) ? "≥ " : "") + offered_text(range->estimate_per_s);
+  return (is_lower_bound(capacity.bound) ? "≥ " : "") + load_text(system, range->estimate_per_s);
 }
 
 }  // namespace
 
-std::string bare_rate(double per_s) {
-  const std::string text = offered_text(per_s);
+std::string bare_rate(double per_s, PerNode per_node_per_s) {
+  const std::string text =
+      per_node_per_s ? nodes_text(per_s, *per_node_per_s) : offered_text(per_s);
   return text.substr(0, text.find('/'));
 }
 
-std::string range_text(const analysis::RateRange& range) {
-  return bare_rate(range.low_per_s) + " to " + bare_rate(range.high_per_s);
+std::string range_text(const analysis::RateRange& range, PerNode per_node_per_s) {
+  return bare_rate(range.low_per_s, per_node_per_s) + " to " +
+         (per_node_per_s ? nodes_text(range.high_per_s, *per_node_per_s, Rounding::kUp)
+                         : bare_rate(range.high_per_s));
+}
+
+std::string edge_title(PerNode per_node_per_s) {
+  return per_node_per_s ? "edge, nodes" : "edge, /s";
 }
 
 std::optional<double> headline_rate(const SystemAnswer& system) {
@@ -127,9 +136,10 @@ std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
 std::vector<Cell> capacity_cells(const SystemAnswer& system) {
   const analysis::Capacity capacity = system.capacity.value_or(analysis::Capacity{});
   const auto& range = capacity.within_target;
-  return {!range                           ? "-"
-          : is_lower_bound(capacity.bound) ? "from " + bare_rate(range->low_per_s)
-                                           : range_text(*range),
+  return {!range ? "-"
+          : is_lower_bound(capacity.bound)
+              ? "from " + bare_rate(range->low_per_s, system.per_node_per_s)
+              : range_text(*range, system.per_node_per_s),
           system.stalled_share ? percent_text(*system.stalled_share) : "-", limit_text(system)};
 }
 
@@ -157,7 +167,7 @@ std::optional<Table> other_targets_table(const analysis::Answer& answer) {
     }
     table.rows.push_back({Cell(system.label, Tone::kStrong)});
     for (const auto& [target, capacity] : system.other_targets) {
-      table.rows.back().emplace_back(other_edge_text(capacity));
+      table.rows.back().emplace_back(other_edge_text(system, capacity));
       if (table.rows.size() == 1) {
         analysis::Target overall = target;
         overall.p99_of_max_ns = {};
@@ -173,8 +183,9 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
   const analysis::Capacity capacity = system.capacity.value_or(analysis::Capacity{});
   if (const auto& held = capacity.held) {
     remarks.push_back(fmt::format("{} is confirmed by {} runs of {:g} s, and the edge is near {}",
-                                  offered_text(held->rate_per_s), held->passes, held->measure_s,
-                                  offered_text(system.rate_per_s.value_or(0))));
+                                  load_text(system, held->rate_per_s), held->passes,
+                                  held->measure_s,
+                                  load_text(system, system.rate_per_s.value_or(0))));
   }
   if (capacity.bound == Bound::kInFlight || capacity.throughput_bound == Bound::kInFlight) {
     remarks.push_back(fmt::format(

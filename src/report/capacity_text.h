@@ -12,11 +12,15 @@
 
 namespace raftperf::report {
 
+/// The rate of one Kubernetes node. With one, a load is given in nodes.
+using PerNode = std::optional<double>;
+
 /// "19,000".
-std::string bare_rate(double per_s);
+std::string bare_rate(double per_s, PerNode per_node_per_s = {});
 
 /// "19,000 to 21,500".
-std::string range_text(const analysis::RateRange& range);
+std::string range_text(const analysis::RateRange& range, PerNode per_node_per_s = {});
+std::string edge_title(PerNode per_node_per_s);
 
 /// The confirmed rate if there is one, otherwise `rate_per_s`.
 std::optional<double> headline_rate(const analysis::SystemAnswer& system);

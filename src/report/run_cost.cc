@@ -144,8 +144,12 @@ Blocks slow_syncs_line(const Nodes& nodes) {
 Blocks memory_line(const Nodes& nodes, double seconds) {
   std::vector<std::string> parts;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    const double growth = nodes[i].resident_growth_bytes().value_or(0);
     const auto start = static_cast<double>(nodes[i].resident_start_bytes.value_or(0));
+    // The peak is what gets a process killed. Older records have none.
+    const double growth =
+        nodes[i].resident_peak_bytes && start > 0
+            ? static_cast<double>(nodes[i].resident_peak_bytes.value_or(0)) - start
+            : nodes[i].resident_growth_bytes().value_or(0);
     if (growth >= kNotableGrowthBytes && growth >= kNotableGrowthShare * start) {
       parts.push_back(fmt::format("node{} {}from {} to {} MiB", i, parts.empty() ? "grew " : "",
                                   quantity_text(Quantity::kMemory, start),

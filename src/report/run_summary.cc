@@ -425,11 +425,11 @@ std::string run_summary(const RunRecord& record, const analysis::Target& target,
   const bool is_carried = record.load.status == LoadStatus::kCarried;
   const SweepRow row = analysis::sweep_row(record);
   Blocks text = responses(record) + rates(record) + auto_warmup(record) + failures(record, row) +
-                wait_lines(record) + watch_blocks(record) + misses(record) +
+                wait_lines(record) + object_blocks(record) + misses(record) +
                 bottleneck(record, row, target, detail) + outage(record) + events(record) +
-                run_cost_text(record, row.client_cpu_us) + workload(record) + model_blocks(record) +
-                cluster(record) + network(record) + safety(record) + history(record) +
-                flamegraph_lines(record);
+                sizing_blocks(row) + run_cost_text(record, row.client_cpu_us) + workload(record) +
+                model_blocks(record) + cluster(record) + network(record) + safety(record) +
+                history(record) + flamegraph_lines(record);
   if (is_full || !is_valid) {
     text += judgement("measurement", record.rig) + (is_full ? notes(record.rig) : Blocks()) +
             generator(record);

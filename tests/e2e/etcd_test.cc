@@ -97,6 +97,30 @@ TEST_F(Etcd, ReadsAndWritesAreBookedApart) {
   }
 }
 
+TEST_F(Etcd, TheKubernetesLoadCompactsFiveMinutesAndIsSized) {
+  Process tool =
+      start(run_etcd({"--workload", "kubernetes:100", "--value-size", "100", "--warmup", "0",
+                      "--measure", "200s", "--compact-every", "20s", "--preload-history", "318s",
+                      "--cluster-size", "1", "--durability", "memory"}));
+  double deleted = 0;
+  const auto has_compacted = [&] {
+    const auto page = httplib::Client("127.0.0.1", ports().base()).Get("/metrics");
+    const std::string name = "\netcd_debugging_mvcc_db_compaction_keys_total ";
+    const std::size_t at = page ? page->body.find(name) : std::string::npos;
+    deleted = at == std::string::npos ? 0 : std::stod(page->body.substr(at + name.size()));
+    return deleted > 0;
+  };
+  ASSERT_TRUE(eventually(has_compacted, kLong));
+  EXPECT_NEAR(deleted, 300 * (10 + 1.0 / 3 + 7 * 3000 / 3600.0), 10);  // At 2 s, up to 20 s before.
+  const Ended ended = finish_after_seconds(tool, 1, [](const TimelineRow&) { return true; });
+  SCOPED_TRACE(ended.out + ended.err);
+  const record::RunRecord record = read_record();
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
+  const record::NodeCostRecord& node = record.cost.at(0);
+  EXPECT_GE(node.resident_peak_bytes.value(), node.resident_end_bytes.value());
+  EXPECT_GE(record.leases.value().granted, 3U);
+}
+
 // A lower rate would not help, and nobody must be told so.
 TEST_F(Etcd, AFullDatabaseIsQuoted) {
   Process tool = start(run_etcd({"--mode", "open", "--rate", "100", "--warmup", "0s", "--measure",

@@ -60,6 +60,14 @@ class ExternalEtcd : public ToolTest {
     return reply && reply->status == 200 ? nlohmann::json::parse(reply->body) : nlohmann::json();
   }
 
+  [[nodiscard]] std::uint64_t metric(const std::string& name) const {
+    const std::string page = httplib::Client(url(0)).Get("/metrics")->body;
+    return std::stoull(page.substr(page.find(' ', page.find('\n' + name))));
+  }
+  [[nodiscard]] std::uint64_t served(const std::string& method) const {
+    return metric("grpc_server_started_total{grpc_method=\"" + method + '"');
+  }
+
   Ended measure(const std::string& nodes, const Words& more) {
     std::filesystem::remove_all(out());
     return run(Words{"run", "etcd", "--nodes", nodes, "--out", out()} + more);
@@ -95,7 +103,8 @@ TEST_F(ExternalEtcd, KeepsNothingOfTheKubernetesLoad) {
   const record::RunRecord record = read_record();
   EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
   EXPECT_EQ(record.verbs.size(), 6U);
-  EXPECT_EQ(record.watch.value().watchers, 57U);
+  EXPECT_EQ(record.watch.value().watchers, 3 * 57U);
+  EXPECT_TRUE(has(record.safety.detail, "--state-size are complete on 1 node"));
   EXPECT_EQ(record.counts.mismatches, 0U);
   EXPECT_FALSE(ask("lease/leases", "{}").contains("leases"));
   expect_unharmed();
@@ -103,11 +112,6 @@ TEST_F(ExternalEtcd, KeepsNothingOfTheKubernetesLoad) {
 
 TEST_F(ExternalEtcd, CountsTheRequestsOfAMixAsWeDo) {
   start_members(1);
-  const auto served = [this](const std::string& method) {
-    const std::string page = httplib::Client(url(0)).Get("/metrics")->body;
-    const std::size_t line = page.find("grpc_server_started_total{grpc_method=\"" + method + '"');
-    return std::stoull(page.substr(page.find(' ', line)));
-  };
   const Ended ended = measure(url(0), {"--mix", "update=8,list=1", "--keys", "1200", "--rate", "90",
                                        "--warmup", "0", "--measure", "1s", "--verify", "off"});
   SCOPED_TRACE(ended.out + ended.err);
@@ -118,12 +122,73 @@ TEST_F(ExternalEtcd, CountsTheRequestsOfAMixAsWeDo) {
   EXPECT_EQ(served("Range"), 3 * verbs[1].part.books.ok + 2);
 }
 
+TEST_F(ExternalEtcd, AListWithoutPagesIsOneRequest) {
+  start_members(1);
+  measure(url(0), {"--mix", "list", "--keys", "1200", "--page-size", "0", "--rate", "20",
+                   "--warmup", "0", "--measure", "500ms", "--verify", "off"});
+  EXPECT_EQ(served("Range"), read_record().books.ok + 2);
+}
+
+TEST_F(ExternalEtcd, CountsExpiredLeasesAsWeDo) {
+  start_members(1);
+  Process tool = start({"run",
+                        "etcd",
+                        "--nodes",
+                        url(0),
+                        "--out",
+                        out(),
+                        "--mix",
+                        "lease",
+                        "--keys",
+                        "5",
+                        "--lease-ttl",
+                        "2s",
+                        "--keys-per-lease",
+                        "1",
+                        "--rate",
+                        "20",
+                        "--warmup",
+                        "0",
+                        "--measure",
+                        "200s"});
+  ASSERT_TRUE(eventually([this] { return metric("etcd_mvcc_delete_total") >= 20; }, kLong));
+  const Ended ended = finish_after_seconds(tool, 1, [](const TimelineRow&) { return true; });
+  SCOPED_TRACE(ended.out + ended.err);
+  const record::RunRecord record = read_record();
+  const record::LeaseRecord leases = record.leases.value();
+  EXPECT_EQ(leases.granted, record.books.ok);
+  EXPECT_GE(metric("etcd_debugging_lease_granted_total"), leases.granted);
+  EXPECT_GT(leases.keys_expired, 0U);
+  EXPECT_LE(leases.keys_expired, metric("etcd_debugging_server_lease_expired_total"));
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
+  EXPECT_FALSE(ask("lease/leases", "{}").contains("leases"));
+}
+
+TEST_F(ExternalEtcd, NoticesThatItsStateWasLost) {
+  start_members(1);
+  Process tool = start({"run", "etcd", "--nodes", url(0), "--out", out(), "--state-size", "80KiB",
+                        "--rate", "20", "--warmup", "0", "--measure", "200s"});
+  ASSERT_TRUE(eventually([this] { return metric("etcd_mvcc_put_total") >= 20; }, kLong));
+  // Those of the state are the only large values. "raftperf/" to "raftperf0":
+  const auto all = ask("kv/range", R"({"key":"cmFmdHBlcmYv","range_end":"cmFmdHBlcmYw"})")["kvs"];
+  const auto value = std::find_if(all.begin(), all.end(), [](const nlohmann::json& each) {
+    return each.value("value", std::string()).size() > 8000;
+  });
+  ASSERT_NE(value, all.end());
+  ASSERT_EQ(ask("kv/deleterange", nlohmann::json{{"key", (*value)["key"]}}.dump())["deleted"], "1");
+  const Ended ended = finish_after_seconds(tool, 1, [](const TimelineRow&) { return true; });
+  EXPECT_EQ(read_record().safety.detail, "node0 holds 9 of the 10 values of --state-size")
+      << ended.out;
+  EXPECT_EQ(read_record().safety.status, SafetyStatus::kViolated);
+}
+
 TEST_F(ExternalEtcd, RefusesAPreloadThatItsQuotaHasNoRoomFor) {
   start_members(1, "--quota-backend-bytes 16000000");
   for (const Words& large : {Words{"--workload", "kubernetes:200"}, {"--state-size", "10MB"}}) {
     const Ended ended = measure(url(0), large);
     EXPECT_EQ(ended.status, 3);
     EXPECT_TRUE(has(ended.err, "this run needs about")) << ended.err;
+    EXPECT_TRUE(has(ended.err, "of node0 (127.0.0.1:")) << ended.err;
   }
   EXPECT_EQ(ask("kv/range", kAllKeys)["header"]["revision"], "2");
 }

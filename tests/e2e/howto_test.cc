@@ -111,16 +111,16 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
     GTEST_SKIP() << "needs etcd";
   }
   open("size-etcd-for-kubernetes",
-       {{"--measure 1m", "--measure 2s --p99 1m --durability memory"},
+       {{"--measure 1m", "--measure 2s --p99 1m --value-size 1KiB --durability memory"},
         {"kubernetes:2000",
          "kubernetes:2000 --pods-per-node 2 --p99 1m --warmup 0 --measure 1s "
-         "--within 40s --durability memory"}});
+         "--value-size 1KiB --preload-history 1m --within 40s --durability memory"}});
   ASSERT_EQ(blocks_.size(), 2U);
   const std::string said = follow(0);
   const json run = record_in("500-nodes");
   const bool is_invalid = run["rig"]["status"] == "INVALID";
   expect_in(said, {is_invalid ? "no usable result" : "the load of 500 Kubernetes nodes",
-                   "watch lag", "- list", "model  "});
+                   "watch lag", "- list", "model  ", "per member  ", "database  ", "disk p99  "});
   EXPECT_EQ(run["safety"]["status"], "ok") << run["safety"];
   EXPECT_EQ(run["workload"]["preloaded"], 34'000);
   expect_in(follow(1), {"the load of", "Kubernetes nodes", "pods per node"});

@@ -39,16 +39,30 @@ for (const [defect, kind] of Object.entries({ drop: "missing", repeat: "repeated
   }));
 }
 
+for (const [defect, kind] of Object.entries({ delete: "wrong_type", bare: "no_previous", invent: "invented", outside: "outside_range" })) {
+  test(`${kind} is a safety violation`, () => Place.with(async (place) => {
+    const { record, said, status } = await watchStub(place, ["-at", "20", "-defect", defect], ["--measure", "500ms", "--keys", "5"]);
+    assert.deepEqual(record.watch.violations.map((each) => each.kind), [kind], said);
+    assert.deepEqual([record.safety.status, status], ["violated", 1], said);
+  }));
+}
+
+test("a member that drops its watches in silence is found out", () => Place.with(async (place) => {
+  const { record, said, status } = await watchStub(place, ["-at", "20", "-defect", "mute"], ["--measure", "500ms"]);
+  assert.deepEqual([record.watch.violations.map((each) => each.kind), status], [["progress_ahead"], 1], said);
+}));
+
 /** The kinds of violation that the shipped plan finds. */
 async function defectsOf(place, executable) {
   const plan = new URL("../../sweep/watch-defects.toml", import.meta.url).pathname;
   const tool = place.start([RAFTPERF, "sweep", plan, "--executable", executable, "--port-base", "9520", "--out", "found"]);
   const status = await tool.ended;
   const root = path.join(place.directory, "found");
-  const watches = execFileSync("find", [root, "-name", "run.json"], { encoding: "utf8" }).trim().split("\n")
-    .map((file) => JSON.parse(fs.readFileSync(file, "utf8")).watch);
+  const records = execFileSync("find", [root, "-name", "run.json"], { encoding: "utf8" }).trim().split("\n")
+    .map((file) => JSON.parse(fs.readFileSync(file, "utf8")));
+  const watches = records.map((record) => record.watch);
   assert.ok(watches.length >= 2 && watches.every((watch) => watch.matched > 0), tool.output());
-  return { status, said: tool.output(), kinds: [...new Set(watches.flatMap((watch) => watch.violations.map((each) => each.kind)))].sort() };
+  return { status, records, said: tool.output(), kinds: [...new Set(watches.flatMap((watch) => watch.violations.map((each) => each.kind)))].sort() };
 }
 
 test("the shipped plan finds three defects of etcd 3.4.23", { skip: !isOldEtcd && "needs Debian 12's etcd" }, () => Place.with(async (place) => {
@@ -57,6 +71,9 @@ test("the shipped plan finds three defects of etcd 3.4.23", { skip: !isOldEtcd &
 }));
 
 test("the shipped plan finds none in the etcd of the build", () => Place.with(async (place) => {
-  const { said, kinds } = await defectsOf(place, path.join(path.dirname(RAFTPERF), "etcd"));
+  const { status, records, said, kinds } = await defectsOf(place, path.join(path.dirname(RAFTPERF), "etcd"));
   assert.deepEqual(kinds, [], said);
+  for (const record of records) assert.deepEqual([record.watch.undelivered, record.safety.status], [0, "ok"], said);
+  // A disturbed machine may spoil a measurement, and nothing else may fail the command.
+  assert.ok(status === 0 || records.some((record) => record.rig.status === "INVALID" || record.load.status === "OVERLOADED"), said);
 }));

@@ -21,8 +21,8 @@ constexpr std::string_view kOutage = "the cluster had an outage: see logs/ in th
 constexpr std::string_view kOutageElsewhere = "the cluster had an outage: see the servers' logs";
 constexpr std::string_view kQuotaAdvice =
     "free space with `etcdctl compact REVISION` and "
-    "`etcdctl defrag --cluster --command-timeout 5m`, or lower the load, "
-    "--keys, --value-size or --measure";
+    "`etcdctl defrag --cluster --command-timeout 5m`, or lower the load "
+    "(for Kubernetes, the number of nodes), the preload, --value-size or --measure";
 
 // clang-format off
 constexpr Definition kDefinitions[] = {

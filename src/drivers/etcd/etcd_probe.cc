@@ -144,7 +144,8 @@ class EtcdProbe final : public StatusProbe {
     return std::optional(Storage{.bytes = find_field(reply, kDbSize).value,
                                  .quota_bytes = quota_ == 0 ? kDefaultQuota : quota_,
                                  .quota_assumed = quota_ == 0,
-                                 .full = full});
+                                 .full = full,
+                                 .member = fmt::format("node{} ({})", node_, address_)});
   }
 
   std::vector<Member> members(Timeout timeout) override {

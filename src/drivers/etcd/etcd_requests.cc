@@ -6,7 +6,7 @@
 #include <protozero/pbf_writer.hpp>
 
 #include "drivers/etcd/etcd_names.h"
-#include "kubernetes/load/objects.h"
+#include "kubernetes/workload/mix.h"
 #include "net/protobuf.h"
 
 namespace raftperf::drivers {
@@ -31,12 +31,9 @@ enum : std::uint32_t { kTarget = 2, kKey = 3, kModRevision = 6 };
 constexpr int kTargetMod = 2;
 }  // namespace txn
 constexpr std::array<std::uint32_t, 2> kHeaderRevision{1, 3};
+constexpr std::array<std::uint32_t, 2> kEntryRevision{2, 3};
 constexpr std::array<std::uint32_t, 1> kSucceeded{2};
 constexpr std::array<std::uint32_t, 4> kRevisionOnFailure{3, 1, 2, 3};
-
-// Half of what a session accepts as one response.
-constexpr std::uint64_t kListPageBytesMax = 32U << 20U;
-constexpr std::uint64_t kEntryOverheadMax = 256;
 
 struct EtcdMethods {
   GrpcMethod range{.path = "/etcdserverpb.KV/Range"};
@@ -79,7 +76,7 @@ const GrpcMethod& EtcdRequests::next(const load::Operation& operation, std::stri
   }
   if (operation.verb == Verb::kLease &&
       (operation.expected >= granted_.size() || !granted_[operation.expected])) {
-    writer.add_int64(1, load::kLeaseTtl.count());
+    writer.add_int64(1, config_.lease_ttl.count());
     writer.add_uint64(2, etcd::lease_id(config_.key_prefix, operation.expected));
     return methods().grant;
   }
@@ -94,8 +91,11 @@ void EtcdRequests::write_list(const load::Operation& operation, std::string& mes
   protozero::pbf_writer writer(message);
   writer.add_bytes(range::kKey, list.from.empty() ? prefix : list.from);
   writer.add_bytes(range::kEnd, etcd::end_of(prefix));
-  const std::uint64_t fitting = kListPageBytesMax / (operation.value_size + kEntryOverheadMax);
-  writer.add_uint64(range::kLimit, std::min<std::uint64_t>(fitting, config_.page_size));
+  const std::uint64_t fitting =
+      std::max<std::uint64_t>(1, config_.page_bytes_max / load::listed_bytes(operation.value_size));
+  writer.add_uint64(range::kLimit, config_.page_bytes_max == 0
+                                       ? config_.page_size
+                                       : std::min<std::uint64_t>(fitting, config_.page_size));
   writer.add_uint64(range::kRevision, list.revision);
 }
 
@@ -139,14 +139,15 @@ bool EtcdRequests::continues(const load::Operation& operation, const GrpcReply& 
   if (operation.verb != Verb::kList || reply.status != 0) {
     return false;
   }
+  List& list = lists_[operation.id.slot()];
   std::string_view last;
   bool has_more = false;
   std::span<const std::byte> rest = reply.body;
   for (net::protobuf::Field field; net::protobuf::take_field(rest, field);) {
     last = field.number() == page::kEntries ? field.text() : last;
+    list.objects += field.number() == page::kEntries ? 1U : 0U;
     has_more = has_more || (field.number() == page::kMore && field.value != 0);
   }
-  List& list = lists_[operation.id.slot()];
   list.from = std::string(net::protobuf::find_field(last, range::kKey).text()) + '\0';
   list.revision = list.revision == 0 ? revision_of(reply) : list.revision;
   return has_more && !last.empty();
@@ -157,9 +158,11 @@ std::uint64_t EtcdRequests::revision_of(const GrpcReply& reply) {
 }
 
 load::Completion EtcdRequests::completion(const load::Operation& operation,
-                                          const GrpcReply& reply) {
+                                          const GrpcReply& reply) const {
   if (is_read(operation.verb)) {
-    return {.id = reply.id};
+    return {.id = reply.id,
+            .value = operation.verb == Verb::kList ? lists_[operation.id.slot()].objects
+                                                   : number_at(reply.body, kEntryRevision)};
   }
   if (operation.verb == Verb::kPut || number_at(reply.body, kSucceeded) != 0) {
     return {.id = reply.id, .value = revision_of(reply)};

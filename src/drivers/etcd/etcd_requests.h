@@ -25,8 +25,10 @@ class EtcdRequests {
   const GrpcMethod& next(const load::Operation& operation, std::string& message);
   /// Whether the operation needs another call after this reply.
   bool continues(const load::Operation& operation, const GrpcReply& reply);
-  /// REQUIRES: the reply's status is OK, and the operation does not continue.
-  static load::Completion completion(const load::Operation& operation, const GrpcReply& reply);
+  /// REQUIRES: the reply's status is OK, and the operation does not continue. Its `value` is the
+  /// revision of the key, 0 if there is none, or the number of objects that a list returned.
+  [[nodiscard]] load::Completion completion(const load::Operation& operation,
+                                            const GrpcReply& reply) const;
 
   /// The revision in the header of any response.
   static std::uint64_t revision_of(const GrpcReply& reply);
@@ -35,6 +37,7 @@ class EtcdRequests {
   struct List {
     std::string from;  ///< Empty before the first page.
     std::uint64_t revision = 0;
+    std::uint64_t objects = 0;
   };
 
   void write_list(const load::Operation& operation, std::string& message) const;

@@ -42,22 +42,40 @@ class EtcdStore final : public ObjectStore {
     return header_revision(response);
   }
 
-  Result<Batch> create(const load::Group& group, std::uint64_t first) override {
-    const std::uint64_t count =
-        std::clamp<std::uint64_t>(kBytesPerBatch / std::max(1U, group.value_size), 1,
-                                  std::min(kPutsPerBatch, group.objects - first));
+  Result<bool> is_stored(std::uint64_t revision) override {
+    std::string request;
+    protozero::pbf_writer writer(request);
+    writer.add_bytes(1, prefix_);
+    writer.add_uint64(4, revision);
+    const auto read = client_.call("KV/Range", request, kStoreTimeout);
+    if (!read && read.error().find("compacted") == std::string::npos) {
+      return Error{read.error()};
+    }
+    return read.ok();
+  }
+
+  [[nodiscard]] std::uint64_t batch_size(const load::Group& group) const override {
+    return std::clamp<std::uint64_t>(kBytesPerBatch / std::max(1U, group.value_size), 1,
+                                     kPutsPerBatch);
+  }
+
+  Result<std::uint64_t> write(const load::Group& group, std::span<const std::uint64_t> keys,
+                              std::uint64_t lease) override {
     std::string request;
     std::string value(group.value_size, '\0');
     protozero::pbf_writer transaction(request);
-    for (std::uint64_t key = first; key < first + count; ++key) {
+    for (const std::uint64_t key : keys) {
       load::write_payload({.value = scramble(key)}, std::as_writable_bytes(std::span(value)));
       protozero::pbf_writer success(transaction, 2);
       protozero::pbf_writer put(success, 2);
       put.add_bytes(1, etcd::object_key(prefix_, group.name, key));
       put.add_bytes(2, value);
+      if (lease != 0) {
+        put.add_uint64(3, etcd::lease_id(prefix_, lease));
+      }
     }
     TRY_ASSIGN(const std::string response, client_.call("KV/Txn", request, kStoreTimeout));
-    return Batch{.objects = count, .revision = header_revision(response)};
+    return header_revision(response);
   }
 
   Result<load::Objects::Stored> stored(const load::Group& group) override {
@@ -82,21 +100,29 @@ class EtcdStore final : public ObjectStore {
     return {};
   }
 
-  Result<void> revoke_leases(std::uint64_t count) override {
-    for (std::uint64_t number = 1; number <= count; ++number) {
-      std::string request;
-      protozero::pbf_writer(request).add_uint64(1, etcd::lease_id(prefix_, number));
-      if (const auto revoked = client_.call("Lease/LeaseRevoke", request, kStoreTimeout);
-          !revoked && revoked.error().find("lease not found") == std::string::npos) {
-        return Error{revoked.error()};
-      }
+  Result<void> grant(std::uint64_t lease, std::chrono::seconds ttl) override {
+    std::string request;
+    protozero::pbf_writer writer(request);
+    writer.add_int64(1, ttl.count());
+    writer.add_uint64(2, etcd::lease_id(prefix_, lease));
+    TRY(client_.call("Lease/LeaseGrant", request, kStoreTimeout));
+    return {};
+  }
+
+  Result<void> revoke(std::uint64_t lease) override {
+    std::string request;
+    protozero::pbf_writer(request).add_uint64(1, etcd::lease_id(prefix_, lease));
+    if (const auto revoked = client_.call("Lease/LeaseRevoke", request, kStoreTimeout);
+        !revoked && revoked.error().find("lease not found") == std::string::npos) {
+      return Error{revoked.error()};
     }
     return {};
   }
 
-  Result<std::unique_ptr<WatchFeed>> open_feed(load::TimePoint deadline) override {
+  Result<std::unique_ptr<WatchFeed>> open_feed(const std::vector<load::Group>& groups,
+                                               load::TimePoint deadline) override {
     TRY(client_.log_in(kStoreTimeout));
-    return open_etcd_feed(member_, tls_, client_.token(), prefix_, deadline);
+    return open_etcd_feed(member_, tls_, client_.token(), {prefix_, groups}, deadline);
   }
 
  private:

@@ -3,7 +3,9 @@
 // Watches as Kubernetes opens them: a stream each, with previous values and progress notifications.
 #include "drivers/etcd/etcd_watch.h"
 
+#include <algorithm>
 #include <map>
+#include <optional>
 #include <protozero/pbf_writer.hpp>
 #include <utility>
 
@@ -22,12 +24,17 @@ using net::protobuf::find_field;
 // Field numbers of rpc.proto and kv.proto.
 namespace watch_request {
 enum : std::uint32_t { kCreate = 1, kProgress = 3 };
-enum : std::uint32_t { kKey = 1, kEnd = 2, kStart = 3, kNotify = 4, kPrevious = 6 };
+enum : std::uint32_t { kKey = 1, kEnd = 2, kStart = 3, kNotify = 4, kFilter = 5, kPrevious = 6 };
+constexpr int kNoPuts = 0;
 }  // namespace watch_request
 namespace watch_response {
 enum : std::uint32_t { kHeader = 1, kCreated = 3, kCanceled = 4, kCompacted = 5, kReason = 6 };
-enum : std::uint32_t { kEvent = 11, kEventEntry = 2, kEntryKey = 1, kRevision = 3 };
+enum : std::uint32_t { kEvent = 11, kRevision = 3 };
 }  // namespace watch_response
+namespace watch_event {
+enum : std::uint32_t { kType = 1, kEntry = 2, kPreviousEntry = 3 };
+enum : std::uint32_t { kEntryKey = 1, kCreateRevision = 2, kModRevision = 3 };
+}  // namespace watch_event
 
 constexpr std::size_t kFeedBufferBytes = 256U << 10U;
 
@@ -40,9 +47,9 @@ GrpcHeaders watch_headers(const net::Endpoint& member, bool is_secure, const std
 class EtcdFeed final : public WatchFeed {
  public:
   EtcdFeed(const net::Endpoint& member, std::shared_ptr<const TlsClient> tls,
-           const std::string& token, std::string prefix)
+           const std::string& token, WatchedKeys keys)
       : tls_(std::move(tls)),
-        prefix_(std::move(prefix)),
+        keys_(std::move(keys)),
         streams_(
             "/etcdserverpb.Watch/Watch", watch_headers(member, tls_ != nullptr, token),
             [this](std::uint32_t watcher, std::string_view message) { read(watcher, message); }) {}
@@ -55,7 +62,8 @@ class EtcdFeed final : public WatchFeed {
 
   Result<void> watch(const Request& request, load::TimePoint deadline) override {
     using namespace watch_request;
-    const std::string prefix = etcd::group_prefix(prefix_, request.group);
+    const std::string& prefix = prefixes_[request.watcher] =
+        etcd::group_prefix(keys_.prefix, request.group);
     std::string message;
     {
       protozero::pbf_writer writer(message);
@@ -64,11 +72,19 @@ class EtcdFeed final : public WatchFeed {
       create.add_bytes(kEnd, etcd::end_of(prefix));
       create.add_uint64(kStart, request.from);
       create.add_bool(kNotify, true);
-      create.add_bool(kPrevious, true);
+      create.add_bool(kPrevious, !request.only_deletions);
+      if (request.only_deletions) {
+        create.add_enum(kFilter, kNoPuts);
+      }
     }
     streams_.open(request.watcher);
     streams_.send(request.watcher, message);
     unconfirmed_[request.watcher] = request.asks_for_progress;
+    return flush(deadline);
+  }
+
+  Result<void> ask_for_progress(std::uint32_t watcher, load::TimePoint deadline) override {
+    send_progress_request(watcher);
     return flush(deadline);
   }
 
@@ -99,16 +115,46 @@ class EtcdFeed final : public WatchFeed {
     return socket_.send(output, deadline);
   }
 
+  void send_progress_request(std::uint32_t watcher) {
+    std::string request;
+    protozero::pbf_writer(request).add_string(watch_request::kProgress, "");
+    streams_.send(watcher, request);
+  }
+
+  [[nodiscard]] std::optional<std::uint16_t> group_of(std::string_view key) const {
+    key.remove_prefix(key.starts_with(keys_.prefix) ? keys_.prefix.size() : key.size());
+    const auto found =
+        std::ranges::find(keys_.groups, key.substr(0, key.find('/')), &load::Group::name);
+    return found == keys_.groups.end()
+               ? std::nullopt
+               : std::optional(static_cast<std::uint16_t>(found - keys_.groups.begin()));
+  }
+
+  [[nodiscard]] Notice event_of(std::uint32_t watcher, std::string_view event) const {
+    using namespace watch_event;
+    using load::KeyChange;
+    const std::string_view entry = find_field(event, kEntry).text();
+    const std::string_view key = find_field(entry, kEntryKey).text();
+    const std::uint64_t revision = find_field(entry, kModRevision).value;
+    return {.watcher = watcher,
+            .revision = revision,
+            .key = etcd::number_of_key(key),
+            .change = find_field(event, kType).value != 0                    ? KeyChange::kDeletion
+                      : find_field(entry, kCreateRevision).value == revision ? KeyChange::kCreation
+                                                                             : KeyChange::kUpdate,
+            .group = group_of(key),
+            .has_previous =
+                find_field(find_field(event, kPreviousEntry).text(), kEntryKey).text() == key,
+            .is_outside = !key.starts_with(prefixes_.at(watcher))};
+  }
+
   void read(std::uint32_t watcher, std::string_view message) {
     using namespace watch_response;
     const std::size_t before = notices_->size();
     auto rest = std::as_bytes(std::span(message));
     for (net::protobuf::Field field; net::protobuf::take_field(rest, field);) {
       if (field.number() == kEvent) {
-        const std::string_view entry = find_field(field.text(), kEventEntry).text();
-        notices_->push_back({.watcher = watcher,
-                             .revision = find_field(entry, kRevision).value,
-                             .key = etcd::number_of_key(find_field(entry, kEntryKey).text())});
+        notices_->push_back(event_of(watcher, field.text()));
       }
     }
     if (notices_->size() > before) {
@@ -122,14 +168,13 @@ class EtcdFeed final : public WatchFeed {
       notices_->push_back({Notice::Kind::kProgress, watcher,
                            find_field(find_field(message, kHeader).text(), kRevision).value});
     } else if (const auto asks = unconfirmed_.extract(watcher); asks && asks.mapped()) {
-      std::string request;
-      protozero::pbf_writer(request).add_string(watch_request::kProgress, "");
-      streams_.send(watcher, request);
+      send_progress_request(watcher);
     }
   }
 
   std::shared_ptr<const TlsClient> tls_;
-  std::string prefix_;
+  WatchedKeys keys_;
+  std::map<std::uint32_t, std::string> prefixes_;  ///< By watcher.
   BlockingStream socket_;
   GrpcStreams streams_;
   std::map<std::uint32_t, bool> unconfirmed_;  ///< By watcher: whether it asks for progress then.
@@ -143,9 +188,9 @@ class EtcdFeed final : public WatchFeed {
 
 Result<std::unique_ptr<WatchFeed>> open_etcd_feed(const net::Endpoint& member,
                                                   std::shared_ptr<const TlsClient> tls,
-                                                  const std::string& token, std::string prefix,
+                                                  const std::string& token, WatchedKeys keys,
                                                   load::TimePoint deadline) {
-  auto feed = std::make_unique<EtcdFeed>(member, std::move(tls), token, std::move(prefix));
+  auto feed = std::make_unique<EtcdFeed>(member, std::move(tls), token, std::move(keys));
   TRY(feed->connect(member, deadline));
   return std::unique_ptr<WatchFeed>(std::move(feed));
 }

@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "drivers/tcp/tls.h"
 #include "kubernetes/drivers/object_store.h"
@@ -10,10 +11,15 @@
 
 namespace raftperf::drivers {
 
+struct WatchedKeys {
+  std::string prefix;
+  std::vector<load::Group> groups;
+};
+
 /// Connects to one member. `tls` may be null, and `token` empty.
 Result<std::unique_ptr<WatchFeed>> open_etcd_feed(const net::Endpoint& member,
                                                   std::shared_ptr<const TlsClient> tls,
-                                                  const std::string& token, std::string prefix,
+                                                  const std::string& token, WatchedKeys keys,
                                                   load::TimePoint deadline);
 
 }  // namespace raftperf::drivers

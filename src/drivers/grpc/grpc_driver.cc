@@ -376,7 +376,7 @@ class GrpcDriver final : public MultiplexedDriver {
       return true;
     }
     if (reply.status == 0) {
-      complete(EtcdRequests::completion(operation, reply), *arrival_);
+      complete(objects_->completion(operation, reply), *arrival_);
     }
     return reply.status == 0;
   }

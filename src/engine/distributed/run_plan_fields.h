@@ -14,12 +14,13 @@ RAFTPERF_FIELDS(raftperf::load::MicroHertz, count)
 RAFTPERF_FIELDS(raftperf::load::RateChange, from, to)
 RAFTPERF_FIELDS(raftperf::load::Group, name, objects, value_size, watched)
 RAFTPERF_FIELDS(raftperf::load::Share, verb, group, weight)
-RAFTPERF_FIELDS(raftperf::load::Mix, groups, shares, page_size, lists_at)
+RAFTPERF_FIELDS(raftperf::load::Mix, groups, shares, page_size, page_bytes_max, lists_at,
+                lists_every, watchers_per_group, lease_ttl, keys_per_lease, history_operations)
 RAFTPERF_FIELDS(raftperf::load::WorkloadOptions, kind, read_percent, value_size, key_first, salt,
                 keys, key_size, distribution, mix)
 RAFTPERF_FIELDS(raftperf::drivers::DriverConfig, nodes, connections, in_flight_max, operation,
                 reads, value_size, connect_timeout, settings, key_size, key_max, read_values,
-                revisions, key_prefix, groups, page_size)
+                revisions, key_prefix, groups, page_size, page_bytes_max, lease_ttl)
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::load::ScheduleOptions& schedule) {

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -23,14 +24,17 @@ class WatchFeed {
   struct Request {
     std::uint32_t watcher = 0;
     std::string_view group{};  ///< Empty: all keys.
-    std::uint64_t from = 0;    ///< The first revision.
+    std::uint64_t from = 0;    ///< The first revision; 0: the next.
     bool asks_for_progress = false;
+    bool only_deletions = false;  ///< They come without previous values.
   };
 
   virtual ~WatchFeed() = default;
 
   /// Opens the watcher's stream in place of its earlier one, without waiting for the server.
   virtual Result<void> watch(const Request& request, load::TimePoint deadline) = 0;
+  /// A server answers with a progress notice once it has sent all events so far.
+  virtual Result<void> ask_for_progress(std::uint32_t watcher, load::TimePoint deadline) = 0;
   /// Whether the server has confirmed every stream.
   [[nodiscard]] virtual bool is_established() const = 0;
   /// Returns when something has arrived, or the time is over.
@@ -44,23 +48,26 @@ class WatchFeed {
 /// Control traffic to one member. Every call blocks. One thread.
 class ObjectStore {
  public:
-  struct Batch {
-    std::uint64_t objects = 0;
-    std::uint64_t revision = 0;
-  };
-
   virtual ~ObjectStore() = default;
 
   virtual Result<std::uint64_t> revision() = 0;
-  /// Creates as many of the group's objects from `first` on as fit into one request.
-  virtual Result<Batch> create(const load::Group& group, std::uint64_t first) = 0;
+  /// Whether it has not been compacted.
+  virtual Result<bool> is_stored(std::uint64_t revision) = 0;
+  /// How many of the group's objects fit into one `write`.
+  [[nodiscard]] virtual std::uint64_t batch_size(const load::Group& group) const = 0;
+  /// Writes different keys at one revision, which it returns. `lease` 0 is none.
+  virtual Result<std::uint64_t> write(const load::Group& group, std::span<const std::uint64_t> keys,
+                                      std::uint64_t lease) = 0;
   /// A linearizable read of the group's keys.
   virtual Result<load::Objects::Stored> stored(const load::Group& group) = 0;
   /// Discards the history before `revision` of all keys, not only ours. Returns when it is gone.
   virtual Result<void> compact(std::uint64_t revision) = 0;
-  /// Those numbered from 1 to `count`. One that was never granted is no Error.
-  virtual Result<void> revoke_leases(std::uint64_t count) = 0;
-  virtual Result<std::unique_ptr<WatchFeed>> open_feed(load::TimePoint deadline) = 0;
+  virtual Result<void> grant(std::uint64_t lease, std::chrono::seconds ttl) = 0;
+  /// One that does not exist is no Error.
+  virtual Result<void> revoke(std::uint64_t lease) = 0;
+  /// `groups` are those of the mix, if there is one.
+  virtual Result<std::unique_ptr<WatchFeed>> open_feed(const std::vector<load::Group>& groups,
+                                                       load::TimePoint deadline) = 0;
 };
 
 }  // namespace raftperf::drivers

@@ -6,29 +6,37 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "kubernetes/load/leases.h"
 #include "kubernetes/workload/mix.h"
+#include "load/histogram.h"
 #include "load/operation_hook.h"
 
 namespace raftperf::load {
 
-/// As Kubernetes' API server shares leases among events.
-inline constexpr std::chrono::seconds kLeaseTtl{3660};
-inline constexpr std::chrono::seconds kLeaseReuse{60};
-inline constexpr std::uint64_t kObjectsPerLease = 1000;
-
 /// What the client knows of the objects of a mix. It chooses the object of each operation, so that
-/// no two writes to one are in flight, and it is the yardstick for what the cluster holds at the
-/// end. Thread-safe.
+/// no two writes to one are in flight, and it is the yardstick for what reads return and for what
+/// the cluster holds at the end. Thread-safe.
 class Objects {
  public:
   struct Comparison {
     std::uint64_t compared = 0;
-    std::uint64_t wrong = 0;  ///< Lost, stale or back from deletion, during the load or after it.
+    std::uint64_t wrong = 0;  ///< Lost, stale or back from deletion, in a read or at the end.
     std::string example{};
+  };
+  struct Expiry {
+    std::uint64_t leases = 0;   ///< Granted.
+    std::uint64_t expired = 0;  ///< Keys, as the next.
+    std::uint64_t overdue = 0;  ///< Still there more than a second after their time.
+    /// Of both; the overdue ones are later still.
+    std::optional<Duration> late_p50{};
+    std::optional<Duration> late_p99{};
+    std::optional<Duration> late_max{};
   };
   /// Revisions by key.
   using Stored = std::map<std::uint64_t, std::uint64_t>;
@@ -38,6 +46,13 @@ class Objects {
   /// The next `count` keys of the group, from 0 on, were created at this revision.
   void preloaded(std::uint16_t group, std::uint64_t count, std::uint64_t revision);
 
+  /// Up to `count` different keys that are on no lease, in turns. REQUIRES, as the next: no load
+  /// runs.
+  std::vector<std::uint64_t> next_keys(std::uint16_t group, std::uint64_t count);
+  /// They were written again at this revision, on this lease.
+  void rewritten(std::uint16_t group, std::span<const std::uint64_t> keys, std::uint64_t revision,
+                 std::uint64_t lease = 0);
+
   /// For one worker. `objects` must not be null.
   static std::shared_ptr<OperationHook> hook(std::shared_ptr<Objects> objects, std::uint32_t slots);
 
@@ -45,13 +60,22 @@ class Objects {
   void compare(std::uint16_t group, const Stored& stored, TimePoint now);
   [[nodiscard]] Comparison comparison() const;
 
-  /// Leases are numbered from 1 to this.
-  [[nodiscard]] std::uint64_t leases() const;
+  /// Calls `use` with the leases, and returns its result.
+  template <typename Use>
+  auto with_leases(const Use& use) {
+    const std::scoped_lock lock(mutex_);
+    return use(leases_);
+  }
+  /// A watcher has seen the deletion of this key.
+  void deleted(std::uint16_t group, std::uint64_t key, TimePoint now);
+  /// Once. Every deletion from `watched_since` until `now` was told.
+  Expiry expiry(TimePoint watched_since, TimePoint now);
 
  private:
   class Hook;
   struct Object {
     std::uint64_t revision = 0;
+    std::uint64_t lease = 0;
     bool busy = false;
     bool in_doubt = false;     ///< A write of unknown outcome may have changed it, or yet will.
     bool may_be_gone = false;  ///< One of them was a deletion.
@@ -61,28 +85,36 @@ class Objects {
       return found == 0 ? may_be_gone : found == revision || (in_doubt && found > revision);
     }
   };
+  /// Counts that only rise. They bound the number of objects that a list may return.
+  struct Census {
+    std::uint64_t created = 0;  ///< Acknowledged, as the next.
+    std::uint64_t deleted = 0;
+    std::uint64_t deletions_sent = 0;
+  };
   struct Population {
     std::string name;
     std::map<std::uint64_t, Object> live{};
     std::set<std::uint64_t> unsure{};  ///< May exist, and are not used again.
     std::uint64_t next_key = 0;
     std::uint64_t cursor = 0;  ///< Updates and reads take turns from here.
-    TimePoint expires = kNever;
+    Census census{};
   };
 
-  void choose(Operation& operation, TimePoint due);
-  void learn(const Operation& operation, const Completion& completion);
+  /// Returns the group's census.
+  Census choose(Operation& operation, TimePoint due);
+  void learn(const Operation& operation, const Completion& completion, TimePoint now);
+  void check_read(const Operation& operation, const Census& before, const Completion& completion,
+                  TimePoint now);
   /// REQUIRES, as the next: mutex_ held.
-  std::uint64_t lease_at(TimePoint due);
   void note_wrong(const Population& population, std::uint64_t key, std::uint64_t acknowledged,
                   std::uint64_t found);
+  void note_wrong(std::string example);
 
   mutable std::mutex mutex_;  // Guards all below.
   std::vector<Population> groups_;
   Comparison comparison_;
-  std::uint64_t lease_ = 0;
-  std::uint64_t lease_uses_ = 0;
-  TimePoint lease_since_;
+  Leases leases_;
+  Histogram lateness_{std::chrono::hours{24}};
 };
 
 }  // namespace raftperf::load

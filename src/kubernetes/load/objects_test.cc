@@ -3,10 +3,10 @@
 
 #include <gtest/gtest.h>
 
-#include "kubernetes/workload/model.h"
-
 namespace raftperf::load {
 namespace {
+
+using namespace std::chrono_literals;
 
 /// Two objects at revision 5.
 class TwoObjects : public testing::Test {
@@ -18,7 +18,10 @@ class TwoObjects : public testing::Test {
     hook->prepare(operation);
     return operation;
   }
-  void end(Completion completion) { hook->ended(completion, {}, {}); }
+  void end(Completion completion, Duration now = 0s) {
+    hook->ended(completion, {}, TimePoint(now));
+  }
+  [[nodiscard]] std::uint64_t wrong() const { return objects->comparison().wrong; }
   std::uint64_t wrong_if_stored(const Objects::Stored& stored) {
     const std::uint64_t before = objects->comparison().wrong;
     objects->compare(0, stored, {});
@@ -69,24 +72,81 @@ TEST_F(TwoObjects, AMismatchDoesNotHideALostWrite) {
 }
 
 TEST_F(TwoObjects, ALeaseServesAThousandObjects) {
-  for (std::uint64_t i = 0; i <= kObjectsPerLease; ++i) {
-    EXPECT_EQ(send(Verb::kLease).expected, 1 + i / kObjectsPerLease);
+  for (std::uint64_t i = 0; i <= 1000; ++i) {
+    EXPECT_EQ(send(Verb::kLease).expected, 1 + i / 1000);
     end({.value = 6 + i});
   }
 }
 
-TEST(KubernetesMix, KeepsItsPodsAndHasTheRatesOfItsDefinition) {
-  const Mix mix = KubernetesModel().mix(5000);
-  EXPECT_EQ(std::ranges::count_if(mix.groups, &Group::watched), 57);
-  const auto minute = static_cast<std::uint64_t>(60 * 5000 * mix.total_weight());
-  std::map<std::pair<Verb, std::string>, double> counts;
-  for (std::uint64_t k = 0; k < minute; ++k) {
-    const Share share = mix.share_of(k);
-    ++counts[{share.verb, mix.groups[share.group].name}];
+TEST_F(TwoObjects, ALeaseExcusesOnlyItsOwnKeysAndOnlyOnceItMayHaveExpired) {
+  for (const std::uint64_t revision : {6U, 7U}) {
+    send(Verb::kLease);
+    end({.value = revision});
   }
-  EXPECT_NEAR((counts[{Verb::kUpdate, "leases"}]), 60 * 500, 10);
-  EXPECT_NEAR((counts[{Verb::kCreate, "pods"}]), 150'000 / 60.0, 10);
-  EXPECT_NEAR((counts[{Verb::kDelete, "pods"}]), 150'000 / 60.0, 10);
+  const auto finds_it_gone = [this](std::uint64_t key, Duration now) {
+    EXPECT_EQ(send(Verb::kUpdate).key, key);
+    end({.reason = Reason::kMismatch, .value = 0}, now);
+    return wrong();
+  };
+  EXPECT_EQ(finds_it_gone(0, 1s), 1U);
+  EXPECT_EQ(finds_it_gone(1, 2h), 2U);
+  EXPECT_EQ(finds_it_gone(2, 60min), 3U);
+  EXPECT_EQ(finds_it_gone(3, 61min), 3U);
+}
+
+TEST_F(TwoObjects, AListReturnsAllThatExistedThroughout) {
+  const auto lists = [this](std::uint64_t count) {
+    send(Verb::kList);
+    end({.value = count});
+    return wrong();
+  };
+  EXPECT_EQ(lists(2), 0U);
+  EXPECT_EQ(lists(0), 1U);
+  EXPECT_EQ(objects->comparison().example,
+            "a list of pods returned 0 objects, but there were at least 2");
+  EXPECT_EQ(lists(3), 2U);
+  send(Verb::kDelete, 1);
+  send(Verb::kCreate, 2);
+  EXPECT_EQ(lists(1), 2U);
+  EXPECT_EQ(lists(3), 2U);
+}
+
+TEST_F(TwoObjects, AGetIsNeitherEmptyNorStale) {
+  for (const std::uint64_t revision : {5U, 6U, 4U, 0U}) {
+    send(Verb::kGet);
+    end({.value = revision});
+  }
+  EXPECT_EQ(wrong(), 2U);
+  EXPECT_EQ(send(Verb::kGet).key, 0U);
+  send(Verb::kDelete, 1);
+  end({.value = 0});
+  EXPECT_EQ(wrong(), 2U);
+}
+
+TEST_F(TwoObjects, ExpiryIsTimedAndMayNotComeEarly) {
+  for (const std::uint64_t revision : {6U, 7U, 8U}) {
+    send(Verb::kLease);
+    end({.value = revision}, 1s);
+  }
+  objects->deleted(0, 2, TimePoint(60min));
+  EXPECT_EQ(objects->comparison().example, "pods/2 was deleted before its lease had expired");
+  objects->deleted(0, 3, TimePoint(61min + 3s));
+  const Objects::Expiry expiry = objects->expiry(TimePoint(), TimePoint(61min + 10s));
+  EXPECT_EQ(std::tuple(expiry.leases, expiry.expired, expiry.overdue), std::tuple(1U, 1U, 1U));
+  EXPECT_NEAR(std::chrono::duration<double>(expiry.late_p50.value()).count(), 2, 0.01);
+  EXPECT_EQ(expiry.late_max, 9s);
+  EXPECT_EQ(wrong(), 1U);
+}
+
+TEST_F(TwoObjects, AreRewrittenInTurnsUnlessTheyAreOnALease) {
+  using Keys = std::vector<std::uint64_t>;
+  EXPECT_EQ(objects->next_keys(0, 1), Keys{0});
+  EXPECT_EQ(objects->next_keys(0, 5), (Keys{1, 0}));
+  const std::uint64_t lease =
+      objects->with_leases([](Leases& leases) { return leases.add(1, 5s, TimePoint()); });
+  objects->rewritten(0, Keys{1}, 9, lease);
+  EXPECT_EQ(objects->next_keys(0, 5), Keys{0});
+  EXPECT_EQ(wrong_if_stored({{0, 5}, {1, 9}}), 0U);
 }
 
 }  // namespace

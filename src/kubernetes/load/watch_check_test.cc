@@ -15,15 +15,19 @@ class Watching : public testing::Test {
  protected:
   static TimePoint at(std::uint64_t ms) { return TimePoint(std::chrono::milliseconds(ms)); }
 
-  void write(std::uint64_t first, std::uint64_t last, std::uint16_t group = 0) {
+  void write(std::uint64_t first, std::uint64_t last, std::uint16_t group = 0,
+             KeyChange change = KeyChange::kPut) {
     WriteLog::Settled settled{.writes = {}, .revision = last};
     for (std::uint64_t r = first; r <= last; ++r) {
-      settled.writes.push_back({r, r, group, at(r), static_cast<std::int64_t>(r / 1000)});
+      settled.writes.push_back({r, r, group, at(r), static_cast<std::int64_t>(r / 1000), change});
     }
     check.settle(settled, at(last));
   }
   void tell(Notice kind, std::uint64_t revision, std::uint64_t arrival_ms = 10) {
-    check.add({kind, 0, revision, revision, 2, at(arrival_ms)});
+    check.add({kind, 0, revision, revision, 2, at(arrival_ms), KeyChange::kUpdate, 0});
+  }
+  static WatchNotice event(std::uint64_t revision) {
+    return {.revision = revision, .key = revision, .change = KeyChange::kUpdate, .group = 0};
   }
   std::map<Defect, std::uint64_t> defects() {
     check.finish(at(100));
@@ -50,11 +54,13 @@ TEST_F(Watching, WritesOfOtherGroupsAndOfUnknownOutcomeAreNotOwed) {
   write(1, 1);
   write(2, 2, 1);
   write(4, 4);
+  check.settle({.writes = {}, .revision = 4, .is_complete = false}, at(4));
   for (const std::uint64_t revision : {1U, 3U, 4U}) {
     tell(Notice::kEvent, revision);
   }
   EXPECT_EQ(defects(), Counts());
   EXPECT_EQ(check.totals().matched, 2U);
+  EXPECT_EQ(check.totals().unchecked, 1U);
 }
 
 TEST_F(Watching, TellsMissingRepeatedAndReorderedEventsApart) {
@@ -94,6 +100,57 @@ TEST_F(Watching, EventsThatNeverComeAreLateButNoViolation) {
   EXPECT_EQ(check.lag().total().max(), 96ms);
 }
 
+TEST_F(Watching, AnEventHasTheTypeOfItsWrite) {
+  write(1, 1, 0, KeyChange::kDeletion);
+  write(2, 2, 0, KeyChange::kCreation);
+  write(3, 3, 0, KeyChange::kUpdate);
+  for (const std::uint64_t revision : {1U, 2U, 3U}) {
+    check.add(event(revision));
+  }
+  EXPECT_EQ(defects(), (Counts{{Defect::kWrongType, 2}}));
+  EXPECT_EQ(check.totals().violations.at(Defect::kWrongType).example,
+            "node0 sent the event of key pods/1 at revision 1 as an update, but it was a deletion");
+}
+
+TEST_F(Watching, OnlyACompactionExcusesAMissingPreviousValue) {
+  write(1, 4);
+  for (const std::uint64_t revision : {1U, 2U, 3U, 4U}) {
+    WatchNotice bare = event(revision);
+    bare.has_previous = false;
+    bare.change = revision == 4 ? KeyChange::kCreation : KeyChange::kUpdate;
+    check.add(bare);
+  }
+  check.finish(at(100));
+  check.judge_previous_values([](std::uint64_t revision) { return revision >= 2; });
+  EXPECT_EQ(defects(), (Counts{{Defect::kNoPrevious, 1}}));
+}
+
+TEST_F(Watching, NoEventIsInventedOrFromOutside) {
+  write(1, 1);
+  write(3, 3);
+  WatchNotice other_key = event(1);
+  other_key.key = 77;
+  WatchNotice outside = event(3);
+  outside.is_outside = true;
+  for (const WatchNotice& notice : {event(1), other_key, event(2), outside, event(3)}) {
+    check.add(notice);
+  }
+  EXPECT_EQ(defects(), (Counts{{Defect::kInvented, 2}, {Defect::kOutside, 1}}));
+}
+
+TEST_F(Watching, ARestartedStreamIsOwedTheEventsFromItsStart) {
+  write(1, 2);
+  tell(Notice::kRestarted, 4);
+  EXPECT_FALSE(check.has_passed(0, 2));
+  write(3, 6);
+  tell(Notice::kEvent, 4);
+  check.settle({.writes = {}, .revision = 6}, at(10));
+  EXPECT_TRUE(check.has_passed(0, 4));
+  EXPECT_FALSE(check.has_passed(0, 5));
+  EXPECT_EQ(defects(), Counts());
+  EXPECT_EQ(check.totals().undelivered, 2U);
+}
+
 TEST_F(Watching, ALongRunKeepsOnlyItsLastMinuteAndFindsItsStall) {
   for (std::uint64_t first = 1; first < 200'000; first += 1000) {
     for (std::uint64_t r = first; r < first + 1000; ++r) {
@@ -101,7 +158,7 @@ TEST_F(Watching, ALongRunKeepsOnlyItsLastMinuteAndFindsItsStall) {
     }
     write(first, first + 999);
   }
-  EXPECT_EQ(check.oldest_revision(), 140'000U);
+  EXPECT_EQ(check.oldest_revision(at(200'000)), 170'000U);
   EXPECT_EQ(defects(), Counts());
   ASSERT_EQ(check.lag().stalls().size(), 1U);
   EXPECT_EQ(check.lag().stalls()[0].to - check.lag().stalls()[0].from, 501ms);

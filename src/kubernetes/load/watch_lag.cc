@@ -13,10 +13,11 @@ constexpr int kUsualLagsPerStall = 10;
 
 void WatchLag::record(const LoggedWrite& write, std::uint32_t member, TimePoint arrival,
                       TimePoint previous) {
+  const Duration lag = std::clamp(arrival - write.due, Duration{0}, total_.range_max());
+  recent_.record(lag);
   if (write.second < 0) {
     return;
   }
-  const Duration lag = std::clamp(arrival - write.due, Duration{0}, total_.range_max());
   total_.record(lag);
   if (write.second >= first_open_) {
     open_.try_emplace({write.second, member}, total_.range_max()).first->second.record(lag);
@@ -24,6 +25,11 @@ void WatchLag::record(const LoggedWrite& write, std::uint32_t member, TimePoint 
   if (const TimePoint from = std::max(write.due, previous); arrival - from >= gap_min_) {
     add_gap(from, arrival);
   }
+}
+
+void WatchLag::take_recent(const std::function<void(const Histogram&)>& take) {
+  take(recent_);
+  recent_.reset();
 }
 
 void WatchLag::add_gap(TimePoint from, TimePoint to) {

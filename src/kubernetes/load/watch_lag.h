@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <utility>
 #include <vector>
@@ -29,13 +30,16 @@ class WatchLag {
     TimePoint to;
   };
 
-  explicit WatchLag(Duration range_max) : total_(range_max) {}
+  explicit WatchLag(Duration range_max) : total_(range_max), recent_(range_max) {}
 
   /// `previous` is when this watcher had its last event.
   void record(const LoggedWrite& write, std::uint32_t member, TimePoint arrival,
               TimePoint previous);
   /// Frees the histograms of earlier seconds. A later event of one counts in the total only.
   void close_before(std::int64_t second);
+
+  /// Shows the lags since the last call, those of the warm-up too.
+  void take_recent(const std::function<void(const Histogram&)>& take);
 
   [[nodiscard]] const Histogram& total() const noexcept { return total_; }
   /// Those that are closed, in order.
@@ -47,6 +51,7 @@ class WatchLag {
   void add_gap(TimePoint from, TimePoint to);
 
   Histogram total_;
+  Histogram recent_;
   std::map<std::pair<std::int64_t, std::uint32_t>, Histogram> open_;
   std::int64_t first_open_ = 0;
   std::vector<Second> closed_;

@@ -6,6 +6,23 @@
 #include <utility>
 
 namespace raftperf::load {
+namespace {
+
+KeyChange change_of(const Operation& operation) {
+  switch (operation.verb) {
+    case Verb::kCreate:
+    case Verb::kLease:
+      return KeyChange::kCreation;
+    case Verb::kUpdate:
+      return operation.expected == 0 ? KeyChange::kCreation : KeyChange::kUpdate;
+    case Verb::kDelete:
+      return KeyChange::kDeletion;
+    default:
+      return KeyChange::kPut;
+  }
+}
+
+}  // namespace
 
 class WriteLog::Hook final : public OperationHook {
  public:
@@ -27,6 +44,7 @@ class WriteLog::Hook final : public OperationHook {
     Pending& pending = slots_[operation.id.slot()];
     pending.write.key = operation.key;
     pending.write.group = operation.group;
+    pending.write.change = change_of(operation);
     if (operation.kind != OperationKind::kGet && !pending.sent_after) {
       const std::scoped_lock lock(log_->mutex_);
       pending.sent_after = log_->latest_;
@@ -52,6 +70,8 @@ class WriteLog::Hook final : public OperationHook {
       pending.write.revision = completion.value;
       log_->acknowledged_.push_back(pending.write);
       log_->latest_ = std::max(log_->latest_, completion.value);
+    } else if (completion.reason == Reason::kOk || completion.outcome == Outcome::kUnknown) {
+      log_->is_complete_ = false;
     }
   }
 
@@ -76,6 +96,7 @@ WriteLog::Settled WriteLog::take() {
   {
     const std::scoped_lock lock(mutex_);
     settled.revision = in_flight_.empty() ? latest_ : in_flight_.begin()->first;
+    settled.is_complete = is_complete_;
     const auto ready = std::partition(
         acknowledged_.begin(), acknowledged_.end(),
         [&settled](const LoggedWrite& write) { return write.revision > settled.revision; });

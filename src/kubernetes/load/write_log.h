@@ -11,12 +11,21 @@
 
 namespace raftperf::load {
 
+/// What a write, or its event, does to a key.
+enum class KeyChange : std::uint8_t {
+  kPut,  ///< Either of the next two.
+  kCreation,
+  kUpdate,
+  kDeletion,
+};
+
 struct LoggedWrite {
   std::uint64_t revision = 0;
   std::uint64_t key = 0;
   std::uint16_t group = 0;
   TimePoint due{};
   std::int64_t second = 0;  ///< Of `due` in the window; negative in the warm-up.
+  KeyChange change = KeyChange::kPut;
 };
 
 /// Brings the workers' acknowledged writes into the order of their revisions. Thread-safe.
@@ -25,6 +34,7 @@ class WriteLog {
   struct Settled {
     std::vector<LoggedWrite> writes;  ///< By rising revision.
     std::uint64_t revision = 0;       ///< No later call returns a write up to this one.
+    bool is_complete = true;  ///< No write so far can have been applied without being returned.
   };
 
   /// `revision` is the cluster's before the load.
@@ -47,6 +57,7 @@ class WriteLog {
   /// How many writes are in flight, by `latest_` when they were sent. Each gets a higher revision.
   std::map<std::uint64_t, std::uint32_t> in_flight_;
   std::vector<LoggedWrite> acknowledged_;
+  bool is_complete_ = true;
 };
 
 }  // namespace raftperf::load

@@ -3,10 +3,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <condition_variable>
 #include <mutex>
 #include <thread>
 
+#include "config/secrets.h"
 #include "kubernetes/measure/stores.h"
 
 namespace raftperf::run {
@@ -17,15 +19,12 @@ class CompactionHook final : public SessionHook {
   CompactionHook(SessionState& state, SharedObjects shared)
       : state_(state), shared_(std::move(shared)) {}
 
-  /// The history of an automatic warm-up and of earlier runs is not this run's to compact.
+  // The history of earlier runs and of an automatic warm-up is not this run's to compact.
+  Result<void> cluster_ready() override {
+    return state_.nodes_are_new ? Result<void>() : discard_history();
+  }
   Result<void> before_load() override {
-    if (state_.nodes_are_new && !state_.plan.auto_warmup) {
-      return {};
-    }
-    TRY_ASSIGN(const auto store, open_store(state_));
-    TRY_ASSIGN(previous_, store->revision());
-    (void)store->compact(previous_);  // Refused if nothing was written since the last one.
-    return {};
+    return state_.plan.auto_warmup ? discard_history() : Result<void>();
   }
 
   void window_started() override {
@@ -39,8 +38,10 @@ class CompactionHook final : public SessionHook {
       state_.record.cluster.events.push_back(
           {.at_s = std::chrono::duration<double>(round.from - start).count(),
            .node = std::nullopt,
-           .code = std::string(record::cause::kCompaction),
-           .detail = fmt::format("up to revision {}", round.revision),
+           .code = std::string(round.problem.empty() ? record::cause::kCompaction
+                                                     : record::kCompactionFailed),
+           .detail = round.problem.empty() ? fmt::format("up to revision {}", round.revision)
+                                           : round.problem,
            .planned = true,
            .length_s = std::chrono::duration<double>(round.to - round.from).count()});
     }
@@ -52,34 +53,58 @@ class CompactionHook final : public SessionHook {
     load::TimePoint from;
     load::TimePoint to;
     std::uint64_t revision = 0;
+    std::string problem{};  ///< Why it failed.
   };
 
+  Result<void> discard_history() {
+    TRY_ASSIGN(const auto store, open_store(state_));
+    TRY_ASSIGN(const std::uint64_t now, store->revision());
+    (void)store->compact(now);  // Refused if nothing was written since the last one.
+    return {};
+  }
+
   void run(const std::stop_token& stop) {
-    const load::Duration every = state_.plan.objects.compact_every;
+    const ObjectsPlan& plan = state_.plan.objects;
+    const load::Duration measure = state_.load.schedule.measure;
     const load::TimePoint start = Clock::now();
+    // One at the very end would not be measured.
+    const load::TimePoint last = start + measure - std::min(plan.compact_every, measure / 3) / 2;
     std::mutex mutex;
     std::unique_lock lock(mutex);
     std::condition_variable_any stopped;
-    (void)take_turn(false);
-    for (load::TimePoint due = start + every;
-         due + every / 2 <= start + state_.load.schedule.measure &&
+    previous_ = shared_->first_compaction;
+    if (const auto store = previous_ == 0 ? open_store(state_) : Error{}) {
+      const auto now = (*store)->revision();
+      previous_ = now ? *now : 0;
+    }
+    for (load::TimePoint due = start + plan.first_compaction;
+         due <= last &&
          !stopped.wait_until(lock, stop, due, [&stop] { return stop.stop_requested(); });
-         due = std::max<load::TimePoint>(due + every, Clock::now())) {
-      (void)take_turn(true);  // During an outage it fails, and the next one does its work.
+         due = std::max<load::TimePoint>(due + plan.compact_every, Clock::now())) {
+      Round round{.from = Clock::now(), .to = {}, .revision = previous_};
+      const auto done = take_turn();  // During an outage it fails, and the next one does its work.
+      round.to = Clock::now();
+      if (!done) {
+        round.problem = record::server_line(
+            record::without_credentials(done.error(), state_.load.driver.settings));
+      }
+      if (!done || *done) {
+        rounds_.push_back(round);
+      }
     }
   }
 
-  Result<void> take_turn(bool compacts) {
+  /// False if there was nothing to compact.
+  Result<bool> take_turn() {
     TRY_ASSIGN(const auto store, open_store(state_));
     TRY_ASSIGN(const std::uint64_t now, store->revision());
-    const Round round{.from = Clock::now(), .to = {}, .revision = std::exchange(previous_, now)};
-    if (compacts) {
-      TRY(store->compact(round.revision));
-      shared_->compacted = round.revision;
-      rounds_.push_back(round);
-      rounds_.back().to = Clock::now();
+    const std::uint64_t revision = std::exchange(previous_, now);
+    if (revision <= shared_->compacted) {
+      return false;
     }
-    return {};
+    TRY(store->compact(revision));
+    shared_->compacted = revision;
+    return true;
   }
 
   SessionState& state_;

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kubernetes/measure/objects_hook.h"
 
+#include <algorithm>
+#include <numeric>
+#include <vector>
+
 #include "config/secrets.h"
 #include "kubernetes/measure/object_check.h"
+#include "kubernetes/measure/preload_progress.h"
 #include "kubernetes/measure/stores.h"
-#include "measure/room.h"
 
 namespace raftperf::run {
 namespace {
@@ -19,37 +23,21 @@ class ObjectsHook final : public SessionHook {
     return created ? created : Error{"cannot preload the objects: " + redacted(created.error())};
   }
 
-  std::string clean_up() override {
-    const std::uint64_t leases = shared_->objects ? shared_->objects->leases() : 0;
-    if (leases == 0) {
-      return "";
-    }
-    const auto store = open_store(state_);
-    const auto revoked = store ? (*store)->revoke_leases(leases) : Error{store.error()};
-    return revoked ? "" : "leases, which expire within 61 minutes: " + redacted(revoked.error());
-  }
-
  private:
   Result<void> create_all() {
     const load::Mix& mix = state_.load.workload.mix;
     const auto objects = std::make_shared<load::Objects>(mix);
     TRY_ASSIGN(const auto store, open_store(state_));
-    std::uint64_t done = 0;
-    auto shown = std::chrono::steady_clock::now();
+    PreloadProgress progress(state_, mix.objects(), "objects");
     for (std::size_t index = 0; index < mix.groups.size(); ++index) {
-      for (std::uint64_t next = 0; next < mix.groups[index].objects;) {
-        if (state_.load_signals->stopping()) {
-          return Error{"interrupted"};
-        }
-        TRY_ASSIGN(const auto batch, store->create(mix.groups[index], next));
-        objects->preloaded(static_cast<std::uint16_t>(index), batch.objects, batch.revision);
-        next += batch.objects;
-        done += batch.objects;
-        if (const auto now = std::chrono::steady_clock::now();
-            now - shown >= std::chrono::seconds(1) || done == mix.objects()) {
-          shown = now;
-          state_.callbacks.step(preload_progress(done, mix.objects(), "objects"));
-        }
+      const load::Group& group = mix.groups[index];
+      for (std::uint64_t next = 0; next < group.objects;) {
+        std::vector<std::uint64_t> keys(std::min(store->batch_size(group), group.objects - next));
+        std::iota(keys.begin(), keys.end(), next);
+        TRY_ASSIGN(const std::uint64_t revision, store->write(group, keys, 0));
+        objects->preloaded(static_cast<std::uint16_t>(index), keys.size(), revision);
+        next += keys.size();
+        TRY(progress.add(keys.size()));
       }
     }
     shared_->objects = objects;

@@ -6,7 +6,7 @@
 
 namespace raftperf::run {
 
-/// Creates the objects of a mix, and revokes its leases at the end. Null without a mix.
+/// Creates the objects of a mix, and has them checked at the end. Null without a mix.
 std::unique_ptr<SessionHook> make_objects_hook(SessionState& state, const SharedObjects& shared);
 
 }  // namespace raftperf::run

@@ -13,6 +13,7 @@ namespace raftperf::run {
 struct ObjectsState {
   std::shared_ptr<load::Objects> objects;   ///< Of a mix, once they are preloaded.
   std::atomic<std::uint64_t> compacted{0};  ///< The revision of our latest compaction.
+  std::uint64_t first_compaction = 0;  ///< Where it ends in the preloaded history; 0 without one.
 };
 
 using SharedObjects = std::shared_ptr<ObjectsState>;

@@ -42,10 +42,15 @@ record::SafetyRecord verdict_of(const record::WatchRecord& watch, const std::str
   if (watch.matched == 0) {
     return {.detail = "the watchers received no event"};
   }
-  return {SafetyStatus::kOk,
-          fmt::format("{} watch events are ordered, unique and complete{}",
-                      report::count_text(watch.matched),
-                      watch.compacted > 0 ? ", apart from those that were compacted first" : "")};
+  return {
+      SafetyStatus::kOk,
+      fmt::format("{} watch events are ordered, unique and complete{}{}",
+                  report::count_text(watch.matched),
+                  watch.compacted > 0 ? ", apart from those that were compacted first" : "",
+                  watch.unchecked > 0
+                      ? fmt::format("; {} others match no acknowledged write and were not checked",
+                                    report::count_text(watch.unchecked))
+                      : "")};
 }
 
 std::string lag_csv(const std::vector<load::WatchLag::Second>& seconds) {
@@ -75,16 +80,16 @@ class WatchHook final : public SessionHook {
         state_.load.workload.mix.lists_at) {
       const auto longest = lists->second.histograms.response.max();
       const auto at_s = static_cast<double>(interval.index);
-      lists_ = {lists_ ? lists_->first : at_s,
-                std::max(lists_ ? lists_->second : 0,
-                         at_s + 1 + to_seconds(longest.value_or(state_.load.timeout)))};
+      lists_.emplace_back(at_s, at_s + 1 + to_seconds(longest.value_or(state_.load.timeout)));
     }
+    tell_lag();
   }
 
   void after_load(const RunResult& result, load::Surroundings& surroundings) override {
     state_.load.add_hook = other_hook_;
     state_.load.driver.revisions = false;
     watchers_->finish(std::max(state_.load.drain, state_.load.timeout), state_.signals);
+    tell_lag();
     const load::WatchLag& lag = watchers_->check().lag();
     state_.record.watch_lag = record::summarize(lag.total());
     record::WatchRecord& watch = state_.record.watch.emplace(counts());
@@ -103,19 +108,36 @@ class WatchHook final : public SessionHook {
   }
 
  private:
+  void tell_lag() {
+    if (state_.callbacks.watch_lag) {
+      watchers_->take_recent_lag(state_.callbacks.watch_lag);
+    }
+  }
+
+  [[nodiscard]] bool is_stored(std::uint64_t revision) const {
+    const auto store = open_store(state_);
+    const auto stored = store ? (*store)->is_stored(revision) : Result<bool>(false);
+    return stored.ok() && *stored;
+  }
+
   Result<void> start() {
     TRY_ASSIGN(const auto store, open_store(state_));
     TRY_ASSIGN(const std::uint64_t revision, store->revision());
     const auto connect =
         [this](std::uint32_t member) -> Result<std::unique_ptr<drivers::WatchFeed>> {
       TRY_ASSIGN(const auto there, open_store(state_, member));
-      return there->open_feed(std::chrono::steady_clock::now() + kFeedConnectTimeout);
+      return there->open_feed(state_.load.workload.mix.groups,
+                              std::chrono::steady_clock::now() + kFeedConnectTimeout);
     };
-    watchers_.emplace(state_.load, state_.plan.objects,
-                      Watchers::Cluster{.members = [this] { return serving_nodes(state_); },
-                                        .connect = connect,
-                                        .compacted = [this] { return shared_->compacted.load(); },
-                                        .revision = revision});
+    watchers_.emplace(
+        state_.load, state_.plan.objects,
+        Watchers::Cluster{.members = [this] { return serving_nodes(state_); },
+                          .connect = connect,
+                          .compacted = [this] { return shared_->compacted.load(); },
+                          .is_stored = [this](std::uint64_t old) { return is_stored(old); },
+                          .revision = revision,
+                          .has_earlier_writes = state_.wrote_before || state_.record.auto_warmup ||
+                                                state_.record.cluster.idle_p50_ns});
     state_.load.driver.revisions = true;
     other_hook_ = state_.load.add_hook;
     state_.load.add_hook = [other = other_hook_,
@@ -137,7 +159,8 @@ class WatchHook final : public SessionHook {
                               .undelivered = totals.undelivered,
                               .compacted = totals.compacted,
                               .reconnects = watchers_->effort().reconnects,
-                              .cpu_s = to_seconds(watchers_->effort().cpu_time)};
+                              .cpu_s = to_seconds(watchers_->effort().cpu_time),
+                              .unchecked = totals.unchecked};
     for (const auto& [defect, violation] : totals.violations) {
       watch.violations.push_back(
           {std::string(to_string(defect)), violation.count, violation.example});
@@ -162,7 +185,10 @@ class WatchHook final : public SessionHook {
         })) {
       return "compaction";
     }
-    return lists_ && meets(lists_->first, lists_->second) ? "list" : "";
+    return std::ranges::any_of(lists_,
+                               [&](const auto& each) { return meets(each.first, each.second); })
+               ? "list"
+               : "";
   }
 
   void judge_watchers(load::Surroundings& surroundings) const {
@@ -191,7 +217,7 @@ class WatchHook final : public SessionHook {
   SessionOutputs& outputs_;
   std::optional<Watchers> watchers_;
   std::function<void(load::WorkerOptions&)> other_hook_;
-  std::optional<std::pair<double, double>> lists_;  ///< When those of `Mix::lists_at` ran, in s.
+  std::vector<std::pair<double, double>> lists_;  ///< When those of `Mix::lists_at` ran, in s.
 };
 
 }  // namespace

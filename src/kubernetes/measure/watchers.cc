@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <limits>
 #include <map>
 #include <optional>
 #include <utility>
@@ -27,28 +28,40 @@ constexpr auto kEstablishWait = 10s;
 constexpr load::Duration kSilenceMax = 5s;
 constexpr load::Duration kRetentionMin = 60s;
 
+/// For each watcher its group; none: all keys. Those of one group go to the members in turn.
+std::vector<std::optional<std::uint16_t>> watcher_groups(const load::Mix& mix,
+                                                         const ObjectsPlan& objects) {
+  std::vector<std::optional<std::uint16_t>> watchers(objects.watchers);
+  for (std::size_t i = 0; i < mix.groups.size(); ++i) {
+    watchers.insert(watchers.end(), mix.groups[i].watched ? mix.watchers_per_group : 0,
+                    static_cast<std::uint16_t>(i));
+  }
+  return watchers;
+}
+
 load::WatchCheck::Options check_options(const RunPlan& plan, const ObjectsPlan& objects,
-                                        std::uint64_t revision) {
-  load::WatchCheck::Options options{.watchers = {},
-                                    .revision = revision,
-                                    .retention = std::max(kRetentionMin, 3 * plan.timeout),
-                                    .is_continuous = objects.watch_from == WatchFrom::kNow};
-  options.watchers.resize(objects.watchers);
-  for (const load::Group& group : plan.workload.mix.groups) {
-    if (group.watched) {
-      options.watchers.emplace_back(static_cast<std::uint16_t>(options.groups.size()));
-    }
+                                        const Watchers::Cluster& cluster) {
+  const load::Mix& mix = plan.workload.mix;
+  const auto method = plan.driver.settings.find("method");
+  load::WatchCheck::Options options{
+      .watchers = watcher_groups(mix, objects),
+      .revision = cluster.revision,
+      .retention = std::max(kRetentionMin, 3 * plan.timeout),
+      .records_lag = objects.watch_from == WatchFrom::kNow,
+      .writes_one_key = !mix.empty() || (method != plan.driver.settings.end() &&
+                                         method->second.ends_with("KV/Put")),
+      .has_leases = mix.weight_of(load::Verb::kLease) > 0,
+      .has_earlier_writes = cluster.has_earlier_writes};
+  for (const load::Group& group : mix.groups) {
     options.groups.push_back(group.name);
   }
   return options;
 }
 
-std::vector<std::string> watched_groups(const RunPlan& plan, const ObjectsPlan& objects) {
-  const load::WatchCheck::Options options = check_options(plan, objects, 0);
+std::vector<std::string> watched_groups(const load::Mix& mix, const ObjectsPlan& objects) {
   std::vector<std::string> names;
-  names.reserve(options.watchers.size());
-  for (const auto& group : options.watchers) {
-    names.push_back(group ? options.groups[*group] : "");
+  for (const auto& group : watcher_groups(mix, objects)) {
+    names.push_back(group ? mix.groups[*group].name : "");
   }
   return names;
 }
@@ -60,10 +73,11 @@ class Watchers::Feed {
  public:
   Feed(Watchers& all, std::uint32_t member) : all_(all), member_(member) {}
 
-  void add(std::uint32_t watcher) { next_revision_[watcher] = all_.cluster_.revision + 1; }
+  void add(std::uint32_t watcher) { positions_[watcher].next = all_.cluster_.revision + 1; }
 
   Result<void> establish() {
     TRY(connect());
+    TRY(all_.from_ == WatchFrom::kNow ? resume_all() : restart_all());
     for (const TimePoint deadline = clock_.now() + kEstablishWait; !feed_->is_established();) {
       TRY(clock_.now() < deadline ? exchange() : Error{"no response"});
     }
@@ -74,7 +88,7 @@ class Watchers::Feed {
     const TimePoint began = read_at_ = clock_.now();
     waited_ = {};
     while (!stop.stop_requested()) {
-      if (const auto done = feed_ ? exchange() : connect(); !done) {
+      if (const auto done = feed_ ? exchange() : reconnect(); !done) {
         move_on(done.error());
       }
     }
@@ -85,13 +99,27 @@ class Watchers::Feed {
   }
 
  private:
+  struct Position {
+    std::uint64_t next = 0;  ///< The revision from which the watcher resumes.
+    TimePoint quiet_since{};
+  };
+
   Result<void> connect() {
-    const TimePoint before = clock_.now();
+    dialled_at_ = clock_.now();
     auto connected = all_.cluster_.connect(member_);
     heard_at_ = read_at_ = clock_.now();
-    waited_ += read_at_ - before;
+    waited_ += read_at_ - dialled_at_;
     TRY_ASSIGN(feed_, std::move(connected));
-    return open_all();
+    return {};
+  }
+
+  /// A member without a leader accepts the connection and refuses the streams, again and again.
+  Result<void> reconnect() {
+    const auto pause = std::max<load::Duration>(0s, dialled_at_ + kRedialPause - clock_.now());
+    std::this_thread::sleep_for(pause);
+    waited_ += pause;
+    TRY(connect());
+    return resume_all();
   }
 
   void move_on(const std::string& problem) {
@@ -101,50 +129,82 @@ class Watchers::Feed {
       all_.effort_.last_problem = fmt::format("node{}: {}", member_, problem);
       all_.settle(clock_.now());
     }
-    if (!std::exchange(feed_, nullptr)) {
-      std::this_thread::sleep_for(kRedialPause);
-      waited_ += kRedialPause;
-    }
+    feed_.reset();
     if (const std::vector<std::uint32_t> members = all_.cluster_.members(); !members.empty()) {
       const auto next = std::ranges::upper_bound(members, member_);
       member_ = next == members.end() ? members.front() : *next;
     }
   }
 
-  /// None: each watcher resumes where it was.
-  std::optional<std::uint64_t> probing_revision() {
+  std::uint64_t probing_revision() {
     const std::uint64_t latest = all_.log_->latest();
     const std::uint64_t recent = latest - std::exchange(latest_at_opening_, latest);
     if (all_.from_ == WatchFrom::kFuture) {
       return latest + 2 + recent / 2;  // The load gets there before the next opening.
     }
     const std::scoped_lock lock(all_.mutex_);
-    return all_.from_ == WatchFrom::kOldest
-               ? std::optional(std::max(all_.cluster_.compacted(), all_.check_.oldest_revision()))
-               : std::nullopt;
+    return std::max(all_.cluster_.compacted(), all_.check_.oldest_revision(clock_.now()));
   }
 
-  Result<void> open_all() {
-    opened_at_ = clock_.now();
-    const auto probing = probing_revision();
-    for (auto& [watcher, revision] : next_revision_) {
-      revision = probing.value_or(revision);
-      TRY(open(watcher));
+  /// A stream is replaced only once it has caught up, or its silence would go unnoticed.
+  bool may_restart(TimePoint now) {
+    if (all_.from_ == WatchFrom::kNow || now - restarted_at_ < kReopenEvery) {
+      return false;
+    }
+    const std::scoped_lock lock(all_.mutex_);
+    const std::uint64_t goal = goal_.value_or(all_.check_.latest_revision());
+    goal_ = goal;
+    return !all_.load_has_ended_ && std::ranges::all_of(positions_, [&](const auto& each) {
+      return all_.check_.has_passed(each.first, goal);
+    });
+  }
+
+  Result<void> restart_all() {
+    restarted_at_ = clock_.now();
+    goal_.reset();
+    const std::uint64_t from = probing_revision();
+    for (auto& [watcher, position] : positions_) {
+      position.next = from;
+      TRY(open(watcher, WatchNotice::Kind::kRestarted));
     }
     return {};
   }
 
-  Result<void> open(std::uint32_t watcher) {
-    const std::uint64_t from = next_revision_[watcher];
+  Result<void> resume_all() {
+    for (const auto& [watcher, position] : positions_) {
+      TRY(open(watcher, WatchNotice::Kind::kOpened));
+    }
+    return {};
+  }
+
+  Result<void> open(std::uint32_t watcher, WatchNotice::Kind kind) {
+    Position& position = positions_[watcher];
+    position.quiet_since = clock_.now();
     {
       const std::scoped_lock lock(all_.mutex_);
-      all_.check_.add({WatchNotice::Kind::kOpened, watcher, from, 0, member_, clock_.now()});
+      all_.check_.add({kind, watcher, position.next, 0, member_, clock_.now()});
     }
     return feed_->watch({.watcher = watcher,
                          .group = all_.groups_[watcher],
-                         .from = from,
-                         .asks_for_progress = all_.from_ != WatchFrom::kNow},
+                         .from = position.next,
+                         .asks_for_progress = kind == WatchNotice::Kind::kRestarted},
                         clock_.now() + kFeedSendWait);
+  }
+
+  /// Early enough for an answer before a silent member is left: it proves a lost event.
+  Result<void> ask_the_quiet(TimePoint now) {
+    const load::Duration quiet_max = patience() * 4 / 5;
+    if (now - asked_at_ < quiet_max / 20) {
+      return {};
+    }
+    asked_at_ = now;
+    for (auto& [watcher, position] : positions_) {
+      if (now - position.quiet_since >= quiet_max) {
+        position.quiet_since = now;
+        TRY(feed_->ask_for_progress(watcher, now + kFeedSendWait));
+      }
+    }
+    return {};
   }
 
   Result<void> exchange() {
@@ -161,51 +221,58 @@ class Watchers::Feed {
     if (!stamp) {
       return Error{stamp.error()};
     }
-    if (all_.from_ != WatchFrom::kNow) {
-      return now - opened_at_ >= kReopenEvery ? open_all() : Result<void>();
-    }
     for (const WatchNotice& notice : notices_) {
-      TRY(notice.kind == WatchNotice::Kind::kCompacted ? open(notice.watcher) : Result<void>());
+      if (notice.kind == WatchNotice::Kind::kCompacted) {
+        TRY(open(notice.watcher, WatchNotice::Kind::kOpened));
+      }
     }
-    return is_stuck(now) ? Error{"it was silent although it owed events"} : Result<void>();
+    if (is_stuck(now)) {
+      return Error{"it was silent although it owed events"};
+    }
+    return may_restart(now) ? restart_all() : ask_the_quiet(now);
   }
 
   void deliver(TimePoint arrival, load::Duration own_delay) {
     const std::scoped_lock lock(all_.mutex_);
     for (WatchNotice& notice : notices_) {
       notice.member = member_;
-      heard_at_ = notice.arrival = arrival;
+      notice.arrival = arrival;
       all_.check_.add(notice);
+      Position& position = positions_[notice.watcher];
+      const bool is_compacted = notice.kind == WatchNotice::Kind::kCompacted;
+      position.next = std::max(position.next, notice.revision + (is_compacted ? 0 : 1));
       if (notice.kind != WatchNotice::Kind::kProgress) {
-        const bool is_event = notice.kind == WatchNotice::Kind::kEvent;
-        std::uint64_t& next = next_revision_[notice.watcher];
-        next = std::max(next, notice.revision + (is_event ? 1 : 0));
+        heard_at_ = position.quiet_since = arrival;
         all_.own_delay_.record(own_delay);
       }
     }
     all_.settle(read_at_);
   }
 
+  [[nodiscard]] load::Duration patience() const { return std::min(all_.timeout_, kSilenceMax); }
+
   bool is_stuck(TimePoint now) {
-    const load::Duration patience = std::min(all_.timeout_, kSilenceMax);
-    if (now - heard_at_ < patience) {
+    if (now - heard_at_ < patience()) {
       return false;
     }
     const std::scoped_lock lock(all_.mutex_);
-    return std::ranges::any_of(next_revision_, [&](const auto& each) {
-      return now - all_.check_.owed_since(each.first).value_or(now) >= patience;
+    return std::ranges::any_of(positions_, [&](const auto& each) {
+      return now - all_.check_.owed_since(each.first).value_or(now) >= patience();
     });
   }
 
   Watchers& all_;
   std::uint32_t member_;
-  std::map<std::uint32_t, std::uint64_t> next_revision_;  ///< By watcher.
-  std::unique_ptr<drivers::WatchFeed> feed_;              ///< Null while it is not connected.
+  std::map<std::uint32_t, Position> positions_;  ///< By watcher.
+  std::unique_ptr<drivers::WatchFeed> feed_;     ///< Null while it is not connected.
   std::vector<WatchNotice> notices_;
   MonotonicClock clock_;
   load::KernelStamps stamps_{clock_};
   std::uint64_t latest_at_opening_ = all_.cluster_.revision;
-  TimePoint opened_at_;
+  std::optional<std::uint64_t> goal_;  ///< What the streams must pass before they are replaced.
+  TimePoint restarted_at_;
+  TimePoint dialled_at_;
+  TimePoint asked_at_;
   TimePoint read_at_;
   TimePoint heard_at_;
   load::Duration waited_{0};
@@ -215,9 +282,9 @@ Watchers::Watchers(const RunPlan& plan, const ObjectsPlan& objects, Cluster clus
     : from_(objects.watch_from),
       timeout_(plan.timeout),
       cluster_(std::move(cluster)),
-      groups_(watched_groups(plan, objects)),
+      groups_(watched_groups(plan.workload.mix, objects)),
       log_(std::make_shared<load::WriteLog>(cluster_.revision)),
-      check_(check_options(plan, objects, cluster_.revision)),
+      check_(check_options(plan, objects, cluster_)),
       own_delay_(kRetentionMin) {}
 
 Watchers::~Watchers() = default;
@@ -248,14 +315,21 @@ void Watchers::settle(TimePoint now) {
   }
 }
 
+void Watchers::take_recent_lag(const std::function<void(const load::Histogram&)>& take) {
+  const std::scoped_lock lock(mutex_);
+  check_.lag().take_recent(take);
+}
+
 void Watchers::finish(load::Duration patience, const Signals& signals) {
   MonotonicClock clock;
   std::uint64_t matched = 0;
-  for (TimePoint deadline = clock.now() + patience;
-       from_ == WatchFrom::kNow && clock.now() < deadline && !signals.abandoning();
+  for (TimePoint deadline = clock.now() + patience; clock.now() < deadline && !signals.abandoning();
        std::this_thread::sleep_for(kSettleEvery)) {
     const std::scoped_lock lock(mutex_);
-    check_.settle(log_->take(), clock.now());
+    load_has_ended_ = true;
+    load::WriteLog::Settled settled = log_->take();
+    settled.revision = std::numeric_limits<std::uint64_t>::max();  // No write is to come.
+    check_.settle(settled, clock.now());
     bool is_owed = false;
     for (std::uint32_t watcher = 0; watcher < count(); ++watcher) {
       is_owed = is_owed || check_.owed_since(watcher);
@@ -271,6 +345,7 @@ void Watchers::finish(load::Duration patience, const Signals& signals) {
   feeds_.clear();
   check_.settle(log_->take(), clock.now());
   check_.finish(clock.now());
+  check_.judge_previous_values(cluster_.is_stored);
   effort_.delay_p99 = own_delay_.at(load::kP99).value_or(load::Duration{0});
 }
 

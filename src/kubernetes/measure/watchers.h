@@ -19,14 +19,17 @@ namespace raftperf::run {
 
 /// The watchers of a run, spread over the members, with one connection and one thread for each
 /// member. A connection that fails, or is silent while it owes events, moves to the next member.
+/// A watcher that hears nothing asks for progress, so it resumes near the present.
 class Watchers {
  public:
   struct Cluster {
-    /// The nodes that serve clients now, by index. Any thread calls it, and the next two.
+    /// The nodes that serve clients now, by index. Any thread calls it, and the next three.
     std::function<std::vector<std::uint32_t>()> members;
     std::function<Result<std::unique_ptr<drivers::WatchFeed>>(std::uint32_t member)> connect;
     std::function<std::uint64_t()> compacted;  ///< The revision of the latest compaction.
-    std::uint64_t revision = 0;                ///< Before the load.
+    std::function<bool(std::uint64_t revision)> is_stored;  ///< False if that is not known.
+    std::uint64_t revision = 0;                             ///< Before the load.
+    bool has_earlier_writes = false;                        ///< See `WatchCheck::Options`.
   };
   /// How the watchers themselves did.
   struct Effort {
@@ -44,6 +47,8 @@ class Watchers {
   Result<void> start();
   /// For the workers of the run.
   [[nodiscard]] const std::shared_ptr<load::WriteLog>& log() const noexcept { return log_; }
+  /// Shows the lags since the last call. Any thread.
+  void take_recent_lag(const std::function<void(const load::Histogram&)>& take);
   /// After the load: waits for the events that are owed, for as long as `patience` after the last
   /// one that came. The two below are valid afterwards.
   void finish(load::Duration patience, const Signals& signals);
@@ -64,11 +69,12 @@ class Watchers {
   const std::vector<std::string> groups_;  ///< By watcher; empty for all keys.
   const std::shared_ptr<load::WriteLog> log_;
 
-  std::mutex mutex_;  // Guards these four.
+  std::mutex mutex_;  // Guards these five.
   load::WatchCheck check_;
   load::TimePoint settled_at_;
   load::Histogram own_delay_;
   Effort effort_;
+  bool load_has_ended_ = false;
 
   std::vector<std::unique_ptr<Feed>> feeds_;
   std::vector<std::jthread> threads_;

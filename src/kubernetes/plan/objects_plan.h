@@ -28,7 +28,9 @@ constexpr std::string_view to_string(WatchFrom from) noexcept {
 struct ObjectsPlan {
   std::uint32_t watchers = 0;  ///< Of all keys, beside those of a mix's watched groups.
   WatchFrom watch_from = WatchFrom::kNow;
-  load::Duration compact_every{0};                  ///< 0: never.
+  load::Duration compact_every{0};     ///< 0: never.
+  load::Duration first_compaction{0};  ///< From the start of the window.
+  load::Duration history{0};           ///< The time that `Mix::history_operations` stand for.
   std::optional<record::KubernetesRecord> model{};  ///< Of `--workload kubernetes`.
 
   [[nodiscard]] bool has_watchers(const load::Mix& mix) const noexcept {

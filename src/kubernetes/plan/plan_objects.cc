@@ -5,11 +5,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cmath>
 #include <sstream>
 
 #include "base/nearest.h"
-#include "base/numbers.h"
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "drivers/protocol.h"
@@ -23,15 +21,8 @@ namespace {
 using load::Verb;
 
 constexpr std::uint32_t kDefaultPageKeys = 500;  // As kubectl and informers ask for.
-constexpr std::uint64_t kClosedLoopNodes = 100;
-constexpr std::uint64_t kObjectsMax = 20'000'000;  // The client remembers each.
 /// The knob of a server's own compaction, which Kubernetes leaves off.
 constexpr const char* kRetentionKnob = "history_retention";
-
-double weight_of(const load::Mix& mix, Verb verb) {
-  const auto found = std::ranges::find(mix.shares, verb, &load::Share::verb);
-  return found == mix.shares.end() ? 0 : found->weight;
-}
 
 Result<load::Mix> parse_mix(const std::string& text, const load::WorkloadOptions& workload) {
   constexpr std::uint64_t kDefaultObjects = 1000;
@@ -51,53 +42,56 @@ Result<load::Mix> parse_mix(const std::string& text, const load::WorkloadOptions
     const auto verb = static_cast<Verb>(known - verbs.begin());
     const double weight =
         name == entry ? 1 : parse_digits<double>(entry.substr(name.size() + 1)).value_or(0);
-    if (!(weight > 0 && weight <= 1e9) || weight_of(mix, verb) > 0) {
+    if (!(weight > 0 && weight <= 1e9) || mix.weight_of(verb) > 0) {
       return Error{fmt::format("{} needs one weight above 0; example: update=90,get=10", name)};
     }
     mix.shares.push_back({.verb = verb, .weight = weight});
   }
-  if (weight_of(mix, Verb::kDelete) >
-      weight_of(mix, Verb::kCreate) + weight_of(mix, Verb::kLease)) {
+  if (mix.weight_of(Verb::kDelete) > mix.weight_of(Verb::kCreate) + mix.weight_of(Verb::kLease)) {
     return Error{"it would run out of objects; give create at least the weight of delete"};
   }
   return mix;
 }
 
-std::string lifetime_text(load::Duration lifetime) {
-  const auto minutes = std::chrono::floor<std::chrono::minutes>(lifetime);
-  return minutes == lifetime
-             ? fmt::format("{} min", minutes.count())
-             : report::seconds_text(std::chrono::duration<double>(lifetime).count());
+Result<void> plan_pages(const Options& options, load::Mix& mix) {
+  constexpr std::uint64_t kResponseBytesMax = 64U << 20U;  // What the gRPC driver accepts.
+  if (!options.has_value("page-size")) {
+    mix.page_bytes_max = kResponseBytesMax / 2;
+    return {};
+  }
+  mix.page_size = static_cast<std::uint32_t>(options.count("page-size"));
+  for (const load::Group& group : mix.groups) {
+    const std::uint64_t fitting = kResponseBytesMax / load::listed_bytes(group.value_size);
+    if (group.objects > fitting && (mix.page_size == 0 || mix.page_size > fitting)) {
+      return Error{
+          fmt::format("a response may have 64 MiB; use a --page-size from 1 to {}", fitting)};
+    }
+  }
+  return {};
 }
 
-Result<void> plan_kubernetes_mix(const Options& options, Plan& plan) {
-  TRY_ASSIGN(const KubernetesLoad chosen, kubernetes_load(options));
-  const load::KubernetesModel& model = chosen.model;
-  const load::ScheduleOptions& schedule = plan.load.schedule;
-  const bool is_open = plan.load.mode == load::LoadMode::kOpen;
-  if (is_open && schedule.is_changing()) {
-    return Error{"a cluster of one size has one rate; compare sizes with `raftperf search`"};
+Result<void> plan_leases(const Options& options, load::Mix& mix) {
+  if (options.has_value("lease-ttl")) {
+    mix.lease_ttl = std::chrono::floor<std::chrono::seconds>(options.duration("lease-ttl"));
+    if (mix.lease_ttl != options.duration("lease-ttl")) {
+      return Error{"etcd counts --lease-ttl in whole seconds; example: 5s"};
+    }
   }
-  const double rate = schedule.rate.per_second();
-  const std::uint64_t nodes = chosen.nodes.value_or(
-      is_open ? static_cast<std::uint64_t>(std::max(1.0, std::round(rate / model.per_node_per_s())))
-              : kClosedLoopNodes);
-  load::Mix& mix = plan.load.workload.mix = model.mix(nodes);
-  if (is_open) {
-    const std::chrono::duration<double> middle = schedule.warmup + schedule.measure / 2;
-    mix.lists_at = static_cast<std::uint64_t>(rate * middle.count());
+  if (options.has_value("keys-per-lease")) {
+    mix.keys_per_lease = options.count("keys-per-lease");
   }
-  if (!plan.is_external) {
-    plan.objects.compact_every =
-        std::min(load::KubernetesModel::kCompactionInterval, schedule.measure / 3);
+  return {};
+}
+
+/// Refuses an option for a kind of operation that the load does not have.
+Result<void> check_kinds(const Options& options, const load::Mix& mix) {
+  for (const auto& [name, verb] : {std::pair("page-size", Verb::kList),
+                                   {"lease-ttl", Verb::kLease},
+                                   {"keys-per-lease", Verb::kLease}}) {
+    if (options.has_value(name) && !is_kubernetes(options) && mix.weight_of(verb) == 0) {
+      return Error{fmt::format("--{}: needs `{}` in --mix", name, to_string(verb))};
+    }
   }
-  plan.objects.model = {
-      .nodes = nodes,
-      .per_node_per_s = model.per_node_per_s(),
-      .assumptions =
-          fmt::format("{:g} pods per node, of {} B and replaced every {}; a heartbeat every 10 s",
-                      model.pods_per_node, report::count_text(model.pod_bytes),
-                      lifetime_text(model.pod_lifetime))};
   return {};
 }
 
@@ -117,10 +111,9 @@ Result<void> plan_mix_of_objects(const Options& options, Plan& plan) {
   } else {
     TRY_ASSIGN(plan.load.workload.mix, parse_mix(options.text("mix"), plan.load.workload));
   }
-  if (plan.load.workload.mix.objects() > kObjectsMax) {
-    return Error{fmt::format("it has more than {} objects", report::count_text(kObjectsMax))};
-  }
-  return {};
+  TRY(plan_pages(options, plan.load.workload.mix));
+  TRY(plan_leases(options, plan.load.workload.mix));
+  return check_object_count(plan.load.workload.mix);
 }
 
 Result<void> plan_watchers(const Options& options, Plan& plan) {
@@ -144,10 +137,16 @@ Result<void> plan_watchers(const Options& options, Plan& plan) {
 }
 
 Result<void> plan_compaction(const Options& options, Plan& plan) {
+  ObjectsPlan& objects = plan.objects;
   if (options.has_value("compact-every")) {
-    plan.objects.compact_every = options.duration("compact-every");
+    objects.compact_every = options.duration("compact-every");
   }
-  if (plan.objects.compact_every == load::Duration{0}) {
+  // A preloaded history gives the first one its full work at once.
+  objects.first_compaction =
+      objects.history > load::Duration{0}
+          ? std::min(objects.compact_every / 10, plan.load.schedule.measure / 3)
+          : objects.compact_every;
+  if (objects.compact_every == load::Duration{0}) {
     return {};
   }
   if (plan.is_external) {
@@ -162,7 +161,7 @@ Result<void> plan_compaction(const Options& options, Plan& plan) {
 /// The first option in use that needs an ObjectStore; empty if there is none.
 std::string_view object_option(const Options& options) {
   for (const std::string_view name : {"mix", "watchers", "watch-from", "compact-every"}) {
-    if (options.has_value(name)) {
+    if (options.has_value(name) && (name != "watchers" || options.count(name) > 0)) {
       return name;
     }
   }
@@ -172,13 +171,15 @@ std::string_view object_option(const Options& options) {
 }  // namespace
 
 Result<void> plan_objects(const Options& options, Plan& plan) {
-  for (const char* name : {"pods-per-node", "pod-lifetime"}) {
+  for (const char* name :
+       {"pods-per-node", "pod-lifetime", "api-servers", "list-every", "preload-history"}) {
     if (options.has_value(name) && !is_kubernetes(options)) {
       return Error{fmt::format("--{}: needs --workload kubernetes", name)};
     }
   }
   const std::string_view option = object_option(options);
   if (option.empty()) {
+    TRY(check_kinds(options, {}));
     return check_timed_parts(options, plan);
   }
   const std::string prefix = fmt::format("--{} {}: ", option, in_quotes(options.text(option)));
@@ -193,6 +194,7 @@ Result<void> plan_objects(const Options& options, Plan& plan) {
     return Error{prefix + "needs one client process; use --workers instead of --client-hosts"};
   }
   TRY(prefixed(prefix, plan_mix_of_objects(options, plan)));
+  TRY(check_kinds(options, plan.load.workload.mix));
   TRY(plan_watchers(options, plan));
   TRY(plan_compaction(options, plan));
   return check_timed_parts(options, plan);

@@ -16,6 +16,39 @@ TEST(PlanObjects, NeverCompactsAClusterOfTheUser) {
   EXPECT_EQ(plan("etcd", {"--workload", "kubernetes:5"})->objects.compact_every.count(), 0);
 }
 
+TEST(PlanObjects, TheModelHasThreeApiServersThatListInTurn) {
+  const Plan planned =
+      plan("etcd", {"--workload", "kubernetes:480", "--warmup", "10s", "--measure", "15m"}).value();
+  const load::Mix& mix = planned.load.workload.mix;
+  EXPECT_EQ(mix.watchers_per_group, 3U);
+  EXPECT_EQ(mix.lists_at, 100U * (10 + 125));
+  EXPECT_EQ(mix.lists_every, 100U * 125);
+  EXPECT_EQ(recorded("etcd", "p99", {"--workload", "kubernetes:480"}), "150ms by system");
+}
+
+TEST(PlanObjects, TheAssumptionsAreThoseOfThePlan) {
+  const auto assumptions = [](const Words& words) {
+    return plan("etcd", words).value().objects.model.value().assumptions;
+  };
+  EXPECT_EQ(assumptions({"--workload", "kubernetes:50", "--preload-history", "2m"}),
+            "30 pods per node, of 10,240 B and replaced every 60 min; 3 API servers, each listing "
+            "every 375 s; 2 min of history; raftperf does not compact this cluster");
+  EXPECT_TRUE(assumptions({"--workload", "kubernetes", "--api-servers", "1"})
+                  .ends_with("1 API server; no history; raftperf does not compact this cluster"));
+}
+
+TEST(PlanObjects, ASmallClusterGetsAWindowThatCanBeJudged) {
+  EXPECT_GE(plan("etcd", {"--workload", "kubernetes:10"}).value().load.schedule.measure,
+            std::chrono::seconds(72));
+  EXPECT_EQ(recorded("etcd", "measure", {"--workload", "kubernetes:500"}),
+            recorded("etcd", "measure"));
+}
+
+TEST(PlanObjects, ZeroWatchersAreNone) {
+  EXPECT_FALSE(plan("etcd", {"--watchers", "0"}).value().objects.has_watchers({}));
+  EXPECT_EQ(error_of("libraft", {"--watchers", "0"}), "");
+}
+
 TEST(PlanObjects, KnowsTheLoadsOfCheckPerf) {
   for (const auto& [size, rate] :
        {std::pair("", 150), {":m", 1000}, {":l", 8000}, {":xl", 15000}}) {
@@ -33,6 +66,17 @@ TEST(PlanObjects, RefusesWhatItCannotDoInOneLine) {
       {"etcd", {"--workload", "kubernetes:5", "--rate", "9"}, "sets the rate"},
       {"etcd", {"--workload", "kubernetes:5", "--check", "linearizable"}, "omit --"},
       {"etcd", {"--workload", "check-perf:xxl"}, "s, m, l or xl"},
+      {"etcd",
+       {"--workload", "kubernetes:100000", "--pods-per-node", "1000", "--pod-lifetime", "1s"},
+       "more than 20,000,000 objects"},
+      {"etcd",
+       {"--workload", "kubernetes:10", "--measure", "30s"},
+       "too few to be judged; use --measure"},
+      {"etcd", {"--workload", "kubernetes:500", "--page-size", "0"}, "--page-size from 1 to 6393"},
+      {"etcd", {"--api-servers", "2"}, "needs --workload kubernetes"},
+      {"etcd", {"--page-size", "9"}, "needs `list` in --mix"},
+      {"etcd", {"--mix", "update", "--lease-ttl", "5s"}, "needs `lease` in --mix"},
+      {"etcd", {"--mix", "lease", "--lease-ttl", "2500ms"}, "whole seconds"},
       {"etcd", {"--pods-per-node", "3"}, "needs --workload kubernetes"},
       {"etcd", {"--mix", "updaet=1"}, "is not one of"},
       {"etcd", {"--mix", "update=1,"}, "is not one of"},

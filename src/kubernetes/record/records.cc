@@ -26,8 +26,18 @@ void list(const Fields& fields, WatchRecord& watch) {
   fields("compacted", watch.compacted);
   fields("reconnects", watch.reconnects);
   fields("cpu_s", watch.cpu_s);
+  fields.later("unchecked", watch.unchecked);
   fields("stalls", watch.stalls);
   fields("violations", watch.violations);
+}
+
+void list(const Fields& fields, LeaseRecord& leases) {
+  fields("granted", leases.granted);
+  fields("keys_expired", leases.keys_expired);
+  fields("keys_overdue", leases.keys_overdue);
+  fields("late_p50_ns", leases.late_p50_ns);
+  fields("late_p99_ns", leases.late_p99_ns);
+  fields("late_max_ns", leases.late_max_ns);
 }
 
 void list(const Fields& fields, KubernetesRecord& model) {

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace raftperf {
@@ -33,9 +35,23 @@ struct WatchRecord {
   std::uint64_t compacted = 0;
   std::uint64_t reconnects = 0;
   double cpu_s = 0;  ///< Of the watchers' threads.
+  std::uint64_t unchecked = 0;
   std::vector<WatchStallRecord> stalls{};
   std::vector<WatchViolationRecord> violations{};
 };
+
+/// The leases of a mix, warm-up included. Lateness is that of the expired and the overdue keys.
+struct LeaseRecord {
+  std::uint64_t granted = 0;
+  std::uint64_t keys_expired = 0;
+  std::uint64_t keys_overdue = 0;
+  std::optional<std::int64_t> late_p50_ns{};
+  std::optional<std::int64_t> late_p99_ns{};
+  std::optional<std::int64_t> late_max_ns{};
+};
+
+/// The code of an event: one of raftperf's own compactions was refused, or not answered.
+inline constexpr std::string_view kCompactionFailed = "compaction_failed";
 
 /// The cluster whose load `--workload kubernetes` stands for.
 struct KubernetesRecord {
@@ -48,6 +64,7 @@ struct KubernetesRecord {
 void list(const Fields& fields, WatchViolationRecord& violation);
 void list(const Fields& fields, WatchStallRecord& stall);
 void list(const Fields& fields, WatchRecord& watch);
+void list(const Fields& fields, LeaseRecord& leases);
 void list(const Fields& fields, KubernetesRecord& model);
 
 }  // namespace raftperf::record

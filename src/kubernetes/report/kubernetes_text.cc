@@ -2,53 +2,87 @@
 #include "kubernetes/report/kubernetes_text.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
 
 #include "base/escape.h"
 #include "base/numbers.h"
+#include "kubernetes/report/sizing_text.h"
 #include "kubernetes/report/watch_text.h"
 #include "report/answer.h"
 #include "report/capacity_text.h"
 
 namespace raftperf::report {
 
+std::string nodes_text(double per_s, double per_node_per_s, Rounding rounding) {
+  const auto nodes = static_cast<std::uint64_t>(std::max(1.0, std::round(per_s / per_node_per_s)));
+  std::uint64_t unit = 1;
+  while (nodes / unit >= 100) {
+    unit *= 10;
+  }
+  return count_text((nodes + (rounding == Rounding::kUp ? unit - 1 : 0)) / unit * unit);
+}
+
+std::string load_text(const analysis::SystemAnswer& system, double per_s, Rounding rounding) {
+  return system.per_node_per_s ? nodes_text(per_s, *system.per_node_per_s, rounding) + " nodes"
+                               : offered_text(per_s);
+}
+
 std::string node_sentences(const analysis::SystemAnswer& system) {
-  const auto nodes = [&system](double per_s) {  // Two digits: the model supports no more.
-    const double exact = std::max(1.0, per_s / *system.per_node_per_s);
-    const double unit = std::pow(10.0, std::max(0.0, std::floor(std::log10(exact)) - 1));
-    return count_text(static_cast<std::uint64_t>(std::round(exact / unit) * unit));
+  const auto nodes = [&system](double per_s, Rounding rounding = Rounding::kDown) {
+    return nodes_text(per_s, system.per_node_per_s.value(), rounding);
   };
   const auto rate = headline_rate(system);
   const bool is_limit = system.limit == analysis::SystemAnswer::Limit::kSystem;
-  std::string text = rate ? fmt::format("{} sustains the load of {} Kubernetes nodes{}",
-                                        system.label, nodes(*rate), is_limit ? "" : " or more")
-                          : fmt::format("{} does not sustain the load of {} Kubernetes nodes",
-                                        system.label, nodes(system.missed_per_s.value_or(0)));
+  std::string text =
+      rate ? fmt::format("{} sustains the load of {} Kubernetes nodes{}", system.label,
+                         nodes(*rate), is_limit ? "" : " or more")
+           : fmt::format("{} does not sustain the load of {} Kubernetes nodes", system.label,
+                         nodes(system.missed_per_s.value_or(0), Rounding::kUp));
   if (system.capacity && system.capacity->lacks_hold) {
     text += " (not confirmed)";
   } else if (system.capacity && system.capacity->within_target && is_limit) {
     const analysis::RateRange& edge = *system.capacity->within_target;
-    text +=
-        fmt::format(" (the edge is at {} to {})", nodes(edge.low_per_s), nodes(edge.high_per_s));
+    text += fmt::format(" (the edge is at {} to {})", nodes(edge.low_per_s),
+                        nodes(edge.high_per_s, Rounding::kUp));
   }
   if (!is_limit || system.missed.empty()) {
     return text + ".";
   }
   const std::string during = during_text(system.watch_stalled);
-  return fmt::format("{}. At {} nodes, {}{}.", text, nodes(system.missed_per_s.value_or(0)),
-                     failure_text(system.missed.front()),
-                     during.empty() ? "" : "; watch events stall " + during);
+  return fmt::format(
+      "{}. At {} nodes, {}{}.", text, nodes(system.missed_per_s.value_or(0), Rounding::kUp),
+      failure_text(system.missed.front()), during.empty() ? "" : "; watch events stall " + during);
 }
 
-std::vector<std::string> model_lines(const std::string& assumptions, double per_node_per_s,
-                                     bool is_compacted) {
-  return {
-      fmt::format("{}: {:.3g} operations/s per node", printable_text(assumptions), per_node_per_s),
-      fmt::format("one API server watches, and another restarts in each run; {}",
-                  is_compacted ? "compaction every 5 min, or twice in a short run"
-                               : "raftperf does not compact this cluster")};
+std::string model_line(const std::string& assumptions, double per_node_per_s) {
+  return fmt::format("{}; {:.3g} operations/s per node", printable_text(assumptions),
+                     per_node_per_s);
+}
+
+std::vector<std::string> model_notes(const analysis::Answer& answer) {
+  std::vector<std::string> notes;
+  for (const analysis::SystemAnswer& system : answer.systems) {
+    if (!system.per_node_per_s || !system.sized) {
+      continue;
+    }
+    const std::string lead = fmt::format(
+        "{} at {}", system.label, load_text(system, system.sized->offered_per_s.value_or(0)));
+    for (const auto& [topic, parts] : {std::pair("each member needs", member_parts(*system.sized)),
+                                       {"its database has", database_parts(*system.sized)},
+                                       {"the p99 of", disk_parts(*system.sized)}}) {
+      if (!parts.empty()) {
+        notes.push_back(fmt::format("{}: {} {}", lead, topic, fmt::join(parts, ", ")));
+      }
+    }
+  }
+  if (!answer.systems.empty() && answer.systems.front().per_node_per_s) {
+    const analysis::SystemAnswer& first = answer.systems.front();
+    notes.push_back(model_line(first.assumptions, first.per_node_per_s.value_or(0)));
+  }
+  return notes;
 }
 
 }  // namespace raftperf::report

@@ -3,6 +3,7 @@
 // Results of the Kubernetes workload, in nodes instead of operations per second.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -14,8 +15,20 @@ namespace raftperf::report {
 /// REQUIRES: the system has a `per_node_per_s`, and a sustained or a missed rate.
 std::string node_sentences(const analysis::SystemAnswer& system);
 
-/// The model in two lines. `assumptions` are those of the record.
-std::vector<std::string> model_lines(const std::string& assumptions, double per_node_per_s,
-                                     bool is_compacted);
+enum class Rounding : std::uint8_t { kDown, kUp };
+
+/// The nodes whose load this rate is, to two digits: the model supports no more. What was sustained
+/// is rounded down, and what was missed up.
+std::string nodes_text(double per_s, double per_node_per_s, Rounding rounding = Rounding::kDown);
+
+/// "1,500 nodes" of the Kubernetes workload, and "312/s" of any other.
+std::string load_text(const analysis::SystemAnswer& system, double per_s,
+                      Rounding rounding = Rounding::kDown);
+
+/// `assumptions` are those of the record.
+std::string model_line(const std::string& assumptions, double per_node_per_s);
+
+/// The model, and what each system needed at the load that it sustained.
+std::vector<std::string> model_notes(const analysis::Answer& answer);
 
 }  // namespace raftperf::report

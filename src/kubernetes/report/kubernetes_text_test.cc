@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kubernetes/report/kubernetes_text.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
+
+#include "kubernetes/record/sizing.h"
+#include "kubernetes/report/run_blocks.h"
 
 namespace raftperf::report {
 namespace {
@@ -27,6 +32,61 @@ TEST(KubernetesText, AnswersInNodes) {
   etcd.capacity.reset();
   EXPECT_TRUE(
       node_sentences(etcd).starts_with("etcd does not sustain the load of 2,400 Kubernetes"));
+}
+
+TEST(KubernetesText, ClaimsNoMoreNodesThanWereTried) {
+  analysis::SystemAnswer etcd;
+  etcd.label = "etcd";
+  etcd.per_node_per_s = 0.2;
+  etcd.rate_per_s = 210;
+  EXPECT_EQ(node_sentences(etcd), "etcd sustains the load of 1,000 Kubernetes nodes or more.");
+  EXPECT_EQ(load_text(etcd, 210, Rounding::kUp), "1,100 nodes");
+  EXPECT_EQ(load_text(etcd, 6), "30 nodes");
+}
+
+std::string text_of(const Blocks& blocks) {
+  std::string text;
+  for (const Block& block : blocks) {
+    const auto& line = std::get<Field>(block.content);
+    text += fmt::format("{}: {}\n", line.label, fmt::join(line.parts, "; "));
+  }
+  return text;
+}
+
+TEST(KubernetesText, SizesAMachineByItsWorstMember) {
+  record::RunRecord record;
+  record.window.achieved_per_s = 100;
+  record.cost.resize(2);
+  record.cost[0].cpu_us_per_operation = 1300;
+  record.cost[0].disk_bytes_per_operation = 31'457.28;
+  record.cost[0].sync_p99_us = 2000;
+  record.cost[0].commit_p99_us = 20'000;
+  record.cost[0].database_bytes = 1536U << 20U;
+  record.cost[0].quota_bytes = std::uint64_t{8} << 30U;
+  record.cost[1].cpu_us_per_operation = 700;
+  record.cost[1].sync_p99_us = 17'000;
+  record.cost[1].resident_peak_bytes = 221U << 20U;
+  analysis::SweepRow row;
+  row.kubernetes_nodes = 500;
+  take_sizing(record, row);
+  EXPECT_EQ(text_of(sizing_blocks(row)),
+            "per member: 0.13 cores; 221 MiB of memory at the peak; 3.00 MiB/s of disk writes\n"
+            "database: 1.5 GiB; 19 % of its quota of 8 GiB; 75 % of etcd's default\n"
+            "disk p99: log syncs 17 ms (ABOVE etcd's limit of 10 ms); commits 20 ms (within etcd's "
+            "limit of 25 ms)\n");
+}
+
+TEST(KubernetesText, SaysWhatTheRunDid) {
+  record::RunRecord record;
+  record.workload.emplace().kubernetes = {100, 0.2, "30 pods"};
+  record.cluster.events.push_back({.at_s = 3,
+                                   .node = std::nullopt,
+                                   .code = std::string(record::kCompactionFailed),
+                                   .detail = "no leader"});
+  EXPECT_EQ(text_of(object_blocks(record) + model_blocks(record)),
+            "compaction: 1 failed, the first at 3.0 s: no leader\n"
+            "model: 30 pods; 0.2 operations/s per node\n"
+            ": this run had no list and no compaction\n");
 }
 
 }  // namespace

@@ -4,11 +4,15 @@
 #pragma once
 
 #include "record/run_record.h"
+#include "record/sweep_row.h"
 #include "report/document.h"
 
 namespace raftperf::report {
 
-Blocks watch_blocks(const record::RunRecord& record);
+/// Watches, leases, and compactions that failed.
+Blocks object_blocks(const record::RunRecord& record);
+/// For any etcd its disk and database; for the Kubernetes load also what a member needs.
+Blocks sizing_blocks(const analysis::SweepRow& row);
 Blocks model_blocks(const record::RunRecord& record);
 
 }  // namespace raftperf::report

@@ -53,7 +53,8 @@ Mix KubernetesModel::mix(std::uint64_t nodes) const {
                  {Verb::kGet, kPods, lives_per_s * kReadsPerLife},
                  {Verb::kUpdate, kOwners, lives_per_s * kOwnerUpdatesPerLife},
                  {Verb::kLease, kEvents, lives_per_s * kEventsPerLife}},
-      .page_size = kListPageKeys};
+      .page_size = kListPageKeys,
+      .watchers_per_group = api_servers};
   while (load.groups.size() <= kWatchedResources) {  // Events are the one that is not watched.
     load.groups.push_back({.name = "idle" + std::to_string(load.groups.size()), .watched = true});
   }

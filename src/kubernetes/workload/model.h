@@ -17,7 +17,10 @@ struct KubernetesModel {
 
   double pods_per_node = 30;
   Duration pod_lifetime = std::chrono::hours{1};
-  std::uint32_t pod_bytes = 2048;
+  std::uint32_t pod_bytes = 10'240;  ///< As in Kubernetes' release test of 5,000 nodes.
+  std::uint32_t api_servers = 3;
+  /// Each API server checks its cache against etcd every 5 to 7.5 minutes.
+  Duration list_every = std::chrono::seconds{375};
 
   /// The weights are operations per second and node.
   [[nodiscard]] Mix mix(std::uint64_t nodes) const;

@@ -5,7 +5,9 @@
 
 #include <optional>
 
+#include "base/numbers.h"
 #include "config/secrets.h"
+#include "drivers/protocol.h"
 #include "engine/key_pass.h"
 #include "engine/preload.h"
 #include "measure/room.h"
@@ -24,6 +26,13 @@ class StateHook final : public SessionHook {
     }
     const auto loaded = load_state();
     return loaded ? loaded : Error{"cannot load --state-size: " + redacted(loaded.error())};
+  }
+
+  void after_verification(const RunResult& /*result*/,
+                          load::Surroundings& /*surroundings*/) override {
+    if (state_.plan.verify) {
+      state_.checks.push_back(check_state());
+    }
   }
 
   std::string clean_up() override {
@@ -62,7 +71,40 @@ class StateHook final : public SessionHook {
                visit_keys(load, *state_.factory, *state_.load_signals, pass));
     pass.progress(pass.count);
     state_.wrote_before = state_.wrote_before || (unknown > 0 && prefix_.empty());
+    if (!prefix_.empty() && drivers::protocol_named(source.protocol).counts_by_prefix) {
+      source.counts = true;
+      counter_ = source;
+      values_ = pass.count;
+    }
     return {};
+  }
+
+  /// A state that could not be checked is named, and leaves the verdict to the run's own writes.
+  [[nodiscard]] record::SafetyRecord check_state() const {
+    constexpr std::chrono::seconds kCountTimeout{10};
+    const auto probes = counter_ && state_.monitor
+                            ? cluster::make_probes(*counter_, state_.monitor->addresses())
+                            : Error{};
+    const std::vector<cluster::NodeView> views =
+        probes ? state_.monitor->nodes() : std::vector<cluster::NodeView>();
+    std::size_t holders = 0;
+    for (std::size_t i = 0; i < views.size() && i < probes->size(); ++i) {
+      const auto status = views[i].contact == cluster::NodeView::Contact::kAnswers
+                              ? (*probes)[i]->status(kCountTimeout)
+                              : Error{};
+      const std::uint64_t count = status ? status->operation_count.value_or(0) : 0;
+      // A follower may still be catching up.
+      if (status && status->role == cluster::NodeStatus::Role::kLeader && count < values_) {
+        return {SafetyStatus::kViolated,
+                fmt::format("node{} holds {} of the {} values of --state-size", i,
+                            report::count_text(count), report::count_text(values_))};
+      }
+      holders += count >= values_ ? 1 : 0;
+    }
+    return {SafetyStatus::kOk,
+            holders == 0 ? "the values of --state-size were not checked"
+                         : fmt::format("the values of --state-size are complete on {} node{}",
+                                       holders, holders == 1 ? "" : "s")};
   }
 
   [[nodiscard]] std::string redacted(const std::string& text) const {
@@ -72,6 +114,8 @@ class StateHook final : public SessionHook {
   SessionState& state_;
   std::string prefix_;
   std::optional<RunKeys> keys_;
+  std::optional<cluster::StatusSource> counter_;  ///< None if the nodes cannot count the values.
+  std::uint64_t values_ = 0;
 };
 
 }  // namespace

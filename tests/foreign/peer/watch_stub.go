@@ -7,6 +7,7 @@ import (
 	"flag"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -17,7 +18,7 @@ import (
 var (
 	trouble = flag.Int64("at", 0, "the revision at which the watch stub stalls, or has its defect")
 	stall   = flag.Duration("stall", 0, "the watch stub holds every event for this long, once")
-	defect  = flag.String("defect", "", "the watch stub's defect: drop, repeat or reorder")
+	defect  = flag.String("defect", "", "the watch stub's defect: drop, repeat, reorder, delete, bare, invent, outside or mute")
 )
 
 type write struct {
@@ -25,13 +26,14 @@ type write struct {
 	due   time.Time // When watchers get it.
 }
 
-// watchStub is one etcd member that stores nothing, and sends each Put to every watcher after -delay.
+// watchStub is one etcd member that serves no reads, and sends each Put to every watcher after -delay.
 type watchStub struct {
 	pb.UnimplementedKVServer
 	pb.UnimplementedWatchServer
 	pb.UnimplementedMaintenanceServer
 	mutex     sync.Mutex
 	writes    []write // That of revision r has the index r-1.
+	latest    map[string]*mvccpb.KeyValue
 	heldUntil time.Time
 }
 
@@ -68,7 +70,15 @@ func (s *watchStub) Put(_ context.Context, put *pb.PutRequest) (*pb.PutResponse,
 	if due.Before(s.heldUntil) {
 		due = s.heldUntil
 	}
-	s.writes = append(s.writes, write{&mvccpb.Event{Kv: &mvccpb.KeyValue{Key: put.Key, Value: put.Value, ModRevision: revision}}, due})
+	event := &mvccpb.Event{
+		Kv:     &mvccpb.KeyValue{Key: put.Key, Value: put.Value, CreateRevision: revision, ModRevision: revision},
+		PrevKv: s.latest[string(put.Key)],
+	}
+	if event.PrevKv != nil {
+		event.Kv.CreateRevision = event.PrevKv.CreateRevision
+	}
+	s.latest[string(put.Key)] = event.Kv
+	s.writes = append(s.writes, write{event, due})
 	return &pb.PutResponse{Header: &pb.ResponseHeader{Revision: revision}}, nil
 }
 
@@ -80,6 +90,16 @@ func (s *watchStub) withDefect(event *mvccpb.Event) []*mvccpb.Event {
 		return []*mvccpb.Event{event, event}
 	case since == 1 && *defect == "reorder":
 		return []*mvccpb.Event{event, s.from(*trouble)[0].event}
+	case since == 0 && *defect == "delete":
+		return []*mvccpb.Event{{Type: mvccpb.DELETE, Kv: event.Kv, PrevKv: event.PrevKv}}
+	case since == 0 && *defect == "bare":
+		return []*mvccpb.Event{{Kv: event.Kv}}
+	case since == 0 && *defect == "invent":
+		return []*mvccpb.Event{event, {Kv: &mvccpb.KeyValue{Key: []byte(string(event.Kv.Key) + "99"), ModRevision: *trouble}}}
+	case since == 0 && *defect == "outside":
+		return []*mvccpb.Event{event, {Kv: &mvccpb.KeyValue{Key: []byte("elsewhere/1"), ModRevision: *trouble}}}
+	case since >= 0 && *defect == "mute":
+		return nil
 	}
 	return []*mvccpb.Event{event}
 }
@@ -90,6 +110,12 @@ func (s *watchStub) Watch(stream pb.Watch_WatchServer) error {
 		return err
 	}
 	next := request.GetCreateRequest().StartRevision
+	var wantsProgress atomic.Bool
+	go func() {
+		for request, err := stream.Recv(); err == nil; request, err = stream.Recv() {
+			wantsProgress.Store(request.GetProgressRequest() != nil)
+		}
+	}()
 	for err = stream.Send(&pb.WatchResponse{Created: true}); err == nil; err = stream.Context().Err() {
 		time.Sleep(time.Millisecond)
 		var events []*mvccpb.Event
@@ -106,6 +132,11 @@ func (s *watchStub) Watch(stream pb.Watch_WatchServer) error {
 				break
 			}
 		}
+		if wantsProgress.Swap(false) {
+			if err = stream.Send(&pb.WatchResponse{Header: &pb.ResponseHeader{Revision: next - 1}}); err != nil {
+				break
+			}
+		}
 	}
 	return err
 }
@@ -115,7 +146,7 @@ func serveWatches() error {
 	if err != nil {
 		return err
 	}
-	server, stub := grpc.NewServer(), &watchStub{}
+	server, stub := grpc.NewServer(), &watchStub{latest: map[string]*mvccpb.KeyValue{}}
 	pb.RegisterKVServer(server, stub)
 	pb.RegisterWatchServer(server, stub)
 	pb.RegisterMaintenanceServer(server, stub)
