@@ -46,11 +46,11 @@ std::string system_note(const SystemAnswer& system) {
   }
   std::string text;
   if (system.limit == Limit::kSystem && !system.missed.empty()) {
-    text = fmt::format("at {} {}{}{}", offered_text(*system.missed_per_s),
+    text = fmt::format("at {} {}{}{}", load_text(system, *system.missed_per_s, Rounding::kUp),
                        failure_text(system.missed.front()), system.bottleneck.empty() ? "" : "; ",
                        system.bottleneck);
   } else if (system.limit == Limit::kMachine) {
-    text = fmt::format("at {} {}, and {}", offered_text(*system.missed_per_s),
+    text = fmt::format("at {} {}, and {}", load_text(system, *system.missed_per_s, Rounding::kUp),
                        failure_text(system.missed.front()), machine_cause(system));
   } else if (system.limit == Limit::kRange) {
     text = "no higher rate was measured";
@@ -58,7 +58,7 @@ std::string system_note(const SystemAnswer& system) {
   if (!system.missed_below_per_s.empty()) {
     std::vector<std::string> rates;
     for (const double rate : system.missed_below_per_s) {
-      rates.push_back(offered_text(rate));
+      rates.push_back(load_text(system, rate));
     }
     text += fmt::format("; {} missed the target although higher rates met it", listed(rates));
   }
@@ -166,10 +166,7 @@ std::vector<std::string> answer_notes(const Answer& answer) {
   add(std::ranges::any_of(answer.systems, [](const auto& each) { return !each.curve.empty(); })
           ? "Ranges and intervals describe this machine during this measurement."
           : "");
-  if (const SystemAnswer& first = answer.systems.front(); first.per_node_per_s) {
-    append(notes,
-           model_lines(first.assumptions, *first.per_node_per_s, first.conditions.cluster.empty()));
-  }
+  append(notes, model_notes(answer));
   add(common_rate_note(answer));
   add(version_note(answer));
   add(alike_note(answer, "payload", "payload", payload_text));

@@ -21,12 +21,13 @@ Cell carried_cell(const SystemAnswer& system) {
     return {system.limit == Limit::kMachine ? "cannot tell" : "-", Tone::kQuiet};
   }
   if (!headline_rate(system)) {
-    return {"< " + offered_text(system.missed_per_s.value_or(0)), Tone::kStrong};
+    return {"< " + load_text(system, system.missed_per_s.value_or(0), Rounding::kUp),
+            Tone::kStrong};
   }
   if (system.capacity && system.capacity->lacks_hold) {
     return {"not confirmed", Tone::kDoubt};
   }
-  return {(system.limit == Limit::kSystem ? "" : "≥ ") + offered_text(*headline_rate(system)),
+  return {(system.limit == Limit::kSystem ? "" : "≥ ") + load_text(system, *headline_rate(system)),
           Tone::kStrong};
 }
 
@@ -70,10 +71,12 @@ std::vector<Table> answer_tables(const Answer& answer) {
   const bool is_quick = is_throughput_only(answer);
   Table table{.columns = {{"system", Align::kText}, {searched ? "throughput" : "sustains"}}};
   using Columns = std::vector<Column>;
-  append(table.columns,
-         is_quick   ? Columns{{"its range, /s"}, {"limit", Align::kText}}
-         : searched ? Columns{{"sustains"}, {"edge, /s"}, {"stalled"}, {"limit", Align::kText}}
-                    : point_columns(cpu));
+  append(table.columns, is_quick   ? Columns{{"its range, /s"}, {"limit", Align::kText}}
+                        : searched ? Columns{{"sustains"},
+                                             {edge_title(answer.systems.front().per_node_per_s)},
+                                             {"stalled"},
+                                             {"limit", Align::kText}}
+                                   : point_columns(cpu));
   table.columns.push_back({"valid", Align::kText});
   Table common{.columns = {{"at " + offered_text(answer.common_per_s.value_or(0)), Align::kText}}};
   append(common.columns, point_columns(cpu));
