@@ -138,12 +138,15 @@ class CompletionSink final {
                 std::string_view words = {}) noexcept {
     if (completion.outcome == Outcome::kOk) {
       refusal_.lasts = false;
-    } else if (!refusal_.lasts && !words.empty() && worker_.node_of(completion.id) != kNoNode) {
-      refusal_.words.assign(words.substr(0, Refusal::kWordsMax));
-      refusal_.since = arrival.time();
-      refusal_.lasts = true;
-      refusal_.node = worker_.node_of(completion.id);
-      refusal_.due = worker_.due_time_of(completion.id);
+    } else if (!refusal_.lasts && !words.empty()) {
+      // The requests of a tap are not the worker's. Any other that it does not know is over.
+      if (const int node = worker_.node_of(completion.id); node != kNoNode || tap_ != nullptr) {
+        refusal_.words.assign(words.substr(0, Refusal::kWordsMax));
+        refusal_.since = arrival.time();
+        refusal_.lasts = true;
+        refusal_.node = node;
+        refusal_.due = node == kNoNode ? arrival.time() : worker_.due_time_of(completion.id);
+      }
     }
     if (tap_ != nullptr) [[unlikely]] {
       tap_->completed(completion, arrival);

@@ -49,7 +49,9 @@ TEST_F(Bench, NamesAMissingSystemBesideTheOthersInEveryOutput) {
   expect_in(ended.out, "\n- untold: untold-server is not there");
   expect_in(ended.err, "\nnext        " RAFTPERF_PROGRAM " search sim\n");
   expect_in(read_file(out() / "report.html"), "untold: untold-server is not there");
-  EXPECT_EQ("\n" + run({"analyze", out(), "--markdown"}).out, ended.out);
+  // The first sentence is the reason for the exit status, which `analyze` does not share.
+  EXPECT_EQ("\nuntold could not be measured. " + run({"analyze", out(), "--markdown"}).out,
+            ended.out);
   const auto json = nlohmann::json::parse(run({"analyze", out(), "--json"}).out);
   const auto& most = json["answer"]["systems"][0]["max_throughput"]["rate_per_s"];
   EXPECT_TRUE(most > 0 && most <= 5100) << most;
