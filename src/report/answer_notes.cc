@@ -57,6 +57,7 @@ std::string system_note(const SystemAnswer& system) {
   }
   if (!system.missed_below_per_s.empty()) {
     std::vector<std::string> rates;
+    rates.reserve(system.missed_below_per_s.size());
     for (const double rate : system.missed_below_per_s) {
       rates.push_back(load_text(system, rate));
     }
