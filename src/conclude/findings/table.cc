@@ -22,7 +22,7 @@ constexpr std::string_view kOutageElsewhere = "the cluster had an outage: see th
 constexpr std::string_view kQuotaAdvice =
     "free space with `etcdctl compact REVISION` and "
     "`etcdctl defrag --cluster --command-timeout 5m`, or lower the load "
-    "(for Kubernetes, the number of nodes), the preload, --value-size or --measure";
+    "(for Kubernetes, the number of nodes), --keys, --value-size or --measure";
 
 // clang-format off
 constexpr Definition kDefinitions[] = {
