@@ -41,8 +41,11 @@ class KernelStamps {
   /// `clock` must outlive it.
   explicit KernelStamps(TimeSource& clock) noexcept;
 
-  /// The instant of `stamp`; none if it is not to be believed. `now` was read just before.
+  /// The instant of `stamp`; none if it is 0 or not to be believed. `now` was read just before.
   [[nodiscard]] std::optional<TimePoint> to_monotonic(Duration stamp, TimePoint now) noexcept {
+    if (stamp <= Duration{0}) {
+      return std::nullopt;
+    }
     const Duration step = clock_.wall() - now.time_since_epoch() - distance_;
     if (step < -kPrecision || step > kPrecision) [[unlikely]] {
       calibrate(now);
@@ -115,7 +118,7 @@ class CompletionSink final {
   /// `stamp`, by the wall clock; 0: it does not say. Reads each clock once.
   [[nodiscard]] Arrival received(Duration stamp) noexcept {
     const TimePoint now = arrived().time();
-    const auto time = stamp > Duration{0} ? stamps_.to_monotonic(stamp, now) : std::nullopt;
+    const auto time = stamps_.to_monotonic(stamp, now);
     return {time.value_or(now), now, time.has_value()};
   }
 

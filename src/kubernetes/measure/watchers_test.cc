@@ -124,7 +124,9 @@ TEST_F(SilentMember, IsLeftAtTheRevisionOfItsProgress) {
 TEST_F(SilentMember, ProvesItsLossByItsProgress) {
   member_.progress = 11;
   start(WatchFrom::kNow);
-  await([this] { return member_.answers > 0; });
+  // One answer, which has no receive timestamp, must wait through several checks for the write.
+  await([this] { return member_.refuses = member_.answers > 0; });
+  await([this] { return member_.opened_from.size() >= 3; });
   write(11);
   EXPECT_TRUE(finish().violations.contains(load::WatchCheck::Defect::kProgressAhead));
 }
