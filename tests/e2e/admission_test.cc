@@ -102,6 +102,7 @@ class Admission : public AdmissionTest, public ::testing::WithParamInterface<std
     ASSERT_TRUE(system) << system.error();
     if (!system->is_library) {
       std::erase(checks, "snapshot-interval");
+      std::erase(checks, "handover");
     }
     const auto [lowest, highest] = std::ranges::minmax_element(
         system->ports, {}, [](const auto& port) { return port.second; });
@@ -130,7 +131,7 @@ TEST_P(Admission, WithoutRoot) {
     GTEST_SKIP() << missing;
   }
   expect_declared({"replicas", "linearizable", "log", "snapshot-interval", "shared-syncs",
-                   "round-trip", "overload"});
+                   "round-trip", "overload", "handover"});
 }
 
 TEST_P(Admission, PowerLoss) {
@@ -228,6 +229,13 @@ TEST_F(AdmissionFails, ForAServerThatTakesItsSnapshotsAtAnotherInterval) {
     EXPECT_EQ(ended.status, 1);
     std::filesystem::remove_all(out());
   }
+}
+
+TEST_F(AdmissionFails, ForALeaderThatJustStops) {
+  EXPECT_EQ(verify({"libraft", "--only", "handover", "--set", "drain_timeout=0,election_timeout=2s",
+                    "--port-base", port()}),
+            (CheckOutcomes{{"handover", "FAIL"}}))
+      << output();
 }
 
 TEST_F(AdmissionFails, ForANodeThatDiesUnderLoad) {

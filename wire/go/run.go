@@ -37,7 +37,7 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 		"a follower that hears nothing this long stands for election")
 	runToken := flag.Uint64("run-token", 0, "number that is repeated to clients")
 	pendingMax := flag.Int("pending-max", 1<<16, "requests without an answer above which clients are told busy")
-	drain := flag.Duration("drain-timeout", 2*time.Second, "how long SIGTERM waits for the open requests")
+	drain := flag.Duration("drain-timeout", 2*time.Second, "how long SIGTERM waits for the open requests, and for a new leader")
 	flag.Parse()
 
 	options.Nodes = strings.Split(*nodes, ",")
@@ -65,6 +65,8 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 	<-signals
 	listener.Close()
 	server.drain(*drain)
+	handOver(server.raft, options, *drain)
+	server.closeClients()
 	Event("stopped")
 }
 

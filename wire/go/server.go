@@ -193,11 +193,7 @@ func (s *Server) transfer(c *client, frame request, status *NodeStatus) {
 	if to == s.node {
 		return
 	}
-	go func() {
-		if err := s.raft.TransferLeader(to); err != nil {
-			Event("transfer_failed", "to", to, "reason", err.Error())
-		}
-	}()
+	go transferTo(s.raft, to)
 }
 
 // hint sends nobody back here: a leader that refuses is about to lead no longer.
@@ -371,7 +367,7 @@ func (s *Server) AppliedIndex() uint64 {
 	return s.appliedIndex
 }
 
-// drain answers what is open, as long as timeout, and closes all connections.
+// drain refuses new requests and answers the open ones, for as long as timeout.
 func (s *Server) drain(timeout time.Duration) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -380,6 +376,11 @@ func (s *Server) drain(timeout time.Duration) {
 	if len(s.pending) > 0 {
 		Event("drain_timeout", "unanswered", len(s.pending))
 	}
+}
+
+func (s *Server) closeClients() {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
 	for c := range s.clients {
 		c.close()
 	}

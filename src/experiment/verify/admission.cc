@@ -82,6 +82,7 @@ class Examination {
       release();
       TRY(check_log());
       TRY(check_snapshot_interval());
+      TRY(check_handover());
       release();
       TRY(check_overload());  // First, so that it warms a JVM up for the next.
       TRY(has_fsync() ? check("shared-syncs", syncs_attempt, judge_shared_syncs) : Result<void>());
@@ -155,7 +156,8 @@ class Examination {
         {"snapshot-interval", "1 in " + report::count_text(kUniformSnapshotEntries) + " writes"},
         {"shared-syncs", "more writes than syncs"},
         {"round-trip", "about 1 per commit"},
-        {"overload", "no crash"}};
+        {"overload", "no crash"},
+        {"handover", "a new leader on SIGTERM"}};
     return texts.at(name);
   }
 
@@ -307,6 +309,29 @@ class Examination {
     return std::min(most, std::chrono::seconds(static_cast<int>(needed_s) + 2));
   }
 
+  [[nodiscard]] run::Settings as_compared() const {
+    run::Settings options = quickest_class();
+    if (!admission_.options.given("profile") && base_.servers->profiles.contains("uniform")) {
+      options["profile"] = "uniform";
+    }
+    return options;
+  }
+
+  /// Uses the cluster that the check of the snapshots has warmed up.
+  Result<void> check_handover() {
+    if (base_.servers->leader_move == cluster::LeaderControl::kNone || base_.nodes() < 2) {
+      judged_["handover"] = {.remark = "the leadership cannot be moved"};
+      return {};
+    }
+    const auto attempts = [this](int stretch) {
+      return Attempt{.request = {.rate_per_s = 200,
+                                 .measure = stretch * 3s,
+                                 .fault = "restart-leader@" + format_duration(stretch * 1s)},
+                     .options = as_compared()};
+    };
+    return check("handover", attempts, judge_handover);
+  }
+
   /// Saturates one new cluster, in the profile of a comparison, until it has had enough writes.
   Result<void> check_snapshot_interval() {
     const std::string name = "snapshot-interval";
@@ -315,10 +340,7 @@ class Examination {
       judged_[name] = {.remark = "snapshots cannot be counted; add `snapshot` to [log_patterns]"};
       return {};
     }
-    run::Settings options = quickest_class();
-    if (!admission_.options.given("profile") && base_.servers->profiles.contains("uniform")) {
-      options["profile"] = "uniform";
-    }
+    const run::Settings options = as_compared();
     const auto uniform = plan({.request = {.rate_per_s = 1}, .options = options});
     const std::uint64_t clients = clients_for(uniform ? *uniform : base_, kSnapshotsClients);
     const auto attempts = [&](int stretch) {
@@ -402,6 +424,7 @@ Result<std::vector<Check>> check_admission(const Admission& admission, const Che
   if (!(base.servers && base.servers->is_library) &&
       std::ranges::all_of(kAdmissionChecks, [&](auto name) { return wanted.contains(name); })) {
     made.erase("snapshot-interval");
+    made.erase("handover");
   }
   Examination examination(admission, made, std::move(base));
   const auto ran = examination.run();

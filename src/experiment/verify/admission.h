@@ -15,9 +15,9 @@
 namespace raftperf::verify {
 
 /// The names of the checks, those of safety first.
-inline constexpr std::array<std::string_view, 8> kAdmissionChecks{
-    "replicas",          "linearizable", "power-loss", "log",
-    "snapshot-interval", "shared-syncs", "round-trip", "overload"};
+inline constexpr std::array<std::string_view, 9> kAdmissionChecks{
+    "replicas",     "linearizable", "power-loss", "log",     "snapshot-interval",
+    "shared-syncs", "round-trip",   "overload",   "handover"};
 
 using CheckNames = std::set<std::string, std::less<>>;
 
@@ -37,7 +37,7 @@ void reserve_admission_namespaces(run::Options options);
 
 /// Those of `kAdmissionChecks` that are `wanted`, in that order. If a run cannot be done, the
 /// checks that are still open are undecided; an Error if it was the first. Where all are
-/// wanted, `snapshot-interval` is made only for a library.
+/// wanted, `snapshot-interval` and `handover` are made only for a library.
 Result<std::vector<Check>> check_admission(const Admission& admission, const CheckNames& wanted);
 
 }  // namespace raftperf::verify

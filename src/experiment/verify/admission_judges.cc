@@ -27,6 +27,9 @@ constexpr double kRoundTripsMin = 0.9;
 /// A snapshot follows the batch or timer tick that makes it due, and a log may hold other entries
 /// than writes.
 constexpr double kIntervalTolerance = 1.25;
+/// Between a leader's exit and its successor. Followers that must notice the loss wait for about a
+/// second, less one heartbeat interval.
+constexpr double kVacancyMaxS = 0.5;
 constexpr double kNever = std::numeric_limits<double>::infinity();
 
 Judged passed(std::string measured) {
@@ -176,6 +179,31 @@ Judged judge_leader_kill(const Measured& measured, const std::string& no_history
     return *std::move(trouble);
   }
   return no_history.empty() ? judge_history(measured.record) : undecided(no_history);
+}
+
+Judged judge_handover(const Measured& measured) {
+  if (auto trouble = trouble_with_crash(measured)) {
+    return *std::move(trouble);
+  }
+  const RunRecord& record = measured.record;
+  double exited_s = kNever;
+  double replaced_s = kNever;
+  bool is_stopping = false;
+  for (const record::EventRecord& event : record.cluster.events) {
+    is_stopping = is_stopping || event.code == "fault_terminate";
+    if (is_stopping && event.code == "node_exited") {
+      exited_s = std::min(exited_s, event.at_s);
+    } else if (is_stopping && event.code == "leader_changed") {
+      replaced_s = std::min(replaced_s, event.at_s);
+    }
+  }
+  if (exited_s + kVacancyMaxS > record.window.measure_s) {
+    return too_short("the leader did not exit in time");
+  }
+  // A slow machine delays the exit of a leader that hands over as much as its successor.
+  return replaced_s - exited_s < kVacancyMaxS
+             ? passed("handed over")
+             : failed("an election", "the leader exits without a successor; transfer on SIGTERM");
 }
 
 Judged judge_power_loss(const Measured& measured) {

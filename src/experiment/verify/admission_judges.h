@@ -36,6 +36,9 @@ Judged judge_replicas(std::span<const Measured> runs);
 /// The run killed its leader. `no_history` is why it has no history; empty if it has one.
 Judged judge_leader_kill(const Measured& measured, const std::string& no_history);
 
+/// The run sent its leader SIGTERM.
+Judged judge_handover(const Measured& measured);
+
 Judged judge_power_loss(const Measured& measured);
 
 /// The run killed and restarted all nodes before their first snapshot.

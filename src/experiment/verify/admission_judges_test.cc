@@ -51,6 +51,22 @@ Measured crashed_run() {
 
 const record::FailureRecord kExit{.code = "node_exited", .detail = "node1 exited"};
 
+TEST(JudgeHandover, NeedsASuccessorByTheTimeOfTheExit) {
+  const auto judge = [](double exited_s, double replaced_s) {
+    Measured run = crashed_run();
+    run.record.window.measure_s = 3;
+    run.record.cluster.events = {{.at_s = -1, .code = "leader_changed"},
+                                 {.at_s = 1, .code = "fault_terminate"},
+                                 {.at_s = exited_s, .code = "node_exited"},
+                                 {.at_s = replaced_s, .code = "leader_changed"}};
+    return verdict(judge_handover(run));
+  };
+  EXPECT_EQ(judge(1.05, 1.02), "pass");
+  EXPECT_EQ(judge(2.2, 2.3), "pass");
+  EXPECT_EQ(judge(1.05, 2), "FAIL");
+  EXPECT_EQ(judge(2.9, 4), "longer");
+}
+
 TEST(JudgeReplicas, PassesOnlyIfAllNodesWereCompared) {
   std::vector runs{sound_run({second_of(100, 1)})};
   EXPECT_EQ(judge_replicas(runs).measured, "3 of 3 nodes");

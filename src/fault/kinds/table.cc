@@ -39,6 +39,7 @@ std::span<const Name> names() {
       Name{"restart-all", &kKill, Target::kAll},
       Name{"power-loss", &kPowerLoss, Target::kAll},
       Name{"transfer-leader", &kLeaderTransfer, Target::kFollower},
+      Name{"restart-leader", &kRollingRestart, Target::kLeader, "./new-server"},
       Name{"rolling-restart", &kRollingRestart, Target::kEach, "./new-server"},
       Name{"replace-follower", &kReplacement, Target::kFollower},
       Name{"replace-leader", &kReplacement, Target::kLeader, "transfer"},

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstdint>
 #include <cstdio>
+#include <optional>
 #include <string_view>
 
 #include "base/check.h"
@@ -14,6 +15,7 @@
 #include "systems/libraft/server/clients.h"
 #include "systems/libraft/server/data_directory.h"
 #include "systems/libraft/server/events.h"
+#include "systems/libraft/server/handover.h"
 #include "systems/libraft/server/options.h"
 #include "systems/libraft/server/proposals.h"
 #include "systems/libraft/server/raft_node.h"
@@ -165,16 +167,30 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
     }
     stage_ = Stage::kDraining;
     events_.emit("stopping", {{"signal", signal}, {"pending", proposals_.pending()}});
-    clients_.stop_accepting();
     start_timer(static_cast<std::uint64_t>(options_.drain_timeout.count()));
   }
 
   void drain() {
-    if (proposals_.pending() == 0 && !finishing_) {
-      finishing_ = true;
-      start_timer(kLingerMs);
-      clients_.finish();
+    if (proposals_.pending() > 0 || handover_ || finishing_) {
+      return;
     }
+    if (node_.is_leader()) {
+      handover_.emplace(node_, options_, events_);
+    }
+    hand_over();
+  }
+
+  void hand_over() {
+    if (handover_ && !handover_->poll()) {
+      uv_timer_start(
+          &timer_, [](uv_timer_t* timer) { server_of(timer->data).hand_over(); }, Handover::kPollMs,
+          0);
+      return;
+    }
+    finishing_ = true;
+    start_timer(kLingerMs);
+    clients_.stop_accepting();
+    clients_.finish();
   }
 
   void begin_close() {
@@ -353,6 +369,7 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
   Proposals proposals_;
   Stage stage_ = Stage::kServing;
   int exit_status_ = 0;
+  std::optional<Handover> handover_;  ///< Follows the drain of a leader.
   bool finishing_ = false;
 
   uv_prepare_t prepare_{};

@@ -6,6 +6,7 @@ pub mod checksum;
 pub mod disk;
 pub mod events;
 mod frame;
+mod handover;
 mod options;
 pub mod peers;
 mod raft;

@@ -14,6 +14,7 @@ use tokio::runtime::Builder;
 use tokio::signal::unix::{signal, SignalKind};
 use tokio::sync::watch;
 
+use crate::handover::hand_over;
 use crate::{Options, Raft};
 
 /// Tells a client's connection about SIGTERM. The process waits until all of these are dropped.
@@ -94,6 +95,7 @@ async fn serve<R: Raft>(
             _ = interrupt.recv() => break,
         }
     }
+    let _ = tokio::time::timeout(options.drain_timeout, hand_over(&*node, options)).await;
     stop.send_replace(true);
     let _ = tokio::time::timeout(options.drain_timeout, stop.closed()).await;
     Ok(())

@@ -38,8 +38,9 @@ public final class Program {
       ServerSocket listener = listen(options.listen());
       Files.createDirectories(options.dir());
       Server server = new Server(options);
-      server.serve(listener, starter.start(server, options, settings));
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(listener, server, options)));
+      Raft raft = starter.start(server, options, settings);
+      server.serve(listener, raft);
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(listener, server, raft, options)));
     } catch (IOException | RuntimeException e) {
       fail(system, describe(e), 1);
     }
@@ -60,10 +61,12 @@ public final class Program {
     return listener;
   }
 
-  private static void stop(ServerSocket listener, Server server, Options options) {
+  private static void stop(ServerSocket listener, Server server, Raft raft, Options options) {
     try {
       listener.close();
       server.drain(options.drainTimeout());
+      Handover.perform(raft, options);
+      server.closeConnections();
     } catch (IOException | InterruptedException e) {
       Events.log("drain_failed", "reason", e);
     }

@@ -144,13 +144,17 @@ public final class Server {
     });
   }
 
-  /** Answers what is in flight, for at most the timeout, and closes all connections. */
+  /** Refuses new requests and answers those in flight, for at most the timeout. */
   synchronized void drain(Duration timeout) throws InterruptedException {
     isStopping = true;
     await(pending::isEmpty, timeout);
     if (!pending.isEmpty()) {
       Events.log("drain_timeout", "unanswered", pending.size());
     }
+    flush();
+  }
+
+  synchronized void closeConnections() throws InterruptedException {
     connections.forEach(Connection::close);
     await(connections::isEmpty, Duration.ofMillis(2 * Connection.LINGER_MS));
   }

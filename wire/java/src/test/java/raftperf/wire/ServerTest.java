@@ -159,6 +159,7 @@ class ServerTest implements Raft {
     synchronized (server) { // the entry is applied only once the drain waits
       Threads.start("apply", () -> server.apply(1, ByteBuffer.wrap(entry)));
       server.drain(Duration.ofDays(1));
+      server.closeConnections();
     }
     expect(1, Outcome.OK);
     expectEnd();

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package wire
+
+import (
+	"net"
+	"time"
+)
+
+const (
+	handoverPoll = 20 * time.Millisecond
+	dialTimeout  = 500 * time.Millisecond
+)
+
+// handOver moves the leadership of this node to the next one that is up, and returns once another
+// node leads, none is left, or the timeout has passed.
+func handOver(raft Raft, options Options, timeout time.Duration) {
+	if raft.Status().Role != Leader {
+		return
+	}
+	deadline := time.Now().Add(timeout)
+	for step := 1; step < len(options.Nodes); step++ {
+		to := (options.Node + step) % len(options.Nodes)
+		for isAsked := false; time.Now().Before(deadline) && listens(options.Nodes[to]); isAsked = true {
+			if !isAsked {
+				go transferTo(raft, to)
+			}
+			time.Sleep(handoverPoll)
+			if leader := raft.Status().Leader; leader != NoNode && leader != options.Node {
+				Event("handed_over", "to", leader)
+				return
+			}
+		}
+	}
+}
+
+func transferTo(raft Raft, to int) {
+	if err := raft.TransferLeader(to); err != nil {
+		Event("transfer_failed", "to", to, "reason", err.Error())
+	}
+}
+
+func listens(address string) bool {
+	connection, err := net.DialTimeout("tcp", address, dialTimeout)
+	if err == nil {
+		connection.Close()
+	}
+	return err == nil
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package raftperf.wire;
+
+import java.io.IOException;
+import java.net.Socket;
+
+/** What a leader does before it stops. */
+final class Handover {
+  private static final long POLL_MS = 20;
+  private static final int CONNECT_TIMEOUT_MS = 500;
+
+  private Handover() {}
+
+  /**
+   * Moves the leadership of this node to the next one that is up. Returns once another node leads,
+   * none is left, or the drain timeout has passed.
+   */
+  static void perform(Raft raft, Options options) throws InterruptedException {
+    if (!raft.isLeader()) {
+      return;
+    }
+    long deadline = System.nanoTime() + options.drainTimeout().toNanos();
+    for (int step = 1; step < options.nodes().size(); step++) {
+      int to = (options.node() + step) % options.nodes().size();
+      boolean isAsked = false;
+      while (deadline - System.nanoTime() > 0 && listens(options.nodes().get(to))) {
+        if (!isAsked) {
+          raft.transferLeader(to);
+          isAsked = true;
+        }
+        Thread.sleep(POLL_MS);
+        int leader = raft.status().leader();
+        if (leader != Raft.NO_NODE && leader != options.node()) {
+          Events.log("handed_over", "to", leader);
+          return;
+        }
+      }
+    }
+  }
+
+  private static boolean listens(Options.Address address) {
+    try (Socket socket = new Socket()) {
+      socket.connect(address.resolve(), CONNECT_TIMEOUT_MS);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}
