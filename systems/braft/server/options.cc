@@ -103,7 +103,7 @@ Result<void> read_flags(const Raw& raw, Options& options) {
 
 CommandLine parse_command_line(int argc, const char* const* argv) {
   const Arguments app("raftperf-braft-server",
-                      "raftperf's server on braft, speaking baidu_std and HTTP");
+                      "raftperf's server on braft, speaking baidu_std, HTTP and the wire protocol");
   Raw raw;
   Options options;
   declare(app, raw, options);

@@ -40,17 +40,17 @@ struct SnapshotJob {
   }
 };
 
-const char* role_of(braft::State state) noexcept {
+wire::Role role_of(braft::State state) noexcept {
   switch (state) {
     case braft::STATE_LEADER:
     case braft::STATE_TRANSFERRING:
-      return "leader";
+      return wire::Role::kLeader;
     case braft::STATE_CANDIDATE:
-      return "candidate";
+      return wire::Role::kCandidate;
     case braft::STATE_FOLLOWER:
-      return "follower";
+      return wire::Role::kFollower;
     default:
-      return "unavailable";
+      return wire::Role::kUnavailable;
   }
 }
 
@@ -92,6 +92,7 @@ class Replica::Proposal final : public braft::Closure {
   }
 
   Ending ending;  ///< Set when it is applied.
+  bool ends_inline = false;
 
  private:
   OnEnd on_end_;
@@ -162,7 +163,12 @@ void Replica::read(std::uint64_t key, OnEnd on_end) {
   propose(wire::Kind::kGet, body, std::move(on_end));
 }
 
-void Replica::propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on_end) {
+void Replica::propose(const wire::Frame& request, OnEnd on_end) {
+  propose(request.kind, request.body, std::move(on_end), true);
+}
+
+void Replica::propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on_end,
+                      bool ends_inline) {
   const std::int64_t term = leader_term_;
   if (term < 0 || stopping_) {
     on_end({.fate = Fate::kNotLeader});
@@ -173,7 +179,9 @@ void Replica::propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on
   entry.append(body.data(), body.size());
   braft::Task task;
   task.data = &entry;
-  task.done = new Proposal(std::move(on_end), under_way_);
+  auto* proposal = new Proposal(std::move(on_end), under_way_);
+  proposal->ends_inline = ends_inline;
+  task.done = proposal;
   task.expected_term = term;
   node_->apply(task);
 }
@@ -184,11 +192,15 @@ void Replica::on_apply(braft::Iterator& iterator) {
     gathered_.resize(std::max(gathered_.size(), entry.size()));
     const void* bytes = entry.fetch(gathered_.data(), entry.size());
     Ending ending = apply({static_cast<const std::byte*>(bytes), entry.size()});
-    if (iterator.done() != nullptr) {  // null on followers
-      // Answered on another thread: writing to a socket is no part of applying.
-      const braft::AsyncClosureGuard guard(iterator.done());
+    if (auto* proposal = static_cast<Proposal*>(iterator.done())) {  // null on followers
       ending.log_index = iterator.index();
-      static_cast<Proposal*>(iterator.done())->ending = ending;
+      proposal->ending = ending;
+      if (proposal->ends_inline) {
+        proposal->Run();
+      } else {
+        // Answered on another thread: writing to a socket is no part of applying.
+        braft::run_closure_in_bthread(proposal);
+      }
     }
     ++since_snapshot_;
   }
@@ -261,6 +273,16 @@ std::string Replica::leader() {
   }
   const braft::PeerId leader = node_->leader_id();
   return leader.is_empty() ? "" : leader.to_string();
+}
+
+std::int32_t Replica::other_leader() {
+  if (!started_) {
+    return wire::kNoNode;
+  }
+  const auto found = std::find(peers_.begin(), peers_.end(), node_->leader_id());
+  return found == peers_.end() || *found == peers_[options_.node]
+             ? wire::kNoNode
+             : static_cast<std::int32_t>(found - peers_.begin());
 }
 
 bool Replica::transfer_leader(std::uint32_t node) {

@@ -51,15 +51,22 @@ class Replica final : private braft::StateMachine {
   /// Reads a number through the log, as braft's example server does: it has all that was
   /// acknowledged before. Else as `propose`.
   void read(std::uint64_t key, OnEnd on_end);
+  /// The same for a request of the wire protocol. `on_end` must not block, since it runs between
+  /// two entries.
+  void propose(const wire::Frame& request, OnEnd on_end);
+  /// Proposals without an end.
+  [[nodiscard]] std::int64_t under_way() const noexcept { return under_way_; }
 
+  /// The index of the node that leads instead of this one; `wire::kNoNode` if none is known.
+  [[nodiscard]] std::int32_t other_leader();
   /// Who leads, as `ip:port:index:0`; empty if nobody is known to.
   [[nodiscard]] std::string leader();
   /// False if there is no such node or this one does not lead.
   bool transfer_leader(std::uint32_t node);
 
   struct Status {
-    const char* role = "unavailable";  ///< As docs/ADDING_A_SYSTEM.md has it.
-    int leader = -1;                   ///< Index of a node.
+    wire::Role role = wire::Role::kUnavailable;
+    int leader = -1;  ///< Index of a node.
     std::int64_t term = 0;
     std::int64_t commit_index = 0;
     std::int64_t applied_index = 0;
@@ -71,7 +78,8 @@ class Replica final : private braft::StateMachine {
  private:
   class Proposal;
 
-  void propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on_end);
+  void propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on_end,
+               bool ends_inline = false);
   [[nodiscard]] Ending apply(std::span<const std::byte> entry);
   void publish();
 

@@ -6,6 +6,7 @@
 
 #include "atomic.pb.h"
 #include "control.pb.h"
+#include "wire/cpp/threaded_connection.h"
 
 namespace raftperf::braft_server {
 namespace {
@@ -102,7 +103,7 @@ class ControlService final : public Control {
     const brpc::ClosureGuard guard(done);
     const Replica::Status status = replica_.status();
     document->set_node(node_);
-    document->set_role(status.role);
+    document->set_role(std::string(to_string(status.role)));
     if (status.leader >= 0) {
       document->set_leader(static_cast<std::uint32_t>(status.leader));
     }
@@ -138,6 +139,141 @@ class ControlService final : public Control {
   std::uint64_t run_token_;
 };
 
+/// A client that speaks the wire protocol, on one of brpc's sockets.
+class WireClient final : public wire::ThreadedConnection,
+                         public std::enable_shared_from_this<WireClient> {
+ public:
+  /// Adds the protocol to those that brpc recognises on every port. Once, before a server starts.
+  static bool add_protocol(Replica& replica, const Options& options) {
+    replica_ = &replica;
+    identity_ = {.node = static_cast<std::int32_t>(options.node), .run_token = options.run_token};
+    brpc::Protocol protocol{};
+    protocol.parse = parse;
+    protocol.process_request = [](brpc::InputMessageBase*) {};  // `parse` leaves no message.
+    protocol.supported_connection_type = brpc::CONNECTION_TYPE_SINGLE;
+    protocol.name = "raftperf_wire";
+    // brpc tries its protocols in this order, and the first place is free.
+    return brpc::RegisterProtocol(brpc::PROTOCOL_UNKNOWN, protocol) == 0;
+  }
+
+  explicit WireClient(brpc::SocketId socket) : ThreadedConnection(identity_), socket_(socket) {}
+
+ private:
+  static constexpr std::int64_t kPendingMax = 1 << 16;  // As in the other kits.
+
+  /// Keeps the client for its socket, or for a flush.
+  struct Holder final : brpc::Destroyable {
+    explicit Holder(std::shared_ptr<WireClient> held) : client(std::move(held)) {}
+    void Destroy() override { delete this; }
+    std::shared_ptr<WireClient> client;
+  };
+
+  static brpc::ParseResult parse(butil::IOBuf* input, brpc::Socket* socket, bool, const void*) {
+    if (socket->parsing_context() == nullptr) {
+      if (std::uint8_t first = 0;
+          input->copy_to(&first, 1) == 1 && first == wire::kHelloRequestSize) {
+        socket->reset_parsing_context(new Holder(std::make_shared<WireClient>(socket->id())));
+      }
+    }
+    auto* holder = dynamic_cast<Holder*>(socket->parsing_context());
+    if (holder == nullptr) {
+      return brpc::MakeParseError(brpc::PARSE_ERROR_TRY_OTHERS);
+    }
+    for (std::size_t i = 0; i < input->backing_block_num(); ++i) {
+      const butil::StringPiece block = input->backing_block(i);
+      holder->client->receive(std::as_bytes(std::span(block.data(), block.size())));
+    }
+    input->clear();
+    return brpc::MakeParseError(brpc::PARSE_ERROR_NOT_ENOUGH_DATA);
+  }
+
+  void handle(const wire::Frame& request) override {
+    const wire::ReplyTo to = wire::reply_to(request);
+    if (request.kind == wire::Kind::kStatus) {
+      report_status(request.correlation_id);
+    } else if (request.kind == wire::Kind::kTransferLeader) {
+      transfer(to, wire::load<std::uint32_t>(request.body.data()));
+    } else if (replica_->under_way() >= kPendingMax) {
+      reply([to](Bytes& out) { wire::append_busy(out, to); });
+    } else {
+      replica_->propose(request, [self = shared_from_this(), to](const Ending& ending) {
+        self->answer(to, ending);
+      });
+    }
+  }
+
+  void report_status(std::uint64_t id) {
+    const Replica::Status now = replica_->status();
+    const wire::NodeStatus status{.node = identity_.node,
+                                  .role = now.role,
+                                  .leader = now.leader,
+                                  .term = bits(now.term),
+                                  .commit_index = bits(now.commit_index),
+                                  .applied_index = bits(now.applied_index),
+                                  .operation_count = now.operation_count,
+                                  .checksum = now.checksum,
+                                  .run_token = identity_.run_token};
+    reply([&](Bytes& out) { wire::append_node_status(out, id, status); });
+  }
+
+  void transfer(wire::ReplyTo to, std::uint32_t node) {
+    if (replica_->transfer_leader(node)) {
+      reply([to](Bytes& out) { wire::append_done(out, to); });
+    } else if (replica_->status().role == wire::Role::kLeader) {
+      reply([to](Bytes& out) { wire::append_error(out, to, "braft refuses this transfer"); });
+    } else {
+      answer(to, {.fate = Fate::kNotLeader});
+    }
+  }
+
+  void answer(wire::ReplyTo to, const Ending& ending) {
+    if (ending.fate == Fate::kUnknown) {
+      return finish();
+    }
+    const std::int32_t hint = ending.fate == Fate::kNotLeader ? replica_->other_leader() : 0;
+    reply([&](Bytes& out) {
+      if (ending.fate == Fate::kNotLeader) {
+        wire::append_not_leader(out, to, hint);
+      } else if (ending.fate == Fate::kRefused) {
+        wire::append_error(out, to, "the key limit is reached");
+      } else if (to.kind == wire::Kind::kCompareAndSet && !ending.compared.matched) {
+        wire::append_mismatch(out, to, ending.compared.value);
+      } else {
+        wire::append_value(
+            out, to,
+            to.kind == wire::Kind::kAppend ? bits(ending.log_index) : ending.compared.value);
+      }
+    });
+  }
+
+  void start_flush() override {
+    const auto run = [](void* holder) -> void* {
+      std::unique_ptr<Holder>(static_cast<Holder*>(holder))->client->flush();
+      return nullptr;
+    };
+    auto* holder = new Holder(shared_from_this());
+    if (bthread_t thread = 0; bthread_start_background(&thread, nullptr, run, holder) != 0) {
+      run(holder);
+    }
+  }
+
+  /// brpc refuses more once a client has left 64 MiB unread.
+  void send(std::span<const std::byte> bytes) override {
+    butil::IOBuf output;
+    output.append(bytes.data(), bytes.size());
+    if (brpc::SocketUniquePtr socket;
+        brpc::Socket::Address(socket_, &socket) == 0 && socket->Write(&output) != 0) {
+      close();
+    }
+  }
+
+  void close() override { brpc::Socket::SetFailed(socket_); }
+
+  static inline Replica* replica_ = nullptr;
+  static inline wire::HelloReply identity_;
+  brpc::SocketId socket_;
+};
+
 }  // namespace
 
 bool add_services(brpc::Server& server, Replica& replica, const Options& options) {
@@ -146,7 +282,8 @@ bool add_services(brpc::Server& server, Replica& replica, const Options& options
       "/raftperf/transfer-leader => transfer_leader";
   return server.AddService(new AtomicService(replica), brpc::SERVER_OWNS_SERVICE) == 0 &&
          server.AddService(new ControlService(replica, options), brpc::SERVER_OWNS_SERVICE,
-                           kRoutes) == 0;
+                           kRoutes) == 0 &&
+         WireClient::add_protocol(replica, options);
 }
 
 }  // namespace raftperf::braft_server

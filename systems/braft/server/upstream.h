@@ -16,7 +16,10 @@
 #include <braft/storage.h>
 #include <braft/util.h>
 #include <brpc/controller.h>
+#include <brpc/destroyable.h>
+#include <brpc/protocol.h>
 #include <brpc/server.h>
+#include <brpc/socket.h>
 
 #undef CHECK
 #undef CHECK_EQ
