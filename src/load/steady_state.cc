@@ -26,11 +26,11 @@ double median(std::span<const WarmupSample> samples, Value value) {
 
 }  // namespace
 
-bool is_steady(std::span<const WarmupSample> samples) {
+std::vector<std::string> unmet_conditions(std::span<const WarmupSample> samples) {
   // The spans grow with the warm-up: a system that has improved for long improves slowly.
   const std::size_t span = std::max(kSpanMin, samples.size() / 4);
   if (samples.size() < 2 * span) {
-    return false;
+    return {"duration"};
   }
   const auto last = samples.last(span);
   const auto before = samples.last(2 * span).first(span);
@@ -38,11 +38,18 @@ bool is_steady(std::span<const WarmupSample> samples) {
   const auto cost = [](const WarmupSample& each) { return each.cpu_us.value_or(0); };
   const auto compiler = [](const WarmupSample& each) { return each.compiler_share; };
   const auto latency = [](const WarmupSample& each) { return each.p50_us.value_or(0); };
-  return median(last, rate) <= kGainMax * median(before, rate) &&
-         median(last, rate) >= kKeptMin * median(before, rate) &&
-         median(before, latency) <= kGainMax * median(last, latency) &&
-         median(before, cost) <= kGainMax * median(last, cost) &&
-         median(last, compiler) <= kCompilerShareMax;
+  std::vector<std::string> unmet;
+  const auto require = [&unmet](const char* name, bool holds) {
+    if (!holds) {
+      unmet.emplace_back(name);
+    }
+  };
+  require("throughput", median(last, rate) <= kGainMax * median(before, rate) &&
+                            median(last, rate) >= kKeptMin * median(before, rate));
+  require("latency", median(before, latency) <= kGainMax * median(last, latency));
+  require("cpu", median(before, cost) <= kGainMax * median(last, cost));
+  require("compiler", median(last, compiler) <= kCompilerShareMax);
+  return unmet;
 }
 
 double warmup_limit_s(std::span<const WarmupSample> samples) {

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <optional>
 #include <span>
+#include <string>
+#include <vector>
 
 namespace raftperf::load {
 
@@ -18,9 +20,10 @@ struct WarmupSample {
   std::optional<double> p50_us{};  ///< Only at a fixed rate, where throughput cannot rise.
 };
 
-/// Whether throughput neither rises nor falls, latency and CPU time per operation have stopped
-/// falling, and no JIT compiler is still at work. Samples are in time order.
-bool is_steady(std::span<const WarmupSample> samples);
+/// The conditions of a steady state that are not met; none once it is reached. They are
+/// "duration", "throughput" (it neither rises nor falls), "latency" and "cpu" (they have stopped
+/// falling), and "compiler" (no JIT compiler is still at work). Samples are in time order.
+std::vector<std::string> unmet_conditions(std::span<const WarmupSample> samples);
 
 /// How long a warm-up may last; longer once a JIT compiler has been seen.
 double warmup_limit_s(std::span<const WarmupSample> samples);

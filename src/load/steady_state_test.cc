@@ -9,14 +9,17 @@ namespace raftperf::load {
 namespace {
 
 TEST(SteadyState, WaitsForThroughputCpuTimeAndTheCompiler) {
-  const auto steady = [](const WarmupSample& last) {
+  using Names = std::vector<std::string>;
+  const auto unmet = [](const WarmupSample& last) {
     const WarmupSample first{.achieved_per_s = 1000, .cpu_us = 50};
-    return is_steady(std::vector{first, first, first, last, last, last});
+    return unmet_conditions(std::vector{first, first, first, last, last, last});
   };
-  EXPECT_TRUE(steady({.achieved_per_s = 1010, .cpu_us = 50}));
-  EXPECT_FALSE(steady({.achieved_per_s = 1100, .cpu_us = 50}));
-  EXPECT_FALSE(steady({.achieved_per_s = 1000, .cpu_us = 45}));
-  EXPECT_FALSE(steady({.achieved_per_s = 1000, .cpu_us = 50, .compiler_share = 0.2}));
+  EXPECT_EQ(unmet({.achieved_per_s = 1010, .cpu_us = 50}), Names{});
+  EXPECT_EQ(unmet({.achieved_per_s = 1100, .cpu_us = 50}), Names{"throughput"});
+  EXPECT_EQ(unmet({.achieved_per_s = 1000, .cpu_us = 45}), Names{"cpu"});
+  EXPECT_EQ(unmet({.achieved_per_s = 1000, .cpu_us = 50, .compiler_share = 0.2}),
+            Names{"compiler"});
+  EXPECT_EQ(unmet_conditions({}), Names{"duration"});
 }
 
 }  // namespace

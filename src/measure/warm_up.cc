@@ -105,7 +105,9 @@ record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& fac
     record.operations += result->summary.books.ok;
     record.achieved_per_s.push_back(sample.achieved_per_s);
     record.cpu_us_per_operation.push_back(sample.cpu_us);
-    if (load::is_steady(samples)) {
+    record.compiler_share.push_back(sample.compiler_share);
+    record.unmet = load::unmet_conditions(samples);
+    if (record.unmet.empty()) {
       record.status = "settled";
       break;
     }

@@ -72,7 +72,7 @@ TEST(WarmUp, SaturatesOnlyAClusterThatRaftperfStarted) {
 TEST(WarmUp, IsNotSettledWhileThroughputOrLatencyFalls) {
   const auto steady = [](const load::WarmupSample& last) {
     const load::WarmupSample first{.achieved_per_s = 1000, .cpu_us = {}, .p50_us = 500};
-    return load::is_steady(std::vector{first, first, first, last, last, last});
+    return load::unmet_conditions(std::vector{first, first, first, last, last, last}).empty();
   };
   EXPECT_TRUE(steady({.achieved_per_s = 970, .cpu_us = {}, .p50_us = 495}));
   EXPECT_FALSE(steady({.achieved_per_s = 500, .cpu_us = {}, .p50_us = 500}));

@@ -243,6 +243,8 @@ void list(const Fields& fields, AutoWarmupRecord& warmup) {
   fields("operations", warmup.operations);
   fields("achieved_per_s", warmup.achieved_per_s);
   fields("cpu_us_per_operation", warmup.cpu_us_per_operation);
+  fields.later("compiler_share", warmup.compiler_share);
+  fields.later("unmet", warmup.unmet);
 }
 
 void list(const Fields& fields, BottleneckRecord& bottleneck) {

@@ -239,6 +239,8 @@ struct AutoWarmupRecord {
   std::uint64_t operations = 0;
   std::vector<double> achieved_per_s;                       ///< One value per interval.
   std::vector<std::optional<double>> cpu_us_per_operation;  ///< Of all nodes, per interval.
+  std::vector<double> compiler_share{};                     ///< Of that CPU time.
+  std::vector<std::string> unmet{};  ///< `load::unmet_conditions` at its end.
 };
 
 /// One part of a load that changes.

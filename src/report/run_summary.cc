@@ -87,11 +87,15 @@ Blocks auto_warmup(const RunRecord& record) {
   if (!record.auto_warmup) {
     return {};
   }
-  return field("warm-up",
-               {fmt::format("automatic, {:.1f} s, {}", record.auto_warmup->length_s,
-                            record.auto_warmup->status == "settled"
-                                ? "settled"
-                                : "never settled: the results may not show a steady state")});
+  const record::AutoWarmupRecord& warmup = *record.auto_warmup;
+  std::vector parts{fmt::format("automatic, {:.1f} s, {}", warmup.length_s,
+                                warmup.status == "settled"
+                                    ? "settled"
+                                    : "never settled: the results may not show a steady state")};
+  if (!warmup.unmet.empty()) {
+    parts.push_back("not steady: " + listed(warmup.unmet));
+  }
+  return field("warm-up", parts);
 }
 
 Blocks books(const RunRecord& record) {
