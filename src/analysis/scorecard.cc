@@ -59,6 +59,7 @@ std::optional<std::uint64_t> total(const Rows& rows,
 void take_timings(const Rows& faulted, FaultScore& score) {
   std::vector<double> outages;
   std::vector<double> recoveries;
+  std::vector<double> backlogs;
   std::vector<double> catch_ups;
   for (const SweepRow* row : faulted) {
     if (row->rig == RigStatus::kInvalid) {
@@ -74,6 +75,10 @@ void take_timings(const Rows& faulted, FaultScore& score) {
     } else if (!row->recovery.empty()) {
       ++score.not_recovered;
     }
+    if (row->backlog_s) {
+      backlogs.push_back(*row->backlog_s);
+    }
+    score.backlog_remains += row->backlog == "remains" ? 1U : 0U;
     score.ended_by_timeout += row->outage_ended_by == "timeout" ? 1U : 0U;
     if (outages.back() == 0) {
       score.shortest_outage_s =
@@ -92,6 +97,7 @@ void take_timings(const Rows& faulted, FaultScore& score) {
   }
   score.outage_s = spread_of(outages);
   score.recovery_s = spread_of(recoveries);
+  score.backlog_s = spread_of(backlogs);
   if (catch_ups.size() == outages.size()) {
     score.catch_up_s = spread_of(catch_ups);
   }
@@ -200,6 +206,8 @@ Json to_json(const Scorecard& card) {
          {"outage_s", spread_json(score.outage_s)},
          {"outage_bound_s", score.shortest_outage_s},
          {"recovery_s", spread_json(score.recovery_s)},
+         {"backlog_s", spread_json(score.backlog_s)},
+         {"backlog_remains", score.backlog_remains},
          {"catch_up_s", spread_json(score.catch_up_s)},
          {"not_caught_up", score.not_caught_up},
          {"catch_up_unknown", score.catch_up_unknown},

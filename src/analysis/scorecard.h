@@ -39,6 +39,8 @@ struct FaultScore {
   double shortest_outage_s = 0;      ///< That the load could have shown; 0: not known.
   std::optional<Spread> recovery_s;  ///< Of the runs that recovered.
   std::size_t not_recovered = 0;
+  std::optional<Spread> backlog_s;  ///< Of the runs in which it cleared.
+  std::size_t backlog_remains = 0;
   std::optional<Spread> catch_up_s;
   std::size_t not_caught_up = 0;
   std::size_t catch_up_unknown = 0;

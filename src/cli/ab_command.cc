@@ -29,15 +29,6 @@ bool suits_two_builds(const OptionSpec& spec) {
          !is_target(spec);
 }
 
-/// None for an option that was not given.
-Result<std::optional<double>> share_of(const std::string& text) {
-  if (text.empty()) {
-    return std::optional<double>();
-  }
-  TRY(check_value({.kind = ValueType::Kind::kPercent, .max = 100, .example = "10%"}, text));
-  return std::optional(static_cast<double>(*number_of(ValueType::Kind::kPercent, text)) / 100);
-}
-
 /// `raftperf ab SYSTEM OLD NEW`: a sweep over two builds, which can fail a CI job.
 class AbCommand final : public Command {
  public:
@@ -74,8 +65,8 @@ class AbCommand final : public Command {
                                               check_one_load(spec, options.text(spec.name)))
                                    : Result<void>());
     }
-    TRY_ASSIGN(const auto margin, prefixed("--margin ", share_of(margin_)));
-    TRY_ASSIGN(const auto p99_margin, prefixed("--p99-margin ", share_of(p99_margin_)));
+    TRY_ASSIGN(const auto margin, prefixed("--margin ", read_share(margin_)));
+    TRY_ASSIGN(const auto p99_margin, prefixed("--p99-margin ", read_share(p99_margin_)));
     if (margin) {
       front_.require({.baseline = builds_.baseline,
                       .candidate = builds_.candidate,

@@ -17,15 +17,29 @@ class ChaosCommand final : public Command {
     arguments().add_examples(
         {"raftperf chaos libraft etcd           # at most 5 minutes each",
          "raftperf chaos libraft --dry-run      # which faults, and for how long?",
+         "raftperf chaos libraft --rate 30%     # at that share of its throughput",
          "raftperf chaos etcd --partitions      # stable, recovers or stays down?",
          "raftperf chaos etcd --fault isolate-leader@2s+4s"});
   }
 
   Result<int> execute(const Place& place) override {
-    TRY(read_given_target(front_.options()));
-    TRY_ASSIGN(const auto plan,
-               experiment::plan_chaos(systems_, front_.options(), front_.for_planning(place),
-                                      partitions_ ? "partitions" : "chaos"));
+    Options& options = front_.options();
+    TRY_ASSIGN(const auto share,
+               prefixed("--rate ", read_share(options.take_percentage("rate"), 1)));
+    TRY(read_given_target(options));
+    const Place planning = front_.for_planning(place);
+    const std::string name = partitions_ ? "partitions" : "chaos";
+    TRY_ASSIGN(auto plan, share ? experiment::plan_throughputs(systems_, options, planning, name)
+                                : experiment::plan_chaos(systems_, options, planning, name));
+    if (share) {
+      plan.sequel = [&](const auto& rows) -> Result<experiment::SweepSchedule> {
+        TRY_ASSIGN(const auto rates, rates_at(*share, plan, rows));
+        TRY_ASSIGN(auto faults, experiment::plan_chaos(systems_, options, planning, name, rates));
+        faults.runs.insert(faults.runs.begin(), plan.runs.begin(), plan.runs.end());
+        faults.checks_drift = false;
+        return faults;
+      };
+    }
     return front_.execute(plan, partitions_ ? "partitions" : "faults", place);
   }
 

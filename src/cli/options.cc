@@ -22,6 +22,15 @@ Result<std::chrono::seconds> read_limit(const std::string& text, std::chrono::se
   return std::chrono::duration_cast<std::chrono::seconds>(*limit);
 }
 
+Result<std::optional<double>> read_share(const std::string& text, std::uint32_t percent_min) {
+  if (text.empty()) {
+    return std::optional<double>();
+  }
+  TRY(check_value(
+      {.kind = ValueType::Kind::kPercent, .min = percent_min, .max = 100, .example = "10%"}, text));
+  return std::optional(static_cast<double>(*number_of(ValueType::Kind::kPercent, text)) / 100);
+}
+
 bool is_target(const OptionSpec& spec) { return spec.scope == OptionSpec::Scope::kTarget; }
 
 std::string out_of(const Options& options, const std::string& what) {

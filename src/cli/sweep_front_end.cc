@@ -37,8 +37,10 @@ using Json = nlohmann::ordered_json;
 using Seconds = std::chrono::duration<double>;
 
 /// What of the plan the folder already holds.
-Result<sweep::Progress> progress_in(const fs::path& folder, const std::vector<SweepRun>& runs,
-                                    const std::vector<analysis::SweepRow>& rows) {
+Result<sweep::Progress> progress_in(const fs::path& folder, const experiment::SweepSchedule& plan,
+                                    std::vector<analysis::SweepRow> rows) {
+  std::erase_if(rows, [&plan](const auto& row) { return plan.sequel && !row.fault.empty(); });
+  const std::vector<SweepRun>& runs = plan.runs;
   std::vector<sweep::PlannedPoint> points;
   points.reserve(runs.size());
   for (const SweepRun& run : runs) {
@@ -205,12 +207,24 @@ Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const 
       options_.has_value("out") ? fs::path(options_.text("out")) : fs::path("results") / name;
   print_omissions(json_ || markdown_ ? stderr : stdout, plan.left_out);
   if (!dry_run_) {
-    return measure(plan, folder, given, place);
+    // After `--progress json` nothing but JSON stands on standard output, an object a line.
+    const Output output = json_ || options_.text("progress") == "json" ? Output::kJson
+                          : markdown_                                  ? Output::kMarkdown
+                                                                       : Output::kText;
+    Console console(place, output, Console::Shows::kProblems);
+    TRY(console.set_up(options_));
+    TRY_ASSIGN(auto opened, prefixed("--out: ", sweep::SweepFolder::open(folder)));
+    return measure(plan, opened, given, output, console.start());
   }
   TRY_ASSIGN(const auto rows, sweep::read_rows_of(folder));
-  TRY_ASSIGN(const auto progress, progress_in(folder, plan.runs, rows));
+  const auto sequel = plan.sequel ? plan.sequel(rows) : Result<experiment::SweepSchedule>(plan);
+  if (!sequel) {
+    say(stderr, "raftperf: {}, so only the runs that measure it are listed\n", sequel.error());
+  }
+  const experiment::SweepSchedule& known = sequel ? *sequel : plan;
+  TRY_ASSIGN(const auto progress, progress_in(folder, known, rows));
   say(stderr, "{}", printed(report::concluding(conclusion_of(conclude::statements_of(rows)))));
-  print_schedule(plan, progress, folder, place);
+  print_schedule(known, progress, folder, place);
   return kDone;
 }
 
@@ -251,21 +265,15 @@ void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
   }
 }
 
-Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const fs::path& out,
-                                   const analysis::Target& given, const Place& place) const {
+Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
+                                   sweep::SweepFolder& folder, const analysis::Target& given,
+                                   Output output, const experiment::Context& context) const {
   const std::vector<SweepRun>& runs = plan.runs;
-  // After `--progress json` nothing but JSON stands on standard output, an object a line.
   const bool in_lines = options_.text("progress") == "json";
-  const Output output = json_ || in_lines ? Output::kJson
-                        : markdown_       ? Output::kMarkdown
-                                          : Output::kText;
-  Console console(place, output, Console::Shows::kProblems);
-  TRY(console.set_up(options_));
-  TRY_ASSIGN(auto folder, prefixed("--out: ", sweep::SweepFolder::open(out)));
-  TRY_ASSIGN(const auto progress, progress_in(folder.path(), runs, folder.rows()));
+  TRY_ASSIGN(const auto progress, progress_in(folder.path(), plan, folder.rows()));
   std::FILE* stream = news_of(output);
   const std::size_t done = runs.size() - progress.to_do.size();
-  if (done > 0) {
+  if (done > 0 && !plan.sequel) {
     say(stream, "{} of {} points are done{}\n", done, runs.size(),
         progress.to_do.empty() ? "; for a new sweep use another directory: --out results/mine"
                                : "");
@@ -275,7 +283,7 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const 
     say(stream, "--hdr-out: each point's directory gets its own {}\n",
         fs::path(options_.text("hdr-out")).filename().string());
   }
-  experiment::SweepRunner runner(console.start(), folder, plan.time_per_system);
+  experiment::SweepRunner runner(context, folder, plan.time_per_system);
   if (plan.has_slices) {
     runner.use_slices();
   }
@@ -286,6 +294,13 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const 
   const auto drift =
       plan.checks_drift ? sweep::find_drift(points_of(runs), folder.rows()) : std::nullopt;
   conclude::Statements own = statements_of(outcome);
+  if (plan.sequel && own.empty()) {
+    const auto sequel = plan.sequel(folder.rows());
+    if (sequel) {
+      return measure(*sequel, folder, given, output, context);
+    }
+    own.push_back(conclude::statement("runs_invalid", sequel.error()));
+  }
   // A build that did not start has its own error, and an interrupted check has no outcome.
   if (margin_ && outcome.failed == 0 && !outcome.interrupted) {
     own.push_back(report::margin_statement(
@@ -310,8 +325,8 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan, const 
   if (folder.rows().empty()) {
     return conclusion_of(own).status;
   }
-  const int status =
-      print_answer(place, folder, target, output, outcome.problems, own, arguments_of(runs));
+  const int status = print_answer(context.place, folder, target, output, outcome.problems, own,
+                                  arguments_of(runs));
   print_scorecard(folder.rows(), plan.left_out, output);
   return status;
 }

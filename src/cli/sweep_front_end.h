@@ -8,6 +8,7 @@
 #include "analysis/margin.h"
 #include "cli/command.h"
 #include "cli/options.h"
+#include "experiment/context.h"
 #include "experiment/sweep_run.h"
 
 namespace raftperf::cli {
@@ -39,8 +40,8 @@ class SweepFrontEnd {
   void print_schedule(const experiment::SweepSchedule& plan, const sweep::Progress& progress,
                       const std::filesystem::path& folder, const Place& place) const;
   [[nodiscard]] Result<int> measure(const experiment::SweepSchedule& plan,
-                                    const std::filesystem::path& out, const analysis::Target& given,
-                                    const Place& place) const;
+                                    sweep::SweepFolder& folder, const analysis::Target& given,
+                                    Output output, const experiment::Context& context) const;
 
   Options options_{
       [](const OptionSpec& spec) { return spec.is_of_many_runs() || spec.name == "hdr-out"; }};

@@ -4,9 +4,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 
 #include "base/check.h"
+#include "drivers/protocol.h"
 #include "experiment/systems.h"
 #include "kubernetes/plan/plan_model.h"
 #include "plan/make_plan.h"
@@ -18,6 +20,7 @@ namespace {
 
 constexpr std::chrono::seconds kTimePerRolledNode{2};  // With more, only one round fits.
 constexpr std::chrono::seconds kTimePerRolledJvm{8};
+constexpr std::uint32_t kClientsMax = 1000;  // As for the throughput of `bench`.
 
 /// The options of one of the system's runs.
 Result<Options> options_with(const std::string& fault, const sweep::SystemPlan& system,
@@ -129,11 +132,36 @@ void fit_into_time(SweepSchedule& plan, std::uint64_t repeats) {
   }
 }
 
-}  // namespace
+/// A JVM has its throughput only in its steady state.
+void warm_up_a_jvm(const run::Plan& plan, const Options& flags, sweep::SystemPlan& system) {
+  if (plan.servers && runs_on_jvm(*plan.servers) && !flags.given("warmup")) {
+    override_option(system, "warmup", "auto");
+  }
+}
 
-Result<SweepSchedule> plan_chaos(const std::vector<std::string>& systems, const Options& flags,
-                                 const Place& place, const std::string& name) {
-  const std::string file = place.root / "sweep" / (name + ".toml");
+/// Every request may wait until its timeout, or the client would drop the backlog of an outage.
+/// The limit stays where each needs a connection, or the system has one of its own.
+Result<void> set_rate(double per_s, sweep::SystemPlan& system, const Options& flags,
+                      const Place& place) {
+  constexpr double kInFlightMax = 4e6;
+  override_option(system, "rate", fmt::format("{:.0f}", per_s));
+  TRY_ASSIGN(const run::Plan plan, try_plan(faults_of(system)->front(), system, flags, place));
+  warm_up_a_jvm(plan, flags, system);
+  const drivers::DriverFactory* driver = drivers::protocol_named(plan.protocol).driver;
+  const bool is_limited =
+      flags.given("max-inflight") || (plan.servers && plan.servers->in_flight_max > 0) ||
+      (driver != nullptr && driver->connections == drivers::Connections::kOnePerSlot);
+  const double waiting = per_s * std::chrono::duration<double>(plan.load.timeout).count();
+  if (!is_limited && waiting > plan.load.outstanding) {
+    override_option(system, "max-inflight", fmt::format("{:.0f}", std::min(waiting, kInFlightMax)));
+  }
+  return {};
+}
+
+/// The plan of the file, with the faults and the check that each system supports.
+Result<sweep::Plan> read_supported(const std::string& file, const std::vector<std::string>& systems,
+                                   const Options& flags, const Place& place,
+                                   std::vector<Omission>& left_out) {
   TRY_ASSIGN(sweep::Plan written, read_sweep(file, systems, flags, place));
   for (sweep::SystemPlan& system : written.systems) {
     if (faults_of(system) == nullptr) {
@@ -150,9 +178,72 @@ Result<SweepSchedule> plan_chaos(const std::vector<std::string>& systems, const 
       run::reserve_namespaces(options);  // Before any plan: a driver may start threads.
     }
   }
-  SweepSchedule plan;
   for (sweep::SystemPlan& system : written.systems) {
-    TRY(keep_supported(system, flags, place, plan.left_out));
+    TRY(keep_supported(system, flags, place, left_out));
+  }
+  return written;
+}
+
+}  // namespace
+
+Result<SweepSchedule> plan_throughputs(const std::vector<std::string>& systems,
+                                       const Options& flags, const Place& place,
+                                       const std::string& name) {
+  const std::string file = place.root / "sweep" / (name + ".toml");
+  SweepSchedule schedule{.checks_drift = false};
+  TRY_ASSIGN(sweep::Plan written, read_supported(file, systems, flags, place, schedule.left_out));
+  Options closed = flags;
+  for (sweep::SystemPlan& system : written.systems) {
+    TRY_ASSIGN(const run::Plan plan, try_plan(faults_of(system)->front(), system, flags, place));
+    if (plan.objects.model) {
+      return Error{"--rate: the kubernetes workload has a rate of its own; give a number of nodes"};
+    }
+    for (const char* option :
+         {"fault", "check", "mode", "rate", "burst", "arrival", "max-inflight"}) {
+      closed.reset(option);
+      std::erase_if(system.settings, [option](const auto& each) { return each.option == option; });
+    }
+    override_option(system, "mode", "closed");
+    override_option(system, "threads",
+                    std::to_string(std::min(plan.load.outstanding, kClientsMax)));
+    if (plan.load.check != run::HistoryCheck::kOff) {  // It has chosen the share of reads.
+      override_option(system, "reads",
+                      std::ranges::find(plan.options, "reads", &record::OptionRecord::name)->value);
+    }
+    warm_up_a_jvm(plan, flags, system);
+  }
+  TRY_ASSIGN(schedule.runs, plan_runs(written, file, closed, place));
+  std::erase_if(schedule.runs, [](const SweepRun& each) { return each.planned.point.repeat > 1; });
+  return schedule;
+}
+
+Result<RateOfSystem> rates_at(double share, const SweepSchedule& throughputs,
+                              const std::vector<analysis::SweepRow>& rows) {
+  RateOfSystem rates;
+  for (const SweepRun& each : throughputs.runs) {
+    const sweep::Point& point = each.planned.point;
+    const auto row = std::ranges::find(rows, point.name(), &analysis::SweepRow::folder);
+    if (row == rows.end() || row->rig == RigStatus::kInvalid || !row->failure.empty() ||
+        row->achieved_per_s.value_or(0) <= 0) {
+      return Error{fmt::format("The throughput of {} is not known", point.system)};
+    }
+    const double per_s = std::max(1.0, share * *row->achieved_per_s);
+    const double unit = std::pow(10, std::max(0.0, std::floor(std::log10(per_s)) - 2));
+    rates[point.system] = std::round(per_s / unit) * unit;
+  }
+  return rates;
+}
+
+Result<SweepSchedule> plan_chaos(const std::vector<std::string>& systems, const Options& flags,
+                                 const Place& place, const std::string& name,
+                                 const RateOfSystem& rates) {
+  const std::string file = place.root / "sweep" / (name + ".toml");
+  SweepSchedule plan;
+  TRY_ASSIGN(sweep::Plan written, read_supported(file, systems, flags, place, plan.left_out));
+  for (sweep::SystemPlan& system : written.systems) {
+    if (rates.contains(system.system)) {
+      TRY(set_rate(rates.at(system.system), system, flags, place));
+    }
   }
   TRY_ASSIGN(plan.runs, plan_runs(written, file, flags, place));
   if (flags.source("measure") != "flag") {

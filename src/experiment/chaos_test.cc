@@ -83,6 +83,27 @@ TEST_F(ChaosCheck, GivesAJvmMoreTimeToRestartThanTheSystemsBesideIt) {
   EXPECT_EQ(windows.at("mine"), std::chrono::seconds(34));
 }
 
+TEST_F(ChaosCheck, OffersAShareOfTheThroughputAndKeepsTheBacklog) {
+  ASSERT_TRUE(options_.give("fault", "kill-leader@2s").ok());
+  const auto first = plan_throughputs({"libraft"}, options_, place_);
+  ASSERT_TRUE(first.ok()) << first.error();
+  ASSERT_EQ(first->runs.size(), 1U);
+  EXPECT_EQ(first->runs[0].session.load.mode, load::LoadMode::kClosed);
+  EXPECT_TRUE(first->runs[0].session.faults.schedule.empty());
+  EXPECT_FALSE(rates_at(0.3, *first, {}).ok());
+
+  analysis::SweepRow row;
+  row.folder = first->runs[0].planned.point.name();
+  row.achieved_per_s = 123'456;
+  const SweepSchedule plan =
+      plan_chaos({"libraft"}, options_, place_, "chaos", rates_at(0.3, *first, {row}).value())
+          .value();
+  EXPECT_EQ(plan.runs.at(0).session.load.schedule.rate.per_second(), 37'000);
+  EXPECT_EQ(plan.runs.at(0).session.load.outstanding, 5 * 37'000U);
+  row.rig = RigStatus::kInvalid;
+  EXPECT_FALSE(rates_at(0.3, *first, {row}).ok());
+}
+
 TEST(ShippedProfiles, DeclareReadsThatMayBeStale) {
   const auto consistency = [](const char* system, const char* profile) {
     return cluster::find_system(".", system).value().profiles.at(profile).consistency;

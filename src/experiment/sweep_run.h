@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <functional>
 #include <string_view>
 #include <vector>
 
@@ -38,6 +39,8 @@ struct SweepSchedule {
   bool checks_drift = true;  ///< False where a first point that comes last is a mere repeat.
   /// The two runs of each repeat follow each other, and are then repeated in slices.
   bool has_slices = false;
+  /// If set, `runs` are only those without a fault, and this plans all from their rows.
+  std::function<Result<SweepSchedule>(const std::vector<analysis::SweepRow>&)> sequel{};
 };
 
 SweepRun at_point(const sweep::Point& point, run::Plan session);

@@ -68,9 +68,10 @@ double first_second(const Steps& steps, std::size_t i) {
                   follows_injection ? std::floor(steps[i - 1].at_s) + 1 : 0);
 }
 
-/// The first time from `from_s` on with service and two consecutive seconds within the target. One
+/// The first time from `from_s` on with service and two consecutive seconds that are `good`. One
 /// is enough before the end of the window or the next fault.
-std::optional<double> recovered_at(const Service& service, const Steps& steps, double from_s) {
+std::optional<double> recovered_at(const Service& service, const Steps& steps, double from_s,
+                                   bool Service::Second::*good) {
   for (const Service::Outage& outage : service.outages) {
     if (outage.start_s <= from_s) {
       from_s = std::max(from_s, outage.end_s);
@@ -83,8 +84,7 @@ std::optional<double> recovered_at(const Service& service, const Steps& steps, d
     const bool is_last = i + 1 == seconds.size() ||
                          (next_fault != steps.end() && seconds[i].start_s < next_fault->at_s &&
                           seconds[i].start_s + 2 > next_fault->at_s - kSlackS);
-    if (seconds[i].start_s + 1 > from_s && seconds[i].within_target &&
-        (is_last || seconds[i + 1].within_target)) {
+    if (seconds[i].start_s + 1 > from_s && seconds[i].*good && (is_last || seconds[i + 1].*good)) {
       return std::max(from_s, seconds[i].start_s);
     }
   }
@@ -123,9 +123,12 @@ void attribute_impact(const Service& service, Steps& steps) {
     }
   }
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    if (const auto at_s = recovered_at(service, steps, std::max(steps[i].at_s, resumed_s[i]))) {
-      steps[i].recovery_s = *at_s - steps[i].at_s;
-    }
+    const auto time_until = [&](bool Service::Second::*good) {
+      const auto at_s = recovered_at(service, steps, std::max(steps[i].at_s, resumed_s[i]), good);
+      return at_s ? std::optional(*at_s - steps[i].at_s) : std::nullopt;
+    };
+    steps[i].recovery_s = time_until(&Service::Second::within_target);
+    steps[i].backlog_s = time_until(&Service::Second::has_no_backlog);
   }
 }
 

@@ -22,6 +22,7 @@ struct Service {
     std::uint64_t failed = 0;
     bool within_target = false;
     std::optional<double> p99_us{};
+    bool has_no_backlog = false;
   };
 
   double length_s = 0;
@@ -29,8 +30,8 @@ struct Service {
   std::vector<Second> seconds;
 };
 
-/// Fills in outage, recovery and failed operations of each injection and healing, as docs/FAULTS.md
-/// defines them. REQUIRES: `steps` are in the order of `at_s`.
+/// Fills in outage, recovery, backlog and failed operations of each injection and healing, as
+/// docs/FAULTS.md defines them. REQUIRES: `steps` are in the order of `at_s`.
 void attribute_impact(const Service& service, std::vector<record::FaultRecord>& steps);
 
 }  // namespace raftperf::fault

@@ -9,13 +9,14 @@ namespace raftperf::fault {
 namespace {
 
 /// A fault at 2 s. `seconds` has a character for each: '.' within the target, 's' slow, 'f' with
-/// 100 failures.
+/// 100 failures, 't' slow only in its tail.
 std::vector<record::FaultRecord> impact(double healed_s,
                                         const std::vector<Service::Outage>& outages,
                                         std::string_view seconds) {
   Service service{.outages = outages};
   for (const char second : seconds) {
     service.seconds.push_back({service.length_s++, second == 'f' ? 100U : 0U, second == '.'});
+    service.seconds.back().has_no_backlog = second == '.' || second == 't';
   }
   std::vector<record::FaultRecord> steps{{.at_s = 2}, {.healing = true, .at_s = healed_s}};
   attribute_impact(service, steps);
@@ -31,6 +32,13 @@ TEST(Impact, SeparatesAFaultFromItsHealing) {
   EXPECT_EQ(steps[1].outage_s, 0.5);
   EXPECT_EQ(steps[1].failed, 100U);
   EXPECT_EQ(steps[1].recovery_s, 1);
+}
+
+TEST(Impact, ABacklogCanClearWhileTheTailMissesTheTarget) {
+  const auto steps = impact(7, {{2, 3.25}}, "ttssssttt");
+  EXPECT_EQ(steps[0].backlog_s, 4);
+  EXPECT_EQ(steps[0].recovery_s, std::nullopt);
+  EXPECT_EQ(impact(7, {{2, 3.25}}, "ttsssssss")[0].backlog_s, std::nullopt);
 }
 
 TEST(Impact, AnOutageThatOutlastsTheFaultIsCountedOnce) {

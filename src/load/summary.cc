@@ -299,7 +299,8 @@ void SummaryBuilder::add(const Interval& interval) {
     summary_.timeline.push_back({.index = interval.index,
                                  .scheduled = interval.books.scheduled,
                                  .failed = interval.books.scheduled - interval.books.ok,
-                                 .p99 = latencies.at(kP99)});
+                                 .p99 = latencies.at(kP99),
+                                 .p50 = latencies.at(kP50)});
   }
   if (!latencies.empty()) {
     summary_.by_second.push_back({.p50 = *latencies.at(kP50), .p99 = *latencies.at(kP99)});

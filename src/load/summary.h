@@ -50,6 +50,7 @@ struct SecondOutcome {
   std::uint64_t scheduled = 0;
   std::uint64_t failed = 0;     ///< Dropped, rejected or of unknown outcome.
   std::optional<Duration> p99;  ///< Of the successful ones.
+  std::optional<Duration> p50{};
 };
 
 /// What came of one part of a load that changes.

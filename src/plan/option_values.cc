@@ -89,6 +89,9 @@ Result<void> Options::resolve(const std::string& config_file) {
     const OptionSpec& spec = *record::find_option(name);
     const std::string variable = environment_variable(name);
     const char* inherited = std::getenv(variable.c_str());
+    if (flag.is_taken) {
+      continue;
+    }
     if (flag.argument->given()) {
       TRY(take(spec, flag.text, "flag"));
     } else if (inherited != nullptr && *inherited != '\0') {
@@ -101,6 +104,14 @@ Result<void> Options::resolve(const std::string& config_file) {
     }
   }
   return {};
+}
+
+std::string Options::take_percentage(std::string_view name) {
+  Flag& flag = flags_.find(name)->second;
+  const char* inherited = std::getenv(environment_variable(name).c_str());
+  const std::string text = flag.argument->given() || inherited == nullptr ? flag.text : inherited;
+  flag.is_taken = text.ends_with('%');
+  return flag.is_taken ? text : "";
 }
 
 Result<void> Options::read_file(const std::string& path) {

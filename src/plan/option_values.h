@@ -42,6 +42,10 @@ class Options {
   /// The error names option, value, range and an example.
   Result<void> resolve(const std::string& config_file = {});
 
+  /// Between parsing and `resolve`: if the option was given as a percentage, returns that text and
+  /// treats the option as not given. Otherwise empty.
+  std::string take_percentage(std::string_view name);
+
   /// The options for one run of an experiment: those that `wanted` picks and that were given or
   /// have a command's own default, as if they were flags; those of the environment keep their
   /// source. All others have the table's default.
@@ -92,6 +96,7 @@ class Options {
   struct Flag {
     std::string text;                  ///< The parser writes here.
     std::optional<Argument> argument;  ///< Knows whether it did.
+    bool is_taken = false;             ///< By `take_percentage`.
   };
 
   [[nodiscard]] const Value& value(std::string_view name) const;

@@ -52,6 +52,8 @@ struct FaultRecord {
   /// Of a power loss: nodes that had written a snapshot during the load; none: unknown.
   std::optional<std::uint64_t> nodes_with_snapshot{};
   std::optional<JoinRecord> joined{};  ///< Of the step that added a learner.
+  /// Until new operations no longer queued behind earlier ones; none: not within the window.
+  std::optional<double> backlog_s{};
 
   /// Whether it came after a window of this length, so that no load measured its effect.
   [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }

@@ -417,6 +417,7 @@ void list(const Fields& fields, FaultRecord& fault) {
   fields.later("affected", fault.affected);
   fields.later("nodes_with_snapshot", fault.nodes_with_snapshot);
   fields.later("joined", fault.joined);
+  fields.later("backlog_s", fault.backlog_s);
 }
 
 void list(const Fields& fields, LinkRecord& link) {

@@ -28,7 +28,7 @@ using Json = nlohmann::ordered_json;  // Who does more than pass it on includes 
 /// Raised when a field changes its name, place or meaning.
 inline constexpr int kRecordVersion = 3;
 /// Raised by any change of the program that can move a number.
-inline constexpr int kMeasurementVersion = 8;
+inline constexpr int kMeasurementVersion = 9;
 
 /// The durability class of a server that writes no log.
 inline constexpr const char* kNoLog = "no-log";

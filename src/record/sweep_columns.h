@@ -186,6 +186,8 @@ inline constexpr std::array kColumns{
     Column{"commit_p99_us", &SweepRow::commit_p99_us},
     Column{"target_given", &SweepRow::target_given},
     Column{"paused_share", &SweepRow::paused_share},
+    Column{"backlog", &SweepRow::backlog},
+    Column{"backlog_s", &SweepRow::backlog_s},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

@@ -179,6 +179,14 @@ void take_faults(const std::vector<record::FaultRecord>& faults, SweepRow& row) 
   if (row.recovery != "recovered") {
     row.recovery_s.reset();
   }
+  if (last->backlog_s && !unavailable) {
+    row.backlog = "cleared";
+    row.backlog_s =
+        std::ranges::max_element(faults, {}, &record::FaultRecord::backlog_s)->backlog_s;
+  } else if (constexpr std::uint64_t kRecordedSince = 9;
+             row.measurement_version >= kRecordedSince) {
+    row.backlog = "remains";
+  }
   if (row.catch_up != "reached") {
     row.catch_up_s.reset();
   } else if (std::ranges::any_of(faults, [&](const record::FaultRecord& fault) {

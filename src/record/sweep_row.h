@@ -214,6 +214,9 @@ struct SweepRow : Conditions {
 
   std::string target_given;  ///< `Target::given_names`.
 
+  std::string backlog;  ///< After the last fault: cleared or remains; empty if it was not recorded.
+  std::optional<double> backlog_s;
+
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
 

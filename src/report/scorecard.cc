@@ -53,6 +53,13 @@ Cell recovery_cell(const FaultScore& score) {
   return score.recovery_s ? fmt::format("{:.1f}", score.recovery_s->median) : "-";
 }
 
+Cell backlog_cell(const FaultScore& score) {
+  if (score.backlog_remains > 0) {
+    return {"remains", Tone::kBad};
+  }
+  return score.backlog_s ? fmt::format("{:.1f}", score.backlog_s->median) : "-";
+}
+
 Cell catch_up_cell(const FaultScore& score) {
   if (score.not_caught_up > 0) {
     return {"not reached", Tone::kDoubt};
@@ -67,7 +74,7 @@ Cell failed_cell(const FaultScore& score) {
 }
 
 std::vector<Column> columns(const std::string& first) {
-  return {{first, Align::kText}, {"runs"},       {"outage, s"},
+  return {{first, Align::kText}, {"runs"},       {"outage, s"},           {"backlog, s"},
           {"recovery, s"},       {"failed/run"}, {"safety", Align::kText}};
 }
 
@@ -75,6 +82,7 @@ std::vector<Cell> cells(const std::string& first, const FaultScore& score) {
   return {first,
           runs_cell(score),
           outage_cell(score),
+          backlog_cell(score),
           recovery_cell(score),
           failed_cell(score),
           safety_cell(score.safety)};
@@ -202,8 +210,10 @@ std::vector<std::string> scorecard_notes(const Scorecard& card) {
     }
   }
   notes.emplace_back(
-      "outage: longest time without service, median (range); recovery: median time until p99 met "
-      "the target again; failed/run: mean number of failed operations");
+      "outage: longest time without service, median (range); backlog: median time until requests "
+      "no "
+      "longer queued; recovery: until p99 met the target again; failed/run: mean number of failed "
+      "operations");
   if (std::ranges::count(card, SafetyStatus::kUndecided, &FaultScore::safety) > 0) {
     notes.emplace_back(
         "undecided: no violation was found, but one cannot be ruled out; the CSV column "

@@ -305,14 +305,18 @@ Result<Plan> parse_plan(std::string_view text, const std::string& file,
   return PlanReader(file, vocabulary).read(table);
 }
 
-void override_option(Plan& plan, const std::string& option, const std::string& value) {
+void override_option(SystemPlan& system, const std::string& option, const std::string& value) {
   const OptionSpec* spec = record::find_option(option);
+  std::erase_if(system.settings, [&](const Setting& each) { return each.option == option; });
+  const auto after = std::ranges::find_if(system.settings, [&](const Setting& each) {
+    return record::find_option(each.option) > spec;
+  });
+  system.settings.insert(after, {.option = option, .values = {plain_value(spec->type, value)}});
+}
+
+void override_option(Plan& plan, const std::string& option, const std::string& value) {
   for (SystemPlan& system : plan.systems) {
-    std::erase_if(system.settings, [&](const Setting& each) { return each.option == option; });
-    const auto after = std::ranges::find_if(system.settings, [&](const Setting& each) {
-      return record::find_option(each.option) > spec;
-    });
-    system.settings.insert(after, {.option = option, .values = {plain_value(spec->type, value)}});
+    override_option(system, option, value);
   }
 }
 

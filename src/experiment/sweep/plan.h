@@ -67,6 +67,7 @@ Result<Plan> parse_plan(std::string_view text, const std::string& file,
 /// Gives one option one value for every system, whatever the plan says: a flag wins.
 /// REQUIRES: an option of the table and a value that its check takes.
 void override_option(Plan& plan, const std::string& option, const std::string& value);
+void override_option(SystemPlan& system, const std::string& option, const std::string& value);
 
 /// One run of a sweep.
 struct Point {

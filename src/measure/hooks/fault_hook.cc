@@ -27,12 +27,20 @@ fault::Service service_of(const load::Summary& summary, load::Duration p99_targe
     service.outages.push_back({seconds(outage.start - start), seconds(outage.end - start),
                                summary.ended_by_timeout(outage)});
   }
+  // A queue raises the median. The run's best second shows what it is without one.
+  load::Duration best_p50 = load::Duration::max();
+  for (const load::SecondOutcome& second : summary.timeline) {
+    best_p50 = std::min(best_p50, second.p50.value_or(best_p50));
+  }
   for (const load::SecondOutcome& second : summary.timeline) {
     if (second.index >= 0) {
-      service.seconds.push_back({.start_s = static_cast<double>(second.index),
-                                 .failed = second.failed,
-                                 .within_target = second.p99 && *second.p99 <= p99_target &&
-                                                  100 * second.failed <= second.scheduled});
+      const bool is_served = 100 * second.failed <= second.scheduled;
+      service.seconds.push_back(
+          {.start_s = static_cast<double>(second.index),
+           .failed = second.failed,
+           .within_target = second.p99 && *second.p99 <= p99_target && is_served,
+           .has_no_backlog = second.p50 && is_served &&
+                             (*second.p50 <= p99_target || *second.p50 / 2 <= best_p50)});
       if (second.p99) {
         service.seconds.back().p99_us = 1e6 * seconds(*second.p99);
       }
