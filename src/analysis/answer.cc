@@ -145,10 +145,10 @@ std::vector<std::string> unlike_of(const std::vector<SystemAnswer>& systems) {
   std::set<std::string> round_trips;
   for (const SystemAnswer& system : systems) {
     // Requests of one payload differ in length by their protocols' headers.
-    if (system.payload_bytes) {
-      payloads.insert(fmt::format("{} B", *system.payload_bytes));
-    } else if (system.request_bytes) {
-      payloads.insert(fmt::format("its own, {} B", *system.request_bytes));
+    if (system.row.payload_bytes) {
+      payloads.insert(fmt::format("{} B", *system.row.payload_bytes));
+    } else if (system.row.request_bytes) {
+      payloads.insert(fmt::format("its own, {} B", *system.row.request_bytes));
     }
     classes.insert(system.conditions.durability);
     machines.insert(system.conditions.machine);
@@ -243,16 +243,11 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
     }
     const auto held = system.capacity ? system.capacity->held : std::nullopt;
     const auto sustained = held ? held->rate_per_s : system.rate_per_s;
+    // The last of those that say most: a row from another table may lack the set-up.
+    system.row = **std::ranges::max_element(own.rbegin(), own.rend(), {}, [](const SweepRow* row) {
+      return std::pair(row->request_bytes.has_value(), !row->protocol.empty());
+    });
     for (const SweepRow* row : own) {
-      if (row->request_bytes) {
-        system.request_bytes = row->request_bytes;
-        system.payload_bytes = row->payload_bytes;
-      }
-      if (!row->protocol.empty()) {
-        system.protocol = row->protocol;
-        system.snapshot_entries = row->snapshot_entries;
-        system.limitations = row->limitations;
-      }
       const bool is_at_rate = row->offered_per_s && row->offered_per_s == sustained &&
                               row->load == LoadStatus::kCarried;
       system.changed = system.changed || (is_at_rate && row->findings.has("changed"));

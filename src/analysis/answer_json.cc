@@ -128,11 +128,11 @@ Json system_json(const SystemAnswer& system) {
           {"client_cpu_us", optional_json(system.at.client_cpu_us)},
           {"core_per_s", optional_json(system.core_per_s)},
           {"durability", text_json(system.conditions.durability)},
-          {"protocol", text_json(system.protocol)},
-          {"snapshot_entries", optional_json(system.snapshot_entries)},
-          {"limitations", text_json(system.limitations)},
-          {"request_bytes", optional_json(system.request_bytes)},
-          {"payload_bytes", optional_json(system.payload_bytes)},
+          {"protocol", text_json(system.row.protocol)},
+          {"snapshot_entries", optional_json(system.row.snapshot_entries)},
+          {"limitations", text_json(system.row.limitations)},
+          {"request_bytes", optional_json(system.row.request_bytes)},
+          {"payload_bytes", optional_json(system.row.payload_bytes)},
           {"doubt", text_json(system.doubt)}};
 }
 

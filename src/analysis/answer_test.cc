@@ -38,7 +38,7 @@ TEST(Answer, IsTheHighestRateWithinTheTarget) {
   EXPECT_EQ(system.missed_per_s, 4000);
   EXPECT_EQ(system.missed.at(0).criterion, Criterion::kP99);
   EXPECT_EQ(system.core_per_s, 80'000);
-  EXPECT_EQ(system.request_bytes, 64U);
+  EXPECT_EQ(system.row.request_bytes, 64U);
   EXPECT_EQ(system.doubt, "");
   // The same runs under other targets.
   EXPECT_EQ(only_system(rows, {.p99_max_ns = 5'000'000}).rate_per_s, 1000);

@@ -151,8 +151,7 @@ struct SystemAnswer {
 
   std::string label;  ///< The system, and what sets it apart from its other series.
   Conditions conditions;
-  std::optional<std::uint64_t> request_bytes;
-  std::optional<std::uint64_t> payload_bytes;
+  SweepRow row{};  ///< One of its runs, for the set-up that they share.
 
   /// The highest rate that was carried within the target; none: none of those measured was.
   std::optional<double> rate_per_s;
@@ -192,12 +191,7 @@ struct SystemAnswer {
   bool is_compiling = false;              ///< A JIT compiler was at work in most of those runs.
   bool unsettled = false;                 ///< An automatic warm-up reached its time limit.
 
-  // The set-up that was measured, as in `SweepRow`.
-  std::string protocol{};
-  std::optional<std::uint64_t> snapshot_entries{};
-  std::string limitations{};
   std::optional<double> per_node_per_s{};
-  std::string assumptions{};
   std::string watch_stalled{};      ///< At `missed_per_s`.
   std::optional<SweepRow> sized{};  ///< At the sustained rate, with the worst sizing of its trials.
 };

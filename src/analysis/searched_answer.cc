@@ -153,7 +153,6 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
   const Capacity& capacity = system.capacity.emplace(capacity_of(searched, answer.target));
   system.per_node_per_s =
       searched.front().per_node_per_s > 0 ? searched.front().per_node_per_s : std::nullopt;
-  system.assumptions = trials.front().row->assumptions;
   const auto& range = capacity.within_target;
   system.rate_per_s = range ? std::optional(range->estimate_per_s) : std::nullopt;
   system.limit = capacity.bound == Bound::kUntried ? Limit::kRange

@@ -3,18 +3,16 @@
 
 #include <nlohmann/json.hpp>
 
+#include "analysis/scorecard.h"
 #include "base/escape.h"
 #include "base/json_text.h"
 #include "base/say.h"
 #include "cli/command.h"
 #include "cli/options.h"
 #include "conclude/statements.h"
-#include "report/answer.h"
 #include "report/printed.h"
 #include "report/report.h"
 #include "report/run_conclusion.h"
-#include "report/scorecard.h"
-#include "report/sections.h"
 #include "report/terminal.h"
 #include "report/value_text.h"
 
@@ -22,28 +20,6 @@ namespace raftperf::cli {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string opening_markdown(const report::Subject& subject,
-                             const report::ValueComparisons& comparisons,
-                             const analysis::Scorecard& card) {
-  const analysis::Answer& answer = subject.answer;
-  if (is_single_run(subject.inputs)) {
-    return printed(report::concluding(
-                       report::run_conclusion(subject.inputs.runs.front().record, answer.target),
-                       {{.blocks = report::answer_section(subject).blocks}}),
-                   report::Format::kMarkdown);
-  }
-  if (report::values_lead(comparisons, answer)) {
-    return report::values_text(comparisons, answer.statements, report::Format::kMarkdown);
-  }
-  if (!card.empty() && answer.systems.empty()) {
-    return printed(report::concluding(conclusion_of(answer.statements)), report::Format::kMarkdown);
-  }
-  return report::answer_text(answer, report::Format::kMarkdown) +
-         (comparisons.empty()
-              ? ""
-              : "\n" + report::values_text(comparisons, {}, report::Format::kMarkdown));
-}
 
 record::Json analysis_json(const report::Subject& subject,
                            const report::ValueComparisons& comparisons,
@@ -77,6 +53,7 @@ class AnalyzeCommand final : public Command {
     target_.add_to(arguments());
     arguments().add_flag("--json", json_, "print JSON");
     arguments().add_flag("--markdown", markdown_, "print the result for a pull request");
+    arguments().add_flag("--verbose", verbose_, "with --markdown, also the details");
   }
 
   Result<int> execute(const Place& /*place*/) override {
@@ -93,10 +70,11 @@ class AnalyzeCommand final : public Command {
     if (json_) {
       say(stdout, "{}\n", json_text(analysis_json(subject, comparisons, card)));
     } else if (markdown_) {
-      say(stdout, "{}", opening_markdown(subject, comparisons, card));
-      if (!card.empty()) {
-        say(stdout, "\n{}", report::scorecard_text(card, report::Format::kMarkdown));
-      }
+      constexpr auto kMarkdown = report::Format::kMarkdown;
+      say(stdout, "{}",
+          printed(is_single_run(inputs) ? make_analysis(subject)
+                                        : make_summary(inputs.rows, subject.answer, kMarkdown),
+                  kMarkdown, report::detail_of(verbose_)));
       for (const std::string& note : findings.notes) {
         if (!findings.series.empty() || comparisons.empty()) {  // Else no row was left out.
           say(stdout, "\n{}\n", markdown_text(note));
@@ -134,6 +112,7 @@ class AnalyzeCommand final : public Command {
   double p99_over_p50_max_ = analysis::kP99OverP50Max;
   bool json_ = false;
   bool markdown_ = false;
+  bool verbose_ = false;
 };
 
 }  // namespace

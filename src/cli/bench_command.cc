@@ -26,6 +26,7 @@ class BenchCommand final : public Command {
         options_([](const OptionSpec& spec) { return spec.suits_many_loads(); }) {
     arguments().add_option("systems", systems_, "system names or description files [libraft]");
     arguments().add_flag("--markdown", markdown_, "print the comparison for a pull request");
+    arguments().add_flag("--verbose", verbose_, "also print the details, and every step");
     arguments().add_flag("--quick", quick_,
                          "only the throughput, in about half a minute per system");
     options_.replace("profile", "uniform");  // or their operations would not be alike
@@ -60,10 +61,10 @@ class BenchCommand final : public Command {
     for (const experiment::SearchPlan& plan : plans) {
       TRY_ASSIGN(const auto first, plan.run_of({.measure_s = plan.search.short_s},
                                                experiment::ClusterState::kCold, {}, place));
-      words[plan.system] = system_words(first.session);
+      words[plan.system] = system_words(first.session, options_);
     }
     const Output output = markdown_ ? Output::kMarkdown : Output::kText;
-    Console console(place, output, Console::Shows::kLongSteps);
+    Console console(place, output, Console::Shows::kLongSteps, verbose_);
     TRY(console.set_up(options_));
     TRY_ASSIGN(auto folder, new_folder(options_, "bench"));
     std::FILE* stream = news_of(output);
@@ -76,9 +77,11 @@ class BenchCommand final : public Command {
     const experiment::Context& context = console.start();
     warn_of_machine(plans, context);
     const auto statements = experiment::run_bench(plans, context, folder, problems);
+    console.finish();
     return folder.rows().empty()
                ? conclusion_of(statements).status
-               : print_answer(place, folder, goal.target, output, problems, statements, words);
+               : print_answer(place, folder, goal.target, output, report::detail_of(verbose_),
+                              problems, statements, words);
   }
 
  private:
@@ -98,6 +101,7 @@ class BenchCommand final : public Command {
   Options options_;
   bool markdown_ = false;
   bool quick_ = false;
+  bool verbose_ = false;
 };
 
 }  // namespace

@@ -59,6 +59,7 @@ class ClusterCommand final : public Command {
             });
     client.add_option("--config", config_file_, "TOML file with the options of a run")
         .type_name("FILE");
+    client.add_flag("--verbose", verbose_, "also print cost, set-up and all diagnostics");
     client.add_flag("--json", json_, "print the record as JSON");
     add("transfer-leader", "make another node the leader", &ClusterCommand::transfer_leader)
         .add_option("--leader,--to", node_, "node that should lead [node0]")
@@ -195,7 +196,8 @@ class ClusterCommand final : public Command {
     }
     TRY(measure_started(*options_, system_, *started));
     cluster_.reset();  // Its connections end before the run makes its own.
-    return run_once(*options_, system_name_, place_, json_ ? Output::kJson : Output::kText);
+    return run_once(*options_, system_name_, place_, json_ ? Output::kJson : Output::kText,
+                    report::detail_of(verbose_));
   }
 
   Result<int> transfer_leader() {
@@ -261,6 +263,7 @@ class ClusterCommand final : public Command {
   std::string config_file_;
   int lines_ = 20;
   bool json_ = false;
+  bool verbose_ = false;
 
   run::Signals signals_;
   Place place_;

@@ -16,23 +16,11 @@
 #include "report/terminal.h"
 
 namespace raftperf::cli {
-namespace {
 
-Table pass_table(report::PerNode per_node_per_s) {
-  return {.columns = {{"pass", Align::kNumber, 4},
-                      {"system", Align::kText, 14},
-                      {report::edge_title(per_node_per_s), Align::kNumber, 8},
-                      {"its range", Align::kNumber, 18},
-                      {"throughput", Align::kNumber, 11},
-                      {"used", Align::kNumber, 4},
-                      {"time left", Align::kNumber, 9}}};
-}
-
-}  // namespace
-
-Console::Console(const Place& place, Output output, Shows shows)
+Console::Console(const Place& place, Output output, Shows shows, bool lists_steps)
     : stream_(news_of(output)),
       shows_(shows),
+      lists_steps_(lists_steps),
       progress_(output),
       measurer_(run::make_measurer(place, signals_)),
       context_{.place = place, .measurer = *measurer_, .signals = signals_, .listener = *this} {}
@@ -57,71 +45,70 @@ run::SessionCallbacks Console::run_started(const run::Plan& plan) {
           "raftperf: warning: a capacity search overloads the cluster at {}, which slows its other "
           "clients; `raftperf run --rate` sends a fixed load",
           nodes);
-      say(stderr, "{}\n", report::wrapped(warning, 2));
+      progress_.print(stderr, report::wrapped(warning, 2) + "\n");
     }
     if (model && plan.load.mode == load::LoadMode::kOpen) {
-      progress_.notice(fmt::format("trying {} nodes", report::count_text(model->nodes)));
+      step("trials", fmt::format("trying {} nodes", report::count_text(model->nodes)));
     }
     callbacks.step = [this](const std::string& text) {
       if (text.starts_with("warming up") || text.starts_with("writing keys") ||
           text.starts_with("preloading")) {
-        progress_.notice(text);
+        step("preparation", text);
       }
     };
   }
   return callbacks;
 }
 
+void Console::step(const std::string& stage, const std::string& text) {
+  if (!lists_steps_) {
+    return progress_.status(stage, text);
+  }
+  progress_.print(stream_, text + "\n");
+}
+
 void Console::system_started(const std::string& system, std::size_t position, std::size_t count) {
-  say(stream_, "\n[{}/{}] {}\n", position + 1, count, system);
-  has_pass_header_ = false;
-  std::fflush(stream_);
+  step(system, fmt::format("[{}/{}] {}", position + 1, count, system));
 }
 
 void Console::warmed_up(const record::AutoWarmupRecord& warmup) {
-  say(stream_, "warm-up {} after {:.0f} s\n", warmup.status, warmup.length_s);
+  step("preparation", fmt::format("warm-up {} after {:.0f} s{}{}", warmup.status, warmup.length_s,
+                                  warmup.unmet.empty() ? "" : ": ", report::listed(warmup.unmet)));
 }
 
 void Console::round_started(std::uint64_t round, std::uint64_t count) {
-  say(stream_, "{}throughput: round {} of at most {}\n", round == 1 ? "\n" : "", round, count);
-  std::fflush(stream_);
+  step("throughput", fmt::format("throughput: round {} of at most {}", round, count));
 }
 
 void Console::throughput_measured(const std::vector<analysis::SweepRow>& rows) {
-  say(stream_, "\n{}\n", report::wrapped(report::throughput_sentence(analysis::answer(rows)), 0));
-  std::fflush(stream_);
+  progress_.print(stream_,
+                  report::wrapped(report::throughput_sentence(analysis::answer(rows)), 0) + "\n");
 }
 
 void Console::pass_ended(const std::string& system, std::span<const experiment::TrialRequest> pass,
                          const analysis::Capacity& capacity, load::Duration left) {
-  if (!std::exchange(has_pass_header_, true)) {
-    say(stream_, "\n{}", to_text(pass_table(per_node_per_s_)));
-  }
   const auto& edge = capacity.within_target;
-  Table table = pass_table(per_node_per_s_);
-  table.rows.push_back(
-      {std::to_string(pass.front().pass), system,
-       edge ? report::bare_rate(edge->estimate_per_s, per_node_per_s_) : "-",
-       edge && capacity.passes >= analysis::kPassesMin ? report::range_text(*edge, per_node_per_s_)
-                                                       : "-",
-       capacity.throughput ? report::offered_text(capacity.throughput->estimate_per_s) : "-",
-       std::to_string(capacity.passes), left.count() > 0 ? sweep::rough_text(left) : "-"});
-  say(stream_, "{}", rows_text(table));
-  std::fflush(stream_);
+  step("trials",
+       fmt::format("latency: round {}, {} to go; {} {}{}", pass.front().pass,
+                   sweep::rough_text(std::max(left, load::Duration{0})), system,
+                   edge ? "near " + report::bare_rate(edge->estimate_per_s, per_node_per_s_)
+                        : "over the target",
+                   !edge             ? ""
+                   : per_node_per_s_ ? " nodes"
+                                     : "/s"));
 }
 
 void Console::point_started(const std::string& name, std::size_t position, std::size_t count,
                             load::Duration left) {
   const auto end = std::chrono::system_clock::now() +
                    std::chrono::duration_cast<std::chrono::system_clock::duration>(left);
-  say(stream_, "\n[{}/{}] {}; {} to go, until {:%H:%M} UTC\n", position + 1, count, name,
-      sweep::rough_text(left), fmt::gmtime(std::chrono::system_clock::to_time_t(end)));
-  std::fflush(stream_);
+  step("points", fmt::format("[{}/{}] {}; {} to go, until {:%H:%M} UTC", position + 1, count, name,
+                             sweep::rough_text(left),
+                             fmt::gmtime(std::chrono::system_clock::to_time_t(end))));
 }
 
 void Console::point_ended(const record::RunRecord& record) {
-  say(stream_, "{}", rows_text(report::run_table({record})));
-  std::fflush(stream_);
+  progress_.print(stream_, lists_steps_ ? rows_text(report::run_table({record})) : "");
 }
 
 }  // namespace raftperf::cli

@@ -20,13 +20,16 @@ class Console final : public experiment::Listener {
   /// What is printed during a run, beside the live line on a terminal.
   enum class Shows : std::uint8_t { kProblems, kLongSteps, kEverySecond };
 
-  /// `place` is borrowed.
-  Console(const Place& place, Output output, Shows shows);
+  /// `place` is borrowed. With `lists_steps`, every step keeps a line of its own.
+  Console(const Place& place, Output output, Shows shows, bool lists_steps = false);
 
   /// See ProgressLine::set_up.
   Result<void> set_up(const Options& options) { return progress_.set_up(options); }
   /// The context for real measurements. From now on Ctrl-C ends the experiment, not the process.
   const experiment::Context& start();
+
+  /// Takes the live line away, before the result is printed.
+  void finish() { progress_.print(stream_, ""); }
 
   void notice(const std::string& text) override { progress_.notice(text); }
   run::SessionCallbacks run_started(const run::Plan& plan) override;
@@ -42,10 +45,12 @@ class Console final : public experiment::Listener {
   void point_ended(const record::RunRecord& record) override;
 
  private:
+  void step(const std::string& stage, const std::string& text);
+
   std::FILE* stream_;
   Shows shows_;
+  bool lists_steps_;
   std::set<std::string> saturated_;  ///< External clusters that the user has been warned about.
-  bool has_pass_header_ = false;
   std::optional<double> per_node_per_s_;  ///< Of the latest run, if it has the Kubernetes load.
   ProgressLine progress_;
   run::Signals signals_;

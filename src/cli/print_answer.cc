@@ -13,13 +13,13 @@
 #include "base/text_input.h"
 #include "cli/report_page.h"
 #include "config/options.h"
+#include "config/secrets.h"
 #include "host/shell_text.h"
 #include "report/answer.h"
 #include "report/printed.h"
 #include "report/report.h"
 #include "report/value_text.h"
 #include "report/versions.h"
-#include "report/wrapping.h"
 
 namespace raftperf::cli {
 namespace {
@@ -47,30 +47,24 @@ Result<void> write_page(const Place& place, const fs::path& folder, const fs::pa
   return {};
 }
 
-/// Prints the sustained rates, the best value of a setting, or both. True if only the latter.
-bool print_results(const analysis::Answer& answer, const report::ValueComparisons& comparisons,
-                   Output output) {
-  const report::Format format = format_of(output);
-  const bool only_values = report::values_lead(comparisons, answer);
-  if (!only_values && !answer.systems.empty()) {
-    say(stdout, "\n{}", report::answer_text(answer, format));
-  } else if (const auto lead = conclusion_of(answer.statements);
-             !only_values && !lead.headline.empty()) {
-    say(stdout, "\n{}", printed(report::concluding(lead), format));
-  }
-  if (!comparisons.empty()) {
-    const conclude::Statements leading = only_values ? answer.statements : conclude::Statements();
-    say(stdout, "\n{}", report::values_text(comparisons, leading, format));
-  }
-  return only_values;
-}
-
 }  // namespace
 
-std::string system_words(const run::Plan& plan) {
+std::string system_words(const run::Plan& plan, const Options& options) {
   std::string system = cluster::shell_word(plan.servers ? plan.servers->argument : plan.system);
   if (plan.starts_nodes && !plan.servers->choice.executable.empty()) {
     system += " --executable " + cluster::shell_word(plan.servers->choice.executable);
+  }
+  // These come from the plan or the rows, or are for the next command to choose.
+  constexpr std::array kApart{"executable", "on",  "cluster-size", "profile", "durability",
+                              "nodes",      "out", "warmup",       "measure"};
+  for (const OptionSpec& spec : record::all_options()) {
+    if (options.source(spec.name) == "flag" && spec.suits_many_loads() &&
+        std::ranges::count(kApart, spec.name) == 0) {
+      const std::string value = record::redact_option(spec.name, options.text(spec.name));
+      system += fmt::format(" --{}{}{}", spec.name,
+                            spec.value.empty() || value.starts_with('-') ? "=" : " ",
+                            cluster::shell_word(value));
+    }
   }
   if (plan.fleet) {
     return system + " --on fleet";
@@ -98,7 +92,7 @@ void store_figures(const sweep::SweepFolder& folder, analysis::Answer& answer) {
 }
 
 int print_answer(const Place& place, const sweep::SweepFolder& folder,
-                 const analysis::Target& target, Output output,
+                 const analysis::Target& target, Output output, report::Detail detail,
                  const std::map<std::string, std::string>& problems,
                  const conclude::Statements& of_command,
                  const std::map<std::string, std::string>& arguments) {
@@ -108,7 +102,8 @@ int print_answer(const Place& place, const sweep::SweepFolder& folder,
   }
   answer.statements.insert(answer.statements.end(), of_command.begin(), of_command.end());
   store_figures(folder, answer);
-  const bool only_values = print_results(answer, analysis::compare_values(folder.rows()), output);
+  const report::Format format = format_of(output);
+  say(stdout, "\n{}", printed(make_summary(folder.rows(), answer, format), format, detail));
   const fs::path page = folder.path() / "report.html";
   if (const auto written = write_page(place, folder.path(), page, target, problems); !written) {
     say(stderr, "raftperf: {}\n", written.error());
@@ -117,11 +112,13 @@ int print_answer(const Place& place, const sweep::SweepFolder& folder,
   }
   std::FILE* stream = news_of(output);
   const std::string versions = printable_text(report::versions_text(folder.rows()));
-  say(stream, "\n{}charts      {}\n", versions.empty() ? "" : report::line("versions", {versions}),
+  say(stream, "{}charts      {}\n",
+      printed(report::details(report::fields("versions", {versions})), report::Format::kText,
+              detail),
       page.string());
   if (const std::string next =
           report::next_command(answer, cluster::shell_word(folder.path().string()), arguments);
-      !next.empty() && !only_values) {
+      !next.empty() && !report::values_lead(analysis::compare_values(folder.rows()), answer)) {
     // As this command was typed: that works from here.
     say(stream, "next        {} {}\n", cluster::shell_word(program_invocation_name), next);
   }

@@ -6,6 +6,7 @@
 
 #include "analysis/findings.h"
 #include "cli/command.h"
+#include "cli/options.h"
 #include "conclude/conclusion.h"
 #include "experiment/sweep/folder.h"
 #include "plan/plan.h"
@@ -14,7 +15,7 @@
 namespace raftperf::cli {
 
 /// The words that select the same system and cluster for another command, quoted for a shell.
-std::string system_words(const run::Plan& plan);
+std::string system_words(const run::Plan& plan, const Options& options);
 
 /// Ends a command that has measured several rates: prints how much load each system of the folder
 /// carries, writes the page on it there, and says what to type next. `problems` has the systems
@@ -22,7 +23,7 @@ std::string system_words(const run::Plan& plan);
 /// folder's runs and `of_command`. `arguments` has `system_words` by the name of each system.
 /// REQUIRES: no JSON.
 int print_answer(const Place& place, const sweep::SweepFolder& folder,
-                 const analysis::Target& target, Output output,
+                 const analysis::Target& target, Output output, report::Detail detail,
                  const std::map<std::string, std::string>& problems,
                  const conclude::Statements& of_command,
                  const std::map<std::string, std::string>& arguments);

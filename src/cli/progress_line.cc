@@ -116,19 +116,42 @@ void ProgressLine::show(const run::Progress& progress) {
     return;
   }
   if (style_ == Style::kLive) {
-    say(stream_, "\r\x1b[K{}", live_text(progress));
-    open_line_ = true;
+    draw(status_.empty() ? live_text(progress)
+                         : status_ + "  " + report::offered_text(std::round(progress.qps)));
   } else {
     say(stream_, "{}\n", style_ == Style::kJson ? json_line(progress) : piped_text(progress));
   }
   std::fflush(stream_);
 }
 
-void ProgressLine::notice(const std::string& text) {
+/// A line that wraps could not be replaced.
+void ProgressLine::draw(const std::string& text) {
+  say(stream_, "\r\x1b[K{:.79}", text);
+  open_line_ = true;
+}
+
+void ProgressLine::status(const std::string& stage, const std::string& text) {
+  const std::lock_guard lock(mutex_);
+  status_ = text;
+  const auto now = std::chrono::steady_clock::now();
+  if (style_ == Style::kLive) {
+    draw(text);
+  } else if (style_ == Style::kPiped &&
+             (!logged_.contains(stage) || now - logged_[stage] >= std::chrono::minutes(1))) {
+    logged_[stage] = now;
+    say(stream_, "{}\n", text);
+  }
+  std::fflush(stream_);
+}
+
+void ProgressLine::print(std::FILE* stream, const std::string& lines) {
   const std::lock_guard lock(mutex_);
   close_line();
-  say(stderr, "raftperf: {}\n", text);
+  say(stream, "{}", lines);
+  std::fflush(stream);
 }
+
+void ProgressLine::notice(const std::string& text) { print(stderr, "raftperf: " + text + "\n"); }
 
 void ProgressLine::close() {
   if (metrics_) {
@@ -151,6 +174,9 @@ run::SessionCallbacks ProgressLine::callbacks(const run::Plan& session, Runs run
   run::SessionCallbacks callbacks{.notice = tell};
   if (runs == Runs::kOne) {
     callbacks.step = tell;
+  } else if (const std::lock_guard lock(mutex_); style_ == Style::kLive) {
+    draw(status_);
+    std::fflush(stream_);
   }
   if (style_ != Style::kOff &&
       (runs == Runs::kOne || style_ == Style::kLive || style_ == Style::kJson)) {

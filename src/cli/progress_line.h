@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <cstdio>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -28,6 +30,11 @@ class ProgressLine {
   Result<void> set_up(const Options& options);
 
   void show(const run::Progress& progress);
+  /// What a command with many runs is doing. A terminal has it in the live line. A log gets the
+  /// first text of each `stage`, and then one a minute.
+  void status(const std::string& stage, const std::string& text);
+  /// Lines that stay, above the live one.
+  void print(std::FILE* stream, const std::string& lines);
   /// One line for a person, on standard error.
   void notice(const std::string& text);
   /// The session is over: takes the live line away, so that a result can be printed.
@@ -42,12 +49,15 @@ class ProgressLine {
   /// What a second is told with.
   enum class Style : std::uint8_t { kLive, kPiped, kJson, kOff };
 
+  void draw(const std::string& text);
   void close_line();
 
   std::mutex mutex_;
   std::FILE* stream_;
   Style style_;
   bool open_line_ = false;
+  std::string status_;
+  std::map<std::string, std::chrono::steady_clock::time_point> logged_;  ///< By stage.
   std::unique_ptr<Metrics> metrics_;
 };
 

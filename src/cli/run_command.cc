@@ -67,7 +67,7 @@ class RunCommand final : public Command {
         .add_option("--config", config_file_, "TOML file with these options as keys")
         .type_name("FILE");
     arguments().add_flag("--json", json_, "print the record as JSON");
-    arguments().add_flag("--verbose", verbose_, "also print load generator diagnostics");
+    arguments().add_flag("--verbose", verbose_, "also print cost, set-up and all diagnostics");
     options_.add_to(arguments());
     arguments().add_examples(
         {"raftperf run libraft --rate 5000             # 5,000 operations a second",
@@ -80,7 +80,7 @@ class RunCommand final : public Command {
   Result<int> execute(const Place& place) override {
     TRY(options_.resolve(config_file_));
     return run_once(options_, system_, place, json_ ? Output::kJson : Output::kText,
-                    verbose_ ? report::Detail::kFull : report::Detail::kSummary);
+                    report::detail_of(verbose_));
   }
 
  private:

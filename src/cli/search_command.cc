@@ -96,6 +96,7 @@ class SearchCommand final : public Command {
         .add_option("--away", away_, "a follower is down this long and must catch up")
         .type_name("TIME");
     arguments().add_flag("--json", json_, "print JSON");
+    arguments().add_flag("--verbose", verbose_, "also print the details, and every step");
     budget_.add_to(arguments(), options_);
     arguments().add_examples({"raftperf search libraft                      # p99 up to 10 ms",
                               "raftperf search libraft --p99.9 50ms",
@@ -118,7 +119,7 @@ class SearchCommand final : public Command {
       target.p99_over_p50_max = bound_;
     }
     const Output output = json_ ? Output::kJson : Output::kText;
-    Console console(place, output, Console::Shows::kLongSteps);
+    Console console(place, output, Console::Shows::kLongSteps, verbose_);
     TRY(console.set_up(options_));
     TRY_ASSIGN(auto folder, new_folder(options_, system_ + "-search"));
     const std::string out = folder.path();
@@ -133,6 +134,7 @@ class SearchCommand final : public Command {
     warn_of_machine({&plan, 1}, context);
     SearchRunner runner(plan, context, folder);
     runner.search();
+    console.finish();
     const analysis::Capacity capacity = analysis::capacity_of(runner.rows(), target);
     analysis::Answer answer = analysis::answer(runner.rows(), target);
     if (!runner.problem().empty()) {
@@ -143,7 +145,8 @@ class SearchCommand final : public Command {
     if (json_) {
       say(stdout, "{}\n", json_text(to_json(system_, runner, answer, capacity, out)));
     } else if (!runner.rows().empty()) {
-      say(stdout, "\n{}\nrecords {}\n", report::answer_text(answer), out);
+      say(stdout, "\n{}records     {}\n",
+          answer_text(answer, report::Format::kText, report::detail_of(verbose_)), out);
     }
     return conclusion_of(answer.statements).status;
   }
@@ -173,6 +176,7 @@ class SearchCommand final : public Command {
   std::string away_;
   double bound_ = 0;
   bool json_ = false;
+  bool verbose_ = false;
 };
 
 }  // namespace

@@ -34,6 +34,7 @@ class SweepCommand final : public Command {
         TRY(front_.options().set(spec->name, option.value));
       }
     }
+    front_.list_runs();
     return front_.execute({.runs = std::move(runs)}, std::filesystem::path(plan_).stem(), place);
   }
 

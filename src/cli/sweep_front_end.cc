@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "analysis/point.h"
+#include "analysis/scorecard.h"
 #include "base/escape.h"
 #include "base/json_text.h"
 #include "base/prefixed.h"
@@ -21,7 +22,6 @@
 #include "experiment/sweep_runner.h"
 #include "record/results_folder.h"
 #include "report/printed.h"
-#include "report/scorecard.h"
 #include "report/terminal.h"
 #include "report/value_text.h"
 
@@ -70,10 +70,11 @@ std::vector<sweep::Point> points_of(const std::vector<SweepRun>& runs) {
   return points;
 }
 
-std::map<std::string, std::string> arguments_of(const std::vector<SweepRun>& runs) {
+std::map<std::string, std::string> arguments_of(const std::vector<SweepRun>& runs,
+                                                const Options& options) {
   std::map<std::string, std::string> arguments;
   for (const SweepRun& run : runs) {
-    arguments.emplace(run.session.system, system_words(run.session));
+    arguments.emplace(run.session.system, system_words(run.session, options));
   }
   return arguments;
 }
@@ -143,19 +144,6 @@ void print_fleet_estimate(const experiment::FleetEstimate& fleet) {
   }
 }
 
-void print_scorecard(const std::vector<analysis::SweepRow>& rows,
-                     const std::vector<Omission>& left_out, Output output) {
-  const analysis::Scorecard card = analysis::scorecard(rows);
-  if (card.empty()) {
-    return;
-  }
-  for (const Omission& each : left_out) {
-    const std::string line = fmt::format("left out    {}: {}", each.system, each.what);
-    say(stdout, "{}\n", output == Output::kText ? line : "- " + markdown_text(line));
-  }
-  say(stdout, "\n{}", report::scorecard_text(card, format_of(output)));
-}
-
 void print_json(const SweepOutcome& outcome, std::size_t to_do, const fs::path& folder,
                 const std::optional<sweep::Drift>& drift,
                 const std::vector<analysis::SweepRow>& rows, const std::vector<Omission>& left_out,
@@ -197,6 +185,7 @@ void SweepFrontEnd::add_to(const Arguments& arguments) {
   arguments.add_flag("--dry-run", dry_run_, "list the runs and their expected duration");
   arguments.add_flag("--json", json_, "print the outcome as JSON");
   arguments.add_flag("--markdown", markdown_, "print the comparison for a pull request");
+  arguments.add_flag("--verbose", verbose_, "also print the details, and every step");
   options_.add_to(arguments);
 }
 
@@ -211,7 +200,7 @@ Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const 
     const Output output = json_ || options_.text("progress") == "json" ? Output::kJson
                           : markdown_                                  ? Output::kMarkdown
                                                                        : Output::kText;
-    Console console(place, output, Console::Shows::kProblems);
+    Console console(place, output, Console::Shows::kProblems, verbose_ || lists_runs_);
     TRY(console.set_up(options_));
     TRY_ASSIGN(auto opened, prefixed("--out: ", sweep::SweepFolder::open(folder)));
     return measure(plan, opened, given, output, console.start());
@@ -325,9 +314,13 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
   if (folder.rows().empty()) {
     return conclusion_of(own).status;
   }
-  const int status = print_answer(context.place, folder, target, output, outcome.problems, own,
-                                  arguments_of(runs));
-  print_scorecard(folder.rows(), plan.left_out, output);
+  const int status =
+      print_answer(context.place, folder, target, output, report::detail_of(verbose_),
+                   outcome.problems, own, arguments_of(runs, options_));
+  for (const Omission& each : plan.left_out) {
+    say(stdout, "{}",
+        printed(report::field("left out", {each.system + ": " + each.what}), format_of(output)));
+  }
   return status;
 }
 

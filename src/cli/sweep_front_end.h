@@ -23,6 +23,9 @@ class SweepFrontEnd {
   /// Adds the outcome of this check to the conclusion.
   void require(analysis::MarginCheck check) { margin_ = std::move(check); }
 
+  /// Prints a row for each run, where the answer does not sum them up.
+  void list_runs() { lists_runs_ = true; }
+
   /// Adds the options. This object must outlive the parsing.
   void add_to(const Arguments& arguments);
   Options& options() noexcept { return options_; }
@@ -49,6 +52,8 @@ class SweepFrontEnd {
   bool dry_run_ = false;
   bool json_ = false;
   bool markdown_ = false;
+  bool verbose_ = false;
+  bool lists_runs_ = false;
 };
 
 }  // namespace raftperf::cli

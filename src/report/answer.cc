@@ -162,25 +162,9 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
 
 std::string answer_sentence(const Answer& answer) { return answer_conclusion(answer).headline; }
 
-namespace {
-
-Section summary_of(const Answer& answer) {
-  Section section;
-  for (Table& table : answer_tables(answer)) {
-    section.add(std::move(table));
-  }
-  section.add(Notes{answer_notes(answer)});
-  return section;
-}
-
-}  // namespace
-
-std::string answer_text(const Answer& answer, Format format) {
-  Section section = summary_of(answer);
-  if (const auto ranking = ranking_table(answer); ranking && format == Format::kText) {
-    section.blocks.insert(section.blocks.begin(), {*ranking});
-  }
-  return printed(concluding(answer_conclusion(answer), {std::move(section)}), format);
+std::string answer_text(const Answer& answer, Format format, Detail detail) {
+  return printed(concluding(answer_conclusion(answer), {{.blocks = answer_blocks(answer)}}), format,
+                 detail);
 }
 
 std::string next_command(const Answer& answer, const std::string& folder,
@@ -202,15 +186,9 @@ std::string next_command(const Answer& answer, const std::string& folder,
          : measured.empty()
              ? ""
              : fmt::format(
-                   "search {}{}\n            # longer trials; add your other options",
+                   "search {}{}",
                    arguments.contains(measured[0]) ? arguments.at(measured[0]) : measured[0],
                    options);
-}
-
-Section answer_section(const Subject& subject) {
-  return {.title = "Summary",
-          .id = "answer",
-          .blocks = subject.answer.systems.empty() ? Blocks() : summary_of(subject.answer).blocks};
 }
 
 }  // namespace raftperf::report

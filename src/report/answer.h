@@ -23,8 +23,11 @@ std::string answer_sentence(const analysis::Answer& answer);
 
 /// With that sentence as its headline, after whatever outranks it.
 conclude::Conclusion answer_conclusion(const analysis::Answer& answer);
+/// Its table and what qualifies it, and then the details by topic.
+Blocks answer_blocks(const analysis::Answer& answer);
 /// The whole answer.
-std::string answer_text(const analysis::Answer& answer, Format format = Format::kText);
+std::string answer_text(const analysis::Answer& answer, Format format = Format::kText,
+                        Detail detail = Detail::kFull);
 
 /// The command of raftperf that says more about it; `folder` holds the runs. Empty: none.
 /// `arguments` has, by a system's name, the words that select it where the name alone does not.

@@ -53,10 +53,11 @@ void append(std::vector<T>& to, const std::vector<T>& more) {
   to.insert(to.end(), more.begin(), more.end());
 }
 
-/// A row for each system; after a search, latency and cost follow in a table of their own.
-std::vector<Table> answer_tables(const analysis::Answer& answer);
-
-/// What ends each answer, and what makes them unlike; a line each.
-std::vector<std::string> answer_notes(const analysis::Answer& answer);
+/// A row for each system, in the order of their throughput.
+Table summary_table(const analysis::Answer& answer);
+/// Of a search: the range of the edge or else of the throughput, and what limits it.
+Table capacity_table(const analysis::Answer& answer);
+/// Latency and CPU time at the rate that all searched systems were offered.
+Table common_rate_table(const analysis::Answer& answer);
 
 }  // namespace raftperf::report

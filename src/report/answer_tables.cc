@@ -5,9 +5,7 @@
 #include "kubernetes/report/kubernetes_text.h"
 #include "report/answer_parts.h"
 #include "report/capacity_text.h"
-#include "report/cost_table.h"
 #include "report/ranking.h"
-#include "report/set_up.h"
 
 namespace raftperf::report {
 namespace {
@@ -63,59 +61,90 @@ std::vector<Cell> point_cells(const analysis::Point& point, bool cpu) {
   return cells;
 }
 
+/// "rate within p99 10 ms"; the headline has a target of several limits.
+std::string carried_title(const Answer& answer) {
+  const auto& p99 = answer.target.p99_max_ns;
+  return p99 && answer.target == analysis::Target{.p99_max_ns = p99}
+             ? "rate within p99 " + latency_text(p99)
+             : "within the target";
+}
+
+/// A table with a row for each system, built column by column.
+class SystemTable {
+ public:
+  SystemTable(const Answer& answer, std::string title)
+      : answer_(answer), order_(order_by(analysis::Question::kThroughput, answer)) {
+    table_.rows.resize(order_.size());
+    add({{std::move(title), Align::kText}},
+        [](const SystemAnswer& system) { return Cell(system.label, Tone::kStrong); });
+  }
+
+  /// `cells_of` returns one cell, or one for each column.
+  template <typename CellsOf>
+  void add(const std::vector<Column>& columns, const CellsOf& cells_of) {
+    append(table_.columns, columns);
+    for (std::size_t i = 0; i < order_.size(); ++i) {
+      append(table_.rows[i], std::vector<Cell>{cells_of(answer_.systems[order_[i]])});
+    }
+  }
+
+  [[nodiscard]] const Table& table() const { return table_; }
+
+ private:
+  const Answer& answer_;
+  std::vector<std::size_t> order_;
+  Table table_;
+};
+
 }  // namespace
 
-std::vector<Table> answer_tables(const Answer& answer) {
-  const bool cpu = has_cpu(answer);
-  const bool searched = is_searched(answer);
+Table summary_table(const Answer& answer) {
+  SystemTable systems(answer, "system");
+  if (!is_searched(answer)) {
+    const bool cpu = has_cpu(answer);
+    systems.add({{"sustains"}}, carried_cell);
+    systems.add(point_columns(cpu), [cpu](const auto& each) { return point_cells(each.at, cpu); });
+    systems.add({{"valid", Align::kText}}, belief_cell);
+    return systems.table();
+  }
   const bool is_quick = is_throughput_only(answer);
-  Table table{.columns = {{"system", Align::kText}, {searched ? "throughput" : "sustains"}}};
-  using Columns = std::vector<Column>;
-  append(table.columns, is_quick   ? Columns{{"its range, /s"}, {"limit", Align::kText}}
-                        : searched ? Columns{{"sustains"},
-                                             {edge_title(answer.systems.front().per_node_per_s)},
-                                             {"stalled"},
-                                             {"limit", Align::kText}}
-                                   : point_columns(cpu));
-  table.columns.push_back({"valid", Align::kText});
-  Table common{.columns = {{"at " + offered_text(answer.common_per_s.value_or(0)), Align::kText}}};
-  append(common.columns, point_columns(cpu));
-  for (const std::size_t i : order_by(analysis::Question::kThroughput, answer)) {
-    const SystemAnswer& system = answer.systems[i];
-    std::vector<Cell> row{{system.label, Tone::kStrong}};
-    if (searched) {
-      row.push_back(throughput_cell(system));
-    }
-    if (!is_quick) {
-      row.push_back(carried_cell(system));
-    }
-    append(row, is_quick   ? throughput_cells(system)
-                : searched ? capacity_cells(system)
-                           : point_cells(system.at, cpu));
-    row.push_back(belief_cell(system));
-    table.rows.push_back(std::move(row));
-    if (system.common) {
-      common.rows.push_back({Cell(system.label, Tone::kStrong)});
-      append(common.rows.back(), point_cells(*system.common, cpu));
-    }
+  systems.add({{"throughput"}}, throughput_cell);
+  if (!answer.pairs.empty()) {
+    systems.add({{is_quick ? "relative (95 % interval)" : "relative",
+                  is_quick ? Align::kText : Align::kNumber}},
+                [&](const auto& each) { return relative_text(each, answer, is_quick); });
   }
-  std::vector tables{table};
-  if (auto pairs = pair_table(answer)) {
-    tables.push_back(*std::move(pairs));
+  if (answer.common_per_s) {
+    systems.add({{"p50 at " + offered_text(*answer.common_per_s)}}, [](const auto& each) {
+      return latency_text(each.common ? each.common->p50_ns : std::nullopt);
+    });
   }
-  if (auto others = other_targets_table(answer)) {
-    tables.push_back(*std::move(others));
+  if (!is_quick) {
+    systems.add({{carried_title(answer)}}, carried_cell);
   }
-  if (!common.rows.empty()) {
-    tables.push_back(common);
+  return systems.table();
+}
+
+Table capacity_table(const Answer& answer) {
+  SystemTable systems(answer, "system");
+  const Column limit{"limit", Align::kText};
+  if (is_throughput_only(answer)) {
+    systems.add({{"range of the throughput, /s"}, limit}, throughput_cells);
+  } else {
+    systems.add({{edge_title(answer.systems.front().per_node_per_s)}, {"stalled"}, limit},
+                capacity_cells);
   }
-  if (auto costs = common_cost_table(answer)) {
-    tables.push_back(*std::move(costs));
-  }
-  if (auto set_up = set_up_table(answer)) {
-    tables.push_back(*std::move(set_up));
-  }
-  return tables;
+  systems.add({{"valid", Align::kText}}, belief_cell);
+  return is_searched(answer) ? systems.table() : Table();
+}
+
+Table common_rate_table(const Answer& answer) {
+  const bool cpu = has_cpu(answer);
+  SystemTable systems(answer, "at " + offered_text(answer.common_per_s.value_or(0)));
+  systems.add(point_columns(cpu), [cpu](const SystemAnswer& each) {
+    return point_cells(each.common.value_or(analysis::Point()), cpu);
+  });
+  return answer.common_per_s ? systems.table() : Table();
 }
 
 }  // namespace raftperf::report

@@ -35,7 +35,8 @@ SweepRow measured(const char* system, double rate, std::int64_t p99_ms,
 std::string text_of(const std::vector<SweepRow>& rows) {
   const Inputs inputs{.rows = rows};
   Document document;
-  document.sections.push_back(answer_section(Subject(inputs)));
+  document.sections.push_back(
+      {.title = "Summary", .blocks = answer_blocks(Subject(inputs).answer)});
   return text_page(document, Detail::kFull);
 }
 
@@ -110,7 +111,7 @@ TEST(Answer, HasNoColumnsForCpuTimeThatNobodyMeasured) {
 TEST(Answer, TheNextCommandMeasuresTheSameCluster) {
   SweepRow row = measured("etcd", 1000, 2);
   row.durability.clear();
-  EXPECT_TRUE(next_command(analysis::answer({row}), "results").starts_with("search etcd\n"));
+  EXPECT_TRUE(next_command(analysis::answer({row}), "results") == "search etcd");
   row.cluster = "10.0.0.1:2379 10.0.0.2:2379";
   EXPECT_TRUE(next_command(analysis::answer({row}), "results")
                   .starts_with("search etcd --nodes 10.0.0.1:2379,10.0.0.2:2379\n"));

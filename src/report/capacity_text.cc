@@ -104,17 +104,13 @@ std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
     };
   };
   const bool compares = !answer.pairs.empty();
-  add("This machine's CPUs, shared by the client and the nodes, were the limit for",
-      bound_by(Bound::kCores),
-      compares ? " The order therefore reflects CPU cost, and may differ on separate machines."
-               : "");
-  if (compares && sentences.empty()) {
-    add(
-        "This machine's CPUs, shared by the client and the nodes, limited the maximum throughput "
-        "of",
-        [](const SystemAnswer& each) { return each.capacity->throughput_bound == Bound::kCores; },
-        " That order therefore reflects CPU cost, and may differ on separate machines.");
-  }
+  add(
+      "This machine's shared CPUs were the limit for",
+      [&](const SystemAnswer& each) {
+        return bound_by(Bound::kCores)(each) ||
+               (compares && each.capacity->throughput_bound == Bound::kCores);
+      },
+      compares ? " The order may differ on separate machines." : "");
   add("The load generator was the limit for", bound_by(Bound::kClient));
   add("The in-flight limit held back", bound_by(Bound::kInFlight));
   add("This machine's own latency was the limit for", bound_by(Bound::kBaseline));
@@ -159,7 +155,7 @@ std::vector<Cell> throughput_cells(const SystemAnswer& system) {
   return {range_text(*system.capacity->throughput), bound_text(system.capacity->throughput_bound)};
 }
 
-std::optional<Table> other_targets_table(const analysis::Answer& answer) {
+Table other_targets_table(const analysis::Answer& answer) {
   Table table{.columns = {{"edge with", Align::kText}}};
   for (const SystemAnswer& system : answer.systems) {
     if (system.other_targets.empty()) {
@@ -175,7 +171,7 @@ std::optional<Table> other_targets_table(const analysis::Answer& answer) {
       }
     }
   }
-  return table.rows.empty() ? std::nullopt : std::optional(table);
+  return table;
 }
 
 std::vector<std::string> capacity_remarks(const SystemAnswer& system) {

@@ -37,8 +37,8 @@ std::vector<Cell> throughput_cells(const analysis::SystemAnswer& system);
 /// The range of the edge, the stalled time next to it, and its limit.
 std::vector<Cell> capacity_cells(const analysis::SystemAnswer& system);
 
-/// The edge of each searched system at the other targets; none if no search had passes.
-std::optional<Table> other_targets_table(const analysis::Answer& answer);
+/// The edge of each searched system at the other targets; no rows if no search had passes.
+Table other_targets_table(const analysis::Answer& answer);
 
 /// Clauses on the uncertainty of one system's figures.
 std::vector<std::string> capacity_remarks(const analysis::SystemAnswer& system);

@@ -76,7 +76,7 @@ TEST(CapacityText, TheSameTrialsAnswerOtherTargets) {
   for (SweepRow& row : rows) {
     row.p99_ns = 7'000'000;
   }
-  const Table table = other_targets_table(analysis::answer(rows)).value();
+  const Table table = other_targets_table(analysis::answer(rows));
   EXPECT_EQ(table.columns.at(1).title, "p99 up to 5 ms");
   EXPECT_EQ(table.rows.at(0).at(1).text, "< 9,000/s");
   EXPECT_EQ(table.rows.at(0).at(3).text, "10,000/s");
@@ -157,7 +157,7 @@ TEST(CapacityText, ATieAtTheTopLeavesTheOtherRanksAndOneShortSentence) {
       << sentence;
   EXPECT_TRUE(sentence.ends_with(" With p99 up to 10 ms, a and b cannot be told apart."))
       << sentence;
-  EXPECT_EQ(pair_table(answer).value().rows.size(), 3 * (1 + 5U));
+  EXPECT_EQ(pair_table(answer).rows.size(), 3 * (1 + 5U));
 }
 
 /// Five rounds at the common rate.
@@ -200,7 +200,7 @@ TEST(CapacityText, AnswersThatDisagreeComeWithTheirCause) {
   EXPECT_EQ(json["systems"][0]["max_throughput"]["rank_range"]["best"], 2);
   EXPECT_EQ(json["systems"][1]["stalled_share"], 0.02);
   EXPECT_EQ(json["pairs"][0]["p50"]["standing"], "better");
-  EXPECT_EQ(ranking_table(answer).value().rows.at(0).at(0).text, "a");
+  EXPECT_EQ(std::get<Table>(answer_blocks(answer).front().content).rows.at(0).at(0).text, "a");
 }
 
 TEST(CapacityText, ThreeCleanSecondsConfirmNoRate) {
@@ -371,7 +371,7 @@ TEST(CapacityText, ASystemThatWasStillWarmingUpIsSuspectAndCannotLose) {
   EXPECT_FALSE(answer.contrast(0, 1, Question::kEdge).decided());
   EXPECT_FALSE(answer.contrast(0, 1, Question::kThroughput).decided());
   EXPECT_EQ(rank_text(answer.systems[1]), "1-2");
-  EXPECT_TRUE(pair_table(answer).value().rows.at(1).at(1).text.starts_with("at most "));
+  EXPECT_TRUE(pair_table(answer).rows.at(1).at(1).text.starts_with("at most "));
 }
 
 TEST(CapacityText, ASystemThatWasStillWarmingUpCanWin) {

@@ -16,8 +16,7 @@ bool is_shown(const CostFigure& figure, CostFigure::Group group) {
   return figure.group == group && figure.quantity != CostFigure::Quantity::kCpu;
 }
 
-/// Returns whether it has any figure.
-bool add_group(const analysis::Answer& answer, CostFigure::Group group, Table& table) {
+void add_group(const analysis::Answer& answer, CostFigure::Group group, Table& table) {
   std::vector<std::vector<Cell>> rows{{Cell(group_title(group))}};
   bool any = false;
   for (const analysis::SystemAnswer& system : answer.systems) {
@@ -35,21 +34,20 @@ bool add_group(const analysis::Answer& answer, CostFigure::Group group, Table& t
   if (any) {
     table.rows.insert(table.rows.end(), rows.begin(), rows.end());
   }
-  return any;
 }
 
 }  // namespace
 
-std::optional<Table> common_cost_table(const analysis::Answer& answer) {
+Table common_cost_table(const analysis::Answer& answer) {
   Table table{.columns = {{"at " + offered_text(answer.common_per_s.value_or(0)), Align::kText}}};
   for (const CostFigure& figure : kCostFigures) {
     if (is_shown(figure, CostFigure::Group::kLeader)) {
       table.columns.push_back({quantity_title(figure.quantity)});
     }
   }
-  const bool leaders = add_group(answer, CostFigure::Group::kLeader, table);
-  const bool followers = add_group(answer, CostFigure::Group::kFollower, table);
-  return leaders || followers ? std::optional(table) : std::nullopt;
+  add_group(answer, CostFigure::Group::kLeader, table);
+  add_group(answer, CostFigure::Group::kFollower, table);
+  return table;
 }
 
 }  // namespace raftperf::report

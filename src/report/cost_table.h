@@ -8,8 +8,8 @@
 
 namespace raftperf::report {
 
-/// What an operation costs each system at the common rate, beyond its CPU time. Nothing without
+/// What an operation costs each system at the common rate, beyond its CPU time. No rows without
 /// such a rate or any figure.
-std::optional<Table> common_cost_table(const analysis::Answer& answer);
+Table common_cost_table(const analysis::Answer& answer);
 
 }  // namespace raftperf::report

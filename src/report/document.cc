@@ -180,7 +180,8 @@ class Writer {
   }
 
   void operator()(const Field& line) {
-    (*this)(fmt::format("{} {}", line.label, fmt::join(line.parts, "; ")));
+    html_ += fmt::format("<dl><dt>{}</dt><dd>{}</dd></dl>\n", escape_html(line.label),
+                         escape_html(fmt::format("{}", fmt::join(line.parts, "; "))));
   }
 
   void operator()(const Notes& notes) {
@@ -285,17 +286,23 @@ class Writer {
 
  private:
   void write(const Section& section, const std::string& suffix) {
-    const std::string title =
-        section.group.empty() ? "" : fmt::format("<h3>{}</h3>", escape_html(section.title));
-    html_ += fmt::format("<section id=\"{}{}\">{}\n", section.id, suffix,
-                         section.collapsed ? "<details><summary>" + title + "</summary>" : title);
+    std::string title = fmt::format("<h3>{}</h3>", escape_html(section.title));
+    html_ += fmt::format("<section id=\"{}{}\">\n", section.id, suffix);
+    html_ +=
+        section.collapsed ? "<details><summary>" + std::exchange(title, "") + "</summary>" : "";
+    std::string fold;
     for (const Block& block : section.blocks) {
-      html_ += block.fold.empty()
-                   ? ""
-                   : fmt::format("<details><summary>{}</summary>\n", escape_html(block.fold));
+      // The opening section begins with its charts, which have their own titles.
+      if (!section.group.empty() || std::holds_alternative<Table>(block.content)) {
+        html_ += std::exchange(title, "");
+      }
+      if (block.fold != fold) {
+        html_ += std::exchange(fold, block.fold).empty() ? "" : "</details>\n";
+        html_ += fold.empty() ? "" : "<details><summary>" + escape_html(fold) + "</summary>\n";
+      }
       std::visit(*this, block.content);
-      html_ += block.fold.empty() ? "" : "</details>\n";
     }
+    html_ += fold.empty() ? "" : "</details>\n";
     html_ += section.collapsed ? "</details></section>\n" : "</section>\n";
   }
 

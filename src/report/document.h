@@ -65,6 +65,7 @@ struct Field {
 struct Block {
   std::variant<Paragraph, Notes, Table, Figures, Download, Link, Excerpt, Field> content;
   std::string fold{};  ///< If not empty, the page shows this title and opens on a click.
+  Detail level = Detail::kSummary;  ///< From which it is printed.
 };
 
 using Blocks = std::vector<Block>;
@@ -80,7 +81,29 @@ inline Blocks operator+(Blocks blocks, Blocks more) {
 inline Blocks field(std::string_view label, std::vector<std::string> parts) {
   return {{Field{.label = std::string(label), .parts = std::move(parts)}}};
 }
-inline Blocks table_block(Table table) { return {{std::move(table)}}; }
+/// A line for each text that is not empty, the first with the label.
+inline Blocks fields(std::string_view label, const std::vector<std::string>& texts) {
+  Blocks blocks;
+  for (const std::string& text : texts) {
+    blocks += text.empty() ? Blocks() : field(blocks.empty() ? label : "", {text});
+  }
+  return blocks;
+}
+/// Empty for a table without rows.
+inline Blocks table_block(Table table) {
+  return table.rows.empty() ? Blocks() : Blocks{{std::move(table)}};
+}
+/// Leaves them to `--verbose` and the page, which folds them if they have a `title`.
+inline Blocks details(Blocks blocks, const std::string& title = "") {
+  for (Block& block : blocks) {
+    block.level = Detail::kFull;
+    block.fold = block.fold.empty() ? title : block.fold;
+  }
+  return blocks;
+}
+inline Blocks details_unless(bool matters, Blocks blocks) {
+  return matters ? std::move(blocks) : details(std::move(blocks));
+}
 
 struct Section {
   std::string title;

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "report/partition_table.h"
+#include "base/files.h"
 #include "report/run_details.h"
 #include "report/scorecard.h"
 #include "report/sections.h"
@@ -36,26 +36,32 @@ Table with_bars(const Subject& subject, const analysis::Scorecard& card) {
 
 }  // namespace
 
-Section faults_section(const Subject& subject) {
-  Section section{.title = "Fault scorecard", .id = "faults"};
-  if (const auto card = analysis::scorecard(subject.inputs.rows); !card.empty()) {
-    section.add(with_bars(subject, card));
-    section.add(Notes{scorecard_notes(card)});
-    if (Table partitions = partition_table(card); !partitions.rows.empty()) {
-      section.add(std::move(partitions));
-      section.add(Notes{partition_notes(card)});
+Section failures_section(const Subject& subject) {
+  constexpr std::size_t kFailedRunsMax = 10;
+  Section section{.title = "Failures", .id = "failures"};
+  const bool is_alone = subject.inputs.rows.size() == 1;
+  std::size_t shown = 0;
+  for (const RunInput& run : subject.inputs.runs) {
+    if (run.record.failures.empty() || ++shown > kFailedRunsMax) {
+      continue;
+    }
+    for (const record::FailureRecord& failure : run.record.failures) {
+      const std::string where =
+          is_alone ? "" : fmt::format("{}, run {}: ", run.row.system, run.row.folder);
+      section.add(Excerpt{.title = where + failure.detail, .lines = failure.log});
+    }
+    for (const std::filesystem::path& log : entries_of(run.folder / "logs")) {
+      section.add(Link{.label = log.filename().string(), .file = log});
     }
   }
   return section;
 }
 
-Section fault_totals_section(const Subject& subject) {
-  Section section{.title = "Elections and lost writes", .id = "fault-totals"};
-  if (const auto card = analysis::scorecard(subject.inputs.rows); !card.empty()) {
-    section.add(
-        Paragraph("Totals of all repeats; catch-up is the median. Unknown operations may have been "
-                  "applied. Lost writes were acknowledged and missing afterwards."));
-    section.add(scorecard_details(card));
+Section faults_section(const Subject& subject) {
+  const auto card = analysis::scorecard(subject.inputs.rows);
+  Section section{.title = "Fault scorecard", .id = "faults", .blocks = scorecard_blocks(card)};
+  if (!card.empty()) {
+    section.blocks.front().content = with_bars(subject, card);
   }
   return section;
 }

@@ -30,7 +30,9 @@ class Printer {
   }
   std::string operator()(const Field& each) const {
     return is_markdown_
-               ? "- " + text(fmt::format("{} {}", each.label, fmt::join(each.parts, "; ")), 0)
+               ? "- " + text(fmt::format("{}{}{}", each.label, each.label.empty() ? "" : ": ",
+                                         fmt::join(each.parts, "; ")),
+                             0)
                : line(each.label, each.parts);
   }
   std::string operator()(const Excerpt& excerpt) const {
@@ -70,15 +72,14 @@ void add_after_blank_line(std::string& text, const std::string& part) {
   text += (text.empty() || part.empty() ? "" : "\n") + part;
 }
 
-bool is_field(const Block& block) { return std::holds_alternative<Field>(block.content); }
-
 bool is_shown(const Block& block, Detail detail) {
   const auto* table = std::get_if<Table>(&block.content);
   if (table != nullptr || std::holds_alternative<Paragraph>(block.content)) {
     return detail == Detail::kFull ||
            (table != nullptr && table->place == Table::Place::kEverywhere);
   }
-  return std::holds_alternative<Notes>(block.content);
+  return std::holds_alternative<Notes>(block.content) ||
+         std::holds_alternative<Field>(block.content);
 }
 
 }  // namespace
@@ -90,27 +91,38 @@ Document concluding(const conclude::Conclusion& conclusion, std::vector<Section>
           .sections = std::move(sections)};
 }
 
-std::string printed(const Blocks& blocks, Format format) {
-  // The lines of a summary form one block with the tables among them.
-  const bool is_dense = format == Format::kText && std::ranges::any_of(blocks, is_field);
+std::string printed(const Blocks& blocks, Format format, Detail detail) {
+  const Printer printer(format);
   std::string text;
+  std::string fold;
+  bool follows_field = false;
   for (const Block& block : blocks) {
-    const std::string part = std::visit(Printer(format), block.content);
-    if (is_dense) {
+    const std::string part = std::visit(printer, block.content);
+    if (block.level > detail || part.empty()) {
+      continue;
+    }
+    if (std::exchange(fold, block.fold) != block.fold && !fold.empty()) {
+      add_after_blank_line(text, printer(fold));
+      follows_field = false;
+    }
+    const auto* line = std::get_if<Field>(&block.content);
+    const bool is_footnote = line != nullptr && line->label.empty() && format == Format::kText;
+    if (line != nullptr && (follows_field || is_footnote)) {
       text += part;
     } else {
       add_after_blank_line(text, part);
     }
+    follows_field = line != nullptr;
   }
   return text;
 }
 
-std::string printed(const Document& document, Format format) {
+std::string printed(const Document& document, Format format, Detail detail) {
   const Printer printer(format);
   std::string text = printer.opening(document);
   add_after_blank_line(text, document.conditions.empty() ? "" : printer(document.conditions));
   for (const Section& section : document.sections) {
-    const std::string blocks = printed(section.blocks, format);
+    const std::string blocks = printed(section.blocks, format, detail);
     if (!section.title.empty() && !blocks.empty() && format == Format::kText) {
       add_after_blank_line(text, section.title + "\n");
     }
@@ -127,12 +139,13 @@ std::string text_page(const Document& document, Detail detail) {
     std::ranges::copy_if(section.blocks, std::back_inserter(part.blocks),
                          [detail](const Block& block) { return is_shown(block, detail); });
     if (std::ranges::any_of(part.blocks, [](const Block& block) {
-          return std::holds_alternative<Table>(block.content);
+          return std::holds_alternative<Table>(block.content) ||
+                 std::holds_alternative<Field>(block.content);
         })) {
       shown.sections.push_back(std::move(part));
     }
   }
-  std::string text = printed(shown);
+  std::string text = printed(shown, Format::kText, detail);
   text += text.empty() ? "" : "\n";
   for (const Document& other : document.others) {
     text += text_page(other, detail);

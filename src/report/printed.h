@@ -16,10 +16,12 @@ enum class Format : std::uint8_t { kText, kMarkdown };
 /// What a command prints: its conclusion, and these sections.
 Document concluding(const conclude::Conclusion& conclusion, std::vector<Section> sections = {});
 
-std::string printed(const Document& document, Format format = Format::kText);
-std::string printed(const Blocks& blocks, Format format = Format::kText);
+std::string printed(const Document& document, Format format = Format::kText,
+                    Detail detail = Detail::kFull);
+std::string printed(const Blocks& blocks, Format format = Format::kText,
+                    Detail detail = Detail::kFull);
 
-/// Of a whole report, the sections that have tables. Their explanations are part of the full
+/// Of a whole report, the sections that have figures. Their explanations are part of the full
 /// detail.
 std::string text_page(const Document& document, Detail detail = Detail::kSummary);
 

@@ -26,7 +26,6 @@ using Positions = std::vector<std::size_t>;
 
 constexpr std::size_t kAllPairsUpTo = 3;  // Systems.
 constexpr std::size_t kListedMax = 3;
-constexpr double kBarColumns = 32;
 
 Positions ranked_in(Question question, const Answer& answer) {
   Positions order = order_by(question, answer);
@@ -247,18 +246,15 @@ std::string ranking_sentences(const Answer& answer) {
   return missing.empty() ? text : fmt::format("{} Not compared: {}.", text, listed(missing));
 }
 
-std::optional<Table> ranking_table(const Answer& answer) {
-  Table table{
-      .columns = {{"", Align::kText}, {"relative throughput", Align::kText}, {"", Align::kText}}};
-  for (const auto& [system, contrast] : relative_throughputs(answer)) {
-    const auto length = std::lround(std::min(*contrast.change, 1.25) * kBarColumns);
-    table.rows.push_back({system->label, std::string(static_cast<std::size_t>(length), '#'),
-                          table.rows.empty() ? factor_text(1) : ratio_text(contrast)});
-  }
-  return table.rows.empty() ? std::nullopt : std::optional(table);
+std::string relative_text(const SystemAnswer& system, const Answer& answer, bool with_interval) {
+  const std::vector<Relative> all = relative_throughputs(answer);
+  const auto found = std::ranges::find(all, &system, &Relative::system);
+  return found == all.end()                      ? "-"
+         : found != all.begin() && with_interval ? ratio_text(found->contrast)
+                                                 : factor_text(*found->contrast.change);
 }
 
-std::optional<Table> pair_table(const Answer& answer) {
+Table pair_table(const Answer& answer) {
   Table table{.columns = {{"ratio", Align::kText}, {"95 % interval"}, {"verdict", Align::kText}}};
   for (const Question question : analysis::kQuestions) {
     const Positions order = ranked_in(question, answer);
@@ -276,7 +272,7 @@ std::optional<Table> pair_table(const Answer& answer) {
       }
     }
   }
-  return table.rows.empty() ? std::nullopt : std::optional(table);
+  return table;
 }
 
 std::vector<std::string> ranking_notes(const Answer& answer) {

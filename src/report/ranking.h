@@ -24,11 +24,12 @@ std::string throughput_sentence(const analysis::Answer& answer);
 /// differ if they do. REQUIRES: the answer has pairs.
 std::string ranking_sentences(const analysis::Answer& answer);
 
-/// The throughput of each system relative to the first, as bars for a terminal; none without pairs.
-std::optional<Table> ranking_table(const analysis::Answer& answer);
+/// The throughput of a system relative to that of the first; "-" if they were not compared.
+std::string relative_text(const analysis::SystemAnswer& system, const analysis::Answer& answer,
+                          bool with_interval);
 
 /// For each question the ratios, with intervals and verdicts; of many systems, only of neighbours.
-std::optional<Table> pair_table(const analysis::Answer& answer);
+Table pair_table(const analysis::Answer& answer);
 
 /// Where the ratios come from.
 std::vector<std::string> ranking_notes(const analysis::Answer& answer);

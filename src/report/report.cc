@@ -162,69 +162,55 @@ std::string shared_text(const Inputs& inputs) {
                      versions.empty() ? "" : " Measured: " + versions + ".");
 }
 
-/// The answer as a page shows it: systems in their colours, rates as bars, and the chart that all
-/// of it is read from.
-Section opening_section(const Subject& subject) {
-  Section section = answer_section(subject);
-  Section opening{.title = section.title, .id = section.id};
+/// The answer as a page shows it: its two charts first, systems in their colours, rates as bars.
+void illustrate(const Subject& subject, Blocks& answer) {
   const auto& systems = subject.answer.systems;
-  bool is_first = true;
-  for (Block& block : section.blocks) {
-    auto* table = std::get_if<Table>(&block.content);
-    if (table != nullptr && std::exchange(is_first, false)) {
-      double highest = 0;
-      for (const analysis::SystemAnswer& system : systems) {
-        highest = std::max(highest, headline_rate(system).value_or(0));
-      }
-      const auto order = order_by(analysis::Question::kThroughput, subject.answer);
-      for (std::size_t i = 0; i < order.size(); ++i) {
-        const analysis::SystemAnswer& system = systems[order[i]];
-        const std::string colour = subject.colour_of(system.conditions.system);
-        table->rows[i].front().colour = colour;
-        if (table->columns[1].title == "sustains") {  // The throughput has its own chart.
-          table->rows[i][1].colour = headline_rate(system) ? colour : "";
-          table->rows[i][1].share = headline_rate(system).value_or(0) / std::max(1.0, highest);
-        }
-      }
-      if (Figures ranking = ranking_chart(subject); !ranking.empty()) {
-        opening.add(std::move(ranking));
-      }
-      opening.blocks.push_back(std::move(block));
-      if (Figures chart = answer_chart(subject); !chart.empty()) {
-        opening.add(std::move(chart));
-      }
-    } else {
-      opening.blocks.push_back(std::move(block));
+  auto& table = std::get<Table>(answer.front().content);
+  double highest = 1;
+  for (const analysis::SystemAnswer& system : systems) {
+    highest = std::max(highest, headline_rate(system).value_or(0));
+  }
+  const auto order = order_by(analysis::Question::kThroughput, subject.answer);
+  for (std::size_t i = 0; i < order.size(); ++i) {
+    const analysis::SystemAnswer& system = systems[order[i]];
+    const std::string colour = subject.colour_of(system.conditions.system);
+    table.rows[i].front().colour = colour;
+    if (table.columns[1].title == "sustains") {  // The throughput has its own chart.
+      table.rows[i][1].colour = headline_rate(system) ? colour : "";
+      table.rows[i][1].share = headline_rate(system).value_or(0) / highest;
     }
   }
-  return opening;
+  answer = Blocks{{ranking_chart(subject)}, {answer_chart(subject)}} + answer;
 }
 
-/// `rates` is the section on sustained rates. It is left out where the best value is the answer.
-std::vector<Section> answer_sections(const Subject& subject, Section (*rates)(const Subject&)) {
-  const ValueComparisons comparisons = analysis::compare_values(subject.inputs.rows);
+/// The sustained rates are left out where the best value is the answer.
+std::vector<Section> answer_sections(const std::vector<SweepRow>& rows,
+                                     const analysis::Answer& answer) {
+  const ValueComparisons comparisons = analysis::compare_values(rows);
   std::vector<Section> sections;
-  if (!values_lead(comparisons, subject.answer)) {
-    sections = sections_of(subject, {rates});
+  if (!values_lead(comparisons, answer) && !answer.systems.empty()) {
+    sections.push_back({.title = "Summary", .id = "answer", .blocks = answer_blocks(answer)});
   }
   if (!comparisons.empty()) {
-    sections.push_back(values_section(comparisons, subject.answer));
+    sections.push_back(values_section(comparisons, answer));
   }
   return sections;
 }
 
+conclude::Conclusion conclusion_of(const std::vector<SweepRow>& rows,
+                                   const analysis::Answer& answer) {
+  if (const auto comparisons = analysis::compare_values(rows); values_lead(comparisons, answer)) {
+    return conclusion_of(answer.statements, values_sentence(comparisons));
+  }
+  return answer.systems.empty()
+             ? conclusion_of(answer.statements, scorecard_sentence(analysis::scorecard(rows)))
+             : answer_conclusion(answer);
+}
+
 conclude::Conclusion conclusion_of(const Subject& subject) {
-  if (is_single_run(subject.inputs)) {
-    return run_conclusion(subject.inputs.runs.front().record, subject.answer.target);
-  }
-  if (const auto comparisons = analysis::compare_values(subject.inputs.rows);
-      values_lead(comparisons, subject.answer)) {
-    return conclusion_of(subject.answer.statements, values_sentence(comparisons));
-  }
-  return subject.answer.systems.empty()
-             ? conclusion_of(subject.answer.statements,
-                             scorecard_sentence(analysis::scorecard(subject.inputs.rows)))
-             : answer_conclusion(subject.answer);
+  return is_single_run(subject.inputs)
+             ? run_conclusion(subject.inputs.runs.front().record, subject.answer.target)
+             : conclusion_of(subject.inputs.rows, subject.answer);
 }
 
 using Makers = std::initializer_list<Section (*)(const Subject&)>;
@@ -242,18 +228,13 @@ void add_group(const Subject& subject, std::vector<Section>& sections, const cha
 
 /// What happened in the run and why, in place of what only several loads can show.
 std::vector<Section> single_run_sections(const Subject& subject) {
-  std::vector<Section> sections =
-      sections_of(subject, {failures_section, run_timeline_section, result_section});
-  const auto add = [&](const char* group, Makers open, Makers collapsed) {
-    add_group(subject, sections, group, open, collapsed);
-  };
-  add("Faults", {faults_section, linearizability_section},
-      {fault_totals_section, fault_events_section});
-  add("Diagnosis", {stalls_section, node_cost_section, flamegraphs_section}, {cpu_section});
-  add("Throughput and latency", {steps_section},
-      {percentiles_section, reads_section, errors_section});
-  add("Validity", {measured_section}, {});
-  add("Data", {}, {workload_section, environment_section, rows_section});
+  std::vector<Section> sections = sections_of(subject, {failures_section, run_timeline_section});
+  for (Section& topic : run_topics(subject.inputs.runs.front().record, subject.answer.target)) {
+    sections.emplace_back(std::move(topic)).group = "Result";
+  }
+  add_group(subject, sections, "Faults", {faults_section, linearizability_section}, {});
+  add_group(subject, sections, "Data", {flamegraphs_section},
+            {percentiles_section, cpu_section, environment_section, rows_section});
   return sections;
 }
 
@@ -262,24 +243,29 @@ std::vector<Section> grouped_sections(const Subject& subject) {
     return single_run_sections(subject);
   }
   std::vector<Section> sections = sections_of(subject, {failures_section});
-  std::ranges::move(answer_sections(subject, opening_section), std::back_inserter(sections));
+  for (Section& section : answer_sections(subject.inputs.rows, subject.answer)) {
+    if (section.id == "answer") {
+      illustrate(subject, section.blocks);
+    }
+    sections.push_back(std::move(section));
+  }
   const auto add = [&](const char* group, Makers open, Makers collapsed) {
     add_group(subject, sections, group, open, collapsed);
   };
   const auto add_faults = [&] {
     add("Faults", {faults_section, linearizability_section, fault_timelines_section},
-        {fault_totals_section, fault_events_section});
+        {fault_events_section});
   };
   const bool faults_lead = sections.empty() || sections.back().id == "failures";
   if (faults_lead) {
     add_faults();
   }
   constexpr const char* kThroughput = "Throughput and latency";
-  add(kThroughput, {steps_section, latency_section}, {});
+  add(kThroughput, {steps_section}, {latency_section});
   if (subject.names.empty()) {
     add(kThroughput, {closed_section, seconds_section}, {percentiles_section});
   } else {
-    add(kThroughput, {percentiles_section}, {seconds_section, closed_section});
+    add(kThroughput, {}, {percentiles_section, seconds_section, closed_section});
   }
   add(kThroughput, {},
       {reads_section, carried_section, errors_section, comparisons_section, comfort_section,
@@ -327,9 +313,25 @@ Document make_report(const Inputs& inputs, const analysis::Target& target) {
   return document;
 }
 
+Document make_summary(const std::vector<SweepRow>& rows, const analysis::Answer& answer,
+                      Format format) {
+  Section all;
+  for (Section& section : answer_sections(rows, answer)) {
+    all.blocks += std::move(section.blocks);
+  }
+  return concluding(conclusion_of(rows, answer),
+                    {all,
+                     {.title = "Fault scorecard",
+                      .blocks = scorecard_blocks(analysis::scorecard(rows), format)}});
+}
+
 Document make_analysis(const Subject& subject) {
   Document document = concluding(conclusion_of(subject));
-  document.sections = answer_sections(subject, answer_section);
+  if (is_single_run(subject.inputs)) {
+    document.sections = run_topics(subject.inputs.runs.front().record, subject.answer.target);
+    return document;
+  }
+  document.sections = answer_sections(subject.inputs.rows, subject.answer);
   std::ranges::move(
       sections_of(subject, {faults_section, steps_section, comfort_section, knee_section,
                             sensitivity_section, cost_section, rates_section}),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "report/document.h"
+#include "report/printed.h"
 #include "report/subject.h"
 
 namespace raftperf::report {
@@ -15,5 +15,9 @@ Document make_report(const Inputs& inputs,
 /// The sections of a report that say how much load is carried, within the target and in comfort;
 /// without any if no rate was measured that can be analysed.
 Document make_analysis(const Subject& subject);
+
+/// What a command prints about its rows: rates, the best value of a setting, and faults.
+Document make_summary(const std::vector<analysis::SweepRow>& rows, const analysis::Answer& answer,
+                      Format format = Format::kText);
 
 }  // namespace raftperf::report

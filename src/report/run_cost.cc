@@ -221,9 +221,9 @@ Blocks member_lines(const Nodes& nodes) {
 Blocks run_cost_text(const record::RunRecord& record, std::optional<double> client_cpu_us) {
   const Nodes& nodes = record.cost;
   Blocks text = member_lines(nodes) + slow_disk_line(nodes) + slow_syncs_line(nodes) +
-                maintenance_lines(record) + memory_line(nodes, record.window.measure_s);
+                maintenance_lines(record) + details(memory_line(nodes, record.window.measure_s));
   if (std::ranges::any_of(nodes, has_figure)) {
-    return text + cost_table(nodes, client_cpu_us) + unknown_lines(nodes);
+    return text + details(cost_table(nodes, client_cpu_us) + unknown_lines(nodes));
   }
   if (!client_cpu_us) {
     return text;
@@ -233,7 +233,7 @@ Blocks run_cost_text(const record::RunRecord& record, std::optional<double> clie
   if (!nodes.empty() && !nodes.front().unknown.empty()) {
     parts.push_back("nodes -: " + printable_text(nodes.front().unknown.front().reason));
   }
-  return text + field("cost per op", parts);
+  return text + details(field("cost per op", parts));
 }
 
 }  // namespace raftperf::report

@@ -22,6 +22,7 @@
 #include "report/run_conclusion.h"
 #include "report/run_cost.h"
 #include "report/run_details.h"
+#include "report/sections.h"
 #include "report/stall_text.h"
 #include "report/terminal.h"
 #include "report/wait_text.h"
@@ -212,9 +213,6 @@ Blocks generator(const RunRecord& record) {
     return table;
   };
   const Table table = in("us", micros_text);
-  if (table.rows.empty()) {
-    return {};
-  }
   return table_block(to_text(table).find('\n') <= kColumns ? table : in("ms", millis_text));
 }
 
@@ -231,6 +229,7 @@ Blocks failures(const RunRecord& record, const SweepRow& row) {
   add_failures(row, &record, counts);
   std::vector<std::string> parts{failed_text(record.books) +
                                  (counts.empty() ? "" : ": " + failures_text(counts))};
+  Blocks text = field("failed", std::exchange(parts, {}));
   if (record.reads && record.writes && record.writes->books.scheduled > 0) {
     parts.push_back("reads: " + failed_text(record.reads->books));
     parts.push_back("writes: " + failed_text(record.writes->books));
@@ -238,29 +237,26 @@ Blocks failures(const RunRecord& record, const SweepRow& row) {
   for (const record::VerbRecord& each : record.verbs) {
     parts.push_back(printable_text(each.verb) + ": " + failed_text(each.part.books));
   }
-  return field("failed", parts);
+  return parts.empty() ? text : text + details_unless(!counts.empty(), field("", parts));
 }
 
 Blocks outage(const RunRecord& record) {
-  const std::string text = outage_text(record);
   const std::vector<std::string> nodes = node_event_parts(record);
-  return (text.empty() ? Blocks() : field("outage", {text})) +
+  return fields("outage", {outage_text(record)}) +
          (nodes.empty() ? Blocks() : field("nodes", nodes));
 }
 
 /// Why it was no more, or no quicker. A person asks that only of a run that missed something.
-Blocks bottleneck(const RunRecord& record, const SweepRow& row, const analysis::Target& target,
-                  Detail detail) {
+Blocks bottleneck(const RunRecord& record, const SweepRow& row, const analysis::Target& target) {
   const bool is_missed = record.load.status == LoadStatus::kOverloaded ||
                          !analysis::tail_of(row).beyond(target).empty() ||
                          !analysis::judge_run(record, target).missed.empty();
-  const bool is_asked = is_missed || detail == Detail::kFull;
   // A periodic stall would miss the target at another rate.
   const bool has_period = record.stalls && record.stalls->period_s;
-  return (is_asked || has_period ? stall_lines(record) : Blocks()) +
-         (is_asked && record.bottleneck && !is_limited_by_stalls(record)
-              ? field("bottleneck", {record.bottleneck->detail})
-              : Blocks());
+  return details_unless(is_missed, record.bottleneck && !is_limited_by_stalls(record)
+                                       ? field("bottleneck", {record.bottleneck->detail})
+                                       : Blocks()) +
+         details_unless(is_missed || has_period, stall_lines(record));
 }
 
 /// That has the time of a change of the members; its event says only when it was noticed.
@@ -303,10 +299,10 @@ Blocks cluster(const RunRecord& record) {
   const auto term_text = [](const std::optional<std::uint64_t>& term) {
     return term.value_or(0) > 0 ? std::to_string(term.value_or(0)) : "unknown";
   };
+  const std::string nodes =
+      fmt::format("{} node{}, {}", record.cluster.nodes.size(),
+                  record.cluster.nodes.size() == 1 ? "" : "s", record.cluster.placement);
   std::vector<std::string> parts;
-  parts.push_back(fmt::format("{} node{}, {}", record.cluster.nodes.size(),
-                              record.cluster.nodes.size() == 1 ? "" : "s",
-                              record.cluster.placement));
   if (record.cluster.leader_at_start) {
     parts.push_back(fmt::format("leader node{}, term {}", *record.cluster.leader_at_start,
                                 term_text(record.cluster.term_at_start)));
@@ -320,34 +316,25 @@ Blocks cluster(const RunRecord& record) {
   } else if (!record.cluster.nodes.empty()) {
     parts.emplace_back("leader unknown");
   }
-  const std::string& version = record.cluster.version;
-  return field("cluster", parts) +
-         (version.empty() ? Blocks() : field("version", {printable_text(version)}));
+  return field("cluster", {nodes, "durability " + record.durability}) +
+         details_unless(record.cluster.leader_changes > 0,
+                        parts.empty() ? Blocks() : field("", parts)) +
+         details(fields("version", {printable_text(record.cluster.version)}));
 }
 
 Blocks workload(const RunRecord& record) {
   std::vector<std::string> parts = workload_parts(record);
-  parts.insert(
-      parts.end(),
-      {fmt::format("profile {}", record.profile),
-       record.request_bytes   ? fmt::format("{} B per request", *record.request_bytes)
-       : record.verbs.empty() ? "request size unknown"
-                              : "requests of several sizes",
-       fmt::format("durability {}", record.durability), fmt::format("driver {}", record.driver)});
+  parts.insert(parts.end(),
+               {fmt::format("profile {}", record.profile),
+                record.request_bytes   ? fmt::format("{} B per request", *record.request_bytes)
+                : record.verbs.empty() ? "request size unknown"
+                                       : "requests of several sizes",
+                fmt::format("driver {}", record.driver)});
   return field("workload", parts);
-}
-
-Blocks misses(const RunRecord& record) {
-  const std::string text = misses_text(record);
-  return text.empty() ? Blocks() : field("misses", {text});
 }
 
 Blocks network(const RunRecord& record) {
   return record.network ? field("round trip", network_parts(record)) : Blocks();
-}
-
-Blocks faults(const RunRecord& record) {
-  return record.faults.empty() ? Blocks() : table_block(fault_table(record));
 }
 
 Blocks history(const RunRecord& record) {
@@ -422,34 +409,42 @@ double failed_share(const load::Books& books) {
   return due > 0 ? 1 - static_cast<double>(books.ok) / due : 0;
 }
 
+std::vector<Section> run_topics(const RunRecord& record, const analysis::Target& target) {
+  const SweepRow row = analysis::sweep_row(record);
+  std::vector<Section> topics{
+      {"Faults", "fault-events", table_block(fault_table(record))},
+      {"Load steps", "steps", steps(record, target)},
+      {"Latency", "result", responses(record) + wait_lines(record) + object_blocks(record)},
+      {"Throughput", "throughput",
+       rates(record) + auto_warmup(record) + failures(record, row) +
+           details_unless(record.counts.misses > 0, fields("misses", {misses_text(record)})) +
+           details_unless(record.load.status == LoadStatus::kOverloaded,
+                          judgement("load", record.load)) +
+           outage(record) + events(record)},
+      {"Stalls", "stalls", bottleneck(record, row, target)},
+      {"Cost", "node-cost",
+       sizing_blocks(row) + run_cost_text(record, row.client_cpu_us) + flamegraph_lines(record)},
+      {"Set-up", "workload",
+       cluster(record) + network(record) + details(workload(record) + model_blocks(record))},
+      {"Safety", "safety", safety(record) + history(record)},
+      {"Measurement", "measured",
+       details_unless(record.rig.status != RigStatus::kValid,
+                      judgement("measurement", record.rig)) +
+           details(notes(record.rig) + generator(record) + books(record) + counts(record) +
+                       client(record) + floor(record),
+                   "Load generator")}};
+  std::erase_if(topics, [](const Section& topic) { return topic.blocks.empty(); });
+  return topics;
+}
+
 std::string run_summary(const RunRecord& record, const analysis::Target& target, Detail detail,
                         conclude::Statements of_command) {
-  const bool is_full = detail == Detail::kFull;
-  const bool is_valid = record.rig.status == RigStatus::kValid;
-  const bool is_carried = record.load.status == LoadStatus::kCarried;
-  const SweepRow row = analysis::sweep_row(record);
-  Blocks text = responses(record) + rates(record) + auto_warmup(record) + failures(record, row) +
-                wait_lines(record) + object_blocks(record) + misses(record) +
-                bottleneck(record, row, target, detail) + outage(record) + events(record) +
-                sizing_blocks(row) + run_cost_text(record, row.client_cpu_us) + workload(record) +
-                model_blocks(record) + cluster(record) + network(record) + safety(record) +
-                history(record) + flamegraph_lines(record);
-  if (is_full || !is_valid) {
-    text += judgement("measurement", record.rig) + (is_full ? notes(record.rig) : Blocks()) +
-            generator(record);
+  Section all;
+  for (Section& topic : run_topics(record, target)) {
+    all.blocks += std::move(topic.blocks);
   }
-  if (is_full || !is_carried) {
-    // Failures are the expected result of a planned fault.
-    text += record.load.status == LoadStatus::kFaulted && !is_full ? field("load", {"FAULTED"})
-                                                                   : judgement("load", record.load);
-  }
-  if (is_full) {
-    text += books(record) + counts(record) + client(record) + floor(record);
-  }
-  return printed(concluding(run_conclusion(record, target, std::move(of_command)),
-                            {{.blocks = faults(record)},
-                             {.blocks = steps(record, target)},
-                             {.blocks = std::move(text)}}));
+  return printed(concluding(run_conclusion(record, target, std::move(of_command)), {all}),
+                 Format::kText, detail);
 }
 
 }  // namespace raftperf::report

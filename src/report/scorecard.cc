@@ -246,21 +246,22 @@ std::string scorecard_sentence(const Scorecard& card) {
                      worst->outage_s->median, worst->label, schedule_text(worst->fault));
 }
 
-std::string scorecard_text(const Scorecard& card, Format format) {
+Blocks scorecard_blocks(const Scorecard& card, Format format) {
   if (card.empty()) {
-    return "";
+    return {};
   }
-  Document document;
-  document.sections.push_back(
-      {.title = "Fault scorecard",
-       .blocks = {{format == Format::kText ? scorecard_table(card) : flat_table(card)},
-                  {Notes{scorecard_notes(card)}}}});
+  Blocks blocks{{format == Format::kText ? scorecard_table(card) : flat_table(card)},
+                {Notes{scorecard_notes(card)}}};
   if (Table partitions = partition_table(card); !partitions.rows.empty()) {
-    document.sections.push_back(
-        {.title = "Partial partitions",
-         .blocks = {{std::move(partitions)}, {Notes{partition_notes(card)}}}});
+    blocks += {
+        {Paragraph("Partial partitions")}, {std::move(partitions)}, {Notes{partition_notes(card)}}};
   }
-  return printed(document, format);
+  return blocks +
+         details(table_block(scorecard_details(card)) +
+                     fields("", {"Totals of all repeats; catch-up is the median. Unknown "
+                                 "operations may have been "
+                                 "applied. Lost writes were acknowledged and missing afterwards."}),
+                 "Elections and lost writes");
 }
 
 }  // namespace raftperf::report

@@ -11,7 +11,7 @@
 namespace raftperf::report {
 
 /// Empty for an empty card, as is the next.
-std::string scorecard_text(const analysis::Scorecard& card, Format format = Format::kText);
+Blocks scorecard_blocks(const analysis::Scorecard& card, Format format = Format::kText);
 /// The longest median outage, as a headline.
 std::string scorecard_sentence(const analysis::Scorecard& card);
 

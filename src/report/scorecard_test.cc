@@ -10,6 +10,10 @@
 namespace raftperf::report {
 namespace {
 
+std::string scorecard_text(const analysis::Scorecard& card, Format format = Format::kText) {
+  return printed(scorecard_blocks(card, format), format, Detail::kSummary);
+}
+
 /// Each line has the system, then the given columns.
 analysis::Scorecard card_of(const std::string& columns, const std::vector<std::string>& lines) {
   std::string csv =

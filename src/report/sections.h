@@ -8,7 +8,6 @@ namespace raftperf::report {
 
 // The sections of a report, each from the same subject to its text, tables and figures. An
 // empty section (no blocks) has nothing to say about these inputs and is left out.
-Section answer_section(const Subject& subject);
 Section measured_section(const Subject& subject);
 Section comfort_section(const Subject& subject);
 Section knee_section(const Subject& subject);
@@ -27,7 +26,6 @@ Section errors_section(const Subject& subject);
 Section cpu_section(const Subject& subject);
 Section faults_section(const Subject& subject);
 Section fault_timelines_section(const Subject& subject);
-Section fault_totals_section(const Subject& subject);
 Section fault_events_section(const Subject& subject);
 Section linearizability_section(const Subject& subject);
 Section workload_section(const Subject& subject);
@@ -43,8 +41,8 @@ Section flamegraphs_section(const Subject& subject);
 
 // REQUIRES: the inputs are one run with its record.
 Section run_timeline_section(const Subject& subject);
-Section result_section(const Subject& subject);
-Section stalls_section(const Subject& subject);
-Section node_cost_section(const Subject& subject);
+
+/// All that is said about one run, by topic, for the terminal and the page. None is empty.
+std::vector<Section> run_topics(const record::RunRecord& record, const analysis::Target& target);
 
 }  // namespace raftperf::report

@@ -24,36 +24,23 @@ Cell log_cell(const std::string& durability) {
 
 }  // namespace
 
-std::optional<Table> set_up_table(const analysis::Answer& answer) {
+Table set_up_table(const analysis::Answer& answer) {
   Table table{.columns = {{"set-up", Align::kText},
                           {"protocol", Align::kText},
                           {"log", Align::kText},
                           {"snapshot every", Align::kText}}};
   for (const analysis::SystemAnswer& system : answer.systems) {
-    if (system.protocol.empty() || !system.conditions.nodes) {  // The simulated server has none.
+    if (system.row.protocol.empty() ||
+        !system.conditions.nodes) {  // The simulated server has none.
       continue;
     }
-    table.rows.push_back(
-        {Cell(system.label, Tone::kStrong), system.protocol, log_cell(system.conditions.durability),
-         system.snapshot_entries ? Cell(count_text(*system.snapshot_entries) + " entries")
-                                 : Cell("not stated", Tone::kQuiet)});
+    table.rows.push_back({Cell(system.label, Tone::kStrong), system.row.protocol,
+                          log_cell(system.conditions.durability),
+                          system.row.snapshot_entries
+                              ? Cell(count_text(*system.row.snapshot_entries) + " entries")
+                              : Cell("not stated", Tone::kQuiet)});
   }
-  return table.rows.empty() ? std::nullopt : std::optional(table);
-}
-
-std::vector<std::string> limitation_notes(const analysis::Answer& answer) {
-  std::vector<std::string> notes;
-  for (const analysis::SystemAnswer& system : answer.systems) {
-    for (std::string_view rest = system.limitations; !rest.empty();) {
-      const std::string_view one = rest.substr(0, rest.find(analysis::kLogSeparator));
-      std::string note = fmt::format("{}: {}", system.conditions.system, one);
-      if (std::ranges::count(notes, note) == 0) {
-        notes.push_back(std::move(note));
-      }
-      rest.remove_prefix(std::min(rest.size(), one.size() + analysis::kLogSeparator.size()));
-    }
-  }
-  return notes;
+  return table;
 }
 
 bool mixes_no_log(const analysis::Answer& answer) {

@@ -12,11 +12,8 @@
 
 namespace raftperf::report {
 
-/// The client protocol, log and snapshot interval of each system; none if no row states them.
-std::optional<Table> set_up_table(const analysis::Answer& answer);
-
-/// A line for each limitation that a system's description declares.
-std::vector<std::string> limitation_notes(const analysis::Answer& answer);
+/// The client protocol, log and snapshot interval of each system; empty if no row states them.
+Table set_up_table(const analysis::Answer& answer);
 
 /// Whether a system without a log stands beside one with a log. Such systems have no order.
 bool mixes_no_log(const analysis::Answer& answer);

@@ -8,12 +8,12 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "diagnose/wording.h"
-#include "report/wrapping.h"
+#include "report/timeline_layers.h"
 
 namespace raftperf::report {
 namespace {
 
-constexpr std::size_t kCausesShown = 3;
+constexpr std::size_t kStallsListedMax = 20;
 
 /// The median alone would hide an outage among short stalls.
 std::string lengths(const record::StallsRecord& stalls) {
@@ -52,6 +52,18 @@ Blocks overview(const record::StallsRecord& stalls) {
   return field("stalls", parts);
 }
 
+Table longest_stalls_table(std::vector<record::StallRecord> stalls) {
+  std::ranges::stable_sort(stalls, std::greater(), &record::StallRecord::length_ms);
+  stalls.resize(std::min(stalls.size(), kStallsListedMax));
+  Table table{.columns = {{"cause", Align::kText}, {"start, s"}, {"length"}, {"delayed, ops"}},
+              .place = Table::Place::kPageOnly};
+  for (const record::StallRecord& stall : stalls) {
+    table.rows.push_back({cause_text(stall.cause), fmt::format("{:.3f}", stall.at_s),
+                          diagnose::length_words(stall.length_ms), count_text(stall.operations)});
+  }
+  return table;
+}
+
 }  // namespace
 
 bool is_limited_by_stalls(const record::RunRecord& record) {
@@ -77,13 +89,22 @@ Blocks stall_lines(const record::RunRecord& record) {
   }
   const record::StallsRecord& stalls = *record.stalls;
   Blocks text = overview(stalls);
-  for (std::size_t i = 0; i < std::min(stalls.causes.size(), kCausesShown); ++i) {
+  for (std::size_t i = 0; i < stalls.causes.size(); ++i) {
     const record::CauseRecord& cause = stalls.causes[i];
     const std::string share =
         stalls.count == 1
             ? ""
             : fmt::format(" ({} of {} stalls)", count_text(cause.count), count_text(stalls.count));
-    text += field(i == 0 ? "cause" : "", {printable_text(cause.detail) + share});
+    text += details_unless(i == 0,
+                           field(i == 0 ? "cause" : "", {printable_text(cause.detail) + share}));
+    if (stalls.causes.size() > 1 && cause.length_ms) {
+      text += details(field(
+          "",
+          {fmt::format(
+              "{:.0f} % of the stalled time, {} each{}", 100 * cause.share,
+              diagnose::length_words(*cause.length_ms),
+              cause.period_s ? ", " + diagnose::period_words(cause.period_s, std::nullopt) : "")}));
+    }
   }
   const auto& p99 = record.response.at(load::kP99);
   if (p99 && stalls.p99_without_ns && 2 * *stalls.p99_without_ns <= *p99) {
@@ -91,7 +112,7 @@ Blocks stall_lines(const record::RunRecord& record) {
                                    stalls.count == 1 ? "this stall" : "these stalls",
                                    latency_text(stalls.p99_without_ns))});
   }
-  return text;
+  return text + details(table_block(longest_stalls_table(stalls.list)), "The longest stalls");
 }
 
 }  // namespace raftperf::report

@@ -74,7 +74,7 @@ std::string Subject::cluster_text(const SweepRow& row) const {
 }
 
 std::string Subject::colour_of(const std::string& system) const {
-  constexpr std::size_t kColours = 8;  // of page.css
+  constexpr std::size_t kColours = 12;  // of page.css
   const auto found = all_systems_.find(system);
   CHECK(found != all_systems_.end());
   return fmt::format("var(--series-{})", found->second % kColours + 1);

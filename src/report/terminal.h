@@ -18,9 +18,11 @@
 namespace raftperf::report {
 
 enum class Detail : std::uint8_t {
-  kSummary,  ///< What most readers want.
-  kFull,     ///< Also explanations, and rows about the load generator.
+  kSummary,  ///< The answer, its figures, and what puts it in doubt.
+  kFull,     ///< Everything: `--verbose` and the page.
 };
+
+inline Detail detail_of(bool is_verbose) { return is_verbose ? Detail::kFull : Detail::kSummary; }
 
 /// `text` broken between words at 80 columns; each line but the first begins with `indent` blanks.
 std::string wrapped(std::string_view text, std::size_t indent);
@@ -28,10 +30,7 @@ std::string wrapped(std::string_view text, std::size_t indent);
 /// Of the scheduled operations those that were not answered ok; 0 if there were none.
 double failed_share(const load::Books& books);
 
-/// A run on at most 80 columns. First one sentence: what was offered, whether it was carried, how
-/// fast, and whether the measurement can be believed. Then responses, errors, cost and what they
-/// were measured on. How the load generator did is shown in full detail, or if the measurement is
-/// not VALID.
+/// The conclusion of a run and its topics, on at most 80 columns.
 std::string run_summary(const record::RunRecord& record, const analysis::Target& target,
                         Detail detail = Detail::kSummary, conclude::Statements of_command = {});
 

@@ -213,13 +213,6 @@ std::string values_sentence(const ValueComparisons& comparisons) {
   return text;
 }
 
-std::string values_text(const ValueComparisons& comparisons, const conclude::Statements& statements,
-                        Format format) {
-  return printed(concluding(conclusion_of(statements, values_sentence(comparisons)),
-                            {{.blocks = values_blocks(comparisons)}}),
-                 format);
-}
-
 Section values_section(const ValueComparisons& comparisons, const analysis::Answer& answer) {
   Section section{.title = "By value", .id = "values"};
   if (!comparisons.empty() && !values_lead(comparisons, answer)) {

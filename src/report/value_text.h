@@ -22,10 +22,6 @@ bool values_lead(const ValueComparisons& comparisons, const analysis::Answer& an
 /// The winner, or that the first values are equal or unresolved; a sentence for each system.
 std::string values_sentence(const ValueComparisons& comparisons);
 
-/// The sentence after whatever `statements` put before it, then each table with its notes.
-std::string values_text(const ValueComparisons& comparisons, const conclude::Statements& statements,
-                        Format format = Format::kText);
-
 /// The tables and notes; with the sentence, unless that is the document's headline.
 Section values_section(const ValueComparisons& comparisons, const analysis::Answer& answer);
 

@@ -33,7 +33,7 @@ Inputs batch_sweep(double per_s_of_64) {
 
 TEST(ValueText, AClosedLoopSweepEndsWithOneTableAndAWinner) {
   const Inputs inputs = batch_sweep(8000);
-  EXPECT_EQ(values_text(analysis::compare_values(inputs.rows), {}),
+  EXPECT_EQ(printed(make_summary(inputs.rows, analysis::answer(inputs.rows))),
             R"(For x, batch_max=64 is best, with 2.00 times the throughput of batch_max=8 (2.00
 to 2.00).
 

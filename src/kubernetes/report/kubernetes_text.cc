@@ -9,6 +9,7 @@
 
 #include "base/escape.h"
 #include "base/numbers.h"
+#include "kubernetes/report/run_blocks.h"
 #include "kubernetes/report/sizing_text.h"
 #include "kubernetes/report/watch_text.h"
 #include "report/answer.h"
@@ -62,27 +63,19 @@ std::string model_line(const std::string& assumptions, double per_node_per_s) {
                      per_node_per_s);
 }
 
-std::vector<std::string> model_notes(const analysis::Answer& answer) {
-  std::vector<std::string> notes;
+Blocks sizing_blocks(const analysis::Answer& answer) {
+  Blocks blocks;
   for (const analysis::SystemAnswer& system : answer.systems) {
-    if (!system.per_node_per_s || !system.sized) {
-      continue;
-    }
-    const std::string lead = fmt::format(
-        "{} at {}", system.label, load_text(system, system.sized->offered_per_s.value_or(0)));
-    for (const auto& [topic, parts] : {std::pair("each member needs", member_parts(*system.sized)),
-                                       {"its database has", database_parts(*system.sized)},
-                                       {"the p99 of", disk_parts(*system.sized)}}) {
-      if (!parts.empty()) {
-        notes.push_back(fmt::format("{}: {} {}", lead, topic, fmt::join(parts, ", ")));
-      }
+    if (system.per_node_per_s && system.sized) {
+      const std::string load = load_text(system, system.sized->offered_per_s.value_or(0));
+      blocks += field("sizing", {system.label + " at " + load}) + sizing_blocks(*system.sized);
     }
   }
-  if (!answer.systems.empty() && answer.systems.front().per_node_per_s) {
-    const analysis::SystemAnswer& first = answer.systems.front();
-    notes.push_back(model_line(first.assumptions, first.per_node_per_s.value_or(0)));
+  if (const analysis::SystemAnswer& first = answer.systems.front(); first.per_node_per_s) {
+    blocks += details(field(
+        "model", {model_line(first.sized.value_or(first.row).assumptions, *first.per_node_per_s)}));
   }
-  return notes;
+  return blocks;
 }
 
 }  // namespace raftperf::report

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "analysis/findings.h"
+#include "report/document.h"
 
 namespace raftperf::report {
 
@@ -29,6 +30,6 @@ std::string load_text(const analysis::SystemAnswer& system, double per_s,
 std::string model_line(const std::string& assumptions, double per_node_per_s);
 
 /// The model, and what each system needed at the load that it sustained.
-std::vector<std::string> model_notes(const analysis::Answer& answer);
+Blocks sizing_blocks(const analysis::Answer& answer);
 
 }  // namespace raftperf::report

@@ -13,7 +13,7 @@ const figures = (() => {
     const base = { left: 56, right: 38, top: 14, bottom: 46, height: wide ? 260 : 190 };
     if (kNamed.has(kind)) {
       const longest = Math.max(...data.series.map((each) => each.label.length));
-      return { ...base, right: wide ? Math.min(190, Math.max(96, 32 + 9 * longest)) : 14,
+      return { ...base, right: wide ? Math.min(190, Math.max(96, 32 + 9 * longest)) : 36,
                height: kind === "latency" ? (wide ? 370 : 270) : wide ? 230 : 190 };
     }
     switch (kind) {
@@ -63,5 +63,6 @@ const figures = (() => {
     return data.series;
   }
 
-  return { spec, compile, keys, left: (figure, width) => layout(figure, width).left };
+  return { spec, compile, keys, isNamed: ({ kind }) => kNamed.has(kind),
+           left: (figure, width) => layout(figure, width).left };
 })();

@@ -52,7 +52,7 @@
     const keys = figures.keys(figure);
     if (keys.length < 2) return;
     const row = document.createElement("div");
-    row.className = "keys";
+    row.className = figures.isNamed(figure) ? "keys numbered" : "keys";
     for (const key of keys) {
       const button = document.createElement("button");
       button.type = "button";

@@ -97,13 +97,15 @@ const rateCharts = (() => {
     };
   }
 
-  // The name of each series in the margin, where that has room, with a dotted line from the end of its own.
+  // The name of each series in the margin, with a dotted line from the end of its own. A narrow margin has
+  // the number of its key instead.
   function names(rows, field, place, base, color, size) {
-    if (size.right < 40) return [];
+    const nameOf = (label) => (size.right < 40 ? String(color.scale.domain.indexOf(label) + 1) : label);
+    if (size.right < 40 && color.scale.domain.length < 2) return [];
     const last = new Map();
     for (const row of rows) {
       if (row.field === field && row.y !== null && row.state !== "invalid") {
-        last.set(row.series, { series: row.series, text: row.series, x: base.x.scale.domain[1], y: row.y,
+        last.set(row.series, { series: row.series, text: nameOf(row.series), x: base.x.scale.domain[1], y: row.y,
                                endX: row.x, endY: row.y });
       }
     }

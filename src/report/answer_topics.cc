@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "base/numbers.h"
+#include "kubernetes/report/kubernetes_text.h"
+#include "report/answer.h"
+#include "report/answer_parts.h"
+#include "report/capacity_text.h"
+#include "report/cost_table.h"
+#include "report/ranking.h"
+#include "report/set_up.h"
+
+namespace raftperf::report {
+namespace {
+
+using analysis::Answer;
+using analysis::SystemAnswer;
+using Limit = SystemAnswer::Limit;
+
+const char* machine_cause(const SystemAnswer& system) {
+  switch (machine_bound(system)) {
+    case analysis::Bound::kClient:
+      return "the load generator fell behind";
+    case analysis::Bound::kInterference:
+      return "the machine paused, or other programs took CPU time; measure again on an idle one";
+    case analysis::Bound::kInFlight:
+      return "the in-flight limit was reached";
+    default:
+      return "the no-op baseline misses the target too";
+  }
+}
+
+/// About as much: two digits.
+std::string about_text(double per_s) {
+  const double unit = std::pow(10.0, std::max(0.0, std::floor(std::log10(per_s)) - 1));
+  return offered_text(std::round(per_s / unit) * unit);
+}
+
+/// Why a system's answer is no higher rate.
+std::vector<std::string> limit_of(const SystemAnswer& system) {
+  if (system.capacity && system.capacity->is_throughput_only()) {
+    return {};
+  }
+  if (system.limit == Limit::kRange) {
+    return {"no higher rate was measured"};
+  }
+  if (system.missed.empty()) {
+    return {};
+  }
+  return {fmt::format("at {} {}{}", load_text(system, *system.missed_per_s, Rounding::kUp),
+                      failure_text(system.missed.front()),
+                      system.limit == Limit::kMachine
+                          ? std::string(", and ") + machine_cause(system)
+                      : system.bottleneck.empty() ? ""
+                                                  : "; " + system.bottleneck)};
+}
+
+std::vector<std::string> doubts_about(const SystemAnswer& system) {
+  std::vector<std::string> doubts;
+  if (!doubt_of(system).empty() && doubt_of(system) != "not judged") {
+    doubts.push_back(doubt_of(system));
+  }
+  std::vector<std::string> rates;
+  rates.reserve(system.missed_below_per_s.size());
+  for (const double rate : system.missed_below_per_s) {
+    rates.push_back(load_text(system, rate));
+  }
+  if (!rates.empty()) {
+    doubts.push_back(listed(rates) + " missed the target although higher rates met it");
+  }
+  if (system.changed) {
+    doubts.emplace_back(
+        "p50 changed during a run at the sustained rate, so a longer run may differ");
+  }
+  return doubts;
+}
+
+/// Each text of each system, after the names of all systems that have it.
+std::vector<std::string> by_system(const Answer& answer,
+                                   std::vector<std::string> (*texts_of)(const SystemAnswer&)) {
+  std::vector<std::string> lines;
+  std::map<std::string, std::vector<std::string>> labels;
+  for (const SystemAnswer& system : answer.systems) {
+    for (const std::string& text : texts_of(system)) {
+      if (labels[text].empty()) {
+        lines.push_back(text);
+      }
+      labels[text].push_back(system.label);
+    }
+  }
+  for (std::string& line : lines) {
+    line = fmt::format("{}: {}", listed(labels[line]), line);
+  }
+  return lines;
+}
+
+/// Values that differ between systems: "libraft 40 B, openraft 193 B".
+template <typename TextOf>
+std::string each_text(const Answer& answer, const TextOf& text_of) {
+  std::string text;
+  for (const SystemAnswer& system : answer.systems) {
+    if (const std::string value = text_of(system); !value.empty()) {
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", system.label, value);
+    }
+  }
+  return text;
+}
+
+std::string payload_text(const SystemAnswer& system) {
+  return system.row.payload_bytes   ? fmt::format("{} B", *system.row.payload_bytes)
+         : system.row.request_bytes ? fmt::format("its own, {} B", *system.row.request_bytes)
+                                    : "";
+}
+
+/// What all systems have in common, or how they differ.
+std::string alike_note(const Answer& answer, const char* what, std::string_view promise,
+                       std::string (*text_of)(const SystemAnswer&)) {
+  const bool differs =
+      std::find(answer.unlike.begin(), answer.unlike.end(), what) != answer.unlike.end();
+  const std::string text = differs ? each_text(answer, text_of) : text_of(answer.systems.front());
+  return text.empty() || text == "default" || text == "none"
+             ? ""
+             : fmt::format("{}{}: {}", differs ? "NOT THE SAME " : "", promise, text);
+}
+
+/// What a machine that is too busy for the target can still tell.
+std::string core_note(const Answer& answer) {
+  const bool any =
+      std::any_of(answer.systems.begin(), answer.systems.end(),
+                  [](const SystemAnswer& system) { return system.limit == Limit::kMachine; });
+  const std::string cores = each_text(answer, [](const SystemAnswer& system) {
+    return system.core_per_s ? about_text(*system.core_per_s) : std::string();
+  });
+  return any && !cores.empty() ? "Estimated limit of one leader core, from its CPU time: " + cores
+                               : "";
+}
+
+std::string version_note(const Answer& answer) {
+  const auto& versions = answer.measurement_versions;
+  if (versions.size() > 1) {
+    return fmt::format("NOT THE SAME measurement version ({}): the figures are not comparable",
+                       fmt::join(versions, ", "));
+  }
+  return versions.empty() || versions.contains(record::kMeasurementVersion)
+             ? ""
+             : fmt::format("measurement version {}: not comparable with the current version {}",
+                           *versions.begin(), record::kMeasurementVersion);
+}
+
+/// Explains a p99 at the common rate that seems to contradict a confirmed rate.
+std::string common_rate_note(const Answer& answer) {
+  std::vector<std::string> labels;
+  for (const SystemAnswer& system : answer.systems) {
+    if (system.common && system.capacity && system.capacity->held &&
+        system.capacity->held->rate_per_s >= answer.common_per_s && answer.target.p99_max_ns &&
+        system.common->p99_ns > answer.target.p99_max_ns) {
+      labels.push_back(system.label);
+    }
+  }
+  return labels.empty() ? ""
+                        : fmt::format(
+                              "p99 of {} at {} exceeds the target, but is from a few short "
+                              "trials, in which single pauses can set it; a confirmed rate "
+                              "is from many trials",
+                              listed(labels), offered_text(answer.common_per_s.value_or(0)));
+}
+
+std::vector<std::string> limitations_of(const SystemAnswer& system) {
+  std::vector<std::string> all;
+  for (std::string_view rest = system.row.limitations; !rest.empty();) {
+    all.emplace_back(rest.substr(0, rest.find(analysis::kLogSeparator)));
+    rest.remove_prefix(std::min(rest.size(), all.back().size() + analysis::kLogSeparator.size()));
+  }
+  return all;
+}
+
+/// The systems whose clients cost more or less than those of the others.
+std::string protocol_note(const Answer& answer) {
+  std::vector<std::string> labels;
+  for (const SystemAnswer& system : answer.systems) {
+    if (!system.row.protocol.empty() && system.row.protocol != "wire") {
+      labels.push_back(system.label);
+    }
+  }
+  return labels.empty() || answer.pairs.empty() ? "" : "own client protocol: " + listed(labels);
+}
+
+/// What the systems have in common, or how they differ.
+Blocks set_up_line(const Answer& answer) {
+  std::vector parts{
+      alike_note(answer, "payload", "payload", payload_text),
+      alike_note(answer, "durability", "durability",
+                 [](const SystemAnswer& system) { return system.conditions.durability; }),
+      alike_note(answer, "workload", "workload",
+                 [](const SystemAnswer& system) { return workload_of(system.conditions); }),
+      alike_note(answer, "rtt", "emulated round trip",
+                 [](const SystemAnswer& system) { return rtt_of(system.conditions); }),
+      protocol_note(answer),
+      version_note(answer)};
+  if (std::ranges::count(answer.unlike, "machine") > 0) {
+    parts.push_back("NOT THE SAME machine: " + each_text(answer, [](const SystemAnswer& system) {
+                      return "(" + system.conditions.machine + ")";
+                    }));
+  }
+  std::erase(parts, "");
+  return parts.empty() ? Blocks() : field("set-up", parts);
+}
+
+}  // namespace
+
+Blocks answer_blocks(const Answer& answer) {
+  if (answer.systems.empty()) {
+    return {};
+  }
+  const bool is_quick = is_throughput_only(answer);
+  // Else the caveats are in the headline.
+  const bool has_figure = is_quick || std::ranges::any_of(answer.systems, is_known);
+  const Blocks cpu_legend =
+      fields("", {has_cpu(answer) ? "leader, follower, client: CPU time per operation" : ""});
+  // A comparison names the limit that decides it in its headline.
+  const Blocks limits = fields("limit", by_system(answer, limit_of));
+  const bool compares = !answer.pairs.empty();
+
+  const Blocks summary =
+      table_block(summary_table(answer)) + (is_searched(answer) ? Blocks() : cpu_legend) +
+      (compares ? Blocks() : limits) + sizing_blocks(answer) +
+      fields("doubt", by_system(answer, doubts_about)) +
+      (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
+      fields("estimate", {is_quick ? "" : core_note(answer)}) + set_up_line(answer);
+  const Blocks ratios = table_block(pair_table(answer)) + fields("method", ranking_notes(answer));
+  const Blocks capacity =
+      table_block(capacity_table(answer)) + (compares ? limits : Blocks()) +
+      fields("evidence", by_system(answer, capacity_remarks)) +
+      fields("", {is_searched(answer)
+                      ? "Ranges and intervals describe this machine during this measurement."
+                      : ""});
+  const Blocks latency = table_block(common_rate_table(answer)) +
+                         (answer.common_per_s ? cpu_legend : Blocks()) +
+                         fields("note", {common_rate_note(answer)});
+  const Blocks set_up =
+      table_block(set_up_table(answer)) + fields("limitation", by_system(answer, limitations_of));
+  return summary + details(ratios, "Ratios") + details(capacity, "Capacity") +
+         details(table_block(other_targets_table(answer)), "Other targets") +
+         details(latency, "Latency") + details(table_block(common_cost_table(answer)), "Cost") +
+         details(set_up, "Set-up");
+}
+
+}  // namespace raftperf::report
