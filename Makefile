@@ -24,7 +24,7 @@ endif
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench bench-knobs bench-shares bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-ratios bench-gate bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
+.PHONY: help bench bench-knobs bench-shares bench-handover bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-ratios bench-gate bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -79,7 +79,8 @@ bench-gate:
 
 ## make bench-knobs  whether one knob makes a library of SYSTEMS over 25 % faster; resumes; QUICK=1
 ## make bench-shares whose CPU time a saturated leader of SYSTEMS spends; resumes; QUICK=1
-bench-knobs bench-shares: build
+## make bench-handover whether a rolling restart of SYSTEMS interrupts them for under 0.2 s
+bench-knobs bench-shares bench-handover: build
 	$(if $(findstring shares,$@),@$(install) perf)
 	node bench/$(@:bench-%=%).mjs $(BUILD)/raftperf $(systems)$(if $(filter-out 0,$(QUICK)), --quick)
 

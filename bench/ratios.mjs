@@ -7,7 +7,7 @@
 // Options: --out DIR; --bench='OPTIONS' for `bench`; --warmup TIME of all but the first system before the 40 rounds;
 // --no-wait ends with status 75 instead of waiting for the next of the three runs.
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
@@ -84,9 +84,14 @@ async function checkRepeats() {
     [...rows, ["seconds (goal: under 180)", ...all.map(({ seconds }) => goal(seconds.toFixed(0), seconds < 180))]]);
 }
 
-/** `bench` starts openraft behind the wire protocol, but `cluster start openraft` behind HTTP.
+/** `bench` speaks the wire protocol to openraft and braft, but `cluster client` their own.
  * @param {string} system @returns {string} */
-const serverOf = (system) => (system === "openraft" ? "openraft-wire" : system);
+function serverOf(system) {
+  if (system !== "braft") return system === "openraft" ? "openraft-wire" : system;
+  const description = resolve(directory, "braft-wire.toml");
+  writeFileSync(description, 'extends = "braft"\nprotocol = "wire"\n');
+  return description;
+}
 
 /** The clusters all stay up, and idle while another is measured.
  * @returns {Promise<Record<string, number[]>>} By system, the throughput in each round. */

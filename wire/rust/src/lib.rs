@@ -4,6 +4,7 @@
 
 pub mod checksum;
 pub mod disk;
+mod entries;
 pub mod events;
 mod frame;
 mod handover;
@@ -16,6 +17,7 @@ mod state;
 #[cfg(test)]
 mod vectors;
 
+pub use entries::Entries;
 pub use options::{Durability, Options};
 pub use raft::{NodeId, Raft, Refusal, Role, Status, Written};
 pub use run::{fail, run, Stop};

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //! The log in memory, written through to a write-ahead log if the node has one.
 
-use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};
@@ -10,6 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::{EntryPayload, LogIdOptionExt, LogState, OptionalSend, RaftLogReader};
 use raftperf_wire::disk::{Disk, Recovered};
+use raftperf_wire::Entries;
 
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
@@ -26,7 +26,7 @@ struct Log {
     vote: Option<Vote>,
     purged: Option<LogId>,
     /// Without a gap, from the one after `purged`.
-    entries: VecDeque<Entry>,
+    entries: Entries<Entry>,
 }
 
 impl LogStore {
@@ -44,7 +44,7 @@ impl LogStore {
 impl Log {
     /// Position of the entry at `index`, or of the nearest one that is there.
     fn position(&self, index: u64) -> usize {
-        (index.saturating_sub(self.purged.next_index()) as usize).min(self.entries.len())
+        (index.saturating_sub(self.purged.next_index()) as usize).min(self.entries.count())
     }
 }
 
@@ -62,7 +62,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
         let end = match range.end_bound() {
             Bound::Included(index) => log.position(index + 1),
             Bound::Excluded(index) => log.position(*index),
-            Bound::Unbounded => log.entries.len(),
+            Bound::Unbounded => log.entries.count(),
         };
         Ok(log.entries.range(start..end.max(start)).cloned().collect())
     }
@@ -93,7 +93,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         let log = self.log();
         Ok(LogState {
             last_purged_log_id: log.purged,
-            last_log_id: log.entries.back().map(|entry| entry.log_id).or(log.purged),
+            last_log_id: log.entries.last().map(|entry| entry.log_id).or(log.purged),
         })
     }
 
@@ -119,10 +119,10 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         let flushed = move || callback.io_completed(Ok(()));
         if let Some(disk) = &self.disk {
             let records: Vec<_> = entries.into_iter().map(|entry| (entry.log_id, entry)).collect();
-            self.log().entries.extend(records.iter().map(|(_, entry)| entry.clone()));
+            self.log().entries.append(records.iter().map(|(_, entry)| entry.clone()));
             disk.wal.append(records, flushed).await;
         } else {
-            self.log().entries.extend(entries);
+            self.log().entries.append(entries);
             flushed();
         }
         Ok(())
@@ -145,7 +145,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         }
         let mut log = self.log();
         let position = log.position(upto.index + 1);
-        log.entries.drain(..position);
+        log.entries.purge(position);
         log.purged = Some(upto);
         Ok(())
     }

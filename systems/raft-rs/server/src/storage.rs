@@ -2,14 +2,12 @@
 //! The log in memory, written through to a write-ahead log if the node has one. The members are
 //! fixed, so every entry is a normal one.
 
-use std::collections::VecDeque;
-
 use bytes::Bytes;
 use protobuf::Message as _;
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::{GetEntriesContext, RaftState, Storage, StorageError};
 use raftperf_wire::disk::{Disk, Format, Recovered};
-use raftperf_wire::{events, fail, State};
+use raftperf_wire::{events, fail, Entries, State};
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinHandle;
 
@@ -59,7 +57,7 @@ pub struct Store {
     vote: (u64, u64),
     purged: Id,
     /// Without a gap, from the one after `purged`.
-    entries: VecDeque<Entry>,
+    entries: Entries<Entry>,
     shared: Shared,
     saving: Option<JoinHandle<()>>,
 }
@@ -95,16 +93,16 @@ impl Store {
         entries: Vec<Entry>,
         done: impl FnOnce() + Send + 'static,
     ) -> bool {
-        let kept = entries.first().map_or(self.entries.len(), |first| self.position(first.index));
+        let kept = entries.first().map_or(self.entries.count(), |first| self.position(first.index));
         if let Some(disk) = &self.disk {
-            if kept < self.entries.len() {
-                disk.wal.truncate(self.entries[kept].index).await;
+            if let Some(replaced) = self.entries.get(kept) {
+                disk.wal.truncate(replaced.index).await;
             }
             let records = entries.iter().map(|entry| (Id::of(entry), entry.data.clone()));
             disk.wal.append(records.collect(), done).await;
         }
         self.entries.truncate(kept);
-        self.entries.extend(entries);
+        self.entries.append(entries);
         self.disk.is_some()
     }
 
@@ -145,8 +143,8 @@ impl Store {
         let upto = view.replica.applied.index.saturating_sub(trailing);
         if upto > self.purged.index {
             let count = self.position(upto) + 1;
-            self.purged = Id::of(&self.entries[count - 1]);
-            self.entries.drain(..count);
+            self.purged = Id::of(self.entries.get(count - 1).expect("it was applied"));
+            self.entries.purge(count);
         }
         if let Some(disk) = self.disk.clone() {
             let (replica, purged) = (view.replica.clone(), self.purged);
@@ -168,7 +166,7 @@ impl Store {
             disk.wal.truncate(self.purged.index + 1).await;
             disk.purge(after).await;
         }
-        self.entries.clear();
+        self.entries.truncate(0);
         self.purged = after;
     }
 
@@ -222,7 +220,7 @@ impl Storage for Store {
     }
 
     fn last_index(&self) -> raft::Result<u64> {
-        Ok(self.purged.index + self.entries.len() as u64)
+        Ok(self.purged.index + self.entries.count() as u64)
     }
 
     /// The state as it is now. This server's followers never request one of a certain index.

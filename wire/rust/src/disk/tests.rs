@@ -85,6 +85,29 @@ fn recovers_the_snapshot_the_vote_a_truncation_and_a_purge() {
 }
 
 #[test]
+fn a_long_purge_is_spread_over_flushes_unless_it_passes_the_end_of_the_log() {
+    for (upto, flushes, purged) in [(9000, 1, 2047), (9000, 10, 9000), (20_000, 1, 20_000)] {
+        let directory = Directory::new("spread");
+        let life = async |recovered: Recovered<Numbers>| {
+            let disk = recovered.disk.unwrap();
+            disk.wal.append(entries(1, 0..10_000), || {}).await;
+            disk.snapshots.save(Some(upto)).await;
+            disk.wal.stored().await;
+            disk.purge((1, upto)).await;
+            for _ in 0..flushes {
+                disk.wal.stored().await;
+            }
+        };
+        directory.live(life).unwrap();
+        let life = async |found: Recovered<Numbers>| {
+            assert_eq!(found.purged, Some((1, purged)));
+            assert_eq!(found.entries, entries(1, purged + 1..10_000));
+        };
+        directory.live(life).unwrap();
+    }
+}
+
+#[test]
 fn a_torn_last_record_is_discarded() {
     let directory = Directory::new("torn");
     directory.fill();

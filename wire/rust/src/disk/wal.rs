@@ -4,6 +4,7 @@
 //! One flush is in flight, on raft-log's thread, and the changes that arrive meanwhile share the
 //! next one. raft-log's own group commit would make a lone write wait for a timer.
 
+use std::collections::VecDeque;
 use std::io::{self, Read, Write};
 use std::marker::PhantomData;
 use std::path::Path;
@@ -21,8 +22,12 @@ use super::Format;
 use crate::{fail, Durability};
 
 const CHUNK_BYTES: usize = 64 << 20;
-/// raft-log caches all entries of the open chunk, and frees them in one pause when it is closed.
 const CHUNK_RECORDS: usize = 32 << 10;
+/// raft-log keeps the entries of the open chunk in any case. With a smaller cache it would free
+/// them in one pause when the chunk is closed.
+const CACHED_RECORDS: usize = CHUNK_RECORDS + (4 << 10);
+/// Entries that one flush purges. raft-log frees its index of them in the call.
+const PURGE_STEP: u64 = 1 << 10;
 /// Changes in the queue above which a caller waits.
 const QUEUE_MAX: usize = 1 << 16;
 
@@ -83,6 +88,10 @@ pub(super) struct Log<F: Format> {
     durability: Durability,
     group_max: usize,
     group: Group,
+    /// Every `PURGE_STEP`th entry that was appended and is not purged.
+    marks: VecDeque<F::Id>,
+    /// The end of a purge that is under way.
+    purging: Option<F::Id>,
 }
 
 /// What the next flush carries.
@@ -96,12 +105,19 @@ struct Group {
 impl<F: Format> Log<F> {
     pub fn open(directory: &Path, durability: Durability, group_max: usize) -> io::Result<Self> {
         let mut config = Config::new(directory.display());
-        config.log_cache_max_items = Some(0);
+        config.log_cache_max_items = Some(CACHED_RECORDS);
         config.wal.chunk_max_size = Some(CHUNK_BYTES);
         config.wal.chunk_max_records = Some(CHUNK_RECORDS);
         config.wal.flush_batch_wait = Some(Duration::ZERO);
         let files = RaftLog::open(Arc::new(config))?;
-        Ok(Self { files, durability, group_max, group: Group::default() })
+        Ok(Self {
+            files,
+            durability,
+            group_max,
+            group: Group::default(),
+            marks: VecDeque::new(),
+            purging: None,
+        })
     }
 
     pub fn vote(&self) -> Option<F::Vote> {
@@ -133,8 +149,20 @@ impl<F: Format> Log<F> {
             for change in changes.drain(..) {
                 self.add(change).await?;
             }
+            self.continue_purge()?;
             self.flush().await?;
         }
+        Ok(())
+    }
+
+    fn continue_purge(&mut self) -> io::Result<()> {
+        let Some(end) = &self.purging else { return Ok(()) };
+        let has_more = self.marks.front().is_some_and(|mark| mark < end);
+        let upto = if has_more { self.marks.pop_front() } else { self.purging.take() };
+        let size = self.files.on_disk_size();
+        self.files.purge(Postcard(upto.expect("both are there")))?;
+        // raft-log deletes a chunk only after a sync. A purge that is lost is repeated.
+        self.group.needs_sync |= self.files.on_disk_size() < size;
         Ok(())
     }
 
@@ -144,6 +172,9 @@ impl<F: Format> Log<F> {
                 for (id, entry) in entries {
                     if self.group.entries == self.group_max {
                         self.flush().await?;
+                    }
+                    if F::index(&id) % PURGE_STEP == PURGE_STEP - 1 {
+                        self.marks.push_back(id.clone());
                     }
                     self.files.append([(Postcard(id), Postcard(entry))])?;
                     self.group.entries += 1;
@@ -157,13 +188,16 @@ impl<F: Format> Log<F> {
             }
             Change::Truncate(since) => {
                 self.files.truncate(since)?;
+                self.marks.retain(|mark| F::index(mark) < since);
                 self.group.needs_sync = true;
             }
             Change::Purge(upto) => {
-                let size = self.files.on_disk_size();
-                self.files.purge(Postcard(upto))?;
-                // raft-log deletes a chunk only after a sync. A purge that is lost is repeated.
-                self.group.needs_sync |= self.files.on_disk_size() < size;
+                // After a snapshot from the leader, the next entry must follow `upto` at once.
+                if self.files.log_state().last().is_none_or(|last| last.0 <= upto) {
+                    self.marks.clear();
+                }
+                self.purging = self.purging.take().max(Some(upto));
+                self.continue_purge()?;
             }
         }
         Ok(())
