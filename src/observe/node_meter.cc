@@ -16,6 +16,9 @@ using namespace std::chrono_literals;
 constexpr std::chrono::milliseconds kTimeout = 2s;
 // The client closes its connections when the window ends, and their counters go with them.
 constexpr std::chrono::nanoseconds kTrafficLead = 500ms;
+// A reading walks the kernel's whole table of sockets, which can take 10 ms. Those of all nodes at
+// once would occupy every core of a small machine, and stall the cluster.
+constexpr std::chrono::nanoseconds kTrafficStagger = 25ms;
 constexpr std::chrono::nanoseconds kScrapeGapMin = 200ms;
 // A scrape takes a server milliseconds of CPU time. Those of all nodes at once, every second, would
 // delay more than 1 % of the operations where the nodes share cores.
@@ -87,11 +90,13 @@ void NodeMeter::run() {
   lock.unlock();
   const Clock::time_point never = start + options_.window + 24h;
   const Clock::time_point last_scrape = start + options_.window - kScrapeGapMin;
+  const auto own_turn = std::min(options_.node * kTrafficStagger, options_.window / 4);
   Clock::time_point traffic_at =
-      start + options_.window - std::min(kTrafficLead, options_.window / 5);
+      start + options_.window - std::min(kTrafficLead, options_.window / 5) - own_turn;
   const Clock::time_point first_scrape = start + options_.node * kScrapeStagger;
   Clock::time_point scrape_at = client ? first_scrape : never;
   bool scraped_to_end = false;
+  (void)wait_until(start + own_turn);
   readings_.traffic_at_start = read_traffic();
   while (wait_until(std::min(traffic_at, scrape_at))) {
     if (Clock::now() >= traffic_at) {

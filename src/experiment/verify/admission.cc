@@ -319,7 +319,8 @@ class Examination {
 
   /// Uses the cluster that the check of the snapshots has warmed up.
   Result<void> check_handover() {
-    if (base_.servers->leader_move == cluster::LeaderControl::kNone || base_.nodes() < 2) {
+    if (base_.servers->leader_move == cluster::SystemDescriptor::LeaderControl::kNone ||
+        base_.nodes() < 2) {
       judged_["handover"] = {.remark = "the leadership cannot be moved"};
       return {};
     }

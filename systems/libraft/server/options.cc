@@ -32,7 +32,7 @@ struct Raw {
   std::string heartbeat = "100ms";
   std::string connect_retry = "100ms";
   std::string drain_timeout = "2s";
-  std::string segment_size = "8MiB";
+  std::string segment_size = "16MiB";
   std::string output_max = "1MiB";
 };
 
@@ -53,7 +53,7 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
   app.add_option("--snapshot-trailing", options.snapshot_trailing,
                  "entries kept behind a snapshot (8192)")
       .in_range(0, 1'000'000'000);
-  app.add_option("--segment-size", raw.segment_size, "bytes of a log file (8MiB)");
+  app.add_option("--segment-size", raw.segment_size, "bytes of a log file (16MiB)");
   app.add_option("--pending-max", options.pending_max,
                  "pending requests above which a node returns busy (65536)")
       .in_range(1, 1 << 24);
@@ -78,7 +78,7 @@ Result<std::size_t> size(const std::string& text, const SizeRange& range) {
     return Error{fmt::format("{}: {}", range.option, parsed.error())};
   }
   if (*parsed < range.least || *parsed > range.most) {
-    return Error{fmt::format("{}: '{}' must be from {} to {} bytes, e.g. 8MiB", range.option, text,
+    return Error{fmt::format("{}: '{}' must be from {} to {} bytes, e.g. 16MiB", range.option, text,
                              range.least, range.most)};
   }
   return static_cast<std::size_t>(*parsed);
