@@ -34,7 +34,7 @@ async function readFrom(node, served) {
     if (reply.length < 16 || reply.length < 16 + reply.readUInt32LE()) continue;
     if (reply[5] === 0) served();
     input = input.subarray(0, HELLO_REPLY_BYTES);
-    await sleep(5);
+    await sleep(10);
     socket.write(get);
   }
 }
@@ -43,24 +43,28 @@ async function readFrom(node, served) {
 async function check({ name, knobs }) {
   const out = path.join(path.dirname(program), "bench-handover", name);
   fs.rmSync(out, { recursive: true, force: true });
-  const [warmup, measure] = "heap" in knobs ? ["10s", "25s"] : ["1s", "8s"];
-  const tool = spawn(program, ["run", name, "--profile", "uniform", "--port-base", `${PORT}`, "--rate", "500", "--warmup", warmup,
-    "--measure", measure, "--fault", "rolling-restart@2s", "--progress", "json", "--out", out], { stdio: ["ignore", "pipe", "ignore"] });
+  // A restarted JVM is cold. With its optimising compiler or 500 writes a second, that alone overloads two cores.
+  const load = "heap" in knobs ? ["--rate", "100", "--warmup", "8s", "--measure", "30s", "--server-flags=-J-XX:TieredStopAtLevel=1"]
+    : ["--rate", "500", "--warmup", "1s", "--measure", "10s"];
+  const tool = spawn(program, ["run", name, "--profile", "uniform", "--port-base", `${PORT}`, ...load,
+    "--fault", "rolling-restart@2s", "--progress", "json", "--out", out], { stdio: ["ignore", "pipe", "ignore"] });
   const ended = once(tool, "close");
   await Promise.race([once(tool.stdout, "data"), ended]);
+  tool.stdout.resume();
   /** @type {number[]} */
   const times = [];
-  let isMeasuring = false;
-  tool.stdout.on("data", (line) => { isMeasuring = String(line).includes('"phase":"measurement"'); });
   await Promise.all([0, 1, 2].map(async (node) => {
     while (tool.exitCode === null && tool.signalCode === null) {
-      await readFrom(node, () => isMeasuring && times.push(Date.now())).catch(() => {});
+      await readFrom(node, () => times.push(Date.now())).catch(() => {});
       await sleep(10);
     }
   }));
-  const { faults, response_ns: { max }, books } = JSON.parse(fs.readFileSync(path.join(out, "run.json"), "utf8"));
+  const { faults, response_ns: { max }, books, window } = JSON.parse(fs.readFileSync(path.join(out, "run.json"), "utf8"));
   const outage = 1000 * Math.max(...faults.map((/** @type {{outage_s: number}} */ each) => each.outage_s));
-  const gap = times.length < 2 ? Infinity : Math.max(...times.slice(1).map((time, i) => time - times[i]));
+  const start = Date.parse(window.start_utc);
+  const end = start + 1000 * window.measure_s;
+  const served = [start, ...times.filter((time) => time > start && time < end), end];
+  const gap = Math.max(...served.slice(1).map((time, i) => time - served[i]));
   return [name, goal(`${tool.exitCode}`, tool.exitCode === 0), `${books.scheduled - books.ok}`,
     goal(outage > 0 ? outage.toFixed(0) : "none", outage < GAP_MAX_MS), (max / 1e6).toFixed(0), goal(`${gap}`, gap < GAP_MAX_MS)];
 }

@@ -36,6 +36,11 @@ run::SessionCallbacks Console::run_started(const run::Plan& plan) {
   per_node_per_s_ = model ? std::optional(model->per_node_per_s) : std::nullopt;
   auto callbacks =
       progress_.callbacks(plan, shows_ == Shows::kEverySecond ? Runs::kOne : Runs::kMany);
+  callbacks.notice = [this](const std::string& text) {
+    if (const std::scoped_lock lock(mutex_); lists_steps_ || noticed_.insert(text).second) {
+      progress_.notice(text);
+    }
+  };
   if (shows_ == Shows::kEverySecond) {
     callbacks.notice = cluster::kNobody;  // They would repeat for every run.
   } else if (shows_ == Shows::kLongSteps) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <span>
@@ -50,6 +51,8 @@ class Console final : public experiment::Listener {
   std::FILE* stream_;
   Shows shows_;
   bool lists_steps_;
+  std::mutex mutex_;  // Guards `noticed_`, which the threads of a run use.
+  std::set<std::string> noticed_;
   std::set<std::string> saturated_;  ///< External clusters that the user has been warned about.
   std::optional<double> per_node_per_s_;  ///< Of the latest run, if it has the Kubernetes load.
   ProgressLine progress_;

@@ -111,14 +111,15 @@ int print_answer(const Place& place, const sweep::SweepFolder& folder,
     return conclusion_of(answer.statements).status;
   }
   std::FILE* stream = news_of(output);
+  const bool only_values = report::values_lead(analysis::compare_values(folder.rows()), answer);
   const std::string versions = printable_text(report::versions_text(folder.rows()));
   say(stream, "{}charts      {}\n",
-      printed(report::details(report::fields("versions", {versions})), report::Format::kText,
-              detail),
+      printed(report::details_unless(only_values, report::fields("versions", {versions})),
+              report::Format::kText, detail),
       page.string());
   if (const std::string next =
           report::next_command(answer, cluster::shell_word(folder.path().string()), arguments);
-      !next.empty() && !report::values_lead(analysis::compare_values(folder.rows()), answer)) {
+      !next.empty() && !only_values) {
     // As this command was typed: that works from here.
     say(stream, "next        {} {}\n", cluster::shell_word(program_invocation_name), next);
   }

@@ -206,9 +206,8 @@ Result<SweepSchedule> plan_throughputs(const std::vector<std::string>& systems,
     override_option(system, "mode", "closed");
     override_option(system, "threads",
                     std::to_string(std::min(plan.load.outstanding, kClientsMax)));
-    if (plan.load.check != run::HistoryCheck::kOff) {  // It has chosen the share of reads.
-      override_option(system, "reads",
-                      std::ranges::find(plan.options, "reads", &record::OptionRecord::name)->value);
+    if (plan.load.check != run::HistoryCheck::kOff && !flags.given("workload")) {
+      override_option(system, "reads", fmt::format("{}%", plan.load.workload.read_percent));
     }
     warm_up_a_jvm(plan, flags, system);
   }

@@ -85,6 +85,8 @@ TEST_F(ChaosCheck, GivesAJvmMoreTimeToRestartThanTheSystemsBesideIt) {
 
 TEST_F(ChaosCheck, OffersAShareOfTheThroughputAndKeepsTheBacklog) {
   ASSERT_TRUE(options_.give("fault", "kill-leader@2s").ok());
+  std::filesystem::permissions(write("raftperf-linearizability", ""),
+                               std::filesystem::perms::owner_all);
   const auto first = plan_throughputs({"libraft"}, options_, place_);
   ASSERT_TRUE(first.ok()) << first.error();
   ASSERT_EQ(first->runs.size(), 1U);
@@ -100,6 +102,8 @@ TEST_F(ChaosCheck, OffersAShareOfTheThroughputAndKeepsTheBacklog) {
           .value();
   EXPECT_EQ(plan.runs.at(0).session.load.schedule.rate.per_second(), 37'000);
   EXPECT_EQ(plan.runs.at(0).session.load.outstanding, 5 * 37'000U);
+  EXPECT_EQ(plan.runs[0].session.load.workload.read_percent,
+            first->runs[0].session.load.workload.read_percent);
   row.rig = RigStatus::kInvalid;
   EXPECT_FALSE(rates_at(0.3, *first, {row}).ok());
 }

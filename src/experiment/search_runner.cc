@@ -20,6 +20,7 @@ using namespace std::chrono_literals;
 
 constexpr int kAttemptsMax = 3;
 constexpr auto kLongWarmup = 15s;
+constexpr auto kTimeForJvm = 120s;  // Added to the budget of `bench`, or its warm-up if longer.
 constexpr double kReferenceShare = 0.1;  // Of the budget of `bench`, kept for the common rates.
 
 load::Duration seconds(double count) {
@@ -211,7 +212,8 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
     context_.listener.warmed_up(*warmup);
     if (rows_.empty() && is_long_warmup_of_jvm(*warmup, run.session)) {
       warms_again_ = warmup->status == "settled";  // Otherwise another would leave no time.
-      left_ += plan_.is_bench ? load::kWarmupMax : 0s;
+      left_ +=
+          plan_.is_bench ? std::max<load::Duration>(kTimeForJvm, seconds(warmup->length_s)) : 0s;
     }
   }
   if (rows_.empty()) {

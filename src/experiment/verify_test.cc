@@ -63,7 +63,7 @@ void write_empty_run(const run::SessionResult& result) {
 }
 
 TEST_F(Verify, NamesTheChecksThatOnlyTakes) {
-  EXPECT_EQ(parse_verify_checks("admission,stall")->size(), 9U);
+  EXPECT_EQ(parse_verify_checks("admission,stall")->size(), 10U);
   EXPECT_TRUE(parse_verify_checks("")->empty());
   for (const char* text : {"overlord", "stall,", ","}) {
     EXPECT_NE(parse_verify_checks(text).error().find("unknown check; use stall, modes, admission"),
@@ -138,7 +138,7 @@ TEST_F(Verify, OnlyComparesTheReplicasOfAClusterThatItDidNotStart) {
     result.record.verification.equal_checksums = 2;
   };
   const VerifyOutcome outcome = check("admission");
-  EXPECT_EQ(outcome.headline, "libraft passes 1 of 8 checks; 7 could not be decided.");
+  EXPECT_EQ(outcome.headline, "libraft passes 1 of 9 checks; 8 could not be decided.");
   EXPECT_TRUE(outcome.checks.back().remark.ends_with("omit --nodes"));
   ASSERT_EQ(measurer_.plans.size(), 1U);
   EXPECT_TRUE(measurer_.plans.front().faults.schedule.empty());

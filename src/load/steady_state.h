@@ -9,7 +9,8 @@
 
 namespace raftperf::load {
 
-inline constexpr std::chrono::seconds kWarmupMax{120};
+/// Three JVMs of Ratis compile for minutes on two cores.
+inline constexpr std::chrono::seconds kWarmupMax{480};
 inline constexpr std::chrono::seconds kWarmupMaxWithoutJit{40};
 
 /// One second of warm-up.

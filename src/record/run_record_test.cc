@@ -170,6 +170,7 @@ void add_objects_and_members(RunRecord& record) {
   record.workload->state_bytes = 61;
   record.workload->kubernetes = {500, 0.2, "30 pods"};
   record.faults.front().joined = {2.5, 3.5};
+  record.faults.front().backlog_s = 4.5;
 }
 
 RunRecord full() {
@@ -230,7 +231,7 @@ RunRecord full() {
   record.steps.front().rig = record.rig;
   record.rig.notes = {{"lag_p99", 6, 7, "us", "y"}};
   record.safety = {.status = SafetyStatus::kViolated, .detail = "one is lost"};
-  record.auto_warmup = {"settled", 3.5, 52, {53.5}, {54.5}};
+  record.auto_warmup = {"settled", 3.5, 52, {53.5}, {54.5}, {0.25}, {"cpu"}};
   record.cluster = full_cluster();
   add_workload_and_faults(record);
   add_verification(record);
@@ -371,7 +372,9 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/check_perf" || pointer.ends_with("/joined") ||
          pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
          pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
-         pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses";
+         pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses" ||
+         pointer == "/auto_warmup/compiler_share" || pointer == "/auto_warmup/unmet" ||
+         pointer == "/faults/0/backlog_s";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

@@ -64,8 +64,9 @@ TEST(Answer, StatesTheSetUpAndTheLimitationsOfEachRow) {
   rows[0].limitations = "it is slow (here) | it is large (there)";
   rows[1].durability = "no-log";
   const std::string text = answer_text(analysis::answer(rows), report::Format::kMarkdown);
-  for (const char* part : {"wire | on tmpfs | 100,000 entries |", "wire | none | not stated |",
-                           "- ratis: it is slow (here)\n", "- ratis: it is large (there)\n"}) {
+  for (const char* part :
+       {"wire | on tmpfs | 100,000 entries |", "wire | none | not stated |",
+        "- limitation: ratis: it is slow (here)\n", "- ratis: it is large (there)\n"}) {
     EXPECT_NE(text.find(part), std::string::npos) << part << " in\n" << text;
   }
 }
@@ -113,13 +114,13 @@ TEST(Answer, TheNextCommandMeasuresTheSameCluster) {
   row.durability.clear();
   EXPECT_TRUE(next_command(analysis::answer({row}), "results") == "search etcd");
   row.cluster = "10.0.0.1:2379 10.0.0.2:2379";
-  EXPECT_TRUE(next_command(analysis::answer({row}), "results")
-                  .starts_with("search etcd --nodes 10.0.0.1:2379,10.0.0.2:2379\n"));
+  EXPECT_TRUE(next_command(analysis::answer({row}), "results") ==
+              "search etcd --nodes 10.0.0.1:2379,10.0.0.2:2379");
   row.cluster.clear();
   row.profile = "uniform";
   row.durability = "memory";
-  EXPECT_TRUE(next_command(analysis::answer({row}), "results")
-                  .starts_with("search etcd --profile uniform --durability memory\n"));
+  EXPECT_TRUE(next_command(analysis::answer({row}), "results") ==
+              "search etcd --profile uniform --durability memory");
 }
 
 TEST(Answer, ANodeAloneIsNoNodes) {

@@ -243,9 +243,8 @@ TEST(CapacityText, AnOrderOnSharedCoresIsOneOfCpuCost) {
     row.bottleneck_code = "cores";
   }
   const auto answer = analysis::answer(rows);
-  EXPECT_TRUE(
-      capacity_caveats(answer).at(0).ends_with("limit for a and b. The order therefore reflects "
-                                               "CPU cost, and may differ on separate machines."));
+  EXPECT_TRUE(capacity_caveats(answer).at(0).ends_with(
+      "limit for a and b. The order may differ on separate machines."));
   EXPECT_EQ(capacity_cells(answer.systems[0]).back().text, "CPUs");
 }
 
@@ -308,7 +307,7 @@ TEST(CapacityText, OneTrialsBottleneckIsQuotedOnlyIfItAgreesWithTheHeadline) {
       row.bottleneck = row.bottleneck_code;
     }
     const auto answer = analysis::answer(rows);
-    EXPECT_NE(answer_text(answer).find("This machine's CPUs"), std::string::npos);
+    EXPECT_NE(answer_text(answer).find("This machine's shared CPUs"), std::string::npos);
     EXPECT_EQ(answer.systems[0].bottleneck, "cores");
   }
 }

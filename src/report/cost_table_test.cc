@@ -72,7 +72,6 @@ TEST(CostTable, BenchHasTheMediansAtTheCommonRate) {
   EXPECT_TRUE(has(text, R"(at 1,000/s  dirtied B  net B  packets  entries/sync  sync ms  mem MiB
 leader, per operation
 x               4,096      -        -          2.02        -        -
-
 )")) << text;
   const record::Json common = to_json(answer)["systems"][0]["at_common_rate"];
   EXPECT_EQ(common["leader_disk_bytes"], 4096);

@@ -33,10 +33,12 @@ record::RunRecord two_nodes() {
 TEST(RunCost, IsARowForEachNodeAndAReasonForEachDash) {
   EXPECT_EQ(printed(run_cost_text(two_nodes(), 7)),
             R"(slow disk   every write waits for the disk: a log sync takes 23.1 ms on node0
+
 cost per op  CPU us  dirtied B  net B  packets  entries/sync  sync ms  mem MiB
 leader 0      1,480       412k  1.23M    0.061          12.3     23.1       40
 follower 1     4.25          0      -        -             -        -        -
 client            7
+
 not known   network, packets of node1: it does not use TCP
 )");
 }
@@ -56,6 +58,7 @@ TEST(RunCost, NamesMemoryGrowthMaintenanceAndEachMembersLatency) {
             node1: no successful response
 maintenance node1: 2 compactions, the longest 2.01 s at about 13.5 s
 memory      node0 grew from 30 to 290 MiB in 20 s
+
 )");
 }
 

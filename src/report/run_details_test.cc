@@ -66,7 +66,7 @@ record::RunRecord partitioned() {
 void expect_summary(const record::RunRecord& record, std::initializer_list<const char*> parts) {
   const auto stored = record::from_json(record::to_json(record));
   ASSERT_TRUE(stored.ok()) << stored.error();
-  const std::string text = run_summary(*stored, analysis::kDefaultTarget);
+  const std::string text = run_summary(*stored, analysis::kDefaultTarget, Detail::kFull);
   for (const char* part : parts) {
     EXPECT_NE(text.find(part), std::string::npos) << part << "\n" << text;
   }

@@ -317,7 +317,7 @@ Blocks cluster(const RunRecord& record) {
     parts.emplace_back("leader unknown");
   }
   return field("cluster", {nodes, "durability " + record.durability}) +
-         details_unless(record.cluster.leader_changes > 0,
+         details_unless(parts.size() > 1 || !record.cluster.leader_at_start,
                         parts.empty() ? Blocks() : field("", parts)) +
          details(fields("version", {printable_text(record.cluster.version)}));
 }

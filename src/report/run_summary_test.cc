@@ -76,12 +76,11 @@ to 10 ms. The measurement is VALID.
 
 ms             p50      p90      p95      p99    p99.9   p99.99       max
 response     0.120    0.240    0.360    0.600     2.40     6.00      7.20
+
 rate        4,999.7/s of 5,000/s offered   uniform arrivals
             30 s measured after 10 s
 failed      none of 150,000
-cost per op client 4.25 us CPU
-workload    profile native   57 B per request   durability memory   driver wire
-cluster     3 nodes, sharing this machine with the client   leader node0, term 2
+cluster     3 nodes, sharing this machine with the client   durability memory
 safety      ok: 200,000 acknowledged, all of them applied
 )");
 }
@@ -89,7 +88,8 @@ safety      ok: 200,000 acknowledged, all of them applied
 TEST(RunSummary, NamesTheVersionMeasured) {
   record::RunRecord record = good();
   record.cluster.version = "0.10.2 (commit 1a2b3c4, modified)";
-  EXPECT_NE(summary(record).find("term 2\nversion     0.10.2 (commit 1a2b3c4, modified)\n"),
+  EXPECT_NE(summary(record, Detail::kFull)
+                .find("term 2\nversion     0.10.2 (commit 1a2b3c4, modified)\n"),
             std::string::npos);
 }
 
@@ -101,12 +101,13 @@ TEST(RunSummary, ShowsReadsAndWritesApart) {
   record.writes = {.books = {.scheduled = 30'000, .sent = 30'000, .ok = 29'997, .rejected = 3},
                    .response = latency(200, 29'997),
                    .service = {}};
-  const std::string text = summary(record);
+  const std::string text = summary(record, Detail::kFull);
   for (const char* part :
        {"- reads      0.100    0.200    0.300    0.500     2.00     5.00      6.00\n",
         "- writes     0.200    0.400    0.600     1.00     4.00     10.0*     12.0\n",
         "* fewer than ten samples beyond it\n",
-        "failed      none of 150,000   reads: none of 120,000   writes: 0.01 % of 30,000\n"}) {
+        "failed      none of 150,000\n            reads: none of 120,000   writes: 0.01 % of "
+        "30,000\n"}) {
     EXPECT_NE(text.find(part), std::string::npos) << part << text;
   }
 }
@@ -127,9 +128,6 @@ ms             p50      p90      p95      p99    p99.9   p99.99       max
 measurement INVALID
             the load generator delayed p99: 61.3 %, limit 50.0 %
             responses may have been read late: 1,234 us, limit 200 us
-us             p50      p90      p95      p99    p99.9   p99.99       max
-service      119.0    238.0    357.0    595.0    2,380    5,950     7,140
-lag            1.0      2.0      3.0      5.0     20.0     50.0      60.0
 )");
 }
 
@@ -187,18 +185,17 @@ advice      lower the rate
 ms             p50      p90      p95      p99    p99.9   p99.99       max
 response     0.120    0.240    0.360    0.600     2.40     6.00      7.20
 failed=inf   0.130    0.400      inf      inf      inf      inf       inf
+
 rate        3,999.2/s of 5,000/s offered   uniform arrivals
             30 s measured after 10 s
 failed      20.0 % of 150,000: 29,000 not sent, in-flight limit; 1,000 not sent,
             no leader; 8 timed out; 2 rejected
-cost per op client 4.25 us CPU
-workload    profile native   57 B per request   durability memory   driver wire
-cluster     3 nodes, sharing this machine with the client   leader node0, term 2
-            at the end node2, term 3
-safety      ok: 200,000 acknowledged, all of them applied
 load        OVERLOADED
             operations were never sent: 20.0 %, limit 0.10 %
             the offered rate was not achieved: 4,000.0/s, limit 4,950.0/s
+cluster     3 nodes, sharing this machine with the client   durability memory
+            leader node0, term 2   at the end node2, term 3
+safety      ok: 200,000 acknowledged, all of them applied
 )");
 }
 
@@ -251,9 +248,7 @@ response     0.119    0.238    0.357    0.595     2.38     5.95*     7.14
             closed loop: pauses are under-represented
 rate        4,999.7/s by 100 clients   3,600 s measured after 10 s
 failed      none of 150,000
-cost per op client 4.25 us CPU
-workload    profile native   57 B per request   durability memory   driver wire
-cluster     3 nodes, sharing this machine with the client   leader node0, term 2
+cluster     3 nodes, sharing this machine with the client   durability memory
 safety      ok: 200,000 acknowledged, all of them applied
 )");
 }
@@ -321,7 +316,7 @@ TEST(RunSummary, SaysWhetherItWasFastEnough) {
 TEST(RunSummary, WritesWhatAnOperationCostsInDigits) {
   record::RunRecord record = good();
   record.client.cpu_us_per_operation = 1480.4;
-  EXPECT_NE(summary(record).find("client 1,480 us CPU"), std::string::npos);
+  EXPECT_NE(summary(record, Detail::kFull).find("client 1,480 us CPU"), std::string::npos);
 }
 
 TEST(RunSummary, WithoutAnyAnswer) {

@@ -74,7 +74,7 @@ Cell failed_cell(const FaultScore& score) {
 }
 
 std::vector<Column> columns(const std::string& first) {
-  return {{first, Align::kText}, {"runs"},       {"outage, s"},           {"backlog, s"},
+  return {{first, Align::kText}, {"runs"},       {"outage, s"},
           {"recovery, s"},       {"failed/run"}, {"safety", Align::kText}};
 }
 
@@ -82,7 +82,6 @@ std::vector<Cell> cells(const std::string& first, const FaultScore& score) {
   return {first,
           runs_cell(score),
           outage_cell(score),
-          backlog_cell(score),
           recovery_cell(score),
           failed_cell(score),
           safety_cell(score.safety)};
@@ -95,6 +94,10 @@ std::string caveats(const FaultScore& score) {
       parts.push_back(fmt::format("{} in {} of {} runs", what, count, score.runs));
     }
   };
+  if (score.backlog_s && score.backlog_s->median > 0) {
+    parts.push_back(fmt::format("the backlog cleared after {:.1f} s", score.backlog_s->median));
+  }
+  add(score.backlog_remains, "the backlog did not clear");
   add(score.without_fault, "the fault did not take effect");
   add(score.invalid, "INVALID");
   add(score.suspect, "SUSPECT");
@@ -173,6 +176,7 @@ Table scorecard_details(const Scorecard& card) {
   Table table{.columns = {{"system", Align::kText},
                           {"fault", Align::kText},
                           {"elections"},
+                          {"backlog, s"},
                           {"catch-up, s"},
                           {"failed, ops"},
                           {"unknown, ops"},
@@ -186,6 +190,7 @@ Table scorecard_details(const Scorecard& card) {
         {{score.label, Tone::kStrong},
          schedule_text(score.fault),
          count(score.elections),
+         backlog_cell(score),
          catch_up_cell(score),
          count(score.failed),
          count(score.unknown),
@@ -210,10 +215,8 @@ std::vector<std::string> scorecard_notes(const Scorecard& card) {
     }
   }
   notes.emplace_back(
-      "outage: longest time without service, median (range); backlog: median time until requests "
-      "no "
-      "longer queued; recovery: until p99 met the target again; failed/run: mean number of failed "
-      "operations");
+      "outage: longest time without service, median (range); recovery: median time until p99 met "
+      "the target again; failed/run: mean number of failed operations");
   if (std::ranges::count(card, SafetyStatus::kUndecided, &FaultScore::safety) > 0) {
     notes.emplace_back(
         "undecided: no violation was found, but one cannot be ruled out; the CSV column "
@@ -258,7 +261,7 @@ Blocks scorecard_blocks(const Scorecard& card, Format format) {
   }
   return blocks +
          details(table_block(scorecard_details(card)) +
-                     fields("", {"Totals of all repeats; catch-up is the median. Unknown "
+                     fields("", {"Totals of all repeats; times are medians. Unknown "
                                  "operations may have been "
                                  "applied. Lost writes were acknowledged and missing afterwards."}),
                  "Elections and lost writes");

@@ -102,6 +102,15 @@ kill-leader@2s
             "The longest median outage was 1.50 s: one with kill-leader@2s.");
 }
 
+TEST(Scorecard, SaysWhenTheBacklogCleared) {
+  const auto card =
+      card_of("rig,load,fault,backlog,backlog_s", {"one,VALID,FAULTED,kill-leader@2s,cleared,3.5",
+                                                   "one,VALID,FAULTED,kill-leader@2s,remains,"});
+  EXPECT_EQ(scorecard_notes(card).at(1),
+            "one, kill-leader@2s: the backlog cleared after 3.5 s; the backlog did not clear in 1 "
+            "of 2 runs");
+}
+
 TEST(Scorecard, ShowsTheFailedOperationsOfAMeanRun) {
   const auto card =
       card_of("load,fault,scheduled,ok",

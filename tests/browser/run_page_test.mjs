@@ -63,8 +63,8 @@ test("it opens with the heat map, and stalls, events and resources share its tim
     assert.ok(chart.includes(label), label);
   }
   assert.equal(await page.locator("#answer").count(), 0);
-  assert.match(await page.locator("#stalls").innerText(), /1 stall of 1\.62 s[^]*1\.2\d* ms[^]*a full collection/);
-  assert.match(await page.locator("#node-cost").innerText(), /node2[^]*CPU time/);
+  assert.match(await page.locator("#stalls").innerText(), /1 of 1\.6\d* s[^]*a full collection[^]*1\.2\d* ms/);
+  assert.match(await page.locator("#node-cost").innerText(), /CPU us[^]*(node|follower )2/);
 
   const widths = async () => (await boxes(page, "#flamegraphs g.frame path")).map(({ width }) => Math.round(width));
   const [all, , serve, parse] = await widths();
@@ -109,7 +109,7 @@ test("a failure leads it with its log, also in the dark on a phone", async () =>
 test("an old run has a heat map, and a record alone says why it has none", async () => {
   const old = await open(pageOf("old", "050dc33/fault"));
   assert.ok(await old.page.locator("#seconds g.heat_marks path").count() > 20);
-  assert.equal(await old.page.locator("#stalls").count(), 0);
+  assert.equal(await old.page.locator("#stalls dt", { hasText: "stalls" }).count(), 0);
   assert.deepEqual(old.said, []);
   await old.close();
   assert.match(readFileSync(pageOf("alone", "70c1974/open"), "utf8"), /No timeline: timeline\.csv/);

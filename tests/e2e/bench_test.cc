@@ -46,8 +46,9 @@ TEST_F(Bench, NamesAMissingSystemBesideTheOthersInEveryOutput) {
           {.environment = {{"RAFTPERF_ROOT", here()}}});
   ASSERT_EQ(ended.status, 3) << ended.err << ended.out;
   expect_in(ended.out, "| throughput |");
-  expect_in(ended.out, "\n- untold: untold-server is not there");
-  expect_in(ended.err, "\nnext        " RAFTPERF_PROGRAM " search sim\n");
+  expect_in(ended.out, " untold: untold-server is not there");
+  expect_in(ended.err, "\nnext        " RAFTPERF_PROGRAM
+                       " search sim --threads 10 --set servers=1,service_time=200us --p99 1s\n");
   expect_in(read_file(out() / "report.html"), "untold: untold-server is not there");
   // The first sentence is the reason for the exit status, which `analyze` does not share.
   EXPECT_EQ("\nuntold could not be measured. " + run({"analyze", out(), "--markdown"}).out,

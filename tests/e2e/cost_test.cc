@@ -63,7 +63,7 @@ TEST_F(LibraftCost, EachNodeHasItsOwnTrafficOnLoopback) {
   // The window is so long that a pause of 2 s at either end stays within the tolerance.
   const Ended ended =
       run(run_libraft({"--rate", "100", "--profile", "uniform", "--value-size", "10000", "--warmup",
-                       "500ms", "--measure", "8s", "--set", "election_timeout=3s"}));
+                       "500ms", "--measure", "8s", "--set", "election_timeout=3s", "--verbose"}));
   SCOPED_TRACE(ended.out + ended.err);
   const record::RunRecord record = read_record();
   ASSERT_EQ(record.cost.size(), 3U);
@@ -119,7 +119,7 @@ TEST_F(EtcdCost, ASlowDiskOfARunningClusterIsMeasuredAndNamed) {
                                "\"$(pwd -P)\"/m0.etcd/member/wal/{:016}-{:016}.wal",
                                kStrace, 0, 0));
   Process tool = start({"run", "etcd", "--nodes", url(0), "--threads", "10", "--warmup", "0",
-                        "--measure", "300s", "--preflight", "off", "--out", out()});
+                        "--measure", "300s", "--preflight", "off", "--verbose", "--out", out()});
   // So many syncs that the few at either end of the window do not matter.
   const auto has_synced_enough = [this] { return sum(seconds_so_far()).ok >= 800; };
   EXPECT_TRUE(eventually([&] { return has_synced_enough() || !tool.running(); }, 2 * kLong));

@@ -121,7 +121,7 @@ class EtcdKeySpace : public ToolTest {
 };
 
 TEST_F(EtcdKeySpace, HoldsTheKeysThatWereAskedFor) {
-  const Ended standard = measure(all(), {"--reads", "80%", "--value-size", "256"});
+  const Ended standard = measure(all(), {"--reads", "80%", "--value-size", "256", "--verbose"});
   EXPECT_EQ(keys().size(), 1000U);
   EXPECT_NE(standard.out.find("1,000 keys"), std::string::npos) << standard.out << standard.err;
   EXPECT_EQ(read_record().counts.misses, 0U);

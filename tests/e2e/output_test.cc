@@ -75,7 +75,7 @@ TEST_F(Output, OfARunOnLibraft) {
     GTEST_SKIP() << "libraft is not built (needs libraft-dev and libuv1-dev)";
   }
   const Ended ended =
-      run(run_libraft({"--threads", "4", "--warmup", "500ms", "--measure", "2400ms"}));
+      run(run_libraft({"--threads", "4", "--warmup", "500ms", "--measure", "2400ms", "--verbose"}));
   expect_readable(ended, 2);
   EXPECT_NE(ended.out.find("3 nodes"), std::string::npos) << ended.out;
   EXPECT_NE(ended.out.find("leader node0"), std::string::npos) << ended.out;

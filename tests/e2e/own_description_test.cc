@@ -108,7 +108,7 @@ TEST_F(OwnDescription, ASweepUsesItsPlansTargetAndSuggestsACommandThatWorks) {
   ASSERT_GT(next.size(), 2U);
   next.erase(next.begin());
   Process search = start(next);
-  EXPECT_TRUE(eventually([&] { return has(search.err(), "warming up"); }, kLong)) << search.err();
+  EXPECT_TRUE(eventually([&] { return has(search.out(), "warming up"); }, kLong)) << search.err();
   search.send_signal(SIGINT);
   EXPECT_EQ(search.wait(kLong).status, 130);
 }

@@ -10,6 +10,9 @@ import (
 const (
 	handoverPoll = 20 * time.Millisecond
 	dialTimeout  = 500 * time.Millisecond
+	// A follower may ignore the request while it has entries to apply, as dragonboat's does. So the
+	// first request comes one poll after the drain, and it is repeated.
+	pollsPerRequest = 10
 )
 
 // handOver moves the leadership of this node to the next one that is up, and returns once another
@@ -21,14 +24,14 @@ func handOver(raft Raft, options Options, timeout time.Duration) {
 	deadline := time.Now().Add(timeout)
 	for step := 1; step < len(options.Nodes); step++ {
 		to := (options.Node + step) % len(options.Nodes)
-		for isAsked := false; time.Now().Before(deadline) && listens(options.Nodes[to]); isAsked = true {
-			if !isAsked {
-				go transferTo(raft, to)
-			}
+		for poll := 0; time.Now().Before(deadline) && listens(options.Nodes[to]); poll++ {
 			time.Sleep(handoverPoll)
 			if leader := raft.Status().Leader; leader != NoNode && leader != options.Node {
 				Event("handed_over", "to", leader)
 				return
+			}
+			if poll%pollsPerRequest == 0 {
+				go transferTo(raft, to)
 			}
 		}
 	}

@@ -152,8 +152,8 @@ class WireClient final : public wire::ThreadedConnection,
     protocol.process_request = [](brpc::InputMessageBase*) {};  // `parse` leaves no message.
     protocol.supported_connection_type = brpc::CONNECTION_TYPE_SINGLE;
     protocol.name = "raftperf_wire";
-    // brpc tries its protocols in this order, and the first place is free.
-    return brpc::RegisterProtocol(brpc::PROTOCOL_UNKNOWN, protocol) == 0;
+    constexpr int kUnusedType = 100;
+    return brpc::RegisterProtocol(static_cast<brpc::ProtocolType>(kUnusedType), protocol) == 0;
   }
 
   explicit WireClient(brpc::SocketId socket) : ThreadedConnection(identity_), socket_(socket) {}
