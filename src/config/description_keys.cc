@@ -317,7 +317,7 @@ command, requests, or keys in that profile.
 )md"},
     {.path = "limitations.NAME",
      .introduction = R"md(
-Something that the system cannot do. It is printed beside the system's figures, and by
+Something that the system cannot do. It is printed in the details of its figures, and by
 [admission](ADDING_A_SYSTEM.md#admission) beside the check of that name, whose outcome it does not change.
 )md",
      .keys = kLimitationKeys,

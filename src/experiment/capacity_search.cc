@@ -129,7 +129,8 @@ bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
            std::ranges::count(rows.last(kUndecidedMax), to_string(Purpose::kLimited),
                               &SweepRow::trial) == 0 &&
            analysis::decided_trials(rows.last(kUndecidedMax), options.target).empty() &&
-           analysis::counted_peaks(rows.last(kUndecidedMax)).trials.empty()));
+           // Peaks follow each other and are few, so a short disturbance must not end the search.
+           std::ranges::none_of(rows.last(kUndecidedMax), analysis::is_closed_peak)));
 }
 
 std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,

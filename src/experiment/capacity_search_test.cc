@@ -45,6 +45,18 @@ class Ladder : public ExperimentTest {
   std::vector<SweepRow> rows_;
 };
 
+TEST_F(Ladder, GoesOnAfterPeaksInWhichTheClientWasPaused) {
+  int peaks = 0;
+  const auto pause = [&peaks](SweepRow& row) {
+    if (is_closed_peak(row) && ++peaks > 4) {
+      row.rig = RigStatus::kInvalid;
+      row.rig_reasons.add("client_paused");
+    }
+  };
+  expect_truth(search({.queueing_per_s = 10'000, .change = pause}), 0.05);
+  EXPECT_GE(peaks, 7);
+}
+
 TEST_F(Ladder, WithoutNoiseBothFiguresAreWithinFivePercentAndItEndsEarly) {
   for (const double edge : {400, 2500, 10'000, 31'000, 50'000}) {
     const Capacity found = search({.queueing_per_s = edge});

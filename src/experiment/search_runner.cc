@@ -117,7 +117,10 @@ void SearchRunner::conclude_search() {
       (!plan_.search.has_passes && capacity.throughput)) {
     return;
   }
-  if (!is_hopeless(rows_, plan_.search)) {
+  const bool ends_in_invalid_peak = !capacity.throughput && !rows_.empty() &&
+                                    is_closed_peak(rows_.back()) &&
+                                    rows_.back().rig == RigStatus::kInvalid;
+  if (!is_hopeless(rows_, plan_.search) && !ends_in_invalid_peak) {
     fail("search_unfinished",
          "the time limit was reached before a result was confirmed; raise --within");
   } else if (rows_.back().achieved_per_s.value_or(0) <= 0) {

@@ -229,10 +229,11 @@ void add_group(const Subject& subject, std::vector<Section>& sections, const cha
 /// What happened in the run and why, in place of what only several loads can show.
 std::vector<Section> single_run_sections(const Subject& subject) {
   std::vector<Section> sections = sections_of(subject, {failures_section, run_timeline_section});
+  add_group(subject, sections, "Faults", {faults_section, linearizability_section}, {});
   for (Section& topic : run_topics(subject.inputs.runs.front().record, subject.answer.target)) {
     sections.emplace_back(std::move(topic)).group = "Result";
   }
-  add_group(subject, sections, "Faults", {faults_section, linearizability_section}, {});
+  sections.back().blocks += fields("left out", subject.inputs.left_out);
   add_group(subject, sections, "Data", {flamegraphs_section},
             {percentiles_section, cpu_section, environment_section, rows_section});
   return sections;

@@ -116,10 +116,14 @@ std::string change_sentence(const RunRecord& record, const RunVerdict& verdict) 
                        change, shortfall_words(record));
   }
   return fmt::format(
-      "{} {}, but {}; over the whole run p99 was {}{}", record.system,
+      "{} {}, but {}{}{}", record.system,
       record.window.offered_per_s ? "kept up with " + offered_words(record)
                                   : fmt::format("served {} clients", record.option("threads")),
-      change, latency_text(record.response.at(load::kP99)), target_clause(record, verdict));
+      change,
+      verdict.is_slow()
+          ? ""
+          : "; over the whole run p99 was " + latency_text(record.response.at(load::kP99)),
+      target_clause(record, verdict));
 }
 
 std::string fault_sentence(const RunRecord& record, const RunVerdict& verdict) {

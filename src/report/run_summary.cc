@@ -414,7 +414,7 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
   std::vector<Section> topics{
       {"Faults", "fault-events", table_block(fault_table(record))},
       {"Load steps", "steps", steps(record, target)},
-      {"Latency", "result", responses(record) + wait_lines(record) + object_blocks(record)},
+      {"Latency in ms", "result", responses(record) + wait_lines(record) + object_blocks(record)},
       {"Throughput", "throughput",
        rates(record) + auto_warmup(record) + failures(record, row) +
            details_unless(record.counts.misses > 0, fields("misses", {misses_text(record)})) +
@@ -425,7 +425,7 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
       {"Cost", "node-cost",
        sizing_blocks(row) + run_cost_text(record, row.client_cpu_us) + flamegraph_lines(record)},
       {"Set-up", "workload",
-       cluster(record) + network(record) + details(workload(record) + model_blocks(record))},
+       cluster(record) + network(record) + details(workload(record)) + model_blocks(record)},
       {"Safety", "safety", safety(record) + history(record)},
       {"Measurement", "measured",
        details_unless(record.rig.status != RigStatus::kValid,

@@ -136,9 +136,9 @@ TEST(Scorecard, KeepsBoundsAndUnknownsApartFromFigures) {
                             {"a,FAULTED,f,5.02,timeout,unknown,", "b,FAULTED,f,1,,not_reached,",
                              "c,FAULTED,f,1,,reached,4.3"});
   const Table details = scorecard_details(card);
-  EXPECT_EQ(details.rows.at(0)[3].text, "-");
-  EXPECT_EQ(details.rows.at(1)[3].text, "not reached");
-  EXPECT_EQ(details.rows.at(2)[3].text, "4.30");
+  EXPECT_EQ(details.rows.at(0)[4].text, "-");
+  EXPECT_EQ(details.rows.at(1)[4].text, "not reached");
+  EXPECT_EQ(details.rows.at(2)[4].text, "4.30");
   const std::string text = scorecard_text(card);
   for (const char* part :
        {"≤ 5.02", "a, f: --timeout ended the outage", "b, f: a node did not catch up"}) {

@@ -149,9 +149,8 @@ test("what failed and why, and how busy each node was", async () => {
   writeFileSync(path, JSON.stringify(record));
   const { output } = await report(path);
   const { page, close } = await open(output);
-  await page.locator("#errors summary").click();
   await page.locator("#cpu summary").click();
-  assert.match(await page.locator("#errors tbody").innerText(), /sim[^]*7 timed out/);
+  assert.match(await page.locator("#throughput").innerText(), /failed[^]*7 timed out/);
   assert.match(await page.locator("#cpu tbody").innerText(), /62 %[^]*31 %/);
   await close();
 });

@@ -28,7 +28,7 @@ TEST_F(Braft, UniformProfileInAnOpenLoopWithALogOnDisk) {
   const auto record = read_record();
   expect_passed(record);
   EXPECT_EQ(record.books.scheduled, 200U);
-  EXPECT_EQ(record.driver, "baidu");
+  EXPECT_EQ(record.driver, "wire");
   expect_no_servers(2s);
 }
 

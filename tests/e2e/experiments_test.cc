@@ -16,7 +16,7 @@ TEST_F(Experiments, ChaosEndsWithAScorecardAndAnalyzeReadsIt) {
   const Ended ended = run({"chaos", "libraft", "--fault", fault, "--warmup", "0", "--measure",
                            "1500ms", "--port-base", port(), "--out", out()});
   ASSERT_NE(ended.out.find("\nFault scorecard"), std::string::npos) << ended.err << ended.out;
-  EXPECT_NE(ended.out.find("stop-leader", ended.out.find("\ncharts ")), std::string::npos)
+  EXPECT_NE(ended.out.find("stop-leader", ended.out.find("\nFault scorecard")), std::string::npos)
       << ended.out;
   const Ended analyzed = run({"analyze", out(), "--json"});
   EXPECT_EQ(analyzed.status, 0) << analyzed.err;

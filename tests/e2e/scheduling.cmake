@@ -17,8 +17,5 @@ foreach(test IN LISTS e2e_test_TESTS fleet_e2e_test_TESTS)
     set_tests_properties("${test}" PROPERTIES PROCESSORS 3 COST 2000)
   elseif(test MATCHES "StallPeriod|ADeclineIs")
     set_tests_properties("${test}" PROPERTIES PROCESSORS 3 COST 1000)
-  elseif(test MATCHES "NamesAMissingSystem|RetriesAFailedStart")
-    # Three short trials in a row that the syncs of other tests pause would end their searches.
-    set_tests_properties("${test}" PROPERTIES PROCESSORS 3 COST 500)
   endif()
 endforeach()

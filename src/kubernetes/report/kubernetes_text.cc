@@ -72,8 +72,8 @@ Blocks sizing_blocks(const analysis::Answer& answer) {
     }
   }
   if (const analysis::SystemAnswer& first = answer.systems.front(); first.per_node_per_s) {
-    blocks += details(field(
-        "model", {model_line(first.sized.value_or(first.row).assumptions, *first.per_node_per_s)}));
+    blocks += field(
+        "model", {model_line(first.sized.value_or(first.row).assumptions, *first.per_node_per_s)});
   }
   return blocks;
 }
