@@ -315,7 +315,7 @@ test("a fault run leads with the scorecard, marks its faults and links the viola
   assert.equal(raftperf("report", run, "-o", output).status, 1);
   const { page, said, close } = await open(output, { viewport: { width: 400, height: 740 } });
   assert.equal(await page.locator("h2").first().innerText(), "Faults");
-  assert.match(await page.locator("#faults tbody").innerText(), /0\.75[^]*violated/);
+  assert.match(await page.locator("#faults tbody").first().innerText(), /0\.75[^]*violated/);
   const chart = await page.locator("#seconds .chart").textContent();
   for (const mark of ["isolate-leader (node0)", "node2 leads", "healed"]) assert.ok(chart.includes(mark), mark);
   assert.equal(await page.locator("#linearizability li").innerText(), "read <1>");
