@@ -412,7 +412,9 @@ double failed_share(const load::Books& books) {
 std::vector<Section> run_topics(const RunRecord& record, const analysis::Target& target) {
   const SweepRow row = analysis::sweep_row(record);
   std::vector<Section> topics{
-      {"Faults", "fault-events", table_block(fault_table(record))},
+      {"Faults", "fault-events",
+       table_block(fault_table(record)) +
+           details(fields("schedule", {schedule_text(record.option("fault"))}))},
       {"Load steps", "steps", steps(record, target)},
       {"Latency in ms", "result", responses(record) + wait_lines(record) + object_blocks(record)},
       {"Throughput", "throughput",

@@ -360,6 +360,13 @@ TEST(RunSummary, ShowsNotesOnlyInFull) {
   EXPECT_NE(summary(record, Detail::kFull).find("hypervisor"), std::string::npos);
 }
 
+TEST(RunSummary, HasTheFaultScheduleEvenIfTheHeadlineHasNoResult) {
+  record::RunRecord record = good();
+  record.rig.status = RigStatus::kInvalid;
+  record.options.push_back({"fault", "kill-leader@2s", "flag"});
+  EXPECT_NE(summary(record, Detail::kFull).find("schedule    kill-leader@2s\n"), std::string::npos);
+}
+
 TEST(RunSummary, FitsATerminalAfterALongPause) {
   record::RunRecord record = good();
   record.rig = {RigStatus::kSuspect, {{"little", 350.3, 1.1, "", "use a dedicated core"}}};
