@@ -12,9 +12,8 @@ import { ControlPlane } from "./control_plane.mjs";
 import { ratesDuring, startEtcd } from "./lone_etcd.mjs";
 import { goal, printTable } from "./markdown.mjs";
 
-// The model was calibrated at 50 nodes, with 6 pods each that lived for 40 s.
-const NODES = 200;
-const PODS_PER_NODE = 2;
+const NODES = 50;
+const PODS_PER_NODE = 6;
 const PODS_PER_OWNER = 10;  // As the model assumes.
 const POD_BYTES = 1750;  // The mean size of these minimal pods in etcd.
 const LIFETIME_S = 40;
