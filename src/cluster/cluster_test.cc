@@ -313,6 +313,34 @@ TEST(StateDirectory, TakesItsPlaceFromTheEnvironment) {
   ::setenv("HOME", home.c_str(), 1);  // for the tests that follow in this process
 }
 
+TEST_F(ClusterTest, ANodeIsStartedAgainBeforeItsSupervisorHasSeenItExit) {
+  const auto running = open(Cluster::Purpose::kStart)->start(options());
+  ASSERT_TRUE(running.ok()) << running.error();
+  const net::Endpoint keeper = *running->keepers.nodes.at(1);
+  const std::string& token = running->keepers.word;
+  const auto node = find_program_here(keeper, token);
+  ASSERT_TRUE(node);
+  const auto state_and_parent = [](pid_t pid) {
+    std::ifstream stat(fmt::format("/proc/{}/stat", pid));
+    std::pair<char, pid_t> found{};
+    stat.ignore(64, ')') >> found.first >> found.second;
+    return found;
+  };
+  const pid_t supervisor = state_and_parent(node->identity().pid).second;
+  ASSERT_GT(supervisor, 1);
+
+  ASSERT_EQ(::kill(supervisor, SIGSTOP), 0);
+  EXPECT_TRUE(eventually([&] { return state_and_parent(supervisor).first == 'T'; }));
+  EXPECT_TRUE(node->signal(SIGKILL) && eventually([&] { return node->ended(); }));
+  const auto connection = net::connect_to(keeper, std::chrono::seconds{20});
+  EXPECT_TRUE(connection && !ask_keeper(keeper, *connection, token + " start", milliseconds{1}));
+  ASSERT_EQ(::kill(supervisor, SIGCONT), 0);
+  EXPECT_TRUE(eventually([&] {
+    const auto next = find_program_here(keeper, token);
+    return next && next->identity().pid != node->identity().pid;
+  }));
+}
+
 TEST_F(ClusterTest, ANodeThatIsStillExitingIsRestartedWhenItsFaultIsReleased) {
   const auto running = open(Cluster::Purpose::kStart)->start(options());
   ASSERT_TRUE(running.ok()) << running.error();

@@ -348,7 +348,12 @@ class Keeper {
     if (spec_.word.empty() || !request.starts_with(spec_.word)) {
       return "invalid token for this node's supervisor";
     }
-    if (constexpr std::string_view kJoin = " join "; order.starts_with(kJoin)) {
+    constexpr std::string_view kJoin = " join ";
+    // An order to start can arrive together with the news of the exit, and is read first.
+    if ((order == " start" || order.starts_with(kJoin)) && process_ && process_->ended()) {
+      end_program("itself", EventOrigin::kUnplanned);
+    }
+    if (order.starts_with(kJoin)) {
       const auto joined = join(order.substr(kJoin.size()));
       return joined ? std::string(kKeeperDone) : joined.error();
     }

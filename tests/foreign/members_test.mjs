@@ -87,7 +87,7 @@ for (const [kill, outcome] of [["kill-leader@6200ms", /quorum was lost/], ["kill
     const { record, said, status } = await place.measure(
       own("--state-size", "60MB", "--measure", outcome ? "7s" : "12s", "--fault", `replace-follower@6s,${kill}`));
     const failure = record.failures.find((each) => each.code === "join_failed");
-    assert.ok(failure ? outcome?.test(failure.detail) && status !== 0 : step(record, "promoted"), said);
+    assert.ok(failure ? outcome?.test(failure.detail) && status !== 0 : step(record, "promoted"), `${failure?.detail}\n${said}`);
     assert.doesNotMatch(execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }), new RegExp(place.directory));
   }));
 }
