@@ -124,6 +124,9 @@ constexpr auto kProfileKeys = std::to_array<DescriptionKey>({
 constexpr auto kStartedKeys = std::to_array<DescriptionKey>({
     {"protocol", "required", "replaces the description's `protocol` and its `in_flight_max`"},
     {"args", "", "a list of arguments that make the server speak it"},
+    {"optional", "`false`",
+     "`true` if older builds of the server lack it: another build keeps the description's "
+     "protocol"},
 });
 
 constexpr auto kLimitationKeys = std::to_array<DescriptionKey>({

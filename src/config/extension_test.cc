@@ -52,6 +52,20 @@ TEST_F(Extension, ItsOwnRequestsAreNotReplacedByAnInheritedProtocol) {
   EXPECT_EQ(protocol_with("start.command = ['{executable}']"), "http");
 }
 
+TEST_F(Extension, AnotherBuildOfBraftKeepsTheProtocolThatEveryReleaseSpeaks) {
+  const auto protocol_with = [this](const std::string& keys, bool changes_build) {
+    SystemDescriptor system = load("mine.toml", "extends = 'braft'\n" + keys).value();
+    use_started_protocol(system, "uniform", changes_build);
+    return system.protocol;
+  };
+  EXPECT_EQ(protocol_with("", false), "wire");
+  EXPECT_EQ(protocol_with("", true), "baidu");
+  EXPECT_EQ(protocol_with("executable = './old'", false), "baidu");
+  EXPECT_EQ(protocol_with("executable = './new'\nprofiles.uniform.started = { protocol = 'wire' }",
+                          false),
+            "wire");
+}
+
 TEST_F(Extension, ItsOwnBuildGetsTheOptionalKnobsThatItChanges) {
   const auto mine = load(
       "mine.toml", "extends = 'raft-rs'\nexecutable = './mine'\nknobs.batch_append.default = 'on'");

@@ -66,6 +66,7 @@ struct SystemDescriptor {
     /// Replaces the description's protocol where the nodes are started for the run; may be empty.
     std::string started_protocol{};
     std::vector<std::string> started_arguments{};  ///< They make the server speak it.
+    bool is_started_optional = false;              ///< Older builds of the server do not speak it.
   };
 
   /// Software that must be installed on the machines of a fleet.
@@ -238,7 +239,9 @@ class ClusterLayout {
 };
 
 /// Makes the description that of nodes which are started for a run of `profile`, if it has one.
-void use_started_protocol(SystemDescriptor& system, const std::string& profile);
+/// `changes_build`: a fault will replace the executable.
+void use_started_protocol(SystemDescriptor& system, const std::string& profile,
+                          bool changes_build = false);
 
 /// Whether the executable, a package or a requirement of the description is Java.
 bool runs_on_jvm(const SystemDescriptor& system);

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <array>
 
 #include "base/nearest.h"
@@ -13,6 +14,7 @@
 #include "drivers/driver.h"
 #include "drivers/protocol.h"
 #include "drivers/sim/sim_driver.h"
+#include "fault/schedule.h"
 #include "plan/plan_access.h"
 #include "plan/plan_nodes.h"
 #include "plan/plan_placement.h"
@@ -169,6 +171,13 @@ Result<void> plan_sim(Options& options, Plan& plan) {
   return {};
 }
 
+bool upgrades_nodes(const Options& options) {
+  const auto schedule = fault::parse_schedule(options.text("fault"));
+  return schedule && std::ranges::any_of(*schedule, [](const fault::Fault& each) {
+           return each.target() == fault::Target::kEach && !each.argument.empty();
+         });
+}
+
 }  // namespace
 
 Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
@@ -192,7 +201,7 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
         options.text("on") != "fleet" && (options.has_value("nodes") || !descriptor->nodes.empty());
     TRY(runs_already ? Result<void>() : choose_server(options, place.build, *descriptor));
     if (!runs_already && !options.has_value("nodes")) {
-      cluster::use_started_protocol(*descriptor, plan.profile);
+      cluster::use_started_protocol(*descriptor, plan.profile, upgrades_nodes(options));
     }
     descriptor->version = cluster::built_version(*descriptor, place.build);
     TRY(plan_described(options, *descriptor, place, plan));
