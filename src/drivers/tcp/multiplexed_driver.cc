@@ -200,7 +200,12 @@ void MultiplexedDriver::on_event(std::size_t index, std::uint32_t events) noexce
 // hang-up that has been announced already is not, hence `closing`.
 void MultiplexedDriver::read_all(std::size_t index, bool closing) noexcept {
   FrameStream& stream = streams_[index];
+  std::size_t taken = 0;
   for (bool more = true; more || closing;) {
+    // Reading a response of many megabytes at once would hold up the schedule.
+    if (taken >= kInputSize && !closing && links_.postpone_input(index)) [[unlikely]] {
+      return;
+    }
     const FrameStream::Received received = stream.receive(links_, index, in_);
     ++stats_.receives;
     if (received.io == Io::kWouldBlock) {
@@ -211,6 +216,7 @@ void MultiplexedDriver::read_all(std::size_t index, bool closing) noexcept {
       return;
     }
     more = received.more;
+    taken += received.bytes.size();
     const std::size_t used = parse(index, received.bytes, sink_->received(received.stamp));
     const State state = links_.state(index);
     if (state == State::kClosed || state == State::kConnecting) {

@@ -81,6 +81,8 @@ class TcpLinks {
   /// As the system calls of these names, without blocking, and through TLS if there is any.
   ssize_t send(std::size_t link, const void* data, std::size_t size) noexcept;
   net::Received receive(std::size_t link, void* data, std::size_t size) noexcept;
+  /// Has the next `wait` report what is still unread. False if it would not, so read on.
+  [[nodiscard]] bool postpone_input(std::size_t link) noexcept;
   [[nodiscard]] State state(std::size_t link) const noexcept { return links_[link].state; }
   [[nodiscard]] std::uint32_t node(std::size_t link) const noexcept { return links_[link].node; }
   [[nodiscard]] int descriptor() const noexcept { return epoll_.get(); }

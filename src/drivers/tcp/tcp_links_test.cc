@@ -2,6 +2,8 @@
 #include "drivers/tcp/tcp_links.h"
 
 #include <gtest/gtest.h>
+#include <poll.h>
+#include <sys/socket.h>
 
 #include "load/hand_driven_for_test.h"
 
@@ -69,6 +71,34 @@ TEST_F(Redial, RestoresEveryConnectionAFewPerPoll) {
     EXPECT_LE(dials_ - before, 4U);
   }
   EXPECT_EQ(dials_, kLinks);
+}
+
+TEST(PostponedInput, IsReportedAgainUntilItIsRead) {
+  const FileDescriptor listener = *net::listen_on("127.0.0.1", 0);
+  const DriverConfig config{
+      .nodes = {{.host = "127.0.0.1", .port = net::bound_port(listener.get())}}, .connections = 1};
+  load::HandDriven driven{load::WorkerOptions{}};
+  TcpLinks links(config);
+  const auto on_event = [&links](std::size_t link, std::uint32_t) {
+    if (links.established(link)) {
+      links.mark_ready(link);
+    }
+  };
+  ASSERT_TRUE(links.connect(driven.sink, on_event).ok());
+  pollfd waiting{.fd = listener.get(), .events = POLLIN, .revents = 0};
+  ASSERT_EQ(::poll(&waiting, 1, 60'000), 1);
+  const FileDescriptor server(::accept(listener.get(), nullptr, nullptr));
+  ASSERT_EQ(::send(server.get(), "x", 1, 0), 1);
+  ASSERT_EQ(links.wait(60'000).size(), 1U);
+  EXPECT_TRUE(links.wait().empty());
+
+  ASSERT_TRUE(links.postpone_input(0));
+  const auto events = links.wait();
+  ASSERT_EQ(events.size(), 1U);
+  EXPECT_NE(events[0].events & EPOLLIN, 0U);
+  char byte = 0;
+  (void)links.receive(0, &byte, 1);
+  EXPECT_FALSE(links.postpone_input(0));
 }
 
 }  // namespace

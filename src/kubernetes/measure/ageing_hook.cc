@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <thread>
 #include <utility>
 
 #include "config/secrets.h"
@@ -44,6 +45,8 @@ class AgeingHook final : public SessionHook {
     TRY(write_history(0, compacted, progress));
     TRY_ASSIGN(shared_->first_compaction, store_->revision());
     TRY(write_history(compacted, 1, progress));
+    // etcd commits to its database after it has acknowledged, which would stall the first requests.
+    std::this_thread::sleep_for(std::chrono::seconds{1});
     const auto leased = std::ranges::find(mix_.shares, load::Verb::kLease, &load::Share::verb);
     TRY(leased == mix_.shares.end() ? Result<void>() : stagger_leases(*leased));
     store_.reset();
