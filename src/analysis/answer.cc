@@ -78,9 +78,8 @@ void add_unchecked_limits(const std::vector<SweepRow>& rows, Answer& answer) {
     if (row.rig == RigStatus::kInvalid) {
       continue;
     }
-    const record::PartLatencies parts = tail_of(row).p99_of_ns;
     record::PartLatencies& any = timed[row.system].p99_of_ns;
-    std::ranges::transform(parts, any, any.begin(),
+    std::ranges::transform(row.p99_of, any, any.begin(),
                            [](const auto& a, const auto& b) { return a ? a : b; });
   }
   for (const SystemAnswer& system : answer.systems) {

@@ -92,7 +92,7 @@ TEST(LatencyTail, MergesSharesAndNotPercentiles) {
   SweepRow quiet = comfortable(1000);
   SweepRow stalled = quiet;
   stalled.p99_ns = 90'000'000;
-  stalled.slower_than = "1000=0.1 50000=0.04 70000=0.02 bad=text";
+  stalled.slower_than = record::stored_shares("1000=0.1 50000=0.04 70000=0.02 bad=text");
   const std::vector tails{LatencyTail(quiet), LatencyTail(quiet), LatencyTail(quiet),
                           LatencyTail(stalled)};
   const LatencyBand p99 = merged_latency(tails, 0.01);

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <sstream>
 
 #include "analysis/pass_scatter.h"
 
@@ -34,13 +33,8 @@ LatencyTail::LatencyTail(const SweepRow& row) {
       points_.emplace_back(static_cast<double>(*latency_ns), share);
     }
   }
-  std::istringstream stored(row.slower_than);
-  double latency_us = 0;
-  double share = 0;
-  for (char sign = 0; stored >> latency_us >> sign >> share && sign == '=';) {
-    if (latency_us > 0 && share >= 0 && share <= 1) {
-      points_.emplace_back(1000 * latency_us, share);
-    }
+  for (const auto& [latency_ns, share] : row.slower_than) {
+    points_.emplace_back(static_cast<double>(latency_ns), share);
   }
   std::ranges::stable_sort(points_, {}, &std::pair<double, double>::first);
 }

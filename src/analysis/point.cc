@@ -34,7 +34,7 @@ Point point_of(const SweepRow& row) {
               .p99_ns = row.p99_ns,
               .p95_ns = row.p95_ns,
               .p99_9_ns = row.p99_9_ns,
-              .p99_of_ns = tail_of(row).p99_of_ns,
+              .p99_of_ns = row.p99_of,
               .floor = {row.floor_p95_ns, row.floor_p99_ns, row.floor_p99_9_ns},
               .leader_cpu_us = row.leader_cpu_us,
               .follower_cpu_us = row.follower_cpu_us,

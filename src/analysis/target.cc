@@ -18,7 +18,7 @@ namespace {
 /// None if the row has no target.
 std::optional<Target> target_in(const SweepRow& row) {
   Target target{row.target_p95_ns, row.target_p99_ns, row.target_p99_9_ns, row.target_p99_over_p50,
-                record::stored_part_latencies(row.target_p99_of)};
+                row.target_p99_of};
   target.mark_given(row.target_given);
   return target == Target{} ? std::nullopt : std::optional(target);
 }
@@ -61,9 +61,7 @@ std::string untimed_text(const std::vector<std::string_view>& parts) {
   return fmt::format("no {} was timed", fmt::join(parts, " or "));
 }
 
-Tail tail_of(const SweepRow& row) {
-  return {row.p95_ns, row.p99_ns, row.p99_9_ns, record::stored_part_latencies(row.p99_of)};
-}
+Tail tail_of(const SweepRow& row) { return {row.p95_ns, row.p99_ns, row.p99_9_ns, row.p99_of}; }
 
 Tail tail_of(const record::StepRecord& step) {
   const auto& quantiles = step.response.quantiles;

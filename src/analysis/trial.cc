@@ -62,7 +62,7 @@ double excess_of(const Trial& trial, const Target& target) {
       excess = std::max(excess, kTotalMiss);
     }
   }
-  const record::PartLatencies parts = tail_of(*trial.row).p99_of_ns;
+  const record::PartLatencies& parts = trial.row->p99_of;
   for (std::size_t i = 0; i < parts.size(); ++i) {
     if (const auto limit = target.p99_of_max_ns.at(i); limit > 0 && parts.at(i)) {
       const double ratio = static_cast<double>(*parts.at(i)) / static_cast<double>(*limit);

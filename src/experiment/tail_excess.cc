@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/tail_excess.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <cmath>
 #include <map>
 
 #include "analysis/latency_tail.h"
@@ -58,8 +57,8 @@ void measure_tail(const std::filesystem::path& log, const analysis::Target& targ
   }
   row.slower_than.clear();
   for (const std::int64_t latency_ns : stored) {
-    row.slower_than += fmt::format("{}{}={:.3g}", row.slower_than.empty() ? "" : " ",
-                                   latency_ns / 1000, slower[latency_ns] / responses);
+    constexpr double kSteps = 1e7;  // Keeps the table's cell short.
+    row.slower_than[latency_ns] = std::round(kSteps * slower[latency_ns] / responses) / kSteps;
   }
 }
 

@@ -43,7 +43,7 @@ TEST_F(TailExcess, IsTheShareOverTheLimitAsAMultipleOfTheAllowedShare) {
   EXPECT_NEAR(excess({.p95_max_ns = 10'000'000, .p99_9_max_ns = 20'000'000}), 5, 1e-9);
   EXPECT_NEAR(excess({.p99_over_p50_max = 3}), 2.5, 1e-9);
   EXPECT_EQ(excess({.p99_max_ns = 100'000'000}), 0);
-  EXPECT_TRUE(row.slower_than.ends_with(" 20000=0.005 30000=0.005")) << row.slower_than;
+  EXPECT_TRUE(record::shares_text(row.slower_than).ends_with(" 20000=0.005 30000=0.005"));
   EXPECT_NEAR(analysis::LatencyTail(row).share_slower(5e6), 0.025, 1e-9);
 }
 

@@ -25,8 +25,25 @@ inline constexpr Word kWord{spellings(Status{}),
                               row.*member = parse_verdict<Status>(word).value_or(Status::kNone);
                             }};
 
-using Member = std::variant<std::string SweepRow::*, conclude::Codes SweepRow::*,
-                            std::optional<double> SweepRow::*,
+struct Listing {  ///< Several values in the row, one cell in the file.
+  std::string (*get)(const SweepRow& row);
+  void (*set)(SweepRow& row, std::string_view cell);
+};
+template <conclude::Codes SweepRow::*member>
+inline constexpr Listing kCodes{
+    [](const SweepRow& row) { return (row.*member).cell(); },
+    [](SweepRow& row, std::string_view cell) { row.*member = conclude::Codes(cell); }};
+template <record::PartLatencies SweepRow::*member>
+inline constexpr Listing kByPart{[](const SweepRow& row) { return record::to_text(row.*member); },
+                                 [](SweepRow& row, std::string_view cell) {
+                                   row.*member = record::stored_part_latencies(cell);
+                                 }};
+template <record::SlowerShares SweepRow::*member>
+inline constexpr Listing kByLatency{
+    [](const SweepRow& row) { return record::shares_text(row.*member); },
+    [](SweepRow& row, std::string_view cell) { row.*member = record::stored_shares(cell); }};
+
+using Member = std::variant<std::string SweepRow::*, Listing, std::optional<double> SweepRow::*,
                             std::optional<std::uint64_t> SweepRow::*, Micros, Word>;
 
 struct Column {
@@ -101,9 +118,9 @@ inline constexpr std::array kColumns{
     Column{"in_flight_mean", &SweepRow::in_flight_mean, "/in_flight_mean"},
     Column{"little_ratio", &SweepRow::little_ratio, "/little_ratio"},
     Column{"rig", kWord<RigStatus, &SweepRow::rig>, "/rig/status"},
-    Column{"rig_reasons", &SweepRow::rig_reasons},
+    Column{"rig_reasons", kCodes<&SweepRow::rig_reasons>},
     Column{"load", kWord<LoadStatus, &SweepRow::load>, "/load/status"},
-    Column{"load_reasons", &SweepRow::load_reasons},
+    Column{"load_reasons", kCodes<&SweepRow::load_reasons>},
     Column{"bottleneck", &SweepRow::bottleneck, "/bottleneck/detail"},
     Column{"leader_changes", &SweepRow::leader_changes, "/cluster/leader_changes"},
     Column{"idle_p50_us", Micros{&SweepRow::idle_p50_ns}, "/cluster/idle_p50_ns"},
@@ -149,7 +166,7 @@ inline constexpr std::array kColumns{
     Column{"target_p99_9_us", Micros{&SweepRow::target_p99_9_ns}},
     Column{"target_p99_over_p50", &SweepRow::target_p99_over_p50},
     Column{"stall_period_s", &SweepRow::stall_period_s, "/stalls/period_s"},
-    Column{"findings", &SweepRow::findings},
+    Column{"findings", kCodes<&SweepRow::findings>},
     Column{"failure", &SweepRow::failure},
     Column{"failure_log", &SweepRow::failure_log},
     Column{"interrupted", &SweepRow::interrupted},
@@ -165,9 +182,9 @@ inline constexpr std::array kColumns{
     Column{"limitations", &SweepRow::limitations},
     Column{"trial_pass", &SweepRow::pass},
     Column{"trial_excess", &SweepRow::excess},
-    Column{"slower_than", &SweepRow::slower_than},
-    Column{"p99_of", &SweepRow::p99_of},
-    Column{"target_p99_of", &SweepRow::target_p99_of},
+    Column{"slower_than", kByLatency<&SweepRow::slower_than>},
+    Column{"p99_of", kByPart<&SweepRow::p99_of>},
+    Column{"target_p99_of", kByPart<&SweepRow::target_p99_of>},
     Column{"watch_stalled", &SweepRow::watch_stalled},
     Column{"state_bytes", &SweepRow::state_bytes, "/workload/state_bytes"},
     Column{"kubernetes_nodes", &SweepRow::kubernetes_nodes, "/workload/kubernetes/nodes"},

@@ -262,7 +262,7 @@ class BodyReader {
       for (std::size_t i = 0; i < columns_.size(); ++i) {
         if (columns_[i] != nullptr && !line->cells[i].empty() &&
             !std::holds_alternative<Word>(columns_[i]->member) &&
-            !std::holds_alternative<conclude::Codes SweepRow::*>(columns_[i]->member) &&
+            !std::holds_alternative<Listing>(columns_[i]->member) &&
             !std::holds_alternative<std::string SweepRow::*>(columns_[i]->member)) {
           style_.observe(strip_blanks(line->cells[i]));
         }
@@ -325,8 +325,8 @@ class BodyReader {
       row.*(*text) = unguard_formula(cell);
       return {};
     }
-    if (const auto* codes = std::get_if<conclude::Codes SweepRow::*>(&column.member)) {
-      row.*(*codes) = conclude::Codes(unguard_formula(cell));
+    if (const auto* listing = std::get_if<Listing>(&column.member)) {
+      listing->set(row, unguard_formula(cell));
       return {};
     }
     if (const auto* verdict = std::get_if<Word>(&column.member)) {

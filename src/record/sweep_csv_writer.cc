@@ -29,8 +29,8 @@ std::string cell_of(const SweepRow& row, const Member& member) {
           return ns ? micros_cell(*ns) : "";
         } else if constexpr (std::is_same_v<decltype(at), std::string SweepRow::*const&>) {
           return csv_field(guard_formula(row.*at));
-        } else if constexpr (std::is_same_v<decltype(at), conclude::Codes SweepRow::*const&>) {
-          return csv_field(guard_formula((row.*at).cell()));
+        } else if constexpr (std::is_same_v<decltype(at), const Listing&>) {
+          return csv_field(guard_formula(at.get(row)));
         } else if constexpr (std::is_same_v<decltype(at), const Word&>) {
           return std::string(at.get(row));
         } else {

@@ -23,9 +23,6 @@ namespace {
 
 using namespace sweep_columns;
 
-void store(const record::Json& value, conclude::Codes& to) {
-  to = conclude::Codes(value.get<std::string>());
-}
 void store(const record::Json& value, std::string& to) { to = value.get<std::string>(); }
 
 template <typename T>
@@ -42,7 +39,8 @@ void take_value(const record::Json& value, const Member& member, SweepRow& row) 
       [&](const auto& at) {
         if constexpr (std::is_same_v<decltype(at), const Micros&>) {
           store(value, row.*at.member);
-        } else if constexpr (std::is_same_v<decltype(at), const Word&>) {
+        } else if constexpr (std::is_same_v<decltype(at), const Word&> ||
+                             std::is_same_v<decltype(at), const Listing&>) {
           at.set(row, value.get<std::string>());
         } else {
           store(value, row.*at);
@@ -312,7 +310,7 @@ void store_target(const Target& target, SweepRow& row) {
   row.target_p99_ns = target.p99_max_ns;
   row.target_p99_9_ns = target.p99_9_max_ns;
   row.target_p99_over_p50 = target.p99_over_p50_max;
-  row.target_p99_of = record::to_text(target.p99_of_max_ns);
+  row.target_p99_of = target.p99_of_max_ns;
   row.target_given = target.given_names();
 }
 
@@ -360,7 +358,7 @@ SweepRow sweep_row(const record::RunRecord& record) {
   }
   row.cluster = running_cluster(record);
   row.limitations = fmt::format("{}", fmt::join(record.cluster.limitations, kLogSeparator));
-  row.p99_of = record::to_text(p99_of_parts(record));
+  row.p99_of = p99_of_parts(record);
   if (record.watch && !record.watch->stalls.empty()) {
     row.watch_stalled =
         std::ranges::max(record.watch->stalls, {}, &record::WatchStallRecord::length_s).during;

@@ -11,7 +11,9 @@
 
 #include "base/result.h"
 #include "conclude/findings/codes.h"
+#include "record/part_latencies.h"
 #include "record/run_record.h"
+#include "record/slower_shares.h"
 
 namespace raftperf::analysis {
 
@@ -183,10 +185,10 @@ struct SweepRow : Conditions {
   // Of a trial.
   std::optional<std::uint64_t> pass;  ///< From 1; 0 before and after the passes.
   std::optional<double> excess;       ///< `Trial::excess` for the target of its search.
-  std::string slower_than;  ///< Latencies in us, each with the share of responses above it.
+  record::SlowerShares slower_than;
 
-  std::string p99_of;  ///< `record::PartLatencies` as text, and so is the next.
-  std::string target_p99_of;
+  record::PartLatencies p99_of{};
+  record::PartLatencies target_p99_of{};
   std::string watch_stalled;  ///< `record::WatchStallRecord::during` of the longest stall.
   std::optional<std::uint64_t> state_bytes;
   // As `record::KubernetesRecord`.

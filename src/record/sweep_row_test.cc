@@ -173,6 +173,9 @@ TEST(SweepCsv, WhatIsWrittenIsReadBack) {
   full.p99_ns = std::numeric_limits<std::int32_t>::max();
   full.dropped = std::numeric_limits<std::uint64_t>::max();
   full.variant = "set=a=1,b=2";
+  full.slower_than = {{20'000, 0.5}, {3'000'000, 0.0000123}};
+  full.p99_of.at(record::kListPart) = 1'234'567;
+  full.target_p99_of.at(record::kWatchPart) = 1'000'000'000;
   full.rig = RigStatus::kSuspect;
   full.rig_reasons = conclude::Codes("steal turn_gap");
   full.lag_p50_ns = 0;
