@@ -37,7 +37,7 @@ run::SessionCallbacks Console::run_started(const run::Plan& plan) {
   auto callbacks =
       progress_.callbacks(plan, shows_ == Shows::kEverySecond ? Runs::kOne : Runs::kMany);
   callbacks.notice = [this](const std::string& text) {
-    if (const std::scoped_lock lock(mutex_); lists_steps_ || noticed_.insert(text).second) {
+    if (const std::scoped_lock lock(mutex_); noticed_.insert(text).second) {
       progress_.notice(text);
     }
   };

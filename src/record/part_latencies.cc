@@ -13,13 +13,10 @@
 #include "record/run_record.h"
 
 namespace raftperf::record {
-namespace {
 
 std::size_t part_named(std::string_view name) {
   return static_cast<std::size_t>(std::ranges::find(kParts, name) - kParts.begin());
 }
-
-}  // namespace
 
 std::string to_text(const PartLatencies& latencies) {
   std::string text;

@@ -25,6 +25,9 @@ inline constexpr std::size_t kWatchPart = 7;
 /// Stands for the p99 of a part of which more than 1 % failed.
 inline constexpr std::int64_t kFailedPartNs = 86'400'000'000'000;
 
+/// `kParts.size()` if there is none.
+std::size_t part_named(std::string_view name);
+
 /// "update=20ms,watch=1s"
 std::string to_text(const PartLatencies& latencies);
 Result<PartLatencies> parse_part_latencies(std::string_view text);

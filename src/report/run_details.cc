@@ -195,7 +195,7 @@ Table fault_table(const record::RunRecord& record) {
                           {"outage, s"},
                           {"recovery, s"},
                           {"elections"},
-                          {"failed, ops"},
+                          {"failed"},
                           {"catch-up, s"}}};
   const auto add_note = [&table](const std::string& text) {
     table.rows.push_back({Cell(wrapped("  " + printable_text(text), 4))});

@@ -82,10 +82,10 @@ TEST(RunDetails, SurviveTheRecordAndAppearInTheSummary) {
                                  "nodes 0-1: 0.45 ms measured, 0.4 ms requested",
                                  "nodes 0-2, 1-2: 30.10 to 30.20 ms measured, 30 ms requested",
                                  "relay: 25.0 % of a core, lateness p99 0.08 ms", R"(
-fault       at, s  outage, s  recovery, s  elections  failed, ops  catch-up, s
+fault       at, s  outage, s  recovery, s  elections  failed  catch-up, s
 isolate-leader (node0)
-  injected   2.00       1.25          2.0          1          600            -
-  healed     6.00       none          1.0          2            0         0.50
+  injected   2.00       1.25          2.0          1     600            -
+  healed     6.00       none          1.0          2       0         0.50
 )",
                                  R"(
 history     5,000 operations on 20 keys checked in 0.10 s

@@ -159,8 +159,10 @@ constexpr const char* kThinNote = "* fewer than ten samples beyond it";
 
 bool has_thin_mark(const Table& table) { return to_text(table).find('*') != std::string::npos; }
 
-/// What the clients of the cluster saw.
-Blocks responses(const RunRecord& record) {
+bool is_model(const RunRecord& record) { return record.workload && record.workload->kubernetes; }
+
+/// What the clients of the cluster saw. Of a model's many kinds, those without a limit are details.
+Blocks responses(const RunRecord& record, const analysis::Target& target) {
   if (record.response.count == 0) {
     return {};
   }
@@ -170,8 +172,12 @@ Blocks responses(const RunRecord& record) {
     add_latencies("- reads", record.reads->response, millis_text, table);
     add_latencies("- writes", record.writes->response, millis_text, table);
   }
+  Table unlimited = latency_table("ms");
   for (const record::VerbRecord& each : record.verbs) {
-    add_latencies("- " + printable_text(each.verb), each.part.response, millis_text, table);
+    const std::size_t part = record::part_named(each.verb);
+    const bool has_limit = part < record::kParts.size() && target.p99_of_max_ns.at(part);
+    add_latencies("- " + printable_text(each.verb), each.part.response, millis_text,
+                  has_limit || !is_model(record) ? table : unlimited);
   }
   add_latencies("watch lag", record.watch_lag, millis_text, table);
   if (record.books.ok != record.books.scheduled) {
@@ -189,7 +195,7 @@ Blocks responses(const RunRecord& record) {
   if (record.mode != "open") {
     text += field("", {"closed loop: pauses are under-represented"});
   }
-  return text;
+  return text + details(table_block(unlimited));
 }
 
 /// What came of each part of a load that changes.
@@ -416,7 +422,8 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
        table_block(fault_table(record)) +
            details(fields("schedule", {schedule_text(record.option("fault"))}))},
       {"Load steps", "steps", steps(record, target)},
-      {"Latency in ms", "result", responses(record) + wait_lines(record) + object_blocks(record)},
+      {"Latency in ms", "result",
+       responses(record, target) + wait_lines(record) + object_blocks(record)},
       {"Throughput", "throughput",
        rates(record) + auto_warmup(record) + failures(record, row) +
            details_unless(record.counts.misses > 0, fields("misses", {misses_text(record)})) +
@@ -425,9 +432,11 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
            outage(record) + events(record)},
       {"Stalls", "stalls", bottleneck(record, row, target)},
       {"Cost", "node-cost",
-       sizing_blocks(row) + run_cost_text(record, row.client_cpu_us) + flamegraph_lines(record)},
+       sizing_blocks(row) +
+           details_unless(!is_model(record), run_cost_text(record, row.client_cpu_us)) +
+           flamegraph_lines(record)},
       {"Set-up", "workload",
-       cluster(record) + network(record) + details(workload(record)) + model_blocks(record)},
+       cluster(record) + network(record) + details(workload(record) + model_blocks(record))},
       {"Safety", "safety", safety(record) + history(record)},
       {"Measurement", "measured",
        details_unless(record.rig.status != RigStatus::kValid,

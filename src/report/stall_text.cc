@@ -46,6 +46,9 @@ Blocks overview(const record::StallsRecord& stalls) {
   if (stalls.period_operations) {
     parts.push_back(diagnose::period_words(std::nullopt, stalls.period_operations));
   }
+  if (stalls.time_share > 0) {
+    parts.push_back(percent_text(stalls.time_share.value_or(0)) + " of the time");
+  }
   if (stalls.tail_share) {
     parts.push_back(fmt::format("{:.0f} % of the tail from p99", 100 * *stalls.tail_share));
   }

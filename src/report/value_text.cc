@@ -73,9 +73,14 @@ Cell relative_cell(const std::optional<analysis::ValuePair>& pair, Metric metric
 }
 
 Table values_table(const ValueComparison& comparison) {
-  Table table{.columns = {{comparison.system, Align::kText}, {"rank"}, {"verdict", Align::kText}},
-              .rows = {}};
-  std::vector shown{Metric::kP50, Metric::kP99, Metric::kFailed};
+  // The rows are in the order of their ranks.
+  Table table{.columns = {{comparison.system, Align::kText}, {"verdict", Align::kText}}};
+  std::vector shown{Metric::kP50, Metric::kP99};
+  if (std::ranges::any_of(comparison.values, [](const ValueResult& value) {
+        return value.figures.contains(Metric::kFailed) && value.figures.at(Metric::kFailed) > 0;
+      })) {
+    shown.push_back(Metric::kFailed);
+  }
   if (comparison.is_closed()) {
     shown.insert(shown.begin(), Metric::kAchieved);
   }
@@ -94,7 +99,6 @@ Table values_table(const ValueComparison& comparison) {
     const ValueResult& value = comparison.values[i];
     const auto pair = comparison.pair(i, 0);
     std::vector<Cell> row{{value.label, Tone::kStrong},
-                          value.rank ? std::to_string(*value.rank) : "-",
                           pair ? standing_cell(pair->standing(comparison.metrics)) : "-"};
     for (const Metric metric : shown) {
       row.push_back(figure_cell(value, metric));

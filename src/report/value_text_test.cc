@@ -37,10 +37,10 @@ TEST(ValueText, AClosedLoopSweepEndsWithOneTableAndAWinner) {
             R"(For x, batch_max=64 is best, with 2.00 times the throughput of batch_max=8 (2.00
 to 2.00).
 
-x             rank  verdict   ok/s            vs. first  p50 ms  p99 ms  failed
-batch_max=64     1  -        9,600                    -    25.0    50.0       0
-batch_max=8      2  worse    4,800  0.50 (0.50 to 0.50)    25.0    50.0       0
-batch_max=1      3  worse    1,080  0.11 (0.11 to 0.11)    25.0    50.0  40.0 %
+x             verdict   ok/s            vs. first  p50 ms  p99 ms  failed
+batch_max=64  -        9,600                    -    25.0    50.0       0
+batch_max=8   worse    4,800  0.50 (0.50 to 0.50)    25.0    50.0       0
+batch_max=1   worse    1,080  0.11 (0.11 to 0.11)    25.0    50.0  40.0 %
 
 - medians of 3 repeats at 200 clients; ratios are paired by repeat, with 95 %
   confidence

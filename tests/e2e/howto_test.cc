@@ -120,7 +120,7 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
   const json run = record_in("500-nodes");
   const bool is_invalid = run["rig"]["status"] == "INVALID";
   expect_in(said, {is_invalid ? "no usable result" : "the load of 500 Kubernetes nodes",
-                   "watch lag", "- list", "model  ", "per member  ", "database  ", "disk p99  "});
+                   "watch lag", "- list", "per member  ", "database  ", "disk p99  "});
   EXPECT_EQ(run["safety"]["status"], "ok") << run["safety"];
   EXPECT_EQ(run["workload"]["preloaded"], 34'000);
   expect_in(follow(1), {"the load of", "Kubernetes nodes", "pods per node"});

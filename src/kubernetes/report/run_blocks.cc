@@ -59,8 +59,16 @@ Blocks failed_compactions(const record::RunRecord& record) {
 }  // namespace
 
 Blocks object_blocks(const record::RunRecord& record) {
-  return (record.watch ? field("watches", watch_parts(*record.watch)) : Blocks()) +
-         (record.leases ? field("leases", lease_parts(*record.leases)) : Blocks()) +
+  // A model has both in every run; otherwise the user has asked for them.
+  const bool is_asked = !record.workload || !record.workload->kubernetes;
+  const auto& watch = record.watch;
+  const auto& leases = record.leases;
+  return (watch ? details_unless(is_asked || watch->reconnects + watch->compacted > 0,
+                                 field("watches", watch_parts(*watch)))
+                : Blocks()) +
+         (leases ? details_unless(is_asked || leases->keys_overdue > 0,
+                                  field("leases", lease_parts(*leases)))
+                 : Blocks()) +
          failed_compactions(record);
 }
 
