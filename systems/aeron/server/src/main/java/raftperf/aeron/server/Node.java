@@ -13,6 +13,9 @@ import raftperf.aeron.client.MediaDirectory;
 
 /** One member of the cluster, all of its parts in this process. Closed in the reverse order. */
 final class Node implements AutoCloseable {
+  /** Followers elect at once when the log ends, which the media driver's next heartbeat tells. */
+  private static final long END_OF_LOG_MS = 300;
+
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
   /** {@code onFailure} is called, on a thread of Aeron's, when a part ends on its own account. */
@@ -32,9 +35,15 @@ final class Node implements AutoCloseable {
     final Path media = mediaDirectory(options, directory);
     final Contexts contexts = new Contexts(options, directory, media, Node::report);
     final ConsensusModule.Context consensus = contexts.consensus().terminationHook(onFailure);
-    parts.push(
+    final ClusteredMediaDriver driver =
         ClusteredMediaDriver.launch(
-            contexts.driver().terminationHook(onFailure), contexts.archive(), consensus));
+            contexts.driver().terminationHook(onFailure), contexts.archive(), consensus);
+    parts.push(driver);
+    parts.push(
+        () -> {
+          driver.consensusModule().close();
+          Thread.sleep(END_OF_LOG_MS);
+        });
     final StatusBoard board = new StatusBoard();
     parts.push(
         ClusteredServiceContainer.launch(
