@@ -6,7 +6,9 @@ import java.net.Socket;
 
 /** What a leader does before it stops. */
 final class Handover {
-  private static final long POLL_MS = 20;
+  private static final long POLL_MS = 5;
+  // Each probe is a connection, which takes a cold successor's time from its election.
+  private static final int POLLS_PER_PROBE = 100;
   private static final int CONNECT_TIMEOUT_MS = 500;
 
   private Handover() {}
@@ -22,11 +24,12 @@ final class Handover {
     long deadline = System.nanoTime() + options.drainTimeout().toNanos();
     for (int step = 1; step < options.nodes().size(); step++) {
       int to = (options.node() + step) % options.nodes().size();
-      boolean isAsked = false;
-      while (deadline - System.nanoTime() > 0 && listens(options.nodes().get(to))) {
-        if (!isAsked) {
+      for (int poll = 0; deadline - System.nanoTime() > 0; poll++) {
+        if (poll % POLLS_PER_PROBE == 0 && !listens(options.nodes().get(to))) {
+          break;
+        }
+        if (poll == 0) {
           raft.transferLeader(to);
-          isAsked = true;
         }
         Thread.sleep(POLL_MS);
         int leader = raft.status().leader();
