@@ -176,6 +176,12 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
   } else if (!finding.empty()) {
     system.add_doubt(finding);
   }
+  // It grows with the load, so the passing trials next to the edge would outvote it.
+  if (system.doubt.empty() && std::ranges::any_of(nearest, [](const Trial& each) {
+        return !each.passed() && each.row->rig_reasons.has("database_evicted");
+      })) {
+    system.add_doubt("database_evicted");
+  }
   std::vector<const SweepRow*> common;
   // Saturated trials too: they have the largest batches, and so the lowest cost.
   for (const std::vector<Trial>* some : {&trials, &peaks}) {

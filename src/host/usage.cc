@@ -97,6 +97,9 @@ std::optional<NodeUsage> read_usage(const std::vector<pid_t>& processes, const f
     const std::string io = text_of(process / "io");
     usage->disk_written += number_after(io, "\nwrite_bytes: ");
     usage->counts_disk = usage->counts_disk || !io.empty();
+    if (!io.empty()) {
+      usage->disk_read = usage->disk_read.value_or(0) + number_after(io, "\nread_bytes: ");
+    }
     add_resident(process, usage->resident);
     add_threads(process, usage->threads);
   }
@@ -121,6 +124,9 @@ std::string to_text(const NodeUsage& usage) {
             {"process", usage.process},
             {"counts_disk", usage.counts_disk},
             {"threads", Json::array()}};
+  if (usage.disk_read) {
+    json["disk_read"] = *usage.disk_read;
+  }
   if (usage.resident) {
     json["resident"] = *usage.resident;
   }
@@ -148,6 +154,9 @@ std::optional<NodeUsage> parse_usage(const std::string& text) {
     // The supervisor of a running cluster may be of an earlier version.
     usage.process = json.value("process", 0);
     usage.counts_disk = json.value("counts_disk", usage.disk_written > 0);
+    if (json.contains("disk_read")) {
+      usage.disk_read = json["disk_read"].get<std::uint64_t>();
+    }
     if (json.contains("resident")) {
       usage.resident = json["resident"].get<std::uint64_t>();
     }

@@ -45,6 +45,7 @@ struct NodeUsage {
   pid_t process = 0;                        ///< Its first; another after a restart.
   bool counts_disk = false;                 ///< The kernel reports `disk_written`.
   std::optional<std::uint64_t> resident{};  ///< Bytes of memory.
+  std::optional<std::uint64_t> disk_read{};
 };
 
 /// Of the machine, or of the network namespace, that the process with this folder in /proc is in.

@@ -118,6 +118,8 @@ void CostWatch::finish(const NodeWatch& usage) {
       node.usage_at_start = usage.first()[i];
       node.usage_at_end = usage.last()[i];
     }
+    // The verdict needs the sizes. `record_cost` adds the figures per operation.
+    observe::complete_cost(node, {}, state_.record.cost.emplace_back());
     std::ranges::copy(node.readings.metrics.events(),
                       std::back_inserter(state_.record.cluster.events));
   }

@@ -92,6 +92,9 @@ bool take_usage(const NodeEvidence& evidence, const record::WindowRecord& window
         static_cast<double>(to->disk_written - from->disk_written) / seconds(to->at - from->at),
         window);
   }
+  if (from->disk_read && to->disk_read >= from->disk_read) {
+    cost.disk_read_bytes = to->disk_read.value_or(0) - from->disk_read.value_or(0);
+  }
   cost.resident_start_bytes = from->resident;
   cost.resident_end_bytes = to->resident;
   return true;

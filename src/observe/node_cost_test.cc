@@ -50,6 +50,14 @@ class NodeCost : public testing::Test {
       .client_port = 9100};
 };
 
+TEST_F(NodeCost, HasTheDiskReadsOfTheWindowIfTheSupervisorTellsThem) {
+  EXPECT_EQ(cost().disk_read_bytes, std::nullopt);
+  node_.usage_at_start->disk_read = 1000;
+  node_.usage_at_end->disk_read = 9000;
+  node_.usage_at_end = cluster::parse_usage(to_text(*node_.usage_at_end));
+  EXPECT_EQ(cost().disk_read_bytes, 8000U);
+}
+
 TEST_F(NodeCost, IsEachCounterByTheOperationsOfItsTime) {
   const record::NodeCostRecord found = cost();
   EXPECT_EQ(found.disk_bytes_per_operation, 4096);

@@ -48,7 +48,8 @@ struct NodeCostRecord {
   std::optional<double> sync_p99_us{};    ///< By the node's own histogram, as the next.
   std::optional<double> commit_p99_us{};  ///< Of its database.
   std::optional<std::uint64_t> resident_peak_bytes{};  ///< The highest reading, one a second.
-  std::optional<std::uint64_t> database_bytes{};       ///< At the end.
+  std::optional<std::uint64_t> disk_read_bytes{};
+  std::optional<std::uint64_t> database_bytes{};  ///< At the end.
   std::optional<std::uint64_t> quota_bytes{};
 
   [[nodiscard]] std::optional<double> resident_growth_bytes() const {

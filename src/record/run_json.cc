@@ -475,6 +475,7 @@ void list(const Fields& fields, NodeCostRecord& node) {
   fields.later("sync_p99_us", node.sync_p99_us);
   fields.later("commit_p99_us", node.commit_p99_us);
   fields.later("resident_peak_bytes", node.resident_peak_bytes);
+  fields.later("disk_read_bytes", node.disk_read_bytes);
   fields.later("database_bytes", node.database_bytes);
   fields.later("quota_bytes", node.quota_bytes);
   fields("response_ns", node.response);

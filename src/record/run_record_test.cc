@@ -155,6 +155,7 @@ void add_details(RunRecord& record) {
   record.cost.at(0).sync_p99_us = 8000;
   record.cost.at(0).commit_p99_us = 16'000;
   record.cost.at(0).resident_peak_bytes = 81;
+  record.cost.at(0).disk_read_bytes = 4096;
   record.cost.at(0).database_bytes = 82;
   record.cost.at(0).quota_bytes = 83;
 }
@@ -374,7 +375,7 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
          pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses" ||
          pointer == "/auto_warmup/compiler_share" || pointer == "/auto_warmup/unmet" ||
-         pointer == "/faults/0/backlog_s";
+         pointer == "/faults/0/backlog_s" || pointer == "/cost/0/disk_read_bytes";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

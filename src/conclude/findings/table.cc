@@ -206,6 +206,8 @@ constexpr Definition kDefinitions[] = {
        {kAlways, "stop other programs on the client's cores"}}}},
     {"client", kLoadGenerator, kSuspect, kCounts, "one client's measurement is unreliable",
      {{{kAlways, "see `--verbose` or run.json for the client and the reason"}}}},
+    {"database_evicted", kEnvironment, kSuspect, kCounts, "the machine dropped the database from its page cache",
+     {{{kAlways, "add memory; if some is free, lock the database in it with --server-flags=--memory-mlock"}}}},
     {"watcher_slow", kLoadGenerator, kSuspect, kCounts, "the load generator read watch events late",
      {{{kSharedCore, kOtherMachine},
        {kAlways, "use fewer --watchers, or stop other programs on the client's cores"}}}},

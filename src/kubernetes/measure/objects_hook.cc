@@ -9,6 +9,7 @@
 #include "kubernetes/measure/object_check.h"
 #include "kubernetes/measure/preload_progress.h"
 #include "kubernetes/measure/stores.h"
+#include "kubernetes/record/sizing.h"
 
 namespace raftperf::run {
 namespace {
@@ -21,6 +22,12 @@ class ObjectsHook final : public SessionHook {
   Result<void> cluster_ready() override {
     const auto created = create_all();
     return created ? created : Error{"cannot preload the objects: " + redacted(created.error())};
+  }
+
+  void after_verification(const RunResult& /*result*/, load::Surroundings& surroundings) override {
+    if (const auto eviction = analysis::find_eviction(state_.record)) {
+      surroundings.observed.push_back(*eviction);
+    }
   }
 
  private:

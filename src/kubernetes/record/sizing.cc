@@ -26,6 +26,21 @@ void take_sizing(const record::RunRecord& record, SweepRow& row) {
   }
 }
 
+std::optional<load::Finding> find_eviction(const record::RunRecord& record) {
+  constexpr double kShareMax = 0.02;
+  constexpr double kProgramMib = 4;  // Its own code is paged in too.
+  const auto mib = [](const auto& bytes) {
+    return static_cast<double>(bytes.value_or(0)) / 0x1p20;
+  };
+  for (const record::NodeCostRecord& node : record.cost) {
+    const double limit = std::max(kProgramMib, kShareMax * mib(node.database_bytes));
+    if (mib(node.database_bytes) > limit && mib(node.disk_read_bytes) > limit) {
+      return load::Finding{"database_evicted", mib(node.disk_read_bytes), limit, "MiB"};
+    }
+  }
+  return std::nullopt;
+}
+
 void raise_sizing(SweepRow& row, const SweepRow& other) {
   for (const auto figure :
        {&SweepRow::member_cores, &SweepRow::member_peak_bytes, &SweepRow::member_disk_bytes_per_s,

@@ -76,6 +76,17 @@ TEST(KubernetesText, SizesAMachineByItsWorstMember) {
             "limit of 25 ms)\n");
 }
 
+TEST(KubernetesText, ADatabaseThatIsReadBackFromDiskIsTheMachinesDoing) {
+  record::RunRecord record;
+  record.cost.resize(2);
+  record.cost[0].disk_read_bytes = 500U << 20U;  // Of a server without a database.
+  record.cost[1].database_bytes = 1000U << 20U;
+  record.cost[1].disk_read_bytes = 19U << 20U;
+  EXPECT_FALSE(analysis::find_eviction(record));
+  record.cost[1].disk_read_bytes = 72U << 20U;
+  EXPECT_EQ(analysis::find_eviction(record).value().measured, 72);
+}
+
 TEST(KubernetesText, SaysWhatTheRunDid) {
   record::RunRecord record;
   record.workload.emplace().kubernetes = {100, 0.2, "30 pods"};
