@@ -56,7 +56,7 @@ class BenchCommand final : public Command {
     if (systems_.empty()) {
       return kUsage;
     }
-    TRY_ASSIGN(const auto plans, experiment::plan_bench(systems_, options_, goal, place));
+    TRY_ASSIGN(auto plans, experiment::plan_bench(systems_, options_, goal, place));
     std::map<std::string, std::string> words;
     for (const experiment::SearchPlan& plan : plans) {
       TRY_ASSIGN(const auto first, plan.run_of({.measure_s = plan.search.short_s},

@@ -2,15 +2,19 @@
 #include "cli/machine_warning.h"
 
 #include "base/say.h"
+#include "host/directories.h"
 #include "machine/survey.h"
 #include "report/terminal.h"
 
 namespace raftperf::cli {
 
-void warn_of_machine(std::span<const experiment::SearchPlan> plans,
-                     const experiment::Context& context) {
+void warn_of_machine(std::span<experiment::SearchPlan> plans, const experiment::Context& context) {
   std::optional<machine::Intent> intent;
-  for (const experiment::SearchPlan& plan : plans) {
+  for (experiment::SearchPlan& plan : plans) {
+    if (const std::string limit = fit_into(cluster::free_bytes_here(), plan, context.place);
+        !limit.empty()) {
+      context.listener.notice(limit);
+    }
     const auto first = plan.run_of({.measure_s = plan.search.short_s},
                                    experiment::ClusterState::kCold, {}, context.place);
     if (const auto p99 = plan.search.target.p99_max_ns;

@@ -121,6 +121,30 @@ bool SearchPlan::can_lift_limit(const TrialRequest& trial, const SweepRun& run,
   return again && again->session.load.outstanding > limit;
 }
 
+std::string fit_into(run::FreeBytes free, SearchPlan& plan, const Place& place) {
+  for (auto& [resource, bytes] : free) {
+    bytes -= bytes / 10;  // The nodes take some before their preload is checked.
+  }
+  SearchOptions& search = plan.search;
+  for (double rate = search.highest_per_s; search.first_per_s > 0 && rate >= lowest_rate(search);
+       rate = analysis::rounded_rate(0.97 * rate)) {
+    const auto trial = plan.run_of({.rate_per_s = rate, .measure_s = search.short_s},
+                                   ClusterState::kWarm, {}, place);
+    if (!trial || !trial->session.starts_here()) {
+      break;
+    }
+    if (run::check_room_here(trial->session, free)) {
+      return std::exchange(search.highest_per_s, rate) == rate
+                 ? ""
+                 : fmt::format(
+                       "the search ends at {} nodes, since this machine lacks the memory or disk "
+                       "space for more",
+                       trial->session.objects.model.value().nodes);
+    }
+  }
+  return "";
+}
+
 Result<void> plan_turns(SearchPlan& plan, const Place& place) {
   TRY_ASSIGN(const auto first,
              plan.run_of({.measure_s = plan.search.short_s}, ClusterState::kCold, {}, place));

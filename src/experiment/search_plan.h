@@ -11,6 +11,7 @@
 #include "experiment/capacity_search.h"
 #include "experiment/sweep_run.h"
 #include "experiment/systems.h"
+#include "measure/room.h"
 
 namespace raftperf::experiment {
 
@@ -50,6 +51,10 @@ struct SearchPlan {
   [[nodiscard]] bool can_lift_limit(const TrialRequest& trial, const SweepRun& run,
                                     std::vector<analysis::SweepRow> rows, const Place& place) const;
 };
+
+/// Where the preload grows with the rate, lowers the highest rate until it fits. Returns what the
+/// user should be told, or nothing.
+std::string fit_into(run::FreeBytes free, SearchPlan& plan, const Place& place);
 
 /// Prepares a plan for a comparison with others. The error is a usage mistake.
 Result<void> plan_turns(SearchPlan& plan, const Place& place);

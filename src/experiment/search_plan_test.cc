@@ -33,6 +33,15 @@ TEST_F(SearchInNodes, ReachesThoseThatWereAskedForOnANewCluster) {
   EXPECT_FALSE(highest.reuses_nodes);
 }
 
+TEST_F(SearchInNodes, EndsAtTheLargestClusterThatTheMachineHolds) {
+  SearchPlan plan = plan_for("kubernetes");
+  EXPECT_EQ(fit_into({{"memory", 1ULL << 40U}}, plan, place_), "");
+  const run::FreeBytes free{{"memory", 8ULL << 30U}};
+  EXPECT_TRUE(fit_into(free, plan, place_).starts_with("the search ends at"));
+  EXPECT_TRUE(check_room_here(trial_at(plan, plan.search.highest_per_s), free).ok());
+  EXPECT_FALSE(check_room_here(trial_at(plan, 1.2 * plan.search.highest_per_s), free).ok());
+}
+
 TEST_F(SearchInNodes, GivesASmallClusterEnoughOperations) {
   const SearchPlan plan = plan_for("kubernetes:30");
   EXPECT_GE(lowest_rate(plan.search) * plan.search.short_s, 150);

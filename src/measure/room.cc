@@ -17,8 +17,6 @@ constexpr std::uint64_t kCopiesInMemory = 2;
 constexpr std::uint64_t kCopiesOnMedium = 3;
 constexpr std::uint64_t kCopiesInQuota = 2;  // B+ tree pages are partly empty.
 
-using FreeBytes = std::map<std::string, std::uint64_t>;
-
 std::string mebibytes(std::uint64_t bytes) { return report::count_text(bytes >> 20U) + " MiB"; }
 
 Result<void> check_machine(const FreeBytes& free, std::uint64_t bytes, const Plan& plan,
@@ -81,6 +79,11 @@ Result<void> check_room_for_preload(const SessionState& state) {
                  : Error{fmt::format("preloading {} needs {}; choose {}", mebibytes(bytes),
                                      checked.error(),
                                      state.plan.objects.model ? "fewer nodes" : "a smaller state")};
+}
+
+Result<void> check_room_here(const Plan& plan, const FreeBytes& free) {
+  const std::uint64_t bytes = plan.load.state_bytes + plan.load.workload.mix.preload_bytes();
+  return check_machine(free, plan.servers_here * bytes, plan, "this machine");
 }
 
 std::string preload_progress(std::uint64_t done, std::uint64_t total, std::string_view unit) {
