@@ -47,7 +47,10 @@ std::vector<std::string> limit_of(const SystemAnswer& system) {
     return {};
   }
   if (system.limit == Limit::kRange) {
-    return {"no higher rate was measured"};
+    return {headline_rate(system) < system.rate_per_s
+                ? load_text(system, system.rate_per_s.value_or(0)) +
+                      ", the highest load measured, met the target on average but is not confirmed"
+                : "no higher rate was measured"};
   }
   if (system.missed.empty()) {
     return {};

@@ -71,6 +71,15 @@ TEST(CapacityText, TheConfirmedRateLeads) {
   EXPECT_NE(answer_text(answer).find("this machine during this"), std::string::npos);
 }
 
+TEST(CapacityText, NamesAHighestRateThatWasMeasuredAndNotConfirmed) {
+  auto rows = searched({{"a", 10'000}});
+  std::erase_if(rows, [](const SweepRow& row) { return row.offered_per_s > 9700; });
+  rows.front().tail_excess = 2;
+  rows.front().p99_ns = 50'000'000;
+  const std::string text = answer_text(analysis::answer(rows));
+  EXPECT_NE(text.find("9,700/s, the highest load measured"), std::string::npos) << text;
+}
+
 TEST(CapacityText, TheSameTrialsAnswerOtherTargets) {
   auto rows = searched({{"a", 10'000}});
   for (SweepRow& row : rows) {
