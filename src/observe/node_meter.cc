@@ -144,7 +144,11 @@ void NodeMeter::scrape(drivers::HttpClient& client, Clock::time_point start) {
   }
   std::optional<record::NodeSecond> row;
   if (page) {
-    row = readings_.metrics.add(read_sample(*page, options_.metrics, at_s));
+    MetricsSample sample = read_sample(*page, options_.metrics, at_s);
+    if (options_.supervisor) {
+      sample.process_start.reset();  // It moves with the clock; the supervisor knows of restarts.
+    }
+    row = readings_.metrics.add(sample);
   } else {
     readings_.scrape_error = page.error();
   }
