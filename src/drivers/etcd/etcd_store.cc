@@ -91,11 +91,11 @@ class EtcdStore final : public ObjectStore {
     return found;
   }
 
-  Result<void> compact(std::uint64_t revision) override {
+  Result<void> compact(std::uint64_t revision, bool waits) override {
     std::string request;
     protozero::pbf_writer writer(request);
     writer.add_uint64(1, revision);
-    writer.add_bool(2, true);  // Physical: the same work, but the response waits for it.
+    writer.add_bool(2, waits);  // Physical: the same work, but the response waits for it.
     TRY(client_.call("KV/Compact", request, kCompactionTimeout));
     return {};
   }

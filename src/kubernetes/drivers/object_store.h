@@ -60,8 +60,9 @@ class ObjectStore {
                                       std::uint64_t lease) = 0;
   /// A linearizable read of the group's keys.
   virtual Result<load::Objects::Stored> stored(const load::Group& group) = 0;
-  /// Discards the history before `revision` of all keys, not only ours. Returns when it is gone.
-  virtual Result<void> compact(std::uint64_t revision) = 0;
+  /// Discards the history before `revision` of all keys, not only ours. If it `waits`, it
+  /// returns when that is gone.
+  virtual Result<void> compact(std::uint64_t revision, bool waits) = 0;
   virtual Result<void> grant(std::uint64_t lease, std::chrono::seconds ttl) = 0;
   /// One that does not exist is no Error.
   virtual Result<void> revoke(std::uint64_t lease) = 0;

@@ -59,7 +59,7 @@ class CompactionHook final : public SessionHook {
   Result<void> discard_history() {
     TRY_ASSIGN(const auto store, open_store(state_));
     TRY_ASSIGN(const std::uint64_t now, store->revision());
-    (void)store->compact(now);  // Refused if nothing was written since the last one.
+    (void)store->compact(now, true);  // Refused if nothing was written since the last one.
     return {};
   }
 
@@ -102,7 +102,8 @@ class CompactionHook final : public SessionHook {
     if (revision <= shared_->compacted) {
       return false;
     }
-    TRY(store->compact(revision));
+    // An API server does not wait. etcd would count that as a slow request, and alert on it.
+    TRY(store->compact(revision, !state_.plan.objects.model));
     shared_->compacted = revision;
     return true;
   }
