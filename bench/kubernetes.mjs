@@ -12,8 +12,8 @@ import { ControlPlane } from "./control_plane.mjs";
 import { ratesDuring, startEtcd } from "./lone_etcd.mjs";
 import { goal, printTable } from "./markdown.mjs";
 
-const NODES = 50;
-const PODS_PER_NODE = 6;
+const NODES = 200;  // The model was calibrated with 50 nodes of 6 pods.
+const PODS_PER_NODE = 2;
 const PODS_PER_OWNER = 10;  // As the model assumes.
 const POD_BYTES = 1750;  // The mean size of these minimal pods in etcd.
 const LIFETIME_S = 40;
