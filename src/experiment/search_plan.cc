@@ -126,8 +126,8 @@ std::string fit_into(run::FreeBytes free, SearchPlan& plan, const Place& place) 
     bytes -= bytes / 10;  // The nodes take some before their preload is checked.
   }
   SearchOptions& search = plan.search;
-  for (double rate = search.highest_per_s; search.first_per_s > 0 && rate >= lowest_rate(search);
-       rate = analysis::rounded_rate(0.97 * rate)) {
+  double rate = search.highest_per_s;
+  while (search.first_per_s > 0 && rate >= lowest_rate(search)) {
     const auto trial = plan.run_of({.rate_per_s = rate, .measure_s = search.short_s},
                                    ClusterState::kWarm, {}, place);
     if (!trial || !trial->session.starts_here()) {
@@ -141,6 +141,7 @@ std::string fit_into(run::FreeBytes free, SearchPlan& plan, const Place& place) 
                        "space for more",
                        trial->session.objects.model.value().nodes);
     }
+    rate = analysis::rounded_rate(0.97 * rate);
   }
   return "";
 }

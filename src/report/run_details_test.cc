@@ -227,7 +227,7 @@ record::RunRecord replaced(std::size_t members) {
 }
 
 TEST(RunDetails, AStepAfterTheLoadHasNoFigures) {
-  expect_summary(replaced(3), {"promoted  12.00          -            -          0            -"});
+  expect_summary(replaced(3), {"promoted  12.00          -            -          0       -"});
   EXPECT_EQ(analysis::sweep_row(replaced(3)).recovery, "recovered");
 }
 
