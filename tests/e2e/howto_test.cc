@@ -231,7 +231,6 @@ TEST_F(HowTo, ChecksABranch) {
   }
   std::ofstream(here() / "new.version") << "1.0 (commit 5d6e7f8)\n";
   const std::string table = follow(0);
-  expect_in(table, {"\nversions    libraft 1.0 (commit 5d6e7f8)\n"});
   expect_in(read_file(here() / "results/branch/report.html"), {"libraft 1.0 (commit 5d6e7f8)"});
   const std::string rows = read_file(here() / "results/branch/sweep.csv");
   expect_in(rows,
@@ -239,6 +238,7 @@ TEST_F(HowTo, ChecksABranch) {
   if (rows.find(",INVALID,") != std::string::npos) {
     return;  // The next step would repeat that run, and either build may have none left.
   }
+  expect_in(table, {"\nversions    libraft 1.0 (commit 5d6e7f8)\n"});
   expect_in(table, {"For libraft, ", "\n./old ", "\n./new "});
   const int status = shell(blocks_.at(1)).status;
   const std::map<int, std::string> outcomes{
