@@ -144,6 +144,39 @@ TEST(ZookeeperState, IsReadOrSaysWhatToDo) {
   }
 }
 
+TEST(ZookeeperProbe, WakesAServerThatHoldsBackEachResponseUntilAnotherClientComes) {
+  const auto listener = net::listen_on("127.0.0.1", 0);
+  ASSERT_TRUE(listener.ok()) << listener.error();
+  const auto next_client = [&listener] {
+    pollfd waiting{.fd = listener->get(), .events = POLLIN, .revents = 0};
+    (void)::poll(&waiting, 1, static_cast<int>(kTimeout.count()));
+    return FileDescriptor(::accept(listener->get(), nullptr, nullptr));
+  };
+  FileDescriptor session;
+  const std::jthread server([&] {
+    session = next_client();
+    std::string success(20, '\0');
+    success[3] = 16;
+    for (int sent = 0; sent < 2 && next_client().get() >= 0; ++sent) {
+      (void)::send(session.get(), success.data(), success.size(), MSG_NOSIGNAL);
+    }
+  });
+  const auto probe =
+      make_probe("zookeeper", {.host = "127.0.0.1", .port = net::bound_port(listener->get())});
+  const auto written = (*probe)->write(kTimeout);
+  EXPECT_TRUE(written.ok()) << written.error();
+}
+
+TEST(ZookeeperProbe, GivesUpOnAServerThatStaysSilent) {
+  const auto listener = net::listen_on("127.0.0.1", 0);
+  ASSERT_TRUE(listener.ok()) << listener.error();
+  const auto probe =
+      make_probe("zookeeper", {.host = "127.0.0.1", .port = net::bound_port(listener->get())});
+  const auto written = (*probe)->write(std::chrono::milliseconds(300));
+  ASSERT_FALSE(written.ok());
+  EXPECT_TRUE(written.error().ends_with("no response to a client request")) << written.error();
+}
+
 /// Probes a mock that responds to `srvr` with that text, and then to `mntr`.
 Result<NodeStatus> probe_keeper(const std::string& srvr) {
   TRY_ASSIGN(const FileDescriptor listener, net::listen_on("127.0.0.1", 0));

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 
@@ -65,6 +66,10 @@ class ZookeeperConnection {
   /// What does not leave is noticed when no answer comes.
   void send(std::string_view bytes) const {
     (void)::send(fd_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  }
+  [[nodiscard]] bool is_readable_within(StatusProbe::Timeout wait) const {
+    pollfd waiting{.fd = fd_.get(), .events = POLLIN, .revents = 0};
+    return ::poll(&waiting, 1, static_cast<int>(wait.count())) == 1;
   }
   /// Less than `size` bytes if the server ends or the time is over.
   [[nodiscard]] std::string receive(std::size_t size) const {
@@ -173,14 +178,21 @@ class ZookeeperProbe final : public StatusProbe {
     return connection.receive(kTextMax);
   }
 
-  /// A client's session with these requests. The answers come in their order.
-  [[nodiscard]] Result<std::vector<Answer>> ask(const std::vector<Request>& requests,
-                                                Timeout timeout) const {
-    TRY_ASSIGN(const ZookeeperConnection connection, ZookeeperConnection::open(endpoint_, timeout));
+  static std::string end_of_session() { return encoded(encoded(0) + encoded(kClose)); }
+
+  [[nodiscard]] Result<ZookeeperConnection> request_session(Timeout timeout) const {
+    TRY_ASSIGN(ZookeeperConnection connection, ZookeeperConnection::open(endpoint_, timeout));
     const std::string nothing(8, '\0');  // the last transaction seen, and the session to resume
     connection.send(encoded(encoded(0) + nothing + encoded(static_cast<int>(timeout.count())) +
                             nothing + encoded(std::string(16, '\0')) + '\0'));
-    TRY(receive(connection));
+    return connection;
+  }
+
+  /// A client's session with these requests. The answers come in their order.
+  [[nodiscard]] Result<std::vector<Answer>> ask(const std::vector<Request>& requests,
+                                                Timeout timeout) const {
+    TRY_ASSIGN(const ZookeeperConnection connection, request_session(timeout));
+    TRY(receive(connection, timeout));
     std::vector<Answer> answers;
     while (answers.size() < requests.size()) {
       const std::size_t last = std::min(requests.size(), answers.size() + kAskedAtOnce);
@@ -190,19 +202,42 @@ class ZookeeperProbe final : public StatusProbe {
       }
       connection.send(bytes);
       while (answers.size() < last) {
-        TRY_ASSIGN(const std::string answer, receive(connection));
+        TRY_ASSIGN(const std::string answer, receive(connection, timeout));
         constexpr std::size_t kHeader = 16;  // the request's id, the last transaction's, an error
         answers.push_back({.error = number_at(answer, 12),
                            .body = answer.substr(std::min(kHeader, answer.size()))});
       }
     }
-    connection.send(
-        encoded(encoded(0) + encoded(kClose)));  // else the session lives on for a while
+    connection.send(end_of_session());  // else it lives on for a while
     return answers;
   }
 
-  [[nodiscard]] Result<std::string> receive(const ZookeeperConnection& connection) const {
-    const std::string length = connection.receive(sizeof(std::int32_t));
+  /// A server can hold a response back until its next request (ZOOKEEPER-4537), so a silent one is
+  /// woken with an empty session. It would not read a ping before it has granted our own.
+  [[nodiscard]] bool await_response(const ZookeeperConnection& connection, Timeout timeout) const {
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    const auto left = [deadline] {
+      return std::max(Timeout{0},
+                      std::chrono::ceil<Timeout>(deadline - std::chrono::steady_clock::now()));
+    };
+    // They stay open, because a server drops the requests of a closed connection.
+    std::vector<ZookeeperConnection> wakers;
+    for (Timeout wait = kSilence; !connection.is_readable_within(std::min(wait, left()));
+         wait *= 2) {
+      if (left() == Timeout{0}) {
+        return false;
+      }
+      if (auto waker = request_session(left())) {
+        wakers.emplace_back(*std::move(waker)).send(end_of_session());
+      }
+    }
+    return true;
+  }
+
+  [[nodiscard]] Result<std::string> receive(const ZookeeperConnection& connection,
+                                            Timeout timeout) const {
+    const std::string length =
+        await_response(connection, timeout) ? connection.receive(sizeof(std::int32_t)) : "";
     const auto size = static_cast<std::size_t>(number_at(length, 0));
     std::string bytes = size <= kAnswerMax ? connection.receive(size) : "";
     if (length.empty() || bytes.size() != size) {
@@ -302,6 +337,7 @@ class ZookeeperProbe final : public StatusProbe {
   }
 
   static constexpr Timeout kCountTimeout{10'000};  // once the server has shown that it is alive
+  static constexpr Timeout kSilence{200};
   static constexpr std::size_t kTextMax = 64 * 1024;
   static constexpr std::size_t kAnswerMax = 64 * 1024 * 1024;
   static constexpr std::size_t kAskedAtOnce = 500;  // half of what a server takes from all clients
