@@ -309,8 +309,12 @@ Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<
   std::atomic<bool> has_failed = false;
   std::string reason;
   const auto started = at_once(specs.size(), [&](std::size_t i) {
-    auto job = ask_node(static_cast<int>(i), "start", specs[i],
-                        [&] { return has_failed || (interrupted_ && interrupted_()); });
+    // Only the wait may be abandoned. A launch would go on at the other machine, after our stop.
+    auto job = ask_node(static_cast<int>(i), "launch", specs[i], nullptr);
+    if (job) {
+      job = ask_node(static_cast<int>(i), "ready", specs[i],
+                     [&] { return has_failed || (interrupted_ && interrupted_()); });
+    }
     if (!job && !has_failed.exchange(true)) {
       reason = job.error();
     }

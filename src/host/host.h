@@ -131,6 +131,8 @@ Result<void> first_error(const std::vector<Result<T>>& results) {
 /// pushed to it. An Error names the machine; a missing tool is one that says to push it.
 ///
 ///   start     a job (job.h); answers once it runs and has announced itself
+///   launch    a job, without that wait
+///   ready     waits for a launched job to announce itself
 ///   jobs      all jobs of this machine, and what became of them
 ///   tidy      removes what killed keepers have left: {removed, jobs}
 ///   stop      a job, by its identity, and removes its data

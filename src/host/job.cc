@@ -305,6 +305,15 @@ Result<void> Jobs::make_folder(const JobSpec& spec) const {
 }
 
 Result<Json> Jobs::start(const JobSpec& spec, const Interrupted& interrupted) const {
+  TRY(launch(spec));
+  auto started = await_ready(spec, 0, interrupted);
+  if (!started) {
+    (void)stop(spec.name);
+  }
+  return started;
+}
+
+Result<Json> Jobs::launch(const JobSpec& spec) const {
   TRY(make_folder(spec));
   const JobFolder job = folder(spec.name);
   auto started = [&]() -> Result<Json> {
@@ -319,7 +328,7 @@ Result<Json> Jobs::start(const JobSpec& spec, const Interrupted& interrupted) co
                         .before_exec = [&](const ProcessIdentity& identity) {
                           return job.write("keeper", to_json(identity));
                         }}));
-    return await_ready(spec, 0, interrupted);
+    return state(spec.name);
   }();
   if (!started) {
     (void)stop(spec.name);
@@ -331,7 +340,7 @@ Result<Json> Jobs::await_ready(const JobSpec& spec, std::uint64_t log_offset,
                                const Interrupted& interrupted) const {
   const JobFolder job = folder(spec.name);
   const auto keeper = job.process("keeper");
-  TRY_ASSIGN(const auto process, Process::open(*keeper));
+  const auto process = keeper ? Process::open(*keeper) : Error{};  // It may have ended already.
   const FileDescriptor changes(::inotify_init1(IN_CLOEXEC | IN_NONBLOCK));
   (void)::inotify_add_watch(changes.get(), job.path().c_str(), IN_MODIFY | IN_MOVED_TO);
   const bool announces_itself = spec.patience.count() > 0;
@@ -341,7 +350,7 @@ Result<Json> Jobs::await_ready(const JobSpec& spec, std::uint64_t log_offset,
     while (::read(changes.get(), events, sizeof events) > 0) {
     }
     // Asked first: what it wrote before it ended is there by then.
-    const bool is_kept = !process.ended();
+    const bool is_kept = process && !process->ended();
     const Json end = job.read("end");
     if (!job.read("program").is_null()) {
       const auto ready = announces_itself ? find_ready_line(job.log(), log_offset) : ReadyLine{};
@@ -367,7 +376,7 @@ Result<Json> Jobs::await_ready(const JobSpec& spec, std::uint64_t log_offset,
       return Error{fmt::format("{} printed no ready line in time{}", spec.name, last_words(job))};
     }
     pollfd waiting[2] = {{.fd = changes.get(), .events = POLLIN, .revents = 0},
-                         {.fd = process.pidfd(), .events = POLLIN, .revents = 0}};
+                         {.fd = process->pidfd(), .events = POLLIN, .revents = 0}};
     (void)::poll(waiting, 2, static_cast<int>(kLookInterval.count()));
   }
 }

@@ -96,6 +96,11 @@ class Jobs {
   /// that. On an error nothing of it is left.
   [[nodiscard]] Result<Json> start(const JobSpec& spec, const Interrupted& interrupted) const;
 
+  /// The two steps of `start`. If the second fails, the caller stops the job.
+  [[nodiscard]] Result<Json> launch(const JobSpec& spec) const;
+  [[nodiscard]] Result<Json> await_ready(const JobSpec& spec, std::uint64_t log_offset,
+                                         const Interrupted& interrupted) const;
+
   /// Of every job: name, state ("running", "ended", "gone", "not ours"), pid, how and by what cause
   /// it ended, its log, where its keeper takes requests, and its spec.
   [[nodiscard]] Json list() const;
@@ -130,8 +135,6 @@ class Jobs {
   /// Makes the folder of a job that is to be started.
   [[nodiscard]] Result<void> make_folder(const JobSpec& spec) const;
   [[nodiscard]] Result<void> check_port(const net::Endpoint& endpoint) const;
-  [[nodiscard]] Result<Json> await_ready(const JobSpec& spec, std::uint64_t log_offset,
-                                         const Interrupted& interrupted) const;
 
   std::filesystem::path folder_;
   std::filesystem::path program_;

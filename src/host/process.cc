@@ -167,6 +167,7 @@ Result<Prepared> prepare(const ProcessOptions& options) {
     }
   }
   for (int number = 1; number < NSIG; ++number) {
+    ::signal(number, SIG_IGN);  // Discards one that our group got before setsid, such as Ctrl-C.
     ::signal(number, SIG_DFL);
   }
   sigset_t none;

@@ -55,6 +55,22 @@ TEST_F(ProcessTest, LeadsItsOwnSessionAndCarriesTheRunToken) {
   EXPECT_FALSE(is_running(identity));
 }
 
+TEST_F(ProcessTest, ACtrlCForOurGroupEndsNoCommandThatIsStarting) {
+  const pid_t tool = ::fork();
+  if (tool == 0) {
+    ::setsid();
+    sigset_t interrupt;
+    ::sigemptyset(&interrupt);
+    ::sigaddset(&interrupt, SIGINT);
+    ::sigprocmask(SIG_BLOCK, &interrupt, nullptr);
+    ::pthread_atfork(nullptr, nullptr, [] { ::kill(0, SIGINT); });  // Still in the tool's group.
+    ::_exit(output_of({"true"}) ? 0 : 1);
+  }
+  int status = -1;
+  ASSERT_EQ(::waitpid(tool, &status, 0), tool);
+  EXPECT_EQ(status, 0);
+}
+
 TEST_F(ProcessTest, HoldsNoDescriptorOfOurs) {
   int leaky[2];
   ASSERT_EQ(::pipe(leaky), 0);  // Without O_CLOEXEC, as a shell's or make's would be.

@@ -15,9 +15,16 @@ Result<Json> answer(const Jobs& jobs, const std::string& verb, const Json& reque
       Json removed = jobs.tidy();
       return Json{{"removed", std::move(removed)}, {"jobs", jobs.list()}};
     }
-    if (verb == "start") {
+    if (verb == "start" || verb == "launch" || verb == "ready") {
       const auto spec = job_from_json(request);
-      return spec ? jobs.start(*spec, interrupted) : Error{"the job was sent by another version"};
+      if (!spec) {
+        return Error{"the job was sent by another version"};
+      }
+      if (verb == "launch") {
+        return jobs.launch(*spec);
+      }
+      return verb == "start" ? jobs.start(*spec, interrupted)
+                             : jobs.await_ready(*spec, 0, interrupted);
     }
     const std::string name = request.at("name");
     if (verb == "stop") {

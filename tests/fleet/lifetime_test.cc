@@ -56,6 +56,30 @@ TEST_F(FleetLifetimeTest, InterruptedWhileItPingsPushesOrStartsLeavesNothingRunn
   expect_no_nodes();
 }
 
+TEST_F(FleetLifetimeTest, AStopNeverOvertakesTheStartOfANode) {
+  up();
+  expect(0, {"push", "libraft"});
+  // node0 is slow to act on the request that describes its server.
+  on("node0",
+     R"sh(cd raftperf/bin && mkdir real && mv raftperf real && cat >raftperf <<'END' && chmod +x raftperf
+#!/bin/sh
+request=$(cat)
+case $request in *join_command*) touch ~/delayed; sleep 3; trap 'touch ~/served' EXIT ;; esac
+printf %s "$request" | ~/raftperf/bin/real/raftperf "$@"
+END
+)sh");
+  const auto has = [&](const char* file) {
+    return on("node0", "ls").find(file) != std::string::npos;
+  };
+  Process tool = start_tool({"run", "libraft", "--on", "fleet", "--measure", "1m", "--out", out()});
+  ASSERT_TRUE(eventually([&] { return has("delayed"); }, kLong)) << tool.err();
+  tool.send_signal_to_group(SIGINT);
+  EXPECT_EQ(tool.wait(kLong).status, 130);
+  ASSERT_TRUE(eventually([&] { return has("served"); }, kLong));
+  EXPECT_EQ(servers("node0"), "");
+  EXPECT_EQ(on("node0", "ls /dev/shm"), "");
+}
+
 TEST_F(FleetLifetimeTest, OnlyWhatIsOursIsStopped) {
   up_with_libraft();
   // A process with the server's name among its arguments, and one that was given the pid of a
