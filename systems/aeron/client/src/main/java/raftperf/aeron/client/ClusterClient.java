@@ -19,6 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * a message. Redirects, keep-alives and new leaders are the official client's business.
  */
 public final class ClusterClient implements AutoCloseable, EgressListener {
+  private static final int NODE_MTU = 8 * 1024; // The most that the knob mtu allows.
+
   private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
   /** The official client hands over at most so many messages in one poll. */
   private static final int EGRESS_FRAGMENTS = 10;
@@ -66,6 +68,9 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
     final Window window = Window.of(windowLength);
     window.warning().ifPresent(text -> System.err.println("Aeron client: " + text));
     final String term = "term-length=" + window.termLength();
+    // The nodes may have a larger window, and datagrams that do not fit into this one.
+    final int mtu = window.mtu(NODE_MTU);
+    final String egress = mtu < NODE_MTU ? term + "|mtu=" + mtu : term;
     this.directory = MediaDirectory.create("raftperf-aeron-client", token);
     this.driver =
         new EmbeddedDriver(
@@ -79,7 +84,7 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
             .idleStrategy(BusySpinIdleStrategy.INSTANCE)
             .ingressChannel("aeron:udp?" + term)
             .ingressEndpoints(ingressEndpoints)
-            .egressChannel("aeron:udp?endpoint=" + egressHost + ":0|" + term)
+            .egressChannel("aeron:udp?endpoint=" + egressHost + ":0|" + egress)
             .messageTimeoutNs(timeoutNs)
             .errorHandler(error -> {})
             .egressListener(this);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package raftperf.aeron.client;
 
+import static io.aeron.logbuffer.FrameDescriptor.FRAME_ALIGNMENT;
+
 import io.aeron.driver.MediaDriver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +41,11 @@ public record Window(int requested, int socketBufferMax) {
   public int termLength() {
     final int half = BitUtil.findNextPositivePowerOfTwo(Math.min(length(), TERM_MAX / 2));
     return Math.max(TERM_MIN, 2 * half);
+  }
+
+  /** The largest datagram up to {@code wanted} that Aeron accepts, and of which two fit. */
+  public int mtu(int wanted) {
+    return Math.min(wanted, length() / 2) / FRAME_ALIGNMENT * FRAME_ALIGNMENT;
   }
 
   /** Present if the window is smaller than requested. */

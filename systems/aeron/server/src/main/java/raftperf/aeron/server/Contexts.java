@@ -6,12 +6,14 @@ import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
+import org.agrona.SystemUtil;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 import raftperf.aeron.client.Window;
@@ -79,8 +81,11 @@ final class Contexts {
   }
 
   MediaDriver.Context driver() {
-    return Window.of((int) options.size("window"))
+    final Window window = Window.of((int) options.size("window"));
+    final int mtu = window.mtu((int) options.size("mtu"));
+    return window
         .configure(new MediaDriver.Context())
+        .mtuLength(SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, mtu))
         .aeronDirectoryName(mediaDirectory.toString())
         .nanoClock(driverClock())
         .dirDeleteOnStart(true)

@@ -37,6 +37,7 @@ final class Options {
           Map.entry("appointed-leader", "-1"),
           Map.entry("term-buffer", "4MiB"),
           Map.entry("window", "128KiB"),
+          Map.entry("mtu", "1408"),
           Map.entry("snapshot-threshold", "100000"),
           Map.entry("snapshot-every", "1GiB"));
 

@@ -29,6 +29,13 @@ class WindowTest {
   }
 
   @Test
+  void datagramsAreAlignedAndFitTheWindow() {
+    assertEquals(8 * KIB, new Window(128 * KIB, MIB).mtu(8 * KIB));
+    assertEquals(1472, new Window(128 * KIB, MIB).mtu(1500));
+    assertEquals(2 * KIB, new Window(4 * KIB, MIB).mtu(8 * KIB));
+  }
+
+  @Test
   void anUntunedKernelGetsTheDefaultWindowAndAWarning() {
     final Window window = new Window(2 * MIB, 208 * KIB);
     assertBuffers(window, 128 * KIB, 208 * KIB, MIB);
