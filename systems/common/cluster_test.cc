@@ -11,6 +11,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <thread>
 
 #include "systems/common/test_cluster.h"
 
@@ -396,6 +397,25 @@ TEST_P(WireKit, AClientThatDoesNotReadIsNotReadEither) {
   }
 }
 
+class WithMaxPause : public WireServer {};
+
+TEST_P(WithMaxPause, TheLeaderSurvivesAFreeze) {
+  TestCluster cluster(GetParam(), 3, {"--max-pause", "86400s", "--election-timeout", "3s"});
+  count_up(cluster, 1, 1);
+  ASSERT_TRUE(cluster.agree(1));
+  const auto before = cluster.status(cluster.wait_for_leader());
+  for (const int signal : {SIGSTOP, SIGCONT}) {
+    for (std::size_t node = 0; node < 3; ++node) {
+      cluster.process(node).send_signal(signal);
+    }
+    std::this_thread::sleep_for(std::chrono::seconds(signal == SIGSTOP ? 4 : 1));
+  }
+  count_up(cluster, 2, 10);
+  const auto after = cluster.status(cluster.wait_for_leader());
+  ASSERT_TRUE(before && after);
+  EXPECT_EQ(after->term, before->term);
+}
+
 std::string name_in_test(const ::testing::TestParamInfo<const char*>& system) {
   std::string name = system.param;
   std::replace(name.begin(), name.end(), '-', '_');
@@ -404,6 +424,7 @@ std::string name_in_test(const ::testing::TestParamInfo<const char*>& system) {
 
 INSTANTIATE_TEST_SUITE_P(Of, WireServer,
                          ::testing::Values("libraft", "hashicorp-raft", "etcd-raft"), name_in_test);
+INSTANTIATE_TEST_SUITE_P(Of, WithMaxPause, ::testing::Values("sofajraft"), name_in_test);
 INSTANTIATE_TEST_SUITE_P(Of, WireKit, ::testing::Values("libraft", "etcd-raft"), name_in_test);
 
 }  // namespace

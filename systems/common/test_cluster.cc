@@ -102,6 +102,10 @@ std::vector<std::string> TestCluster::command(std::size_t node) const {
       // raft-wal serves truncated entries until their whole file is gone.
       {"hashicorp-raft",
        {"--snapshot-interval", "5ms", "--election-timeout", "600ms", "--segment-size", "4096"}},
+      {"sofajraft",
+       {"-J-XX:TieredStopAtLevel=1", "--snapshot-interval", "3600s", "--apply-batch", "32",
+        "--inflight-messages", "256", "--read-mode", "read-index", "--pending-max", "16384",
+        "--drain-timeout", "2s"}},
       {"etcd-raft", {"--heartbeat", "30ms"}}};
   std::string nodes;
   for (std::size_t i = 0; i < processes_.size(); ++i) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.commons.io.FileUtils;
 import org.rocksdb.NativeLibraryLoader;
 import raftperf.wire.Events;
@@ -41,7 +42,7 @@ public final class JRaftNode implements Raft {
 
   private JRaftNode(Server server, Options options, Settings knobs) throws IOException {
     this.server = server;
-    machine = new Machine(server, knobs.snapshotThreshold());
+    machine = new Machine(server, knobs);
     NodeOptions settings = knobs.node();
     peers = options.nodes().stream().map(each -> new PeerId(each.host(), each.port())).toList();
     settings.setFsm(machine);
@@ -104,7 +105,11 @@ public final class JRaftNode implements Raft {
   @Override
   public void propose(List<byte[]> entries) {
     for (byte[] entry : entries) {
-      node.apply(new Task(ByteBuffer.wrap(entry), failure -> fail(entry, failure)));
+      try {
+        node.apply(new Task(ByteBuffer.wrap(entry), failure -> fail(entry, failure)));
+      } catch (RejectedExecutionException e) { // refused, with no thread free for the callback
+        fail(entry, new com.alipay.sofa.jraft.Status(RaftError.EBUSY, "overloaded"));
+      }
     }
   }
 
@@ -127,12 +132,16 @@ public final class JRaftNode implements Raft {
   @Override
   public Future<Boolean> confirm() {
     CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-    node.readIndex(new byte[0], new ReadIndexClosure() {
-      @Override
-      public void run(com.alipay.sofa.jraft.Status status, long index, byte[] context) {
-        confirmed.complete(status.isOk());
-      }
-    });
+    try {
+      node.readIndex(new byte[0], new ReadIndexClosure() {
+        @Override
+        public void run(com.alipay.sofa.jraft.Status status, long index, byte[] context) {
+          confirmed.complete(status.isOk());
+        }
+      });
+    } catch (RejectedExecutionException e) { // as in propose
+      confirmed.complete(false);
+    }
     return confirmed;
   }
 

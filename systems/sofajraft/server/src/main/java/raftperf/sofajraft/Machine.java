@@ -26,15 +26,15 @@ final class Machine extends StateMachineAdapter {
 
   private final Server server;
   private final Executor snapshots = Threads.executor("snapshot");
-  private final int snapshotThreshold;
+  private final Settings settings;
   private volatile Node node; // null until the library has started
   private volatile long term;
   private volatile boolean isLeading;
   private int sinceSnapshot;
 
-  Machine(Server server, int snapshotThreshold) {
+  Machine(Server server, Settings settings) {
     this.server = server;
-    this.snapshotThreshold = snapshotThreshold;
+    this.settings = settings;
   }
 
   void setNode(Node started) {
@@ -54,13 +54,14 @@ final class Machine extends StateMachineAdapter {
   /** The server answers its clients itself, so a task's closure runs only if the task fails. */
   @Override
   public void onApply(Iterator entries) {
+    settings.allowPause(); // Not at an election: a leader that is still cold may step down again.
     for (; entries.hasNext(); entries.next()) {
       server.apply(entries.getIndex(), entries.getData());
       sinceSnapshot++;
     }
     server.flush();
     // The library itself takes snapshots only by time.
-    if (sinceSnapshot >= snapshotThreshold && node != null) {
+    if (sinceSnapshot >= settings.snapshotThreshold() && node != null) {
       sinceSnapshot = 0;
       snapshots.execute(() -> node.snapshot(null));
     }
