@@ -207,6 +207,8 @@ Selection select(const std::vector<SweepRow>& rows) {
       lowest->second = std::min(lowest->second, *row.idle_p50_ns);
     }
   }
+  const bool has_faults =
+      std::ranges::any_of(rows, [](const SweepRow& row) { return !row.fault.empty(); });
   std::map<std::string, LeftOut> left_out;  // by system and reason
   std::map<Conditions, std::size_t> positions;
   for (const SweepRow& row : rows) {
@@ -217,6 +219,9 @@ Selection select(const std::vector<SweepRow>& rows) {
       if (!row.fault.empty() && row.load == LoadStatus::kFaulted &&
           row.rig != RigStatus::kInvalid && !row.is_violation()) {
         continue;  // the scorecard counts it
+      }
+      if (row.mode == "closed" && row.fault.empty() && has_faults && disturbance(row).empty()) {
+        continue;  // the load of the faults is a share of its throughput
       }
       LeftOut& same = left_out[row.system + ": " + reason];
       ++same.rows;

@@ -126,6 +126,9 @@ TEST(Findings, RunsInTheScorecardAreNotCalledLeftOut) {
   row.fault = "kill-leader@1s";
   EXPECT_TRUE(analyze({row}).series.empty());
   EXPECT_TRUE(analyze({row}).notes.empty());
+  SweepRow throughput = comfortable(1000);
+  throughput.mode = "closed";
+  EXPECT_TRUE(analyze({throughput, row}).notes.empty());
   row.rig = RigStatus::kInvalid;
   EXPECT_EQ(analyze({row}).notes.size(), 1U);
 }

@@ -92,11 +92,13 @@ bool share_passes(const SystemAnswer& first, const SystemAnswer& second, const T
 Contrast edge_contrast(const SystemAnswer& first, const SystemAnswer& second, const Turns& turns) {
   const Capacity& a = *first.capacity;
   const Capacity& b = *second.capacity;
-  // Where scatter left no edge, it may be above the lowest rate that failed.
-  if (!a.confirmed || !b.confirmed || !a.within_target || (!b.within_target && b.lacks_hold)) {
+  if (!a.confirmed || !b.confirmed || !a.within_target) {
     return {};
   }
-  const RateRange none{.high_per_s = b.failing_per_s.value_or(HUGE_VAL)};
+  // Where scatter left no edge, it may be above the lowest rate that failed, up to the throughput.
+  const RateRange none{.high_per_s = !b.lacks_hold  ? b.failing_per_s.value_or(HUGE_VAL)
+                                     : b.throughput ? b.throughput->high_per_s
+                                                    : HUGE_VAL};
   return opened(by_passes(*a.within_target, a.edge_scatter, b.within_target.value_or(none),
                           b.edge_scatter, turns.interleaved),
                 first, second, &Capacity::bound, share_passes(first, second, turns));

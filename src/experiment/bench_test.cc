@@ -122,6 +122,26 @@ command = "java -version")");
   EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 3);
 }
 
+TEST_F(Search, TheWarmupOfOneReplacedJvmTakesNoTimeFromItsTrials) {
+  measurer_.change = [this](const run::Plan& plan, run::SessionResult& result) {
+    if (plan.auto_warmup) {
+      result.record.auto_warmup = {.status = "settled", .length_s = 300};
+    }
+    if (measurer_.plans.size() == 3 || measurer_.plans.size() == 5) {
+      headroom_.free_bytes["memory"] /= 3;
+    }
+  };
+  SearchPlan plan = plan_search("libraft", options_, goal_, place_).value();
+  plan.is_bench = true;
+  SearchRunner runner(plan, context_, results_);
+  const auto start = measurer_.now;
+  runner.search();
+  EXPECT_EQ(measurer_.clusters, 3);
+  const auto granted = measurer_.now - start + runner.time_left();
+  EXPECT_GT(granted, goal_.within + 500s);
+  EXPECT_LE(granted, goal_.within + 600s);
+}
+
 TEST_F(Search, EveryShippedSystemInJavaCountsAsAJvm) {
   for (const char* name : {"aeron", "ratis", "sofajraft", "zookeeper"}) {
     EXPECT_TRUE(runs_on_jvm(cluster::find_system(place_.root, name).value())) << name;

@@ -222,6 +222,25 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const Swee
   return pass;
 }
 
+std::optional<TrialRequest> missing_trial(std::span<const SweepRow> rows,
+                                          const analysis::Capacity& capacity,
+                                          const SearchOptions& options) {
+  if (!capacity.promising_per_s || capacity.passes < kPassesEnough) {
+    return std::nullopt;
+  }
+  TrialRequest missing = request(Purpose::kLadder, *capacity.promising_per_s, options);
+  const analysis::Counted counted = analysis::counted_trials(rows, options.target);
+  for (const Trial& trial : counted.trials) {
+    missing.pass = trial.pass();
+    if (missing.pass > 0 && std::ranges::none_of(rows, [&missing](const SweepRow& row) {
+          return row.pass == missing.pass && row.offered_per_s == missing.rate_per_s;
+        })) {
+      return missing;
+    }
+  }
+  return std::nullopt;
+}
+
 bool is_precise(const analysis::Capacity& capacity, const SearchOptions& options) {
   const auto& range = capacity.within_target;
   return capacity.passes >= kPassesEnough &&

@@ -60,6 +60,12 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number,
                                       const analysis::Capacity& capacity,
                                       const SearchOptions& options);
 
+/// The ladder moves, so after enough passes the rate that promises to be confirmed can still lack
+/// trials. This is one at that rate, for a pass that has none.
+std::optional<TrialRequest> missing_trial(std::span<const analysis::SweepRow> rows,
+                                          const analysis::Capacity& capacity,
+                                          const SearchOptions& options);
+
 /// Whether no further pass is needed.
 bool is_precise(const analysis::Capacity& capacity, const SearchOptions& options);
 

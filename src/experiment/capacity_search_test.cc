@@ -129,6 +129,24 @@ TEST_F(Ladder, FollowsAnEdgeThatTheDescentMissed) {
   }
 }
 
+TEST_F(Ladder, ARateThatItReachesLateGetsTheTrialsThatEarlierPassesLack) {
+  const Capacity found = search({.change = [](SweepRow& row) {
+    if (row.pass == 7U && row.offered_per_s > 5000) {
+      row.tail_excess = *row.tail_excess + 5;
+      row.p99_ns = 50'000'000;
+    }
+  }});
+  const auto added = std::ranges::is_sorted_until(rows_, {}, &SweepRow::pass);
+  ASSERT_NE(added, rows_.end());
+  EXPECT_LT(added->offered_per_s, 5000);
+  EXPECT_FALSE(analysis::capacity_of({rows_.begin(), added}, analysis::kDefaultTarget).held);
+  const auto next_pass = std::find_if(
+      added, rows_.end(), [added](const SweepRow& row) { return row.pass > (added - 1)->pass; });
+  const Capacity then = analysis::capacity_of({rows_.begin(), next_pass}, analysis::kDefaultTarget);
+  EXPECT_EQ(then.held.value().rate_per_s, added->offered_per_s);
+  EXPECT_TRUE(found.held);
+}
+
 TEST_F(Ladder, MissesAtLowRatesDoNotHideAPassingRange) {
   expect_truth(search({.change = [](SweepRow& row) { set_slow(row, row.offered_per_s < 2000); }}),
                0.05);

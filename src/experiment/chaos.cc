@@ -253,6 +253,11 @@ Result<SweepSchedule> plan_chaos(const std::vector<std::string>& systems, const 
     plan.time_per_system = kChaosTimePerSystem;
     fit_into_time(plan, written.repeats);
   }
+  if (!rates.empty()) {  // Nothing would read the last run, which checks for drift.
+    std::erase_if(plan.runs, [&](const SweepRun& each) {
+      return each.planned.point.repeat > written.repeats;
+    });
+  }
   return plan;
 }
 

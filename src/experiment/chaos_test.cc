@@ -100,6 +100,7 @@ TEST_F(ChaosCheck, OffersAShareOfTheThroughputAndKeepsTheBacklog) {
   const SweepSchedule plan =
       plan_chaos({"libraft"}, options_, place_, "chaos", rates_at(0.3, *first, {row}).value())
           .value();
+  EXPECT_EQ(plan.runs.size(), 3U);
   EXPECT_EQ(plan.runs.at(0).session.load.schedule.rate.per_second(), 37'000);
   EXPECT_EQ(plan.runs.at(0).session.load.outstanding, 5 * 37'000U);
   EXPECT_EQ(plan.runs[0].session.load.workload.read_percent,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/headroom.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
@@ -9,6 +10,9 @@
 namespace raftperf::experiment {
 
 namespace {
+
+// Twice what the largest of the shipped clusters needs.
+constexpr std::uint64_t kAmpleBytes = std::uint64_t{8} << 30;
 
 void add_resources(const std::map<std::string, std::uint64_t>& free, const std::string& where,
                    Headroom& headroom) {
@@ -42,7 +46,7 @@ Headroom Headroom::of_fleet(const record::RunRecord& record) {
 
 std::string Headroom::depleted_since(const Headroom& before) const {
   for (const auto& [name, bytes] : before.free_bytes) {
-    if (free_bytes.contains(name) && free_bytes.at(name) < bytes / 2) {
+    if (free_bytes.contains(name) && free_bytes.at(name) < std::min(bytes / 2, kAmpleBytes)) {
       return name;
     }
   }

@@ -18,7 +18,7 @@ struct Headroom {
   /// On the nodes' machines before the run; empty if it was not on a fleet.
   static Headroom of_fleet(const record::RunRecord& record);
 
-  /// A resource of which less than half of `before` is left; empty if there is none.
+  /// A resource of which less than half of `before` is left, and not plenty; otherwise empty.
   [[nodiscard]] std::string depleted_since(const Headroom& before) const;
 };
 

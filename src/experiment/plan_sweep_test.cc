@@ -15,7 +15,8 @@ namespace {
 namespace fs = std::filesystem;
 
 TEST(CommittedPlans, AreWithoutMistakes) {
-  const std::vector<std::string> systems{"aeron", "braft", "etcd", "libraft", "openraft", "ratis"};
+  const std::vector<std::string> systems{"aeron",    "braft", "etcd",      "libraft",
+                                         "openraft", "ratis", "sofajraft", "zookeeper"};
   int plans = 0;
   for (const auto& entry : fs::directory_iterator("sweep")) {
     if (entry.path().extension() != ".toml") {

@@ -21,6 +21,8 @@ using namespace std::chrono_literals;
 constexpr int kAttemptsMax = 3;
 constexpr auto kLongWarmup = 15s;
 constexpr auto kTimeForJvm = 120s;  // Added to the budget of `bench`, or its warm-up if longer.
+// The first and one replacement, so that a cluster which keeps failing cannot prolong a bench.
+constexpr int kClustersWithTimeForJvm = 2;
 constexpr double kReferenceShare = 0.1;  // Of the budget of `bench`, kept for the common rates.
 
 load::Duration seconds(double count) {
@@ -104,6 +106,7 @@ void SearchRunner::stop_cluster() {
   context_.measurer.release();
   has_nodes_ = is_frozen_ = false;
   state_ = ClusterState::kCold;
+  is_cluster_new_ = true;
 }
 
 void SearchRunner::conclude_search() {
@@ -211,9 +214,12 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
     return fail("search_unfinished", row.error());
   }
   const record::RunRecord& record = result.record;
+  const bool is_first_of_cluster = std::exchange(is_cluster_new_, false);
+  clusters_ += is_first_of_cluster ? 1 : 0;
   if (const auto& warmup = record.auto_warmup) {
     context_.listener.warmed_up(*warmup);
-    if (rows_.empty() && is_long_warmup_of_jvm(*warmup, run.session)) {
+    if (is_first_of_cluster && clusters_ <= kClustersWithTimeForJvm &&
+        is_long_warmup_of_jvm(*warmup, run.session)) {
       warms_again_ = warmup->status == "settled";  // Otherwise another would leave no time.
       left_ +=
           plan_.is_bench ? std::max<load::Duration>(kTimeForJvm, seconds(warmup->length_s)) : 0s;

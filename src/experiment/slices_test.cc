@@ -156,7 +156,9 @@ TEST_F(Slices, ASystemThatWaitsKeepsItsUnslicedIntervalWithANote) {
                 system["label"] == "mine" ? 28'000 : 20'000, 2500);
   }
   const std::string text = report::answer_text(stored_answer());
-  EXPECT_NE(text.find("mine gains 4"), std::string::npos) << text;
+  const std::size_t note = text.find("slices favour mine over ");
+  ASSERT_NE(note, std::string::npos) << text;
+  EXPECT_EQ(text.find(" by 4", note), text.find(" by ", note)) << text;
 }
 
 TEST_F(Slices, TheThroughputIsAnnouncedBeforeThePassesAndLeavesNoRecordOfSlices) {

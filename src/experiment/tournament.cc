@@ -170,6 +170,9 @@ bool Tournament::run_round(const Group& group) {
   for (Entry* entry : shuffled(group)) {
     run_pass(*entry, passes[entry], group);
   }
+  for (Entry* entry : group) {
+    add_missing_trials(*entry, group);
+  }
   return true;
 }
 
@@ -185,6 +188,18 @@ void Tournament::run_pass(Entry& entry, const std::vector<TrialRequest>& pass, c
   if (contestant.rows().size() > before) {
     entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
     context_.listener.pass_ended(contestant.name(), pass, entry.capacity, time_left(group));
+  }
+}
+
+void Tournament::add_missing_trials(Entry& entry, const Group& group) {
+  const Contestant& contestant = *entry.contestant;
+  while (can_go_on(entry)) {
+    const auto trial = missing_trial(contestant.rows(), entry.capacity, contestant.options());
+    if (!trial || contestant.cost_of(*trial) > time_left(group)) {
+      break;
+    }
+    measure(entry, *trial);
+    entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
   }
 }
 
@@ -209,8 +224,7 @@ bool Tournament::can_go_on(const Entry& entry) const {
          !is_hopeless(entry.contestant->rows(), entry.contestant->options());
 }
 
-/// Waiting clusters keep their memory and their logs, so together they may use half of what was
-/// free.
+/// Waiting clusters keep their memory and their logs.
 bool Tournament::can_stay(const Entry& entry) const {
   return entry.contestant->can_stay() && can_go_on(entry) &&
          context_.headroom().depleted_since(headroom_).empty();

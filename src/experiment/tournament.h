@@ -43,6 +43,7 @@ class Tournament {
   /// One pass for each. False if none is needed or there is no time for all.
   bool run_round(const Group& group);
   void run_pass(Entry& entry, const std::vector<TrialRequest>& pass, const Group& group);
+  void add_missing_trials(Entry& entry, const Group& group);
   /// Completes the search of a system that cannot wait, and stops its cluster.
   void finish_alone(Entry& entry, bool others_search);
   void measure(Entry& entry, const TrialRequest& trial);

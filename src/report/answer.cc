@@ -41,7 +41,12 @@ std::string rate_sentence(const Answer& answer, const std::vector<const SystemAn
   const SystemAnswer& first = *known.front();
   std::vector<std::string> parts{first.label + " sustains " + carried_text(first)};
   if (known.size() > kListedMax && !mixes_no_log(answer)) {
-    parts.front() += fmt::format(", the highest of {} figures", known.size());
+    const auto same = std::ranges::count_if(known, [&first](const SystemAnswer* each) {
+      return carried_text(*each) == carried_text(first);
+    });
+    parts.front() += same > 1
+                         ? fmt::format(", like {} of the {} others", same - 1, known.size() - 1)
+                         : fmt::format(", the highest of {} figures", known.size());
   } else {
     for (const SystemAnswer* system : std::span(known).subspan(1)) {
       parts.push_back(system->label + " " + carried_text(*system));

@@ -22,16 +22,16 @@ inline bool is_searched(const analysis::Answer& answer) {
       answer.systems, [](const analysis::SystemAnswer& each) { return each.capacity.has_value(); });
 }
 
+inline bool is_known(const analysis::SystemAnswer& system) {
+  return system.rate_per_s || system.limit == analysis::SystemAnswer::Limit::kSystem;
+}
+
 /// As after `bench --quick`.
 inline bool is_throughput_only(const analysis::Answer& answer) {
   return is_searched(answer) &&
          std::ranges::all_of(answer.systems, [](const analysis::SystemAnswer& each) {
-           return !each.capacity || each.capacity->is_throughput_only();
+           return each.capacity ? each.capacity->is_throughput_only() : !is_known(each);
          });
-}
-
-inline bool is_known(const analysis::SystemAnswer& system) {
-  return system.rate_per_s || system.limit == analysis::SystemAnswer::Limit::kSystem;
 }
 
 /// Of the figure that is the system's result.

@@ -23,7 +23,7 @@ Cell carried_cell(const SystemAnswer& system) {
             Tone::kStrong};
   }
   if (system.capacity && system.capacity->lacks_hold) {
-    return {"not confirmed", Tone::kDoubt};
+    return {load_text(system, *headline_rate(system)) + " (not confirmed)", Tone::kDoubt};
   }
   return {(system.limit == Limit::kSystem ? "" : "≥ ") + load_text(system, *headline_rate(system)),
           Tone::kStrong};

@@ -68,6 +68,9 @@ std::vector<std::string> doubts_about(const SystemAnswer& system) {
   if (!doubt_of(system).empty() && doubt_of(system) != "not judged") {
     doubts.push_back(doubt_of(system));
   }
+  if (!system.throughput_doubt.empty() && system.throughput_doubt != doubt_of(system)) {
+    doubts.push_back("the throughput is " + system.throughput_doubt);
+  }
   std::vector<std::string> rates;
   rates.reserve(system.missed_below_per_s.size());
   for (const double rate : system.missed_below_per_s) {

@@ -71,6 +71,59 @@ TEST(CapacityText, TheConfirmedRateLeads) {
   EXPECT_NE(answer_text(answer).find("this machine during this"), std::string::npos);
 }
 
+TEST(CapacityText, AnEdgeThatAnEvictedDatabaseSetIsSuspect) {
+  auto rows = searched({{"a", 10'000}});
+  for (SweepRow& row : rows) {
+    if (row.trial == "ladder" && row.offered_per_s > 10'000) {
+      row.rig = RigStatus::kSuspect;
+      row.rig_reasons = conclude::Codes("database_evicted");
+    }
+  }
+  EXPECT_EQ(analysis::answer(rows).systems.at(0).doubt,
+            "SUSPECT: the machine dropped the database from its page cache");
+}
+
+TEST(CapacityText, ADoubtAboutTheThroughputAloneIsShown) {
+  auto answer = analysis::answer(searched({{"a", 10'000}}));
+  answer.systems.at(0).throughput_doubt = "SUSPECT: cold";
+  EXPECT_NE(answer_text(answer).find("a: the throughput is SUSPECT: cold"), std::string::npos);
+}
+
+TEST(CapacityText, ALowerBoundBehindTheRunnerUpIsNamedAndNotCalledLevelWithTheFirst) {
+  auto answer = analysis::answer(searched({{"a", 40'000}, {"b", 20'000}, {"c", 1500}}));
+  analysis::Contrast& a_to_c = answer.pairs.at(1).contrasts.at(Question::kThroughput);
+  a_to_c.interval.value().low = 0;
+  EXPECT_EQ(throughput_sentence(answer),
+            "a completes the most writes: 2.00 times b. That leaves out c, whose throughput is "
+            "only a lower bound.");
+  a_to_c.change = 1.1;
+  EXPECT_TRUE(throughput_sentence(answer).starts_with("In throughput, a and c cannot be told"));
+}
+
+TEST(CapacityText, ADoubtAboutTheEdgeDoesNotHideOneAboutTheThroughput) {
+  auto answer = analysis::answer(searched({{"a", 40'000}}));
+  answer.systems.at(0).doubt = "SUSPECT: scatter";
+  answer.systems.at(0).throughput_doubt = "SUSPECT: compiling";
+  EXPECT_NE(answer_text(answer, Format::kMarkdown).find("the throughput is SUSPECT: compiling"),
+            std::string::npos);
+}
+
+TEST(CapacityText, ARateThatOthersShareIsNotCalledTheHighest) {
+  std::vector<SweepRow> rows;
+  for (const char* system : {"a", "b", "c", "d"}) {
+    rows.emplace_back(analysis::comfortable(rows.size() < 3 ? 700 : 500)).system = system;
+  }
+  EXPECT_TRUE(
+      answer_sentence(analysis::answer(rows)).ends_with("700/s or more, like 2 of the 3 others."));
+}
+
+TEST(CapacityText, AWideIntervalDoesNotMoveASystemUpTheTable) {
+  auto answer = analysis::answer(searched({{"a", 40'000}, {"b", 20'000}, {"c", 10'000}}));
+  answer.systems.at(1).ranks.at(Question::kThroughput).best = 3;
+  answer.systems.at(2).ranks.at(Question::kThroughput).best = 2;
+  EXPECT_EQ(order_by(Question::kThroughput, answer), (std::vector<std::size_t>{0, 1, 2}));
+}
+
 TEST(CapacityText, NamesAHighestRateThatWasMeasuredAndNotConfirmed) {
   auto rows = searched({{"a", 10'000}});
   std::erase_if(rows, [](const SweepRow& row) { return row.offered_per_s > 9700; });
@@ -91,6 +144,34 @@ TEST(CapacityText, TheSameTrialsAnswerOtherTargets) {
   EXPECT_EQ(table.rows.at(0).at(3).text, "10,000/s");
 }
 
+TEST(CapacityText, AQuickBenchDoesNotHideTheRatesOfOtherRuns) {
+  auto answer = analysis::answer(searched({{"a", 50'000}}));
+  answer.systems.at(0).capacity->rounds = 3;
+  answer.systems.at(0).capacity->passes = 0;
+  EXPECT_EQ(answer_text(answer, Format::kMarkdown).find("rate within"), std::string::npos);
+  answer.systems.push_back(analysis::answer(std::vector{analysis::comfortable(700)}).systems.at(0));
+  EXPECT_NE(answer_text(answer, Format::kMarkdown).find("| ≥ 700/s |"), std::string::npos);
+}
+
+TEST(CapacityText, ASystemWithoutAnEdgeLosesToOneAboveItsThroughput) {
+  auto rows = searched({{"a", 50'000}, {"b", 10'000}});
+  add_stalls(rows, "b", 20);
+  const auto answer = analysis::answer(rows);
+  ASSERT_FALSE(answer.systems.at(1).capacity->within_target);
+  ASSERT_TRUE(answer.systems.at(1).capacity->lacks_hold);
+  EXPECT_EQ(rank_text(answer.systems.at(1)), "2");
+}
+
+TEST(CapacityText, DistortedSlicesGetOneNoteThatNamesTheWorstPair) {
+  auto answer = analysis::answer(searched({{"a", 40'000}, {"b", 20'000}, {"c", 10'000}}));
+  answer.pairs.at(0).contrasts.at(Question::kThroughput).distortion = 1.2;
+  answer.pairs.at(2).contrasts.at(Question::kThroughput).distortion = 0.5;
+  EXPECT_EQ(
+      ranking_notes(answer),
+      std::vector<std::string>{"slices favour c over b by 100 %, so their ratio is from unsliced "
+                               "runs, and less precise; 2 of 3 pairs are distorted"});
+}
+
 TEST(CapacityText, ScatterLeavesNoConfirmedRateButTheThroughputAndTheRatios) {
   auto rows = searched({{"a", 50'000}, {"b", 10'000}});
   add_stalls(rows, "a", 2);
@@ -99,7 +180,7 @@ TEST(CapacityText, ScatterLeavesNoConfirmedRateButTheThroughputAndTheRatios) {
   EXPECT_TRUE(answer.systems[0].doubt.starts_with("SUSPECT: latency varied too much"));
   EXPECT_NE(answer_sentence(answer).find("a sustains the most: about "), std::string::npos)
       << answer_sentence(answer);
-  EXPECT_NE(answer_text(answer, Format::kMarkdown).find("| not confirmed |"), std::string::npos);
+  EXPECT_NE(answer_text(answer, Format::kMarkdown).find("/s (not confirmed) |"), std::string::npos);
   EXPECT_NEAR(answer.contrast(0, 1, Question::kThroughput).change.value(), 5, 0.01);
 }
 

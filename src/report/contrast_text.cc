@@ -32,11 +32,12 @@ Cell standing_cell(analysis::Standing standing) {
           standing == analysis::Standing::kUnresolved ? Tone::kQuiet : Tone::kPlain};
 }
 
-std::string distortion_note(const std::string& gainer, double distortion) {
+std::string distortion_note(const std::string& a, const std::string& b, double distortion) {
+  const bool favours_a = distortion > 1;
   return fmt::format(
-      "{} gains {:.0f} % from slices, as a system does whose waits elapse while it is frozen; its "
-      "ratio is from the unsliced runs, and less precise",
-      gainer, 100 * (distortion - 1));
+      "slices favour {} over {} by {:.0f} %, so their ratio is from unsliced runs, and less "
+      "precise",
+      favours_a ? a : b, favours_a ? b : a, 100 * ((favours_a ? distortion : 1 / distortion) - 1));
 }
 
 }  // namespace raftperf::report

@@ -21,7 +21,7 @@ std::string margin_text();
 
 Cell standing_cell(analysis::Standing standing);
 
-/// Why the ratios of `gainer` are not from slices. REQUIRES: `distortion` is that in its favour.
-std::string distortion_note(const std::string& gainer, double distortion);
+/// Why the ratio a / b is not from slices, which multiply it by `distortion`.
+std::string distortion_note(const std::string& a, const std::string& b, double distortion);
 
 }  // namespace raftperf::report

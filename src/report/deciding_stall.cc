@@ -31,13 +31,16 @@ std::string cause_words(const record::StallsRecord& stalls, const std::string& c
              : " (" + printable_text(found->detail) + ")";
 }
 
-/// The usual stall if that is long enough for the latency, or else the longest of `listed`.
+/// The longest of `listed` if it explains the latency and the usual stall does not; else the usual.
 /// REQUIRES: there is a cause.
 std::string stall_words(const record::StallsRecord& stalls, const StallList& listed,
                         double latency_ns) {
   const record::CauseRecord& main = stalls.causes.front();
+  const bool has_long_one = std::ranges::any_of(listed, [latency_ns](const StallRecord& each) {
+    return could_cause(each.length_ms, latency_ns);
+  });
   const bool is_usual = main.count > 2 && listed.size() == stalls.list.size() &&
-                        could_cause(main.length_ms.value_or(0), latency_ns);
+                        (could_cause(main.length_ms.value_or(0), latency_ns) || !has_long_one);
   if (is_usual || listed.empty()) {
     return " because requests stall " + diagnose::rhythm_words(stalls) +
            cause_words(stalls, main.cause);

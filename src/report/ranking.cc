@@ -201,6 +201,12 @@ std::vector<std::size_t> order_by(Question question, const Answer& answer) {
   Positions order(costs.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::stable_sort(order, {}, [&costs](std::size_t i) { return costs[i]; });
+  // Throughputs are shown relative to the first. A system with a wide interval has few defeats.
+  if (question == Question::kThroughput && !order.empty()) {
+    std::ranges::stable_sort(std::span(order).subspan(1), std::greater(), [&](std::size_t i) {
+      return answer.contrast(i, order.front(), question).change.value_or(0);
+    });
+  }
   return order;
 }
 
@@ -219,9 +225,22 @@ std::string throughput_sentence(const Answer& answer) {
     return parts.empty() ? "" : listed(parts) + ".";
   }
   const std::string& first = answer.systems[lead->first].label;
-  if (lead->level.size() == 1) {
-    return fmt::format("{} completes the most {}: {}.", first, operations_of(answer),
-                       multiples_text(*lead, answer));
+  // A lower bound loses to nobody, however small it is, which is not the same as being close.
+  std::vector<std::string> bounded;
+  for (const std::size_t other : std::span(lead->level).subspan(1)) {
+    const Contrast contrast = answer.contrast(lead->first, other, Question::kThroughput);
+    if (contrast.interval && contrast.interval->low == 0 && !lead->beaten.empty() &&
+        contrast.change >
+            answer.contrast(lead->first, lead->beaten.front(), Question::kThroughput).change) {
+      bounded.push_back(answer.systems[other].label);
+    }
+  }
+  if (lead->level.size() == 1 + bounded.size()) {
+    return fmt::format("{} completes the most {}: {}.{}", first, operations_of(answer),
+                       multiples_text(*lead, answer),
+                       bounded.empty() ? ""
+                                       : " That leaves out " + listed(bounded) +
+                                             ", whose throughput is only a lower bound.");
   }
   return fmt::format("In throughput, {}{}.", undecided_text(*lead, answer),
                      lead->beaten.empty()
@@ -276,13 +295,15 @@ Table pair_table(const Answer& answer) {
 }
 
 std::vector<std::string> ranking_notes(const Answer& answer) {
-  std::map<std::size_t, std::vector<double>> gains;
+  std::multimap<double, std::string> distorted;
   bool has_slices = false;
   for (const analysis::SystemPair& pair : answer.pairs) {
     const Contrast& contrast = pair.contrasts.at(Question::kThroughput);
     has_slices = has_slices || contrast.basis == Contrast::Basis::kSlices;
     if (const auto gain = contrast.distortion) {
-      gains[*gain > 1 ? pair.a : pair.b].push_back(std::max(*gain, 1 / *gain));
+      distorted.emplace(
+          std::max(*gain, 1 / *gain),
+          distortion_note(answer.systems[pair.a].label, answer.systems[pair.b].label, *gain));
     }
   }
   std::vector<std::string> notes;
@@ -291,8 +312,11 @@ std::vector<std::string> ranking_notes(const Answer& answer) {
         "Throughput ratios are from short slices, which cancel the machine's changes of speed. The "
         "throughputs themselves are from unsliced runs, and scatter more.");
   }
-  for (const auto& [system, each] : gains) {
-    notes.push_back(distortion_note(answer.systems[system].label, analysis::median(each)));
+  if (!distorted.empty()) {
+    notes.push_back(distorted.rbegin()->second +
+                    (distorted.size() > 1 ? fmt::format("; {} of {} pairs are distorted",
+                                                        distorted.size(), answer.pairs.size())
+                                          : ""));
   }
   return notes;
 }

@@ -257,8 +257,10 @@ Blocks bottleneck(const RunRecord& record, const SweepRow& row, const analysis::
   const bool is_missed = record.load.status == LoadStatus::kOverloaded ||
                          !analysis::tail_of(row).beyond(target).empty() ||
                          !analysis::judge_run(record, target).missed.empty();
-  // A periodic stall would miss the target at another rate.
-  const bool has_period = record.stalls && record.stalls->period_s;
+  // A periodic stall would miss the target at another rate. Only its cause says what to change.
+  const bool has_period = record.stalls && record.stalls->period_s &&
+                          !record.stalls->causes.empty() &&
+                          record.stalls->causes.front().cause != record::cause::kUnexplained;
   return details_unless(is_missed, record.bottleneck && !is_limited_by_stalls(record)
                                        ? field("bottleneck", {record.bottleneck->detail})
                                        : Blocks()) +
@@ -417,6 +419,9 @@ double failed_share(const load::Books& books) {
 
 std::vector<Section> run_topics(const RunRecord& record, const analysis::Target& target) {
   const SweepRow row = analysis::sweep_row(record);
+  const bool is_in_headline = record.rig.status == RigStatus::kSuspect &&
+                              record.rig.reasons.size() == 1 &&
+                              record.safety.status != SafetyStatus::kViolated;
   std::vector<Section> topics{
       {"Faults", "fault-events",
        table_block(fault_table(record)) +
@@ -439,7 +444,7 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
        cluster(record) + network(record) + details(workload(record) + model_blocks(record))},
       {"Safety", "safety", safety(record) + history(record)},
       {"Measurement", "measured",
-       details_unless(record.rig.status != RigStatus::kValid,
+       details_unless(record.rig.status != RigStatus::kValid && !is_in_headline,
                       judgement("measurement", record.rig)) +
            details(notes(record.rig) + generator(record) + books(record) + counts(record) +
                        client(record) + floor(record),

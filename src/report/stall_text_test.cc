@@ -5,6 +5,7 @@
 
 #include "report/printed.h"
 #include "report/run_conclusion.h"
+#include "report/terminal.h"
 
 namespace raftperf::report {
 namespace {
@@ -44,6 +45,26 @@ TEST(StallText, BlamesNoStallsForATargetThatIsMetOrMissedAnyway) {
     const auto conclusion = run_conclusion(run_with_snapshots(), {.p99_max_ns = limit_ns}, {});
     EXPECT_EQ(conclusion.headline.find("because"), std::string::npos) << conclusion.headline;
   }
+}
+
+TEST(StallText, ARunThatMeetsItsTargetShowsPeriodicStallsOnlyWithTheirCause) {
+  record::RunRecord run = run_with_snapshots();
+  const auto shows_stalls = [&run](std::int64_t limit_ns) {
+    return run_summary(run, {.p99_max_ns = limit_ns}).find("\nstalls ") != std::string::npos;
+  };
+  EXPECT_TRUE(shows_stalls(50'000'000));
+  run.stalls->causes.front().cause = "unexplained";
+  EXPECT_FALSE(shows_stalls(50'000'000));
+  EXPECT_TRUE(shows_stalls(10'000'000));
+}
+
+TEST(StallText, DoesNotBlameOneStallForALatencyFarBeyondItsLength) {
+  record::RunRecord run = run_with_snapshots();
+  run.response.quantiles.fill(1'400'000'000);
+  run.stalls->causes.push_back({"disk_sync", 0.05, "all nodes, in fdatasync", 1, 565});
+  run.stalls->list = {{1, 34, 3, "snapshot"}, {9.1, 565, 60, "disk_sync"}};
+  const std::string headline = run_conclusion(run, analysis::kDefaultTarget).headline;
+  EXPECT_NE(headline.find("(all nodes, at a snapshot)"), std::string::npos) << headline;
 }
 
 TEST(StallText, NamesTheOneLongStallAmongShortOnes) {

@@ -131,8 +131,8 @@ std::vector<std::string> values_notes(const ValueComparison& comparison) {
   const analysis::ValuePair& pair = comparison.pairs.front();
   if (const auto found = pair.contrasts.find(Metric::kAchieved); found != pair.contrasts.end()) {
     if (const auto gain = found->second.distortion) {
-      notes.push_back(distortion_note(comparison.values[*gain > 1 ? pair.a : pair.b].label,
-                                      std::max(*gain, 1 / *gain)));
+      notes.push_back(
+          distortion_note(comparison.values[pair.a].label, comparison.values[pair.b].label, *gain));
     } else if (found->second.basis == analysis::Contrast::Basis::kSlices) {
       notes.emplace_back("the ratio is from short slices, and the medians from unsliced runs");
     }

@@ -112,7 +112,7 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
   }
   open("size-etcd-for-kubernetes",
        {{"--measure 1m", "--measure 2s --p99 1m --value-size 1KiB --durability memory"},
-        {"kubernetes:2000",
+        {"kubernetes:1000",
          "kubernetes:2000 --pods-per-node 2 --p99 1m --warmup 0 --measure 1s "
          "--value-size 1KiB --preload-history 1m --within 40s --durability memory"}});
   ASSERT_EQ(blocks_.size(), 2U);

@@ -92,7 +92,10 @@ TEST_F(Surroundings, TooLittleMemoryIsALine) {
 
 TEST_F(Surroundings, AnInterruptedFloorIsNotSatOut) {
   stub::StubProcess stub = start_stub({});
-  Process tool = start(run_against(to_string(stub.endpoint()), {"--timeout", "10m"}));
+  // The baseline of a closed loop is over before a busy machine has run this test again.
+  Process tool =
+      start(run_against(to_string(stub.endpoint()), {"--mode", "open", "--rate", "100", "--measure",
+                                                     "10s", "--timeout", "10m"}));
   const auto is_connected = [](pid_t baseline) { return unread_bytes(baseline).has_value(); };
   ASSERT_TRUE(eventually([&] { return std::ranges::any_of(helpers(), is_connected); }, 30s));
   tool.send_signal_to_group(SIGINT);

@@ -74,6 +74,11 @@ TEST(KubernetesText, SizesAMachineByItsWorstMember) {
             "database: 1.5 GiB; 19 % of its quota of 8 GiB; 75 % of etcd's default\n"
             "disk p99: log syncs 17 ms (ABOVE etcd's limit of 10 ms); commits 20 ms (within etcd's "
             "limit of 25 ms)\n");
+  for (const char* unsynced : {"memory", "page-cache"}) {
+    row.durability = unsynced;
+    EXPECT_TRUE(text_of(sizing_blocks(row))
+                    .ends_with("disk p99: not measured: nothing was synced to a disk\n"));
+  }
 }
 
 TEST(KubernetesText, ADatabaseThatIsReadBackFromDiskIsTheMachinesDoing) {

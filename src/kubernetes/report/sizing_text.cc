@@ -64,6 +64,9 @@ std::vector<std::string> database_parts(const analysis::SweepRow& row) {
 std::vector<std::string> disk_parts(const analysis::SweepRow& row) {
   std::vector<std::string> parts;
   if (row.commit_p99_us) {
+    if (row.durability == "memory" || row.durability == "page-cache") {
+      return {"not measured: nothing was synced to a disk"};
+    }
     if (row.sync_p99_us) {
       parts.push_back(against_limit("log syncs", *row.sync_p99_us, kSyncP99MaxUs));
     }
