@@ -19,6 +19,7 @@ function runCi(cases, oldSystem = "", args = []) {
   const box = new Sandbox();
   box.write(".ci/run", fs.readFileSync(`${ROOT}.ci/run`, "utf8"));
   box.write(".ci/fresh-machine", `#!/bin/sh\nmkdir -p ${BUILD} "$1/etc/dpkg/dpkg.cfg.d"\ncase $2 in ${cases} esac\n`);
+  box.write(".ci/fixed-path", '#!/bin/sh\nmkdir -p "$1/build" && cd "$1" && shift && exec "$@"\n');
   for (const script of ["tools/install-packages", "tests/dist/image", "ci/actionlint/bin/actionlint"]) {
     box.write(script, "#!/bin/sh\n");
   }
