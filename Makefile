@@ -44,8 +44,8 @@ results: build
 	@$(call if_section,history,$(MAKE) --no-print-directory build SYSTEMS=libraft)
 	$(call if_section,generator,cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench)
 	node bench/results/main.mjs $(BUILD)/raftperf $(systems) $(SECTIONS:%=--sections %) $(MACHINE:%=--machine %)
-results-page:
-	node bench/results/main.mjs
+results-page: build
+	RAFTPERF=$(BUILD)/raftperf node bench/results/main.mjs
 
 ## make bench-causes how often a run names the right cause of a stall
 bench-causes:

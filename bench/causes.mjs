@@ -21,7 +21,7 @@ const { values, positionals } = parseArgs({
 const runs = Number(values.runs ?? 10);
 const port = Number(values["port-base"] ?? 26500);
 const BRIEF = "--rate 2000 --warmup 0.3s --measure 1.7s";
-const ETCD = "etcd --durability memory --rate 500 --warmup 2.5s --measure 4s --verify off";
+const ETCD = "etcd --durability memory --rate 500 --warmup 2.5s --verify off";
 // By default etcd compacts in batches that are too short to be stalls. The variable needs etcd 3.6 or later.
 process.env.ETCD_COMPACTION_BATCH_LIMIT = "1000000";
 // The collector of a small machine; without the optimising compiler the JVM warms up sooner.
@@ -112,8 +112,8 @@ const CASES = {
   garbage_collection: () => ({
     command: `zookeeper --durability memory --rate ${between(200, 250)} --keys 10 --value-size 13000 --max-inflight 20 --warmup 3s --measure 3s --set heap=32MiB`,
   }),
-  compaction: () => ({ command: ETCD, disturb: compact }),
-  defragmentation: () => ({ command: ETCD, disturb: defragment }),
+  compaction: () => ({ command: `${ETCD} --measure 8s`, disturb: compact }),
+  defragmentation: () => ({ command: `${ETCD} --measure 4s`, disturb: defragment }),
   healthy: () => ({ command: `${describeStub()} --cluster-size 1 ${BRIEF}` }),
 };
 

@@ -22,6 +22,9 @@ export const DESCRIPTIONS = fs.readdirSync(SYSTEMS).filter((name) => fs.existsSy
 /** @param {string} name @returns {boolean} */
 export const isLibrary = (name) => DESCRIPTIONS.some((each) => each.name === name && each.kind === "library");
 
+/** @param {string} name @returns {boolean} */
+export const runsOnJvm = (name) => DESCRIPTIONS.some((each) => each.name === name && each.title.includes("(Java"));
+
 /** @type {string[]} Without the no-op baseline and second descriptions of one project. */
 export const SYSTEM_NAMES = DESCRIPTIONS
   .filter((each) => each.kind !== "floor" && each === DESCRIPTIONS.find((other) => other.upstream === each.upstream))

@@ -15,13 +15,10 @@ export function printTable(head, rows) {
 /** @param {number | null | undefined} number @returns {string} */
 export const text = (number) => number ? number.toLocaleString("en-US", { maximumSignificantDigits: 3 }) : "none";
 
-/** @param {string} figure @param {boolean} met @returns {string} */
-export const boldUnless = (figure, met) => (met ? figure : `**${figure}**`);
-
 /** A figure that misses its goal is bold, and fails the benchmark. @param {string} figure @param {boolean} met @returns {string} */
 export function goal(figure, met) {
   if (!met) process.exitCode = 1;
-  return boldUnless(figure, met);
+  return met ? figure : `**${figure}**`;
 }
 
 /**

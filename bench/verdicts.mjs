@@ -10,8 +10,9 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Worker } from "node:worker_threads";
-import { verdictTable } from "./results/tool_tables.mjs";
+import { goal, table } from "./markdown.mjs";
 
+/** @typedef {{case: string, runs: number, flagged: number, reasons: Record<string, number>}} VerdictCase */
 /** @typedef {import("node:child_process").ChildProcess} Child */
 /** @typedef {{code: string, measured: number, unit: string}} Finding */
 /** @typedef {{status: string, reasons: Finding[], notes?: Finding[]}} Verdict */
@@ -147,7 +148,7 @@ async function busyNeighbour() {
   }
 }
 
-/** @param {string} name @param {RunRecord[]} records @returns {import("./results/format.mjs").VerdictCase} */
+/** @param {string} name @param {RunRecord[]} records @returns {VerdictCase} */
 function count(name, records) {
   const flagged = records.filter((record) => record.rig.status !== "VALID" || record.change).length;
   const codes = records.flatMap((record) => [
@@ -156,6 +157,13 @@ function count(name, records) {
   ]);
   const reasons = Object.fromEntries(codes.map((c) => [c, codes.filter((d) => d === c).length]));
   return { case: name, runs: records.length, flagged, reasons };
+}
+
+/** @param {VerdictCase} counted @returns {string[]} */
+function rowOf({ case: name, runs: all, flagged, reasons }) {
+  const errors = name === "steady" ? flagged : all - flagged;
+  return [name, goal(all ? `${flagged} of ${all}` : "not measured", all > 0 && 10 * errors <= all),
+    name === "steady" ? "at most 10 %" : "at least 90 %", Object.entries(reasons).map((reason) => reason.join(" ")).join(", ")];
 }
 
 const cases = new Map([
@@ -181,8 +189,7 @@ for (const { name, run } of chosen) {
     counts.push(count(name, []));
   }
 }
-const markdown = verdictTable(counts);
-if (markdown.includes("**")) process.exitCode = 1;
+const markdown = table(["case", "flagged", "limit", "reasons"], counts.map(rowOf), Infinity);
 process.stdout.write(values.json ? `${JSON.stringify(counts)}\n` : markdown);
 if (values.keep) console.error(`records: ${directory}`);
 else rmSync(directory, { recursive: true });

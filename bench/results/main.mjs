@@ -1,78 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `make results`: measures sections of docs/RESULTS.md and docs/VALIDATION.md into this machine's data files, and generates their tables.
-import { execFileSync, spawnSync } from "node:child_process";
+// `make results`: measures sections into this machine's directory of docs/results/, and generates docs/RESULTS.md.
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { measureAccuracy, measureCapacity, measureRepeatability } from "./capacity.mjs";
-import { measureChaos, measureHistory, measurePartitions, measureRoundTrips } from "./faults.mjs";
-import { TOOL } from "./format.mjs";
-import { charts, generate, PAGES } from "./page.mjs";
-import { Session, thisMachine } from "./session.mjs";
-import { hardware, readAll, replaceFile } from "./store.mjs";
-
-/** @typedef {{log?: string, measure: (session: Session, systems: string[]) => Promise<void>}} Section */
+import { generate } from "./page.mjs";
+import { SECTIONS } from "./sections.mjs";
+import { measureSection, thisMachine } from "./session.mjs";
+import { hardwareText, readAll, replaceFile } from "./store.mjs";
 
 const DOCS = fileURLToPath(new URL("../../docs", import.meta.url));
 
-/** @param {(session: Session, system: string) => Promise<void>} measure @returns {Section["measure"]} */
-const oneByOne = (measure) => async (session, systems) => {
-  for (const system of systems) await measure(session, system);
-};
-
-/** @param {Session} session @returns {Promise<void>} */
-async function measureVerdicts(session) {
-  const options = session.choose("", "growing-queue --runs 1");
-  const step = await session.step("verdicts", async () => {
-    const { status, stdout } = spawnSync(process.execPath,
-      [fileURLToPath(new URL("../verdicts.mjs", import.meta.url)), session.settings.program, ...options, "--json"],
-      { encoding: "utf8", stdio: ["ignore", "pipe", 2] });
-    return { status, read: () => JSON.parse(stdout) };
-  });
-  session.file(TOOL, "verdicts", { method: ["node bench/verdicts.mjs build/raftperf", ...options], steps: [step], figures: step.result });
-}
-
-/** @param {Session} session @returns {Promise<void>} */
-async function printGeneratorCost(session) {
-  const { status } = spawnSync(`${session.settings.program}-microbench`, ["cost"], { stdio: "inherit" });
-  if (status !== 0) session.problems.push("raftperf-microbench cost failed");
-}
-
-/** @type {Record<string, Section>} In the order of measuring. One with `log` is per system, and needs that durability class. */
-const SECTIONS = {
-  memory: { log: "memory", measure: (session, systems) => measureCapacity(session, systems, "memory") },
-  fsync: { log: "fsync", measure: (session, systems) => measureCapacity(session, systems, "fsync") },
-  rtt: { log: "memory", measure: oneByOne(measureRoundTrips) },
-  chaos: { log: "fsync", measure: oneByOne(measureChaos) },
-  partitions: { log: "memory", measure: oneByOne(measurePartitions) },
-  accuracy: { measure: measureAccuracy },
-  verdicts: { measure: measureVerdicts },
-  history: { measure: measureHistory },
-  repeatability: { log: "memory", measure: measureRepeatability },
-  generator: { measure: printGeneratorCost },
-};
-
 const USAGE = `usage: node bench/results/main.mjs [RAFTPERF SYSTEM...] [OPTIONS]
-Without RAFTPERF it only generates the tables from the data files.
+Without RAFTPERF it only generates the page, with $RAFTPERF or else build/raftperf.
   --sections A,B    ${Object.keys(SECTIONS).join(",")} [all]
-  --machine NAME    directory of the data files [from the CPU]
-  --docs DIR        where the pages and results/ are written [docs]
+  --machine NAME    directory of the results [from the CPU]
+  --docs DIR        where the page and results/ are written [docs]
   --out DIR         where the records go [results]
   --port-base PORT  first port of the clusters
   --quick           only try the procedure; needs --docs`;
 
-/** @param {string} docs @returns {void} */
-function writePage(docs) {
-  const machines = readAll(path.join(docs, "results"));
-  for (const name of Object.keys(PAGES)) {
-    const file = path.join(docs, name);
-    replaceFile(file, generate(name, fs.readFileSync(fs.existsSync(file) ? file : path.join(DOCS, name), "utf8"), machines));
-  }
-  for (const [file, chart] of charts(machines)) replaceFile(path.join(docs, file), chart);
+/** @param {string} program @param {string} docs @returns {void} */
+function writePage(program, docs) {
+  const file = path.join(docs, "RESULTS.md");
+  const page = fs.readFileSync(fs.existsSync(file) ? file : path.join(DOCS, "RESULTS.md"), "utf8");
+  for (const [name, content] of generate(program, file, page, readAll(path.join(docs, "results")))) replaceFile(name, content);
 }
 
 /** @param {string} program @param {string[]} systems @returns {Map<string, string[]>} Their durability classes. */
@@ -93,9 +49,9 @@ function machineFolder(docs, chosen) {
   const machine = thisMachine();
   const name = chosen ?? `${machine.cpu} ${machine.cores} cores`.toLowerCase().replace(/\((r|tm)\)/g, "").replace(/[^a-z0-9]+/g, "-");
   if (!/^[a-z0-9][a-z0-9._-]*$/.test(name)) throw new Error(`machine '${name}' is not a valid name; use lowercase letters, digits, ., - and _`);
-  const stored = readAll(path.join(docs, "results")).get(name)?.[0].machine;
-  if (stored && hardware(stored) !== hardware(machine)) {
-    throw new Error(`machine '${name}' has ${hardware(stored)}, but this one has ${hardware(machine)}; choose another name: MACHINE=NAME`);
+  const stored = readAll(path.join(docs, "results")).find((each) => each.name === name)?.hardware;
+  if (stored && stored !== hardwareText(machine)) {
+    throw new Error(`machine '${name}' has ${stored}, but this one has ${hardwareText(machine)}; choose another name: MACHINE=NAME`);
   }
   return path.join(docs, "results", name);
 }
@@ -109,7 +65,7 @@ function prepare() {
   });
   if (values.help) return void console.log(USAGE);
   const docs = values.docs ?? (path.relative(".", DOCS) || ".");
-  if (!program) return void writePage(docs);
+  if (!program) return void writePage(process.env.RAFTPERF ?? path.join(DOCS, "../build/raftperf"), docs);
   const sections = values.sections?.split(",") ?? Object.keys(SECTIONS);
   const unknown = sections.find((name) => !Object.hasOwn(SECTIONS, name));
   if (unknown !== undefined) throw new Error(`section '${unknown}' is not known; allowed: ${Object.keys(SECTIONS).join(", ")}`);
@@ -117,7 +73,7 @@ function prepare() {
   if (values.quick && path.resolve(docs) === DOCS) throw new Error("the figures of --quick are not for the manual; add --docs DIR");
   const classes = classesOf(program, systems);
   const folder = machineFolder(docs, values.machine);
-  writePage(docs);
+  writePage(program, docs);
 
   // Only the same request to the same build continues an interrupted one.
   const request = JSON.stringify([[...systems].sort(), [...sections].sort(), path.resolve(folder), values.quick]);
@@ -125,28 +81,29 @@ function prepare() {
   const directory = path.join(values.out ?? "results", `unfinished-${id}`);
   console.error(fs.existsSync(directory) ? `resuming ${directory}; remove it to start over`
     : `records go to ${directory}; after an interruption, the same command resumes`);
-  const session = new Session({ program: path.resolve(program), directory, folder, machine: thisMachine(), quick: Boolean(values.quick),
-    options: values["port-base"] ? ["--port-base", values["port-base"]] : [] });
+  const settings = { program: path.resolve(program), directory, folder, quick: Boolean(values.quick),
+    options: values["port-base"] ? ["--port-base", values["port-base"]] : [] };
   return async () => {
-    for (const [name, { log, measure }] of Object.entries(SECTIONS).filter(([each]) => sections.includes(each))) {
+    fs.mkdirSync(directory, { recursive: true });
+    /** @type {string[]} */
+    const problems = [];
+    for (const [name, { log }] of Object.entries(SECTIONS).filter(([each]) => sections.includes(each))) {
       const able = [...classes].filter(([, offered]) => !log || offered.includes(log)).map(([system]) => system);
       if (able.length < classes.size) console.error(`${name}: systems without the durability class ${log} are left out`);
-      if (able.length > 0 || !log) await measure(session, able);
-      writePage(docs);
+      if (able.length > 0 || !log) problems.push(...await measureSection(settings, name, able));
+      writePage(program, docs);
     }
     const records = fs.mkdtempSync(path.join(path.dirname(directory), "measured-"));
     fs.renameSync(directory, records);
     console.error(`figures: ${folder} and ${path.join(docs, "RESULTS.md")}; records: ${records}`);
-    for (const problem of new Set(session.problems)) console.error(`FAILED: ${problem}`);
-    process.exitCode = session.problems.length > 0 ? 1 : 0;
+    for (const problem of problems) console.error(`FAILED: ${problem}`);
+    process.exitCode = problems.length > 0 ? 1 : 0;
   };
 }
 
-let measure;
 try {
-  measure = prepare();
+  await prepare()?.();
 } catch (error) {
   console.error(/** @type {Error} */ (error).message);
   process.exit(2);
 }
-await measure?.();

@@ -1,18 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads and writes the data files: a directory per machine, with a file per system.
+// Keeps measurements in docs/results/MACHINE/PART[-N]/: the files of raftperf, and origin.json with what they do not say.
 import fs from "node:fs";
 import path from "node:path";
-import { checkDataFile, SECTION_ORDER } from "./format.mjs";
 
-/** @typedef {import("./format.mjs").DataFile} DataFile */
+/**
+ * @typedef {{cpu: string, cores: number, virtual: boolean, note?: string}} Hardware
+ * @typedef {{raftperf: string, commit: string | null, date: string, os: string, method: string, notes?: string[]}} Origin
+ * @typedef {Origin & {machine: Hardware, versions: Record<string, string>}} OriginFile
+ * @typedef {OriginFile & {part: string, folder: string}} Measurement
+ * @typedef {Origin & {version?: string | null, withheld?: string, shown_because?: string, figures: object}} EarlierSection
+ * @typedef {{system: string, machine: Hardware, not_measured?: string, sections: Record<string, EarlierSection>}} EarlierFile
+ *   MACHINE/SYSTEM.json, which releases 0.3 and 0.4 wrote.
+ * @typedef {{name: string, hardware: string, measurements: Measurement[], earlier: EarlierFile[]}} Machine
+ */
 
-/** @param {string} file @returns {DataFile} */
-function readFile(file) {
+const ORIGIN = { raftperf: String, date: String, os: String, method: String };
+
+/** @param {any} value @param {Record<string, {name: string}>} types @param {string} [prefix] @returns {void} */
+function expectFields(value, types, prefix = "") {
+  for (const [key, type] of Object.entries(types)) {
+    if (value?.[key]?.constructor !== type) {
+      throw new Error(`${prefix}${key} is ${JSON.stringify(value?.[key])?.slice(0, 40) ?? "missing"}; expected type ${type.name.toLowerCase()}`);
+    }
+  }
+}
+
+/** @param {string} file @param {(data: any) => void} check @returns {any} */
+function readJson(file, check) {
   try {
     const data = JSON.parse(fs.readFileSync(file, "utf8").replace(/^\ufeff/, ""));
-    checkDataFile(data, "");
-    if (path.basename(file) !== `${data.system}.json`) throw new Error(`holds ${data.system}; name it ${data.system}.json`);
+    expectFields(data?.machine, { cpu: String, cores: Number }, "machine.");
+    check(data);
     return data;
   } catch (error) {
     const problem = /** @type {Error} */ (error).message.replace(/\s+/g, " ");
@@ -21,41 +40,41 @@ function readFile(file) {
   }
 }
 
-/** @param {import("./format.mjs").Machine} machine @returns {string} */
-export const hardware = ({ cpu, cores, virtual }) => `${cores} ${virtual ? "virtual " : ""}cores of ${cpu}`;
-
-/** Checks every file. @param {string} directory @returns {Map<string, DataFile[]>} By machine, in alphabetical order. */
-export function readAll(directory) {
-  const machines = new Map();
-  for (const name of fs.existsSync(directory) ? fs.readdirSync(directory).sort() : []) {
-    const folder = path.join(directory, name);
-    if (name.endsWith(".json")) throw new Error(`${folder}: belongs to no machine; move it to ${directory}/MACHINE/${name}`);
-    if (!fs.statSync(folder).isDirectory()) continue;
-    const files = fs.readdirSync(folder).filter((file) => file.endsWith(".json"))
-      .map((file) => readFile(path.join(folder, file))).sort((a, b) => (a.system < b.system ? -1 : 1));
-    const other = files.find((file) => hardware(file.machine) !== hardware(files[0].machine));
-    if (other) {
-      throw new Error(`${folder}: ${files[0].system}.json and ${other.system}.json describe different machines; ` +
-        "give each machine its own directory");
-    }
-    if (files.length > 0) machines.set(name, files);
+/** @param {EarlierFile} data @returns {void} */
+function checkEarlier(data) {
+  expectFields(data, { system: String, sections: Object });
+  for (const [name, section] of Object.entries(data.sections)) {
+    expectFields(section, { ...ORIGIN, figures: Array.isArray(section?.figures) ? Array : Object }, `sections.${name}.`);
   }
-  return machines;
 }
 
-/** JSON with short objects on one line, so that a diff shows a figure per line.
- * @param {any} value @param {string} indent @returns {string} */
-function layOut(value, indent) {
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  const isList = Array.isArray(value);
-  const [open, close] = isList ? "[]" : "{}";
-  const inner = `${indent}  `;
-  const parts = Object.entries(value).filter(([, each]) => each !== undefined)
-    .map(([key, each]) => (isList ? "" : `${JSON.stringify(key)}: `) + layOut(each, inner));
-  const flat = parts.join(", ");
-  return flat.length <= 170 && !flat.includes("\n") ? open + flat + close
-    : `${open}\n${parts.map((part) => inner + part).join(",\n")}\n${indent}${close}`;
-}
+/** @param {string} folder @returns {string[]} The paths in it, without hidden ones. */
+const entriesOf = (folder) =>
+  (fs.existsSync(folder) ? fs.readdirSync(folder) : []).filter((name) => !name.startsWith(".")).sort().map((name) => path.join(folder, name));
+
+/** @param {string} entry @returns {boolean} */
+const isDirectory = (entry) => fs.statSync(entry).isDirectory();
+
+/** @param {string} machine Its directory. @returns {Measurement[]} */
+const measurementsIn = (machine) => entriesOf(machine).filter((folder) => fs.existsSync(path.join(folder, "sweep.csv"))).map((folder) => ({
+  ...readJson(path.join(folder, "origin.json"), (data) => expectFields(data, { ...ORIGIN, versions: Object })),
+  part: path.basename(folder).replace(/-\d+$/, ""), folder,
+}));
+
+/** @param {Hardware} machine @returns {string} */
+export const hardwareText = ({ cpu, cores, virtual }) => `${cores} ${virtual ? "virtual " : ""}cores of ${cpu}`;
+
+/** @param {string} directory @returns {Machine[]} In alphabetical order. */
+export const readAll = (directory) => entriesOf(directory).flatMap((folder) => {
+  const name = path.basename(folder);
+  if (name.endsWith(".json")) throw new Error(`${folder}: belongs to no machine; move it to ${directory}/MACHINE/${name}`);
+  if (!isDirectory(folder)) return [];
+  const measurements = measurementsIn(folder);
+  const earlier = entriesOf(folder).filter((file) => file.endsWith(".json")).map((file) => readJson(file, checkEarlier));
+  const [hardware, other] = new Set([...measurements, ...earlier].map((each) => hardwareText(each.machine)));
+  if (other) throw new Error(`${folder}: has results of ${hardware} and of ${other}; give each machine its own directory`);
+  return hardware ? [{ name, hardware, measurements, earlier }] : [];
+});
 
 /** An interruption leaves the old content or the new. @param {string} file @param {string} content @returns {void} */
 export function replaceFile(file, content) {
@@ -64,12 +83,22 @@ export function replaceFile(file, content) {
   fs.renameSync(`${file}.new`, file);
 }
 
-/** Replaces the sections that `update` has, and keeps the others. @param {string} folder @param {DataFile} update @returns {void} */
-export function save(folder, update) {
-  const file = path.join(folder, `${update.system}.json`);
-  const old = fs.existsSync(file) ? readFile(file) : update;
-  const sections = Object.fromEntries(SECTION_ORDER.map((name) => [name, update.sections[name] ?? old.sections[name]]));
-  const data = { ...old, not_measured: undefined, sections };
-  checkDataFile(data, "");
-  replaceFile(file, `${layOut(data, "")}\n`);
+/**
+ * Systems compare only within one measurement, so it replaces an earlier one only if it has all of that one's systems.
+ * @param {string} machine Its directory. @param {string} part @param {string} out The results of the command.
+ * @param {OriginFile} origin @returns {void}
+ */
+export function save(machine, part, out, origin) {
+  const staged = path.join(machine, ".new");
+  fs.rmSync(staged, { recursive: true, force: true });
+  replaceFile(path.join(staged, "origin.json"), `${JSON.stringify(origin, null, 2)}\n`);
+  for (const name of ["sweep.csv", "figures.json"].filter((each) => fs.existsSync(path.join(out, each)))) {
+    fs.copyFileSync(path.join(out, name), path.join(staged, name));
+  }
+  for (const old of measurementsIn(machine)) {
+    if (old.part === part && Object.keys(old.versions).every((system) => system in origin.versions)) fs.rmSync(old.folder, { recursive: true });
+  }
+  let folder = path.join(machine, part);
+  for (let i = 2; fs.existsSync(folder); i++) folder = path.join(machine, `${part}-${i}`);
+  fs.renameSync(staged, folder);
 }

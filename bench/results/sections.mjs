@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What each section of `make results` runs.
+import { isLibrary, runsOnJvm } from "../descriptions.mjs";
+
+/**
+ * @typedef {object} Command One command of raftperf, whose table of runs is stored.
+ * @property {string} part Of the page.
+ * @property {string} words The systems follow them.
+ * @property {string} quick The options that only try it.
+ * @property {(system: string) => boolean} [covers] Otherwise it covers all.
+ * @property {string} [warmup]
+ */
+/**
+ * @typedef {object} Section
+ * @property {string} [log] The durability class that its systems need. Without one it is about raftperf itself.
+ * @property {Command[]} [commands]
+ * @property {(request: {program: string, systems: string[], quick: boolean, out: string, options: string[]}) => string[]} [check]
+ *   A benchmark with goals of its own, whose output is stored.
+ */
+
+const BRIEF = "--warmup 200ms --measure 500ms";
+
+/** A service also keeps a key-value store, so it is not ranked against a library.
+ * @param {string} prefix @param {string} words @returns {Command[]} */
+const comparisons = (prefix, words) => [
+  { part: `${prefix}libraries`, words, quick: "--quick", covers: isLibrary },
+  { part: `${prefix}services`, words, quick: "--quick", covers: (system) => !isLibrary(system) },
+];
+
+const CRASH = {
+  part: "chaos", quick: "--warmup 200ms",
+  words: "chaos --rate 30% --fault kill-leader@1s+3s --durability memory --profile uniform --check off --p99 100ms",
+};
+
+/** @type {Record<string, Section>} In the order of measuring. */
+export const SECTIONS = {
+  memory: { log: "memory", commands: comparisons("", "bench --durability memory") },
+  original: { log: "memory", commands: [{ part: "original", words: "sweep sweep/original-local.toml --systems", quick: BRIEF,
+    covers: (system) => ["aeron", "braft", "openraft"].includes(system) }] },
+  chaos: { log: "memory", commands: [
+    { ...CRASH, covers: (system) => !runsOnJvm(system), warmup: "1s" }, { ...CRASH, covers: runsOnJvm, warmup: "auto" }] },
+  synced: { log: "fsync", commands: [{ part: "synced", words: "sweep sweep/synced.toml --systems", quick: BRIEF }] },
+  // On a virtual disk, pauses of the disk and its host would set every rate at the default target.
+  fsync: { log: "fsync", commands: comparisons("fsync_", "bench --durability fsync --p99 50ms") },
+  rtt: { log: "memory", commands: [{ part: "rtt", words: "sweep sweep/rtt.toml --durability memory --p99 1s --systems", quick: BRIEF }] },
+  partitions: { log: "memory", commands: [{ part: "partitions", words: "chaos --partitions --durability memory", quick: "--warmup 200ms" }] },
+  accuracy: { check: ({ program, quick }) => ["node", "bench/known_capacity.mjs", program, ...(quick ? ["plain"] : [])] },
+  verdicts: { check: ({ program, quick }) => ["node", "bench/verdicts.mjs", program, ...(quick ? ["growing-queue", "--runs", "1"] : [])] },
+  history: { check: ({ program, quick, out, options }) => ["node", "bench/history_cost.mjs", program, out, quick ? "1" : "7", ...options] },
+  repeatability: { log: "memory", check: ({ program, systems, quick, out, options }) =>
+    ["node", "bench/comparison.mjs", program, ...systems, "--out", out, ...options, ...(quick ? ["--quick"] : [])] },
+  generator: { check: ({ program }) => [`${program}-microbench`, "cost"] },
+};
+
+/** @param {Command} command @param {string[]} systems @param {boolean} quick @returns {string[]} */
+export const argumentsOf = (command, systems, quick) => [
+  ...command.words.split(" "), ...(command.words.endsWith("--systems") ? [systems.join(",")] : systems),
+  ...(quick ? command.quick.split(" ") : command.warmup ? ["--warmup", command.warmup] : [])];
