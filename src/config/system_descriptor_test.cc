@@ -51,7 +51,7 @@ TEST(Knobs, OnlyListsAreSplit) {
 }
 
 TEST(Knobs, ReleasedFilesLoadAndTheirDefaultsAreStillAccepted) {
-  for (const char* release : {"050dc33", "b0910d5", "739abb0"}) {
+  for (const char* release : {"050dc33", "b0910d5", "739abb0", "739149b8"}) {
     for (const char* name : {"aeron", "libraft"}) {
       const auto old = find_system(fs::path("tests/releases") / release, name);
       ASSERT_TRUE(old.ok()) << old.error();

@@ -16,7 +16,7 @@ using nlohmann::json;
 
 std::vector<fs::path> releases() {
   return {fs::absolute("tests/releases/050dc33"), fs::absolute("tests/releases/b0910d5"),
-          fs::absolute("tests/releases/739abb0")};
+          fs::absolute("tests/releases/739abb0"), fs::absolute("tests/releases/739149b8")};
 }
 
 Words split(const std::string& text, char separator) {
@@ -90,7 +90,8 @@ TEST_F(Releases, EveryCommandAndFlagExists) {
 TEST_F(Releases, RecordsOfEveryFormatOpenWhole) {
   for (const char* name :
        {"70c1974/open", "050dc33/closed", "050dc33/fault", "b0910d5/closed", "b0910d5/fault",
-        "739abb0/closed", "739abb0/fault", "67e7a605/closed", "67e7a605/fault"}) {
+        "739abb0/closed", "739abb0/fault", "67e7a605/closed", "67e7a605/fault", "739149b8/fault",
+        "739149b8/kubernetes", "739149b8/replace"}) {
     const fs::path folder = fs::absolute("tests/releases") / name;
     const auto opened = record::read_record(folder / "run.json");
     ASSERT_TRUE(opened.ok()) << opened.error();
@@ -116,23 +117,33 @@ TEST_F(Releases, AnalysesOfOldTablesKeepTheirFields) {
 }
 
 TEST_F(Releases, AnOldSweepKeepsItsFigures) {
-  const fs::path release = releases().back();
-  const json old = json::parse(read_file(release / "json/analyze.json"))["series"].flatten();
-  const json now =
-      json::parse(run({"analyze", release / "sweep", "--json"}).out)["series"].flatten();
-  ASSERT_GT(old.size(), 20U);
-  for (const auto& field : old.items()) {
-    if (field.value().is_number()) {
-      EXPECT_EQ(now.value(field.key(), json()), field.value()) << field.key();
+  for (const fs::path& release : {releases().at(2), releases().at(3)}) {
+    const json old = json::parse(read_file(release / "json/analyze.json"))["series"].flatten();
+    const json now =
+        json::parse(run({"analyze", release / "sweep", "--json"}).out)["series"].flatten();
+    ASSERT_GT(old.size(), 20U);
+    for (const auto& field : old.items()) {
+      if (field.value().is_number()) {
+        EXPECT_EQ(now.value(field.key(), json()), field.value()) << release << field.key();
+      }
     }
   }
 }
 
 TEST_F(Releases, AnOldSearchStillOpens) {
-  const fs::path release = releases().back();
-  expect_fields(json::parse(read_file(release / "json/analyze-search.json")),
-                json::parse(run({"analyze", release / "search", "--p99", "50ms", "--json"}).out),
-                "analyze-search");
+  for (const fs::path& release : {releases().at(2), releases().at(3)}) {
+    expect_fields(json::parse(read_file(release / "json/analyze-search.json")),
+                  json::parse(run({"analyze", release / "search", "--p99", "50ms", "--json"}).out),
+                  release.filename() / "analyze-search");
+  }
+}
+
+TEST_F(Releases, AnalysesOfABenchAndOfSingleRunsKeepTheirFields) {
+  const fs::path release = releases().at(3);
+  for (const std::string name : {"bench", "fault", "kubernetes", "replace"}) {
+    expect_fields(json::parse(read_file(release / "json" / ("analyze-" + name + ".json"))),
+                  json::parse(run({"analyze", release / name, "--json"}).out), name);
+  }
 }
 
 TEST_F(Releases, TheFirstStaticHttpDescriptionRuns) {
@@ -147,7 +158,8 @@ TEST_F(Releases, ARunKeepsItsFieldsAndColumnOrder) {
   expect_json("run-stdout", run_libraft({"--rate", "500", "--warmup", "0", "--measure", "1s"}));
   for (const char* table :
        {"050dc33/fault/timeline.csv", "b0910d5/fault/timeline.csv", "b0910d5/fault/nodes.csv",
-        "739abb0/fault/timeline.csv", "739abb0/fault/nodes.csv"}) {
+        "739abb0/fault/timeline.csv", "739abb0/fault/nodes.csv", "739149b8/fault/timeline.csv",
+        "739149b8/fault/nodes.csv"}) {
     const Words old = columns_of(fs::path("tests/releases") / table);
     Words now = columns_of(out() / fs::path(table).filename());
     now.resize(old.size());
