@@ -20,6 +20,7 @@
 #include "experiment/fleet_estimate.h"
 #include "experiment/sweep/drift.h"
 #include "experiment/sweep_runner.h"
+#include "load/steady_state.h"
 #include "record/results_folder.h"
 #include "report/printed.h"
 #include "report/terminal.h"
@@ -131,6 +132,15 @@ void print_omissions(std::FILE* stream, const std::vector<Omission>& left_out) {
   }
 }
 
+/// The servers of a running cluster are not known, so they may be JVMs.
+std::chrono::seconds auto_warmup_max(const run::Plan& plan) {
+  if (!plan.auto_warmup) {
+    return {};
+  }
+  return !plan.servers || runs_on_jvm(*plan.servers) ? load::kWarmupMax
+                                                     : load::kWarmupMaxWithoutJit;
+}
+
 void print_fleet_estimate(const experiment::FleetEstimate& fleet) {
   say(stdout, "{:.1f} instance-hours on {} machines{}, plus boot and installation\n",
       fleet.instance_hours, fleet.machines,
@@ -225,7 +235,9 @@ void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
   const auto total = expected_time(runs, progress.to_do, timetable);
   Json points = Json::array();
   Table table{.columns = {{"", Align::kText}, {""}}, .rows = {}};
+  std::chrono::seconds warmups{0};
   for (const std::size_t i : progress.to_do) {
+    warmups += auto_warmup_max(runs[i].session);
     const auto time = expected_time(runs, {i}, timetable);
     const std::string name = runs[i].planned.point.name();
     points.push_back({{"name", name}, {"expected_s", Seconds(time).count()}});
@@ -236,6 +248,7 @@ void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
     Json json{{"folder", folder.string()},
               {"done", runs.size() - progress.to_do.size()},
               {"expected_s", Seconds(total).count()},
+              {"auto_warmup_max_s", warmups.count()},
               {"to_do", points},
               {"left_out", omissions_json(plan.left_out)}};
     if (fleet) {
@@ -251,6 +264,9 @@ void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
       progress.to_do.size(), runs.size(), sweep::rough_text(total), folder.string());
   if (fleet) {
     print_fleet_estimate(*fleet);
+  }
+  if (warmups.count() > 0) {
+    say(stdout, "automatic warm-ups can take another {}\n", sweep::rough_text(warmups));
   }
 }
 

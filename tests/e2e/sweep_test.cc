@@ -177,6 +177,16 @@ TEST_F(Sweep, ADryRunSaysWhatWillRunAndTouchesNothing) {
   EXPECT_FALSE(fs::exists(out()));
 }
 
+TEST_F(Sweep, ADryRunSaysHowLongAutomaticWarmupsCanTake) {
+  std::ofstream(here() / "warm.toml") << "systems = ['libraft']\nrate = [100, 200]\n";
+  const Words fixed{"sweep", "warm.toml", "--dry-run"};
+  const Words automatic = fixed + Words{"--warmup", "auto"};
+  EXPECT_EQ(nlohmann::json::parse(run(fixed + Words{"--json"}).out).at("auto_warmup_max_s"), 0);
+  const auto parsed = nlohmann::json::parse(run(automatic + Words{"--json"}).out);
+  EXPECT_EQ(parsed.at("auto_warmup_max_s"), 40 * parsed.at("to_do").size());
+  EXPECT_NE(run(automatic).out.find("automatic warm-ups can take another "), std::string::npos);
+}
+
 // The first point leaves seconds of work in the server's queue, for which its clients no longer
 // wait.
 TEST_F(Sweep, OnARunningClusterNoPointInheritsTheLoadOfAnother) {
