@@ -129,11 +129,12 @@ std::string change_sentence(const RunRecord& record, const RunVerdict& verdict) 
 std::string fault_sentence(const RunRecord& record, const RunVerdict& verdict) {
   // The default is worth naming only with a figure that misses it.
   const bool is_told = !verdict.checked.is_default() || !verdict.missed.empty();
-  const std::string target =
-      !is_told ? ""
-      : verdict.is_met()
-          ? "; apart from the fault, it is within the target of " + target_text(verdict.checked)
-          : target_clause(record, verdict);
+  std::string target = is_told ? target_clause(record, verdict) : "";
+  if (is_told && verdict.is_met()) {
+    const std::string recovery = analysis::sweep_row(record).recovery;
+    target = "; apart from the fault, it is within the target of " + target_text(verdict.checked) +
+             (recovery.empty() || recovery == "recovered" ? "" : ", but no recovery was seen");
+  }
   return fmt::format("{} at {} with {}: {}, and {} failed{}", record.system, offered_words(record),
                      schedule_text(record.option("fault")), fault_cost_text(record),
                      percent_text(failed_share(record.books)), target);

@@ -77,6 +77,19 @@ TEST(RunConclusion, AFaultThatMissesTheTargetNamesFigureLimitAndStall) {
       << conclusion.headline;
 }
 
+TEST(RunConclusion, ATargetThatWasMetBeforeAFaultDoesNotHideAMissingRecovery) {
+  record::RunRecord run = with_fault();
+  const auto says = [&run](const std::string& end) {
+    const std::string headline = run_conclusion(run, {.p99_max_ns = 100'000'000}).headline;
+    EXPECT_TRUE(headline.ends_with(end + ". The measurement is VALID.")) << headline;
+  };
+  says("100 ms, but no recovery was seen");
+  run.faults.front().recovery_s = 2;
+  says("100 ms");
+  run.faults.front().outage_open = true;
+  says("100 ms, but no recovery was seen");
+}
+
 TEST(RunConclusion, AFaultThatDidNotHappenSaysWhy) {
   record::RunRecord run = with_fault();
   run.rig = {RigStatus::kInvalid, {{.code = "fault_missed", .measured = 1}}};

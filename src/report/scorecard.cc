@@ -94,10 +94,12 @@ std::string caveats(const FaultScore& score) {
       parts.push_back(fmt::format("{} in {} of {} runs", what, count, score.runs));
     }
   };
-  if (score.backlog_s && score.backlog_s->median > 0) {
-    parts.push_back(fmt::format("the backlog cleared after {:.1f} s", score.backlog_s->median));
-  }
   add(score.backlog_remains, "the backlog did not clear");
+  if (score.backlog_s && score.backlog_s->median > 0) {
+    parts.push_back(fmt::format("{} cleared after {:.1f} s",
+                                score.backlog_remains > 0 ? "otherwise it" : "the backlog",
+                                score.backlog_s->median));
+  }
   add(score.without_fault, "the fault did not take effect");
   add(score.invalid, "INVALID");
   add(score.suspect, "SUSPECT");

@@ -107,8 +107,8 @@ TEST(Scorecard, SaysWhenTheBacklogCleared) {
       card_of("rig,load,fault,backlog,backlog_s", {"one,VALID,FAULTED,kill-leader@2s,cleared,3.5",
                                                    "one,VALID,FAULTED,kill-leader@2s,remains,"});
   EXPECT_EQ(scorecard_notes(card).at(1),
-            "one, kill-leader@2s: the backlog cleared after 3.5 s; the backlog did not clear in 1 "
-            "of 2 runs");
+            "one, kill-leader@2s: the backlog did not clear in 1 of 2 runs; otherwise it cleared "
+            "after 3.5 s");
 }
 
 TEST(Scorecard, ShowsTheFailedOperationsOfAMeanRun) {
