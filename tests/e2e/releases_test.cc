@@ -48,11 +48,12 @@ void expect_fields(const json& old, const json& now, const std::string& path) {
 
 class Releases : public LibraftTest {
  protected:
-  void expect_json(const std::string& sample, const Words& arguments) {
+  void expect_json(const std::string& sample, const Words& arguments,
+                   const std::vector<fs::path>& of = releases()) {
     const Ended ended = start(arguments + Words{"--json"}).wait(3 * kLong);  // For the selftest.
     const json now = json::parse(ended.out, nullptr, false);
     ASSERT_TRUE(now.is_structured() && !now.empty()) << sample << ended.out << ended.err;
-    for (const fs::path& release : releases()) {
+    for (const fs::path& release : of) {
       json old = json::parse(read_file(release / "json" / (sample + ".json")));
       if (sample == "analyze" && old.is_array()) {
         old = {{"series", old}};  // The releases conflict, and the later one wins.
@@ -113,7 +114,14 @@ TEST_F(Releases, AnalysesOfOldTablesKeepTheirFields) {
   }
   // Only the later tables have the columns `nodes` and `version`, which `asked` repeats.
   const fs::path later = releases().at(1);
-  expect_json("compare", {"compare", later / "sweep", later / "sweep-interrupted"});
+  expect_json("compare", {"compare", later / "sweep", later / "sweep-interrupted"},
+              {releases().at(0), later, releases().at(2)});
+  // Those tables have few of the costs.
+  const fs::path latest = releases().at(3);
+  expect_json("compare",
+              {"compare", latest / "open", latest / "sweep", "--between", "profile=native",
+               "profile=uniform"},
+              {latest});
 }
 
 TEST_F(Releases, AnOldSweepKeepsItsFigures) {
