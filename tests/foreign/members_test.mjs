@@ -3,6 +3,8 @@
 // Changes of etcd's members, with etcd's client library and its JSON gateway as witnesses.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import http from "node:http";
+import { json } from "node:stream/consumers";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -56,10 +58,13 @@ test("a removal that etcd accepts only after the load is no result", () => Place
   assert.ok(!isLate || (status === 1 && /after\s+the\s+load\s+had\s+ended/.test(said)), said);
 }));
 
+/** Null on an error. Not with fetch: on a busy machine its first call takes seconds, and the witness would start late. */
+const ask = (node, route) => new Promise((resolve, reject) => {
+  http.request(`http://127.0.0.1:${BASE + node}/v3/${route}`, { method: "POST" }, resolve).on("error", reject).end('{"key":"eA=="}');
+}).then((response) => json(response).then((body) => (response.statusCode === 200 ? body : null))).catch(() => null);
+
 /** When a member first lists a fourth, and when that one first serves a linearizable read. */
 async function pollNewMember(hasEnded) {
-  const ask = (node, route) => fetch(`http://127.0.0.1:${BASE + node}/v3/${route}`, { method: "POST", body: '{"key":"eA=="}' })
-    .then((response) => (response.ok ? response.json() : null), () => null);
   while (!hasEnded() && (await ask(0, "cluster/member/list"))?.members.length !== 4) await sleep(10);
   const added = performance.now();
   while (!hasEnded() && !(await ask(3, "kv/range"))) await sleep(10);
