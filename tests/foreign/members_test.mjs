@@ -71,6 +71,14 @@ async function pollNewMember(hasEnded) {
   return (performance.now() - added) / 1000;
 }
 
+/** The seconds for which the first three members did not respond, each silence with 0.25 s for its sampling. */
+function silenceOfVoters({ cluster: { events } }) {
+  return events.filter(({ code, node }) => code === "not_reachable" && node < 3).reduce((sum, { node, at_s }) => {
+    const end = events.find((each) => each.code === "reachable" && each.node === node && each.at_s >= at_s);
+    return sum + (end?.at_s ?? Infinity) - at_s + 0.25;
+  }, 0);
+}
+
 test("a learner that joins 300 MB needs a snapshot, and serves when a polling client says so", (t) => Place.with(async (place) => {
   let polled;
   const { record, said } = await place.measure(own("--state-size", "300MB", "--measure", "4s", "--fault", "add-learner@3s"), async (tool) => {
@@ -82,8 +90,16 @@ test("a learner that joins 300 MB needs a snapshot, and serves when a polling cl
   t.diagnostic(`served after ${added.catch_up_s} s; polled ${polled} s`);
   assert.ok(added.returned.snapshots >= 1, said);
   assert.ok(Math.abs(added.catch_up_s / polled - 1) <= 0.2, `${polled} s\n${said}`);
-  assert.deepEqual([record.workload.state_bytes, added.joined.exposed_s, record.cluster.joined.length], [3e8, 0, 1], said);
+  assert.deepEqual([record.workload.state_bytes, record.cluster.joined.length], [3e8, 1], said);
+  // A learner takes nothing from the quorum, but a busy machine can silence a voter.
+  assert.ok(added.joined.exposed_s <= silenceOfVoters(record), said);
   assert.match(record.safety.detail, /4\/4 nodes agree/, said);
+}));
+
+test("a voter that is silent while a learner joins leaves no failure to spare", () => Place.with(async (place) => {
+  const { record, said } = await place.measure(own("--measure", "8s", "--fault", "stop-follower@1s+3s,add-learner@1500ms"));
+  const { exposed_s } = step(record, "added").joined;
+  assert.ok(exposed_s > 0 && exposed_s <= silenceOfVoters(record), said);
 }));
 
 for (const [kill, outcome] of [["kill-leader@6200ms", /quorum was lost/], ["kill-leader@6200ms+1s", null]]) {
