@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "record/target.h"
 
+#include <algorithm>
 #include <tuple>
 
 namespace raftperf::analysis {
@@ -14,9 +15,9 @@ auto& limit_at(MaybeConstTarget& target, std::size_t i) {
                                 : target.p99_of_max_ns.at(i - Target::kFirstPart);
 }
 
-std::string limit_name(std::size_t i) {
-  return std::string(i < Target::kFirstPart ? kTargetPercentiles.at(i).first
-                                            : record::kParts.at(i - Target::kFirstPart));
+std::string_view limit_name(std::size_t i) {
+  return i < Target::kFirstPart ? kTargetPercentiles.at(i).first
+                                : record::kParts.at(i - Target::kFirstPart);
 }
 
 }  // namespace
@@ -45,16 +46,20 @@ std::string Target::given_names() const {
   std::string names;
   for (std::size_t i = 0; i < kLimits; ++i) {
     if (given[i]) {
-      names += (names.empty() ? "" : " ") + limit_name(i);
+      names.append(names.empty() ? "" : " ").append(limit_name(i));
     }
   }
   return names;
 }
 
 void Target::mark_given(std::string_view names) {
-  const std::string padded = " " + std::string(names) + " ";
-  for (std::size_t i = 0; i < kLimits; ++i) {
-    given[i] = limit_at(*this, i) && padded.find(" " + limit_name(i) + " ") != std::string::npos;
+  given.reset();
+  while (!names.empty()) {
+    const std::string_view name = names.substr(0, names.find(' '));
+    for (std::size_t i = 0; i < kLimits; ++i) {
+      given[i] = given[i] || (name == limit_name(i) && limit_at(*this, i));
+    }
+    names.remove_prefix(std::min(names.size(), name.size() + 1));
   }
 }
 

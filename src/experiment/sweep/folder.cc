@@ -22,18 +22,28 @@ using analysis::SweepTable;
 
 constexpr const char* kTable = "sweep.csv";
 
-std::string table_text(const SweepTable& table) {
+std::string header_text(const SweepTable& table) {
   std::string text = analysis::sweep_csv_header();
-  const auto columns = [&text] { return analysis::CsvLines(text).next()->cells.size(); };
-  const std::size_t own_columns = columns();
-  text.insert(text.size() - 1, table.extra_header);
-  const std::string empty_cells(columns() - own_columns, ',');
-  for (std::size_t i = 0; i < table.rows.size(); ++i) {
+  return text.insert(text.size() - 1, table.extra_header);
+}
+
+std::size_t count_columns(const std::string& header) {
+  return analysis::CsvLines(header).next()->cells.size();
+}
+
+/// The lines of the rows from `first` on.
+std::string rows_text(const SweepTable& table, std::size_t first) {
+  static const std::size_t own_columns = count_columns(analysis::sweep_csv_header());
+  const std::string empty_cells(count_columns(header_text(table)) - own_columns, ',');
+  std::string text;
+  for (std::size_t i = first; i < table.rows.size(); ++i) {
     text += analysis::sweep_csv_line(table.rows[i]);
     text.insert(text.size() - 1, i < table.extra_cells.size() ? table.extra_cells[i] : empty_cells);
   }
   return text;
 }
+
+std::string table_text(const SweepTable& table) { return header_text(table) + rows_text(table, 0); }
 
 /// Files, and no table that says whose. A table that never got its name is no file.
 bool holds_something_else(const fs::path& folder) {
@@ -154,7 +164,9 @@ Result<fs::path> SweepFolder::make_room(const std::string& name) const {
 Result<void> SweepFolder::add(const SweepRow& row) {
   SweepTable table = table_;
   put(row, table);
-  std::string text = table_text(table);
+  const std::size_t rows_before = table_.rows.size();
+  const bool appends = !written_.empty() && table.rows.size() > rows_before;
+  std::string text = appends ? written_ + rows_text(table, rows_before) : table_text(table);
   const fs::path file = path_ / kTable;
   // Rewriting loses titles, totals, replaced rows and edits made while the sweep runs.
   if (const auto before = read_file(file);
