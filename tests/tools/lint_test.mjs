@@ -85,15 +85,14 @@ test("a file outside the build gets the flags of the end-to-end tests", () => {
   assert.match(box.run(LINT).output, /c\+\+ -Iall [^}]*tests\/fleet\/plan_test\.cc/);
 });
 
-test("headers that several checks share are precompiled once, with their own flags", () => {
-  const files = ["a/a.cc", "b/b.cc", "c/c.cc"];
+test("sources of several targets share a batch with the flags of each, and tests have their own", () => {
+  const files = ["a/a.cc", "b/b.cc", "b/b_test.cc"];
   const box = repository(files);
-  const entry = (file, target) => ({ directory: box.path, file: `${box.path}/${file}`,
-    command: `c++ -DOF_${target} -Winvalid-pch -include /b/h.dir/cmake_pch.hxx -o ${target}.dir/x.o -c ${file}` });
-  box.write("build/compile_commands.json", JSON.stringify([entry("build/h.cc", "h"), ...files.map((file) => entry(file, file[0]))]));
-  box.mock("clang++-22", 'echo "$*" >>build/precompiled');
-  box.mock("clang-tidy-22", "cat build/lint/compile_commands.json; exit 1");
-  assert.doesNotMatch(box.run([...LINT, files[0]]).output, /pch/);
-  assert.match(box.run(LINT).output, /-DOF_b [^}]*-include-pch [^}]*lint\/h\.pch/);
-  assert.match(box.run(["cat", "build/precompiled"]).output, /^-DOF_h .* \/b\/h\.dir\/cmake_pch\.hxx -o \S+\n$/);
+  box.write("build/compile_commands.json", JSON.stringify(files.map((file) => ({ directory: box.path, file: `${box.path}/${file}`,
+    command: `c++ -DOF_${file[0]} -Winvalid-pch -include /b/h.dir/cmake_pch.hxx -o ${file[0]}.dir/x.o -c ${file}` }))));
+  box.mock("clang-tidy-22", "");
+  const checked = box.run(LINT).output.match(/(?<=^ok +clang-tidy ).*(?= \()/gm);
+  assert.deepEqual(checked.sort(), ["b/b.cc a/a.cc", "b/b_test.cc"]);
+  const batch = JSON.parse(box.run(["cat", "build/lint/compile_commands.json"]).output).at(-1);
+  assert.match(batch.command, /^c\+\+ -DOF_b -DOF_a -c "\S+\/lint\/b-b\.cc"$/);
 });

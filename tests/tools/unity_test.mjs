@@ -22,6 +22,7 @@ test("files that could see each other's private names stay apart", () => {
   assert.equal(plan(hidden("std::function<int(int)> f();"), "static int f(int);\n"), "");
   assert.equal(plan(hidden("constexpr int kMax = 1'000;"), hidden("enum Limit { kMax };")), "");
   assert.equal(plan(hidden("class Row final : Base {};"), '#include "row.h"\n'), "");
+  assert.equal(plan("int main() {}\n", "int main(int, char**) {}\n"), "");
   assert.equal(plan("#define A\n", "using namespace b;\n"), "");
 });
 

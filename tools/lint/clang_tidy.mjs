@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// clang-tidy takes seconds to parse the library headers, so the sources of a target are checked
-// together. They are concatenated, because some checks look at the main file only.
-import { execFileSync } from "node:child_process";
+// clang-tidy takes seconds to parse and search the library headers, so sources are checked together,
+// whatever their target. They are concatenated, because some checks look at the main file only.
 import fs from "node:fs";
 import path from "node:path";
 
 import { batches } from "../unity/batches.mjs";
 
 /** @typedef {import("./linters.mjs").Check} Check */
-/** @typedef {{directory: string, command: string, file: string, target?: string, headers?: string}} Compilation */
+/** @typedef {{directory: string, command: string, file: string}} Compilation */
 
 // clang-tidy cannot read another compiler's precompiled headers.
 const PRECOMPILED = / -Winvalid-pch| -fpch-codegen| -Xclang -building-pch-with-obj| (-Xclang )?-include(-pch)? (-Xclang )?\S*cmake_pch\.hxx\S*/g;
-const PRECOMPILE_FROM = 3;
 const FLAGS = ["-Wno-error", "-Wno-unknown-warning-option"];
 // At full depth the analyzer spends its time on the branches inside GoogleTest's macros.
 const SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=10000"];
@@ -22,6 +20,8 @@ const OWN_CODE = ["-Xclang", "-analyzer-config", "-Xclang", "c++-template-inlini
 
 /** @type {(file: string) => string} */
 const read = (file) => fs.readFileSync(file, "utf8");
+/** @type {(file: string) => boolean} */
+const isTest = (file) => file.endsWith("_test.cc");
 /** @type {(entry: Compilation) => string} */
 const flagsOf = (entry) => entry.command.replace(/ -[oc] .*/, "");
 /** @type {(entry: Compilation, file: string) => Compilation} */
@@ -33,12 +33,7 @@ function compilations(build) {
   const entries = JSON.parse(read(`${build}/compile_commands.json`));
   return entries
     .filter((entry) => !entry.file.includes("cmake_pch"))
-    .map((entry) => ({
-      ...entry,
-      command: entry.command.replace(PRECOMPILED, ""),
-      target: entry.command.match(/ -o (\S+\.dir)\//)?.[1],
-      headers: entry.command.match(/\S*cmake_pch\.hxx/)?.[0],
-    }))
+    .map((entry) => ({ ...entry, command: entry.command.replace(PRECOMPILED, "") }))
     .flatMap((entry) => entry.file.includes("/Unity/")
       ? [...read(entry.file).matchAll(/^#include "(.*)"/gm)].map((match) => appliedTo(entry, match[1]))
       : [entry]);
@@ -56,23 +51,11 @@ function borrowed(database, file) {
   return entry ? [{ directory: entry.directory, file: absolute, command: `${flagsOf(entry)} -x ${language} -c "${absolute}"` }] : [];
 }
 
-/**
- * Precompiles the build's headers again with clang-tidy's own compiler, if enough checks share them.
- * @param {Compilation[]} checked Their commands are changed to use the result.
- * @param {Compilation[]} database
- * @param {string} build
- * @returns {void}
- */
-function precompile(checked, database, build) {
-  for (const owner of database.filter((entry) => entry.headers?.endsWith(`/${entry.target}/cmake_pch.hxx`))) {
-    const users = checked.filter((entry) => entry.headers === owner.headers);
-    if (users.length >= PRECOMPILE_FROM) {
-      const output = `${build}/lint/${path.basename(owner.file, ".cc")}.pch`;
-      const command = flagsOf(owner).replace(/^\S+/, "clang++-22");
-      execFileSync("sh", ["-c", `${command} -w -fpch-instantiate-templates -x c++-header "$0" -o "$1"`, `${owner.headers}`, output]);
-      users.forEach((entry) => (entry.command += ` -include-pch "${output}"`));
-    }
-  }
+/** @type {(entries: Compilation[], file: string) => Compilation} With the definitions and include paths of them all. */
+function combined(entries, file) {
+  const [first, ...others] = new Set(entries.map(flagsOf));
+  const flags = others.map((command) => command.replace(/^\S+/, ""));
+  return appliedTo({ ...entries[0], command: first + flags.join("") }, file);
 }
 
 /** @type {import("./linters.mjs").Linter} */
@@ -89,40 +72,29 @@ export function cpp(files, build) {
     command: [
       "clang-tidy-22", "--quiet", "--config-file=.clang-tidy", "-p", `${build}/lint`,
       `--header-filter=/(${[file, ...headers].join("|")})$`,
-      ...[...FLAGS, ...(file.endsWith("_test.cc") ? SHALLOW : OWN_CODE)].map((flag) => `--extra-arg=${flag}`), file,
+      ...[...FLAGS, ...(isTest(file) ? SHALLOW : OWN_CODE)].map((flag) => `--extra-arg=${flag}`), file,
     ],
   });
 
   const checks = alone.map(check);
   database.push(...alone.flatMap((file) => borrowed(database, file)));
-  /** @type {Map<string, {entry: Compilation, members: string[]}>} */
-  const groups = new Map();
-  for (const file of sources) {
-    const find = () => database.find((each) => each.file === path.resolve(file));
-    database.push(...(find() ? [] : borrowed(database, file)));
-    const entry = find();
-    if (entry) {
-      const key = `${file.endsWith("_test.cc")} ${entry.target ?? path.dirname(file)} ${flagsOf(entry)}`;
-      groups.set(key, { entry, members: [...(groups.get(key)?.members ?? []), file] });
-    } else {
-      checks.push(check(file));
+  /** @type {(file: string) => Compilation[]} */
+  const entriesOf = (file) => database.filter((entry) => entry.file === path.resolve(file));
+  database.push(...sources.filter((file) => entriesOf(file).length === 0).flatMap((file) => borrowed(database, file)));
+  checks.push(...sources.filter((file) => entriesOf(file).length === 0).map(check));
+  const known = sources.filter((file) => entriesOf(file).length > 0);
+  // The slowest checks come first: the full batches of sources other than tests.
+  for (const batch of [false, true].flatMap((tests) => batches(known.filter((file) => isTest(file) === tests))).reverse()) {
+    if (batch.length === 1) {
+      checks.push(check(batch[0]));
+      continue;
     }
+    const joined = `${build}/lint/${batch[0].replaceAll("/", "-")}`;
+    fs.writeFileSync(joined, batch.map(read).join(""));
+    database.push(combined(batch.flatMap(entriesOf), joined));
+    checks.unshift({ ...check(joined), name: `clang-tidy ${batch.join(" ")}`,
+      recheck: (output) => suspects(batch, joined, output).map(check) });
   }
-  for (const { entry, members } of groups.values()) {
-    for (const batch of batches(members)) {
-      if (batch.length === 1) {
-        checks.push(check(batch[0]));
-        continue;
-      }
-      const joined = `${build}/lint/${batch[0].replaceAll("/", "-")}`;
-      fs.writeFileSync(joined, batch.map(read).join(""));
-      database.push(appliedTo(entry, joined));
-      checks.unshift({ ...check(joined), name: `clang-tidy ${batch.join(" ")}`,
-        recheck: (output) => suspects(batch, joined, output).map(check) });
-    }
-  }
-  const mains = new Set(checks.map(({ command }) => path.resolve(command[command.length - 1])));
-  precompile(database.filter((entry) => mains.has(entry.file)), database, build);
   fs.writeFileSync(`${build}/lint/compile_commands.json`, JSON.stringify(database, ["directory", "command", "file"]));
   return checks;
 }

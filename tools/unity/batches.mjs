@@ -16,7 +16,7 @@ const AFFECTS_LATER_FILES = /^#(define|undef|pragma)|^using namespace (?!\S*lite
 /**
  * @typedef {object} Source
  * @property {string[]} declared Names at namespace scope.
- * @property {string[]} hidden Those that other files must not see.
+ * @property {string[]} hidden Those that other files must not see, and `main`.
  * @property {Set<string>} mentioned Unqualified identifiers.
  * @property {string[]} imports Its using-declarations and namespace aliases.
  * @property {Map<string, string>} aliases Its type aliases at namespace scope: the type of each name.
@@ -51,7 +51,7 @@ function scan(file) {
   if (!source) {
     const text = fs.readFileSync(file, "utf8");
     const code = text.replace(LITERAL_OR_COMMENT, (match) => (match === "// namespace" ? match : " "));
-    const internal = [...(code.match(ANONYMOUS_NAMESPACE) ?? []), ...(code.match(/^(static|const|using)[^;{]*./gm) ?? [])];
+    const internal = [...(code.match(ANONYMOUS_NAMESPACE) ?? []), ...(code.match(/^(static|const|using|int main\b)[^;{]*./gm) ?? [])];
     const hidden = internal.flatMap(declarations).filter((name) => name !== "operator");
     source = {
       declared: declarations(code),
