@@ -16,13 +16,16 @@ function(raftperf_headers name option)
     <fstream> <mutex> <set> <span> <thread> <variant> ${ARGN})
 endfunction()
 
-# raftperf_share_templates(headers): without inlining, most of an object file is library templates, which a
-# sanitizer instruments again in each. clang can put their code in the library of the headers instead.
+# raftperf_share_templates(headers): without inlining, most of an object file is templates, which a sanitizer
+# instruments again in each. clang can put their code in the library of the headers instead. That code calls
+# into libraries that precede it on the command line, which mold accepts and GNU ld does not.
 function(raftperf_share_templates headers)
-  if(RAFTPERF_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+  if(RAFTPERF_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL Clang AND raftperf_quick_link)
     target_precompile_headers(${headers} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/common_templates.h)
-    target_compile_options(${headers} PRIVATE -fpch-codegen "SHELL:-Xclang -building-pch-with-obj")
-    # Unused inline functions must be dropped: some call functions that their library does not export.
+    target_link_libraries(${headers} PUBLIC hdr_histogram::raftperf)
+    target_compile_options(${headers} PRIVATE -fpch-codegen "SHELL:-Xclang -building-pch-with-obj"
+      -ffunction-sections -fdata-sections)
+    # Unused inline functions must be dropped: some call functions that the program does not have.
     target_link_options(${headers} INTERFACE LINKER:--gc-sections,--exclude-libs=lib${headers}.a)
   endif()
 endfunction()

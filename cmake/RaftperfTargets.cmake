@@ -58,6 +58,9 @@ set(raftperf_light $<$<CONFIG:Release>:-Og>)
 # ASan optimises only that path, in which scenarios and fuzzers spend their time. TSan runs neither.
 if(RAFTPERF_SANITIZE MATCHES address)
   set(raftperf_fast -O1)
+  add_library(raftperf_string OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/optimised_string.cc)
+  target_link_libraries(raftperf_string PRIVATE raftperf_options)
+  target_compile_options(raftperf_string PRIVATE -O2)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # Otherwise -fPIC keeps gcc from inlining any exported function, even within its own file.
   set(raftperf_fast -fno-semantic-interposition)
@@ -132,7 +135,13 @@ function(raftperf_test name)
   add_executable(${name}_test EXCLUDE_FROM_ALL ${ARG_SOURCES})
   target_link_libraries(${name}_test PRIVATE raftperf_options ${ARG_USES} GTest::gtest_main)
   raftperf_unity(${name}_test)
-  target_link_options(${name}_test PRIVATE ${raftperf_quick_link})
+  # Of an inline function, mold keeps the first copy. That should be the library's, which is optimised.
+  list(FILTER ARG_USES INCLUDE REGEX "^raftperf_")
+  list(TRANSFORM ARG_USES REPLACE ".+" "$<TARGET_FILE:\\0>")
+  target_link_options(${name}_test PRIVATE ${raftperf_quick_link} ${ARG_USES})
+  if(TARGET raftperf_string)
+    target_link_libraries(${name}_test PRIVATE raftperf_string)
+  endif()
   # What is tested is optimised; a test itself then costs half as much to compile, and a third
   # with sanitizers.
   raftperf_compile_with(${name}_test raftperf_test_headers)
