@@ -62,7 +62,8 @@ export function generate(program, file, page, machines) {
   /** @param {Measurement} measurement @param {string} machine @returns {string[]} */
   function paragraphs(measurement, machine) {
     const { folder, versions, notes = [] } = measurement;
-    const answer = outputOf(program, ["analyze", folder, "--markdown"]);
+    // The table of partial partitions sums up the scorecard before it, which has a row for each cell.
+    const answer = outputOf(program, ["analyze", folder, "--markdown"]).replace(/\n\n\| fault [^]*\nPartial partitions\n/, "\n");
     const cost = /^Latency\n\n(\|[^]*?\n\n- [^]*?)\n\n/m.exec(outputOf(program, ["analyze", folder, "--markdown", "--verbose"]))?.[1];
     const charts = chartsOf(program, measurement);
     for (const [name, svg] of charts) files.set(name, svg);
