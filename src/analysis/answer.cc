@@ -258,6 +258,10 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
                    [](const SystemAnswer& a, const SystemAnswer& b) {
                      return a.rate_per_s.value_or(0) > b.rate_per_s.value_or(0);
                    });
+  // Advice names no system, so it would be ambiguous in a comparison.
+  if (answer.systems.size() == 1 && !answer.systems.front().varies_by.empty()) {
+    answer.statements.push_back(conclude::statement(answer.systems.front().varies_by));
+  }
   answer.unlike = unlike_of(answer.systems);
   compare_systems(rows, answer);
   add_unchecked_limits(rows, answer);

@@ -97,6 +97,7 @@ Json system_json(const SystemAnswer& system) {
                                        {"max_inflight", optional_json(held->max_inflight)}}
                                 : Json(nullptr)},
           {"range_per_s", range_json(capacity.within_target)},
+          {"varies_by", text_json(system.varies_by)},
           {"rank", optional_json(system.rank)},
           {"rank_range", ranks_json(system, Question::kEdge)},
           {"stalled_share", optional_json(system.stalled_share)},

@@ -190,6 +190,8 @@ struct SystemAnswer {
   std::string throughput_doubt{};         ///< As `doubt`, of the runs that gave the throughput.
   bool is_compiling = false;              ///< A JIT compiler was at work in most of those runs.
   bool unsettled = false;                 ///< An automatic warm-up reached its time limit.
+  /// The finding that kept a sound search from confirming one rate, such as "stall_snapshot".
+  std::string varies_by{};
 
   std::optional<double> per_node_per_s{};
   std::string watch_stalled{};      ///< At `missed_per_s`.

@@ -9,6 +9,7 @@
 #include <map>
 
 #include "analysis/ladder.h"
+#include "analysis/scatter_cause.h"
 #include "kubernetes/record/sizing.h"
 
 namespace raftperf::analysis {
@@ -16,10 +17,19 @@ namespace {
 
 using Limit = SystemAnswer::Limit;
 
-std::string_view finding_of(const Capacity& capacity) {
-  return !capacity.confirmed || capacity.promising_per_s ? "search_unconfirmed"
-         : capacity.lacks_hold                           ? "search_no_hold"
-                                                         : "";
+/// The finding that explains why the search confirmed no rate; empty if none is needed.
+std::string finding_of(const std::vector<Trial>& trials, const Capacity& capacity) {
+  if (!capacity.confirmed) {
+    return "search_unconfirmed";
+  }
+  if (!capacity.lacks_hold && !capacity.promising_per_s) {
+    return "";
+  }
+  const ScatterCause cause = scatter_cause(trials, capacity);
+  return cause.source == ScatterCause::Source::kOwnStalls     ? cause.finding
+         : capacity.promising_per_s                           ? "search_unconfirmed"
+         : cause.source == ScatterCause::Source::kUnexplained ? "search_scatter"
+                                                              : "search_no_hold";
 }
 
 std::vector<Trial> next_to_edge(std::vector<Trial> trials, const Capacity& capacity) {
@@ -39,6 +49,27 @@ std::string doubt_of(const std::vector<Trial>& trials) {
     reasons.merge(reasons_of(*trial.row));
   }
   return balance > 0 ? fmt::format("SUSPECT: {}", fmt::join(reasons, ", ")) : "";
+}
+
+/// A finding about the system itself is a result; any other is a doubt about the measurement.
+void take_doubts(const std::string& finding, const std::vector<Trial>& nearest,
+                 SystemAnswer& system) {
+  const bool is_doubt =
+      !finding.empty() && conclude::definition_of(finding).effect == conclude::Effect::kSuspect;
+  system.doubt = is_doubt ? "" : doubt_of(nearest);
+  if (system.capacity->is_throughput_only()) {
+    system.doubt = "SUSPECT: only the throughput was repeated";
+  } else if (is_doubt) {
+    system.add_doubt(finding);
+  } else {
+    system.varies_by = finding;
+  }
+  // It grows with the load, so the passing trials next to the edge would outvote it.
+  if (system.doubt.empty() && std::ranges::any_of(nearest, [](const Trial& each) {
+        return !each.passed() && each.row->rig_reasons.has("database_evicted");
+      })) {
+    system.add_doubt("database_evicted");
+  }
 }
 
 std::optional<double> stalled_share_of(const std::vector<Trial>& trials) {
@@ -161,7 +192,6 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
   system.missed_per_s = capacity.failing_per_s;
   system.missed.clear();
   system.missed_below_per_s.clear();
-  const std::string_view finding = finding_of(capacity);
   const std::vector<Trial> nearest = next_to_edge(trials, capacity);
   system.stalled_share = stalled_share_of(nearest);
   const std::vector<Trial> peaks = counted_peaks(searched).trials;
@@ -170,18 +200,7 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
       2 * std::ranges::count_if(
               peaks, [](const Trial& each) { return each.row->rig_reasons.has("jit"); }) >
       std::ssize(peaks);
-  system.doubt = finding.empty() ? doubt_of(nearest) : "";
-  if (capacity.is_throughput_only()) {
-    system.doubt = "SUSPECT: only the throughput was repeated";
-  } else if (!finding.empty()) {
-    system.add_doubt(finding);
-  }
-  // It grows with the load, so the passing trials next to the edge would outvote it.
-  if (system.doubt.empty() && std::ranges::any_of(nearest, [](const Trial& each) {
-        return !each.passed() && each.row->rig_reasons.has("database_evicted");
-      })) {
-    system.add_doubt("database_evicted");
-  }
+  take_doubts(finding_of(trials, capacity), nearest, system);
   std::vector<const SweepRow*> common;
   // Saturated trials too: they have the largest batches, and so the lowest cost.
   for (const std::vector<Trial>* some : {&trials, &peaks}) {

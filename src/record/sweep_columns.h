@@ -205,6 +205,7 @@ inline constexpr std::array kColumns{
     Column{"paused_share", &SweepRow::paused_share},
     Column{"backlog", &SweepRow::backlog},
     Column{"backlog_s", &SweepRow::backlog_s},
+    Column{"stall_cause", &SweepRow::stall_cause, "/stalls/causes/0/cause"},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

@@ -13,6 +13,7 @@
 #include "config/secrets.h"
 #include "record/csv_lines.h"
 #include "record/number_style.h"
+#include "record/stored_stall_cause.h"
 #include "record/sweep_columns.h"
 
 namespace raftperf::analysis {
@@ -363,6 +364,9 @@ class BodyReader {
     TRY(take_word("mode", {"open", "closed"}, row.mode));
     TRY(take_word("direction", {"up", "down"}, row.direction));
     derive_safety(row);
+    if (row.stall_cause.empty() && row.bottleneck_code == "stalls") {
+      row.stall_cause = record::stored_stall_cause(row.bottleneck);
+    }
     return row;
   }
 

@@ -219,6 +219,8 @@ struct SweepRow : Conditions {
   std::string backlog;  ///< After the last fault: cleared or remains; empty if it was not recorded.
   std::optional<double> backlog_s;
 
+  std::string stall_cause;  ///< The main `record::cause` of the run's stalls; empty without any.
+
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
 

@@ -81,6 +81,9 @@ std::string search_options(const analysis::Conditions& conditions) {
 }  // namespace
 
 std::string carried_text(const SystemAnswer& system) {
+  if (const std::string range = headline_range(system); !range.empty()) {
+    return range + "/s";
+  }
   const auto rate = headline_rate(system);
   const bool lacks_hold = system.capacity && system.capacity->lacks_hold;
   if (!rate) {
@@ -145,6 +148,9 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
   std::string text = known.empty() ? "" : rate_sentence(answer, known);
   if (is_ranked && !known.empty()) {
     text = ranking_sentences(answer);
+  }
+  if (answer.systems.size() == 1 && !known.empty() && !known.front()->varies_by.empty()) {
+    text += fmt::format(" The {}.", variation_text(*known.front()));
   }
   if (!unknown.empty() && (known.empty() || !is_searched(answer))) {
     text += fmt::format(

@@ -22,6 +22,9 @@ Cell carried_cell(const SystemAnswer& system) {
     return {"< " + load_text(system, system.missed_per_s.value_or(0), Rounding::kUp),
             Tone::kStrong};
   }
+  if (const std::string range = headline_range(system, system.per_node_per_s); !range.empty()) {
+    return {range + (system.per_node_per_s ? " nodes" : "/s"), Tone::kStrong};
+  }
   if (system.capacity && system.capacity->lacks_hold) {
     return {load_text(system, *headline_rate(system)) + " (not confirmed)", Tone::kDoubt};
   }

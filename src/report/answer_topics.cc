@@ -63,6 +63,11 @@ std::vector<std::string> limit_of(const SystemAnswer& system) {
                                                   : "; " + system.bottleneck)};
 }
 
+std::vector<std::string> variation_of(const SystemAnswer& system) {
+  return system.varies_by.empty() ? std::vector<std::string>()
+                                  : std::vector{"the " + variation_text(system)};
+}
+
 std::vector<std::string> doubts_about(const SystemAnswer& system) {
   std::vector<std::string> doubts;
   if (!doubt_of(system).empty() && doubt_of(system) != "not judged") {
@@ -231,10 +236,13 @@ Blocks answer_blocks(const Answer& answer) {
   // A comparison names the limit that decides it in its headline.
   const Blocks limits = fields("limit", by_system(answer, limit_of));
   const bool compares = !answer.pairs.empty();
+  // The headline gives the cause for a single system.
+  const Blocks ranges =
+      answer.systems.size() > 1 ? fields("range", by_system(answer, variation_of)) : Blocks();
 
   const Blocks summary =
       table_block(summary_table(answer)) + (is_searched(answer) ? Blocks() : cpu_legend) +
-      (compares ? Blocks() : limits) + sizing_blocks(answer) +
+      (compares ? Blocks() : limits) + ranges + sizing_blocks(answer) +
       fields("doubt", by_system(answer, doubts_about)) +
       (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
       fields("estimate", {is_quick ? "" : core_note(answer)}) + set_up_line(answer);

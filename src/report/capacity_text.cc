@@ -90,6 +90,15 @@ std::optional<double> headline_rate(const SystemAnswer& system) {
                                                   : system.rate_per_s;
 }
 
+std::string headline_range(const SystemAnswer& system, PerNode per_node_per_s) {
+  const auto range = system.varies_by.empty() ? std::nullopt : system.capacity->within_target;
+  return range && range->low_per_s < range->high_per_s ? range_text(*range, per_node_per_s) : "";
+}
+
+std::string variation_text(const SystemAnswer& system) {
+  return fmt::format("rate varies because {}", conclude::definition_of(system.varies_by).words);
+}
+
 std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
   std::vector<std::string> sentences;
   const auto add = [&](const char* lead, auto holds, const char* end = "") {

@@ -25,6 +25,12 @@ std::string edge_title(PerNode per_node_per_s);
 /// The confirmed rate if there is one, otherwise `rate_per_s`.
 std::optional<double> headline_rate(const analysis::SystemAnswer& system);
 
+/// "5,000 to 21,500" where the system's own variation makes a range the answer; otherwise empty.
+std::string headline_range(const analysis::SystemAnswer& system, PerNode per_node_per_s = {});
+
+/// "rate varies because the cluster stalls at snapshots". REQUIRES: `varies_by` is not empty.
+std::string variation_text(const analysis::SystemAnswer& system);
+
 /// Sentences on where the machine or the client was the limit, and on how the systems were
 /// compared.
 std::vector<std::string> capacity_caveats(const analysis::Answer& answer);

@@ -54,6 +54,8 @@ void add_stalls(std::vector<SweepRow>& rows, const std::string& system, double e
     if (row.system == system && row.pass == 1U && row.achieved_per_s == row.offered_per_s) {
       row.tail_excess = excess;
       row.p99_ns = 50'000'000;
+      row.bottleneck_code = "stalls";
+      row.stall_cause = "machine";
     }
   }
 }
@@ -177,7 +179,7 @@ TEST(CapacityText, ScatterLeavesNoConfirmedRateButTheThroughputAndTheRatios) {
   add_stalls(rows, "a", 2);
   const auto answer = analysis::answer(rows);
   EXPECT_TRUE(to_json(answer)["systems"][0]["confirmed_per_s"].is_null());
-  EXPECT_TRUE(answer.systems[0].doubt.starts_with("SUSPECT: latency varied too much"));
+  EXPECT_TRUE(answer.systems[0].doubt.starts_with("SUSPECT: the machine or the client"));
   EXPECT_NE(answer_sentence(answer).find("a sustains the most: about "), std::string::npos)
       << answer_sentence(answer);
   EXPECT_NE(answer_text(answer, Format::kMarkdown).find("/s (not confirmed) |"), std::string::npos);

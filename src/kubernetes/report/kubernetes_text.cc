@@ -37,13 +37,14 @@ std::string node_sentences(const analysis::SystemAnswer& system) {
   };
   const auto rate = headline_rate(system);
   const bool is_limit = system.limit == analysis::SystemAnswer::Limit::kSystem;
+  const std::string range = headline_range(system, system.per_node_per_s);
   std::string text =
       rate ? fmt::format("{} sustains the load of {} Kubernetes nodes{}", system.label,
-                         nodes(*rate), is_limit ? "" : " or more")
+                         range.empty() ? nodes(*rate) : range, is_limit ? "" : " or more")
            : fmt::format("{} does not sustain the load of {} Kubernetes nodes", system.label,
                          nodes(system.missed_per_s.value_or(0), Rounding::kUp));
   if (system.capacity && system.capacity->lacks_hold) {
-    text += " (not confirmed)";
+    text += range.empty() ? " (not confirmed)" : "";
   } else if (system.capacity && system.capacity->within_target && is_limit) {
     const analysis::RateRange& edge = *system.capacity->within_target;
     text += fmt::format(" (the edge is at {} to {})", nodes(edge.low_per_s),

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "analysis/scatter_cause.h"
+
+#include <algorithm>
+#include <map>
+
+#include "conclude/findings/table.h"
+#include "record/stall_record.h"
+
+namespace raftperf::analysis {
+namespace {
+
+ScatterCause cause_of_miss(const SweepRow& row) {
+  using enum ScatterCause::Source;
+  if (row.bottleneck_code == "stalls" && !row.stall_cause.empty() &&
+      row.stall_cause != record::cause::kUnexplained) {
+    const std::string finding = "stall_" + row.stall_cause;
+    return conclude::definition_of(finding).subject == conclude::Subject::kSystem
+               ? ScatterCause{kOwnStalls, finding}
+               : ScatterCause{kMachineOrClient};
+  }
+  const bool is_in_doubt = row.rig == RigStatus::kSuspect || row.rig == RigStatus::kInvalid;
+  return {is_in_doubt || row.bottleneck_code == "client" || saturates_shared_cores(row)
+              ? kMachineOrClient
+              : kUnexplained};
+}
+
+template <typename Key>
+Key key_of_largest(const std::map<Key, double>& weights) {
+  return std::max_element(weights.begin(), weights.end(),
+                          [](const auto& a, const auto& b) { return a.second < b.second; })
+      ->first;
+}
+
+}  // namespace
+
+ScatterCause scatter_cause(std::span<const Trial> trials, const Capacity& capacity) {
+  using enum ScatterCause::Source;
+  if (is_lower_bound(capacity.bound) && capacity.bound != Bound::kUntried) {
+    return {kMachineOrClient};
+  }
+  double top_per_s = 0;
+  for (const Trial& trial : trials) {
+    top_per_s = std::max(top_per_s, trial.passed() ? trial.rate_per_s : 0);
+  }
+  std::map<ScatterCause::Source, double> by_source;
+  std::map<std::string, double> by_finding;
+  for (const Trial& trial : trials) {
+    if (trial.passed() || trial.rate_per_s > top_per_s) {
+      continue;
+    }
+    const ScatterCause cause = cause_of_miss(*trial.row);
+    by_source[cause.source] += trial.excess;
+    if (cause.source == kOwnStalls) {
+      by_finding[cause.finding] += trial.excess;
+    }
+  }
+  const auto source = by_source.empty() ? kUnexplained : key_of_largest(by_source);
+  return {source, source == kOwnStalls ? key_of_largest(by_finding) : ""};
+}
+
+}  // namespace raftperf::analysis
