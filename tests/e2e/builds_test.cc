@@ -65,8 +65,8 @@ TEST_F(Builds, ASlowBuildFailsTheJob) {
   }
   EXPECT_TRUE(std::ranges::any_of(rows(), [](const auto& row) { return row.sliced_per_s > 0; }));
   if (!was_undisturbed()) {
-    EXPECT_NE(ended.status, 0);
-    return;
+    ASSERT_NE(ended.status, 0);
+    GTEST_SKIP() << "the machine disturbed a run, so the verdict is not certain";
   }
   EXPECT_EQ(ended.status, 5);
   EXPECT_NE(ended.out.find("REGRESSION: ./new is more than 10 % worse than ./old"),
@@ -94,9 +94,13 @@ TEST_F(Builds, TheSameBuildIsNotReportedWorse) {
           .wait(2 * kLong);
   SCOPED_TRACE(ended.out + ended.err);
   const auto result = nlohmann::json::parse(ended.out);
-  const bool is_within = result["margin"]["outcome"] == "within";
-  EXPECT_TRUE(is_within || result["margin"]["outcome"] == "undecided");
-  EXPECT_EQ(ended.status, is_within && result["invalid"] == 0 ? 0 : 1);
+  ASSERT_NE(result["margin"]["outcome"], "worse");
+  if (result["invalid"] != 0) {
+    ASSERT_EQ(ended.status, 1);
+    GTEST_SKIP() << "the machine made a run INVALID, so the verdict is not certain";
+  }
+  EXPECT_EQ(result["margin"]["outcome"], "within");
+  EXPECT_EQ(ended.status, 0);
 }
 
 TEST_F(Builds, AClusterThatStaysPassesItsBuildAndFlagsToTheRecord) {

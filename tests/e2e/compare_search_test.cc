@@ -96,10 +96,10 @@ TEST_F(Search, LeavesARecordOfEveryRunAndSaysWhereTheEdgeIs) {
   const double pause_s = longest_pause_s(table->rows);
   const auto& system = json["answer"]["systems"][0];
   if (system["rate_per_s"].is_null()) {
-    EXPECT_GT(pause_s, 0.09) << "only a pause of 5 % of a hold can refute the lowest rate";
-    EXPECT_NE(ended.status, 0);
-    EXPECT_FALSE(json["found"]);
-    return;
+    ASSERT_GT(pause_s, 0.09) << "only a pause of 5 % of a hold can refute the lowest rate";
+    ASSERT_NE(ended.status, 0);
+    ASSERT_FALSE(json["found"]);
+    GTEST_SKIP() << "the machine paused for " << pause_s << " s, so the search found no rate";
   }
   EXPECT_EQ(ended.status, json["failed_by_rig"] == true ? 1 : 0);
   EXPECT_TRUE(json["found"]);

@@ -95,9 +95,8 @@ TEST_F(Conclusion, ADeclineIsTheHeadlineInPlaceOfTheAverage) {
   ASSERT_EQ(seconds.size(), 8U) << ended.out;
   const auto served = [](const TimelineRow& row) { return row.number("ok_by_completion") > 50; };
   if (!std::all_of(seconds.begin(), seconds.begin() + 4, served) || served(seconds[4])) {
-    // A pause of the machine has blurred the two levels, or moved the step.
-    EXPECT_TRUE(!change || change->after < change->before) << ended.out;
-    return;
+    ASSERT_TRUE(!change || change->after < change->before) << ended.out;
+    GTEST_SKIP() << "a pause of the machine blurred the two levels, or moved the step";
   }
   ASSERT_TRUE(change) << ended.out;
   EXPECT_LE(change->before, 100);

@@ -236,7 +236,7 @@ TEST_F(HowTo, ChecksABranch) {
   expect_in(rows,
             {",executable=./old executable_checksum=", ",executable=./new executable_checksum="});
   if (rows.find(",INVALID,") != std::string::npos) {
-    return;  // The next step would repeat that run, and either build may have none left.
+    GTEST_SKIP() << "the machine made a run INVALID, which the guide's next step would repeat";
   }
   expect_in(table, {"\nversions    libraft 1.0 (commit 5d6e7f8)\n"});
   expect_in(table, {"For libraft, ", "\n./old ", "\n./new "});

@@ -118,6 +118,16 @@ std::map<std::string, MergedLog> read_histogram_log(const std::filesystem::path&
   return merged;
 }
 
+int expected_status(const record::RunRecord& record) {
+  return record.rig.status == RigStatus::kInvalid        ? 1
+         : record.load.status == LoadStatus::kOverloaded ? 4
+                                                         : 0;
+}
+
+int expected_status(const std::vector<analysis::SweepRow>& sweep) {
+  return std::ranges::count(sweep, RigStatus::kInvalid, &analysis::SweepRow::rig) > 0 ? 1 : 0;
+}
+
 void expect_books_close(const record::RunRecord& record) {
   EXPECT_EQ(record.books.imbalance(record.response.count), "");
   const auto& warmup = record.warmup_books;

@@ -9,6 +9,7 @@
 
 #include "load/operation.h"
 #include "record/run_record.h"
+#include "record/sweep_row.h"
 
 namespace raftperf::e2e {
 
@@ -36,6 +37,11 @@ struct MergedLog {
   [[nodiscard]] std::int64_t count_from(std::int64_t ns) const;
 };
 std::map<std::string, MergedLog> read_histogram_log(const std::filesystem::path& path);
+
+/// The exit status of a run, or of a sweep, against a healthy cluster. The machine decides whether
+/// a measurement is valid and its load is carried, and the status must agree with what was stored.
+int expected_status(const record::RunRecord& record);
+int expected_status(const std::vector<analysis::SweepRow>& sweep);
 
 /// scheduled = sent + dropped, sent = ok + rejected + unknown, histogram count = ok.
 void expect_books_close(const record::RunRecord& record);

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <thread>
 
+#include "tests/e2e/event_script.h"
 #include "tests/e2e/fixture.h"
 #include "tests/e2e/process_state.h"
 
@@ -92,14 +93,18 @@ TEST_F(Surroundings, TooLittleMemoryIsALine) {
 
 TEST_F(Surroundings, AnInterruptedFloorIsNotSatOut) {
   stub::StubProcess stub = start_stub({});
-  // The baseline of a closed loop is over before a busy machine has run this test again.
+  // The tool takes the baseline's server from its own directory. This one withholds its replies,
+  // so the baseline is still running whenever the interrupt comes.
+  fs::create_symlink(RAFTPERF_PROGRAM, here() / "raftperf");
+  write_script(here() / "raftperf-stub", "exec '" RAFTPERF_PROGRAM "-stub' \"$@\" --delay 5m");
   Process tool =
-      start(run_against(to_string(stub.endpoint()), {"--mode", "open", "--rate", "100", "--measure",
-                                                     "10s", "--timeout", "10m"}));
+      start(run_against(to_string(stub.endpoint()), {"--timeout", "10m", "--drain-timeout", "10m"}),
+            {.environment = {{"RAFTPERF_PROGRAM", here() / "raftperf"},
+                             {"RAFTPERF_ROOT", fs::current_path()}}});
   const auto is_connected = [](pid_t baseline) { return unread_bytes(baseline).has_value(); };
   ASSERT_TRUE(eventually([&] { return std::ranges::any_of(helpers(), is_connected); }, 30s));
   tool.send_signal_to_group(SIGINT);
-  EXPECT_EQ(tool.wait(20s).status, 130);
+  EXPECT_EQ(tool.wait(kLong).status, 130);
   EXPECT_FALSE(fs::exists(out()));
 }
 

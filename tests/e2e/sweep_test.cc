@@ -48,20 +48,19 @@ TEST_F(Sweep, KilledInTheMiddleGoesOnWhereItEnded) {  // C75, C85
   // More points finish if this process is slow to send the signal.
   ASSERT_GE(before.size(), 2U);
   ASSERT_LT(before.size(), 6U);
-  const std::string left = std::to_string(6 - before.size());
 
-  // A row is valid or not as this machine is busy; here all shall stand.
-  const auto invalid = std::count_if(
-      before.begin(), before.end(), [](const auto& row) { return row.rig == RigStatus::kInvalid; });
+  // A point that a busy machine made INVALID is measured again.
+  Rows done = before;
+  std::erase_if(done, [](const auto& row) { return row.rig == RigStatus::kInvalid; });
+  if (done.empty()) {
+    GTEST_SKIP() << "the machine made every point INVALID, so there is nothing to resume from";
+  }
+  const std::string left = std::to_string(6 - done.size());
   const Ended ended = run(sweep(kFive));
-  if (invalid == 0) {
-    EXPECT_NE(ended.out.find(std::to_string(before.size()) + " of 6 points are done"),
-              std::string::npos)
-        << ended.out;
-    EXPECT_NE(ended.out.find("[" + left + "/" + left + "]"), std::string::npos) << ended.out;
-    Rows kept = rows();
-    kept.resize(before.size());
-    EXPECT_EQ(kept, before);
+  EXPECT_TRUE(has(ended.out, std::to_string(done.size()) + " of 6 points are done")) << ended.out;
+  EXPECT_TRUE(has(ended.out, "[" + left + "/" + left + "]")) << ended.out;
+  for (const analysis::SweepRow& row : done) {
+    EXPECT_EQ(std::ranges::count(rows(), row), 1) << row.folder;
   }
   EXPECT_EQ(rows().size(), 6U);
   EXPECT_NE(ended.out.find("drift: sim-open-1000 "), std::string::npos) << ended.out;
@@ -216,7 +215,7 @@ TEST_F(Sweep, OfLibraftStartsEachPointAnew) {
                 "rate = 500\nleader = [\"node1\", \"node0\"]\nwarmup = 0\n"
                 "measure = \"1s\"\n",
                 {"--port-base", port()}));
-  EXPECT_TRUE(ended.status == 0 || ended.status == 1) << ended.err;
+  EXPECT_EQ(ended.status, expected_status(rows())) << ended.err;
   ASSERT_EQ(rows().size(), 3U) << ended.err;
   for (const analysis::SweepRow& row : rows()) {
     const auto record = record::read_record(out() / row.folder / "run.json");

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
+#include "record/results_folder.h"
 #include "tests/fleet/fixture.h"
 
 namespace raftperf::e2e {
@@ -50,11 +51,6 @@ TEST_F(FleetClientTest, TheWholeWayInBothModesWithALostLeaderBetween) {
   up();
   const Ended started = make({"push", "start"});
   EXPECT_EQ(started.status, 0) << started.err;
-  // Whether a run is VALID or carries its load is for the machine to say: 0, 1 and 4 are ends
-  // with a record.
-  const auto ends_with_a_record = [](int status) {
-    return status == 0 || status == 1 || status == 4;
-  };
   const Ended made =
       make({"client", "THREADS=4", "WARMUP=0", "MEASURE=1s", "OUT=" + out().string()});
   ASSERT_TRUE(fs::exists(out())) << made.err;
@@ -79,9 +75,10 @@ TEST_F(FleetClientTest, TheWholeWayInBothModesWithALostLeaderBetween) {
   expect(0, {"stop", "libraft", "--node", "node0"});
   const Ended run = fleet(
       Words{"client", "libraft", "--mode", "open", "--rate", "200", "--leader", "any"} + kShort);
-  EXPECT_TRUE(ends_with_a_record(run.status)) << run.status << run.err;
   EXPECT_NE(run.err.find("libraft is not running; the others are measured"), std::string::npos);
   ASSERT_EQ(results().size(), 1U);
+  EXPECT_EQ(run.status, expected_status(record::read_record(results()[0] / "run.json").value()))
+      << run.err;
   EXPECT_NE(results()[0].string().find("libraft-open-200"), std::string::npos);
   const std::string without = read_file(results()[0] / "run.json");
   EXPECT_NE(without.find("\"node_down\""), std::string::npos);
@@ -142,7 +139,7 @@ TEST_F(FleetClientTest, SurvivesABrokenConnectionAndACleanUpThatFails) {
     ::kill(pid, SIGKILL);
   }
   const Ended ended = tool.wait(kLong);
-  EXPECT_TRUE(ended.status == 0 || ended.status == 1 || ended.status == 4) << ended.err;
+  EXPECT_EQ(ended.status, expected_status(read_record())) << ended.err;
   EXPECT_NE(ended.err.find("reconnecting"), std::string::npos) << ended.err;
   EXPECT_NE(ended.err.find("clean-up: "), std::string::npos) << ended.err;
   EXPECT_EQ(read_record().books.scheduled, 2400U);

@@ -160,7 +160,7 @@ TEST_F(CommandsTest, ASweepOfTwoSystemsOnAFleetGoesOnAfterCtrlCAndAfterSigkill) 
     (void)tool.wait(kLong);
   }
   const Ended ended = start_tool(sweep).wait(kLong);
-  EXPECT_TRUE(ended.status == 0 || ended.status == 1) << ended.err;
+  EXPECT_EQ(ended.status, expected_status(rows())) << ended.err;
   EXPECT_NE(ended.err.find("left over from an earlier run"), std::string::npos) << ended.err;
   EXPECT_FALSE(runs_there());
   EXPECT_EQ(rows().size(), 7U) << ended.out;
