@@ -21,6 +21,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^1
   target_compile_options(raftperf_options INTERFACE
     -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds)
 endif()
+# gcc would otherwise collect its garbage many times in each batch.
+target_compile_options(raftperf_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 target_include_directories(raftperf_options INTERFACE
   ${CMAKE_SOURCE_DIR}/src ${CMAKE_SOURCE_DIR})
 if(RAFTPERF_SANITIZE)
@@ -83,10 +85,28 @@ macro(raftperf_sources sources tests)
   list(FILTER ${sources} EXCLUDE REGEX "(_test|_fuzz|_plugin|/main)\\.cc$")
 endmacro()
 
-# raftperf_library(name SOURCES ... USES ... [FAST | FOR_TESTS]): a static library raftperf_<name>.
-# USES lists the only libraries its sources may include from. FAST: it is on the path of an operation.
+# raftperf_library(name SOURCES ... USES ... [FAST [COLD ...] | FOR_TESTS]): a static library raftperf_<name>.
+# USES lists the only libraries its sources may include from. FAST: it is on the path of an operation,
+# apart from the COLD ones among its sources.
 function(raftperf_library name)
-  cmake_parse_arguments(ARG "FAST;FOR_TESTS" "" "SOURCES;USES" ${ARGN})
+  cmake_parse_arguments(ARG "FAST;FOR_TESTS" "" "SOURCES;USES;COLD" ${ARGN})
+  if(name IN_LIST raftperf_merged_layers)
+    add_library(raftperf_${name} ALIAS raftperf_layers)
+    list(TRANSFORM raftperf_merged_layers PREPEND raftperf_ OUTPUT_VARIABLE itself)
+    list(REMOVE_ITEM ARG_USES ${itself})
+    target_sources(raftperf_layers PRIVATE ${ARG_SOURCES})
+    target_link_libraries(raftperf_layers PUBLIC ${ARG_USES})
+    return()
+  endif()
+  if(ARG_COLD AND NOT RAFTPERF_SANITIZE)
+    add_library(raftperf_${name}_cold OBJECT ${ARG_COLD})
+    target_link_libraries(raftperf_${name}_cold PRIVATE raftperf_options ${ARG_USES})
+    raftperf_compile_with(raftperf_${name}_cold raftperf_headers)
+    raftperf_unity(raftperf_${name}_cold)
+    list(JOIN ARG_COLD | cold)
+    list(FILTER ARG_SOURCES EXCLUDE REGEX "(^|/)(${cold})$")
+    list(APPEND ARG_SOURCES $<TARGET_OBJECTS:raftperf_${name}_cold>)
+  endif()
   add_library(raftperf_${name} STATIC ${ARG_SOURCES})
   target_link_libraries(raftperf_${name} PUBLIC raftperf_options ${ARG_USES})
   if(ARG_FAST AND NOT RAFTPERF_SANITIZE STREQUAL thread)
@@ -104,6 +124,22 @@ function(raftperf_library name)
   endif()
 endfunction()
 
+# raftperf_merge_layers(name...): these libraries become aliases of one, so that a batch can span
+# them and compile their common templates once. Their tests likewise form one program, layers_test.
+# Other builds keep the layers apart, and so check USES.
+macro(raftperf_merge_layers)
+  if(RAFTPERF_UNITY AND NOT RAFTPERF_SANITIZE)
+    raftperf_library(layers)
+    raftperf_test(layers USES raftperf_layers)
+    # gcc needs over 2 GB for each of these batches, which many cores would otherwise compile at once.
+    cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+    math(EXPR batches_at_once "1 + ${memory_mib} / 4096")
+    set_property(GLOBAL APPEND PROPERTY JOB_POOLS large_batches=${batches_at_once})
+    set_target_properties(raftperf_layers PROPERTIES JOB_POOL_COMPILE large_batches)
+    set(raftperf_merged_layers ${ARGN})
+  endif()
+endmacro()
+
 # Test programs are no part of `all`: who wants to measure need not wait for them. Every unit
 # and scenario test; those of them with threads; the end-to-end tests; those of `make test`.
 add_custom_target(unit-tests)
@@ -119,6 +155,11 @@ function(raftperf_test name)
     return()
   endif()
   cmake_parse_arguments(ARG "THREADED" "" "SOURCES;USES;LABELS" ${ARGN})
+  if(name IN_LIST raftperf_merged_layers)
+    target_sources(layers_test PRIVATE ${ARG_SOURCES})
+    target_link_libraries(layers_test PRIVATE ${ARG_USES})
+    return()
+  endif()
   raftperf_default(LABELS unit)
   if("e2e" IN_LIST ARG_LABELS)
     add_dependencies(e2e-tests ${name}_test)

@@ -2,13 +2,10 @@ raftperf_sources(sources tests)
 raftperf_library(cli
   SOURCES ${sources}
   USES raftperf_experiment raftperf_machine raftperf_arguments raftperf_toml PkgConfig::HTTPLIB)
-set_source_files_properties(metrics.cc PROPERTIES COMPILE_DEFINITIONS
-  RAFTPERF_VERSION="${PROJECT_VERSION}")
 
 add_executable(raftperf main.cc)
 target_link_libraries(raftperf PRIVATE raftperf_cli)
 raftperf_compile_with(raftperf raftperf_headers)
-target_compile_definitions(raftperf PRIVATE RAFTPERF_VERSION="${PROJECT_VERSION}")
 # A driver plug-in uses symbols of the load generator.
 set_target_properties(raftperf PROPERTIES ENABLE_EXPORTS ON)
 raftperf_test(cli SOURCES ${tests} USES raftperf_cli)

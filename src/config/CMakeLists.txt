@@ -1,7 +1,4 @@
 raftperf_layer(config USES raftperf_host raftperf_drivers raftperf_toml ZLIB::ZLIB
   TEST_USES raftperf_cluster_fixture raftperf_record)
-if(TARGET config_test)
-  add_dependencies(config_test raftperf-fake-server)
-endif()
 add_executable(description-reference EXCLUDE_FROM_ALL main.cc)
 target_link_libraries(description-reference PRIVATE raftperf_config)

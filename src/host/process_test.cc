@@ -256,7 +256,8 @@ TEST(PortOwner, NamesThePidAndCommandOfAListener) {
   const auto owner = find_port_owner(port);
   ASSERT_TRUE(owner);
   EXPECT_EQ(owner->pid, ::getpid());
-  EXPECT_NE(owner->command.find("host_test"), std::string::npos) << owner->command;
+  EXPECT_NE(owner->command.find(program_invocation_short_name), std::string::npos)
+      << owner->command;
   listener->reset();
   EXPECT_TRUE(port_is_free("127.0.0.1", port));
   EXPECT_FALSE(find_port_owner(port));

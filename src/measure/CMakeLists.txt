@@ -1,5 +1,4 @@
 raftperf_sources(sources tests)
 file(GLOB hooks CONFIGURE_DEPENDS hooks/*.cc)
 raftperf_library(measure SOURCES ${sources} ${hooks} USES raftperf_plan raftperf_observe raftperf_stub_process)
-target_compile_definitions(raftperf_measure PRIVATE RAFTPERF_VERSION="${PROJECT_VERSION}")
 raftperf_test(measure SOURCES ${tests} USES raftperf_measure)

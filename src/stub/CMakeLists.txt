@@ -5,6 +5,7 @@ raftperf_library(stub FAST
 
 add_executable(raftperf-stub main.cc)
 target_link_libraries(raftperf-stub PRIVATE raftperf_stub)
+raftperf_compile_with(raftperf-stub raftperf_fast_headers)
 
 # The program as a child process: for the selftest, and for tests.
 raftperf_library(stub_process

@@ -8,6 +8,11 @@ raftperf_compile_with(raftperf-fake-server raftperf_headers)
 raftperf_compile_with(raftperf-cluster-tool raftperf_headers)
 set_target_properties(raftperf-fake-server raftperf-cluster-tool PROPERTIES
   EXCLUDE_FROM_ALL ON RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+foreach(test host_test config_test cluster_test layers_test)
+  if(TARGET ${test})
+    add_dependencies(${test} raftperf-fake-server raftperf-cluster-tool)
+  endif()
+endforeach()
 
 raftperf_test(cluster_e2e
   SOURCES libraft_test.cc stub_test.cc

@@ -41,6 +41,16 @@ test("files share a batch if they repeat an alias, or if a later header has the 
   assert.equal(plan('#include "other.h"\n', row("other")), "");
 });
 
+test("private names collide only if one file can see the other's namespace", () => {
+  const half = hidden("int half(int x);");
+  const inside = (scope, code) => `namespace ${scope} {\n${code}}  // namespace ${scope}\n`;
+  assert.equal(plan(inside("p::a", half), inside("p::b", half)), "t|b.cc|a.cc");
+  assert.equal(plan(inside("p::a", half), inside("p::a", half)), "");
+  assert.equal(plan(inside("p", half), inside("p::b", half)), "");
+  assert.equal(plan(half + inside("p::a", ""), half + inside("p::b", "")), "");
+  assert.equal(plan(inside("p::a", `${half}int f() { using namespace b; }\n`), inside("p::b", half)), "t|a.cc|b.cc");
+});
+
 test("a batch with a collision is compiled file by file, and a real error still fails", () => {
   const box = new Sandbox();
   box.write("a.cc", "static int n = 3; int a() { return n; }\n");

@@ -7,21 +7,24 @@ import fs from "node:fs";
 
 // Half of the code in a small batch is templates that other batches compile too. Tests are longer
 // and change more often, so their batches are smaller.
-const BATCH_MAX = 48;
-const TEST_BATCH_MAX = 24;
+const BATCH_SIZE = 64;
+const TEST_BATCH_SIZE = 32;
 const LITERAL_OR_COMMENT = /R"(\w*)\([^]*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\.\w*|[^'\\\n])'|\/\/.*|\/\*[^]*?\*\//g;
 const ANONYMOUS_NAMESPACE = /^namespace \{$[^]*?^\} {2}\/\/ namespace$/gm;
+const NAMED_NAMESPACE = /^namespace ([\w:]+) \{$[^]*?^\} {2}\/\/ namespace \1$/gm;
 const AFFECTS_LATER_FILES = /^#(define|undef|pragma)|^using namespace (?!\S*literals;)/m;
 
 /**
  * @typedef {object} Source
- * @property {string[]} declared Names at namespace scope.
+ * @property {Set<string>} declared Names at namespace scope.
  * @property {string[]} hidden Those that other files must not see, and `main`.
  * @property {Set<string>} mentioned Unqualified identifiers.
  * @property {string[]} imports Its using-declarations and namespace aliases.
  * @property {Map<string, string>} aliases Its type aliases at namespace scope: the type of each name.
  * @property {string[]} namespaces
  * @property {string[]} includes
+ * @property {boolean} hasGlobalCode It declares something outside its named namespaces.
+ * @property {boolean} opensNamespaces It has a using-directive, through which it may see any name.
  * @property {boolean} mustBeLast
  */
 
@@ -54,13 +57,15 @@ function scan(file) {
     const internal = [...(code.match(ANONYMOUS_NAMESPACE) ?? []), ...(code.match(/^(static|const|using|int main\b)[^;{]*./gm) ?? [])];
     const hidden = internal.flatMap(declarations).filter((name) => name !== "operator");
     source = {
-      declared: declarations(code),
+      declared: new Set(declarations(code)),
       hidden,
       mentioned: new Set(captures(code.replace(/^#include.*/gm, ""), /(?<!\.|->|::)\b(\w+)/g)),
       imports: code.match(/^(using [\w:]+|namespace \w+ = .*);/gm) ?? [],
       aliases: new Map([...code.matchAll(/^using (\w+) = (\w+::.*);/gm)].map(([, name, type]) => [name, type])),
       namespaces: captures(code, /^namespace ([\w:]+) \{/gm),
       includes: captures(text, /^#include "(.*)"/gm).flatMap((name) => [`src/${name}`, name]).filter(fs.existsSync),
+      hasGlobalCode: /^\w/m.test(text.replace(NAMED_NAMESPACE, "")),
+      opensNamespaces: /using namespace (?!\S*literals;)/.test(code),
       mustBeLast: AFFECTS_LATER_FILES.test(code) || internal.flatMap(declarations).includes("operator"),
     };
     scanned.set(file, source);
@@ -68,10 +73,16 @@ function scan(file) {
   return source;
 }
 
+/** @type {Map<string, Set<string>>} */
+const included = new Map();
+
 /** @type {(file: string) => Set<string>} */
 function headersOf(file) {
-  const headers = new Set(scan(file).includes);
-  headers.forEach((header) => scan(header).includes.forEach((next) => headers.add(next)));
+  const headers = included.get(file) ?? new Set(scan(file).includes);
+  if (!included.has(file)) {
+    headers.forEach((header) => scan(header).includes.forEach((next) => headers.add(next)));
+    included.set(file, headers);
+  }
   return headers;
 }
 
@@ -90,10 +101,11 @@ function conflict(earlier, later) {
   const redeclaring = (file, other) => {
     const own = headersOf(file);
     return [...headersOf(other)].filter((header) => !own.has(header)).map(scan)
-      .filter((header) => hiddenFrom(scan(file), header).some((name) => header.declared.includes(name)));
+      .filter((header) => scan(file).hidden.some((name) => header.declared.has(name) && hiddenFrom(scan(file), header).includes(name)));
   };
   const imported = captures(first.imports.filter((line) => !second.imports.includes(line)).join(), /(\w+)(?: = .*?)?;/g);
-  return first.mustBeLast || [...hiddenFrom(first, second), ...imported].some((name) => second.mentioned.has(name)) ||
+  const isInScope = first.hasGlobalCode || second.opensNamespaces || within(second, first) || within(first, second);
+  return first.mustBeLast || (isInScope && [...hiddenFrom(first, second), ...imported].some((name) => second.mentioned.has(name))) ||
     redeclaring(earlier, later).some((header) => within(header, first) || within(first, header)) ||
     redeclaring(later, earlier).length > 0;
 }
@@ -104,20 +116,23 @@ function conflict(earlier, later) {
  * @returns {string[][]} Each batch must be compiled in its order.
  */
 export function batches(files) {
+  const size = files.some((file) => file.endsWith("_test.cc")) ? TEST_BATCH_SIZE : BATCH_SIZE;
   /** @type {string[][]} */
-  const result = [];
-  const most = files.some((file) => file.endsWith("_test.cc")) ? TEST_BATCH_MAX : BATCH_MAX;
+  const result = Array.from({ length: Math.ceil(files.length / size) }, () => []);
+  const share = files.length / result.length;
   /** @type {(batch: string[], file: string) => boolean} */
   const insert = (batch, file) => {
     const at = batch.findLastIndex((other) => conflict(file, other)) + 1;
-    const fits = batch.length < most && batch.slice(0, at).every((other) => !conflict(other, file));
+    const fits = batch.slice(0, at).every((other) => !conflict(other, file));
     if (fits) {
       batch.splice(at, 0, file);
     }
     return fits;
   };
   for (const file of files) {
-    if (!result.some((batch) => insert(batch, file))) {
+    // Exceeding a batch's share of the files costs less than opening another batch.
+    const candidates = [...result.filter((batch) => batch.length < share), ...result.filter((batch) => batch.length >= share)];
+    if (!candidates.some((batch) => insert(batch, file))) {
       result.push([file]);
     }
   }

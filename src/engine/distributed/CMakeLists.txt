@@ -1,4 +1,3 @@
-find_package(cereal REQUIRED)
 raftperf_layer(distributed USES cereal::cereal raftperf_engine raftperf_check)
 
 # For --client-hosts.
