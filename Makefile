@@ -106,10 +106,10 @@ bench-build: deps
 	node bench/build_time.mjs $(BASELINE) --pairs $(PAIRS) --build $(BUILD)
 
 ## make test         unit, scenario and end-to-end tests of the tool and of SYSTEMS
-## make test-all     also every other system, the fleet and the report in a browser
+## make test-all     also every other system, the fleet, Terraform and the report in a browser
 ## make test-root    with sudo, the tests that the last run skipped
 ## make test-stress  the end-to-end tests of make test, five times beside a CPU hog
-## make test-deep    sanitizers, fuzzers, instruction counts, clang-format, linters
+## make test-deep    sanitizers, fuzzers, instruction counts, linters, statistical tests; needs an idle machine
 suites = node tests/runner/main.mjs --build $(BUILD) --jobs $(JOBS) --systems '$(SYSTEMS)' \
   --tests $(TESTS) $1; status=$$?; cat $(BUILD)/summary.txt; exit $$status
 test test-stress:
@@ -122,7 +122,8 @@ test-root: TESTS := skipped
 test-root:
 	@$(call suites,root)
 test-deep:
-	@$(install) build $(if $(filter-out instructions lint-servers,$(SUITES)),test-core deep,$(SUITES))
+	@$(install) build $(if $(filter-out instructions lint-servers,$(SUITES)),test-core deep,$(SUITES)) \
+	  $(if $(filter statistical,$(SUITES)),test etcd zookeeper)
 	@$(call suites,$(SUITES))
 
 ## make test-release    as root, the Debian package, the image, the archive and test-rehearsal, on empty machines

@@ -10,3 +10,11 @@ add_subdirectory(releases)
 add_subdirectory(scenarios)
 add_subdirectory(tidy)
 add_subdirectory(tools)
+
+# What the tests of tests/runner/statistical.mjs need. A missing one is reported as a skipped test.
+add_custom_target(statistical-tests)
+foreach(target core-tests fleet_e2e_test foreign-peer raftperf-etcd-server)
+  if(TARGET ${target})
+    add_dependencies(statistical-tests ${target})
+  endif()
+endforeach()

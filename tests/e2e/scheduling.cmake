@@ -11,11 +11,4 @@ foreach(test IN LISTS e2e_test_TESTS fleet_e2e_test_TESTS)
   if(test MATCHES "Admission")
     set_tests_properties("${test}" PROPERTIES TIMEOUT 900)
   endif()
-  # The load of other tests would hide the pauses that these look for. They mostly wait, so they run
-  # first, beside each other only.
-  if(test MATCHES "IsASnapshot|FindsTheCauseOfSpikes|SaysWhereTheEdgeIs")
-    set_tests_properties("${test}" PROPERTIES PROCESSORS 3 COST 2000)
-  elseif(test MATCHES "StallPeriod|ADeclineIs")
-    set_tests_properties("${test}" PROPERTIES PROCESSORS 3 COST 1000)
-  endif()
 endforeach()

@@ -10,6 +10,7 @@ import { whyNotEmulated } from "../arm64/excluded.mjs";
 import { Results } from "./results.mjs";
 import { CORES, FILTERS, Runner } from "./runner.mjs";
 import { isCore } from "./selection.mjs";
+import { dependsOnClock, isStatistical } from "./statistical.mjs";
 
 /** @typedef {import("./selection.mjs").Test} Test */
 
@@ -28,10 +29,20 @@ const runner = new Runner(results, filter);
 /** @type {(...labels: string[]) => (test: Test) => boolean} */
 const labelled = (...labels) => (test) => test.labels.some((label) => labels.includes(label));
 /** @type {(test: Test) => boolean} A program that failed to build counts as a failed build. */
-const inRelease = (test) => !test.labels.includes("deep") && !test.name.endsWith("_NOT_BUILT");
+const inRelease = (test) => !isStatistical(test) && !test.name.endsWith("_NOT_BUILT");
 /** @type {(test: Test) => boolean} */
 const inCore = (test) => inRelease(test) && isCore(test, systems, known);
 const coreTargets = ["all", "core-tests", ...systems.map((system) => `system-${system}-tests`)];
+
+/** @type {(sudo: boolean) => void} */
+const testWithAsan = (sudo) =>
+  runner.test("build-asan", labelled("unit", "scenario", "threaded"), { prefix: "ASan: ", jobs: CORES + 1, sudo });
+/** @type {(sudo: boolean) => void} */
+const testWithTsan = (sudo) => runner.test("build-tsan", labelled("threaded"), { prefix: "TSan: ", jobs: CORES + 1, sudo });
+/** @type {(sudo: boolean) => void} */
+const testAlone = (sudo) => runner.test(build, dependsOnClock, { prefix: "Alone: ", jobs: 1, sudo });
+/** @type {() => void} */
+const checkFormat = () => runner.check("clang-format", ["cmake", "-P", "tests/clang_format.cmake"]);
 
 /** @type {Record<string, () => void>} */
 const SUITES = {
@@ -51,7 +62,13 @@ const SUITES = {
     if (results.having("passed").length === 0) {
       refuse("no earlier results to take the skipped tests from; run make test-all first");
     }
-    runner.test(build, inRelease, { sudo: process.getuid?.() !== 0 });
+    const sudo = process.getuid?.() !== 0;
+    runner.test(build, inRelease, { sudo });
+    for (const [prefix, test] of Object.entries({ "ASan: ": testWithAsan, "TSan: ": testWithTsan, "Alone: ": testAlone })) {
+      if (results.having("skipped").some(([name]) => name.startsWith(prefix))) {
+        test(sudo);
+      }
+    }
   },
   stress() {
     runner.build("release", build, coreTargets, jobs);
@@ -62,8 +79,13 @@ const SUITES = {
   },
   "build-asan": () => runner.build("asan", "build-asan", ["unit-tests", "fuzzers"], jobs),
   "build-tsan": () => runner.build("tsan", "build-tsan", ["threaded-tests"], jobs),
-  asan: () => runner.test("build-asan", labelled("unit", "scenario", "threaded", "deep"), { prefix: "ASan: ", jobs: CORES + 1 }),
-  tsan: () => runner.test("build-tsan", labelled("threaded"), { prefix: "TSan: ", jobs: CORES + 1 }),
+  asan: () => testWithAsan(false),
+  tsan: () => testWithTsan(false),
+  statistical() {
+    runner.build("release", build, ["all", "statistical-tests"], jobs);
+    runner.test(build, (test) => isStatistical(test) && !dependsOnClock(test), { jobs: CORES });
+    testAlone(false);
+  },
   fuzz: () => runner.test("build-asan", labelled("fuzz"), { jobs: CORES }),
   instructions() {
     runner.build("release", build, ["raftperf-microbench", "raftperf-stub"], jobs);
@@ -73,8 +95,14 @@ const SUITES = {
     SUITES["lint-others"]();
     SUITES["lint-servers"]();
   },
+  "lint-changed"() {
+    checkFormat();
+    // clang-tidy needs the compile commands, also of plug-ins whose headers came with the linters.
+    runner.build("release", build, ["check-layers"], jobs);
+    runner.check("linters of changed files", ["node", "tools/lint/lint.mjs", "--build", build, "--changed"]);
+  },
   "lint-others"() {
-    runner.check("clang-format", ["cmake", "-P", "tests/clang_format.cmake"]);
+    checkFormat();
     runner.check("linters", ["node", "tools/lint/lint.mjs", "--build", "build-asan", "--part", "others"]);
   },
   "lint-servers"() {

@@ -26,6 +26,6 @@ export function systemsOf(test, known) {
 
 /** @type {(test: Test, wanted: string[], known: string[]) => boolean} */
 export function isCore(test, wanted, known) {
-  return !test.labels.includes("deep") && !/^(browser|fleet_e2e|foreign)/.test(test.name) &&
+  return !/^(browser|deploy|fleet_e2e|foreign)/.test(test.name) &&
     systemsOf(test, known).every((system) => wanted.includes(system));
 }

@@ -19,27 +19,45 @@ function runCi(cases, oldSystem = "", args = []) {
   const box = new Sandbox();
   box.write(".ci/run", fs.readFileSync(`${ROOT}.ci/run`, "utf8"));
   box.write(".ci/fresh-machine", `#!/bin/sh\nmkdir -p ${BUILD} "$1/etc/dpkg/dpkg.cfg.d"\ncase $2 in ${cases} esac\n`);
-  box.write(".ci/fixed-path", '#!/bin/sh\nmkdir -p "$1/build" && cd "$1" && shift && exec "$@"\n');
-  for (const script of ["tools/install-packages", "tests/dist/image", "ci/actionlint/bin/actionlint"]) {
+  for (const script of ["tests/dist/image", "ci/actionlint/bin/actionlint"]) {
     box.write(script, "#!/bin/sh\n");
   }
   box.write("tests/dist/old-system", `#!/bin/sh\n${oldSystem}\n`);
-  for (const program of ["apt-get", "cmake", "cp", "go", "micromamba", "setsid"]) {
+  for (const program of ["apt-get", "cp", "make", "micromamba"]) {
     box.mock(program, "");
   }
-  box.mock("make", 'echo "skipped: $RAFTPERF_TEST_TERRAFORM"');
   const { status, output } = box.run([".ci/run", ...args], { CI_DIR: `${box.path}/ci` });
   return { output, result: [status, Number(output.match(/(\d+) failed, \d+ skipped\n$/)?.[1])] };
 }
 
-test("a clean run passes, uses OpenTofu and lists the host's skips", () => {
-  const { output, result } = runCi("");
+/** The `make` commands of a suite that passes. */
+function commandsOf(args) {
+  const { output, result } = runCi('*) echo "$2" ;;', "", args);
   assert.deepEqual(result, [0, 0], output);
-  assert.match(output, /skipped: .*opentofu\/bin\/tofu\nstep machines passed/);
+  return output.match(/(?<=&& )make .*/g).map((command) => command.replace(" TESTS=remaining", ""));
+}
+
+test("the gate runs the README's commands, etcd's tests and the linters", () => {
+  assert.deepEqual(commandsOf([]), [
+    "make bench P99=1s QUICK=1", "make test", "make test SYSTEMS=libraft,etcd,etcd-raft", "make test-deep SUITES=lint-changed",
+  ]);
+  assert.deepEqual(commandsOf(["gate"]), commandsOf([]));
+});
+
+test("the other two suites run every system and every part of make test-deep", () => {
+  assert.deepEqual(commandsOf(["systems"]), ["make test-all", "make test-root"]);
+  const parts = commandsOf(["deep"]).flatMap((command) => command.match(/SUITES='?([^']*)/)?.[1].split(" ") ?? []);
+  assert.deepEqual(parts.sort(), fs.readFileSync(`${ROOT}common.mk`, "utf8").match(/^SUITES := (.*)/m)[1].split(" ").sort());
+});
+
+test("an unknown suite fails", () => {
+  const { output, result } = runCi("", "", ["system"]);
+  assert.deepEqual(result, [1, 1]);
+  assert.match(output, /unknown suite or step system;/);
 });
 
 test("only braft may be left unbuilt", () => {
-  const skipping = (system) => runCi(`*"make test-all"*) echo "-- skipped: ${system} (needs a tool)" ;;`).result;
+  const skipping = (system) => runCi(`*"make test-all"*) echo "-- skipped: ${system} (needs a tool)" ;;`, "", ["systems"]).result;
   assert.deepEqual(skipping("braft"), [0, 0]);
   assert.deepEqual(skipping("raft-rs"), [1, 1]);
 });
@@ -47,17 +65,11 @@ test("only braft may be left unbuilt", () => {
 test("each failed test and each other failed step counts once", () => {
   const suite = `*"make test "*) ${FAILING_SUITE} ;;`;
   assert.deepEqual(runCi(suite).result, [1, 2]);
-  assert.deepEqual(runCi(`${suite} *"make bench "* | *"make test-root") exit 2 ;;`).result, [1, 4]);
+  assert.deepEqual(runCi(`${suite} *"make bench "* | *lint-changed*) exit 2 ;;`).result, [1, 4]);
 });
 
 test("a failed step fails the run even if its totals are lost", () => {
-  assert.deepEqual(runCi(`*"make test "*) ${FAILING_SUITE} ;; *test-root) rm ${BUILD}/summary.txt ;;`).result, [1, 1]);
-});
-
-test("the servers are linted where they were built, and a finding fails the run", () => {
-  const { output, result } = runCi('*SUITES=lint-servers*) exit 2 ;;');
-  assert.deepEqual(result, [1, 1], output);
-  assert.match(output, /step test-all passed[^]*\nstep lint-servers FAILED/);
+  assert.deepEqual(runCi(`*"make test "*) ${FAILING_SUITE} ;; *lint-changed*) rm ${BUILD}/summary.txt ;;`).result, [1, 1]);
 });
 
 test("the release's steps are left to make test-release", () => {

@@ -30,6 +30,18 @@ test("every new file is checked, and one finding fails the run", () => {
   assert.equal(box.run([...LINT, "new1_test.cc"]).status, 0);
 });
 
+test("--changed checks what differs from the last release, or everything in a clone without it", () => {
+  const box = repository(["old.cc", "same.cc", "committed.cc", "edited.cc", "removed.cc"]);
+  box.mock("clang-tidy-22", "");
+  const commit = "git add . && git -c user.name=test -c user.email=test@localhost commit -qm change";
+  box.run(["sh", "-ec", `${commit}; git rev-parse HEAD >tools/lint/last-release.txt
+    echo | tee old.cc committed.cc; rm removed.cc; ${commit}; echo | tee edited.cc untracked.cc`]);
+  const checked = () => box.run([...LINT, "--changed"]).output.match(/\w+(?=\.cc )/g).sort();
+  assert.deepEqual(checked(), ["committed", "edited", "untracked"]);
+  box.write("tools/lint/last-release.txt", "1".repeat(40));
+  assert.deepEqual(checked(), ["committed", "edited", "same", "untracked"]);
+});
+
 test("a missing linter fails the run", () => {
   const files = ["a.cc", "a.go", "a.rs", "A.java", "a.mjs", "a.sh"];
   const box = repository(files);
@@ -50,13 +62,13 @@ test("a package's findings count unless all are in exempt files", () => {
   }
 });
 
-test("the two parts that CI runs are together the whole", () => {
+test("the two parts are together the whole", () => {
   const box = repository(["a.sh", "systems/x/go.mod", "systems/x/a.go", "tests/deploy/go.mod", "tests/deploy/a.go", "wire/java/A.java"]);
   ["gofmt", "mvn", "shellcheck"].forEach((program) => box.mock(program, ""));
   box.mock("go", "echo go version go1.99");
   const checks = (/** @type {string[]} */ ...args) => box.run([...LINT, ...args]).output.match(/(?<=^ok +)\S.*(?= \()/gm).sort();
   const servers = checks("--part", "servers");
-  assert.deepEqual(servers, ["go vet systems/x", "javac -Xlint wire/java"]);
+  assert.deepEqual(servers, ["go vet systems/x", "go vet tests/deploy", "javac -Xlint wire/java"]);
   assert.deepEqual([...servers, ...checks("--part", "others")].sort(), checks());
   assert.match(box.run([...LINT, "--part", "some"]).output, /--part some: unknown part/);
 });

@@ -42,6 +42,17 @@ test("CI's three passes drop no test and repeat only skipped ones", () => {
   assert.deepEqual([last.status, last.summary], [0, "5 passed, 1 failed, 1 skipped\n"]); // with two builds
 });
 
+test("statistical tests run only in their own suite, those that depend on the clock one at a time", () => {
+  const alone = "mkdir lock && sleep 0.2 && rmdir lock";
+  const run = project({
+    "e2e.StallCause.A": alone, "e2e.StallCause.B": alone, "e2e.StallCause.C": skip("needs root"), good: "true", "x/NoisyDuels.A": "true",
+  });
+  assert.deepEqual([run("core").ran, run("all").ran], [["good"], ["good"]]);
+  const { ran, status } = run("statistical");
+  assert.deepEqual([ran, status], [["e2e.StallCause.A", "e2e.StallCause.B", "e2e.StallCause.C", "x/NoisyDuels.A"], 0]);
+  assert.deepEqual(run("--tests", "skipped", "root").ran, ["e2e.StallCause.C"]);
+});
+
 test("a failure fails only the runs that execute it", () => {
   const run = project({ bad: "echo cause; false", browser: "true" });
   assert.equal(run("core").status, 1);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lints the named files, or every file that exempt.txt does not list. Needs no git history.
-//   node tools/lint/lint.mjs [--build DIR] [--part all|servers|others] [FILE...]      (from the repository's root)
-import { execFile, execFileSync } from "node:child_process";
+// Lints the named files, or every file that exempt.txt does not list. With --changed, it leaves out
+// the files that are as they were in the commit that last-release.txt names.
+//   node tools/lint/lint.mjs [--build DIR] [--part all|servers|others] [--changed] [FILE...]   (from the repository's root)
+import { execFile, execFileSync, spawnSync } from "node:child_process";
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
@@ -18,10 +19,22 @@ const exempt = new Set(fs.readFileSync("tools/lint/exempt.txt", "utf8").split("\
 /** @type {string[]} Printed last, where the end of a CI log shows them. */
 const findings = [];
 
-/** @returns {string[]} */
-function newFiles() {
-  return execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], { encoding: "utf8" })
-    .split("\0")
+/** @type {(command: string, ...args: string[]) => string[]} */
+const gitFiles = (command, ...args) => execFileSync("git", [command, "-z", ...args], { encoding: "utf8" }).split("\0");
+
+/** @returns {string[]} The tracked files that differ from the last release; all, if this clone lacks that commit. */
+function changedFiles() {
+  const release = fs.readFileSync("tools/lint/last-release.txt", "utf8").trim();
+  if (spawnSync("git", ["cat-file", "-e", `${release}^{commit}`]).status === 0) {
+    return gitFiles("diff", "--name-only", release, "--");
+  }
+  console.log(`lint: this clone does not have the last release (${release}), so every file is checked`);
+  return gitFiles("ls-files");
+}
+
+/** @param {boolean} onlyChanged @returns {string[]} */
+function newFiles(onlyChanged) {
+  return [...(onlyChanged ? changedFiles() : gitFiles("ls-files")), ...gitFiles("ls-files", "--others", "--exclude-standard")]
     .filter((file) => !exempt.has(file) && fs.statSync(file, { throwIfNoEntry: false })?.isFile());
 }
 
@@ -68,13 +81,15 @@ function run(check) {
   });
 }
 
-const { values, positionals } = parseArgs({ options: { build: { type: "string" }, part: { type: "string" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { build: { type: "string" }, part: { type: "string" }, changed: { type: "boolean" } }, allowPositionals: true,
+});
 try {
-  const { build = "build", part = "all" } = values;
+  const { build = "build", part = "all", changed = false } = values;
   if (!Object.hasOwn(PARTS, part)) {
     throw new Error(`--part ${part}: unknown part; use one of ${Object.keys(PARTS).join(", ")}`);
   }
-  const files = positionals.length > 0 ? positionals.map((file) => path.relative(".", file)) : newFiles();
+  const files = positionals.length > 0 ? positionals.map((file) => path.relative(".", file)) : newFiles(changed);
   const queue = checksFor(files, path.resolve(build), part).values();
   const work = async () => {
     for (const check of queue) {

@@ -65,8 +65,6 @@ const gofmt = (files) => [{ name: "gofmt", command: ["gofmt", "-d", ...files], m
 /** @type {Linter} It compiles every dependency that tools/go has not built before. */
 const vet = (files) =>
   projects(files, "go.mod").map((cwd) => ({ name: `go vet ${cwd}`, command: [`${ROOT}tools/go`, "vet", "./..."], cwd, readsExemptFiles: true }));
-/** @type {Linter} The same, in another of the PARTS. */
-const vetOfTests = (files, build) => vet(files, build);
 
 /** @type {Linter} */
 const rustfmt = (files) => [{ name: "rustfmt", command: ["rustfmt", "--check", "--edition", "2021", ...files] }];
@@ -118,7 +116,7 @@ function lintersOf(file) {
   if (/^#!.*\b(ba)?sh\b/.test(read(file))) {
     return [shell];
   }
-  return /^tests\/deploy\/.*\.go$/.test(file) ? [gofmt, vetOfTests] : BY_EXTENSION[path.extname(file)] ?? [];
+  return BY_EXTENSION[path.extname(file)] ?? [];
 }
 
 /** @type {Record<string, (linter: Linter) => boolean>} `servers` is cheap where the servers have been built. */

@@ -8,13 +8,31 @@ if(RAFTPERF_GO)
   string(REGEX MATCH "[0-9][0-9.]+" go_version "${go_version}")
 endif()
 
+# raftperf_go_test(name BUILT_BY target... GO command... [DIRECTORY .] [FLAGS ...] [LABEL e2e] [TIMEOUT seconds]):
+# the tests of a Go package. They are compiled with those targets, and not while other tests run.
+function(raftperf_go_test name)
+  cmake_parse_arguments(ARG "" "DIRECTORY;LABEL;TIMEOUT" "BUILT_BY;GO;FLAGS" ${ARGN})
+  if(RAFTPERF_SANITIZE)
+    return()
+  endif()
+  set(program ${CMAKE_BINARY_DIR}/tests/${name}.test)
+  set(directory ${CMAKE_CURRENT_SOURCE_DIR}/${ARG_DIRECTORY})
+  add_custom_target(${name}-build COMMAND ${ARG_GO} test -c -ldflags=-s ${ARG_FLAGS} -o ${program} .
+    WORKING_DIRECTORY ${directory} USES_TERMINAL VERBATIM)
+  foreach(target IN LISTS ARG_BUILT_BY)
+    add_dependencies(${target} ${name}-build)
+  endforeach()
+  raftperf_tool_test(${name} LABEL ${ARG_LABEL} TIMEOUT ${ARG_TIMEOUT}
+    COMMAND ${CMAKE_COMMAND} -E chdir ${directory} ${program} -test.paniconexit0)
+endfunction()
+
 # The scripts use the Go that was found here, whatever the PATH of a later build or test is.
 unset(RAFTPERF_GO_COMMAND CACHE)
 if(RAFTPERF_GO AND go_version VERSION_GREATER_EQUAL RAFTPERF_GO_NEEDED)
   # For the kit and the linearizability checker, which need no newer toolchain.
   set(RAFTPERF_GO_COMMAND ${CMAKE_COMMAND} -E env RAFTPERF_GO=${RAFTPERF_GO}
     ${CMAKE_SOURCE_DIR}/tools/go --installed CACHE INTERNAL "")
-  raftperf_tool_test(wire.go LABEL unit COMMAND ${RAFTPERF_GO_COMMAND} test -count=1 .)
+  raftperf_go_test(wire.go LABEL unit BUILT_BY unit-tests core-tests GO ${RAFTPERF_GO_COMMAND})
 endif()
 
 # RAFTPERF_GO_ENV is set only if the servers can be built.
@@ -43,7 +61,7 @@ function(raftperf_go_system name)
     USES_TERMINAL VERBATIM)
   raftperf_system(${name} TARGETS raftperf-${name}-server ${ARG_TARGETS})
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/server/main_test.go)
-    raftperf_tool_test(${name}.go TIMEOUT 900
-      COMMAND ${RAFTPERF_GO_ENV} ${CMAKE_SOURCE_DIR}/tools/go -C server test -vet=off -count=1 .)
+    raftperf_go_test(${name}.go BUILT_BY system-${name}-tests DIRECTORY server FLAGS -vet=off TIMEOUT 900
+      GO ${RAFTPERF_GO_ENV} ${CMAKE_SOURCE_DIR}/tools/go)
   endif()
 endfunction()

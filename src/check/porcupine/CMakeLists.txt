@@ -8,7 +8,7 @@ add_custom_target(raftperf-linearizability ALL
   COMMAND ${RAFTPERF_GO_COMMAND} build -ldflags=-s -o ${CMAKE_BINARY_DIR}/raftperf-linearizability
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
 add_dependencies(e2e-tests raftperf-linearizability)
-raftperf_tool_test(linearizability.go LABEL unit COMMAND ${RAFTPERF_GO_COMMAND} test -count=1 .)
+raftperf_go_test(linearizability.go LABEL unit BUILT_BY unit-tests core-tests GO ${RAFTPERF_GO_COMMAND})
 
 # Porcupine is linked statically, so the package carries its licence.
 install(CODE "
