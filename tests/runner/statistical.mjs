@@ -14,6 +14,8 @@ const CLOCK_DEPENDENT = [
   /^e2e\.Conclusion\.ADeclineIs/,
   /^e2e\.HowTo\.ChecksABranch/,
   /^e2e\.Search\.LeavesARecordOfEveryRun/,
+  // Resuming keeps only valid points, and other load makes short ones INVALID.
+  /^e2e\.Sweep\.KilledInTheMiddle/,
   // Two observers must agree within a tolerance.
   /^e2e\.(LibraftCost\.|EtcdCost\.ASlowDisk|EtcdOperations\.|EtcdFaults\.TheOutageOf)/,
   /^foreign\.members$/,
