@@ -123,7 +123,11 @@ const char* band_caption(const Subject& subject) {
 Figure system_figure(const Subject& subject, std::size_t i) {
   const Series& series = subject.findings.series[i];
   const analysis::SystemAnswer* answer = subject.answer_to(i);
-  const auto within = answer == nullptr ? std::nullopt : headline_rate(*answer);
+  const std::string range = answer == nullptr ? "" : headline_range(*answer);
+  auto within = answer == nullptr ? std::nullopt : headline_rate(*answer);
+  if (!range.empty()) {
+    within = answer->capacity->within_target->low_per_s;  // The chart shades only rates below it.
+  }
   const auto& edge = series.zone.rate_per_s;
   std::string caption = edge ? fmt::format("Comfortable up to {}", offered_text(*edge))
                              : std::string("Not comfortable at any rate measured");
@@ -132,7 +136,7 @@ Figure system_figure(const Subject& subject, std::size_t i) {
     caption += fmt::format(": at {} {}", offered_text(*failing), failure_text(failures.front()));
   }
   return {.title = within ? fmt::format("{}: {} within the target", subject.names[i],
-                                        offered_text(*within))
+                                        range.empty() ? offered_text(*within) : range + "/s")
                           : fmt::format("{}: no rate within the target", subject.names[i]),
           .caption = caption + "." + band_caption(subject),
           .kind = "system",

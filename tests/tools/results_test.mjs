@@ -79,6 +79,13 @@ test("the README's comparison is what its command prints", () => {
   for (const paragraph of shown.split("\n\n")) assert.ok(output.includes(paragraph), `${paragraph}\nis not in\n${output}`);
 });
 
+test("a chart has the same range as the table, and shades only the rates below it", () => {
+  const box = new Sandbox();
+  box.run([RAFTPERF, "report", `${ROOT}tests/golden/bench.csv`, "-o", "page.html"]);
+  const page = fs.readFileSync(`${box.path}/page.html`, "utf8");
+  for (const part of ["libraft: 3,120 to 24,900/s within the target", '"within":3120']) assert.ok(page.includes(part), part);
+});
+
 test("raftperf accepts the plans for faults and synced writes", () => {
   const system = `${ROOT}systems/etcd-raft/system.toml`; // Given by its path, it need not be built.
   for (const command of ["synced", "chaos"].flatMap((name) => SECTIONS[name].commands)) {
