@@ -66,14 +66,13 @@ bench-comparison:
 	@$(MAKE) --no-print-directory build SYSTEMS=libraft,openraft,aeron,etcd
 	node bench/comparison.mjs $(BUILD)/raftperf
 
-## make bench-ratios  whether the throughput ratios of bench repeat, and agree with runs that are never frozen
+## make bench-ratios  whether the short turns of bench give the ratios of long ones; resumes; QUICK=1
 ## make bench-gate    whether ab --margin 5% passes a copy, and no build with a tenth less throughput; resumes; QUICK=1
-bench-ratios: libraries := etcd-raft openraft raft-rs hashicorp-raft dragonboat
+bench-ratios: libraries := libraft etcd-raft openraft raft-rs hashicorp-raft dragonboat $(if $(BRAFT_ROOT),braft) aeron sofajraft ratis
 bench-ratios:
-	@$(MAKE) --no-print-directory build SYSTEMS=libraft,etcd-raft,openraft,raft-rs,hashicorp-raft,dragonboat,aeron,ratis,sofajraft
-	@status=0; check() { node bench/ratios.mjs $(BUILD)/raftperf "$$@" || status=1; }; \
-	  check repeats $(libraries); check unsliced $(libraries) libraft; \
-	  check unsliced etcd-raft aeron ratis sofajraft --warmup 120s --bench='--warmup auto --within 3m'; exit $$status
+	@$(MAKE) --no-print-directory build SYSTEMS='$(libraries)'
+	cmake --build $(BUILD) -j $(JOBS) --target raftperf-turn-lengths
+	$(BUILD)/raftperf-turn-lengths $(BUILD)/bench-ratios$(if $(filter-out 0,$(QUICK)),-quick 2 3s, 16 auto) $(libraries)
 bench-gate:
 	node bench/gate.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)
 

@@ -14,16 +14,17 @@ import { goal, printTable } from "./markdown.mjs";
 import { journal } from "./trials.mjs";
 
 /** @typedef {import("./checkouts.mjs").Build} Build */
-/** @typedef {{status: number, seconds: number, outcome: string, ratio: number, basis: string, unsliced: number}} Gate */
+/** @typedef {{status: number, seconds: number, outcome: string, ratio: number}} Gate */
 
 const SECONDS_MAX = 90;
 const BURNS = `\tfor i := 0; i < 1000*len(applyLogs); i++ {
 \t\taddedSum = addedSum*6364136223846793005 + 1
 \t}
 `;
-const PAUSES = `\tif time.Since(addedTime) >= 200*time.Millisecond {
+/** @type {(everyMs: number, forMs: number) => string} */
+const pause = (everyMs, forMs) => `\tif time.Since(addedTime) >= ${everyMs}*time.Millisecond {
 \t\taddedTime = time.Now()
-\t\ttime.Sleep(30 * time.Millisecond)
+\t\ttime.Sleep(${forMs} * time.Millisecond)
 \t}
 `;
 
@@ -42,11 +43,8 @@ function ab(old, candidate, out) {
     { encoding: "utf8", maxBuffer: 1 << 28, stdio: ["ignore", "pipe", "inherit"] });
   if (status === null || status === 130) process.exit(130);
   const seconds = (Date.now() - start) / 1000;
-  const { margin, answer } = JSON.parse(stdout);
-  /** @type {{label: string, achieved_per_s: number}[]} */
-  const medians = answer.settings[0].values;
-  const [before, after] = [old, candidate].map(({ program }) => medians.find(({ label }) => label === program)?.achieved_per_s ?? NaN);
-  return { status, seconds, outcome: margin.outcome, ratio: margin.ratio, basis: margin.basis, unsliced: after / before };
+  const { margin } = JSON.parse(stdout);
+  return { status, seconds, outcome: margin.outcome, ratio: margin.ratio };
 }
 
 /** @param {number[]} ratios @returns {string} */
@@ -59,12 +57,13 @@ function rowOf(candidate, gates) {
   const longest = Math.max(...gates.map(({ seconds }) => seconds));
   const ratios = gates.map(({ ratio }) => ratio);
   return [candidate.name, goal(`${passed} of ${gates.length}`, isMet),
-    String(gates.filter(({ outcome }) => outcome === "worse").length), String(gates.filter(({ basis }) => basis === "slices").length),
+    String(gates.filter(({ outcome }) => outcome === "worse").length),
     `${meanText(ratios)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`,
-    meanText(gates.map(({ unsliced }) => unsliced)), goal(longest.toFixed(0), longest <= SECONDS_MAX)];
+    goal(longest.toFixed(0), longest <= SECONDS_MAX)];
 }
 
-const [original, ...candidates] = buildCheckouts(build, home, { original: "", copy: "", burns: BURNS, pauses: PAUSES });
+const [original, ...candidates] = buildCheckouts(build, home,
+  { original: "", copy: "", burns: BURNS, pauses: pause(200, 20), stalls: pause(10000, 1000) });
 const rows = [];
 for (const candidate of candidates) {
   const gates = [];
@@ -74,4 +73,4 @@ for (const candidate of candidates) {
   }
   rows.push(rowOf(candidate, gates));
 }
-printTable(["new build", "passed", "called worse", "from slices", "ratio: mean (range)", "of the unsliced medians", "longest, s"], rows);
+printTable(["new build", "passed", "called worse", "ratio: mean (range)", "longest, s"], rows);

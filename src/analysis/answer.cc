@@ -233,6 +233,10 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
     std::ranges::copy_if(peaks, std::back_inserter(own),
                          [&](const SweepRow* row) { return belongs_to(*row, series.conditions); });
     take_search(own, answer, system);
+    system.failed_runs =
+        static_cast<std::size_t>(std::ranges::count_if(rows, [&](const SweepRow& row) {
+          return !row.trial.empty() && row.system == series.conditions.system && row.is_alarming();
+        }));
     system.unsettled = unsettled.contains(series.conditions.system);
     if (system.unsettled) {
       system.add_doubt("warmup_unsettled");

@@ -32,14 +32,18 @@ Json ranks_json(const SystemAnswer& system, Question question) {
 }
 
 Json throughput_json(const SystemAnswer& system, const Capacity& capacity) {
-  return capacity.throughput ? Json{{"rate_per_s", capacity.throughput->estimate_per_s},
-                                    {"range_per_s", range_json(capacity.throughput)},
-                                    {"bound_by", bound_json(capacity.throughput_bound)},
-                                    {"degrades", capacity.degrades},
-                                    {"rounds", capacity.rounds},
-                                    {"rank_range", ranks_json(system, Question::kThroughput)},
-                                    {"doubt", text_json(system.throughput_doubt)}}
-                             : Json(nullptr);
+  return capacity.throughput
+             ? Json{{"rate_per_s", capacity.throughput->estimate_per_s},
+                    {"range_per_s", range_json(capacity.throughput)},
+                    {"bound_by", bound_json(capacity.throughput_bound)},
+                    {"degrades", capacity.degrades},
+                    {"rounds", capacity.rounds},
+                    {"clients", optional_json(capacity.clients)},
+                    {"failed_share",
+                     capacity.rounds > 0 ? Json(capacity.failed_share) : Json(nullptr)},
+                    {"rank_range", ranks_json(system, Question::kThroughput)},
+                    {"doubt", text_json(system.throughput_doubt)}}
+             : Json(nullptr);
 }
 
 Json common_json(const SystemAnswer& system) {
@@ -113,6 +117,7 @@ Json system_json(const SystemAnswer& system) {
           {"max_throughput", throughput_json(system, capacity)},
           {"at_common_rate", common_json(system)},
           {"warmup_unsettled", system.unsettled},
+          {"failed_runs", system.failed_runs},
           {"limited_by", enum_name(system.limit, {"system", "range", "machine", "not_measured"})},
           {"missed_per_s", optional_json(system.missed_per_s)},
           {"missed", to_json(system.missed)},
@@ -162,8 +167,8 @@ Json to_json(const Contrast& contrast) {
           {"high", number(interval.high)},
           {"decided", contrast.decided()},
           {"standing", to_string(contrast.standing())},
-          {"basis", contrast.change ? Json(enum_name(contrast.basis, {"apart", "rounds", "slices"}))
-                                    : Json(nullptr)}};
+          {"basis",
+           contrast.change ? Json(enum_name(contrast.basis, {"apart", "rounds"})) : Json(nullptr)}};
 }
 
 Json to_json(const Target& target) {

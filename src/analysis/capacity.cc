@@ -5,6 +5,7 @@
 #include <cmath>
 #include <map>
 
+#include "analysis/contrast.h"
 #include "analysis/in_flight_demand.h"
 #include "analysis/ladder.h"
 
@@ -18,6 +19,8 @@ constexpr double kLightLoad = 0.1;
 constexpr double kRoughBelowS = 1;
 constexpr double kDegradedShare = 0.8;
 constexpr double kFallingPairsMin = 0.9;
+// Three rounds fall by chance once in 6 times, and five once in 120.
+constexpr std::size_t kTrendRoundsMin = 5;
 
 template <typename Keep>
 Trials only(Trials trials, Keep keep) {
@@ -126,10 +129,18 @@ void find_throughput(const Counted& counted, Capacity& capacity) {
   for (const auto& [pass, per_s] : most) {
     scatter.without[pass] = std::exp((log_sum - std::log(per_s)) / std::max(1.0, count - 1));
   }
+  if (capacity.rounds > 0) {
+    std::map<std::uint64_t, TimedRate> rounds;
+    for (const Trial& peak : counted.trials) {
+      rounds[peak.group] = timed_rate({&peak.row, 1});
+    }
+    scatter = pooled(rounds);
+  }
   const double factor = scatter.factor();
   capacity.throughput =
       rounded_range(scatter.estimate, scatter.estimate / factor, scatter.estimate * factor);
-  capacity.degrades = achieved.size() >= kPassesMin && falls_steadily(achieved);
+  capacity.degrades = achieved.size() >= (capacity.rounds > 0 ? kTrendRoundsMin : kPassesMin) &&
+                      !counted.is_disturbed && falls_steadily(achieved);
   if (counted.passes == 0 || capacity.rounds > 0) {
     scatter.without.clear();
   }
@@ -229,6 +240,11 @@ Capacity capacity_of(std::span<const SweepRow> rows, const Target& target) {
                            : counted.passes + counted.left_out >= kPassesMin;
   const Counted peaks = counted_peaks(rows);
   capacity.rounds = peaks.passes;
+  for (const Trial& peak : peaks.trials) {
+    capacity.clients = peak.row->outstanding;
+    capacity.failed_share +=
+        failed_share(*peak.row).value_or(0) / static_cast<double>(peaks.passes);
+  }
   find_throughput(capacity.rounds > 0 ? peaks : counted, capacity);
   Trials& trials = counted.trials;
   capacity.throughput_bound =

@@ -52,6 +52,8 @@ struct Capacity {
   std::size_t passes = 0;                        ///< As in `Counted`, and so is the next.
   std::size_t left_out = 0;
   std::size_t rounds = 0;  ///< The closed peaks behind `throughput`; 0 if other trials gave it.
+  std::optional<std::uint64_t> clients;  ///< In those peaks.
+  double failed_share = 0;               ///< The mean share of their operations that failed.
   /// The passes do not show where between those two rates the edge is, so the range spans them.
   bool is_between = false;
   bool confirmed = false;   ///< The search ran long enough for its figures.

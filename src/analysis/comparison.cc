@@ -333,7 +333,7 @@ std::vector<Difference> unlike(const Runs& a, const Runs& b,
   }
   check("window", [](const Run& run) {
     const auto& seconds = run.row->measure_s;
-    return seconds ? fmt::format("{:.4g} s", *seconds) : "";
+    return run.row->turns ? "in turns" : seconds ? fmt::format("{:.4g} s", *seconds) : "";
   });
   const Values starts = values(a, b, [](const Run& run) { return run.row->start_utc; });
   const bool known = !starts.a.contains(kNotKnown) && !starts.b.contains(kNotKnown);

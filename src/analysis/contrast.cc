@@ -12,12 +12,6 @@
 namespace raftperf::analysis {
 namespace {
 
-// Up to this factor, the cores that one side gains on the other in slices are taken out again.
-// Beyond it the cluster works in another way, with other batches, and slices are not used.
-constexpr double kGainMax = 1.1;
-// Noise alone must hardly ever replace a narrow interval by a wide one.
-constexpr double kDisagreementConfidence = 0.999;
-
 double on_scale(double value, Metric metric) {
   return metric == Metric::kFailed ? value : std::log(value);
 }
@@ -54,12 +48,12 @@ Contrast paired_at(const Samples& rounds, Metric metric, double confidence) {
 }
 
 /// Of the rounds in which both sides have a figure.
-template <typename FigureOf>
-Samples by_round(const Rounds& a, const Rounds& b, const FigureOf& figure) {
+Samples by_round(const Rounds& a, const Rounds& b, Metric metric) {
   Samples samples;
   for (const auto& [round, of_a] : a) {
-    const std::optional<double> own = figure(of_a);
-    const std::optional<double> other = b.contains(round) ? figure(b.at(round)) : std::nullopt;
+    const std::optional<double> own = figure_of(of_a, metric);
+    const std::optional<double> other =
+        b.contains(round) ? figure_of(b.at(round), metric) : std::nullopt;
     if (own && other) {
       samples.a.push_back(*own);
       samples.b.push_back(*other);
@@ -68,47 +62,17 @@ Samples by_round(const Rounds& a, const Rounds& b, const FigureOf& figure) {
   return samples;
 }
 
-/// A wait that elapses while a cluster is frozen is a gift to it, and shows as more busy cores.
-/// Unless it mostly waits, that count hardly depends on the machine's speed, so short unsliced runs
-/// give it well.
-double gain_in_slices(const SweepRow& row) { return *row.sliced_busy_cores / *row.busy_cores; }
-
-double sliced_without_gain(const SweepRow& row) { return *row.sliced_per_s / gain_in_slices(row); }
-
-double sliced_over_unsliced(const SweepRow& row) {
-  return sliced_without_gain(row) / *row.achieved_per_s;
-}
-
-Samples sliced_by_round(const Rounds& a, const Rounds& b, double (*figure)(const SweepRow&)) {
-  return by_round(a, b, [figure](const std::vector<const SweepRow*>& round) {
-    const SweepRow& row = *round.front();
-    const bool has_slices = round.size() == 1 && row.achieved_per_s > 0 && row.busy_cores > 0 &&
-                            row.sliced_per_s > 0 && row.sliced_busy_cores > 0;
-    return has_slices ? std::optional(figure(row)) : std::nullopt;
-  });
-}
-
-/// Replaces the contrast of `rounds` unsliced runs by that of their slices, if most have some.
-Contrast with_slices(Contrast unsliced, std::size_t rounds, const Rounds& a, const Rounds& b) {
-  constexpr Metric kMetric = Metric::kAchieved;
-  const Samples samples = sliced_by_round(a, b, sliced_without_gain);
-  Contrast sliced = paired_contrast(samples, kMetric);
-  if (!sliced.interval || 2 * samples.a.size() <= rounds) {
-    return unsliced;
+/// A value for each shared round, whose geometric mean is that side's pooled throughput.
+Samples throughput_by_round(const Rounds& a, const Rounds& b) {
+  std::map<std::uint64_t, TimedRate> of_a;
+  std::map<std::uint64_t, TimedRate> of_b;
+  for (const auto& [round, runs] : a) {
+    if (b.contains(round) && timed_rate(runs).per_s > 0 && timed_rate(b.at(round)).per_s > 0) {
+      of_a.emplace(of_a.size(), timed_rate(runs));
+      of_b.emplace(of_b.size(), timed_rate(b.at(round)));
+    }
   }
-  const Samples gains = sliced_by_round(a, b, gain_in_slices);
-  const double gain = *paired_contrast(gains, kMetric).change;
-  const Contrast rest =
-      paired_at(sliced_by_round(a, b, sliced_over_unsliced), kMetric, kDisagreementConfidence);
-  if (std::max(gain, 1 / gain) > kGainMax || rest.standing() <= Standing::kWorse) {
-    unsliced.distortion = gain * *rest.change;
-    return unsliced;
-  }
-  sliced.basis = Contrast::Basis::kSlices;
-  // Where both sides wait alike, the machine's speed may matter less without slices than with them.
-  const bool both_wait = std::min(median(gains.a), median(gains.b)) > kGainMax;
-  const auto width = [](const Contrast& each) { return each.interval->high / each.interval->low; };
-  return both_wait && width(unsliced) < width(sliced) ? unsliced : sliced;
+  return of_a.empty() ? Samples() : pseudo_values(pooled(of_a), pooled(of_b));
 }
 
 Rounds side_rounds(const std::vector<PointRuns>& points,
@@ -133,9 +97,9 @@ Contrast uncensored_contrast(const std::vector<PointRuns>& points, Metric metric
     const Rounds a = side_rounds(points, &PointRuns::a);
     const Rounds b = side_rounds(points, &PointRuns::b);
     const Samples rounds =
-        by_round(a, b, [metric](const auto& round) { return figure_of(round, metric); });
+        metric == Metric::kAchieved ? throughput_by_round(a, b) : by_round(a, b, metric);
     if (const Contrast paired = paired_contrast(rounds, metric); paired.interval) {
-      return metric == Metric::kAchieved ? with_slices(paired, rounds.a.size(), a, b) : paired;
+      return paired;
     }
   }
   std::vector<Samples> samples;
@@ -183,9 +147,18 @@ Contrast Contrast::reversed() const {
   if (interval) {
     other.interval = {.low = inverse(interval->high), .high = inverse(interval->low)};
   }
-  other.distortion = distortion ? std::optional(1 / *distortion) : std::nullopt;
   std::swap(other.a_is_censored, other.b_is_censored);
   return other;
+}
+
+Contrast Contrast::stated_as(double quotient) const {
+  Contrast stated = *this;
+  stated.change = quotient;
+  if (interval && change) {
+    stated.interval = {.low = interval->low * std::min(1.0, quotient / *change),
+                       .high = interval->high * std::max(1.0, quotient / *change)};
+  }
+  return stated;
 }
 
 Rounds rounds_of(const std::vector<std::vector<const SweepRow*>>& points) {
@@ -214,6 +187,14 @@ std::optional<double> figure_of(std::span<const SweepRow* const> round, Metric m
     mean = metric == Metric::kFailed ? mean + *figure * weight : mean * std::pow(*figure, weight);
   }
   return mean;
+}
+
+TimedRate timed_rate(std::span<const SweepRow* const> round) {
+  TimedRate rate{.per_s = figure_of(round, Metric::kAchieved).value_or(0), .seconds = 0};
+  for (const SweepRow* row : round) {
+    rate.seconds += row->measure_s > 0 ? row->measure_s.value_or(1) : 1;
+  }
+  return rate;
 }
 
 Contrast contrast_of(const std::vector<PointRuns>& points, Metric metric, Pairing pairing) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "analysis/metric.h"
+#include "analysis/pass_scatter.h"
 #include "analysis/shift.h"
 
 namespace raftperf::analysis {
@@ -33,7 +34,7 @@ std::string_view to_string(Standing standing) noexcept;
 
 struct Contrast {
   /// What the two sides had in common, and so what the interval cancels.
-  enum class Basis : std::uint8_t { kApart, kRounds, kSlices };
+  enum class Basis : std::uint8_t { kApart, kRounds };
 
   Metric metric = Metric::kAchieved;
   std::optional<double> change{};  ///< B / A; of `failed` B - A. So is the interval.
@@ -41,8 +42,6 @@ struct Contrast {
   std::optional<Shift::Interval> interval{};
   double confidence_max = 0;  ///< What so many runs can reach.
   Basis basis = Basis::kApart;
-  /// Where slices were measured and not used: how many times as much B gained from them as A.
-  std::optional<double> distortion{};
   // So many operations of that side failed that the percentile lacks its slow ones.
   bool a_is_censored = false;
   bool b_is_censored = false;
@@ -53,6 +52,8 @@ struct Contrast {
   [[nodiscard]] bool decided() const;
   /// A against B.
   [[nodiscard]] Contrast reversed() const;
+  /// With `quotient` as its ratio. The interval grows to cover the same scatter around that.
+  [[nodiscard]] Contrast stated_as(double quotient) const;
 };
 
 /// `ratio`, `low`, `high`, `decided`, `standing` and `basis`. An open end is null.
@@ -76,10 +77,13 @@ Rounds rounds_of(const std::vector<std::vector<const SweepRow*>>& points);
 /// arithmetic mean. None if a run lacks the figure.
 std::optional<double> figure_of(std::span<const SweepRow* const> round, Metric metric);
 
+/// The throughput of a round, with the time that its runs measured; 0/s if a run lacks it.
+TimedRate timed_rate(std::span<const SweepRow* const> round);
+
 enum class Pairing : std::uint8_t { kByRound, kNone };
 
 /// Over all points, each compared only with itself. Runs are paired if that is asked for and they
-/// share two rounds, and their throughput then comes from slices if those did not distort it.
+/// share two rounds. The ratio of throughput is then the quotient of both sides' pooled rounds.
 Contrast contrast_of(const std::vector<PointRuns>& points, Metric metric, Pairing pairing);
 
 /// `a[i]` and `b[i]` are of the same round. REQUIRES: they are positive, except of `failed`.

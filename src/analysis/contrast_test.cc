@@ -53,75 +53,23 @@ TEST(Contrast, ASideThatLostItsSlowOperationsCanOnlyBeWorse) {
   EXPECT_EQ(standing(2), Standing::kWorse);
 }
 
-/// Six rounds in which B has 0.9 times the throughput of A.
-class Sliced : public ::testing::Test {
- protected:
-  /// The unsliced runs of B deviate by `noise` up and down. In slices it completes `gain` times as
-  /// much, and keeps `cores` times as many cores busy.
-  Contrast contrast(double noise, double gain, double cores, std::uint64_t sliced_rounds = 6) {
-    PointRuns point;
-    for (std::uint64_t round = 1; round <= 6; ++round) {
-      for (const bool is_b : {false, true}) {
-        SweepRow& row = rows_.emplace_back();
-        row.repeat = round;
-        row.achieved_per_s = is_b ? 900 * (round % 2 == 0 ? noise : 1 / noise) : 1000;
-        row.busy_cores = 1.5;
-        if (round <= sliced_rounds) {
-          row.sliced_per_s = is_b ? 900 * gain : 1000;
-          row.sliced_busy_cores = 1.5 * (is_b ? cores : 1);
-        }
-        (is_b ? point.b : point.a).push_back(&row);
-      }
-    }
-    return contrast_of({point}, Metric::kAchieved, Pairing::kByRound);
-  }
-
-  std::deque<SweepRow> rows_;
-};
-
-TEST_F(Sliced, DecideWhatUnslicedRunsCannot) {
-  EXPECT_EQ(contrast(1.2, 1, 1, 0).standing(), Standing::kUnresolved);
-  EXPECT_EQ(contrast(1.2, 1, 1, 3).basis, Contrast::Basis::kRounds) << "most rounds have none";
-  EXPECT_EQ(contrast(1.2, 1, 1).basis, Contrast::Basis::kSlices);
-  EXPECT_EQ(contrast(1.2, 1, 1).standing(), Standing::kWorse);
-}
-
-TEST_F(Sliced, ASmallGainIsTakenOutAgain) {
-  const Contrast found = contrast(1.2, 1.08, 1.08);
-  EXPECT_EQ(found.basis, Contrast::Basis::kSlices);
-  EXPECT_NEAR(found.change.value(), 0.9, 1e-9);
-}
-
-TEST_F(Sliced, ALargeGainLeavesTheUnslicedInterval) {
-  const Contrast found = contrast(1.2, 1.4, 1.4);
-  EXPECT_EQ(found.basis, Contrast::Basis::kRounds);
-  EXPECT_NEAR(found.distortion.value(), 1.4, 1e-9);
-  EXPECT_NEAR(found.change.value(), 0.9, 1e-9);
-  EXPECT_GT(found.interval->high, 1);
-}
-
-TEST_F(Sliced, SidesThatBothWaitGetTheNarrowerInterval) {
+TEST(ThroughputContrast, IsTheQuotientOfAllOperationsOverAllTheTime) {
+  // Every run completes 2,000 operations. One of B's takes 6 s instead of 2, because of a stall.
+  std::deque<SweepRow> rows;
   PointRuns point;
   for (std::uint64_t round = 1; round <= 6; ++round) {
     for (const bool is_b : {false, true}) {
-      SweepRow& row = rows_.emplace_back();
+      SweepRow& row = rows.emplace_back();
       row.repeat = round;
-      row.achieved_per_s = 1000;
-      row.sliced_per_s = 2000;
-      row.busy_cores = is_b == (round % 2 == 0) ? 0.12 : 0.1;
-      row.sliced_busy_cores = 0.22;
+      row.measure_s = is_b && round == 4 ? 6 : 2;
+      row.achieved_per_s = 2000 / *row.measure_s;
+      row.sliced_per_s = row.busy_cores = row.sliced_busy_cores = 1;
       (is_b ? point.b : point.a).push_back(&row);
     }
   }
   const Contrast found = contrast_of({point}, Metric::kAchieved, Pairing::kByRound);
-  EXPECT_EQ(found.standing(), Standing::kEqual);
-  EXPECT_EQ(found.basis, Contrast::Basis::kRounds);
-}
-
-TEST_F(Sliced, UnslicedRunsThatClearlyDisagreeWin) {
-  const Contrast found = contrast(1.01, 1.1, 1);  // It waits by spinning.
-  EXPECT_EQ(found.basis, Contrast::Basis::kRounds);
-  EXPECT_NEAR(found.change.value(), 0.9, 1e-9);
+  EXPECT_NEAR(found.change.value(), 12.0 / 16, 1e-9);
+  EXPECT_EQ(found.standing(), Standing::kUnresolved);
 }
 
 }  // namespace

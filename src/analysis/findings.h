@@ -190,6 +190,8 @@ struct SystemAnswer {
   std::string throughput_doubt{};         ///< As `doubt`, of the runs that gave the throughput.
   bool is_compiling = false;              ///< A JIT compiler was at work in most of those runs.
   bool unsettled = false;                 ///< An automatic warm-up reached its time limit.
+  /// The trials in which it failed or violated safety. With any, it is not compared with others.
+  std::size_t failed_runs = 0;
   /// The finding that kept a sound search from confirming one rate, such as "stall_snapshot".
   std::string varies_by{};
 
@@ -211,6 +213,11 @@ struct Answer {
   std::vector<SystemPair> pairs{};
   std::set<double> compared_per_s{};  ///< The rates behind `Question::kLatency`.
   bool has_reads = false;
+
+  /// Whether a headline may give the system's figures. Beside others, one that failed is left out.
+  [[nodiscard]] bool names_figures_of(const SystemAnswer& system) const {
+    return system.failed_runs == 0 || systems.size() == 1;
+  }
 
   /// System `first` against `second`; without a ratio if they were not compared.
   [[nodiscard]] Contrast contrast(std::size_t first, std::size_t second, Question question) const;

@@ -36,15 +36,6 @@ double InFlightDemand::slots(double rate_per_s, double measure_s) const {
   return rate_per_s * (2 * latency_s + forgiven * measure_s);
 }
 
-double InFlightDemand::saturating_clients(double throughput_per_s) const {
-  // The same for all fast systems, because batches grow with it. A slow one gets no longer a queue
-  // than it works off in a fraction of a trial, and a distant one twice what fills its round trip.
-  constexpr double kClients = 1000;
-  constexpr double kQueueMaxS = 0.1;
-  return std::max(std::min(kClients, kQueueMaxS * throughput_per_s),
-                  2 * throughput_per_s * unqueued_s_);
-}
-
 bool InFlightDemand::held_back(const Trial& trial) const {
   const SweepRow& row = *trial.row;
   if (trial.outcome != Trial::Outcome::kFailed || row.dropped_inflight_cap.value_or(0) == 0 ||

@@ -16,8 +16,10 @@ class InFlightDemand {
   /// A system that fills this many slots misses the target, and has reached its throughput.
   [[nodiscard]] double slots(double rate_per_s, double measure_s) const;
 
-  /// The clients of a closed loop that saturates a system of about this throughput.
-  [[nodiscard]] double saturating_clients(double throughput_per_s) const;
+  /// By Little's law, a closed loop with fewer clients cannot reach this throughput.
+  [[nodiscard]] double least_clients(double throughput_per_s) const {
+    return throughput_per_s * unqueued_s_;
+  }
 
   /// Whether the trial dropped operations at a lower limit, and might have passed or achieved more
   /// without it.

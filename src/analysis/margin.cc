@@ -107,15 +107,28 @@ MarginResult margin_result(const ValuePair& pair, const std::vector<Metric>& met
 
 }  // namespace
 
-MarginResult check_margin(const std::vector<ValueComparison>& comparisons,
-                          const MarginCheck& check) {
-  for (const ValueComparison& comparison : comparisons) {
+MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& check) {
+  MarginResult result;
+  for (const ValueComparison& comparison : compare_values(rows)) {
     if (const auto pair = comparison.pair(index_of_build(comparison, check.candidate),
                                           index_of_build(comparison, check.baseline))) {
-      return margin_result(*pair, comparison.metrics, check);
+      result = margin_result(*pair, comparison.metrics, check);
+      break;
     }
   }
-  return {};
+  for (const SweepRow& row : rows) {
+    if (row.is_alarming()) {
+      ++(value_of(asked_of(row), "executable") == check.candidate ? result.failed_runs
+                                                                  : result.failed_runs_baseline);
+    }
+  }
+  if (result.failed_runs + result.failed_runs_baseline > 0) {
+    result.outcome = result.failed_runs > 0 ? MarginOutcome::kWorse : MarginOutcome::kUndecided;
+    result.fails_more = result.failed_runs > 0;
+    result.metric = Metric::kFailed;
+    result.ratio.reset();
+  }
+  return result;
 }
 
 record::Json to_json(const MarginCheck& check, const MarginResult& result) {
@@ -140,6 +153,8 @@ record::Json to_json(const MarginCheck& check, const MarginResult& result) {
           {"failed_share", optional_json(result.failed)},
           {"baseline_failed_share", optional_json(result.failed_baseline)},
           {"got_worse", got_worse},
+          {"failed_runs", result.failed_runs},
+          {"baseline_failed_runs", result.failed_runs_baseline},
           {"basis", ratio["basis"]}};
 }
 

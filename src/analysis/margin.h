@@ -30,13 +30,15 @@ struct MarginResult {
   std::optional<double> failed_baseline{};
   /// Every metric in which the candidate is certainly worse, whether it is judged or not.
   std::map<Metric, Contrast> got_worse{};
-  bool fails_more = false;  ///< Likewise.
+  bool fails_more = false;      ///< Likewise.
+  std::size_t failed_runs = 0;  ///< In which the candidate failed or violated safety.
+  std::size_t failed_runs_baseline = 0;
 };
 
 /// Worse if the whole interval of one judged figure is beyond its margin. Within only if the
-/// intervals of all of them, the failed share included, are inside.
-MarginResult check_margin(const std::vector<ValueComparison>& comparisons,
-                          const MarginCheck& check);
+/// intervals of all of them, the failed share included, are inside. A candidate that has failed
+/// is worse, and a baseline that has failed decides nothing.
+MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& check);
 
 record::Json to_json(const MarginCheck& check, const MarginResult& result);
 

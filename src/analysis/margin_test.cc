@@ -45,8 +45,7 @@ std::vector<SweepRow> runs_of(const Build& old_build, const Build& new_build, bo
 
 MarginResult gate(const std::vector<SweepRow>& rows, std::optional<double> p99_margin = {}) {
   return check_margin(
-      compare_values(rows),
-      {.baseline = "old", .candidate = "new", .margin = 0.2, .p99_margin = p99_margin});
+      rows, {.baseline = "old", .candidate = "new", .margin = 0.2, .p99_margin = p99_margin});
 }
 
 TEST(Gate, PassesAnEqualBuildAndFailsOneThatRefusesMore) {

@@ -32,6 +32,22 @@ double PassScatter::factor(double confidence) const {
   return std::exp(student_t(count - 1, confidence) * error);
 }
 
+PassScatter pooled(const std::map<std::uint64_t, TimedRate>& passes) {
+  double operations = 0;
+  double seconds = 0;
+  for (const auto& [pass, rate] : passes) {
+    operations += rate.per_s * rate.seconds;
+    seconds += rate.seconds;
+  }
+  PassScatter scatter{.estimate = operations / seconds, .without = {}};
+  for (const auto& [pass, rate] : passes) {
+    scatter.without[pass] =
+        passes.size() > 1 ? (operations - rate.per_s * rate.seconds) / (seconds - rate.seconds)
+                          : scatter.estimate;
+  }
+  return scatter;
+}
+
 Samples pseudo_values(const PassScatter& a, const PassScatter& b) {
   std::map<std::uint64_t, double> passes = a.without;
   passes.insert(b.without.begin(), b.without.end());

@@ -33,6 +33,16 @@ struct PassScatter {
   [[nodiscard]] double factor(double confidence = kPassConfidence) const;
 };
 
+/// A throughput, and the loaded time over which it was measured.
+struct TimedRate {
+  double per_s = 0;
+  double seconds = 1;
+};
+
+/// All operations over all the time. A mean of logarithms would misjudge a stall that falls into
+/// one pass. REQUIRES: at least one pass.
+PassScatter pooled(const std::map<std::uint64_t, TimedRate>& passes);
+
 /// The jackknife's pseudo-values: one for each pass of either side, which scatter as that pass
 /// moves the figure, and whose geometric mean is the estimate.
 Samples pseudo_values(const PassScatter& a, const PassScatter& b);

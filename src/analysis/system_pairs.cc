@@ -47,7 +47,10 @@ Turns turns_of(const std::vector<SweepRow>& rows, const SystemAnswer& first,
       own->push_back(&row);
     }
   }
-  turns.interleaved = changes >= 2 * kTurnsMin;
+  // In shuffled rounds, one system may end a round and begin the next.
+  const std::size_t rounds = std::min(turns.runs.a.size(), turns.runs.b.size());
+  turns.interleaved = changes >= 2 * kTurnsMin ||
+                      (question == Question::kThroughput && rounds > 1 && changes > rounds);
   return turns;
 }
 
@@ -111,19 +114,20 @@ Contrast throughput_contrast(const SystemAnswer& first, const SystemAnswer& seco
   if (!a.throughput || !b.throughput) {
     return {};
   }
-  // These are all rounds, disturbed or not.
+  const double quotient = a.throughput->estimate_per_s / b.throughput->estimate_per_s;
   if (const Contrast paired = contrast_of({rounds.runs}, Metric::kAchieved, rounds.pairing());
       paired.basis != Contrast::Basis::kApart) {
-    return opened(paired, first, second, &Capacity::throughput_bound, true);
+    return opened(paired.stated_as(quotient), first, second, &Capacity::throughput_bound, true);
   }
   const auto is_repeated = [](const Capacity& each) {
     return each.rounds > 0 ? each.rounds >= kPassesMin : each.confirmed;
   };
   if (!is_repeated(a) || !is_repeated(b)) {  // Its range says nothing.
-    return {.change = a.throughput->estimate_per_s / b.throughput->estimate_per_s};
+    return {.change = quotient};
   }
   return opened(by_passes(*a.throughput, a.throughput_scatter, *b.throughput, b.throughput_scatter,
-                          passes.interleaved),
+                          passes.interleaved)
+                    .stated_as(quotient),
                 first, second, &Capacity::throughput_bound,
                 a.rounds == 0 && share_passes(first, second, passes));
 }
@@ -165,7 +169,7 @@ void rank_by(Question question, Answer& answer) {
   }
   for (std::size_t i = 0; i < answer.systems.size(); ++i) {
     SystemAnswer& system = answer.systems[i];
-    if (system.capacity &&
+    if (system.capacity && system.failed_runs == 0 &&
         (question == Question::kThroughput ? system.capacity->throughput.has_value()
          : question == Question::kLatency  ? system.common.has_value()
                                            : system.capacity->confirmed)) {
@@ -196,7 +200,7 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
     for (std::size_t j = i + 1; j < answer.systems.size(); ++j) {
       const SystemAnswer& a = answer.systems[i];
       const SystemAnswer& b = answer.systems[j];
-      if (!a.capacity || !b.capacity) {
+      if (!a.capacity || !b.capacity || a.failed_runs + b.failed_runs > 0) {
         continue;
       }
       const Turns rounds = turns_of(rows, a, b, Question::kThroughput);

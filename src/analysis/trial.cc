@@ -129,7 +129,8 @@ bool belongs_to(const SweepRow& row, const Conditions& conditions) {
 }
 
 std::string_view to_string(Purpose purpose) noexcept {
-  return enum_name(purpose, {"start", "bracket", "ladder", "peak", "reference", "limited"});
+  return enum_name(purpose,
+                   {"start", "bracket", "ladder", "peak", "reference", "limited", "clients"});
 }
 
 bool Trial::saturated() const {
@@ -200,7 +201,9 @@ Counted counted_peaks(std::span<const SweepRow> rows) {
                                 .group = counted.trials.size()});
     }
   }
-  counted.passes = leave_out_disturbed(counted);
+  counted.passes = counted.trials.size();
+  counted.is_disturbed =
+      2 * std::ranges::count_if(counted.trials, &Trial::disturbed) > std::ssize(counted.trials);
   return counted;
 }
 

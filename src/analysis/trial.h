@@ -20,6 +20,7 @@ enum class Purpose : std::uint8_t {
   kPeak,       ///< A closed loop that saturates the system; up to 0.4, an overload in a pass.
   kReference,  ///< At a round rate that other systems get too.
   kLimited,  ///< Any of these that the in-flight limit held back. It is repeated with a higher one.
+  kClients,  ///< A closed loop that tries a number of clients for the peaks.
 };
 std::string_view to_string(Purpose purpose) noexcept;
 
@@ -82,7 +83,8 @@ struct Counted {
 /// would raise the figures.
 Counted counted_trials(std::span<const SweepRow> rows, const Target& target);
 
-/// The same for the closed peaks, each of which counts as a pass.
+/// The closed peaks, each of which counts as a pass. A disturbed one stays, since the other systems
+/// of its round met the same disturbance.
 Counted counted_peaks(std::span<const SweepRow> rows);
 
 /// To three significant digits. REQUIRES: rate > 0.

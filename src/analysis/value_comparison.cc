@@ -47,6 +47,16 @@ std::vector<Contender> contenders_of(const std::vector<const SweepRow*>& rows) {
   return contenders;
 }
 
+std::size_t failed_runs_of(const Contender& contender, const std::vector<SweepRow>& all) {
+  // A cluster that has failed may not have told its version, so this cannot go by `Asked`.
+  const auto setting = [](const SweepRow& row) {
+    return std::tie(row.system, row.variant, row.profile, row.durability, row.nodes, row.fault);
+  };
+  const SweepRow& own = *contender.rows.begin()->second.front();
+  return static_cast<std::size_t>(std::ranges::count_if(
+      all, [&](const SweepRow& row) { return setting(row) == setting(own) && row.is_alarming(); }));
+}
+
 std::vector<double> common_loads(const std::vector<Contender>& contenders) {
   std::map<double, std::size_t> values_at;
   for (const Contender& contender : contenders) {
@@ -88,7 +98,9 @@ void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& 
       std::erase_if(contender.rounds, is_alone);
     }
     std::map<Metric, std::vector<double>> figures;
+    std::map<std::uint64_t, TimedRate> rates;
     for (const auto& [round, runs] : contender.rounds) {
+      rates.emplace(rates.size(), timed_rate(runs));
       contender.value.overloaded_runs += overloaded_runs(runs);
       for (const Metric metric : kValueMetrics) {
         if (const auto figure = figure_of(runs, metric)) {
@@ -97,14 +109,15 @@ void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& 
       }
     }
     for (const auto& [metric, each] : figures) {
-      contender.value.figures[metric] = median(each);
+      contender.value.figures[metric] =
+          metric == Metric::kAchieved ? pooled(rates).estimate : median(each);
     }
     contender.value.repeats = contender.rounds.size();
   }
 }
 
 ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<double>& loads) {
-  ValuePair pair;
+  ValuePair pair{.a_has_failed = a.value.failed_runs > 0, .b_has_failed = b.value.failed_runs > 0};
   for (const auto& [round, of_a] : a.rounds) {
     if (!b.rounds.contains(round)) {
       continue;
@@ -126,7 +139,10 @@ ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<doub
   for (const Metric metric : kValueMetrics) {
     if (const Contrast contrast = contrast_of(points, metric, Pairing::kByRound);
         contrast.basis != Contrast::Basis::kApart) {
-      pair.contrasts[metric] = contrast;
+      pair.contrasts[metric] =
+          metric == Metric::kAchieved
+              ? contrast.stated_as(a.value.figures.at(metric) / b.value.figures.at(metric))
+              : contrast;
     }
   }
   return pair;
@@ -145,12 +161,13 @@ std::tuple<std::size_t, double, double> order_of(const ValueResult& value,
   }
   const double failed =
       value.figures.contains(Metric::kFailed) ? value.figures.at(Metric::kFailed) : 0;
-  return {value.repeats == 0 ? SIZE_MAX
-                             : (2 * value.overloaded_runs + value.repeats) / (2 * value.repeats),
+  return {value.repeats == 0 || value.failed_runs > 0
+              ? SIZE_MAX
+              : (2 * value.overloaded_runs + value.repeats) / (2 * value.repeats),
           std::floor(failed / kFailedShareMax), cost};
 }
 
-/// Slices may show another order than the medians of the unsliced runs.
+/// Paired latencies may show another order than their medians.
 void order_contenders(std::vector<Contender>& contenders, const ValueComparison& comparison) {
   std::ranges::stable_sort(contenders, {}, [&comparison](const Contender& each) {
     return order_of(each.value, comparison.metrics);
@@ -227,7 +244,8 @@ void note_doubtful_runs(const std::vector<const SweepRow*>& rows, ValueCompariso
   }
 }
 
-std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>& rows) {
+std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>& rows,
+                                             const std::vector<SweepRow>& all) {
   std::vector<const SweepRow*> usable = rows;
   std::erase_if(usable, [](const SweepRow* row) { return !disturbance(*row).empty(); });
   std::vector<Contender> contenders = contenders_of(usable);
@@ -239,10 +257,19 @@ std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>&
   if (contenders.size() < 2 || comparison.loads.empty()) {
     return std::nullopt;
   }
+  for (Contender& contender : contenders) {
+    contender.value.failed_runs = failed_runs_of(contender, all);
+  }
   take_rounds(contenders, comparison.loads);
   order_contenders(contenders, comparison);
   rank_contenders(contenders, comparison);
   label_values(comparison.values);
+  comparison.conditions = usable.front()->conditions();
+  for (std::size_t i = 0; i < 2 && contenders.size() == 2 && !rows.front()->baseline.empty(); ++i) {
+    if (value_of(comparison.values[i].asked, "executable") == rows.front()->baseline) {
+      comparison.baseline = i;
+    }
+  }
   comparison.is_interleaved = !ran_apart(contenders);
   if (!comparison.is_interleaved) {
     comparison.notes.emplace_back(
@@ -265,7 +292,23 @@ record::Json value_json(const ValueResult& value) {
           {"p50_us", figure(Metric::kP50, 1000)},
           {"p99_us", figure(Metric::kP99, 1000)},
           {"failed_share", figure(Metric::kFailed, 1)},
-          {"overloaded_runs", value.overloaded_runs}};
+          {"overloaded_runs", value.overloaded_runs},
+          {"failed_runs", value.failed_runs}};
+}
+
+/// The baseline's label, and the other build's ratios to it; null without a baseline.
+record::Json baseline_json(const ValueComparison& comparison) {
+  const auto& baseline = comparison.baseline;
+  const auto pair = baseline ? comparison.pair(1 - *baseline, *baseline) : std::nullopt;
+  if (!pair) {
+    return nullptr;
+  }
+  record::Json json{{"label", comparison.values[pair->b].label}};
+  for (const Metric metric : comparison.metrics) {
+    json[std::string(metric_word(metric))] =
+        to_json(pair->contrasts.contains(metric) ? pair->contrasts.at(metric) : Contrast{});
+  }
+  return json;
 }
 
 }  // namespace
@@ -276,7 +319,9 @@ ValuePair ValuePair::reversed() const {
                   .repeats = repeats,
                   .a_failed_more = b_failed_more,
                   .b_failed_more = a_failed_more,
-                  .failed = {.a = failed.b, .b = failed.a}};
+                  .failed = {.a = failed.b, .b = failed.a},
+                  .a_has_failed = b_has_failed,
+                  .b_has_failed = a_has_failed};
   for (const auto& [metric, contrast] : contrasts) {
     other.contrasts[metric] = contrast.reversed();
   }
@@ -284,14 +329,18 @@ ValuePair ValuePair::reversed() const {
 }
 
 bool ValuePair::a_wins_by_failures() const {
+  if (a_has_failed || b_has_failed) {
+    return !a_has_failed;
+  }
   return (repeats > 1 && b_failed_more == repeats) ||
          (contrasts.contains(Metric::kFailed) &&
           contrasts.at(Metric::kFailed).standing() == Standing::kBetter);
 }
 
 bool ValuePair::a_is_flattered() const {
-  return 2 * a_failed_more >= repeats || (contrasts.contains(Metric::kFailed) &&
-                                          contrasts.at(Metric::kFailed).change >= kFailedShareMax);
+  return a_has_failed || 2 * a_failed_more >= repeats ||
+         (contrasts.contains(Metric::kFailed) &&
+          contrasts.at(Metric::kFailed).change >= kFailedShareMax);
 }
 
 std::optional<Metric> ValuePair::a_wins_by(const std::vector<Metric>& metrics) const {
@@ -357,7 +406,7 @@ std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
   }
   std::vector<ValueComparison> comparisons;
   for (const auto& [fixed, group] : groups) {
-    if (auto comparison = compare_group(group)) {
+    if (auto comparison = compare_group(group, rows)) {
       comparisons.push_back(*std::move(comparison));
     }
   }
@@ -394,6 +443,7 @@ void add_to_answer(const std::vector<ValueComparison>& comparisons, record::Json
          {"loads", comparison.loads},
          {"winner", has_winner ? record::Json(values.front().label) : record::Json()},
          {"values", table},
+         {"baseline", baseline_json(comparison)},
          {"notes", comparison.notes}});
   }
   answer["settings"] = settings;

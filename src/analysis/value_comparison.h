@@ -14,7 +14,8 @@
 
 namespace raftperf::analysis {
 
-/// The runs with one value. Figures are medians of the repeats; latencies are in ns.
+/// The runs with one value. Its throughput is over all repeats together, and the other figures are
+/// their medians; latencies are in ns.
 struct ValueResult {
   std::string label;  ///< What sets it apart: "batch_max=64", or the path of a build.
   Asked asked;        ///< Without the load.
@@ -22,6 +23,8 @@ struct ValueResult {
   std::map<Metric, double> figures{};
   std::size_t overloaded_runs = 0;    ///< Also those with many failed operations.
   std::optional<std::size_t> rank{};  ///< One more than the number of values that beat it.
+  std::size_t failed_runs =
+      0;  ///< With a failure or a violation, whether their figures count or not.
 };
 
 /// Value `a` against value `b`, over the repeats that both have.
@@ -33,9 +36,12 @@ struct ValuePair {
   std::size_t b_failed_more = 0;
   std::map<Metric, Contrast> contrasts{};  ///< a / b, of the metrics that have an interval.
   Samples failed{};                        ///< The failed share in each repeat.
+  bool a_has_failed = false;               ///< By `ValueResult::failed_runs`.
+  bool b_has_failed = false;
 
   [[nodiscard]] ValuePair reversed() const;
-  /// `b` was overloaded more often in every repeat, or failed a larger share of its operations.
+  /// Only `b` has failed, or it was overloaded more often in every repeat, or failed a larger share
+  /// of its operations.
   [[nodiscard]] bool a_wins_by_failures() const;
   /// Percentiles improve when slow operations fail, so then the figures of `a` prove no advantage.
   [[nodiscard]] bool a_is_flattered() const;
@@ -54,6 +60,8 @@ struct ValueComparison {
   std::vector<ValueResult> values{};  ///< At least two, the best first.
   std::vector<ValuePair> pairs{};  ///< With a < b. Among very many values only those of the first.
   std::vector<std::string> notes{};
+  std::optional<std::size_t> baseline{};  ///< After `ab`: the value that ratios refer to.
+  Conditions conditions{};                ///< Of one of its runs.
 
   [[nodiscard]] bool is_closed() const { return metrics.front() == Metric::kAchieved; }
   [[nodiscard]] std::optional<ValuePair> pair(std::size_t a, std::size_t b) const;

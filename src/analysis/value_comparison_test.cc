@@ -74,9 +74,7 @@ TEST(BestValue, IsNeverToWriteNoLog) {
 }
 
 MarginIs outcome_of(const Sweep& rows, double margin) {
-  return check_margin(compare_values(rows),
-                      {.baseline = "old", .candidate = "new", .margin = margin})
-      .outcome;
+  return check_margin(rows, {.baseline = "old", .candidate = "new", .margin = margin}).outcome;
 }
 
 TEST(ValueComparison, OrdersValuesAFifthApartAndRarelyEqualOnes) {

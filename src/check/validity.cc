@@ -352,7 +352,8 @@ class RigJudge {
 
   void little() {
     const auto ratio = summary_.little_ratio();
-    if (!ratio || std::abs(*ratio - 1) <= kLittleOffMax) {
+    // At the end of a turn, clients are idle on purpose.
+    if (!ratio || std::abs(*ratio - 1) <= kLittleOffMax || summary_.turns > 0) {
       return;
     }
     if (summary_.mode == LoadMode::kOpen) {

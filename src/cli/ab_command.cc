@@ -8,19 +8,6 @@
 namespace raftperf::cli {
 namespace {
 
-// Slices give the ratio, so the unsliced runs can be short unless their tail is judged.
-constexpr std::array kBesideSlices{std::pair("warmup", "1s"), std::pair("measure", "1s")};
-
-/// Whether --out holds runs of the length that release 0.4 gave to every comparison.
-bool resumes_long_runs(const Options& options) {
-  const auto rows = options.has_value("out") && !options.given("measure")
-                        ? sweep::read_rows_of(options.text("out"))
-                        : Error{};
-  return rows && !rows->empty() &&
-         rows->front().measure_s ==
-             std::chrono::duration<double>(options.duration("measure")).count();
-}
-
 /// Not what selects other servers, and no fault: a run with one is not compared.
 bool suits_two_builds(const OptionSpec& spec) {
   return (spec.is_of_many_runs() || spec.name == "progress") && spec.name != "executable" &&
@@ -77,15 +64,7 @@ class AbCommand final : public Command {
     }
     builds_.repeats = static_cast<std::uint64_t>(repeats_);
     const Place planning = front_.for_planning(place);
-    TRY_ASSIGN(auto plan, experiment::plan_two_builds(builds_, options, planning));
-    if (plan.has_slices && !p99_margin && !resumes_long_runs(options)) {
-      for (const auto& [name, value] : kBesideSlices) {
-        if (!options.given(name)) {
-          options.replace(name, value);
-        }
-      }
-      TRY_ASSIGN(plan, experiment::plan_two_builds(builds_, options, planning));
-    }
+    TRY_ASSIGN(const auto plan, experiment::plan_two_builds(builds_, options, planning));
     return front_.execute(plan, std::filesystem::path(out_of(options, "ab")).filename(), place);
   }
 

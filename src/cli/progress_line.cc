@@ -55,7 +55,7 @@ std::string piped_text(const run::Progress& progress) {
 
 }  // namespace
 
-std::string json_line(const run::Progress& progress) {
+std::string json_line(const run::Progress& progress, const std::string& name) {
   const auto ns = [](const std::optional<load::Duration>& latency) {
     return optional_json(latency ? std::optional(latency->count()) : std::nullopt);
   };
@@ -79,6 +79,9 @@ std::string json_line(const run::Progress& progress) {
                [&](std::string_view outcome, std::string_view reason, std::uint64_t count) {
                  line["failed_by"][std::string(outcome)][std::string(reason)] = count;
                });
+  if (!name.empty()) {
+    line["run"] = name;
+  }
   return json_text(line, -1);
 }
 
@@ -109,7 +112,7 @@ Result<void> ProgressLine::set_up(const Options& options) {
   return {};
 }
 
-void ProgressLine::show(const run::Progress& progress) {
+void ProgressLine::show(const run::Progress& progress, const std::string& name) {
   const std::lock_guard lock(mutex_);
   // A pager that is not scrolled, or Ctrl-S, must hold up no run: the next line says it all.
   if (!takes_a_line(stream_)) {
@@ -119,7 +122,7 @@ void ProgressLine::show(const run::Progress& progress) {
     draw(status_.empty() ? live_text(progress)
                          : status_ + "  " + report::offered_text(std::round(progress.qps)));
   } else {
-    say(stream_, "{}\n", style_ == Style::kJson ? json_line(progress) : piped_text(progress));
+    say(stream_, "{}\n", style_ == Style::kJson ? json_line(progress, name) : piped_text(progress));
   }
   std::fflush(stream_);
 }
@@ -180,13 +183,15 @@ run::SessionCallbacks ProgressLine::callbacks(const run::Plan& session, Runs run
   }
   if (style_ != Style::kOff &&
       (runs == Runs::kOne || style_ == Style::kLive || style_ == Style::kJson)) {
-    callbacks.progress = [this](const run::Progress& now) { show(now); };
+    const std::string name = runs == Runs::kMany && session.out ? session.out->filename() : "";
+    callbacks.progress = [this, name](const run::Progress& now) { show(now, name); };
   }
   if (metrics_) {
     metrics_->begin(session);
     callbacks.second = [this](const run::SecondReport& second) { metrics_->add(second); };
     callbacks.watch_lag = [this](const load::Histogram& lags) { metrics_->add_watch_lag(lags); };
-    callbacks.progress = [this, show = callbacks.progress](const run::Progress& now) {
+    callbacks.progress = [this, session, show = callbacks.progress](const run::Progress& now) {
+      metrics_->begin(session);  // Runs that take turns report alternately.
       metrics_->update(now);
       show(now);
     };

@@ -29,7 +29,7 @@ class ProgressLine {
   /// is a usage mistake.
   Result<void> set_up(const Options& options);
 
-  void show(const run::Progress& progress);
+  void show(const run::Progress& progress, const std::string& name);
   /// What a command with many runs is doing. A terminal has it in the live line. A log gets the
   /// first text of each `stage`, and then one a minute.
   void status(const std::string& stage, const std::string& text);

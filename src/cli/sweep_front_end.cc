@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "analysis/point.h"
 #include "analysis/scorecard.h"
@@ -37,6 +38,20 @@ using experiment::SweepRun;
 using Json = nlohmann::ordered_json;
 using Seconds = std::chrono::duration<double>;
 
+/// A run is comparable only with one of the same time, so its partner is measured again too.
+void add_partners(const std::vector<SweepRun>& runs, sweep::Progress& progress) {
+  std::set<std::size_t> all(progress.to_do.begin(), progress.to_do.end());
+  for (const std::size_t i : progress.to_do) {
+    const std::size_t partner = i ^ 1U;
+    const auto row = std::ranges::find(progress.done, runs[partner].planned.point.name(),
+                                       &analysis::SweepRow::folder);
+    if (row != progress.done.end() && !row->is_alarming()) {
+      all.insert(partner);
+    }
+  }
+  progress.to_do.assign(all.begin(), all.end());
+}
+
 /// What of the plan the folder already holds.
 Result<sweep::Progress> progress_in(const fs::path& folder, const experiment::SweepSchedule& plan,
                                     std::vector<analysis::SweepRow> rows) {
@@ -58,6 +73,9 @@ Result<sweep::Progress> progress_in(const fs::path& folder, const experiment::Sw
   if (!progress) {
     return Error{fmt::format("{}: {}; for a new sweep use another directory: --out results/mine",
                              folder.string(), progress.error())};
+  }
+  if (plan.pairs) {
+    add_partners(runs, *progress);
   }
   return progress;
 }
@@ -81,7 +99,7 @@ std::map<std::string, std::string> arguments_of(const std::vector<SweepRun>& run
 }
 
 bool is_repeated(const analysis::SweepRow& row) {
-  return row.rig == RigStatus::kInvalid && !row.is_violation();
+  return row.rig == RigStatus::kInvalid && !row.is_alarming();
 }
 
 void announce_repeats(std::FILE* stream, const fs::path& folder, const std::vector<SweepRun>& runs,
@@ -184,7 +202,7 @@ Json answer_and_margin(const std::vector<analysis::SweepRow>& rows, const analys
   Json json{{"answer", to_json(answer)}};
   add_to_answer(comparisons, json["answer"]);
   if (check) {
-    json["margin"] = to_json(*check, check_margin(comparisons, *check));
+    json["margin"] = to_json(*check, check_margin(rows, *check));
   }
   return json;
 }
@@ -289,8 +307,9 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
         fs::path(options_.text("hdr-out")).filename().string());
   }
   experiment::SweepRunner runner(context, folder, plan.time_per_system);
-  if (plan.has_slices) {
-    runner.use_slices();
+  if (plan.pairs) {
+    TRY(folder.set_baseline(plan.pairs->baseline));
+    runner.compare(*plan.pairs);
   }
   const SweepOutcome outcome = runner.measure(runs, progress.to_do);
   if (!outcome.cannot_go_on.empty()) {
@@ -308,8 +327,7 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
   }
   // A build that did not start has its own error, and an interrupted check has no outcome.
   if (margin_ && outcome.failed == 0 && !outcome.interrupted) {
-    own.push_back(report::margin_statement(
-        *margin_, check_margin(analysis::compare_values(folder.rows()), *margin_)));
+    own.push_back(report::margin_statement(*margin_, check_margin(folder.rows(), *margin_)));
   }
   const analysis::Target target = target_for(given, folder.rows());
   if (output == Output::kJson) {

@@ -66,6 +66,17 @@ void Monitor::set_calm_interval(std::chrono::milliseconds interval) {
   calm_interval_ = interval;
 }
 
+void Monitor::pause() {
+  const std::scoped_lock lock(mutex_);
+  watches_from_ = Clock::time_point::max();
+}
+
+void Monitor::resume() {
+  const std::scoped_lock lock(mutex_);
+  watches_from_ = Clock::now();
+  changed_.notify_all();
+}
+
 std::chrono::milliseconds Monitor::interval() const {
   const auto leader = static_cast<std::size_t>(published_.leader);
   const bool is_calm = leader < views_.size() && views_[leader].contact == Contact::kAnswers;
@@ -162,6 +173,7 @@ void Monitor::watch_node(std::size_t node, StatusProbe& probe) {
     do {
       due = std::max(previous + interval(), answered);
     } while (!stopping_ && changed_.wait_until(lock, due) == std::cv_status::no_timeout);
+    changed_.wait(lock, [this] { return stopping_ || watches_from_ <= Clock::now(); });
     if (stopping_) {
       return;
     }
@@ -192,6 +204,9 @@ void Monitor::note_contact(std::size_t node, Clock::time_point asked, const Node
 void Monitor::note(std::size_t node, Clock::time_point asked, const NodeView& fresh,
                    const std::string& problem) {
   const std::scoped_lock lock(mutex_);
+  if (asked < watches_from_) {
+    return;
+  }
   note_contact(node, asked, fresh, problem);
   NodeView& view = views_[node];
   view.contact = fresh.contact;

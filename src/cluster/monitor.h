@@ -58,6 +58,9 @@ class Monitor {
   /// A longer interval, for as long as the leader is known and responds. The loss of the leader is
   /// noticed that much later, but its successor is not.
   void set_calm_interval(std::chrono::milliseconds interval);
+  /// Between these two calls no node is asked, and a request that is under way is ignored.
+  void pause();
+  void resume();
 
   [[nodiscard]] LeaderView current_leader() const;
 
@@ -119,13 +122,15 @@ class Monitor {
 
   mutable std::mutex mutex_;
   mutable std::condition_variable changed_;
-  std::chrono::milliseconds calm_interval_{0};       // GUARDED_BY mutex_
-  bool stopping_ = false;                            // GUARDED_BY mutex_
-  Endpoints addresses_;                              // GUARDED_BY mutex_
-  std::vector<NodeView> views_;                      // GUARDED_BY mutex_
-  std::vector<Silence> silences_;                    // GUARDED_BY mutex_
-  LeaderView published_;                             // GUARDED_BY mutex_
-  ElectionCount changes_;                            // GUARDED_BY mutex_
+  std::chrono::milliseconds calm_interval_{0};  // GUARDED_BY mutex_
+  bool stopping_ = false;                       // GUARDED_BY mutex_
+  // Requests that were sent earlier are ignored. During a pause this is the end of time.
+  std::chrono::steady_clock::time_point watches_from_;  // GUARDED_BY mutex_
+  Endpoints addresses_;                                 // GUARDED_BY mutex_
+  std::vector<NodeView> views_;                         // GUARDED_BY mutex_
+  std::vector<Silence> silences_;                       // GUARDED_BY mutex_
+  LeaderView published_;                                // GUARDED_BY mutex_
+  ElectionCount changes_;                               // GUARDED_BY mutex_
   std::optional<LeaderView> last_leader_;            // GUARDED_BY mutex_; the latest that was one.
   std::function<void(const LeaderView&)> listener_;  // GUARDED_BY mutex_
   std::vector<std::thread> threads_;

@@ -32,6 +32,21 @@ ExitStatus status_of(Effect effect) {
   }
 }
 
+/// REQUIRES: the statements are sorted by effect.
+ExitStatus exit_status_of(const Statements& statements) {
+  // To `ab --margin`, a build that refuses or ignores requests is a regression, and has that
+  // status.
+  const auto other = std::ranges::find_if(statements, [](const Statement& each) {
+    return each.code != "stopped_serving" && each.code != "refused_requests" &&
+           each.code != "runs_invalid";
+  });
+  if (other != statements.end() && other->code == "worse_than_margin" &&
+      statements.front().effect == Effect::kFailure) {
+    return kSlow;
+  }
+  return statements.empty() ? kDone : status_of(statements.front().effect);
+}
+
 /// Below INVALID the table's order alone decides, so that a cause precedes its symptoms.
 std::pair<Effect, std::ptrdiff_t> advice_rank(const Statement& statement) {
   const Definition* known = find_definition(statement.code);
@@ -66,7 +81,7 @@ Statement statement(std::string_view code, std::string text) {
 Conclusion conclusion_of(Statements statements, std::string_view result) {
   std::ranges::stable_sort(statements, {}, &Statement::effect);
   Conclusion conclusion{.advice = advice_of(statements)};
-  conclusion.status = statements.empty() ? kDone : status_of(statements.front().effect);
+  conclusion.status = exit_status_of(statements);
   std::erase_if(statements, [](const Statement& each) { return each.text.empty(); });
   for (auto first = statements.begin(); first != statements.end();) {
     const auto end = std::find_if(first, statements.end(), [&first](const Statement& each) {

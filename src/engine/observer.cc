@@ -27,7 +27,7 @@ std::vector<load::LatencyRecorder*> recorders_of(const std::vector<load::Worker*
 }  // namespace
 
 Observer::Observer(std::vector<load::Worker*> workers, load::Window window, TimePoint start,
-                   const Signals& signals, ObserverCallbacks callbacks)
+                   const Signals& signals, ObserverCallbacks callbacks, TurnGate* gate)
     : workers_(std::move(workers)),
       window_(window),
       start_(start),
@@ -38,6 +38,7 @@ Observer::Observer(std::vector<load::Worker*> workers, load::Window window, Time
       idle_(kProgressEvery),
       next_second_(workers_.front()->recorder().completions_first()),
       progress_at_(start + kProgressEvery),
+      gate_(gate),
       thread_([this] { run(); }) {}
 
 Observer::~Observer() {
@@ -55,7 +56,7 @@ void Observer::run() {
     const TimePoint next = start_ + load::sample_offset(i);
     std::this_thread::sleep_until(next);
     const TimePoint now = clock.now();
-    if (now - next > kSampleLate) {
+    if (skip_rest() || now - next > kSampleLate) {
       continue;  // this process did not run: one sample for all that time, not many
     }
     sample(now);
@@ -64,6 +65,21 @@ void Observer::run() {
       report_progress(now);
     }
   }
+}
+
+bool Observer::skip_rest() {
+  if (gate_ == nullptr) {
+    return false;
+  }
+  auto opening = gate_->await_opening(0, Duration{0});
+  while (!opening) {
+    callbacks_.waiting(std::nullopt);
+    opening = gate_->await_opening(0, kProgressEvery);
+  }
+  const Duration rest = opening->rested - std::exchange(rested_, opening->rested);
+  start_ += rest;
+  progress_at_ += rest;
+  return rest > Duration{0};
 }
 
 void Observer::sample(TimePoint now) {
@@ -181,6 +197,7 @@ void Observer::report_second(const load::Interval& interval) {
 load::SummaryBuilder Observer::finish() {
   ending_ = true;
   thread_.join();
+  skip_rest();
   // The thread may not have run in the last moments, so nothing here depends on its samples.
   const Duration end = MonotonicClock().now() - start_;
   report_window(end);

@@ -11,6 +11,7 @@
 
 #include "engine/progress.h"
 #include "engine/signals.h"
+#include "engine/turn_gate.h"
 #include "load/summary.h"
 
 namespace raftperf::run {
@@ -34,7 +35,7 @@ struct ObserverCallbacks {
 class Observer {
  public:
   Observer(std::vector<load::Worker*> workers, load::Window window, load::TimePoint start,
-           const Signals& signals, ObserverCallbacks callbacks);
+           const Signals& signals, ObserverCallbacks callbacks, TurnGate* gate = nullptr);
   ~Observer();
   Observer(const Observer&) = delete;
   Observer& operator=(const Observer&) = delete;
@@ -50,6 +51,8 @@ class Observer {
   };
 
   void run();
+  /// Blocks while the run rests, and then moves the start by that rest. False if there was none.
+  bool skip_rest();
   void sample(load::TimePoint now);
   void report_window(load::Duration offset);
   void report_progress(load::TimePoint now);
@@ -77,6 +80,8 @@ class Observer {
   Progress latest_;  ///< What emitted seconds say.
   std::uint64_t progress_completed_ = 0;
   std::uint64_t progress_latency_ns_ = 0;
+  TurnGate* gate_;  ///< Null for an uninterrupted run.
+  load::Duration rested_{0};
   std::atomic<bool> ending_{false};
   std::thread thread_;
 };

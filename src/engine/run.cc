@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "engine/execution.h"
 #include "engine/worker_thread.h"
 #include "load/history.h"
 #include "load/last_values.h"
@@ -127,38 +128,64 @@ Result<Threads> connect_workers(RunPlan plan, const Timing& timing,
 
 }  // namespace
 
-Result<RunResult> execute(const RunPlan& plan, const drivers::DriverFactory& factory,
-                          const Signals& signals, const ObserverCallbacks& callbacks) {
+Result<void> Execution::connect(const RunPlan& plan, const drivers::DriverFactory& factory) {
   TRY(check(plan));
-  TRY_ASSIGN(const Timing timing, timing_of(plan.mode, plan.schedule));
-  TRY_ASSIGN(const Threads threads, connect_workers(plan, timing, factory, signals));
+  TRY_ASSIGN(timing_, timing_of(plan.mode, plan.schedule));
+  TRY_ASSIGN(threads_, connect_workers(plan, timing_, factory, signals_));
+  return {};
+}
+
+void Execution::start(load::TimePoint start, const ObserverCallbacks& callbacks, TurnGate* gate) {
   std::vector<load::Worker*> workers;
-  for (const auto& thread : threads) {
+  workers.reserve(threads_.size());
+  for (const auto& thread : threads_) {
     workers.push_back(&thread->worker());
   }
-  MonotonicClock clock;
-  const load::TimePoint start =
-      callbacks.agree_on_start ? callbacks.agree_on_start() : clock.now() + kStartLead;
-  const auto start_utc = std::chrono::system_clock::now() + (start - clock.now());
-  Observer observer(workers, timing.window, start, signals, callbacks);
-  for (const auto& thread : threads) {
-    thread->start(start);
+  start_ = start;
+  start_utc_ = std::chrono::system_clock::now() + (start - MonotonicClock().now());
+  observer_ = std::make_unique<Observer>(workers, timing_.window, start, signals_, callbacks, gate);
+  for (const auto& thread : threads_) {
+    thread->start(start, gate);
   }
-  for (const auto& thread : threads) {
+}
+
+load::Duration Execution::mean_latency() const {
+  std::uint64_t completed = 0;
+  std::uint64_t latency_ns = 0;
+  for (const auto& thread : threads_) {
+    completed += thread->worker().completed();
+    latency_ns += thread->worker().latency_sum_ns();
+  }
+  return load::Duration{latency_ns / std::max<std::uint64_t>(1, completed)};
+}
+
+RunResult Execution::finish() {
+  for (const auto& thread : threads_) {
     thread->join();
   }
-  load::SummaryBuilder seconds = observer.finish();
+  load::SummaryBuilder seconds = observer_->finish();
   std::vector<WorkerReport> reports;
-  for (const auto& thread : threads) {
+  reports.reserve(threads_.size());
+  for (const auto& thread : threads_) {
     reports.push_back(std::move(thread->report()));
   }
-  RunResult result = sum_up(std::move(seconds), std::move(reports), start);
-  result.summary.in_flight = observer.in_flight();
-  result.summary.interrupted = signals.stopping();
+  RunResult result = sum_up(std::move(seconds), std::move(reports), start_);
+  result.summary.in_flight = observer_->in_flight();
+  result.summary.interrupted = signals_.stopping();
   result.window_start_utc =
-      start_utc +
-      std::chrono::duration_cast<std::chrono::system_clock::duration>(timing.window.start);
+      start_utc_ +
+      std::chrono::duration_cast<std::chrono::system_clock::duration>(timing_.window.start);
   return result;
+}
+
+Result<RunResult> execute(const RunPlan& plan, const drivers::DriverFactory& factory,
+                          const Signals& signals, const ObserverCallbacks& callbacks) {
+  Execution execution(signals);
+  TRY(execution.connect(plan, factory));
+  execution.start(
+      callbacks.agree_on_start ? callbacks.agree_on_start() : MonotonicClock().now() + kStartLead,
+      callbacks, nullptr);
+  return execution.finish();
 }
 
 }  // namespace raftperf::run

@@ -14,6 +14,10 @@ namespace raftperf::run {
 /// Word from the outside to all workers; written by anyone, read once a turn.
 class Signals {
  public:
+  Signals() = default;
+  /// Stops together with `shared`, which must outlive it, but has its own leader and members.
+  explicit Signals(Signals* shared) noexcept : stop_(shared->stop_) {}
+
   /// Nothing more is scheduled; answers are still awaited.
   void stop() noexcept { stop_.store(1, std::memory_order_relaxed); }
   /// Nothing is awaited any more.
@@ -51,7 +55,8 @@ class Signals {
  private:
   [[nodiscard]] int level() const noexcept { return stop_.load(std::memory_order_relaxed); }
 
-  std::atomic<int> stop_{0};
+  std::atomic<int> own_stop_{0};
+  std::atomic<int>& stop_ = own_stop_;
   std::atomic<std::uint64_t> leader_{0};
   std::atomic<std::uint64_t> member_changes_{0};
   mutable std::mutex mutex_;

@@ -5,6 +5,7 @@
 #include <sched.h>
 
 #include <algorithm>
+#include <limits>
 
 #include "engine/thread_times.h"
 #include "engine/turn.h"
@@ -44,7 +45,8 @@ WorkerThread::~WorkerThread() {
 
 Result<void> WorkerThread::connected() { return connected_.get_future().get(); }
 
-void WorkerThread::start(load::TimePoint start) {
+void WorkerThread::start(load::TimePoint start, TurnGate* gate) {
+  gate_ = gate;
   start_given_ = true;
   start_.set_value(start);
 }
@@ -83,7 +85,13 @@ void WorkerThread::run(const drivers::DriverFactory& factory) {
     pin(*options_.cpu);
   }
   worker_->start(*start);
+  if (gate_ != nullptr) {
+    await_opening(**driver);
+  }
   loop(**driver, in_window);
+  if (gate_ != nullptr) {
+    gate_->leave();
+  }
   report_.transport = (*driver)->transport();
   report_.refusal = sink.refusal();
   report_.totals = worker_->totals();
@@ -118,11 +126,41 @@ void WorkerThread::loop(drivers::Driver& driver, ThreadStopwatch& in_window) {
     }
     const int descriptor =
         worker_->answers_may_wait() ? Pacer::kNothingWakes : driver.wait_descriptor();
-    waited = pacer.wait(next, descriptor, clock_);
+    if (gate_ == nullptr || clock_.now() < opening_.end) [[likely]] {
+      waited = pacer.wait(std::min(next, opening_.end), descriptor, clock_);
+    } else {
+      waited = end_turn(driver) ? load::Duration{0} : pacer.wait(next, descriptor, clock_);
+    }
   }
   in_window.switch_to(false);
   report_.cpu_time = thread_cpu_time() - cpu_start;
   report_.pace = pacer.describe();
+}
+
+bool WorkerThread::end_turn(drivers::Driver& driver) {
+  worker_->limit_operations(0);
+  if (worker_->table().size() > 0 || opening_.is_final()) {
+    return false;
+  }
+  gate_->rest();
+  await_opening(driver);
+  return true;
+}
+
+void WorkerThread::await_opening(drivers::Driver& driver) {
+  // A client library sends its keep-alives only when it is polled.
+  constexpr load::Duration kPollEvery = std::chrono::milliseconds{100};
+  auto next = gate_->await_opening(opening_.number, kPollEvery);
+  while (!next) {
+    driver.poll();
+    next = gate_->await_opening(opening_.number, kPollEvery);
+  }
+  worker_->resume(next->start, next->rested - opening_.rested);
+  worker_->limit_operations(std::numeric_limits<std::uint64_t>::max());
+  opening_ = *next;
+  if (opening_.is_final()) {
+    worker_->stop(opening_.start);
+  }
 }
 
 void WorkerThread::follow_members(drivers::Driver& driver) {

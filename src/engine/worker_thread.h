@@ -14,6 +14,7 @@
 #include "engine/run_result.h"
 #include "engine/signals.h"
 #include "engine/thread_times.h"
+#include "engine/turn_gate.h"
 #include "load/worker.h"
 
 namespace raftperf::run {
@@ -38,8 +39,8 @@ class WorkerThread {
 
   /// Blocks until the driver is connected, or says why it is not.
   Result<void> connected();
-  /// Lets a connected worker begin. Once.
-  void start(load::TimePoint start);
+  /// Lets a connected worker begin. Once. With a `gate`, which is open, it loads in turns.
+  void start(load::TimePoint start, TurnGate* gate = nullptr);
   void join();
 
   /// Valid after `join`, and in part between `connected` and `start`.
@@ -52,6 +53,10 @@ class WorkerThread {
   void loop(drivers::Driver& driver, ThreadStopwatch& in_window);
   void obey_signals(load::TimePoint now, std::uint64_t& leader_word, bool& stopped);
   void follow_members(drivers::Driver& driver);
+  /// Stops the admission of operations, and rests at the gate after their last reply.
+  /// Returns whether it rested.
+  bool end_turn(drivers::Driver& driver);
+  void await_opening(drivers::Driver& driver);
 
   WorkerThreadOptions options_;
   MonotonicClock clock_;
@@ -61,6 +66,8 @@ class WorkerThread {
   std::promise<Result<void>> connected_;
   std::promise<std::optional<load::TimePoint>> start_;
   bool start_given_ = false;
+  TurnGate* gate_ = nullptr;  ///< Set before `start_`.
+  TurnGate::Opening opening_;
   std::thread thread_;
 };
 

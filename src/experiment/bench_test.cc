@@ -281,7 +281,7 @@ TEST_F(Bench, RepeatsATrialWithAnElectionAfterAThaw) {
   bool is_first = true;
   measurer_.change = [&](const run::Plan& /*plan*/, run::SessionResult& result) {
     result.record.cluster.leader_changes =
-        measurer_.thaws() && std::exchange(is_first, false) ? 1 : 0;
+        measurer_.thaws() && !measurer_.is_in_turns() && std::exchange(is_first, false) ? 1 : 0;
   };
   ASSERT_EQ(bench({"libraft", describe("mine")}), kDone) << notices_;
   EXPECT_TRUE(notices_.ends_with(": an election followed the freeze; repeating the trial\n"));
@@ -289,18 +289,14 @@ TEST_F(Bench, RepeatsATrialWithAnElectionAfterAThaw) {
 }
 
 TEST_F(Bench, NeverAgainFreezesASystemThatDidNotResume) {
-  int crowded_before = 0;
   measurer_.change = [&](const run::Plan& plan, run::SessionResult& result) {
-    // It idles beside the other's peaks, but beside no trial whose latency counts.
-    if (std::exchange(crowded_before, measurer_.crowded_runs) < measurer_.crowded_runs) {
-      EXPECT_EQ(plan.load.mode, load::LoadMode::kClosed);
-    }
     if (plan.system == "mine" && measurer_.thaws()) {
-      result.error = {run::SessionFailure::kCluster, "no stable leader"};
+      SimulatedMeasurer::fail(result.record, "stopped_serving");
     }
   };
-  ASSERT_EQ(bench({"libraft", describe("mine")}), kDone) << notices_;
-  EXPECT_EQ(notices_, "mine: no stable leader; trying again\n");
+  bench({"libraft", describe("mine")});
+  EXPECT_EQ(notices_, "mine: planted; continuing on a new cluster\n");
+  EXPECT_EQ(conclusion_of(analysis::answer(results_.rows()).statements).status, kOverloaded);
   EXPECT_EQ(measurer_.clusters, 3);
   expect_capacity_of("mine");
 }

@@ -6,7 +6,7 @@
 #include <map>
 #include <numbers>
 
-#include "analysis/in_flight_demand.h"
+#include "experiment/client_choice.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -18,6 +18,7 @@ using analysis::Trial;
 constexpr double kOperationsMin = 150;  // A run needs 100; Poisson arrivals scatter.
 constexpr double kStepUp = 1.6;
 constexpr double kStepDown = 0.5;
+constexpr double kGuessShareMin = 0.05;
 // In a shorter peak, one snapshot more or less would decide the throughput.
 constexpr double kPeakMinS = 1;
 constexpr std::size_t kUndecidedMax = 3;
@@ -129,8 +130,10 @@ bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
            std::ranges::count(rows.last(kUndecidedMax), to_string(Purpose::kLimited),
                               &SweepRow::trial) == 0 &&
            analysis::decided_trials(rows.last(kUndecidedMax), options.target).empty() &&
-           // Peaks follow each other and are few, so a short disturbance must not end the search.
-           std::ranges::none_of(rows.last(kUndecidedMax), analysis::is_closed_peak)));
+           // Closed loops follow each other and are few, so a short disturbance must not end the
+           // search.
+           std::ranges::none_of(rows.last(kUndecidedMax),
+                                [](const SweepRow& row) { return !row.offered_per_s; })));
 }
 
 std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,
@@ -155,7 +158,13 @@ std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,
   if (std::ranges::any_of(trials, &Trial::passed) || lowest->rate_per_s <= lowest_rate(options)) {
     return std::nullopt;
   }
-  return request(Purpose::kBracket, std::min(lowest->rate_per_s, most) * kStepDown, options);
+  // Without passes the edge is only a guess, which is worth two long steps.
+  const double step = options.has_passes ? kStepDown : kStepDown * kStepDown;
+  const double rate = std::min(lowest->rate_per_s, most) * step;
+  if (!options.has_passes && rate < kGuessShareMin * std::min(trials.front().rate_per_s, most)) {
+    return std::nullopt;
+  }
+  return request(Purpose::kBracket, rate, options);
 }
 
 std::optional<TrialRequest> peak_trial(std::uint64_t round, std::span<const SweepRow> rows,
@@ -164,18 +173,24 @@ std::optional<TrialRequest> peak_trial(std::uint64_t round, std::span<const Swee
   if (trials.empty() || meets_ceiling(trials, options)) {
     return std::nullopt;
   }
-  const Trial& most = *std::ranges::max_element(trials, {}, &Trial::achieved_per_s);
-  // Only by the trials that placed the ladder, so that all rounds have the same clients.
-  const auto placing = rows.first(static_cast<std::size_t>(
-      std::ranges::find_if(rows, analysis::is_closed_peak) - rows.begin()));
-  const double needed = std::ceil(
-      analysis::rounded_rate(std::max(1.0, analysis::InFlightDemand(placing, options.target)
-                                               .saturating_clients(most.achieved_per_s()))));
-  const auto clients = static_cast<std::uint64_t>(needed);
   return TrialRequest{.purpose = Purpose::kPeak,
                       .measure_s = std::max(options.short_s, kPeakMinS),
                       .round = round,
-                      .clients = std::min(clients, most.row->max_inflight.value_or(clients))};
+                      .clients = choose_clients(rows, options).best};
+}
+
+std::optional<TrialRequest> clients_trial(std::span<const SweepRow> rows,
+                                          const SearchOptions& options) {
+  const auto next =
+      peak_trial(1, rows, options) ? choose_clients(rows, options).to_try : std::nullopt;
+  if (!next) {
+    return std::nullopt;
+  }
+  const auto earlier = std::ranges::count(rows, to_string(Purpose::kClients), &SweepRow::trial);
+  return TrialRequest{.purpose = Purpose::kClients,
+                      .measure_s = options.short_s,
+                      .round = static_cast<std::uint64_t>(earlier) + 1,
+                      .clients = *next};
 }
 
 std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const SweepRow> rows,

@@ -22,6 +22,7 @@ struct SearchOptions {
   /// Where a trial costs more the higher its rate, the search climbs from this rate only until one
   /// fails. 0: it begins with an overload.
   double first_per_s = 0;
+  std::uint64_t clients_min = 1;  ///< No peak has fewer clients.
 };
 
 struct TrialRequest {
@@ -30,8 +31,8 @@ struct TrialRequest {
   double measure_s = 0;
   bool with_baseline = false;  ///< Offer the same load to the no-op server first.
   std::uint64_t pass = 0;
-  std::uint64_t round = 0;    ///< Of a peak or a reference trial, from 1.
-  std::uint64_t clients = 0;  ///< Of a peak.
+  std::uint64_t round = 0;    ///< Counts peaks, references and trials of clients, from 1.
+  std::uint64_t clients = 0;  ///< Of a closed loop; 0: as the options say.
 };
 
 /// The lowest rate at which a short trial has enough operations to be judged.
@@ -45,6 +46,11 @@ bool is_hopeless(std::span<const analysis::SweepRow> rows, const SearchOptions& 
 /// The next trial that places the ladder: up to saturation, then down to a rate that passes. None
 /// once it is placed.
 std::optional<TrialRequest> placing_trial(std::span<const analysis::SweepRow> rows,
+                                          const SearchOptions& options);
+
+/// The next trial that chooses the clients of the peaks; none once they are chosen.
+/// REQUIRES: the ladder is placed.
+std::optional<TrialRequest> clients_trial(std::span<const analysis::SweepRow> rows,
                                           const SearchOptions& options);
 
 /// The closed loop of one round, for the maximum throughput. None if the system keeps up with the

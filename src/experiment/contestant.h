@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "experiment/capacity_search.h"
-#include "experiment/slices.h"
+#include "measure/measurer.h"
 #include "workload/time.h"
 
 namespace raftperf::experiment {
@@ -41,10 +41,12 @@ class Contestant {
   /// Takes the cluster off the CPUs until the next trial, if it `can_wait`.
   virtual void wait() = 0;
 
-  /// Hands over the last trial, if it is a peak that can be repeated in slices.
-  virtual std::optional<Unsliced> take_unsliced() = 0;
-  /// `took` is its part of their time. The cluster is no longer frozen.
-  virtual void keep_slices(const Result<SliceOutcome>& outcome, load::Duration took) = 0;
+  /// Whether its peaks can alternate with those of others in short turns.
+  [[nodiscard]] virtual bool takes_short_turns() const = 0;
+  /// The first half of `measure` for such a peak. None if it has ended instead.
+  virtual std::optional<run::TurnPlan> begin_turns(const TrialRequest& peak) = 0;
+  /// The second half. `took` is its part of the round's time.
+  virtual void end_turns(const run::SessionResult& result, load::Duration took) = 0;
 
   virtual void stop_cluster() = 0;
 };

@@ -66,6 +66,17 @@ struct Context {
     listener.run_ended();
     return result;
   }
+
+  /// The same for runs that take short turns.
+  [[nodiscard]] std::vector<run::SessionResult> measure_in_turns(
+      std::vector<run::TurnPlan> plans) const {
+    for (run::TurnPlan& each : plans) {
+      each.callbacks = listener.run_started(each.plan);
+    }
+    std::vector<run::SessionResult> results = measurer.measure_in_turns(plans);
+    listener.run_ended();
+    return results;
+  }
 };
 
 }  // namespace raftperf::experiment

@@ -52,8 +52,9 @@ class ModelContestant final : public Contestant {
   [[nodiscard]] bool can_wait() const override { return true; }
   [[nodiscard]] bool can_stay() const override { return true; }
   void wait() override {}
-  std::optional<Unsliced> take_unsliced() override { return std::nullopt; }
-  void keep_slices(const Result<SliceOutcome>& /*outcome*/, load::Duration /*took*/) override {}
+  [[nodiscard]] bool takes_short_turns() const override { return false; }
+  std::optional<run::TurnPlan> begin_turns(const TrialRequest& /*peak*/) override { return {}; }
+  void end_turns(const run::SessionResult& /*result*/, load::Duration /*took*/) override {}
   void stop_cluster() override {}
 
   void measure(const TrialRequest& trial) override {
@@ -135,6 +136,7 @@ class ModelContestant final : public Contestant {
     row.trial = to_string(trial.purpose);
     row.pass = trial.pass;
     row.repeat = trial.round;
+    row.outstanding = trial.clients;
     store_target(options_.target, row);
     return row;
   }

@@ -10,10 +10,11 @@
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "experiment/in_flight_limit.h"
-#include "experiment/slices.h"
 #include "experiment/systems.h"
 #include "kubernetes/plan/plan_model.h"
 #include "kubernetes/plan/plan_objects.h"
+#include "measure/frozen_nodes.h"
+#include "measure/measurer.h"
 #include "measure/warm_up.h"
 #include "plan/load_request.h"
 
@@ -67,8 +68,7 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
     name = fmt::format("-open-{:.10g}", trial.rate_per_s);
   }
   if (trial.clients > 0) {
-    request.clients =
-        std::max(trial.clients, options.count(options.given("threads") ? "threads" : "workers"));
+    request.clients = trial.clients;
   }
   auto repeat = static_cast<std::uint64_t>(
       1 + std::ranges::count_if(earlier, [&trial](const analysis::SweepRow& row) {
@@ -152,6 +152,7 @@ Result<void> plan_turns(SearchPlan& plan, const Place& place) {
   // A fleet has room for one cluster, and an emulated network too.
   plan.stays = !first.session.starts_nodes || is_own_here(first.session);
   plan.takes_turns = !first.session.starts_nodes || survives_freeze(first.session);
+  plan.takes_short_turns = can_take_short_turns(first.session);
   return {};
 }
 
@@ -167,6 +168,7 @@ Result<SearchPlan> plan_search(const std::string& system, const Options& options
   const load::Duration window =
       options.given("measure") ? options.duration("measure") : std::max(share, 1s);
   plan.search.short_s = Seconds(window).count();
+  plan.search.clients_min = options.count(options.given("threads") ? "threads" : "workers");
   TRY(run::is_kubernetes(options) ? plan_in_nodes(plan) : Result<void>());
   TrialRequest trial{.measure_s = plan.search.short_s};
   TRY_ASSIGN(const auto closed, plan.run_of(trial, ClusterState::kCold, {}, place));

@@ -40,6 +40,7 @@ struct SearchPlan {
   bool stays = false;
   /// It can also be frozen meanwhile, unless raftperf did not start it, and go on as it was.
   bool takes_turns = false;
+  bool takes_short_turns = false;  ///< By `run::can_take_short_turns`, for its closed loops.
 
   /// `earlier` are the system's rows so far. The error is a usage mistake.
   [[nodiscard]] Result<SweepRun> run_of(const TrialRequest& trial, ClusterState state,

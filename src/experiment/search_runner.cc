@@ -10,6 +10,7 @@
 #include "analysis/capacity.h"
 #include "analysis/findings.h"
 #include "conclude/statements.h"
+#include "experiment/inspection.h"
 #include "experiment/tournament.h"
 #include "load/steady_state.h"
 
@@ -73,35 +74,31 @@ void SearchRunner::wait() {
     return;
   }
   context_.measurer.select(cluster_);
-  if (const auto frozen = context_.measurer.freeze(); !frozen) {
-    context_.listener.notice(
-        fmt::format("{}: cannot freeze the cluster: {}; continuing on a new one", plan_.system,
-                    frozen.error()));
-    stop_cluster();
-    can_wait_ = false;
-  }
+  context_.measurer.freeze();
 }
 
-void SearchRunner::keep_slices(const Result<SliceOutcome>& outcome, load::Duration took) {
-  left_ -= took;
-  if (!outcome) {
-    stop_cluster();
-    return fail("search_unfinished", outcome.error());
-  }
-  is_frozen_ = false;
-  rows_.back() = outcome->row;
-  if (outcome->alarm && outcome->alarm->is_violation()) {
-    fail("safety_violated", "safety violated: " + outcome->alarm->safety_detail);
-  } else if (!outcome->problem.empty()) {
-    context_.listener.notice(fmt::format("{}: {}; continuing on a new cluster, without slices",
-                                         plan_.system, outcome->problem));
-    slices_work_ = false;
-    stop_cluster();
+std::optional<run::TurnPlan> SearchRunner::begin_turns(const TrialRequest& peak) {
+  return prepare(peak) ? std::optional(run::TurnPlan{cluster_, run_.session}) : std::nullopt;
+}
+
+void SearchRunner::end_turns(const run::SessionResult& result, load::Duration took) {
+  if (const auto done = complete(result, took); !done) {
+    fail("no_cluster", done.error());
   }
 }
 
 void SearchRunner::stop_cluster() {
-  unsliced_.reset();
+  context_.measurer.select(cluster_);
+  // After a violation the cluster is still up, and its row already has any exit.
+  const bool may_have_news = has_nodes_ && !rows_.empty() && !rows_.back().is_alarming();
+  if (const auto done = may_have_news ? inspect_after(run_, context_, folder_) : Result<void>();
+      !done) {
+    fail("search_unfinished", done.error());
+  }
+  release_cluster();
+}
+
+void SearchRunner::release_cluster() {
   context_.measurer.select(cluster_);
   context_.measurer.release();
   has_nodes_ = is_frozen_ = false;
@@ -153,42 +150,60 @@ void SearchRunner::measure(const TrialRequest& trial) {
 }
 
 Result<bool> SearchRunner::attempt(const TrialRequest& trial) {
+  if (!prepare(trial)) {
+    return true;
+  }
+  const auto start = context_.now();
+  context_.measurer.select(cluster_);
+  const run::SessionResult result = context_.measure(run_.session);
+  const load::Duration took = context_.now() - start;
+  if (state_ == ClusterState::kWarm) {
+    overhead_ += took - seconds(trial.measure_s);
+    ++warm_trials_;
+  }
+  const bool has_failed = result.error || conclude::is_alarming(result.record);
+  if (thaws_ && !has_failed && result.record.cluster.leader_changes > 0 &&
+      !context_.signals.stopping()) {
+    left_ -= took;
+    return false;
+  }
+  TRY(complete(result, took));
+  return true;
+}
+
+bool SearchRunner::prepare(const TrialRequest& trial) {
   auto run = plan_.run_of(trial, state_, rows_, context_.place);
   const auto out = run ? folder_.make_room(run->planned.point.name()) : Error{run.error()};
   if (!out) {
     fail("search_unfinished", out.error());
-    return true;
+    return false;
   }
-  run::Plan& session = run->session;
-  session.out = *out;
-  const bool is_cold = state_ == ClusterState::kCold;
-  if (!session.reuses_nodes && has_nodes_) {
+  run->session.out = *out;
+  if (!run->session.reuses_nodes && has_nodes_) {
+    const ClusterState state = state_;
     stop_cluster();
+    state_ = state;
   }
-  const bool thaws = std::exchange(is_frozen_, false);
-  if (is_cold || thaws || rows_.back().load != LoadStatus::kCarried) {
-    session.idle_p50 = idle_p50_;  // The session waits until the cluster has drained.
+  thaws_ = std::exchange(is_frozen_, false);
+  if (state_ == ClusterState::kCold || thaws_ || rows_.back().load != LoadStatus::kCarried) {
+    run->session.idle_p50 = idle_p50_;  // The session waits until the cluster has drained.
   }
-  unsliced_.reset();
-  const auto start = context_.now();
-  context_.measurer.select(cluster_);
-  const run::SessionResult result = context_.measure(session);
-  const load::Duration took = context_.now() - start;
+  trial_ = trial;
+  run_ = *std::move(run);
+  return true;
+}
+
+Result<void> SearchRunner::complete(const run::SessionResult& result, load::Duration took) {
+  const run::Plan& session = run_.session;
   left_ -= took;
-  if (!is_cold) {
-    overhead_ += took - seconds(trial.measure_s);
-    ++warm_trials_;
+  if (thaws_ && (result.error || conclude::is_alarming(result.record))) {
+    can_wait_ = false;  // The freeze may have been the cause.
   }
   has_nodes_ = session.starts_nodes && session.reuses_nodes && !result.error;
-  can_wait_ = can_wait_ && !(thaws && result.error);
   if (context_.signals.stopping() && !conclude::is_alarming(result.record)) {
     ending_ = interruption();
   } else if (!result.error) {
-    if (thaws && result.record.cluster.leader_changes > 0 &&
-        !conclude::is_alarming(result.record)) {
-      return false;
-    }
-    keep(*run, trial, result);
+    keep(run_, trial_, result);
   } else if (result.error->kind == run::SessionFailure::kUsage) {
     fail("search_unfinished", result.error->message);
   } else if (result.error->kind == run::SessionFailure::kRefused || !session.starts_nodes) {
@@ -197,7 +212,7 @@ Result<bool> SearchRunner::attempt(const TrialRequest& trial) {
   } else {
     return Error{result.error->message};
   }
-  return true;
+  return {};
 }
 
 void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
@@ -245,12 +260,13 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
     fail("search_unfinished", fmt::format("{}; {}", load::words_of(quota->code), quota->remedy));
   } else if (const auto* denied = finding(record, conclude::InSearch::kEndsSystem)) {
     fail("no_cluster", fmt::format("{}; {}", load::words_of(denied->code), denied->remedy));
+  } else if (std::ranges::count_if(rows_, &analysis::SweepRow::is_alarming) >= kFailedClustersMax) {
+    fail("search_unfinished", fmt::format("it failed {} times", kFailedClustersMax));
+    release_cluster();
   } else if (const std::string why = wear(run.session, record); !why.empty()) {
     context_.listener.notice(fmt::format("{}: {}; continuing on a new cluster", plan_.system, why));
-    stop_cluster();
+    release_cluster();
     headroom_ = context_.headroom();
-  } else if (analysis::is_closed_peak(*row) && slices_work_ && can_slice(run.session)) {
-    unsliced_ = {.cluster = cluster_, .plan = run.session, .record = record, .row = *row};
   }
 }
 
@@ -261,7 +277,7 @@ std::string SearchRunner::wear(const run::Plan& session, const record::RunRecord
   if (const analysis::SweepRow& row = rows_.back();
       (row.rig_reasons.any_means(conclude::InSearch::kReplacesCluster) ||
        row.findings.any_means(conclude::InSearch::kReplacesCluster))) {
-    return "a node is down";
+    return row.failure.empty() ? "a node is down" : row.failure;
   }
   if (const auto& idle = record.cluster.idle_p50_ns;
       idle && !record::is_idle(*idle, idle_p50_.count())) {

@@ -23,7 +23,7 @@ class SearchRunner final : public Contestant {
   /// `cluster`.
   SearchRunner(const SearchPlan& plan, const Context& context, sweep::SweepFolder& folder,
                std::size_t cluster = 0);
-  ~SearchRunner() override { stop_cluster(); }
+  ~SearchRunner() override { release_cluster(); }
   SearchRunner(const SearchRunner&) = delete;
   SearchRunner& operator=(const SearchRunner&) = delete;
 
@@ -41,8 +41,9 @@ class SearchRunner final : public Contestant {
   [[nodiscard]] bool can_stay() const override { return plan_.stays; }
   [[nodiscard]] bool can_wait() const override { return can_wait_; }
   void wait() override;
-  std::optional<Unsliced> take_unsliced() override { return std::exchange(unsliced_, {}); }
-  void keep_slices(const Result<SliceOutcome>& outcome, load::Duration took) override;
+  [[nodiscard]] bool takes_short_turns() const override { return plan_.takes_short_turns; }
+  std::optional<run::TurnPlan> begin_turns(const TrialRequest& peak) override;
+  void end_turns(const run::SessionResult& result, load::Duration took) override;
   void stop_cluster() override;
 
   /// Why the search ended early, if it did; beside the findings of its rows.
@@ -54,6 +55,11 @@ class SearchRunner final : public Contestant {
  private:
   /// False: it must be repeated. The error says why the cluster could not be measured.
   Result<bool> attempt(const TrialRequest& trial);
+  /// Sets `trial_` and `run_`. False: the search has ended instead.
+  bool prepare(const TrialRequest& trial);
+  /// Takes the result of `run_`. The error says why the cluster could not be measured.
+  Result<void> complete(const run::SessionResult& result, load::Duration took);
+  void release_cluster();
   void keep(const SweepRun& run, const TrialRequest& trial, const run::SessionResult& result);
   /// Why the cluster is no longer fit for further trials; empty if it is.
   [[nodiscard]] std::string wear(const run::Plan& session, const record::RunRecord& record) const;
@@ -67,8 +73,9 @@ class SearchRunner final : public Contestant {
   load::Duration overhead_{0};  ///< Of all trials on a warm cluster, beyond their windows.
   int warm_trials_ = 0;
   bool can_wait_ = plan_.takes_turns;
-  bool slices_work_ = true;
-  std::optional<Unsliced> unsliced_;
+  TrialRequest trial_;  ///< The latest, and its run.
+  SweepRun run_;
+  bool thaws_ = false;      ///< That run follows a freeze.
   bool has_nodes_ = false;  ///< That it started.
   bool is_frozen_ = false;
   bool is_cluster_new_ = true;  ///< It has had no trial yet.

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,7 @@ class SimulatedMeasurer final : public run::Measurer {
   run::SessionResult measure(const run::Plan& plan,
                              const run::SessionCallbacks& /*callbacks*/) override {
     for (const auto& [number, state] : states_) {
-      crowded_runs += number != selected_ && state == State::kRunning ? 1 : 0;
+      crowded_runs += number != selected_ && state == State::kRunning && !is_in_turns_ ? 1 : 0;
       runs_after_a_stop += number != selected_ && state == State::kStopped ? 1 : 0;
     }
     now += states_[selected_] == State::kFrozen ? thaw : 0s;
@@ -39,35 +40,43 @@ class SimulatedMeasurer final : public run::Measurer {
     cluster_of_run.push_back(clusters);
     now += plan.load.schedule.warmup + plan.load.schedule.measure + overhead;
     run::SessionResult result{.record = record_of(plan), .folder = plan.out.value()};
+    if (has_lost_node()) {
+      fail(result.record, "node_exited");
+    }
     change(plan, result);
     states_[selected_] = plan.reuses_nodes && !result.error ? State::kRunning : State::kStopped;
     return result;
   }
-  std::vector<run::SlicedResult> measure_in_slices(
-      std::span<const run::SlicedPlan> sliced) override {
-    const load::ScheduleOptions& schedule = sliced.front().plan.load.schedule;
-    now += schedule.warmup + schedule.measure + overhead + thaw;
-    const auto count = static_cast<double>(sliced.size());
-    std::vector<run::SlicedResult> results;
-    for (const auto& [cluster, plan] : sliced) {
-      EXPECT_NE(states_.at(cluster), State::kStopped);
-      run::SessionResult result{.record = record_of(plan), .folder = plan.out.value()};
-      std::filesystem::create_directories(result.folder);
-      change_sliced(plan, result);
-      result.record.window.achieved_per_s /= count;
-      result.record.cluster.server_cpu_share = {*result.record.cluster.server_cpu_share[0] / count};
-      states_[cluster] = result.error ? State::kStopped : State::kRunning;
-      results.push_back({std::move(result), schedule.measure / std::ssize(sliced)});
+  std::vector<run::SessionResult> measure_in_turns(std::span<const run::TurnPlan> round) override {
+    is_in_turns_ = true;
+    std::vector<run::SessionResult> results;
+    for (const run::TurnPlan& each : round) {
+      select(each.cluster);
+      results.push_back(measure(each.plan, each.callbacks));
     }
-    ++slicings;
+    is_in_turns_ = false;
+    ++rounds_in_turns;
     return results;
   }
-  void release() override { states_[selected_] = State::kStopped; }
+  void release() override {
+    states_[selected_] = State::kStopped;
+    with_dead_node_.erase(selected_);
+  }
   void select(std::size_t cluster) override { selected_ = cluster; }
-  Result<void> freeze() override {
+  void freeze() override {
     states_[selected_] = State::kFrozen;
     ++freezes;
-    return {};
+  }
+  bool has_lost_node() override { return with_dead_node_.contains(selected_); }
+
+  /// For `change`: a node of this run's cluster exits once the run is over.
+  void lose_node_afterwards() { with_dead_node_.insert(selected_); }
+  [[nodiscard]] bool is_in_turns() const { return is_in_turns_; }
+
+  /// Adds a failure of the system, as a session does.
+  static void fail(record::RunRecord& record, const std::string& code) {
+    record.failures.push_back({.code = code, .detail = "planted"});
+    record.findings.push_back({.code = code});
   }
 
   /// Whether any cluster is up, frozen or not.
@@ -86,11 +95,9 @@ class SimulatedMeasurer final : public run::Measurer {
   load::Duration overhead{0};
   load::Duration thaw{0};
   std::function<void(const run::Plan&, run::SessionResult&)> change = [](auto&, auto&) {};
-  /// Gets the figures as they would be if the cluster's slices followed each other.
-  std::function<void(const run::Plan&, run::SessionResult&)> change_sliced = [](auto&, auto&) {};
 
-  std::vector<run::Plan> plans;  ///< Without those in slices.
-  int slicings = 0;
+  std::vector<run::Plan> plans;
+  int rounds_in_turns = 0;
   std::vector<int> cluster_of_run;  ///< From 1.
   int clusters = 0;
   int freezes = 0;
@@ -128,6 +135,8 @@ class SimulatedMeasurer final : public run::Measurer {
 
   std::map<std::size_t, State> states_;
   std::size_t selected_ = 0;
+  std::set<std::size_t> with_dead_node_;
+  bool is_in_turns_ = false;
 };
 
 /// Plans with the shipped descriptions, of which libraft counts as built. Nothing is started.

@@ -31,14 +31,30 @@ struct Omission {
   std::string reason;
 };
 
+/// After this many failures, a search or a comparison of builds starts no further cluster.
+inline constexpr int kFailedClustersMax = 3;
+
+/// Each repeat is two consecutive runs, one of each build. Where their clusters can coexist, these
+/// stay up for all repeats.
+struct BuildPairs {
+  std::string baseline;        ///< Its executable.
+  load::Duration load_min{0};  ///< Each cluster is measured for at least this long.
+
+  /// For one of the `runs` that its cluster serves.
+  void lengthen(run::Plan& plan, std::size_t runs) const {
+    load::Duration& measure = plan.load.schedule.measure;
+    measure = std::max<load::Duration>(measure, std::chrono::ceil<std::chrono::seconds>(
+                                                    load_min / static_cast<std::int64_t>(runs)));
+  }
+};
+
 /// All that a sweep measures, in order.
 struct SweepSchedule {
   std::vector<SweepRun> runs;
   std::vector<Omission> left_out{};
   load::Duration time_per_system = load::Duration::max();
   bool checks_drift = true;  ///< False where a first point that comes last is a mere repeat.
-  /// The two runs of each repeat follow each other, and are then repeated in slices.
-  bool has_slices = false;
+  std::optional<BuildPairs> pairs{};
   /// If set, `runs` are only those without a fault, and this plans all from their rows.
   std::function<Result<SweepSchedule>(const std::vector<analysis::SweepRow>&)> sequel{};
 };

@@ -9,6 +9,7 @@
 
 #include "analysis/findings.h"
 #include "conclude/statements.h"
+#include "measure/frozen_nodes.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -37,8 +38,10 @@ conclude::Statements statements_of(const SweepOutcome& outcome) {
 }
 
 SweepOutcome SweepRunner::measure(const std::vector<SweepRun>& runs,
-                                  const std::vector<std::size_t>& to_do) {
-  for (std::size_t position = 0; position < to_do.size(); ++position) {
+                                  const std::vector<std::size_t>& wanted) {
+  const std::vector<std::size_t> to_do =
+      pairs_ && is_own_here(runs.front().session) ? measure_pairs(runs, wanted) : wanted;
+  for (std::size_t position = 0; position < to_do.size() && can_go_on(); ++position) {
     const SweepRun& run = runs[to_do[position]];
     if (failures_[run.planned.point.system] >= kFailuresMax) {
       ++outcome_.failed;
@@ -53,39 +56,15 @@ SweepOutcome SweepRunner::measure(const std::vector<SweepRun>& runs,
       continue;
     }
     announce(runs, to_do, position);
-    const bool opens_repeat =
-        has_slices_ && position + 1 < to_do.size() &&
-        runs[to_do[position + 1]].planned.point.repeat == run.planned.point.repeat;
-    measure_point(run, opens_repeat || !held_.empty());
-    if (!opens_repeat) {
-      finish_repeat();
-    }
-    outcome_.interrupted = context_.signals.stopping();
-    if (outcome_.interrupted || !outcome_.cannot_go_on.empty()) {
-      break;
-    }
+    measure_point(run);
   }
-  finish_repeat();
+  outcome_.interrupted = context_.signals.stopping();
   return outcome_;
 }
 
-void SweepRunner::finish_repeat() {
-  const std::vector<Unsliced> held = std::exchange(held_, {});
-  if (held.size() > 1 && outcome_.cannot_go_on.empty() && !context_.signals.stopping()) {
-    const auto outcomes = add_slices(held, context_, folder_);
-    if (!outcomes) {
-      outcome_.cannot_go_on = outcomes.error();
-    }
-    for (std::size_t i = 0; outcomes && i < held.size(); ++i) {
-      if (const std::string& problem = outcomes->at(i).problem; !problem.empty()) {
-        context_.listener.notice(fmt::format("{}: no slices: {}", held[i].row.folder, problem));
-      }
-    }
-  }
-  for (std::size_t i = held.size(); i > 0; --i) {  // Selects the first cluster last.
-    context_.measurer.select(held[i - 1].cluster);
-    context_.measurer.release();
-  }
+bool SweepRunner::can_go_on() const {
+  return !context_.signals.stopping() && outcome_.cannot_go_on.empty() &&
+         !(pairs_ && failed_clusters_ >= kFailedClustersMax);
 }
 
 void SweepRunner::announce(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& to_do,
@@ -96,11 +75,11 @@ void SweepRunner::announce(const std::vector<SweepRun>& runs, const std::vector<
                                   to_do.size(), expected_time(runs, rest, timetable_));
 }
 
-void SweepRunner::measure_point(const SweepRun& run, bool holds) {
+std::optional<run::Plan> SweepRunner::session_of(const SweepRun& run, std::size_t runs) {
   const auto place = folder_.make_room(run.planned.point.name());
   if (!place) {
     outcome_.cannot_go_on = place.error();
-    return;
+    return std::nullopt;
   }
   run::Plan session = run.session;
   session.out = *place;
@@ -108,40 +87,31 @@ void SweepRunner::measure_point(const SweepRun& run, bool holds) {
     session.hdr_out = *place / session.hdr_out->filename();
   }
   session.idle_p50 = idle_p50(run.planned.point.system);
-  if (holds) {
-    session.reuses_nodes = true;
-    session.idle_p50.reset();
-    prepare_for_freeze(session);
-    if (!held_.empty() && survives_freeze(held_.front().plan) && !context_.measurer.freeze()) {
-      finish_repeat();
-    }
-    context_.measurer.select(held_.size());
+  if (pairs_) {
+    pairs_->lengthen(session, runs);
   }
-  const auto start = context_.now();
-  const run::SessionResult result = context_.measure(session);
-  time_used_[run.planned.point.system] += context_.now() - start;
-  std::optional<analysis::SweepRow> row;
+  return session;
+}
+
+void SweepRunner::measure_point(const SweepRun& run) {
+  if (const auto session = session_of(run, 1)) {
+    const auto start = context_.now();
+    const run::SessionResult result = context_.measure(*session);
+    take(run, result, context_.now() - start);
+  }
+}
+
+void SweepRunner::take(const SweepRun& run, const run::SessionResult& result, load::Duration took) {
+  time_used_[run.planned.point.system] += took;
   // What such a run measured is in its folder, but it is no point of the sweep.
-  const bool is_cut_short = context_.signals.stopping() && !conclude::is_alarming(result.record);
-  if (!is_cut_short && result.error && !held_.empty()) {
-    // Its flags may name a port or a file that only one cluster can have.
-    context_.listener.notice(fmt::format("{}: {}; continuing with one cluster at a time",
-                                         run.planned.point.name(), result.error->message));
-    has_slices_ = false;
-    finish_repeat();
-    return measure_point(run, false);
+  if (context_.signals.stopping() && !conclude::is_alarming(result.record)) {
+    return;
   }
-  if (!is_cut_short && result.error) {
-    note_failure(run, *result.error);
-  } else if (!is_cut_short) {
-    timetable_.finished(run.planned.point.system, run.length(), context_.now() - start);
-    row = keep(run, result);
+  if (result.error) {
+    return note_failure(run, *result.error);
   }
-  if (holds && row && !conclude::is_alarming(result.record)) {
-    held_.push_back({held_.size(), std::move(session), result.record, *std::move(row)});
-  } else if (holds) {
-    context_.measurer.release();
-  }
+  timetable_.finished(run.planned.point.system, run.length(), took);
+  keep(run, result);
 }
 
 /// The fastest that a lone client was before any of the system's runs, those of an earlier session
@@ -176,23 +146,24 @@ void SweepRunner::note_failure(const SweepRun& run, const run::SessionError& err
   context_.listener.notice(text);
 }
 
-std::optional<analysis::SweepRow> SweepRunner::keep(const SweepRun& run,
-                                                    const run::SessionResult& result) {
+void SweepRunner::keep(const SweepRun& run, const run::SessionResult& result) {
   const sweep::Point& point = run.planned.point;
   failures_[point.system] = 0;
   outcome_.problems.erase(point.system);
   const auto stored = store_row(point, result, folder_);
   if (!stored) {
     outcome_.cannot_go_on = stored.error();
-    return std::nullopt;
+    return;
   }
   const analysis::SweepRow& row = *stored;
   ++outcome_.measured;
+  failed_clusters_ += row.is_alarming() ? 1 : 0;
   context_.listener.point_ended(result.record);
   if (row.findings.any_means(conclude::InSearch::kEndsCommand)) {
     outcome_.cannot_go_on = "a fault was not healed; repair the cluster";
   }
-  if (row.rig == RigStatus::kInvalid) {
+  // A failure before the load leaves no measurement to doubt.
+  if (row.rig == RigStatus::kInvalid && !(row.is_alarming() && row.scheduled == 0U)) {
     ++outcome_.invalid;
     context_.listener.notice(
         fmt::format("{}: INVALID: {}; {}", point.name(), fmt::join(analysis::reasons_of(row), ", "),
@@ -205,7 +176,6 @@ std::optional<analysis::SweepRow> SweepRunner::keep(const SweepRun& run,
       context_.listener.notice("skipping the remaining points of " + point.system);
     }
   }
-  return row;
 }
 
 }  // namespace raftperf::experiment

@@ -7,7 +7,6 @@
 
 #include "conclude/conclusion.h"
 #include "experiment/context.h"
-#include "experiment/slices.h"
 #include "experiment/sweep_run.h"
 
 namespace raftperf::experiment {
@@ -35,20 +34,27 @@ class SweepRunner {
               load::Duration time_per_system = load::Duration::max())
       : context_(context), folder_(folder), time_per_system_(time_per_system) {}
 
-  /// As `SweepSchedule::has_slices`. The first cluster of a repeat then stays up beside the second.
-  void use_slices() { has_slices_ = true; }
+  /// The runs are those of two builds, whose clusters then stay up where they can.
+  void compare(const BuildPairs& pairs) { pairs_ = pairs; }
 
   /// Those of the runs, by their index, in this order. Blocks.
-  SweepOutcome measure(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& to_do);
+  SweepOutcome measure(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& wanted);
 
  private:
-  /// With `holds` its nodes stay up, and the run joins `held_`.
-  void measure_point(const SweepRun& run, bool holds);
-  /// Repeats the held runs in slices if both were measured, and stops their clusters.
-  void finish_repeat();
+  /// The plan of a run on a cluster that serves `runs` of them. None if it cannot be stored.
+  std::optional<run::Plan> session_of(const SweepRun& run, std::size_t runs);
+  void measure_point(const SweepRun& run);
+  /// Measures whole repeats on clusters that stay up. Returns the runs that need a cluster each.
+  std::vector<std::size_t> measure_pairs(const std::vector<SweepRun>& runs,
+                                         const std::vector<std::size_t>& to_do);
+  /// Returns those of `repeat` whose cluster did not start.
+  std::vector<std::size_t> measure_repeat(const std::vector<SweepRun>& runs,
+                                          std::span<const std::size_t> repeat, std::size_t repeats);
+  void take(const SweepRun& run, const run::SessionResult& result, load::Duration took);
+  [[nodiscard]] bool can_go_on() const;
   [[nodiscard]] load::Duration idle_p50(const std::string& system) const;
   void note_failure(const SweepRun& run, const run::SessionError& error);
-  std::optional<analysis::SweepRow> keep(const SweepRun& run, const run::SessionResult& result);
+  void keep(const SweepRun& run, const run::SessionResult& result);
   void announce(const std::vector<SweepRun>& runs, const std::vector<std::size_t>& to_do,
                 std::size_t position) const;
 
@@ -59,8 +65,9 @@ class SweepRunner {
   sweep::Timetable timetable_;
   std::map<std::string, int> failures_;  ///< By system, in a row.
   SweepOutcome outcome_;
-  bool has_slices_ = false;
-  std::vector<Unsliced> held_;
+  std::optional<BuildPairs> pairs_;
+  std::map<std::size_t, SweepRun> held_;  ///< By cluster that is up, its last run.
+  int failed_clusters_ = 0;
 };
 
 }  // namespace raftperf::experiment

@@ -13,6 +13,10 @@ namespace {
 
 constexpr std::uint64_t kPeakRounds = 10;
 constexpr double kPeakShare = 0.3;  // Of the time, where passes follow.
+// A peak in turns is longer than one alone, so that it has about ten of them.
+constexpr double kPeakInTurnsMinS = 2;
+// The choice of clients leaves the peaks at least the time of so many trials.
+constexpr int kTrialsKeptForPeaks = 12;
 // Of two rates that are ten times apart, the lower shows what a single operation costs.
 constexpr std::size_t kComparedRates = 2;
 constexpr std::uint64_t kReferenceRounds = 5;
@@ -40,6 +44,7 @@ void Tournament::search() {
       context_.listener.system_started(entry.contestant->name(), i, entries_.size());
     }
     place_ladder(entry);
+    choose_clients(entry);
     if (can_stay(entry)) {
       waiting.push_back(&entry);
     } else {
@@ -78,6 +83,19 @@ void Tournament::place_ladder(Entry& entry) {
   entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
 }
 
+void Tournament::choose_clients(Entry& entry) {
+  const Contestant& contestant = *entry.contestant;
+  while (can_go_on(entry)) {
+    const auto trial = clients_trial(contestant.rows(), contestant.options());
+    const double share = contestant.options().has_passes ? kPeakShare : 1;
+    if (!trial ||
+        kTrialsKeptForPeaks * contestant.cost_of(*trial) > share * contestant.time_left()) {
+      break;
+    }
+    measure(entry, *trial);
+  }
+}
+
 void Tournament::measure_throughput(const Group& group) {
   if (group.empty()) {
     return;
@@ -89,9 +107,9 @@ void Tournament::measure_throughput(const Group& group) {
   load::Duration longest{0};
   for (const Entry* entry : group) {
     const Contestant& contestant = *entry->contestant;
-    // A guess until a round is over. Slices take about twice as long as the peaks.
+    // A guess until a round is over. Peaks in turns take up to twice as long.
     if (const auto peak = peak_trial(round, contestant.rows(), contestant.options())) {
-      longest += contestant.cost_of(*peak) * (group.size() > 1 ? 3 : 1);
+      longest += contestant.cost_of(*peak) * (group.size() > 1 ? 2 : 1);
     }
   }
   while (round <= kPeakRounds && longest <= time_left(group) - kept_for_passes) {
@@ -112,39 +130,53 @@ void Tournament::measure_throughput(const Group& group) {
 }
 
 bool Tournament::run_peaks(const Group& group, std::uint64_t round) {
-  bool has_begun = false;
-  for (Entry* entry : shuffled(group)) {
+  Group together;
+  Group alone;
+  for (Entry* entry : group) {
     const Contestant& contestant = *entry->contestant;
-    const auto peak = peak_trial(round, contestant.rows(), contestant.options());
-    if (peak && can_go_on(*entry)) {
-      if (!std::exchange(has_begun, true)) {
-        context_.listener.round_started(round, kPeakRounds);
-      }
-      measure(*entry, *peak);
+    if (can_go_on(*entry) && peak_trial(round, contestant.rows(), contestant.options())) {
+      (contestant.takes_short_turns() ? together : alone).push_back(entry);
     }
   }
-  run_slices(group);
-  return has_begun;
+  if (together.empty() && alone.empty()) {
+    return false;
+  }
+  context_.listener.round_started(round, kPeakRounds);
+  if (together.size() > 1) {
+    run_in_turns(together, round);
+  } else {
+    alone.insert(alone.end(), together.begin(), together.end());
+  }
+  for (Entry* entry : shuffled(alone)) {
+    if (const Contestant& contestant = *entry->contestant; can_go_on(*entry)) {
+      measure(*entry, peak_trial(round, contestant.rows(), contestant.options()).value());
+    }
+  }
+  return true;
 }
 
-void Tournament::run_slices(const Group& group) {
-  std::vector<Unsliced> runs;
-  std::vector<Contestant*> sliced;
-  for (const Entry* entry : group) {
-    if (auto run = entry->contestant->take_unsliced()) {
-      runs.push_back(*std::move(run));
-      sliced.push_back(entry->contestant);
+void Tournament::run_in_turns(const Group& group, std::uint64_t round) {
+  std::vector<run::TurnPlan> plans;
+  std::vector<Contestant*> begun;
+  for (Entry& entry : entries_) {
+    if (std::ranges::count(group, &entry) == 0) {
+      entry.contestant->wait();
     }
   }
-  if (runs.size() < 2 || context_.signals.stopping()) {
-    return;
+  for (const Entry* entry : group) {
+    Contestant& contestant = *entry->contestant;
+    TrialRequest peak = peak_trial(round, contestant.rows(), contestant.options()).value();
+    peak.measure_s = std::max(peak.measure_s, kPeakInTurnsMinS);
+    if (auto plan = contestant.begin_turns(peak)) {
+      plans.push_back(*std::move(plan));
+      begun.push_back(&contestant);
+    }
   }
   const auto start = context_.now();
-  const auto outcomes = add_slices(runs, context_, folder_);
-  const load::Duration took = (context_.now() - start) / std::ssize(runs);
-  for (std::size_t i = 0; i < sliced.size(); ++i) {
-    sliced[i]->keep_slices(
-        outcomes ? Result<SliceOutcome>(outcomes->at(i)) : Error{outcomes.error()}, took);
+  const std::vector<run::SessionResult> results = context_.measure_in_turns(std::move(plans));
+  const load::Duration took = context_.now() - start;
+  for (std::size_t i = 0; i < begun.size(); ++i) {
+    begun[i]->end_turns(results.at(i), took / std::ssize(begun));
   }
 }
 

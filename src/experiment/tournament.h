@@ -35,11 +35,12 @@ class Tournament {
   using Group = std::vector<Entry*>;
 
   void place_ladder(Entry& entry);
-  /// Rounds of one peak for each, which are then repeated in slices.
+  void choose_clients(Entry& entry);
+  /// Rounds of one peak for each.
   void measure_throughput(const Group& group);
   /// False if no system has a peak.
   bool run_peaks(const Group& group, std::uint64_t round);
-  void run_slices(const Group& group);
+  void run_in_turns(const Group& group, std::uint64_t round);
   /// One pass for each. False if none is needed or there is no time for all.
   bool run_round(const Group& group);
   void run_pass(Entry& entry, const std::vector<TrialRequest>& pass, const Group& group);

@@ -7,7 +7,7 @@
 
 #include "config/server_choice.h"
 #include "experiment/plan_sweep.h"
-#include "experiment/slices.h"
+#include "measure/frozen_nodes.h"
 #include "plan/make_plan.h"
 
 namespace raftperf::experiment {
@@ -46,8 +46,16 @@ Result<SweepSchedule> plan_two_builds(const TwoBuilds& builds, const Options& fl
                      (point.values.front().text == builds.baseline) == (point.repeat % 2 == 0));
   });
   schedule.checks_drift = false;
-  schedule.has_slices = can_slice(schedule.runs.front().session);
+  // Snapshots, compactions and leaks show only after some time under load.
+  constexpr std::chrono::seconds kLoadMin{20};
+  const run::Plan& session = schedule.runs.front().session;
+  const bool has_own_length = flags.given("measure") || session.load.schedule.is_changing() ||
+                              session.load.schedule.measure != flags.duration("measure") ||
+                              !session.load.workload.mix.empty();
+  schedule.pairs = {.baseline = builds.baseline,
+                    .load_min = has_own_length ? load::Duration{0} : kLoadMin};
   for (SweepRun& each : schedule.runs) {
+    schedule.pairs->lengthen(each.session, is_own_here(each.session) ? builds.repeats : 1);
     each.session.stub_program.clear();  // The no-op baseline would be the same for both builds.
   }
   return schedule;

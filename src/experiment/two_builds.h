@@ -17,7 +17,6 @@ struct TwoBuilds {
 };
 
 /// A sweep over `executable`: each repeat runs both builds, and they take turns at going first.
-/// Closed loops on this machine are also measured in slices.
 Result<SweepSchedule> plan_two_builds(const TwoBuilds& builds, const Options& flags,
                                       const Place& place);
 

@@ -36,11 +36,10 @@ TEST_F(TwoBuildsTest, TakeTurnsSoThatASlowingMachineHidesNoRegression) {
   SweepRunner(context_, results_).measure(plan->runs, {0, 1, 2, 3, 4, 5, 6, 7});
   EXPECT_EQ(plan->runs.size(), 8U);
   EXPECT_EQ(order, "ABBAABBA");
-  const auto comparisons = analysis::compare_values(results_.rows());
   const auto conclude_at = [&](double margin) {
     const analysis::MarginCheck check{builds_.baseline, builds_.candidate, margin};
     return conclude::conclusion_of(
-        {report::margin_statement(check, check_margin(comparisons, check))});
+        {report::margin_statement(check, check_margin(results_.rows(), check))});
   };
   EXPECT_EQ(conclude_at(0.1).headline,
             fmt::format("REGRESSION: {} is more than 10 % worse than {}: it has 0.70 times the "

@@ -284,6 +284,9 @@ void SummaryBuilder::add(const Interval& interval) {
   } else {
     add_verbs(interval);
   }
+  for (const Reason reason : {Reason::kError, Reason::kApplyFailed}) {
+    summary_.refused += interval.counts.rejected_by[static_cast<std::size_t>(reason)];
+  }
   check(interval);
   if (interval.parts) {
     check(interval.parts->reads);

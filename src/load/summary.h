@@ -82,6 +82,7 @@ struct Summary {
   std::uint32_t slots = 0;  ///< MAX_INFLIGHT, or the chains of a closed loop.
   Window window;
   bool interrupted = false;
+  std::uint64_t turns = 0;  ///< 0 for an uninterrupted run. Otherwise all times omit the rests.
 
   Books books;  ///< Of the measurement.
   Books warmup_books;
@@ -113,6 +114,7 @@ struct Summary {
   Duration arrival_error_max{0};
   std::uint64_t acknowledged = 0;  ///< Writes answered ok, whole run, warm-up included.
   std::uint64_t unknown = 0;       ///< Writes, whole run.
+  std::uint64_t refused = 0;  ///< Operations of the whole run that were rejected with an error.
   std::uint64_t unanswered_at_window_start = 0;
   std::uint64_t unsent_at_window_start = 0;
   double busy_share = 0;       ///< CPU time of the busiest worker, without that of idle turns.

@@ -46,6 +46,12 @@ class Worker final {
 
   /// Everything is relative to `start` from now on.
   void start(TimePoint start) noexcept;
+  /// Continues a closed loop at `now` as if the time `rest` had not passed.
+  /// REQUIRES: nothing is in flight.
+  void resume(TimePoint now, Duration rest) noexcept {
+    start_ += rest;
+    turn_start_ = now;
+  }
 
   /// `waited`: how long the worker waited since its last turn for an answer or for
   /// `next_wake`, on purpose, able to be woken. What is left is the turn gap.

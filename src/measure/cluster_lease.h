@@ -44,6 +44,10 @@ class ClusterLease {
   }
 
   [[nodiscard]] bool has_nodes() const noexcept { return started_.has_value(); }
+  /// Empty unless it `has_nodes`.
+  [[nodiscard]] cluster::RunningNodes nodes() const {
+    return started_.value_or(cluster::RunningNodes());
+  }
   /// Null unless `emulate_network` has created one.
   [[nodiscard]] fault::EmulatedNetwork* network() const noexcept { return network_.get(); }
   /// REQUIRES: `open` has succeeded.

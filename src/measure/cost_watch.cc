@@ -44,7 +44,8 @@ CostWatch::CostWatch(SessionState& state, NodeWatch::Second report)
         .window = state.load.schedule.measure,
         .supervisor = i < supervisors.size() ? supervisors[i] : std::nullopt,
         .metrics = state.plan.metrics,
-        .access = state.plan.status_protocol};
+        .access = state.plan.status_protocol,
+        .clock = &state.clock};
     observe::NodeEvidence node{.supervised = options.supervisor.has_value(),
                                .client_port = client.port};
     if (node.supervised) {  // Each name costs a search of the whole page.

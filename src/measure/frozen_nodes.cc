@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "cluster/cluster_probe.h"
+#include "plan/plan_faults.h"
 
 namespace raftperf::run {
 namespace {
@@ -19,19 +20,21 @@ constexpr std::chrono::milliseconds kLookTimeout = 1s;
 // A timer that expired during the freeze fires within a heartbeat interval of the thaw.
 constexpr std::chrono::milliseconds kStableFor = 400ms;
 constexpr std::chrono::seconds kSettleMax = 30s;
+// A thaw wakes every thread, and a JVM's nodes have hundreds.
+constexpr std::chrono::milliseconds kWakingUp = 10ms;
+constexpr const char* kMaxPause = "max_pause";
 
-Result<void> order_all(const cluster::Keepers& keepers, std::string_view order) {
-  for (std::size_t node = 0; node < keepers.nodes.size(); ++node) {
-    const auto& keeper = keepers.nodes[node];
-    TRY_ASSIGN(const std::string answer,
-               keeper ? cluster::ask_keeper(*keeper, fmt::format("{} {}", keepers.word, order),
-                                            kOrderTimeout)
-                      : Result<std::string>("not running"));
-    if (answer != cluster::kKeeperDone) {
-      return Error{fmt::format("node{}: {}", node, answer)};
-    }
+/// Returns whether every node is running.
+bool order_all(const cluster::Keepers& keepers, std::string_view order) {
+  bool all_obeyed = true;
+  for (const auto& keeper : keepers.nodes) {
+    const auto answer =
+        keeper
+            ? cluster::ask_keeper(*keeper, fmt::format("{} {}", keepers.word, order), kOrderTimeout)
+            : Error{};
+    all_obeyed = all_obeyed && answer && *answer == cluster::kKeeperDone;
   }
-  return {};
+  return all_obeyed;
 }
 
 using RaftStates = std::vector<std::tuple<cluster::NodeStatus::Role, std::uint64_t, int>>;
@@ -50,31 +53,50 @@ RaftStates settled_states(const std::vector<cluster::NodeView>& views) {
 
 }  // namespace
 
-Result<void> freeze_nodes(const cluster::RunningNodes& nodes) {
-  return order_all(nodes.keepers, "stop");
+bool is_own_here(const Plan& plan) { return plan.starts_here() && !needs_emulated_network(plan); }
+
+bool survives_freeze(const Plan& plan) {
+  // A thaw may start an election. The new leader of a JVM would run code that is not compiled yet,
+  // and without a status nobody could wait for it.
+  return is_own_here(plan) && !plan.status_protocol.is_untold() &&
+         (!runs_on_jvm(plan.servers.value()) || ignores_freeze(plan));
 }
 
-Result<void> thaw_nodes(const cluster::RunningNodes& nodes, const Plan& plan,
-                        const Signals& signals) {
+bool ignores_freeze(const Plan& plan) {
+  return is_own_here(plan) && plan.servers && plan.servers->knobs.contains(kMaxPause);
+}
+
+void prepare_for_freeze(Plan& plan) {
+  if (ignores_freeze(plan) && plan.start.knobs.emplace(kMaxPause, "86400s").second &&
+      plan.load.driver.settings.contains(kMaxPause)) {
+    plan.load.driver.settings[kMaxPause] = plan.start.knobs[kMaxPause];
+  }
+}
+
+void freeze_nodes(const cluster::RunningNodes& nodes) { order_all(nodes.keepers, "stop"); }
+
+void thaw_nodes(const cluster::RunningNodes& nodes, const Plan& plan, const Signals& signals) {
   using Clock = std::chrono::steady_clock;
-  TRY(order_all(nodes.keepers, "continue"));
-  TRY_ASSIGN(auto probe, cluster::ClusterProbe::create(
-                             plan.status_protocol,
-                             cluster::status_endpoints(nodes.clients, plan.status_port_offset)));
+  const bool are_all_running = order_all(nodes.keepers, "continue");
+  std::this_thread::sleep_for(kWakingUp);
+  if (!are_all_running || ignores_freeze(plan)) {
+    return;
+  }
+  auto probe = cluster::ClusterProbe::create(
+      plan.status_protocol, cluster::status_endpoints(nodes.clients, plan.status_port_offset));
   const auto deadline = Clock::now() + kSettleMax;
   auto since = Clock::now();
-  for (RaftStates last; !signals.stopping() && Clock::now() < deadline;) {
+  for (RaftStates last; probe && !signals.stopping() && Clock::now() < deadline;) {
     const auto asked = Clock::now();
-    RaftStates states = settled_states(probe.look(kLookTimeout));
+    RaftStates states = settled_states(probe->look(kLookTimeout));
     if (states.empty() || states != last) {
       since = Clock::now();
     } else if (asked - since >= kStableFor) {
-      return {};
+      return;
     }
     last = std::move(states);
     std::this_thread::sleep_for(25ms);
   }
-  return Error{fmt::format("no stable leader within {} s", kSettleMax.count())};
 }
 
 }  // namespace raftperf::run

@@ -8,10 +8,22 @@
 
 namespace raftperf::run {
 
-Result<void> freeze_nodes(const cluster::RunningNodes& nodes);
+/// Whether raftperf starts the plan's nodes on this machine and in its network, so that they can
+/// stay up beside another cluster. No other cluster is ever frozen.
+bool is_own_here(const Plan& plan);
 
+/// Whether such a cluster goes on as it was after a freeze of seconds.
+bool survives_freeze(const Plan& plan);
+
+/// Whether its description has the knob with which the nodes do not even notice a freeze.
+bool ignores_freeze(const Plan& plan);
+
+/// Sets that knob, if there is one.
+void prepare_for_freeze(Plan& plan);
+
+// These pass over a node that has exited; the next session reports it.
+void freeze_nodes(const cluster::RunningNodes& nodes);
 /// Returns once the election that the nodes' expired timers may start is over.
-Result<void> thaw_nodes(const cluster::RunningNodes& nodes, const Plan& plan,
-                        const Signals& signals);
+void thaw_nodes(const cluster::RunningNodes& nodes, const Plan& plan, const Signals& signals);
 
 }  // namespace raftperf::run

@@ -2,6 +2,7 @@
 #include "measure/measurer.h"
 
 #include <algorithm>
+#include <deque>
 #include <future>
 #include <map>
 #include <utility>
@@ -10,7 +11,7 @@
 #include "measure/frozen_nodes.h"
 #include "measure/measure_here.h"
 #include "measure/measure_on_fleet.h"
-#include "measure/sliced_sessions.h"
+#include "measure/turn_order.h"
 
 namespace raftperf::run {
 namespace {
@@ -21,19 +22,12 @@ class ClusterMeasurer final : public Measurer {
 
   SessionResult measure(const Plan& plan, const SessionCallbacks& callbacks) override {
     Held& held = selected();
-    SessionResult result;
-    if (auto error = thaw(held, plan)) {
-      result.error = std::move(error);
-    } else if (plan.fleet) {
-      result = measure_on_fleet(plan, held.lease, signals_, callbacks);
-    } else {
-      result = measure_here(needs_other_ports(plan) ? on_free_ports(plan) : plan, held.lease,
-                            signals_, callbacks);
-    }
+    thaw(held, plan);
+    const Plan adapted = adapt(plan, held);
+    SessionResult result = plan.fleet ? measure_on_fleet(adapted, held.lease, signals_, callbacks)
+                                      : measure_here(adapted, held.lease, signals_, callbacks);
     if (!plan.reuses_nodes || result.error) {
       release();
-    } else if (held.lease.has_nodes()) {
-      held.nodes = held.lease.start_nodes(plan, callbacks, nullptr).value();
     }
     return result;
   }
@@ -47,35 +41,40 @@ class ClusterMeasurer final : public Measurer {
     selected_ = cluster;
   }
 
-  Result<void> freeze() override {
-    Held& held = selected();
-    held.is_frozen = held.lease.has_nodes();
-    return freeze_nodes(held.nodes);
+  void freeze() override { selected().freeze(); }
+
+  bool has_lost_node() override {
+    const cluster::RunningNodes nodes = selected().lease.nodes();
+    const cluster::NodeUsages usages = cluster::read_usage(nodes.keepers).get();
+    return std::ranges::any_of(usages, [](const auto& usage) { return !usage; });
   }
 
-  std::vector<SlicedResult> measure_in_slices(std::span<const SlicedPlan> plans) override {
-    std::vector<std::future<std::optional<SessionError>>> thaws;
-    for (const SlicedPlan& each : plans) {
-      thaws.push_back(std::async(std::launch::async, [this, &each] {
-        return thaw(clusters_.at(each.cluster), each.plan);
-      }));
+  std::vector<SessionResult> measure_in_turns(std::span<const TurnPlan> plans) override {
+    thaw_together(plans);
+    std::deque<Rival> rivals;
+    for (const TurnPlan& each : plans) {
+      Held& held = held_at(each.cluster);
+      Rival& rival = rivals.emplace_back(held, adapt(each.plan, held), signals_);
+      while_awake(rival, [&] {
+        rival.session =
+            begin_session_in_turns(rival.plan, held.lease, rival.signals, each.callbacks);
+      });
     }
-    std::vector<SlicedResult> results(plans.size());
-    std::vector<SlicedSession> sessions;
-    for (std::size_t i = 0; i < plans.size(); ++i) {
-      results[i].session.error = thaws[i].get();
-      if (Held& held = clusters_.at(plans[i].cluster); !results[i].session.error) {
-        sessions.push_back({.plan = &plans[i].plan, .lease = &held.lease, .nodes = &held.nodes});
-      }
+    std::vector<TurnTaker> takers;
+    takers.reserve(rivals.size());
+    for (Rival& rival : rivals) {
+      takers.push_back({.loaded = [&rival] { return rival.session->loaded(); },
+                        .take_turn =
+                            [this, &rival, others = supervisors_beside(rival.held)] {
+                              while_awake(rival, [&] { rival.session->take_turn(others); });
+                            }});
     }
-    std::vector<SlicedResult> measured = run_sliced_sessions(sessions, signals_);
-    auto next = measured.begin();
-    for (std::size_t i = 0; i < plans.size(); ++i) {
-      if (!results[i].session.error) {
-        results[i] = std::move(*next++);
-      }
-      if (results[i].session.error) {
-        clusters_.at(plans[i].cluster).release();
+    give_turns(std::move(takers), ++rounds_);
+    std::vector<SessionResult> results;
+    for (Rival& rival : rivals) {
+      while_awake(rival, [&] { results.push_back(rival.session->finish()); });
+      if (results.back().error) {
+        rival.held.release();
       }
     }
     return results;
@@ -85,35 +84,79 @@ class ClusterMeasurer final : public Measurer {
   struct Held {
     Held(const Place& place, const Signals& signals) : lease(place, signals) {}
 
+    void freeze() {
+      is_frozen = lease.has_nodes();
+      freeze_nodes(lease.nodes());
+    }
+
     void release() {
       lease.release();
-      nodes = {};
       is_frozen = false;
     }
 
     ClusterLease lease;
-    cluster::RunningNodes nodes;
     bool is_frozen = false;
   };
 
-  Held& selected() { return clusters_.try_emplace(selected_, place_, signals_).first->second; }
+  /// One of the runs that take turns.
+  struct Rival {
+    Rival(Held& cluster, Plan adapted, Signals& user)
+        : held(cluster), plan(std::move(adapted)), signals(&user) {}
 
-  std::optional<SessionError> thaw(Held& held, const Plan& plan) const {
-    const auto thawed = std::exchange(held.is_frozen, false)
-                            ? thaw_nodes(held.nodes, plan, signals_)
-                            : Result<void>();
-    if (thawed) {
-      return std::nullopt;
+    Held& held;
+    const Plan plan;
+    Signals signals;  ///< They carry the leader of this cluster.
+    std::unique_ptr<SessionInTurns> session;
+  };
+
+  Held& held_at(std::size_t cluster) {
+    return clusters_.try_emplace(cluster, place_, signals_).first->second;
+  }
+  Held& selected() { return held_at(selected_); }
+
+  void thaw(Held& held, const Plan& plan) const {
+    if (std::exchange(held.is_frozen, false)) {
+      thaw_nodes(held.lease.nodes(), plan, signals_);
     }
-    return SessionError{SessionFailure::kCluster,
-                        "the cluster did not resume after a freeze: " + thawed.error()};
+  }
+
+  /// Thaws the clusters that may then hold an election, so that all elections overlap.
+  void thaw_together(std::span<const TurnPlan> plans) {
+    std::vector<std::future<void>> thaws;
+    for (const TurnPlan& each : plans) {
+      if (Held& held = held_at(each.cluster); held.is_frozen && !ignores_freeze(each.plan)) {
+        thaws.push_back(
+            std::async(std::launch::async, [this, &held, &each] { thaw(held, each.plan); }));
+      }
+    }
+  }
+
+  void while_awake(Rival& rival, const std::function<void()>& step) const {
+    thaw(rival.held, rival.plan);
+    step();
+    if (ignores_freeze(rival.plan)) {
+      rival.held.freeze();
+    }
+  }
+
+  [[nodiscard]] cluster::Keepers supervisors_beside(const Held& held) const {
+    cluster::Keepers others;
+    for (const auto& [number, other] : clusters_) {
+      if (&other != &held) {
+        std::ranges::copy(other.lease.nodes().keepers.nodes, std::back_inserter(others.nodes));
+      }
+    }
+    return others;
   }
 
   /// A waiting cluster may have the ports of --port-base. Without it, any start avoids taken ports.
-  bool needs_other_ports(const Plan& plan) {
-    return plan.starts_here() && plan.start.port_base && !selected().lease.has_nodes() &&
-           std::ranges::any_of(clusters_,
-                               [](const auto& each) { return each.second.lease.has_nodes(); });
+  [[nodiscard]] Plan adapt(Plan plan, const Held& held) const {
+    plan.has_served = held.lease.has_nodes();
+    const bool needs_other_ports = plan.starts_here() && plan.start.port_base && !plan.has_served &&
+                                   std::ranges::any_of(clusters_, [](const auto& each) {
+                                     return each.second.lease.has_nodes();
+                                   });
+    return needs_other_ports ? on_free_ports(std::move(plan)) : plan;
   }
 
   static Plan on_free_ports(Plan plan) {
@@ -130,9 +173,16 @@ class ClusterMeasurer final : public Measurer {
   Signals& signals_;
   std::map<std::size_t, Held> clusters_;
   std::size_t selected_ = 0;
+  std::uint64_t rounds_ = 0;
 };
 
 }  // namespace
+
+bool can_take_short_turns(const Plan& plan) {
+  return is_own_here(plan) && plan.load.mode == load::LoadMode::kClosed && !plan.client_hosts &&
+         plan.faults.schedule.empty() && !plan.flamegraph && plan.load.workload.mix.empty() &&
+         plan.objects.watchers == 0 && plan.objects.compact_every.count() == 0;
+}
 
 std::unique_ptr<Measurer> make_measurer(const Place& place, Signals& signals) {
   return std::make_unique<ClusterMeasurer>(place, signals);

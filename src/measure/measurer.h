@@ -11,15 +11,14 @@
 
 namespace raftperf::run {
 
-struct SlicedPlan {
-  std::size_t cluster = 0;
-  Plan plan;
-};
+/// Whether the plan is a closed loop that can share this machine with others in short turns. It
+/// cannot if something beside the load, such as a fault or a profiler, follows the wall clock.
+bool can_take_short_turns(const Plan& plan);
 
-struct SlicedResult {
-  /// Its counts and checks hold. Its latencies include the freezes, and mean nothing.
-  SessionResult session;
-  load::Duration ran{0};  ///< Of the window, the time for which its cluster was not frozen.
+struct TurnPlan {
+  std::size_t cluster = 0;
+  Plan plan;  ///< REQUIRES: `can_take_short_turns`, and `reuses_nodes`.
+  SessionCallbacks callbacks{};
 };
 
 /// Turns a plan into a record. Experiments depend on this interface only, so that their tests can
@@ -44,12 +43,14 @@ class Measurer {
 
   /// Freezes those nodes, so that they take no CPU time. The next measurement thaws them, and waits
   /// for a stable leader. REQUIRES: they run on this machine, in its own network.
-  [[nodiscard]] virtual Result<void> freeze() = 0;
+  virtual void freeze() = 0;
 
-  /// Measures all plans at once, while their clusters take turns in slices of some milliseconds.
-  /// Returns a result for each. None is frozen afterwards, and one with an error is stopped.
-  /// REQUIRES: closed loops with the same warm-up and window, on nodes as for `freeze`.
-  virtual std::vector<SlicedResult> measure_in_slices(std::span<const SlicedPlan> plans) = 0;
+  /// Whether one of those nodes has exited. The next measurement then records that failure.
+  [[nodiscard]] virtual bool has_lost_node() = 0;
+
+  /// As `measure` for each plan, but their loads alternate in short turns. A cluster that
+  /// `ignores_freeze` is frozen outside its turns, and stays so.
+  virtual std::vector<SessionResult> measure_in_turns(std::span<const TurnPlan> plans) = 0;
 };
 
 /// The measurer of real clusters. Both arguments must outlive it.

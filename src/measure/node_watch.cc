@@ -63,12 +63,12 @@ NodeActivities activities_between(const cluster::NodeUsages& from, const cluster
 }
 
 void NodeWatch::window_started() {
-  next_ = std::chrono::steady_clock::now() + 1s;
+  next_ = clock_.now() + 1s;
   ask();
 }
 
 void NodeWatch::sampled() {
-  if (const auto now = std::chrono::steady_clock::now(); next_ && now >= *next_) {
+  if (const auto now = clock_.now(); next_ && now >= *next_) {
     const auto seconds = 1 + (now - *next_) / 1s;  // More than one if this process did not run.
     *next_ += seconds * 1s;
     second_ += seconds;
@@ -104,6 +104,11 @@ void NodeWatch::take_first() {
   const std::int64_t second = under_way_.front().second;
   cluster::NodeUsages usages = under_way_.front().usages.get();
   under_way_.pop_front();
+  for (auto& usage : usages) {
+    if (usage) {
+      usage->at = clock_.at(usage->at);
+    }
+  }
   if (second < 0) {
     first_ = usages;
   } else {

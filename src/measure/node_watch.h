@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/machine_cpu.h"
+#include "engine/loaded_clock.h"
 #include "host/keeper.h"
 #include "host/keeper_client.h"
 #include "load/judgement.h"
@@ -38,8 +39,9 @@ class NodeWatch {
   /// missing: the next has its time as well.
   using Second = std::function<void(std::int64_t second, const NodeSeconds& nodes)>;
 
-  NodeWatch(const cluster::Keepers& keepers, Second report)
-      : keepers_(keepers), report_(std::move(report)) {}
+  NodeWatch(const cluster::Keepers& keepers, Second report,
+            const LoadedClock& clock = kUninterrupted)
+      : keepers_(keepers), clock_(clock), report_(std::move(report)) {}
 
   void window_started();
   void sampled();  ///< Many times a second.
@@ -61,6 +63,7 @@ class NodeWatch {
   void take_first();
 
   const cluster::Keepers& keepers_;
+  const LoadedClock& clock_;
   const Second report_;
   std::optional<std::chrono::steady_clock::time_point> next_;  ///< None outside of the window.
   std::int64_t second_ = -1;

@@ -14,9 +14,11 @@
 #include "measure/descriptor_limit.h"
 #include "measure/footprint.h"
 #include "measure/idle_wait.h"
+#include "measure/load_in_turns.h"
 #include "measure/measured_cluster.h"
 #include "measure/node_logs.h"
 #include "measure/room.h"
+#include "measure/service_failures.h"
 #include "measure/session_hooks.h"
 #include "measure/session_outputs.h"
 #include "measure/session_record.h"
@@ -26,7 +28,7 @@
 namespace raftperf::run {
 namespace {
 
-class Session {
+class Session final : public SessionInTurns {
  public:
   Session(const Plan& plan, ClusterLease& lease, Signals& signals,
           const SessionCallbacks& callbacks)
@@ -41,18 +43,37 @@ class Session {
         writes_(state_, footprint_) {}
 
   SessionResult run() {
-    // Forget the last cluster's leader: its higher term would win over this one's.
-    state_.signals.tell_leader(load::kNoNode, 0);
-    SessionResult result;
-    try {
-      result.error = measure();
-    } catch (const std::filesystem::filesystem_error& error) {
-      result.error = no_cluster(error.what());
-    } catch (const std::system_error& error) {
-      result.error = no_cluster(fmt::format("no thread can be started: {}", error.what()));
-    } catch (const std::bad_alloc&) {
-      result.error = no_cluster("there is not enough memory for this run");
-    }
+    begin();
+    attempt([this] { return execute_load(); });
+    return finish();
+  }
+
+  void begin_in_turns() {
+    state_.takes_turns = true;
+    begin();
+    tell_monitor(&cluster::Monitor::pause);
+  }
+
+  [[nodiscard]] std::optional<load::Duration> loaded() const override {
+    return error_ || result_ ? std::nullopt
+                             : std::optional(turns_ ? turns_->loaded() : load::Duration{0});
+  }
+
+  void take_turn(const cluster::Keepers& others) override {
+    tell_monitor(&cluster::Monitor::resume);
+    attempt([&] { return load_for_one_turn(others); });
+    tell_monitor(&cluster::Monitor::pause);
+  }
+
+  SessionResult finish() override {
+    turns_.reset();
+    leader_changes_.reset();
+    tell_monitor(&cluster::Monitor::resume);
+    attempt([this] {
+      judge(*result_);
+      return Result<void>();
+    });
+    SessionResult result{.error = error_ ? explain(*error_) : std::nullopt};
     clean_up();
     if (!result.error) {
       result.folder = outputs_->finish(state_.record);
@@ -77,6 +98,53 @@ class Session {
     return SessionError{SessionFailure::kCluster, message};
   }
 
+  /// Runs a step unless an earlier one has failed.
+  void attempt(const std::function<Result<void>()>& step) {
+    try {
+      if (const auto done = error_ ? Result<void>() : step(); !done) {
+        error_ = {state_.refused ? SessionFailure::kRefused : SessionFailure::kCluster,
+                  done.error()};
+      }
+    } catch (const std::filesystem::filesystem_error& error) {
+      error_ = no_cluster(error.what());
+    } catch (const std::system_error& error) {
+      error_ = no_cluster(fmt::format("no thread can be started: {}", error.what()));
+    } catch (const std::bad_alloc&) {
+      error_ = no_cluster("there is not enough memory for this run");
+    }
+  }
+
+  void begin() {
+    // Forget the last cluster's leader: its higher term would win over this one's.
+    state_.signals.tell_leader(load::kNoNode, 0);
+    attempt([this] {
+      error_ = check_usage();
+      return error_ ? Result<void>() : prepare_cluster();
+    });
+  }
+
+  /// An experiment may retry after an error, so a failure of the system becomes a record instead.
+  Failure explain(SessionError error) {
+    if (error.kind == SessionFailure::kUsage) {
+      return error;
+    }
+    if (state_.plan.is_in_experiment && !state_.signals.stopping()) {
+      call_hooks(&SessionHook::aborted, error.message);
+      if (!state_.record.failures.empty()) {
+        describe_failure_before_load(state_);
+        return std::nullopt;
+      }
+    }
+    error.message = explain_with_logs(state_, error.message);
+    return error;
+  }
+
+  void tell_monitor(void (cluster::Monitor::*order)()) const {
+    if (state_.monitor && state_.takes_turns) {
+      (*state_.monitor.*order)();
+    }
+  }
+
   void clean_up() {
     for (const auto& hook : hooks_) {
       if (const std::string left = state_.is_fresh_cluster() ? "" : hook->clean_up();
@@ -91,7 +159,7 @@ class Session {
     footprint_.clean_up(state_.record);
   }
 
-  Failure measure() {
+  Failure check_usage() {
     if (const auto checked = check(state_.load); !checked) {
       return usage(checked.error());
     }
@@ -110,14 +178,10 @@ class Session {
     }
     state_.factory = *factory;
     state_.folder = outputs_->folder();
-    if (const auto measured = run_stages(); !measured) {
-      return SessionError{state_.refused ? SessionFailure::kRefused : SessionFailure::kCluster,
-                          explain_with_logs(state_, measured.error())};
-    }
     return std::nullopt;
   }
 
-  Result<void> run_stages() {
+  Result<void> prepare_cluster() {
     TRY(check_descriptor_limit(state_.plan, *state_.factory));
     if (!state_.plan.stub_program.empty()) {
       state_.record.floor = measure_floor(state_.load, *state_.factory, state_.plan.stub_program,
@@ -134,10 +198,7 @@ class Session {
       return Error{"interrupted before the run began"};
     }
     state_.changes_before = state_.monitor ? state_.monitor->leader_changes() : 0;
-    TRY(try_hooks(&SessionHook::before_load));
-    TRY_ASSIGN(const RunResult result, execute_load());
-    judge(result);
-    return {};
+    return try_hooks(&SessionHook::before_load);
   }
 
   Result<void> try_hooks(Result<void> (SessionHook::*stage)()) {
@@ -161,7 +222,10 @@ class Session {
     state_.running = state_.plan.running;
     if (state_.plan.starts_nodes) {
       state_.nodes_are_new = !lease_.has_nodes();
-      TRY_ASSIGN(state_.running, lease_.start_nodes(state_.plan, state_.callbacks, &state_.events));
+      auto running = lease_.start_nodes(state_.plan, state_.callbacks, &state_.events);
+      // A second attempt could hide a crash. An orderly exit may be due to a port that was taken.
+      state_.refused = !running && running.error().find("killed by signal") != std::string::npos;
+      TRY_ASSIGN(state_.running, std::move(running));
       state_.load.driver.nodes = state_.running.clients;
     }
     state_.has_cluster = !state_.load.driver.nodes.empty();
@@ -192,6 +256,7 @@ class Session {
                               state_.callbacks.notice,
                               [this](const auto& monitor) { return admit(monitor); });
     if (!found) {
+      state_.is_unserving = !state_.monitor;  // `admit` is reached only with a leader.
       return Error{found.error()};
     }
     state_.members = std::move(found->members);
@@ -208,8 +273,10 @@ class Session {
   Result<void> prepare_load(const drivers::DriverFactory& factory) {
     const Signals& signals = footprint_.signals();
     if (state_.plan.auto_warmup) {
-      state_.record.auto_warmup = warm_up(state_.load, factory, state_.running.keepers, signals,
-                                          state_.callbacks.step, [this] { writes_.rehearse(); });
+      state_.record.auto_warmup = warm_up(
+          state_.load, factory, state_.running.keepers, signals, state_.callbacks.step,
+          [this] { writes_.rehearse(); },
+          [this](const RunResult& step) { note_service_failure(step, state_); });
     }
     if (state_.plan.idle_p50 && !state_.is_fresh_cluster() && state_.has_cluster &&
         !signals.stopping()) {
@@ -228,10 +295,13 @@ class Session {
     return {};
   }
 
-  Result<RunResult> execute_load() {
-    ObserverCallbacks observed{.progress = state_.callbacks.progress,
-                               .agree_on_start = state_.callbacks.join_slices};
+  /// Also passes changes of the leader on to the load from now on.
+  ObserverCallbacks follow_load() {
+    ObserverCallbacks observed{.progress = state_.callbacks.progress};
     observed.second = [this](const SecondReport& second) {
+      if (turns_) {
+        outputs_->set_window_length(turns_->loaded() - state_.load.schedule.warmup);
+      }
       outputs_->on_second(second);
       call_hooks(&SessionHook::second, second);
       state_.callbacks.second(second);
@@ -244,16 +314,36 @@ class Session {
     observed.waiting = [this](const auto& since) { call_hooks(&SessionHook::waiting, since); };
     observed.sampled = [this] { call_hooks(&SessionHook::sampled); };
     // Not through the observer: while it waits for a disk, an outage would grow.
-    std::optional<cluster::Monitor::Subscription> leader_changes;
     if (state_.monitor) {
-      leader_changes.emplace(*state_.monitor,
-                             [&signals = footprint_.signals()](const cluster::LeaderView& view) {
-                               signals.tell_leader(view.leader, view.term);
-                             });
+      leader_changes_.emplace(*state_.monitor,
+                              [&signals = footprint_.signals()](const cluster::LeaderView& view) {
+                                signals.tell_leader(view.leader, view.term);
+                              });
     }
-    return state_.plan.client_hosts
-               ? execute_on_clients(observed)
-               : execute(state_.load, *state_.factory, footprint_.signals(), observed);
+    return observed;
+  }
+
+  Result<void> execute_load() {
+    const ObserverCallbacks observed = follow_load();
+    TRY_ASSIGN(result_, state_.plan.client_hosts ? execute_on_clients(observed)
+                                                 : execute(state_.load, *state_.factory,
+                                                           footprint_.signals(), observed));
+    return {};
+  }
+
+  Result<void> load_for_one_turn(const cluster::Keepers& others) {
+    if (!turns_) {
+      state_.resting = others;
+      turns_.emplace(state_.load, footprint_.signals(), state_.clock);
+      TRY(turns_->connect(*state_.factory, follow_load()));
+    }
+    call_hooks(&SessionHook::turn_started);
+    turns_->take_turn();
+    call_hooks(&SessionHook::turn_ended);
+    if (turns_->is_complete()) {
+      result_ = turns_->finish();
+    }
+    return {};
   }
 
   Result<RunResult> execute_on_clients(const ObserverCallbacks& observed) {
@@ -319,6 +409,10 @@ class Session {
   WriteCheck writes_;
   SessionHooks hooks_;
   std::vector<ClientReport> clients_;  ///< Where there are several.
+  std::optional<cluster::Monitor::Subscription> leader_changes_;
+  std::optional<LoadInTurns> turns_;
+  std::optional<RunResult> result_;
+  Failure error_;
 };
 
 }  // namespace
@@ -326,6 +420,14 @@ class Session {
 SessionResult run_session(const Plan& plan, ClusterLease& lease, Signals& signals,
                           const SessionCallbacks& callbacks) {
   return Session(plan, lease, signals, callbacks).run();
+}
+
+std::unique_ptr<SessionInTurns> begin_session_in_turns(const Plan& plan, ClusterLease& lease,
+                                                       Signals& signals,
+                                                       const SessionCallbacks& callbacks) {
+  auto session = std::make_unique<Session>(plan, lease, signals, callbacks);
+  session->begin_in_turns();
+  return session;
 }
 
 }  // namespace raftperf::run

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -16,8 +17,6 @@ struct SessionCallbacks {
   std::function<void(const Progress&)> progress = [](const auto&) {};
   cluster::Notice notice = cluster::kNobody;  ///< Something is not as it should be.
   cluster::Notice step = cluster::kNobody;    ///< What is being done.
-  /// Only of a run in slices: blocks until all clients are connected, and returns their start.
-  std::function<load::TimePoint()> join_slices{};
   /// The lags of watch events since the last call. May be empty.
   std::function<void(const load::Histogram&)> watch_lag{};
 };
@@ -25,7 +24,7 @@ struct SessionCallbacks {
 enum class SessionFailure {
   kUsage,
   kCluster,  ///< It could not be started or reached; another attempt may succeed.
-  kRefused,  ///< It refuses the workload; another attempt would fail in the same way.
+  kRefused,  ///< It refuses the workload, or crashed at its start; it gets no other attempt.
 };
 
 struct SessionError {
@@ -47,5 +46,26 @@ class ClusterLease;
 /// shortens it at every stage, and what was measured until then is recorded.
 SessionResult run_session(const Plan& plan, ClusterLease& lease, Signals& signals,
                           const SessionCallbacks& callbacks);
+
+/// A session whose closed loop runs in turns, between which the caller loads other clusters.
+class SessionInTurns {
+ public:
+  SessionInTurns() = default;
+  virtual ~SessionInTurns() = default;
+  SessionInTurns(const SessionInTurns&) = delete;
+  SessionInTurns& operator=(const SessionInTurns&) = delete;
+
+  /// The loaded time so far; none once the load is over or has failed to start.
+  [[nodiscard]] virtual std::optional<load::Duration> loaded() const = 0;
+  /// Blocks until the turn's last reply. `others` supervise the clusters that rest meanwhile.
+  virtual void take_turn(const cluster::Keepers& others) = 0;
+  /// The steps of `run_session` after the load. REQUIRES: the load is over.
+  virtual SessionResult finish() = 0;
+};
+
+/// The steps of `run_session` before the load. All arguments must outlive the session.
+std::unique_ptr<SessionInTurns> begin_session_in_turns(const Plan& plan, ClusterLease& lease,
+                                                       Signals& signals,
+                                                       const SessionCallbacks& callbacks);
 
 }  // namespace raftperf::run

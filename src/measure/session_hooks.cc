@@ -48,10 +48,8 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_state_hook(state));
   std::ranges::move(objects.preload, std::back_inserter(hooks));
   hooks.push_back(make_history_hook(state));
-  if (!state.callbacks.join_slices) {  // Every freeze would be examined as a stall.
-    hooks.push_back(make_flamegraph_hook(state));
-    hooks.push_back(make_diagnosis_hook(state));
-  }
+  hooks.push_back(make_flamegraph_hook(state));
+  hooks.push_back(make_diagnosis_hook(state));
   std::erase(hooks, nullptr);
   return hooks;
 }

@@ -24,6 +24,10 @@ class SessionHook {
   virtual Result<void> cluster_ready() { return {}; }
   virtual Result<void> before_load() { return {}; }
 
+  // Around each turn of a run that takes turns.
+  virtual void turn_started() {}
+  virtual void turn_ended() {}
+
   // On the observer's thread; see ObserverCallbacks.
   virtual void window_started() {}
   virtual void waiting(std::optional<load::TimePoint> /*since*/) {}
@@ -38,6 +42,9 @@ class SessionHook {
                                   load::Surroundings& /*surroundings*/) {}
   /// The verdicts are set, and the rest of the record is complete.
   virtual void describe(const RunResult& /*result*/) {}
+  /// In place of the stages after an Error, in an experiment. If a hook adds a failure of the
+  /// system, the session ends with a record.
+  virtual void aborted(const std::string& /*error*/) {}
   /// For a cluster that outlives the session, also after an Error. Returns what stays there.
   virtual std::string clean_up() { return ""; }
 };

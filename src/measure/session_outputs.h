@@ -42,6 +42,8 @@ class SessionOutputs {
   [[nodiscard]] const std::string& trouble() const noexcept { return trouble_; }
   /// Removes what `create` made: nothing was measured.
   void discard() noexcept;
+  /// For a window that does not end as planned. On the thread of `on_second`.
+  void set_window_length(load::Duration length) { measure_ = length; }
 
  private:
   SessionOutputs(record::ResultsFolder folder, record::Timeline timeline, const Plan& options,

@@ -83,7 +83,7 @@ void describe_leader(SessionState& state, load::Surroundings& surroundings) {
 void describe_events(SessionState& state, const RunResult& result) {
   // By the clock of the measurement: that of the wall may be set while a run lasts.
   const load::TimePoint window_start = result.start + result.summary.window.start;
-  for (const cluster::Event& event : state.events.events()) {
+  for (const cluster::Event& event : state.dated_events()) {
     const bool planned = event.origin == cluster::EventOrigin::kPlanned;
     state.record.cluster.events.push_back(
         {.at_s = std::chrono::duration<double>(event.time - window_start).count(),
@@ -140,6 +140,23 @@ void describe_run(SessionState& state, const RunResult& result) {
     environment["fleet"] = state.plan.fleet_facts;
   }
   state.record.environment = std::make_shared<const record::Json>(std::move(environment));
+}
+
+void describe_failure_before_load(SessionState& state) {
+  RunResult result{.summary = load::Summary(std::chrono::seconds{1}),
+                   .start = state.clock.now(),
+                   .window_start_utc = std::chrono::system_clock::now()};
+  result.summary.mode = state.load.mode;
+  if (state.load.mode == load::LoadMode::kOpen) {
+    result.summary.offered = state.load.schedule.rate;
+  }
+  load::RigJudgement judgement;
+  judgement.add({"few_scheduled", 0}, conclude::kAlways);
+  judgement.add({state.record.failures.front().code, 1}, conclude::kAlways);
+  state.record.take(result.summary, judgement, {.status = LoadStatus::kNone, .reasons = {}});
+  state.record.safety = {SafetyStatus::kUndecided, "not checked: the load did not begin"};
+  describe_events(state, result);
+  describe_run(state, result);
 }
 
 void describe_clients(SessionState& state, const std::vector<ClientReport>& clients,

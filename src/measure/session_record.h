@@ -22,4 +22,7 @@ void describe_clients(SessionState& state, const std::vector<ClientReport>& clie
 /// What was measured, where, and with which settings.
 void describe_run(SessionState& state, const RunResult& result);
 
+/// Completes a record that has failures, but no figures.
+void describe_failure_before_load(SessionState& state);
+
 }  // namespace raftperf::run

@@ -11,6 +11,7 @@
 
 #include "check/linearizability.h"
 #include "cluster/monitor.h"
+#include "engine/loaded_clock.h"
 #include "host/keeper.h"
 #include "measure/session.h"
 #include "record/safety.h"
@@ -49,6 +50,21 @@ struct SessionState {
   /// what comparing the nodes showed, and sets the record's `verification` and `safety`.
   std::function<void(const record::SafetyEvidence&)> check_stored{};
   record::RunRecord record{};
+  /// The cluster has accepted a request, in this session or an earlier one.
+  bool has_served = plan.has_served;
+  bool is_unserving = false;  ///< The session's error is that the cluster serves no request.
+  bool takes_turns = false;
+  cluster::Keepers resting{};  ///< The supervisors of the other clusters that take turns.
+  LoadedClock clock{};         ///< All times of the record are by this clock.
+
+  /// The events so far, dated by `clock`.
+  [[nodiscard]] std::vector<cluster::Event> dated_events() const {
+    std::vector<cluster::Event> all = events.events();
+    for (cluster::Event& event : all) {
+      event.time = clock.at(event.time);
+    }
+    return all;
+  }
 
   /// Without those that joined during the load.
   [[nodiscard]] std::size_t first_nodes() const {

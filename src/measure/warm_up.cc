@@ -73,8 +73,8 @@ RunPlan warm_up_step(RunPlan plan, ClusterOwner owner) {
 
 record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& factory,
                                  const cluster::Keepers& keepers, const Signals& signals,
-                                 const cluster::Notice& step,
-                                 const std::function<void()>& rehearse) {
+                                 const cluster::Notice& step, const std::function<void()>& rehearse,
+                                 const std::function<void(const RunResult&)>& inspect) {
   // Only the nodes that raftperf started have supervisors.
   plan = warm_up_step(plan, keepers.any() ? ClusterOwner::kRaftperf : ClusterOwner::kUser);
   const bool is_open = plan.mode == load::LoadMode::kOpen;
@@ -90,6 +90,9 @@ record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& fac
     const CpuUsed after = cpu_used(keepers);
     record.length_s =
         std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
+    if (result) {
+      inspect(*result);
+    }
     if (!result || result->summary.books.ok == 0) {
       break;  // The run that follows reports the cause.
     }

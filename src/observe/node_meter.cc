@@ -39,7 +39,7 @@ NodeMeter::~NodeMeter() { finish(); }
 
 void NodeMeter::window_started() {
   const std::lock_guard lock(mutex_);
-  start_ = Clock::now();
+  start_ = now();
   changed_.notify_one();
 }
 
@@ -73,7 +73,11 @@ const NodeReadings& NodeMeter::finish() {
 
 bool NodeMeter::wait_until(Clock::time_point time) {
   std::unique_lock lock(mutex_);
-  return !changed_.wait_until(lock, time, [this] { return ended_; });
+  // The clock stands still while the run rests, so a wait can end too early.
+  for (std::chrono::nanoseconds least{0}; !ended_ && now() < time; least = 20ms) {
+    changed_.wait_for(lock, std::max(time - now(), least));
+  }
+  return !ended_;
 }
 
 void NodeMeter::run() {
@@ -99,15 +103,15 @@ void NodeMeter::run() {
   (void)wait_until(start + own_turn);
   readings_.traffic_at_start = read_traffic();
   while (wait_until(std::min(traffic_at, scrape_at))) {
-    if (Clock::now() >= traffic_at) {
+    if (now() >= traffic_at) {
       readings_.traffic_at_end = read_traffic();
       traffic_at = never;
     } else if (client) {
       scrape_if_due(*client, start);
-      const Clock::time_point next = first_scrape + ((Clock::now() - first_scrape) / 1s + 1) * 1s;
+      const Clock::time_point next = first_scrape + ((now() - first_scrape) / 1s + 1) * 1s;
       scrape_at = options_.scrapes_in_window() && next < last_scrape ? next : never;
       // After a timeout the node would only time out again, and the run would wait for that.
-      scraped_to_end = !readings_.scrape_error.empty() && !wait_until(Clock::now());
+      scraped_to_end = !readings_.scrape_error.empty() && !wait_until(now());
     }
   }
   if (traffic_at != never) {
@@ -123,11 +127,15 @@ std::optional<cluster::NodeTraffic> NodeMeter::read_traffic() const {
     return std::nullopt;
   }
   const auto text = cluster::ask_keeper(*options_.supervisor, "traffic", kTimeout);
-  return text ? cluster::parse_traffic(*text) : std::nullopt;
+  auto traffic = text ? cluster::parse_traffic(*text) : std::nullopt;
+  if (traffic) {
+    traffic->at = options_.clock->at(traffic->at);
+  }
+  return traffic;
 }
 
 void NodeMeter::scrape_if_due(drivers::HttpClient& client, Clock::time_point start) {
-  const double now_s = std::chrono::duration<double>(Clock::now() - start).count();
+  const double now_s = std::chrono::duration<double>(now() - start).count();
   if (serves_load_ || !scraped_at_s_ || now_s - *scraped_at_s_ >= kIdleScrapeGapS) {
     scrape(client, start);
     return;
@@ -138,7 +146,7 @@ void NodeMeter::scrape_if_due(drivers::HttpClient& client, Clock::time_point sta
 
 void NodeMeter::scrape(drivers::HttpClient& client, Clock::time_point start) {
   const auto page = drivers::scrape(client, options_.metrics.path, kTimeout);
-  const double at_s = std::chrono::duration<double>(Clock::now() - start).count();
+  const double at_s = std::chrono::duration<double>(now() - start).count();
   if (options_.supervisor) {
     client.disconnect();  // Or the pages would count as the node's traffic.
   }

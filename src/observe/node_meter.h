@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "drivers/status_source.h"
+#include "engine/loaded_clock.h"
 #include "host/traffic.h"
 #include "net/socket.h"
 #include "observe/server_metrics.h"
@@ -28,7 +29,8 @@ struct NodeMeterOptions {
   std::optional<net::Endpoint> supervisor{};
   std::optional<net::Endpoint> metrics_address{};  ///< None: the node is not scraped.
   cluster::MetricsSource metrics{};
-  cluster::StatusSource access{};  ///< TLS settings and headers.
+  cluster::StatusSource access{};                        ///< TLS settings and headers.
+  const run::LoadedClock* clock = &run::kUninterrupted;  ///< Dates every reading.
 
   /// Otherwise it is scraped at both ends of the window only.
   [[nodiscard]] bool scrapes_in_window() const {
@@ -69,6 +71,7 @@ class NodeMeter {
  private:
   using Clock = std::chrono::steady_clock;
 
+  [[nodiscard]] Clock::time_point now() const { return options_.clock->now(); }
   void run();
   /// False if the window ended first.
   bool wait_until(Clock::time_point time);

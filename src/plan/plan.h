@@ -67,6 +67,9 @@ struct Plan {
   bool flamegraph = false;    ///< Only with `starts_here`.
   bool auto_warmup = false;   ///< Warm the cluster up to a steady state before the run.
   bool reuses_nodes = false;  ///< The started nodes serve several runs in turn.
+  /// An experiment may go on after this run, so every failure of the system must be in its record.
+  bool is_in_experiment = false;
+  bool has_served = false;  ///< The started nodes have been through an earlier run.
   std::optional<std::filesystem::path> out;
   std::optional<std::filesystem::path> hdr_out;
   std::vector<record::OptionRecord> options;

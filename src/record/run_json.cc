@@ -170,6 +170,7 @@ void list(const Fields& fields, WindowRecord& window) {
   fields("interrupted", window.interrupted);
   fields.later("outage", window.outage);
   fields.later("busiest_per_s", window.busiest_per_s);
+  fields.later("turns", window.turns);
 }
 
 void list(const Fields& fields, FloorRecord& floor) {

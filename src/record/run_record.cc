@@ -90,6 +90,7 @@ void RunRecord::take(const load::Summary& summary, const load::RigJudgement& rig
   }
   window.achieved_per_s = summary.achieved_per_s();
   window.interrupted = summary.interrupted;
+  window.turns = summary.turns > 0 ? std::optional(summary.turns) : std::nullopt;
   if (const auto outage = summary.outage()) {
     const auto seconds = [](load::Duration time) {
       return std::chrono::duration<double>(time).count();

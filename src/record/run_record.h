@@ -28,7 +28,7 @@ using Json = nlohmann::ordered_json;  // Who does more than pass it on includes 
 /// Raised when a field changes its name, place or meaning.
 inline constexpr int kRecordVersion = 3;
 /// Raised by any change of the program that can move a number.
-inline constexpr int kMeasurementVersion = 9;
+inline constexpr int kMeasurementVersion = 10;
 
 /// The durability class of a server that writes no log.
 inline constexpr const char* kNoLog = "no-log";
@@ -110,6 +110,7 @@ struct WindowRecord {
   bool interrupted = false;
   std::optional<OutageRecord> outage;
   std::optional<double> busiest_per_s{};  ///< Of recorded arrivals: those of their busiest second.
+  std::optional<std::uint64_t> turns{};   ///< Of a run in turns, whose times are all loaded time.
 };
 
 /// One of several clients that offered the load together.

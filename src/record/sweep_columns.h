@@ -206,6 +206,8 @@ inline constexpr std::array kColumns{
     Column{"backlog", &SweepRow::backlog},
     Column{"backlog_s", &SweepRow::backlog_s},
     Column{"stall_cause", &SweepRow::stall_cause, "/stalls/causes/0/cause"},
+    Column{"turns", &SweepRow::turns, "/window/turns"},
+    Column{"baseline", &SweepRow::baseline},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

@@ -283,6 +283,11 @@ void sweep_columns::derive_safety(SweepRow& row) {
   row.safety = SafetyStatus::kViolated;
 }
 
+bool SweepRow::is_alarming() const {
+  return is_violation() || !findings.first_with(conclude::Effect::kFailure).empty() ||
+         !rig_reasons.first_with(conclude::Effect::kFailure).empty();
+}
+
 std::string disturbance(const SweepRow& row) {
   if (row.rig == RigStatus::kInvalid) {
     return kInvalidRig;

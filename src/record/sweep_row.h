@@ -199,8 +199,7 @@ struct SweepRow : Conditions {
   /// Of the window, on the machine that was paused for longest. Absent where none was watched.
   std::optional<double> paused_share;
   std::optional<double> stalled_share;  ///< `record::StallsRecord::time_share`.
-  // Of a closed loop that was repeated in slices. Cores are those that nodes and client kept busy,
-  // and the sliced figures refer to the time for which the cluster was not frozen.
+  // Only release 0.5 measured these three. They are kept, and no figure depends on them.
   std::optional<double> busy_cores;
   std::optional<double> sliced_per_s;
   std::optional<double> sliced_busy_cores;
@@ -221,16 +220,23 @@ struct SweepRow : Conditions {
 
   std::string stall_cause;  ///< The main `record::cause` of the run's stalls; empty without any.
 
+  std::optional<std::uint64_t> turns;  ///< As `record::WindowRecord::turns`.
+  std::string baseline;  ///< In the rows of `ab`: the executable that the other is compared with.
+
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
+  /// Whether the system failed or violated safety. Such a row is never replaced or left out.
+  [[nodiscard]] bool is_alarming() const;
 
   friend bool operator==(const SweepRow&, const SweepRow&) = default;
 };
 
 inline constexpr std::string_view kLogSeparator = " | ";
 inline constexpr const char* kInvalidRig = "measurement INVALID";
-/// The `trial` of a run in slices, which has a row of its own only if the system failed in it.
+/// The `trial` of a run of release 0.5 that was frozen under load, and in which the system failed.
 inline constexpr const char* kSlicesTrial = "slices";
+/// The `trial` of the run that records the exit of a node after its cluster's last load.
+inline constexpr const char* kInspectionTrial = "inspection";
 
 /// Why a run says nothing about its cluster: `kInvalidRig`, "a safety violation", "frozen in
 /// slices" or "a planned fault"; empty: it does.

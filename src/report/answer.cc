@@ -132,7 +132,7 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
   std::vector<const SystemAnswer*> known;
   std::vector<std::string> unknown;
   for (const SystemAnswer& system : answer.systems) {
-    if (is_known(system)) {
+    if (is_known(system) && answer.names_figures_of(system)) {
       known.push_back(&system);
     } else if (system.limit == Limit::kMachine &&
                machine_bound(system) == analysis::Bound::kBaseline) {
@@ -143,7 +143,8 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
   const bool is_ranked = !answer.pairs.empty() && !is_in_nodes;
   if (is_throughput_only(answer)) {
     return conclusion_of(answer.statements,
-                         is_ranked ? ranking_sentences(answer) : throughput_sentence(answer));
+                         is_ranked ? ranking_sentences(answer)
+                                   : throughput_sentence(answer) + uncompared_sentence(answer));
   }
   std::string text = known.empty() ? "" : rate_sentence(answer, known);
   if (is_ranked && !known.empty()) {
@@ -168,7 +169,8 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
   if (is_ranked ? known.empty() : answer.common_per_s && !is_in_nodes) {
     text.insert(0, throughput_sentence(answer) + " ");
   }
-  return conclusion_of(answer.statements, text);
+  return conclusion_of(answer.statements,
+                       is_ranked && !known.empty() ? text : text + uncompared_sentence(answer));
 }
 
 std::string answer_sentence(const Answer& answer) { return answer_conclusion(answer).headline; }

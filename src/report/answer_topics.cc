@@ -201,6 +201,36 @@ std::string protocol_note(const Answer& answer) {
   return labels.empty() || answer.pairs.empty() ? "" : "own client protocol: " + listed(labels);
 }
 
+/// The commonest number of clients behind the throughputs, and the systems that had another.
+std::string clients_note(const Answer& answer) {
+  const auto clients_of = [](const SystemAnswer& system) {
+    return system.capacity ? system.capacity->clients.value_or(0) : 0;
+  };
+  std::map<std::uint64_t, std::vector<std::string>> labels;
+  for (const SystemAnswer& system : answer.systems) {
+    labels[clients_of(system)].push_back(system.label);
+  }
+  labels.erase(0);
+  if (labels.empty()) {
+    return "";
+  }
+  const auto usual = labels.extract(
+      std::ranges::max_element(labels, {}, [](const auto& each) { return each.second.size(); }));
+  std::string text = "clients: " + count_text(usual.key());
+  for (const auto& [clients, systems] : labels) {
+    text += fmt::format(", {}{} for {}", clients == labels.begin()->first ? "but " : "",
+                        count_text(clients), listed(systems));
+  }
+  return text;
+}
+
+std::vector<std::string> failed_operations_of(const SystemAnswer& system) {
+  const double share = system.capacity ? system.capacity->failed_share : 0;
+  return share < load::kFailedShareMax
+             ? std::vector<std::string>()
+             : std::vector{percent_text(share) + " of the operations while it was saturated"};
+}
+
 /// What the systems have in common, or how they differ.
 Blocks set_up_line(const Answer& answer) {
   std::vector parts{
@@ -211,6 +241,7 @@ Blocks set_up_line(const Answer& answer) {
                  [](const SystemAnswer& system) { return workload_of(system.conditions); }),
       alike_note(answer, "rtt", "emulated round trip",
                  [](const SystemAnswer& system) { return rtt_of(system.conditions); }),
+      clients_note(answer),
       protocol_note(answer),
       version_note(answer)};
   if (std::ranges::count(answer.unlike, "machine") > 0) {
@@ -243,10 +274,11 @@ Blocks answer_blocks(const Answer& answer) {
   const Blocks summary =
       table_block(summary_table(answer)) + (is_searched(answer) ? Blocks() : cpu_legend) +
       (compares ? Blocks() : limits) + ranges + sizing_blocks(answer) +
+      fields("failed", by_system(answer, failed_operations_of)) +
       fields("doubt", by_system(answer, doubts_about)) +
       (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
       fields("estimate", {is_quick ? "" : core_note(answer)}) + set_up_line(answer);
-  const Blocks ratios = table_block(pair_table(answer)) + fields("method", ranking_notes(answer));
+  const Blocks ratios = table_block(pair_table(answer));
   const Blocks capacity =
       table_block(capacity_table(answer)) + (compares ? limits : Blocks()) +
       fields("evidence", by_system(answer, capacity_remarks)) +

@@ -164,14 +164,13 @@ TEST(CapacityText, ASystemWithoutAnEdgeLosesToOneAboveItsThroughput) {
   EXPECT_EQ(rank_text(answer.systems.at(1)), "2");
 }
 
-TEST(CapacityText, DistortedSlicesGetOneNoteThatNamesTheWorstPair) {
-  auto answer = analysis::answer(searched({{"a", 40'000}, {"b", 20'000}, {"c", 10'000}}));
-  answer.pairs.at(0).contrasts.at(Question::kThroughput).distortion = 1.2;
-  answer.pairs.at(2).contrasts.at(Question::kThroughput).distortion = 0.5;
-  EXPECT_EQ(
-      ranking_notes(answer),
-      std::vector<std::string>{"slices favour c over b by 100 %, so their ratio is from unsliced "
-                               "runs, and less precise; 2 of 3 pairs are distorted"});
+TEST(CapacityText, TheHeadlineNamesASystemThatAQuestionLeavesOut) {
+  auto rows = searched({{"a", 40'000}, {"b", 20'000}, {"c", 10'000}});
+  std::erase_if(rows, [](const SweepRow& row) { return row.system == "a" && row.pass == 3U; });
+  const std::string headline = answer_sentence(analysis::answer(rows));
+  EXPECT_NE(headline.find("b sustains the most"), std::string::npos) << headline;
+  EXPECT_NE(headline.find("That leaves out a, which had too few trials."), std::string::npos)
+      << headline;
 }
 
 TEST(CapacityText, ScatterLeavesNoConfirmedRateButTheThroughputAndTheRatios) {

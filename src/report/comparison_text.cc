@@ -171,10 +171,6 @@ std::string remarks(const Comparison& comparison) {
       0) {
     text += fmt::format("equal: {}, or for failed within 0.1 % of the operations\n", margin_text());
   }
-  if (std::ranges::count(comparison.together, analysis::Contrast::Basis::kSlices, &Effect::basis) >
-      0) {
-    text += "ok ops/s: B/A is from short slices, and A and B from unsliced runs\n";
-  }
   if (any(Verdict::kFewRuns)) {
     const std::size_t needed = analysis::repeats_needed(analysis::kConfidence);
     text += fmt::format("runs: too few for {:.0f} % confidence; use {} of A and {} of B\n",

@@ -32,12 +32,4 @@ Cell standing_cell(analysis::Standing standing) {
           standing == analysis::Standing::kUnresolved ? Tone::kQuiet : Tone::kPlain};
 }
 
-std::string distortion_note(const std::string& a, const std::string& b, double distortion) {
-  const bool favours_a = distortion > 1;
-  return fmt::format(
-      "slices favour {} over {} by {:.0f} %, so their ratio is from unsliced runs, and less "
-      "precise",
-      favours_a ? a : b, favours_a ? b : a, 100 * ((favours_a ? distortion : 1 / distortion) - 1));
-}
-
 }  // namespace raftperf::report

@@ -21,7 +21,4 @@ std::string margin_text();
 
 Cell standing_cell(analysis::Standing standing);
 
-/// Why the ratio a / b is not from slices, which multiply it by `distortion`.
-std::string distortion_note(const std::string& a, const std::string& b, double distortion);
-
 }  // namespace raftperf::report

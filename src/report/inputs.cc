@@ -154,6 +154,7 @@ class Reader {
     row.pass = known->pass;
     row.excess = known->excess;
     row.slower_than = known->slower_than;
+    row.baseline = known->baseline;
     row.busy_cores = known->busy_cores;
     row.sliced_per_s = known->sliced_per_s;
     row.sliced_busy_cores = known->sliced_busy_cores;
@@ -207,7 +208,7 @@ class Reader {
       Span& earlier = latest.try_emplace(cluster, span).first->second;
       if (earlier.row != span.row && span.from < earlier.to) {
         for (const std::size_t row : {earlier.row, span.row}) {
-          if (!inputs_.rows[row].is_violation()) {  // lost writes count under any load
+          if (!inputs_.rows[row].is_alarming()) {  // A failure counts under any load.
             out[row] = true;
             folders.insert(sources_[row].path);
           }

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <numeric>
 
 #include "base/numbers.h"
@@ -112,6 +111,20 @@ std::string edge_sentence(const Lead& lead, const Answer& answer) {
                          : undecided_text(lead, answer));
 }
 
+/// Names the systems that are ranked by throughput, but not in this question.
+std::string left_out_of(Question question, const Answer& answer) {
+  std::vector<std::string> labels;
+  for (const std::size_t i : ranked_in(Question::kThroughput, answer)) {
+    if (!answer.systems[i].ranks.contains(question)) {
+      labels.push_back(answer.systems[i].label);
+    }
+  }
+  return labels.empty() ? ""
+                        : fmt::format(" That leaves out {}, which had {}.", listed(labels),
+                                      question == Question::kEdge ? "too few trials"
+                                                                  : "no trial at the common rate");
+}
+
 /// Empty without evidence, as is the next.
 std::string cause_of_lower_edge(const SystemAnswer& system) {
   if (system.bottleneck_code == "stalls" && system.stalled_share > 0) {
@@ -172,6 +185,15 @@ std::vector<Relative> relative_throughputs(const Answer& answer) {
   return all.size() < 2 ? std::vector<Relative>() : all;
 }
 
+/// The quotient always comes first, also where its interval is open or missing.
+std::string quotient_text(const Contrast& contrast) {
+  const std::string quotient = factor_text(*contrast.change);
+  const std::string text = ratio_text(contrast);
+  return text.starts_with(quotient) ? text
+         : text == "-"              ? quotient
+                                    : fmt::format("{} ({})", quotient, text);
+}
+
 std::string question_title(Question question, const Answer& answer) {
   if (question != Question::kLatency) {
     return question == Question::kThroughput ? "throughput" : "edge";
@@ -201,10 +223,10 @@ std::vector<std::size_t> order_by(Question question, const Answer& answer) {
   Positions order(costs.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::stable_sort(order, {}, [&costs](std::size_t i) { return costs[i]; });
-  // Throughputs are shown relative to the first. A system with a wide interval has few defeats.
-  if (question == Question::kThroughput && !order.empty()) {
-    std::ranges::stable_sort(std::span(order).subspan(1), std::greater(), [&](std::size_t i) {
-      return answer.contrast(i, order.front(), question).change.value_or(0);
+  if (question == Question::kThroughput) {
+    std::ranges::stable_sort(order, std::greater(), [&](std::size_t i) {
+      const SystemAnswer& system = answer.systems[i];
+      return system.ranks.contains(question) ? system.capacity->throughput->estimate_per_s : 0;
     });
   }
   return order;
@@ -215,7 +237,8 @@ std::string throughput_sentence(const Answer& answer) {
   if (!lead) {
     std::vector<std::string> parts;
     for (const SystemAnswer& system : answer.systems) {
-      if (const auto& capacity = system.capacity; capacity && capacity->throughput) {
+      if (const auto& capacity = system.capacity;
+          capacity && capacity->throughput && answer.names_figures_of(system)) {
         parts.push_back(
             fmt::format("{} completes {} {} {}/s", system.label,
                         is_lower_bound(capacity->throughput_bound) ? "at least" : "up to",
@@ -250,26 +273,36 @@ std::string throughput_sentence(const Answer& answer) {
 
 std::string ranking_sentences(const Answer& answer) {
   std::string text = throughput_sentence(answer);
-  if (const auto lead = lead_in(Question::kLatency, answer)) {
-    text += " " + latency_sentence(*lead, answer) + disagreement(Question::kLatency, *lead, answer);
+  for (const auto& [question, sentence] : {std::pair(Question::kLatency, &latency_sentence),
+                                           std::pair(Question::kEdge, &edge_sentence)}) {
+    if (const auto lead = lead_in(question, answer)) {
+      text += " " + sentence(*lead, answer) + left_out_of(question, answer) +
+              disagreement(question, *lead, answer);
+    }
   }
-  if (const auto lead = lead_in(Question::kEdge, answer)) {
-    text += " " + edge_sentence(*lead, answer) + disagreement(Question::kEdge, *lead, answer);
-  }
+  return text + uncompared_sentence(answer);
+}
+
+std::string uncompared_sentence(const Answer& answer) {
   std::vector<std::string> missing;
   for (const SystemAnswer& system : answer.systems) {
-    if (!system.ranks.contains(Question::kThroughput)) {
+    if (system.failed_runs > 0) {
+      missing.push_back(fmt::format("{} (failed on {} cluster{})", system.label, system.failed_runs,
+                                    system.failed_runs == 1 ? "" : "s"));
+    } else if (!answer.pairs.empty() && !system.ranks.contains(Question::kThroughput)) {
       missing.push_back(system.label);
     }
   }
-  return missing.empty() ? text : fmt::format("{} Not compared: {}.", text, listed(missing));
+  return missing.empty() || answer.systems.size() < 2
+             ? ""
+             : fmt::format(" Not compared: {}.", listed(missing));
 }
 
 std::string relative_text(const SystemAnswer& system, const Answer& answer, bool with_interval) {
   const std::vector<Relative> all = relative_throughputs(answer);
   const auto found = std::ranges::find(all, &system, &Relative::system);
   return found == all.end()                      ? "-"
-         : found != all.begin() && with_interval ? ratio_text(found->contrast)
+         : found != all.begin() && with_interval ? quotient_text(found->contrast)
                                                  : factor_text(*found->contrast.change);
 }
 
@@ -294,33 +327,6 @@ Table pair_table(const Answer& answer) {
   return table;
 }
 
-std::vector<std::string> ranking_notes(const Answer& answer) {
-  std::multimap<double, std::string> distorted;
-  bool has_slices = false;
-  for (const analysis::SystemPair& pair : answer.pairs) {
-    const Contrast& contrast = pair.contrasts.at(Question::kThroughput);
-    has_slices = has_slices || contrast.basis == Contrast::Basis::kSlices;
-    if (const auto gain = contrast.distortion) {
-      distorted.emplace(
-          std::max(*gain, 1 / *gain),
-          distortion_note(answer.systems[pair.a].label, answer.systems[pair.b].label, *gain));
-    }
-  }
-  std::vector<std::string> notes;
-  if (has_slices) {
-    notes.emplace_back(
-        "Throughput ratios are from short slices, which cancel the machine's changes of speed. The "
-        "throughputs themselves are from unsliced runs, and scatter more.");
-  }
-  if (!distorted.empty()) {
-    notes.push_back(distorted.rbegin()->second +
-                    (distorted.size() > 1 ? fmt::format("; {} of {} pairs are distorted",
-                                                        distorted.size(), answer.pairs.size())
-                                          : ""));
-  }
-  return notes;
-}
-
 Figures ranking_chart(const Subject& subject) {
   record::Json rows = record::Json::array();
   for (const auto& [system, contrast] : relative_throughputs(subject.answer)) {
@@ -331,7 +337,7 @@ Figures ranking_chart(const Subject& subject) {
                     {"ratio", ratio},
                     {"low", low > 0 ? low : ratio},
                     {"high", std::isinf(high) ? ratio : high},
-                    {"figure", rows.empty() ? factor_text(1) : ratio_text(contrast)},
+                    {"figure", rows.empty() ? factor_text(1) : quotient_text(contrast)},
                     {"per_s", system->capacity->throughput->estimate_per_s}});
   }
   if (rows.empty()) {

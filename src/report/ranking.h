@@ -31,7 +31,7 @@ std::string relative_text(const analysis::SystemAnswer& system, const analysis::
 /// For each question the ratios, with intervals and verdicts; of many systems, only of neighbours.
 Table pair_table(const analysis::Answer& answer);
 
-/// Where the ratios come from.
-std::vector<std::string> ranking_notes(const analysis::Answer& answer);
+/// " Not compared: a (failed on 2 clusters).", or nothing if the comparison has every system.
+std::string uncompared_sentence(const analysis::Answer& answer);
 
 }  // namespace raftperf::report

@@ -159,13 +159,18 @@ Figures answer_chart(const Subject& subject) {
   if (subject.names.size() < 2) {
     return subject.names.empty() ? Figures() : Figures{system_figure(subject, 0)};
   }
+  constexpr std::size_t kInOneChartMax = 4;
+  const bool has_panels = subject.names.size() > kInOneChartMax;
   return {{.title = "Latency by offered rate",
            .caption = fmt::format(
-               "Solid: p50. Dashed: p99.{} Both axes are logarithmic. Squares: OVERLOADED "
+               "Solid: p50. Dashed: p99.{}{} Both axes are logarithmic. Squares: OVERLOADED "
                "(failed operations have no latency). Rings: SUSPECT. Grey crosses: INVALID.",
-               band_caption(subject)),
+               band_caption(subject),
+               has_panels ? " The red line is the target, and rates are per second." : ""),
            .kind = "latency",
-           .data = {{"series", all_series(subject)}, {"target", subject.target_json()}}}};
+           .data = {{"series", all_series(subject)},
+                    {"target", subject.target_json()},
+                    {"panels", has_panels}}}};
 }
 
 Section latency_section(const Subject& subject) {

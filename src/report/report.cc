@@ -200,7 +200,12 @@ std::vector<Section> answer_sections(const std::vector<SweepRow>& rows,
 conclude::Conclusion conclusion_of(const std::vector<SweepRow>& rows,
                                    const analysis::Answer& answer) {
   if (const auto comparisons = analysis::compare_values(rows); values_lead(comparisons, answer)) {
-    return conclusion_of(answer.statements, values_sentence(comparisons));
+    // The verdict on a margin has the ratio already.
+    const bool has_verdict = std::ranges::any_of(answer.statements, [](const auto& each) {
+      return each.code == "within_margin" || each.code == "worse_than_margin" ||
+             each.code == "margin_undecided";
+    });
+    return conclusion_of(answer.statements, has_verdict ? "" : values_sentence(comparisons));
   }
   return answer.systems.empty()
              ? conclusion_of(answer.statements, scorecard_sentence(analysis::scorecard(rows)))

@@ -81,6 +81,9 @@ Blocks rates(const RunRecord& record) {
   parts.push_back(fmt::format("{} s measured after {} s{}", number_text(window.measure_s),
                               number_text(window.warmup_s),
                               window.interrupted ? ", interrupted" : ""));
+  if (window.turns) {
+    parts.push_back(fmt::format("in {} turns", *window.turns));
+  }
   return field("rate", parts);
 }
 

@@ -30,6 +30,10 @@ std::string multiple_text(Metric metric, const analysis::Contrast& ratio, const 
 std::string winner_text(const ValueComparison& comparison) {
   constexpr std::size_t kTiedNamedMax = 3;
   const auto& values = comparison.values;
+  if (values[1].failed_runs > 0) {  // Those that failed come last.
+    return values[0].failed_runs > 0 ? "every value failed"
+                                     : fmt::format("only {} did not fail", values[0].label);
+  }
   if (comparison.repeats < 2) {
     return "one repeat cannot tell which value is best; measure more repeats";
   }
@@ -46,6 +50,11 @@ std::string winner_text(const ValueComparison& comparison) {
   }
   const analysis::ValuePair& next = comparison.pairs.front();
   const auto metric = next.a_wins_by_failures() ? std::nullopt : next.a_wins_by(comparison.metrics);
+  if (metric && comparison.baseline == 0U) {
+    return fmt::format(
+        "{} is worse, with {}", values[1].label,
+        multiple_text(*metric, next.contrasts.at(*metric).reversed(), values[0].label));
+  }
   return fmt::format(
       "{} is {}{}", values[0].label, values.size() > 2 ? "best" : "better",
       metric ? ", with " + multiple_text(*metric, next.contrasts.at(*metric), values[1].label)
@@ -73,7 +82,7 @@ Cell relative_cell(const std::optional<analysis::ValuePair>& pair, Metric metric
 }
 
 Table values_table(const ValueComparison& comparison) {
-  // The rows are in the order of their ranks.
+  // The rows are in the order of their ranks, but a baseline comes first.
   Table table{.columns = {{comparison.system, Align::kText}, {"verdict", Align::kText}}};
   std::vector shown{Metric::kP50, Metric::kP99};
   if (std::ranges::any_of(comparison.values, [](const ValueResult& value) {
@@ -92,14 +101,18 @@ Table values_table(const ValueComparison& comparison) {
                              : is_latency(metric)        ? fmt::format("{} ms", to_string(metric))
                                                          : "failed"});
     if (decides(metric)) {
-      table.columns.push_back({"vs. first"});
+      table.columns.push_back({comparison.baseline ? "vs. baseline" : "vs. first"});
     }
   }
-  for (std::size_t i = 0; i < comparison.values.size(); ++i) {
+  const std::size_t first = comparison.baseline.value_or(0);
+  for (std::size_t line = 0; line < comparison.values.size(); ++line) {
+    const std::size_t i = (first + line) % comparison.values.size();
     const ValueResult& value = comparison.values[i];
-    const auto pair = comparison.pair(i, 0);
+    const auto pair = comparison.pair(i, first);
     std::vector<Cell> row{{value.label, Tone::kStrong},
-                          pair ? standing_cell(pair->standing(comparison.metrics)) : "-"};
+                          value.failed_runs > 0 ? Cell("FAILED", Tone::kBad)
+                          : pair                ? standing_cell(pair->standing(comparison.metrics))
+                                                : Cell(comparison.baseline ? "baseline" : "-")};
     for (const Metric metric : shown) {
       row.push_back(figure_cell(value, metric));
       if (decides(metric)) {
@@ -126,16 +139,13 @@ std::vector<std::string> values_notes(const ValueComparison& comparison) {
       comparison.repeats < 2
           ? "figures " + at
           : fmt::format(
-                "medians of {} repeats {}; ratios are paired by repeat, with 95 % confidence",
+                "{} of {} repeats {}; ratios are paired by repeat, with 95 % confidence",
+                comparison.is_closed() ? "overall throughput and median latencies" : "medians",
                 comparison.repeats, at)};
-  const analysis::ValuePair& pair = comparison.pairs.front();
-  if (const auto found = pair.contrasts.find(Metric::kAchieved); found != pair.contrasts.end()) {
-    if (const auto gain = found->second.distortion) {
-      notes.push_back(
-          distortion_note(comparison.values[pair.a].label, comparison.values[pair.b].label, *gain));
-    } else if (found->second.basis == analysis::Contrast::Basis::kSlices) {
-      notes.emplace_back("the ratio is from short slices, and the medians from unsliced runs");
-    }
+  if (const analysis::Conditions& set_up = comparison.conditions;
+      comparison.baseline && set_up.nodes) {
+    notes.push_back(fmt::format("set-up: {} node{}, profile {}, durability {}", *set_up.nodes,
+                                *set_up.nodes == 1 ? "" : "s", set_up.profile, set_up.durability));
   }
   for (const ValueResult& value : comparison.values) {
     if (value.overloaded_runs > 0) {
@@ -163,6 +173,12 @@ std::string failed_shares_text(const analysis::MarginResult& result) {
 }
 
 std::string margin_reason(const analysis::MarginResult& result) {
+  if (const std::size_t runs = result.failed_runs; runs > 0) {
+    return fmt::format("it failed in {} run{}", runs, runs == 1 ? "" : "s");
+  }
+  if (result.failed_runs_baseline > 0) {
+    return "the baseline failed";
+  }
   if (result.ratio) {
     return "it has " + multiple_text(result.metric, *result.ratio, "");
   }
@@ -233,7 +249,8 @@ conclude::Statement margin_statement(const analysis::MarginCheck& check,
       result.metric == Metric::kP99 ? check.p99_margin.value_or(check.margin) : check.margin;
   const std::string claim =
       fmt::format("more than {:g} % worse than {}", 100 * margin, check.baseline);
-  const std::string reason = margin_reason(result) + also_worse(check, result);
+  const std::string reason =
+      margin_reason(result) + (result.failed_runs > 0 ? "" : also_worse(check, result));
   if (result.outcome == Outcome::kWorse) {
     return conclude::statement("worse_than_margin", fmt::format("REGRESSION: {} is {}: {}",
                                                                 check.candidate, claim, reason));

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <utility>
 
 #include "base/check.h"
@@ -61,7 +62,7 @@ bool is_active(const FaultPlan& plan) noexcept {
   return plan.drop_every != 0 || plan.hold_every != 0 || plan.apply_then_close_every != 0 ||
          plan.ack_without_apply_every != 0 || plan.error_every != 0 || plan.full_after != 0 ||
          plan.busy_every != 0 || plan.mismatch_every != 0 || plan.never_leader ||
-         !plan.not_leader_windows.empty();
+         plan.exit_after != 0 || !plan.not_leader_windows.empty();
 }
 
 bool hits(std::uint64_t number, std::uint64_t every) noexcept {
@@ -81,6 +82,12 @@ bool Faults::denies_leadership(std::chrono::nanoseconds elapsed) const noexcept 
 Fault Faults::next_of_plan(wire::Kind kind, std::chrono::nanoseconds elapsed) noexcept {
   const bool compares = kind == wire::Kind::kCompareAndSet;
   compare_and_sets_ += compares ? 1 : 0;
+  if (operations_ <= plan_.healthy_for) {
+    return Fault::kNone;
+  }
+  if (plan_.exit_after != 0 && operations_ > plan_.exit_after) {
+    std::_Exit(EXIT_FAILURE);
+  }
   if (denies_leadership(elapsed)) {
     return Fault::kNotLeader;
   }

@@ -96,7 +96,9 @@ struct FaultPlan {
   std::uint64_t apply_then_close_every = 0;
   std::uint64_t ack_without_apply_every = 0;
   std::uint64_t error_every = 0;
-  std::uint64_t full_after = 0;  ///< The last operation before there is no space; 0: there is.
+  std::uint64_t full_after = 0;   ///< The last operation before there is no space; 0: there is.
+  std::uint64_t healthy_for = 0;  ///< So many operations come before any of these faults.
+  std::uint64_t exit_after = 0;   ///< The last operation before the process exits; 0: it stays.
   std::uint64_t busy_every = 0;
   std::uint64_t mismatch_every = 0;    ///< Counts compare_and_sets, not operations.
   std::uint64_t stale_read_every = 0;  ///< Counts gets. Returns the value before the last write.

@@ -63,7 +63,7 @@ TEST_F(Builds, ASlowBuildFailsTheJob) {
       EXPECT_GE(row.p50_ns, 399 * kMillisecond);
     }
   }
-  EXPECT_TRUE(std::ranges::any_of(rows(), [](const auto& row) { return row.sliced_per_s > 0; }));
+  EXPECT_TRUE(std::ranges::all_of(rows(), [](const auto& row) { return row.turns > 0U; }));
   if (!was_undisturbed()) {
     ASSERT_NE(ended.status, 0);
     GTEST_SKIP() << "the machine disturbed a run, so the verdict is not certain";

@@ -92,7 +92,7 @@ TEST_F(Releases, RecordsOfEveryFormatOpenWhole) {
   for (const char* name :
        {"70c1974/open", "050dc33/closed", "050dc33/fault", "b0910d5/closed", "b0910d5/fault",
         "739abb0/closed", "739abb0/fault", "67e7a605/closed", "67e7a605/fault", "739149b8/fault",
-        "739149b8/kubernetes", "739149b8/replace"}) {
+        "739149b8/kubernetes", "739149b8/replace", "9db73ab3/closed", "9db73ab3/fault"}) {
     const fs::path folder = fs::absolute("tests/releases") / name;
     const auto opened = record::read_record(folder / "run.json");
     ASSERT_TRUE(opened.ok()) << opened.error();
@@ -152,6 +152,26 @@ TEST_F(Releases, AnalysesOfABenchAndOfSingleRunsKeepTheirFields) {
     expect_fields(json::parse(read_file(release / "json" / ("analyze-" + name + ".json"))),
                   json::parse(run({"analyze", release / name, "--json"}).out), name);
   }
+}
+
+TEST_F(Releases, TablesWithSlicesKeepTheirFieldsAndAreRankedByUninterruptedRuns) {
+  const fs::path release = fs::absolute("tests/releases/9db73ab3");
+  std::map<std::string, json> answers;
+  for (const std::string name : {"bench", "ab"}) {
+    const json now = json::parse(run({"analyze", release / name, "--json"}).out);
+    expect_fields(json::parse(read_file(release / "json" / ("analyze-" + name + ".json"))), now,
+                  name);
+    answers[name] = now["answer"];
+  }
+  const json& systems = answers["bench"]["systems"];
+  EXPECT_DOUBLE_EQ(answers["bench"]["pairs"][0]["max_throughput"]["ratio"].get<double>(),
+                   systems[0]["max_throughput"]["rate_per_s"].get<double>() /
+                       systems[1]["max_throughput"]["rate_per_s"].get<double>());
+  const json& values = answers["ab"]["settings"][0]["values"];
+  EXPECT_DOUBLE_EQ(
+      answers["ab"]["pairs"][0]["ratio"].get<double>(),
+      values[0]["achieved_per_s"].get<double>() / values[1]["achieved_per_s"].get<double>());
+  EXPECT_EQ(run({"analyze", release / "chaos"}).status, 0);
 }
 
 TEST_F(Releases, TheFirstStaticHttpDescriptionRuns) {

@@ -41,14 +41,6 @@ class Turns : public LibraftTest {
                        out()} +
                  more);
   }
-
-  [[nodiscard]] bool has_folder_of_slices() const {
-    std::error_code gone;
-    const std::filesystem::directory_iterator entries(out(), gone);
-    return std::any_of(begin(entries), end(entries), [](const auto& entry) {
-      return entry.path().string().ends_with("-slices");
-    });
-  }
 };
 
 TEST_F(Turns, TheWaitingClusterIsFrozenGoesOnAndEndsWithAKilledTool) {
@@ -69,28 +61,45 @@ TEST_F(Turns, TheWaitingClusterIsFrozenGoesOnAndEndsWithAKilledTool) {
   EXPECT_TRUE(eventually([&] { return std::ranges::none_of(nodes, is_alive); }, kLong));
 }
 
-class TurnsInSlices : public Turns, public ::testing::WithParamInterface<int> {};
+TEST_F(Turns, ANodeThatDiesWhileItsClusterWaitsFailsTheBench) {
+  Process tool = start_twins({"--quick", "--within", "12s"});
+  pid_t frozen = 0;
+  const auto one_waits = [&] {
+    for (const pid_t node : node_processes()) {
+      frozen = is_frozen(node) ? node : frozen;
+    }
+    return frozen > 0 || !tool.running();
+  };
+  ASSERT_TRUE(eventually(one_waits, 2 * kLong) && frozen > 0) << tool.out() << tool.err();
+  ::kill(frozen, SIGKILL);
+  const Ended ended = tool.wait(2 * kLong);
+  EXPECT_EQ(ended.status, 4) << ended.out << ended.err;
+  EXPECT_TRUE(has(read_file(out() / "sweep.csv"), "was killed by SIGKILL"));
+  EXPECT_TRUE(has(ended.out, ") FAILED: node")) << ended.out;
+}
 
-TEST_P(TurnsInSlices, LeaveNoLibraftProcessAfterASignal) {
+class ShortTurns : public Turns, public ::testing::WithParamInterface<int> {};
+
+TEST_P(ShortTurns, LeaveNoLibraftProcessAfterASignal) {
   Process tool = start_twins({"--quick", "--within", "5m"});
   std::vector<pid_t> nodes;
-  const auto is_slicing = [&] {
+  const auto is_in_turns = [&] {
     nodes = node_processes();
-    return has_folder_of_slices() && nodes.size() == 6 && std::ranges::any_of(nodes, is_frozen);
+    return std::filesystem::exists(out() / "twin-peak-r1/run.hlog") && nodes.size() == 6;
   };
-  ASSERT_TRUE(eventually([&] { return is_slicing() || !tool.running(); }, 3 * kLong));
+  ASSERT_TRUE(eventually([&] { return is_in_turns() || !tool.running(); }, 3 * kLong));
   ASSERT_TRUE(tool.running()) << tool.out() << tool.err();
+  EXPECT_TRUE(std::ranges::none_of(nodes, is_frozen));
   tool.send_signal(GetParam());
   const Ended ended = tool.wait(kLong);
   if (GetParam() == SIGINT) {
     EXPECT_EQ(ended.status, 130) << ended.out << ended.err;
-    EXPECT_FALSE(has_folder_of_slices());
     EXPECT_TRUE(std::ranges::none_of(nodes, is_alive));
   }
   EXPECT_TRUE(eventually([&] { return std::ranges::none_of(nodes, is_alive); }, kLong));
 }
 
-INSTANTIATE_TEST_SUITE_P(Signal, TurnsInSlices, ::testing::Values(SIGINT, SIGKILL));
+INSTANTIATE_TEST_SUITE_P(Signal, ShortTurns, ::testing::Values(SIGINT, SIGKILL));
 
 }  // namespace
 }  // namespace raftperf::e2e

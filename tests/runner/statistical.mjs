@@ -26,11 +26,11 @@ const CLOCK_DEPENDENT = [
   /^fleet_e2e\.FleetTroubleTest\.AnotherHostKey/,
 ];
 
-/** The error rates of many seeded searches. They are deterministic, but take a minute of CPU time. */
-const SIMULATED = /\/NoisyDuels\./;
+/** Tests over many seeds. Other load does not change their outcome, but they take minutes. */
+const MANY_SEEDS = /\/NoisyDuels\.|\.MoreSeeds\//;
 
 /** @type {(test: Test) => boolean} */
 export const dependsOnClock = ({ name }) => CLOCK_DEPENDENT.some((pattern) => pattern.test(name));
 
 /** @type {(test: Test) => boolean} */
-export const isStatistical = (test) => dependsOnClock(test) || SIMULATED.test(test.name);
+export const isStatistical = (test) => dependsOnClock(test) || MANY_SEEDS.test(test.name);

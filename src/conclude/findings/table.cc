@@ -50,6 +50,12 @@ constexpr Definition kDefinitions[] = {
     {"not_recovered", kSystem, kFailure, kReplacesCluster, "the cluster did not recover",
      {{{kExternal, "read the servers' own logs around that time"},
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
+    {"stopped_serving", kSystem, kFailure, kReplacesCluster, "the cluster stopped serving",
+     {{{kExternal, "read the servers' own logs around that time"},
+       {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
+    {"refused_requests", kSystem, kFailure, kReplacesCluster, "the cluster refused requests with an error",
+     {{{kExternal, "read the servers' own logs around that time"},
+       {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
 
     // The command did not do all that was asked.
     {"command_interrupted", kSetUp, kInterrupted, kEndsCommand, "the command was interrupted"},

@@ -69,8 +69,12 @@ Result<std::uint64_t> window_bytes(const DriverConfig& config) {
 }
 
 Result<std::chrono::nanoseconds> heartbeat_timeout(const DriverConfig& config) {
-  return prefixed("--set heartbeat_timeout: ",
-                  parse_duration(setting(config, "heartbeat_timeout", "1s")));
+  TRY_ASSIGN(const auto timeout,
+             prefixed("--set heartbeat_timeout: ",
+                      parse_duration(setting(config, "heartbeat_timeout", "1s"))));
+  TRY_ASSIGN(const auto pause,
+             prefixed("--set max_pause: ", parse_duration(setting(config, "max_pause", "0s"))));
+  return timeout + pause;
 }
 
 /// A cluster's nodes in Aeron's notation: 0=host:port,1=host:port.

@@ -58,20 +58,19 @@ bool holds_something_else(const fs::path& folder) {
   });
 }
 
-/// Replaces the row of the same folder unless it is a violation; otherwise appends.
+/// Replaces the row of the same folder unless it is alarming; otherwise appends.
 void put(const SweepRow& row, SweepTable& table) {
   const auto same = std::ranges::find(table.rows, row.folder, &SweepRow::folder);
-  if (same == table.rows.end() || same->is_violation()) {
+  if (same == table.rows.end() || same->is_alarming()) {
     table.rows.push_back(row);
   } else {
     *same = row;
   }
 }
 
-bool has_violation(const SweepTable& table, const std::string& name) {
-  return std::ranges::any_of(table.rows, [&name](const SweepRow& row) {
-    return row.folder == name && row.is_violation();
-  });
+bool has_alarm(const SweepTable& table, const std::string& name) {
+  return std::ranges::any_of(
+      table.rows, [&name](const SweepRow& row) { return row.folder == name && row.is_alarming(); });
 }
 
 /// The record in a run's folder as a row; an empty row if it is missing or damaged.
@@ -110,7 +109,7 @@ Result<SweepTable> read_table(const fs::path& folder) {
   // An interruption can leave a record without a row.
   for (const fs::path& run : entries_of(folder)) {
     TRY_ASSIGN(const SweepRow row, recorded_row(run));
-    if (row.is_violation() && !has_violation(*table, row.folder)) {
+    if (row.is_alarming() && !has_alarm(*table, row.folder)) {
       put(row, *table);
     }
   }
@@ -153,9 +152,10 @@ Result<SweepFolder> SweepFolder::open(const fs::path& path) {
 Result<fs::path> SweepFolder::make_room(const std::string& name) const {
   fs::path place = path_ / name;
   TRY_ASSIGN(const SweepRow earlier, recorded_row(place));
-  if (earlier.is_violation() || has_violation(table_, name)) {
-    return Error{fmt::format("{}: holds a safety violation; repeat the run with another --out",
-                             place.string())};
+  if (earlier.is_alarming() || has_alarm(table_, name)) {
+    return Error{
+        fmt::format("{}: holds a safety violation or a failure; repeat the run with another --out",
+                    place.string())};
   }
   TRY(supersede(place));
   return place;
@@ -163,7 +163,22 @@ Result<fs::path> SweepFolder::make_room(const std::string& name) const {
 
 Result<void> SweepFolder::add(const SweepRow& row) {
   SweepTable table = table_;
-  put(row, table);
+  SweepRow marked = row;
+  marked.baseline = baseline_.empty() ? row.baseline : baseline_;
+  put(marked, table);
+  return store(std::move(table));
+}
+
+Result<void> SweepFolder::set_baseline(const std::string& executable) {
+  baseline_ = executable;
+  SweepTable table = table_;
+  for (SweepRow& row : table.rows) {
+    row.baseline = executable;
+  }
+  return table.rows == table_.rows ? Result<void>() : store(std::move(table));
+}
+
+Result<void> SweepFolder::store(SweepTable table) {
   const std::size_t rows_before = table_.rows.size();
   const bool appends = !written_.empty() && table.rows.size() > rows_before;
   std::string text = appends ? written_ + rows_text(table, rows_before) : table_text(table);

@@ -72,7 +72,8 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
     by_name.emplace(point->point.name(), point);
   }
   for (const analysis::SweepRow& row : rows) {
-    if (!has_system(points, row.system) || row.trial == analysis::kSlicesTrial) {
+    if (!has_system(points, row.system) || row.trial == analysis::kSlicesTrial ||
+        row.trial == analysis::kInspectionTrial) {
       progress.done.push_back(row);
       continue;
     }
@@ -81,8 +82,8 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
       return Error{fmt::format("{} was measured, and the plan has no such point", row.folder)};
     }
     const auto record =
-        row.rig == RigStatus::kInvalid && !row.is_violation() ? Error{} : read_record(row.folder);
-    if (!record && !row.is_violation()) {
+        row.rig == RigStatus::kInvalid && !row.is_alarming() ? Error{} : read_record(row.folder);
+    if (!record && !row.is_alarming()) {
       continue;
     }
     if (const std::string what = record ? difference(*record, *point) : ""; !what.empty()) {

@@ -55,8 +55,11 @@ class DiagnosisHook final : public SessionHook {
     seen_.window_start = result.start + window.start;
     if (threads_ && logs_) {
       seen_.samples = threads_->finish();
+      const load::TimePoint now = std::chrono::steady_clock::now();
+      const load::Duration rests = now - state_.clock.at(now);
       seen_.log_events =
-          logs_->events(seen_.samples, seen_.window_start, window.end - window.start);
+          logs_->events(seen_.samples, seen_.window_start, window.end - window.start + rests);
+      leave_out_rests();
     }
     const auto& nodes = state_.load.driver.nodes;
     const auto leader = static_cast<std::size_t>(state_.record.cluster.leader_at_end.value_or(0));
@@ -75,6 +78,18 @@ class DiagnosisHook final : public SessionHook {
   }
 
  private:
+  void leave_out_rests() {
+    using Seconds = std::chrono::duration<double>;
+    for (observe::NodeSample& sample : seen_.samples) {
+      sample.at = state_.clock.at(sample.at);
+    }
+    for (record::EventRecord& event : seen_.log_events) {
+      const auto time =
+          seen_.window_start + std::chrono::round<load::Duration>(Seconds(event.at_s));
+      event.at_s -= Seconds(time - state_.clock.at(time)).count();
+    }
+  }
+
   SessionState& state_;
   std::optional<observe::LogWatch> logs_;
   std::optional<observe::ThreadWatch> threads_;

@@ -8,6 +8,7 @@
 
 #include "fault/recovery.h"
 #include "host/directories.h"
+#include "measure/service_failures.h"
 
 namespace raftperf::run {
 namespace {
@@ -40,8 +41,8 @@ class FailureHook final : public SessionHook {
     }
     for (bool is_first = true;; is_first = false) {
       const auto views = look();
-      const fault::Recovery recovery = fault::assess_recovery(end, state_.events.events(), views,
-                                                              std::chrono::steady_clock::now());
+      const fault::Recovery recovery =
+          fault::assess_recovery(end, state_.dated_events(), views, state_.clock.now());
       if (!recovery.is_pending || state_.signals.stopping()) {
         add_new(recovery.failures);
         return;
@@ -56,7 +57,7 @@ class FailureHook final : public SessionHook {
   void after_verification(const RunResult& result, load::Surroundings& surroundings) override {
     std::vector<record::FailureRecord>& failures = state_.record.failures;
     const auto exits =
-        fault::find_exits(state_.events.events(), result.start + result.summary.window.start);
+        fault::find_exits(state_.dated_events(), result.start + result.summary.window.start);
     if (!exits.empty() && state_.plan.servers_here > 0 && is_shared_memory_full()) {
       // The events still have the exits.
       std::erase_if(failures, [](const auto& each) { return each.code != "heal_failed"; });
@@ -65,6 +66,24 @@ class FailureHook final : public SessionHook {
     }
     failures.insert(failures.begin(), exits.begin(), exits.end());
     std::ranges::stable_sort(failures, {}, &record::FailureRecord::at_s);
+    if (!surroundings.access_denied && !surroundings.fault_planned) {
+      note_service_failure(result, state_);
+    }
+  }
+
+  void aborted(const std::string& error) override {
+    if (!state_.nodes || (state_.plan.servers_here > 0 && is_shared_memory_full())) {
+      return;
+    }
+    add_new(fault::find_exits(state_.dated_events(), state_.clock.now()));
+    const auto is_silent = [](const cluster::NodeView& view) {
+      return view.contact != cluster::NodeView::Contact::kAnswers;
+    };
+    if (state_.record.failures.empty() && state_.has_served && !state_.plan.is_external &&
+        (state_.is_unserving || std::ranges::any_of(look(), is_silent))) {
+      add_new({{.code = "stopped_serving",
+                .detail = "the cluster stopped serving: " + error.substr(0, error.find(';'))}});
+    }
   }
 
  private:

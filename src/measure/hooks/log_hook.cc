@@ -26,7 +26,17 @@ class LogHook final : public SessionHook {
     return {};
   }
 
-  void describe(const RunResult& /*result*/) override {
+  void describe(const RunResult& /*result*/) override { keep_all(); }
+
+  void aborted(const std::string& /*error*/) override {
+    if (!state_.record.failures.empty()) {
+      starts_.assign(state_.running.keepers.nodes.size(), 0);  // The cause may precede this run.
+      keep_all();
+    }
+  }
+
+ private:
+  void keep_all() {
     for (std::size_t node = 0; node < starts_.size(); ++node) {
       if (state_.running.keepers.nodes[node]) {
         keep(node);
@@ -34,7 +44,6 @@ class LogHook final : public SessionHook {
     }
   }
 
- private:
   void keep(std::size_t node) {
     std::vector<record::FailureRecord>& failures = state_.record.failures;
     const auto failure =

@@ -19,17 +19,29 @@ class MachineHook final : public SessionHook {
   explicit MachineHook(SessionState& state) : state_(state) {}
 
   Result<void> before_load() override {
-    // Slices share the machine's pauses evenly, and each of their sessions would add a witness.
-    if (!state_.callbacks.join_slices) {
+    // Turns spread the machine's pauses over all clusters, and each run would add a witness.
+    if (!state_.takes_turns) {
       watch_.emplace(state_.running.keepers);
     }
     return {};
+  }
+
+  void turn_started() override { turn_from_ = machine_cpu(); }
+  void turn_ended() override {
+    if (const auto to = machine_cpu(); to && turn_from_) {
+      in_turns_.total += to->total - turn_from_->total;
+      in_turns_.busy += to->busy - turn_from_->busy;
+      in_turns_.stolen += to->stolen - turn_from_->stolen;
+    }
   }
 
   void window_started() override { from_ = read_now(); }
   void window_ended() override { to_ = read_now(); }
 
   void after_load(const RunResult& result, load::Surroundings& surroundings) override {
+    if (state_.takes_turns) {
+      count_own_turns_only(surroundings);
+    }
     surroundings.steal_share = steal_share(from_.machine, to_.machine);
     surroundings.throttled_periods = throttled_between(from_.quota, to_.quota).value_or(0);
     if (from_.use.valid() && to_.use.valid() && !state_.plan.client_hosts) {
@@ -70,16 +82,32 @@ class MachineHook final : public SessionHook {
     std::future<observe::CpuUse> use;
   };
 
+  /// The other clusters keep the machine busy while this one rests.
+  void count_own_turns_only(load::Surroundings& surroundings) {
+    from_.machine = MachineCpu();
+    to_.machine = in_turns_;
+    const auto busy = busy_share(from_.machine, to_.machine);
+    for (auto& node : surroundings.nodes) {
+      if (node && busy) {
+        node->machine_busy_share = *busy + steal_share(from_.machine, to_.machine).value_or(0);
+      }
+    }
+  }
+
   [[nodiscard]] Reading read_now() const {
+    cluster::Keepers ours = state_.running.keepers;
+    ours.nodes.insert(ours.nodes.end(), state_.resting.nodes.begin(), state_.resting.nodes.end());
     return {.machine = machine_cpu(),
             .quota = cpu_quota(),
-            .use = std::async(std::launch::async, observe::read_cpu_use, state_.running.keepers)};
+            .use = std::async(std::launch::async, observe::read_cpu_use, ours)};
   }
 
   SessionState& state_;
   std::optional<observe::MachineWatch> watch_;
   Reading from_;
   Reading to_;
+  std::optional<MachineCpu> turn_from_;
+  MachineCpu in_turns_;
 };
 
 }  // namespace

@@ -11,8 +11,11 @@ class OutageHook final : public SessionHook {
   explicit OutageHook(SessionState& state) : state_(state) {}
 
   void after_verification(const RunResult& result, load::Surroundings& /*surroundings*/) override {
-    const auto silences =
-        state_.monitor ? state_.monitor->silences() : std::vector<cluster::Silence>();
+    auto silences = state_.monitor ? state_.monitor->silences() : std::vector<cluster::Silence>();
+    for (cluster::Silence& silence : silences) {
+      silence.from = state_.clock.at(silence.from);
+      silence.until = silence.until ? std::optional(state_.clock.at(*silence.until)) : std::nullopt;
+    }
     for (record::EventRecord& event :
          fault::outage_events(result.summary, result.start, silences, state_.record.faults)) {
       state_.record.cluster.events.push_back(std::move(event));

@@ -53,16 +53,22 @@ class Preflight final : public SessionHook {
       done = insist(OperationKind::kGet);
     }
     requests_.reset();
+    state_.is_unserving = !done;
     TRY(done);
+    state_.has_served = true;
     return fit_connections(state_, operation_.node);
   }
 
-  /// Failed operations are the expected result of a fault, so they do not show that it has passed.
+  /// Failed operations are the expected result of a fault or an overload, so they do not show that
+  /// it has passed.
   void after_verification(const RunResult& result, load::Surroundings& surroundings) override {
     const bool has_failed =
         !state_.record.failures.empty() ||
         std::ranges::count(surroundings.observed, "shm_full", &load::Finding::code) > 0;
-    if (!surroundings.fault_planned || has_failed || result.summary.interrupted ||
+    const load::Books& books = result.summary.books;
+    const bool is_in_doubt = state_.plan.is_in_experiment && !surroundings.access_denied &&
+                             books.rejected + books.unknown_total() > 0;
+    if (!(surroundings.fault_planned || is_in_doubt) || has_failed || result.summary.interrupted ||
         !is_meant_to_serve()) {
       return;
     }
@@ -76,7 +82,7 @@ class Preflight final : public SessionHook {
     requests_.reset();
     if (!done && !state_.signals.stopping()) {
       state_.record.failures.push_back(
-          {.code = "not_recovered",
+          {.code = surroundings.fault_planned ? "not_recovered" : "stopped_serving",
            .at_s = result.summary.measure_s(),
            .detail = "the cluster accepts no write after the load: " + done.error()});
     }

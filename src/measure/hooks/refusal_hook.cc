@@ -24,13 +24,14 @@ class RefusalHook final : public SessionHook {
       return;
     }
     const load::Window& window = result.summary.window;
-    const load::Duration at = result.refusal.since - result.start;
+    const load::Duration at = state_.clock.at(result.refusal.since) - result.start;
     // At the end of any run that was refused some operations stands a short series.
     const bool refuses_all = result.refusal.lasts && at < window.end - kRefusalMin;
     // Where everything is refused, no node stands out.
     const bool names_node =
         !refuses_all && result.refusal.node != load::kNoNode && state_.load.driver.nodes.size() > 1;
-    const load::Duration shown = refuses_all ? at : result.refusal.due - result.start;
+    const load::Duration shown =
+        refuses_all ? at : state_.clock.at(result.refusal.due) - result.start;
     state_.record.cluster.events.push_back(
         {.at_s = std::chrono::duration<double>(shown - window.start).count(),
          .node = names_node ? std::optional(result.refusal.node) : std::nullopt,

@@ -21,9 +21,10 @@ class UsageHook final : public SessionHook {
     });
     members_ = state_.running.keepers;
     members_.nodes.resize(members_.nodes.size() - state_.running.spares.size());
-    watch_.emplace(members_, [this](std::int64_t second, const NodeSeconds& nodes) {
-      cost_->add_second(second, nodes);
-    });
+    watch_.emplace(
+        members_,
+        [this](std::int64_t second, const NodeSeconds& nodes) { cost_->add_second(second, nodes); },
+        state_.clock);
     return {};
   }
 

@@ -6,11 +6,13 @@ const figures = (() => {
   const drawers = { ...rateCharts, ...runCharts };
 
   const kNamed = new Set(["latency", "achieved", "failed", "share", "sensitivity"]);
+  const isMultiple = ({ kind, data }) => kind === "latency" && data.panels;
 
   // Margins are fixed, so that charts of a column stand exactly under each other.
   function layout({ kind, data }, width) {
     const wide = width >= 600; // room for names beside the lines
     const base = { left: 56, right: 38, top: 14, bottom: 46, height: wide ? 260 : 190 };
+    if (isMultiple({ kind, data })) return { ...base, right: 16, height: wide ? 150 : 110 };
     if (kNamed.has(kind)) {
       const longest = Math.max(...data.series.map((each) => each.label.length));
       return { ...base, right: wide ? Math.min(190, Math.max(96, 32 + 9 * longest)) : 36,
@@ -37,7 +39,7 @@ const figures = (() => {
     if (figure.kind === "flamegraph") return flameGraph.spec(figure.data, width);
     const { left, right, top, bottom, height } = layout(figure, width);
     const size = { width: width - left - right, height, left, right };
-    const drawn = drawers[figure.kind](figure.data, size);
+    const drawn = drawers[isMultiple(figure) ? "multiples" : figure.kind](figure.data, size);
     const base = { config: parts.config, params: [{ name: "hidden", value: [] }] };
     // Charts above each other take their margins from the fixed width of the y labels.
     return "vconcat" in drawn
@@ -52,7 +54,7 @@ const figures = (() => {
   // What a click can hide: {label, colour}; none where a chart has one line.
   function keys({ kind, data }) {
     if (kind === "timeline") return runCharts.nodesOf(data);
-    if (!Array.isArray(data.series)) return [];
+    if (isMultiple({ kind, data }) || !Array.isArray(data.series)) return [];
     if (kind === "percentiles") {
       return data.series.map(({ label }, i) => {
         const share = Math.round(100 * runCharts.rank(i, data.series.length));

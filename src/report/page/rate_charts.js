@@ -10,8 +10,8 @@ const rateCharts = (() => {
 
   const kRateTitle = "offered, operations per second";
   const kEstimate = 1.3; // Vega without a canvas takes texts for wider than they are
-  const kLabelled = 5; // beyond that many series squares say it alone
   const kOverloaded = { width: 80, height: 18 }; // px that this label needs
+  const kPanel = { width: 150, gap: 16 }; // px that a small multiple needs at least
   const kWide = 30; // such a range of rates needs a logarithmic axis
   const joined = { filter: "datum.state !== 'invalid'" };
   const present = { filter: "isValid(datum.y)" };
@@ -173,13 +173,43 @@ const rateCharts = (() => {
     const rows = longRows(series, ["p50", "p99"], positive);
     const domain = parts.logDomain([...rows.map((row) => row.y), ...target.map(({ us }) => us)]);
     const base = { x: rateAxis(rows, size), y: parts.logAxis("y", domain, null, parts.microsLabel) };
-    const over = series.length <= kLabelled
-      ? overloadLabels(rows, "p99", base, parts.coloured(series), places.log(domain), size) : [];
+    const over = overloadLabels(rows, "p99", base, parts.coloured(series), places.log(domain), size);
     return chart({ series, rows, base, size, place: places.log(domain),
                    columns: { p50: (point) => text.micros(point.p50),
                               p99: (point) => text.micros(point.p99) },
                    marks: { p99: dashed, p50: thick }, dot: 34, over,
                    under: [bands(series, base), ...parts.targetAbove(target, base.y)] });
+  }
+
+  // A panel for each series, all on the same axes. It is used where one chart would have too many lines.
+  function multiples({ series, target }, size) {
+    const all = longRows(series, ["p50", "p99"], positive);
+    const domain = parts.logDomain([...all.map((row) => row.y), ...target.map(({ us }) => us)]);
+    const most = Math.max(2, Math.floor(size.width / kPanel.width));
+    const columns = Math.ceil(series.length / Math.ceil(series.length / most));
+    const width = Math.floor((size.width - (columns - 1) * kPanel.gap) / columns);
+    const panel = (each, i) => {
+      const x = parts.logAxis("x", parts.logDomain(all.map((row) => row.x)), null, parts.rateLabel, width / 40);
+      const y = parts.logAxis("y", domain, null, parts.microsLabel, 4);
+      if (i % columns > 0) Object.assign(y.axis, { labels: false, minExtent: 0, maxExtent: 0 });
+      const base = { x, y };
+      const color = parts.coloured([each]);
+      return {
+        title: { text: each.label, anchor: "start", frame: "group", color: each.colour, fontSize: 13, limit: width },
+        width, height: size.height,
+        data: { values: all.filter((row) => row.series === each.label) },
+        layer: [
+          bands([each], base), parts.target(target, "y", y)[0],
+          line(base, color, "p99", dashed), line(base, color, "p50", thick), ...pointLayers(base, color, 16, "p50"),
+          tips([each], x, (at) => whole(each, each.points.find((point) => point.x === at))),
+        ],
+      };
+    };
+    const panels = series.map(panel);
+    const resolve = { scale: { color: "independent", stroke: "independent" } };
+    const lines = Array.from({ length: Math.ceil(panels.length / columns) }, (_, i) =>
+      ({ hconcat: panels.slice(i * columns, (i + 1) * columns), spacing: kPanel.gap, bounds: "flush", resolve }));
+    return { vconcat: lines, spacing: kPanel.gap, resolve };
   }
 
   // One system over its own range: the rates within the target behind, p50 and p99 and what is
@@ -297,7 +327,7 @@ const rateCharts = (() => {
   function ranking(data, size) {
     const rows = data.rows.map((row, id) => ({
       ...row, id, series: row.label,
-      tip: [[row.label, row.figure], ["unsliced", text.rate(row.per_s)]] }));
+      tip: [[row.label, row.figure], ["throughput", text.rate(row.per_s)]] }));
     const most = Math.max(...rows.map((row) => row.high));
     const axis = { field: "ratio", type: "quantitative", scale: { domain: [0, most], nice: false },
                    axis: { title: "relative throughput", tickCount: Math.max(2, size.width / 90) } };
@@ -319,5 +349,5 @@ const rateCharts = (() => {
     };
   }
 
-  return { latency, system, achieved, failed, share, sensitivity, ranking };
+  return { latency, multiples, system, achieved, failed, share, sensitivity, ranking };
 })();

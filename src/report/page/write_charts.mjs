@@ -42,6 +42,7 @@ const painted = (svg) => svg.replace(/var\((--[\w-]+)\)/g, (_, name) => colours.
 // What only a pointer finds is not for a file.
 function still(spec) {
   spec.vconcat?.forEach(still);
+  spec.hconcat?.forEach(still);
   if (spec.layer) {
     spec.layer = spec.layer.filter((layer) => layer.mark !== parts.invisible && !layer.params);
   }

@@ -33,6 +33,8 @@ public final class EmbeddedDriver implements AutoCloseable {
             .asyncTaskExecutorThreads(0)
             .termBufferSparseFile(true)
             .publicationConnectionTimeoutNs(connectionTimeoutNs(heartbeatTimeoutNs))
+            .imageLivenessTimeoutNs(
+                Math.max(Configuration.imageLivenessTimeoutNs(), heartbeatTimeoutNs))
             .errorHandler(error -> {});
     transport.observe(context);
     driver = MediaDriver.launch(window.configure(context));

@@ -135,6 +135,9 @@ final class Contexts {
   ConsensusModule.Context consensus() {
     final long heartbeatTimeoutNs =
         options.duration("heartbeat-timeout") + options.duration("max-pause");
+    // A client stays connected through the short freezes between its turns.
+    final long sessionPauseNs =
+        Math.min(options.duration("max-pause"), TimeUnit.MINUTES.toNanos(1));
     return new ConsensusModule.Context()
         .aeronDirectoryName(mediaDirectory.toString())
         .clusterDir(directory.resolve("cluster").toFile())
@@ -146,7 +149,7 @@ final class Contexts {
         .replicationChannel(anyPort())
         .archiveContext(archiveClient())
         .maxConcurrentSessions(SESSIONS_MAX)
-        .sessionTimeoutNs(options.duration("session-timeout"))
+        .sessionTimeoutNs(options.duration("session-timeout") + sessionPauseNs)
         .leaderHeartbeatTimeoutNs(heartbeatTimeoutNs)
         .leaderHeartbeatIntervalNs(options.duration("heartbeat-interval"))
         .electionTimeoutNs(options.duration("election-timeout"))

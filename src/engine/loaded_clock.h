@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <mutex>
+#include <vector>
+
+#include "workload/time.h"
+
+namespace raftperf::run {
+
+/// The monotonic clock without the rests between a run's turns. For a run without turns, it is the
+/// monotonic clock itself. Thread-safe.
+class LoadedClock {
+ public:
+  /// REQUIRES: the calls of these two alternate, with rising times.
+  void begin_rest(load::TimePoint time) {
+    const std::scoped_lock lock(mutex_);
+    rests_.push_back({.from = time});
+  }
+  void end_rest(load::TimePoint time) {
+    const std::scoped_lock lock(mutex_);
+    rests_.back().until = time;
+  }
+
+  /// What this clock showed at a monotonic time.
+  [[nodiscard]] load::TimePoint at(load::TimePoint time) const {
+    const std::scoped_lock lock(mutex_);
+    load::Duration rested{0};
+    for (const Rest& rest : rests_) {
+      rested += std::clamp(time, rest.from, rest.until) - rest.from;
+    }
+    return time - rested;
+  }
+  /// The same for a reading of CLOCK_MONOTONIC by another process of this machine.
+  [[nodiscard]] load::Duration at(load::Duration reading) const {
+    return at(load::TimePoint{reading}).time_since_epoch();
+  }
+  [[nodiscard]] load::TimePoint now() const { return at(std::chrono::steady_clock::now()); }
+
+ private:
+  struct Rest {
+    load::TimePoint from;
+    load::TimePoint until = load::kNever;
+  };
+
+  mutable std::mutex mutex_;
+  std::vector<Rest> rests_;  // GUARDED_BY mutex_
+};
+
+/// The clock of every run without turns.
+inline const LoadedClock kUninterrupted{};
+
+}  // namespace raftperf::run

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/inspection.h"
+
+namespace raftperf::experiment {
+
+Result<void> inspect_after(SweepRun last, const Context& context, sweep::SweepFolder& folder) {
+  if (context.signals.stopping() || !context.measurer.has_lost_node()) {
+    return {};
+  }
+  // A session finds the exit before it sends any load, and keeps the nodes' logs.
+  sweep::Point& point = last.planned.point;
+  point.conditions.append("-").append(analysis::kInspectionTrial);
+  last.session.hdr_out.reset();
+  TRY_ASSIGN(last.session.out, folder.make_room(point.name()));
+  const run::SessionResult result = context.measure(last.session);
+  if (result.error) {
+    return Error{result.error->message};
+  }
+  TRY(store_row(point, result, folder, analysis::kInspectionTrial, last.session.target));
+  return {};
+}
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,337 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// `bench` and `ab` on a simulated machine whose speed changes from one round to the next.
+#include <gtest/gtest.h>
+
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <numbers>
+#include <numeric>
+
+#include "analysis/findings.h"
+#include "analysis/margin.h"
+#include "base/random.h"
+#include "experiment/bench.h"
+#include "experiment/simulation_for_test.h"
+#include "experiment/sweep_runner.h"
+#include "experiment/two_builds.h"
+#include "report/answer.h"
+#include "report/report.h"
+#include "report/value_text.h"
+
+namespace raftperf::experiment {
+namespace {
+
+using analysis::Standing;
+using GateOutcome = analysis::MarginResult::Outcome;
+
+class InTurns : public ExperimentTest {
+ protected:
+  InTurns() { options_.replace("warmup", "1s"); }
+
+  static bool is_rival(const run::Plan& plan) {
+    return plan.system == "mine" || plan.servers.value().choice.executable.ends_with("new");
+  }
+
+  /// The machine deviates by 12 % between rounds, and the runs of one round by `noise`.
+  void simulate(double speed_of_rival, double noise = 0.01) {
+    measurer_.capacity_per_s["mine"] = measurer_.capacity_per_s["libraft"];
+    measurer_.change = [=, this](const run::Plan& plan, run::SessionResult& result) {
+      if (measurer_.is_in_turns()) {
+        const double machine =
+            0.12 * normal(1, static_cast<std::uint64_t>(measurer_.rounds_in_turns));
+        result.record.window.achieved_per_s *=
+            (is_rival(plan) ? speed_of_rival : 1) *
+            std::exp(machine + noise * normal(2, measurer_.plans.size()));
+      }
+    };
+  }
+
+  /// This and the next return the answer as the command has it, and keep the stored rows.
+  analysis::Answer bench(bool has_passes = false) {
+    const SearchGoal goal{.target = analysis::kDefaultTarget,
+                          .within = has_passes ? 2min : 1min,
+                          .precision = 0.1,
+                          .has_passes = has_passes};
+    Problems problems;
+    auto results = new_folder();
+    const auto plans = plan_bench({"libraft", describe("mine")}, options_, goal, place_).value();
+    return answer_with(run_bench(plans, context_, results, problems), results);
+  }
+
+  analysis::Answer ab() {
+    const auto plan = plan_two_builds(builds_, options_, place_).value();
+    auto results = new_folder();
+    EXPECT_TRUE(results.set_baseline(builds_.baseline).ok());
+    SweepRunner runner(context_, results);
+    runner.compare(plan.pairs.value());
+    std::vector<std::size_t> all(plan.runs.size());
+    std::iota(all.begin(), all.end(), 0);
+    conclude::Statements own = statements_of(runner.measure(plan.runs, all));
+    own.push_back(report::margin_statement(check_, check_margin(results.rows(), check_)));
+    return answer_with(own, results);
+  }
+
+  [[nodiscard]] analysis::MarginResult gate() const { return check_margin(rows_, check_); }
+
+  [[nodiscard]] std::string summary(const analysis::Answer& answer) const {
+    return printed(report::make_summary(rows_, answer), report::Format::kMarkdown,
+                   report::Detail::kSummary);
+  }
+
+  std::string program(const std::string& name) {
+    std::string path = write(name, name);
+    std::filesystem::permissions(path, std::filesystem::perms::owner_all);
+    return path;
+  }
+
+  TwoBuilds builds_{.system = "libraft", .baseline = program("old"), .candidate = program("new")};
+  std::vector<analysis::SweepRow> rows_;
+
+ private:
+  static double normal(std::uint64_t seed, std::uint64_t draw) {
+    const double radius = std::sqrt(2 * random_exponential(seed, 2 * draw));
+    return radius *
+           std::sin(2 * std::numbers::pi * std::exp(-random_exponential(seed, 2 * draw + 1)));
+  }
+
+  sweep::SweepFolder new_folder() {
+    return sweep::SweepFolder::open(folder() / std::to_string(++folders_)).value();
+  }
+
+  analysis::Answer answer_with(const conclude::Statements& own, const sweep::SweepFolder& results) {
+    EXPECT_FALSE(measurer_.is_running());
+    rows_ = sweep::read_rows_of(results.path()).value();
+    analysis::Answer answer = analysis::answer(rows_);
+    answer.statements.insert(answer.statements.end(), own.begin(), own.end());
+    return answer;
+  }
+
+  const analysis::MarginCheck check_{builds_.baseline, builds_.candidate, 0.05};
+  int folders_ = 0;
+};
+
+TEST_F(InTurns, AQuickBenchGivesEachVerdictByTheQuotientOfItsThroughputs) {
+  for (const auto& [speed, noise, standing, words] :
+       {std::tuple(1.06, 0.01, Standing::kBetter, "mine completes the most writes: 1.0"),
+        {0.94, 0.01, Standing::kWorse, "libraft completes the most writes: 1.0"},
+        {1.0, 0.005, Standing::kEqual, " are equal within 5 %."},
+        {1.0, 0.15, Standing::kUnresolved, " cannot be told apart."}}) {
+    simulate(speed, noise);
+    const analysis::Answer answer = bench();
+    const std::size_t mine = answer.systems.at(0).label == "mine" ? 0 : 1;
+    EXPECT_EQ(answer.contrast(mine, 1 - mine, analysis::Question::kThroughput).standing(),
+              standing);
+    EXPECT_NE(summary(answer).find(words), std::string::npos) << summary(answer);
+    const auto json = to_json(answer);
+    EXPECT_DOUBLE_EQ(json["pairs"][0]["max_throughput"]["ratio"].get<double>(),
+                     json["systems"][0]["max_throughput"]["rate_per_s"].get<double>() /
+                         json["systems"][1]["max_throughput"]["rate_per_s"].get<double>());
+  }
+  EXPECT_EQ(measurer_.crowded_runs, 0);
+}
+
+TEST_F(InTurns, AQuickBenchSpendsMostOfItsTimeOnThroughput) {
+  measurer_.change = [](const run::Plan& /*plan*/, run::SessionResult& result) {
+    result.record.response.quantiles.fill(25'000'000);  // No rate meets the target.
+  };
+  bench();
+  EXPECT_EQ(std::ranges::count(rows_, "peak", &analysis::SweepRow::trial), 2 * 10);
+  EXPECT_EQ(std::ranges::count(rows_, "bracket", &analysis::SweepRow::trial), 2 * 4);
+}
+
+TEST_F(InTurns, ThreeRoundsArePairedInAnyOrder) {
+  bench();
+  std::erase_if(rows_, [](const auto& row) { return row.trial == "peak" && row.repeat > 3U; });
+  std::iter_swap(rows_.end() - 3, rows_.end() - 4);
+  EXPECT_EQ(to_json(analysis::answer(rows_))["pairs"][0]["max_throughput"]["basis"], "rounds");
+}
+
+TEST_F(InTurns, AnUnsettledSystemLosesOnlyIfItHasStoppedCompiling) {
+  bench();
+  const auto standing = [this] {
+    return to_json(analysis::answer(rows_))["pairs"][0]["max_throughput"]["standing"];
+  };
+  std::ranges::find(rows_, "mine", &analysis::SweepRow::system)->auto_warmup = "unsettled";
+  EXPECT_EQ(standing(), "better");
+  for (analysis::SweepRow& row : rows_) {
+    row.rig_reasons = conclude::Codes(row.system == "mine" ? "jit" : "");
+  }
+  EXPECT_EQ(standing(), "unresolved");
+}
+
+TEST_F(InTurns, OneDisturbedTrialDoesNotChangeTheClients) {
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    result.record.window.achieved_per_s /=
+        plan.out.value().filename() == "mine-clients-r1" ? 10 : 1;
+  };
+  const std::string text = summary(bench());
+  EXPECT_NE(text.find("clients: 1,000\n"), std::string::npos) << text;
+}
+
+TEST_F(InTurns, ASystemThatStartsSlowlyGetsTheUsualClientsOnceItIsFast) {
+  measurer_.capacity_per_s["mine"] = 200;
+  measurer_.change = [this](const run::Plan& /*plan*/, run::SessionResult& /*result*/) {
+    measurer_.capacity_per_s["mine"] = measurer_.is_in_turns() ? 5000 : 200;
+  };
+  bench();
+  EXPECT_EQ(std::ranges::find(rows_, "mine-peak-r1", &analysis::SweepRow::folder)->outstanding,
+            200U);
+  EXPECT_EQ(std::ranges::find(rows_, "mine-peak-r2", &analysis::SweepRow::folder)->outstanding,
+            1000U);
+}
+
+TEST_F(InTurns, ASystemGetsTheClientsThatServeItBetterAndTheResultSaysSo) {
+  measurer_.capacity_per_s["mine"] = 100'000;
+  for (const std::uint32_t best : {250U, 4000U}) {
+    measurer_.change = [best](const run::Plan& plan, run::SessionResult& result) {
+      const bool is_closed = plan.load.mode == load::LoadMode::kClosed;
+      result.record.window.achieved_per_s /=
+          is_rival(plan) && is_closed && plan.load.outstanding != best ? 2 : 1;
+    };
+    const analysis::Answer answer = bench();
+    for (const analysis::SystemAnswer& system : answer.systems) {
+      EXPECT_EQ(system.capacity.value().clients, system.label == "mine" ? best : 1000);
+    }
+    EXPECT_NE(summary(answer).find(best == 250 ? "clients: 250, but 1,000 for libraft"
+                                               : "clients: 1,000, but 4,000 for mine"),
+              std::string::npos)
+        << summary(answer);
+  }
+}
+
+TEST_F(InTurns, AnInterruptKeepsNoHalfRound) {
+  measurer_.change = [this](const run::Plan& plan, run::SessionResult& /*result*/) {
+    if (measurer_.is_in_turns() && is_rival(plan)) {
+      signals_.stop();
+    }
+  };
+  EXPECT_EQ(conclusion_of(bench().statements).status, kInterrupted);
+  EXPECT_EQ(std::ranges::count(rows_, "peak", &analysis::SweepRow::trial), 0);
+}
+
+TEST_F(InTurns, ClustersThatRaftperfDidNotStartTakeLongOnesAndAreNeverFrozen) {
+  ASSERT_TRUE(options_.give("nodes", "127.0.0.1:1").ok());
+  EXPECT_EQ(to_json(bench())["pairs"][0]["max_throughput"]["basis"], "rounds");
+  EXPECT_EQ(measurer_.rounds_in_turns + measurer_.freezes, 0);
+}
+
+TEST_F(InTurns, AbPassesACopyAndNoBuildWithATenthLess) {
+  simulate(1);
+  EXPECT_EQ(conclusion_of(ab().statements).status, kDone);
+  simulate(0.9);
+  EXPECT_EQ(conclusion_of(ab().statements).status, kSlow);
+}
+
+TEST_F(InTurns, AbStatesOneRatioAgainstTheBaseline) {
+  for (const auto& [speed, ratio, inverse] :
+       {std::tuple(1.25, "1.25", "0.80"), {0.8, "0.80", "1.25"}}) {
+    simulate(speed, 0);
+    const analysis::Answer answer = ab();
+    for (const std::string& text : {summary(answer), summary(analysis::answer(rows_))}) {
+      EXPECT_NE(text.find(fmt::format("{} times the throughput", ratio)), std::string::npos)
+          << text;
+      EXPECT_EQ(text.find(" times "), text.rfind(" times ")) << text;
+      EXPECT_EQ(text.find(inverse), std::string::npos) << text;
+      EXPECT_LT(text.find("| baseline |"), text.find(fmt::format("| {} (", ratio))) << text;
+    }
+  }
+}
+
+TEST_F(InTurns, AbMeasuresEachClusterForTwentySecondsInEitherLoop) {
+  options_.replace("measure", "5s");
+  builds_.repeats = 2;
+  for (const int clusters : {2, 4}) {
+    ab();
+    EXPECT_EQ(measurer_.clusters, clusters);
+    EXPECT_EQ(std::ranges::count(rows_, 10.0, &analysis::SweepRow::measure_s), 4);
+    EXPECT_EQ(measurer_.rounds_in_turns, 2);
+    ASSERT_TRUE(options_.give("rate", "1000").ok());
+  }
+}
+
+TEST_F(InTurns, AbTakesLongOnesIfTwoClustersCannotRunAtOnce) {
+  measurer_.change = [this](const run::Plan& /*plan*/, run::SessionResult& result) {
+    if (measurer_.is_running()) {
+      result.error = {run::SessionFailure::kCluster, "address in use"};
+    }
+  };
+  ab();
+  EXPECT_EQ(rows_.size(), 12U);
+  EXPECT_TRUE(notices_.ends_with(": address in use; continuing with one cluster at a time\n"));
+  EXPECT_EQ(gate().outcome, GateOutcome::kWithin);
+}
+
+/// The parameter is the code of a failure that the faster side has once. tests/e2e checks that
+/// sessions find such failures in real servers.
+class FailureInTurns : public InTurns, public ::testing::WithParamInterface<std::string> {
+ protected:
+  /// In the rival's run with this number, from 1; 0 only counts its runs.
+  void plant(std::uint64_t moment) {
+    runs_ = 0;
+    measurer_.capacity_per_s["mine"] = 40'000;
+    measurer_.change = [this, moment](const run::Plan& plan, run::SessionResult& result) {
+      if (!is_rival(plan) || ++runs_ != moment) {
+        return;
+      }
+      if (GetParam() == "exit_while_waiting") {
+        return measurer_.lose_node_afterwards();
+      }
+      if (GetParam() == "safety_violated") {
+        result.record.safety.status = SafetyStatus::kViolated;
+      } else {
+        SimulatedMeasurer::fail(result.record, GetParam());
+      }
+      // Neither a doubt about the figures nor an election may remove it.
+      result.record.rig.status = moment % 2 == 0 ? RigStatus::kInvalid : RigStatus::kValid;
+      result.record.cluster.leader_changes = 1;
+    };
+  }
+
+  void expect_kept(const analysis::Answer& answer,
+                   std::initializer_list<const char*> praise) const {
+    const std::string text = summary(answer);
+    EXPECT_NE(conclusion_of(answer.statements).status, kDone) << text;
+    EXPECT_NE(text.find(GetParam() == "safety_violated" ? "SAFETY VIOLATED" : "FAILED: planted"),
+              std::string::npos)
+        << text;
+    EXPECT_EQ(to_json(answer)["findings"][0]["code"],
+              GetParam() == "exit_while_waiting" ? "node_exited" : GetParam());
+    for (const char* words : praise) {
+      EXPECT_EQ(text.find(words), std::string::npos) << text;
+    }
+  }
+
+  std::uint64_t runs_ = 0;
+};
+
+TEST_P(FailureInTurns, IsKeptAtAnyMomentOfABench) {
+  plant(0);
+  ASSERT_EQ(conclusion_of(bench(true).statements).status, kDone);
+  const std::uint64_t last = runs_;
+  const auto drawn = [&](std::uint64_t i) {
+    return 1 + scramble(GetParam().size() * 8 + i) % last;
+  };
+  for (const std::uint64_t moment : {std::uint64_t{1}, drawn(0), drawn(1), drawn(2), last}) {
+    SCOPED_TRACE(moment);
+    plant(moment);
+    expect_kept(bench(true), {"mine completes", "mine sustains", "mine answers"});
+  }
+}
+
+TEST_P(FailureInTurns, IsKeptAtAnyMomentOfAb) {
+  for (std::uint64_t moment = 1; moment <= builds_.repeats; ++moment) {
+    SCOPED_TRACE(moment);
+    plant(moment);
+    expect_kept(ab(), {"No regression", "equal"});
+    EXPECT_EQ(gate().outcome, GateOutcome::kWorse);
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, FailureInTurns,
+                         ::testing::Values("node_exited", "exit_while_waiting", "stopped_serving",
+                                           "refused_requests", "safety_violated"),
+                         [](const auto& each) { return each.param; });
+
+}  // namespace
+}  // namespace raftperf::experiment

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+
+#include "engine/execution.h"
+
+namespace raftperf::run {
+
+/// The shortest turn. A longer one cancels less of the machine's changes of speed, and a shorter
+/// one lets a cluster defer more of its work into the turns of others.
+inline constexpr load::Duration kTurn = std::chrono::milliseconds{200};
+
+/// A closed loop that runs in turns and rests between them, with its connections open and nothing
+/// in flight. Its result counts loaded time only, up to the last reply of the last turn.
+class LoadInTurns {
+ public:
+  /// `signals` and `clock` must outlive it.
+  LoadInTurns(RunPlan plan, const Signals& signals, LoadedClock& clock);
+  ~LoadInTurns();
+  LoadInTurns(const LoadInTurns&) = delete;
+  LoadInTurns& operator=(const LoadInTurns&) = delete;
+
+  Result<void> connect(const drivers::DriverFactory& factory, ObserverCallbacks callbacks);
+  /// Blocks until the last reply of one more turn. REQUIRES: it is connected, and not complete.
+  void take_turn();
+
+  // The following require a first turn.
+  /// The time of all turns so far, including the warm-up. The observer's callbacks may ask too.
+  [[nodiscard]] load::Duration loaded() const { return clock_.now() - start_; }
+  /// Whether the plan's warm-up and window are over, or a signal has stopped the load.
+  [[nodiscard]] bool is_complete() const { return is_stopped_ || loaded() >= planned(); }
+  RunResult finish();
+
+ private:
+  [[nodiscard]] load::Duration planned() const {
+    return plan_.schedule.warmup + plan_.schedule.measure;
+  }
+  [[nodiscard]] load::Duration longest_turn() const {
+    return std::max(kTurn, plan_.schedule.measure);
+  }
+
+  const RunPlan plan_;
+  LoadedClock& clock_;
+  ObserverCallbacks callbacks_;
+  TurnGate gate_{plan_.workers, clock_};
+  Execution execution_;
+  load::TimePoint start_;
+  std::uint64_t turns_ = 0;
+  bool is_resting_ = false;
+  bool is_stopped_ = false;
+};
+
+}  // namespace raftperf::run
