@@ -1,4 +1,4 @@
-# raftperf with the servers of SYSTEMS, on Debian 12. docs/CONTAINERS.md says how to run it.
+# raftperf with the servers of SYSTEMS, on Debian 12. docs/INSTALLING.md says how to run it.
 FROM debian:12 AS build
 RUN apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git make
 WORKDIR /src

@@ -188,7 +188,7 @@ deps-package:
 deps-test:
 	@$(install) build test
 
-## make deploy       a fleet on AWS; plan shows it, destroy ends it (deploy/README.md)
+## make deploy       a fleet on AWS; plan shows it, destroy ends it (docs/FLEET.md)
 terraform = $(or $(TERRAFORM),$(error neither terraform nor tofu is in PATH; install one, or set TERRAFORM=FILE)) -chdir=deploy
 # A failed init leaves deploy/.terraform behind, and the two programs install providers separately.
 initialized := deploy/.terraform/initialized-$(notdir $(TERRAFORM))

@@ -47,7 +47,7 @@ install(CODE [[
   file(MAKE_DIRECTORY ${root}/bin ${root}/share/man/man1 ${root}/share/bash-completion/completions)
   file(CREATE_LINK ../${home}/raftperf ${root}/bin/raftperf SYMBOLIC)
   file(MAKE_DIRECTORY ${root}/share/doc/raftperf)
-  foreach(name README.md CHANGELOG.md CONTRIBUTING.md LICENSE .env.example deploy docs sweep systems wire)
+  foreach(name README.md CHANGELOG.md CONTRIBUTING.md LICENSE .env.example docs sweep systems wire)
     file(CREATE_LINK ../../../${home}/${name} ${root}/share/doc/raftperf/${name} SYMBOLIC)
   endforeach()
   execute_process(COMMAND ${build}/raftperf manual COMMAND gzip -9n
@@ -59,8 +59,8 @@ install(CODE [[
 install(DIRECTORY ${CMAKE_BINARY_DIR}/report-page DESTINATION ${home})
 install(DIRECTORY sweep DESTINATION ${home} FILES_MATCHING PATTERN *.toml PATTERN *.csv)
 # The documentation keeps the source tree's layout, so that its relative links work.
-file(GLOB pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS *.md LICENSE .env.example deploy/*.md
-  sweep/*.md wire/*.md wire/*/*.md systems/*.md systems/*/*.md systems/*/system.toml)
+file(GLOB pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS *.md LICENSE .env.example
+  wire/*.md wire/*/*.md systems/*.md systems/*/*.md systems/*/system.toml)
 foreach(file IN LISTS pages)
   cmake_path(GET file PARENT_PATH folder)
   install(FILES ${file} DESTINATION ${home}/${folder})

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The capacity result and its target as JSON; docs/ANALYSIS.md describes it.
+// The capacity result and its target as JSON; docs/RECORD_FORMAT.md describes it.
 #include <cmath>
 #include <nlohmann/json.hpp>
 

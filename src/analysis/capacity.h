@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the trials of a capacity search say about one system; docs/CAPACITY.md has the method.
+// What the trials of a capacity search say about one system; docs/COMPARING.md has the method.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// "Did my change help?": runs under A against runs under B, point by point. docs/ANALYSIS.md
+// "Did my change help?": runs under A against runs under B, point by point. docs/REGRESSIONS.md
 // has the rules and the method.
 #pragma once
 
@@ -127,7 +127,7 @@ struct Comparison {
 /// versions that differ. REQUIRES: `only` is empty or names the same key on both sides.
 Result<Comparison> compare(const Side& a, const Side& b);
 
-/// docs/ANALYSIS.md describes it.
+/// docs/RECORD_FORMAT.md describes it.
 record::Json to_json(const Comparison& comparison);
 
 }  // namespace raftperf::analysis

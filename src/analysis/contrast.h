@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The one comparison behind `bench`, `ab`, `compare` and the best value of a sweep: B against A in
-// one figure. docs/ANALYSIS.md, "Comparisons", has the method.
+// one figure. docs/COMPARING.md, "Comparisons", has the method.
 #pragma once
 
 #include <cstddef>

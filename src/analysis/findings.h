@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a sweep says about the systems in it; docs/ANALYSIS.md defines each number. Rates are
+// What a sweep says about the systems in it; docs/COMPARING.md defines each number. Rates are
 // per second, latencies in ns; absent means that the rows do not say.
 #pragma once
 
@@ -102,11 +102,11 @@ inline constexpr double kP99OverP50Max = 3.0;
 /// those with a planned fault, and those that lack what the rule needs.
 Findings analyze(const std::vector<SweepRow>& rows, double p99_over_p50_max = kP99OverP50Max);
 
-/// A list with one object a series; docs/ANALYSIS.md describes it.
+/// A list with one object a series; docs/RECORD_FORMAT.md describes it.
 record::Json to_json(const Findings& findings);
 
 // The question that most people measure for: how much load does each system carry within a latency
-// target? docs/ANALYSIS.md, "Sustained rate", has the rules.
+// target? docs/COMPARING.md, "Sustained rate", has the rules.
 
 /// What a comparison of systems answers, each apart from the others.
 enum class Question : std::uint8_t {
@@ -239,7 +239,7 @@ std::string rtt_of(const Conditions& conditions);
 /// As `Answer::violations`.
 std::vector<std::string> violations_in(const std::vector<SweepRow>& rows);
 
-// docs/ANALYSIS.md describes them.
+// docs/RECORD_FORMAT.md describes them.
 record::Json to_json(const std::vector<Failure>& failures);
 record::Json to_json(const Target& target);
 record::Json to_json(const Answer& answer);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Findings and comparisons as JSON; docs/ANALYSIS.md describes it.
+// Findings and comparisons as JSON; docs/RECORD_FORMAT.md describes it.
 #include <algorithm>
 #include <nlohmann/json.hpp>
 

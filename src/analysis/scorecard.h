@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Systems by faults; docs/ANALYSIS.md, "Fault scorecard", defines the figures.
+// Systems by faults; docs/FAULTS.md, "Fault scorecard", defines the figures.
 #pragma once
 
 #include <map>

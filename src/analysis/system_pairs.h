@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Searched systems compared two at a time, and the ranks that follow; docs/CAPACITY.md has the
+// Searched systems compared two at a time, and the ranks that follow; docs/COMPARING.md has the
 // method.
 #pragma once
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Which value of a setting is best, or which build: the runs of one system in a sweep, paired by
-// their repeat. docs/ANALYSIS.md, "Best value of a setting", has the rules.
+// their repeat. docs/REGRESSIONS.md, "Best value of a setting", has the rules.
 #pragma once
 
 #include <cstddef>

@@ -30,7 +30,7 @@ The first source in this table that sets an option wins.
 | --- | --- |
 | flag | `--max-inflight 200` |
 | Make variable, on the command line or in [`.env`](FLEET.md#env) | `make -C systems/libraft run MAX_INFLIGHT=200` |
-| [sweep plan](../sweep/README.md) | `max_inflight = [200, 400]` |
+| [sweep plan](WORKLOADS.md#sweeps) | `max_inflight = [200, 400]` |
 | environment | `RAFTPERF_MAX_INFLIGHT=200` |
 | TOML file named by `--config` | `max_inflight = 200` |
 

@@ -17,7 +17,7 @@
 namespace raftperf::cli {
 
 /// For programs: one JSON object, whose fields docs/RECORD_FORMAT.md describes.
-std::string json_line(const run::Progress& progress);
+std::string json_line(const run::Progress& progress, const std::string& name = "");
 
 /// One live line on a terminal; in a pipe one line a second. Goes where `news_of` says.
 /// Thread-safe.

@@ -17,7 +17,7 @@ class SweepCommand final : public Command {
     arguments().add_examples(
         {"raftperf sweep sweep/local.toml",
          "raftperf sweep sweep/local.toml --dry-run      # how long would it take?"});
-    arguments().add_option("plan", plan_, "TOML file, see sweep/README.md").required();
+    arguments().add_option("plan", plan_, "TOML file, see docs/WORKLOADS.md").required();
     arguments()
         .add_option("--systems", systems_, "comma-separated systems of the plan to measure [all]")
         .delimiter(',')

@@ -115,7 +115,7 @@ constexpr auto kProfileKeys = std::to_array<DescriptionKey>({
      "the command's size, 1 to 1,048,576, for information only. `--value-size` sets the payload"},
     {"consistency", "`\"linearizable\"`",
      "what the profile promises and `chaos` checks; "
-     "[`\"linearizable-writes\"`](LINEARIZABILITY.md#stale-reads) if reads may be stale"},
+     "[`\"linearizable-writes\"`](SAFETY.md#stale-reads) if reads may be stale"},
     {"http", "", "keys that replace those of [`[http]`](#http) in this profile"},
     {"grpc", "", "keys that replace those of [`[grpc]`](#grpc) in this profile"},
     {"started", "", "[another protocol](#profilesnamestarted) for nodes that the run starts"},
@@ -284,7 +284,7 @@ Both may use placeholders; `{{` and `}}` are literal braces.
 )md"},
     {.path = "durability",
      .introduction = R"md(
-It has a table for each [class](MEASUREMENT.md#durability). `--durability` accepts `no-log`,
+It has a table for each [class](WORKLOADS.md#durability). `--durability` accepts `no-log`,
 `memory`, `page-cache` and `fsync`.
 )md",
      .keys = kDurabilityKeys,
@@ -298,7 +298,7 @@ the server, so that the record shows the value in effect.
      .keys = kKnobKeys,
      .remarks = R"md(
 A knob named `max_pause` says how long all nodes may be frozen without an election. `bench` sets
-it when systems [take turns](CAPACITY.md#turns).
+it when systems [take turns](COMPARING.md#throughput).
 )md"},
     {.path = "profiles.NAME",
      .introduction = R"md(

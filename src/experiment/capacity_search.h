@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The search behind `bench` and `search`: which trial to run next, given those so far. It does no
-// I/O and reads no clock. docs/CAPACITY.md has the method.
+// I/O and reads no clock. docs/COMPARING.md has the method.
 #pragma once
 
 #include <cstdint>

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/inspection.h"
 
+#include "measure/frozen_nodes.h"
+
 namespace raftperf::experiment {
 
 Result<void> inspect_after(SweepRun last, const Context& context, sweep::SweepFolder& folder) {
-  if (context.signals.stopping() || !context.measurer.has_lost_node()) {
+  // Other clusters never wait, and their supervisors may be out of reach from here.
+  if (!is_own_here(last.session) || context.signals.stopping() ||
+      !context.measurer.has_lost_node()) {
     return {};
   }
   // A session finds the exit before it sends any load, and keeps the nodes' logs.

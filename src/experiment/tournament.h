@@ -2,7 +2,7 @@
 //
 // The searches of one or more systems. They take turns, so that a drifting machine affects all
 // alike: first in rounds for the throughput, then in passes over the ladder, and last at common
-// rates. docs/CAPACITY.md has the method.
+// rates. docs/COMPARING.md has the method.
 #pragma once
 
 #include <cmath>

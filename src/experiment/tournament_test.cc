@@ -105,7 +105,7 @@ TEST_P(NoisyDuels, OfEqualSystems) {
 TEST_P(NoisyDuels, OfSystemsThirtyPercentApart) {
   const Outcomes found = duels(1.3, GetParam());
   EXPECT_GE(found.covered, 0.85);
-  // A rate meets rarer stalls only a few times, which leaves ties. docs/CAPACITY.md has their
+  // A rate meets rarer stalls only a few times, which leaves ties. docs/VALIDATION.md has their
   // share.
   if (GetParam() <= 1) {
     EXPECT_GE(found.ordered_rightly, 0.9);

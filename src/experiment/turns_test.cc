@@ -315,7 +315,7 @@ TEST_P(FailureInTurns, IsKeptAtAnyMomentOfABench) {
   for (const std::uint64_t moment : {std::uint64_t{1}, drawn(0), drawn(1), drawn(2), last}) {
     SCOPED_TRACE(moment);
     plant(moment);
-    expect_kept(bench(true), {"mine completes", "mine sustains", "mine answers"});
+    expect_kept(bench(true), {"mine completes", "mine sustains", "mine has the lowest"});
   }
 }
 

@@ -8,8 +8,7 @@
 
 namespace raftperf::fault {
 
-/// Findings where the emulated network was not the one requested. docs/FAULTS.md has the
-/// limits.
+/// Findings where the emulated network was not the one requested.
 std::vector<load::Finding> network_findings(const record::NetworkRecord& network);
 
 }  // namespace raftperf::fault

@@ -11,7 +11,7 @@
 
 namespace raftperf::load {
 
-/// One operation, in the layout of history.bin (docs/LINEARIZABILITY.md).
+/// One operation, in the layout of history.bin (docs/RECORD_FORMAT.md).
 struct HistoryEntry {
   enum class Kind : std::uint8_t { kRead, kWrite, kSwap, kMismatch, kFinalRead };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Keeps a run from filling the database of a running etcd, which would then refuse the writes of
-// all its clients. systems/etcd/README.md describes the method.
+// all its clients. docs/ETCD.md describes its effect.
 #pragma once
 
 #include <atomic>

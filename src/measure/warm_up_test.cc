@@ -20,7 +20,8 @@ TEST(WarmUp, RehearsesAfterItsFirstSecond) {
   Signals signals;
   const record::AutoWarmupRecord record = warm_up(
       plan, **drivers::find_driver("sim", "/nonexistent"), {}, signals,
-      [](const std::string& /*step*/) {}, [&] { signals.stop(); });
+      [](const std::string& /*step*/) {}, [&] { signals.stop(); },
+      [](const RunResult& /*step*/) {});
   EXPECT_TRUE(signals.stopping());
   EXPECT_EQ(record.achieved_per_s.size(), 1U);
 }
@@ -43,7 +44,8 @@ TEST(WarmUp, SendsTheRunsRateToAClusterWithoutSupervisors) {
   Signals signals;
   const record::AutoWarmupRecord record = warm_up(
       open_loop(2), **drivers::find_driver("sim", "/nonexistent"), {}, signals,
-      [](const std::string& /*step*/) {}, [&] { signals.stop(); });
+      [](const std::string& /*step*/) {}, [&] { signals.stop(); },
+      [](const RunResult& /*step*/) {});
   EXPECT_EQ(record.operations, 2U);
   EXPECT_GE(record.length_s, 1);
 }

@@ -17,7 +17,7 @@ struct Arrivals {
 };
 
 /// The instants at which operations are due, from a list or a CSV table of times
-/// (docs/MEASUREMENT.md), replayed `speed` times as fast. An error names the file and the line.
+/// (docs/WORKLOADS.md), replayed `speed` times as fast. An error names the file and the line.
 Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed = 1);
 
 }  // namespace raftperf::run

@@ -8,7 +8,7 @@
 
 namespace raftperf::record {
 
-/// Writes history.bin (docs/LINEARIZABILITY.md). Times are later shown relative to `origin`.
+/// Writes history.bin (docs/RECORD_FORMAT.md). Times are later shown relative to `origin`.
 Result<void> write_history(const std::filesystem::path& path, const load::History& history,
                            load::TimePoint origin);
 

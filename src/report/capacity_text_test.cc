@@ -282,7 +282,8 @@ TEST(CapacityText, AnswersThatDisagreeComeWithTheirCause) {
   const auto answer = analysis::answer(rows);
   EXPECT_EQ(
       answer_sentence(answer),
-      "a completes the most writes: 1.50 times b. b answers soonest. a answers later, because "
+      "a completes the most writes: 1.50 times b. b has the lowest median latency. a has a higher "
+      "one, because "
       "at 1,000/s it takes 150 us more CPU time per operation. With p99 up to 10 ms, b "
       "sustains the most: 19,400/s. a sustains less, because it stalls for 2.00 % of the time.");
   const auto json = to_json(answer);

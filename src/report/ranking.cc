@@ -99,8 +99,9 @@ const char* operations_of(const Answer& answer) {
 }
 
 std::string latency_sentence(const Lead& lead, const Answer& answer) {
-  return lead.level.size() == 1 ? answer.systems[lead.first].label + " answers soonest."
-                                : fmt::format("In p50, {}.", undecided_text(lead, answer));
+  return lead.level.size() == 1
+             ? answer.systems[lead.first].label + " has the lowest median latency."
+             : fmt::format("In p50, {}.", undecided_text(lead, answer));
 }
 
 std::string edge_sentence(const Lead& lead, const Answer& answer) {
@@ -161,7 +162,7 @@ std::string disagreement(Question question, const Lead& lead, const Answer& answ
                                 ? cause_of_lower_edge(system)
                                 : cause_of_later_answer(system, answer.systems[lead.first]);
   return fmt::format(" {} {}{}.", system.label,
-                     question == Question::kEdge ? "sustains less" : "answers later",
+                     question == Question::kEdge ? "sustains less" : "has a higher one",
                      cause.empty() ? ", which is unexplained" : ", because " + cause);
 }
 

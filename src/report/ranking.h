@@ -20,8 +20,8 @@ std::vector<std::size_t> order_by(analysis::Question question, const analysis::A
 /// of each. Empty if none has one.
 std::string throughput_sentence(const analysis::Answer& answer);
 
-/// That sentence, who answers soonest, who carries the most within the target, and why the answers
-/// differ if they do. REQUIRES: the answer has pairs.
+/// That sentence, who has the lowest p50, who carries the most within the target, and why the
+/// answers differ if they do. REQUIRES: the answer has pairs.
 std::string ranking_sentences(const analysis::Answer& answer);
 
 /// The throughput of a system relative to that of the first; "-" if they were not compared.

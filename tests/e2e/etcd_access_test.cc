@@ -147,7 +147,7 @@ TEST_P(EtcdBuilds, OneFollowerWithClientCertificatesIsEnough) {
   expect_refused(at(0), address(0) + ": TLS", "--cacert");
   expect_refused(at(0) + Words{"--cacert", "ca.crt"}, address(0), "--cert and --key");
 
-  std::string script = documented("docs/howto/measure-your-etcd.md", "NODES=");
+  std::string script = documented("docs/ETCD.md", "NODES=");
   script = std::regex_replace(script, std::regex("NODES=.*"), "NODES=" + url(follower));
   script = std::regex_replace(script, std::regex("raftperf (run .*)"),
                               fmt::format("'{}' $1 --warmup 0 --measure 300ms --out '{}'",

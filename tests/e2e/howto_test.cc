@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs the commands of docs/howto/ with short durations.
+// Runs the commands of the manual with short durations.
 #include <fmt/format.h>
 
 #include <fstream>
@@ -35,9 +35,15 @@ std::set<int> statuses_explained_by(const std::filesystem::path& file) {
 
 class HowTo : public LibraftTest {
  protected:
-  /// Loads the page's `sh` blocks. `shorter` maps parts of them to cheaper equivalents.
-  void open(const std::string& name, const std::map<std::string, std::string>& shorter = {}) {
-    std::string page = read_file("docs/howto/" + name + ".md");
+  /// Loads the `sh` blocks of a page's section. `shorter` maps parts of them to cheaper
+  /// equivalents.
+  void open(const std::string& name, const std::string& heading,
+            const std::map<std::string, std::string>& shorter = {}) {
+    std::string page = read_file("docs/" + name + ".md");
+    const std::size_t start = page.find("\n## " + heading + "\n");
+    ASSERT_NE(start, std::string::npos) << heading;
+    page = page.substr(start, page.find("\n## ", start + 1) - start);
+    page.erase(0, page.find("```sh"));
     for (const auto& [from, to] : shorter) {
       const std::size_t at = page.find(from);
       ASSERT_NE(at, std::string::npos) << from;
@@ -97,7 +103,7 @@ TEST_F(HowTo, ComparesLibraftWithEtcd) {
   if (shell("command -v etcd").status != 0) {
     GTEST_SKIP() << "needs etcd";
   }
-  open("compare-systems",
+  open("COMPARING", "Compare systems",
        {{"--p99 20ms",
          "--p99 1s --threads 2 --timeout 1s --measure 150ms --precision 50 --within 25s"}});
   ASSERT_EQ(blocks_.size(), 1U);
@@ -110,7 +116,7 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
   if (shell("command -v etcd").status != 0) {
     GTEST_SKIP() << "needs etcd";
   }
-  open("size-etcd-for-kubernetes",
+  open("ETCD", "Size etcd for Kubernetes",
        {{"--measure 1m", "--measure 2s --p99 1m --value-size 1KiB --durability memory"},
         {"kubernetes:1000",
          "kubernetes:2000 --pods-per-node 2 --p99 1m --warmup 0 --measure 1s "
@@ -127,14 +133,14 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
 }
 
 TEST_F(HowTo, PrintsTheFindingsOnANoisyMachine) {
-  open("noisy-machine", {{"--warmup auto --json", "--json"}});
+  open("MEASUREMENT", "Measure on a noisy machine", {{"--warmup auto --json", "--json"}});
   ASSERT_EQ(blocks_.size(), 2U);
   EXPECT_TRUE(json::parse(follow(0)).at("reasons").is_array());
   expect_in(follow(1), {"\ncores  ", " adds p99 ", "\nCPU load  "});
 }
 
 TEST_F(HowTo, ChecksADisk) {
-  open("check-a-disk-for-etcd");
+  open("ETCD", "Check a disk");
   ASSERT_EQ(blocks_.size(), 1U);
   const Ended ended = shell(blocks_.at(0));
   const std::map<int, std::string> answers{
@@ -145,7 +151,8 @@ TEST_F(HowTo, ChecksADisk) {
 
 TEST_F(HowTo, FindsTheCauseOfSpikesAndRemovesIt) {
   // Twice as many snapshots, since the stalls of a busy machine hide some.
-  open("find-latency-spikes", {{"snapshot_threshold=2000", "snapshot_threshold=1000"}});
+  open("DIAGNOSIS", "Find the cause of latency spikes",
+       {{"snapshot_threshold=2000", "snapshot_threshold=1000"}});
   ASSERT_EQ(blocks_.size(), 3U);
   const auto blames_snapshots = [this](const std::string& name) {
     const json causes = record_in(name).at("stalls").at("causes");
@@ -161,7 +168,7 @@ TEST_F(HowTo, FindsTheCauseOfSpikesAndRemovesIt) {
 }
 
 TEST_F(HowTo, GetsAScorecard) {
-  open("test-failures",
+  open("FAULTS", "Test failures",
        {{"chaos libraft", "chaos libraft --fault kill-follower@200ms --warmup 0 --measure 1s"}});
   ASSERT_EQ(blocks_.size(), 3U);
   expect_in(follow(0), {"Fault scorecard", "outage, s", "\nkill-follower@200ms "});
@@ -175,9 +182,10 @@ TEST_F(HowTo, GetsAScorecard) {
 }
 
 TEST_F(HowTo, RehearsesAnUpgrade) {
-  open("rehearse-an-upgrade", {{"15s --fault rolling-restart@2s", "3s --fault rolling-restart@0"},
-                               {"15s --fault rolling-restart:./new-server@2s",
-                                "3s --fault rolling-restart:./new-server@0"}});
+  open("FAULTS", "Rehearse an upgrade",
+       {{"15s --fault rolling-restart@2s", "3s --fault rolling-restart@0"},
+        {"15s --fault rolling-restart:./new-server@2s",
+         "3s --fault rolling-restart:./new-server@0"}});
   ASSERT_EQ(blocks_.size(), 2U);
   std::filesystem::create_directories(here());
   std::filesystem::create_symlink(RAFTPERF_PROGRAM "-libraft-server", here() / "new-server");
@@ -191,7 +199,7 @@ TEST_F(HowTo, ChecksAPartition) {
   if (!has_namespaces() || !std::filesystem::exists(RAFTPERF_PROGRAM "-linearizability")) {
     GTEST_SKIP() << "needs user namespaces, nft and the linearizability checker";
   }
-  open("test-failures");
+  open("FAULTS", "Test failures");
   expect_in(follow(2), {"\nisolate-leader (node", "\n  healed ", "2 ms requested", "\nhistory "});
   const json safety = record_in("partition")["safety"];
   EXPECT_EQ(safety["status"], "ok") << safety;
@@ -201,31 +209,32 @@ TEST_F(HowTo, PreviewsZones) {
   if (!has_namespaces()) {
     GTEST_SKIP() << "needs user namespaces and nft";
   }
-  open("run-on-aws");
+  open("FLEET", "Run on AWS");
   ASSERT_EQ(blocks_.size(), 1U);
   expect_in(follow(0), {"0.4 ms requested"});
   EXPECT_GE(record_in("zones")["response_ns"]["p50"], 200'000);
 }
 
 TEST_F(HowTo, MeasuresBothSidesOfAChange) {
-  open("check-your-branch",
+  open("REGRESSIONS", "Best value of a setting",
        {{"\"2s\"", "\"0s\""}, {"\"5s\"", "\"200ms\""}, {"repeats = 5", "repeats = 1"}});
-  ASSERT_EQ(blocks_.size(), 6U);
-  follow(3);
+  open("REGRESSIONS", "A fixed target");
+  ASSERT_EQ(blocks_.size(), 3U);
+  follow(0);
   expect_in(read_file(here() / "results/ab/sweep.csv"),
             {",set=snapshot_threshold=100000,", ",set=snapshot_threshold=1000,"});
-  follow(5);
+  follow(2);
   EXPECT_EQ(record_in("gate")["books"]["scheduled"], 500);
 }
 
 TEST_F(HowTo, ChecksABranch) {
   const std::string brief = " --repeats 2 --threads 2 --measure 300ms";
   const std::string ab = "libraft ./old ./new --out results/branch" + brief;
-  open("check-your-branch",
+  open("REGRESSIONS", "Check your branch",
        {{"openraft $old $new --out results/branch\n", ab + "\n"},
         {"openraft $old $new --out results/branch --margin", ab + " --margin"},
         {"executable=$old executable=$new", "executable=./old executable=./new"}});
-  ASSERT_EQ(blocks_.size(), 6U);
+  ASSERT_EQ(blocks_.size(), 3U);
   for (const char* name : {"old", "new"}) {
     std::filesystem::copy_file(RAFTPERF_PROGRAM "-libraft-server", here() / name);
   }
@@ -250,7 +259,7 @@ TEST_F(HowTo, ChecksABranch) {
 }
 
 TEST_F(HowTo, TheGatePassesOnlyWithoutARegression) {
-  open("check-your-branch");
+  open("REGRESSIONS", "Best value of a setting");
   std::filesystem::create_directories(here() / "results/ab");
   const auto gate = [&](int repeats, int candidate_us) {
     std::ofstream table(here() / "results/ab/sweep.csv");
@@ -261,7 +270,7 @@ TEST_F(HowTo, TheGatePassesOnlyWithoutARegression) {
                            candidate_us + i);
     }
     table.close();
-    return shell(blocks_.at(4)).status;
+    return shell(blocks_.at(1)).status;
   };
   EXPECT_EQ(gate(5, 400), 0);
   EXPECT_EQ(gate(5, 300), 0);

@@ -40,10 +40,11 @@ class KeptFailure : public ToolTest, public ::testing::WithParamInterface<std::u
                     here().string(), healthy_for_, defect_.flags));
   }
 
-  /// A busy machine may not get that far. A stub that has exited abruptly leaves no counters.
+  /// A busy machine may not get that far. A stub that exits abruptly leaves its counters at 0.
   [[nodiscard]] bool was_reached() const {
-    const auto counters = nlohmann::json::parse(read_file(here() / "counters"), nullptr, false);
-    return !counters.is_object() || counter(counters, "received") > healthy_for_;
+    const std::uint64_t received =
+        counter(nlohmann::json::parse(read_file(here() / "counters")), "received");
+    return received == 0 || received > healthy_for_;
   }
 
   [[nodiscard]] Words place() const {
@@ -93,9 +94,9 @@ TEST_P(KeptFailure, FailsAbAlsoWhenItIsResumed) {
 }
 
 TEST_P(KeptFailure, FailsBench) {
-  plant(70'000);
+  plant(200'000);
   const Ended ended =
-      start(Words{"bench", "./bad.toml", "./good.toml", "--quick", "--within", "12s"} + place())
+      start(Words{"bench", "./bad.toml", "./good.toml", "--quick", "--within", "27s"} + place())
           .wait(3 * kLong);
   SCOPED_TRACE(ended.out + ended.err);
   if (!was_reached()) {

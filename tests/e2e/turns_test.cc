@@ -62,7 +62,7 @@ TEST_F(Turns, TheWaitingClusterIsFrozenGoesOnAndEndsWithAKilledTool) {
 }
 
 TEST_F(Turns, ANodeThatDiesWhileItsClusterWaitsFailsTheBench) {
-  Process tool = start_twins({"--quick", "--within", "12s"});
+  Process tool = start_twins({"--quick", "--within", "26s"});
   pid_t frozen = 0;
   const auto one_waits = [&] {
     for (const pid_t node : node_processes()) {

@@ -8,7 +8,7 @@ import (
 	"fmt"
 )
 
-// The layout of history.bin; see docs/LINEARIZABILITY.md.
+// The layout of history.bin; see docs/RECORD_FORMAT.md.
 const (
 	magic      = "RPHIST01"
 	headerSize = 32

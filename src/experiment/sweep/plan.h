@@ -59,7 +59,7 @@ struct Vocabulary {
 /// Whether this names a description by its path instead of a shipped system.
 bool is_path(std::string_view system);
 
-/// Reads a plan (sweep/README.md has the format). Every value is checked as the flag of the
+/// Reads a plan (docs/WORKLOADS.md has the format). Every value is checked as the flag of the
 /// same name would be. The error is one line: file, line, key, what is allowed, an example.
 Result<Plan> parse_plan(std::string_view text, const std::string& file,
                         const Vocabulary& vocabulary);

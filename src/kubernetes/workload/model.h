@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a Kubernetes cluster asks of its etcd; docs/KUBERNETES.md explains the model.
+// What a Kubernetes cluster asks of its etcd; docs/ETCD.md explains the model.
 #pragma once
 
 #include <chrono>
