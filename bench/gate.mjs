@@ -64,13 +64,15 @@ function rowOf(candidate, gates) {
 
 const [original, ...candidates] = buildCheckouts(build, home,
   { original: "", copy: "", burns: BURNS, pauses: pause(200, 20), stalls: pause(10000, 1000) });
-const rows = [];
-for (const candidate of candidates) {
-  const gates = [];
-  for (let i = 1; i <= (values.quick ? 1 : candidate.name === "copy" ? 10 : 5); ++i) {
+/** @type {Gate[][]} */
+const gates = candidates.map(() => []);
+// The builds alternate, so that a noisy hour does not fall on one of them.
+for (let i = 1; i <= (values.quick ? 1 : 10); ++i) {
+  for (const [position, candidate] of candidates.entries()) {
+    if (candidate.name !== "copy" && i % 2 === 0) continue;
     const key = `${candidate.name}-${candidate.commit}-${i}`;
-    gates.push(await once(key, async () => ab(original, candidate, `${home}/results/${key}`)));
+    gates[position].push(await once(key, async () => ab(original, candidate, `${home}/results/${key}`)));
   }
-  rows.push(rowOf(candidate, gates));
 }
+const rows = candidates.map((candidate, position) => rowOf(candidate, gates[position]));
 printTable(["new build", "passed", "called worse", "ratio: mean (range)", "longest, s"], rows);

@@ -297,8 +297,8 @@ the server, so that the record shows the value in effect.
 )md",
      .keys = kKnobKeys,
      .remarks = R"md(
-A knob named `max_pause` says how long all nodes may be frozen without an election. `bench` sets
-it when systems [take turns](COMPARING.md#throughput).
+A knob named `max_pause` says how long all nodes may be frozen without an election. `bench` and `ab`
+set it, and freeze such a cluster between [its turns](COMPARING.md#throughput).
 )md"},
     {.path = "profiles.NAME",
      .introduction = R"md(

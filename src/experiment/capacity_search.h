@@ -23,6 +23,8 @@ struct SearchOptions {
   /// fails. 0: it begins with an overload.
   double first_per_s = 0;
   std::uint64_t clients_min = 1;  ///< No peak has fewer clients.
+  /// A peak may have this many clients, or as many as a trial's in-flight limit if that is more.
+  std::uint64_t clients_allowed = 0;
 };
 
 struct TrialRequest {

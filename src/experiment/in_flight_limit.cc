@@ -25,16 +25,22 @@ double connections_max(const run::Plan& plan) {
   return std::min(kConnectionsMax, std::floor(descriptors / 2 / std::max(1, plan.nodes())));
 }
 
+bool has_connection_per_slot(const run::Plan& plan) {
+  const drivers::DriverFactory* driver = drivers::protocol_named(plan.protocol).driver;
+  return driver != nullptr && driver->connections == drivers::Connections::kOnePerSlot;
+}
+
 }  // namespace
+
+bool has_scarce_slots(const run::Plan& plan) {
+  return has_connection_per_slot(plan) || (plan.servers && plan.servers->in_flight_max);
+}
 
 std::uint64_t in_flight_limit(const run::Plan& plan, std::span<const analysis::SweepRow> earlier,
                               const analysis::Target& target, double merged) {
-  const drivers::DriverFactory* driver = drivers::protocol_named(plan.protocol).driver;
-  const bool per_slot =
-      driver != nullptr && driver->connections == drivers::Connections::kOnePerSlot;
   const double standard = plan.load.outstanding;
-  double allowed = per_slot ? connections_max(plan) : kSlotsMax;
-  if (per_slot || (plan.servers && plan.servers->in_flight_max)) {
+  double allowed = has_connection_per_slot(plan) ? connections_max(plan) : kSlotsMax;
+  if (has_scarce_slots(plan)) {
     const auto raises = std::ranges::count(earlier, to_string(analysis::Purpose::kLimited),
                                            &analysis::SweepRow::trial);
     allowed = std::min(allowed, standard * std::pow(kGrowth, static_cast<double>(raises)));

@@ -11,6 +11,9 @@
 
 namespace raftperf::experiment {
 
+/// Whether requests in flight cost the server connections, or its description limits them.
+bool has_scarce_slots(const run::Plan& plan);
+
 /// The limit for the trial that `plan` describes with the default of `run`; never below that.
 /// Connections cost the server something, so a limit on them grows only with each `limited` trial
 /// among the `earlier` ones. So does a limit from the system's description.

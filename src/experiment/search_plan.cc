@@ -172,6 +172,13 @@ Result<SearchPlan> plan_search(const std::string& system, const Options& options
   TRY(run::is_kubernetes(options) ? plan_in_nodes(plan) : Result<void>());
   TrialRequest trial{.measure_s = plan.search.short_s};
   TRY_ASSIGN(const auto closed, plan.run_of(trial, ClusterState::kCold, {}, place));
+  constexpr std::uint64_t kManyClients = 16'000;
+  if (!options.given("max-inflight") && !has_scarce_slots(closed.session) &&
+      closed.session.load.workload.mix.empty() &&
+      plan.run_of({.measure_s = trial.measure_s, .clients = kManyClients}, ClusterState::kWarm, {},
+                  place)) {
+    plan.search.clients_allowed = kManyClients;
+  }
   trial.rate_per_s = lowest_rate(plan.search);
   TRY_ASSIGN(const auto open, plan.run_of(trial, ClusterState::kWarm, {}, place));
   TRY(run::check_timed_parts(options, open.session));

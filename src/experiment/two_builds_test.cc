@@ -43,7 +43,7 @@ TEST_F(TwoBuildsTest, TakeTurnsSoThatASlowingMachineHidesNoRegression) {
   };
   EXPECT_EQ(conclude_at(0.1).headline,
             fmt::format("REGRESSION: {} is more than 10 % worse than {}: it has 0.70 times the "
-                        "throughput (0.64 to 0.77).",
+                        "throughput (0.63 to 0.77).",
                         builds_.candidate, builds_.baseline));
   EXPECT_EQ(conclude_at(0.1).status, kSlow);
   EXPECT_TRUE(conclude_at(0.3).headline.starts_with("UNDECIDED whether "));

@@ -145,6 +145,7 @@ void add_workload_and_faults(RunRecord& record) {
 
 void add_details(RunRecord& record) {
   record.window.busiest_per_s = 647;
+  record.window.turns = 27;
   record.target = {1001, 2002, 3003, 2.5, {4000}, 0b1010};
   record.counts.resent = 5;
   record.counts.resent_unproven = 2;
@@ -363,14 +364,14 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/faults/0/catch_up_unknown" || pointer == "/faults/0/affected" ||
          pointer == "/faults/0/nodes_with_snapshot" || pointer == "/verification/equal_checksums" ||
          pointer == "/verification/replicas_differ" || pointer == "/window/busiest_per_s" ||
-         pointer.starts_with("/counts/resent") || pointer == "/counts/waited_ns" ||
-         pointer == "/verification/differing_nodes" || pointer == "/undisturbed_response_ns" ||
-         pointer == "/cost/0/slowest_syncs" || pointer == "/leases" ||
-         pointer == "/watch/unchecked" || pointer == "/cost/0/sync_p99_us" ||
-         pointer == "/cost/0/commit_p99_us" || pointer == "/cost/0/resident_peak_bytes" ||
-         pointer == "/cost/0/database_bytes" || pointer == "/cost/0/quota_bytes" ||
-         pointer == "/operations" || pointer == "/watch" || pointer == "/watch_lag_ns" ||
-         pointer == "/check_perf" || pointer.ends_with("/joined") ||
+         pointer == "/window/turns" || pointer.starts_with("/counts/resent") ||
+         pointer == "/counts/waited_ns" || pointer == "/verification/differing_nodes" ||
+         pointer == "/undisturbed_response_ns" || pointer == "/cost/0/slowest_syncs" ||
+         pointer == "/leases" || pointer == "/watch/unchecked" ||
+         pointer == "/cost/0/sync_p99_us" || pointer == "/cost/0/commit_p99_us" ||
+         pointer == "/cost/0/resident_peak_bytes" || pointer == "/cost/0/database_bytes" ||
+         pointer == "/cost/0/quota_bytes" || pointer == "/operations" || pointer == "/watch" ||
+         pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
          pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
          pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
          pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses" ||

@@ -29,8 +29,9 @@ inline bool is_known(const analysis::SystemAnswer& system) {
 /// As after `bench --quick`.
 inline bool is_throughput_only(const analysis::Answer& answer) {
   return is_searched(answer) &&
-         std::ranges::all_of(answer.systems, [](const analysis::SystemAnswer& each) {
-           return each.capacity ? each.capacity->is_throughput_only() : !is_known(each);
+         std::ranges::all_of(answer.systems, [&answer](const analysis::SystemAnswer& each) {
+           return !answer.names_figures_of(each) ||
+                  (each.capacity ? each.capacity->is_throughput_only() : !is_known(each));
          });
 }
 

@@ -111,7 +111,9 @@ Table summary_table(const Answer& answer) {
     return systems.table();
   }
   const bool is_quick = is_throughput_only(answer);
-  systems.add({{"throughput"}}, throughput_cell);
+  systems.add({{"throughput"}}, [&answer](const SystemAnswer& each) {
+    return answer.names_figures_of(each) ? throughput_cell(each) : Cell("FAILED", Tone::kBad);
+  });
   if (!answer.pairs.empty()) {
     systems.add({{is_quick ? "relative (95 % interval)" : "relative",
                   is_quick ? Align::kText : Align::kNumber}},

@@ -294,7 +294,8 @@ std::string uncompared_sentence(const Answer& answer) {
       missing.push_back(system.label);
     }
   }
-  return missing.empty() || answer.systems.size() < 2
+  // Without any figure in the headline, there is no comparison to be left out of.
+  return missing.empty() || missing.size() == answer.systems.size()
              ? ""
              : fmt::format(" Not compared: {}.", listed(missing));
 }

@@ -397,24 +397,42 @@ Section comparisons_section(const Subject& subject) {
   return section;
 }
 
-Section closed_section(const Subject& subject) {
-  Section section{.title = "Closed loop", .id = "closed"};
-  Rows rows;
-  for (const SweepRow& row : subject.inputs.rows) {
-    if (row.mode == "closed" && row.p50_ns && row.rig != RigStatus::kInvalid) {
-      rows.push_back(&row);
+namespace {
+
+/// For each closed load its middle repeat, but with the throughput of all repeats, as in the
+/// answer.
+std::vector<SweepRow> closed_points(const std::vector<SweepRow>& all) {
+  std::map<std::pair<analysis::Conditions, std::optional<std::uint64_t>>, Rows> by_point;
+  for (const SweepRow& row : all) {
+    if (row.mode == "closed" && row.p50_ns && row.rig != RigStatus::kInvalid &&
+        row.trial != to_string(analysis::Purpose::kClients)) {
+      by_point[{row.conditions(), row.outstanding}].push_back(&row);
     }
   }
-  if (rows.empty()) {
+  std::vector<SweepRow> points;
+  for (const auto& [point, rows] : by_point) {
+    std::map<std::uint64_t, analysis::TimedRate> rates;
+    for (const SweepRow* row : rows) {
+      rates.emplace(rates.size(), analysis::timed_rate({&row, 1}));
+    }
+    SweepRow& middle = points.emplace_back(
+        *middle_repeats(rows, [](const SweepRow&, const SweepRow&) { return true; }).front());
+    middle.achieved_per_s =
+        middle.achieved_per_s ? std::optional(pooled(rates).estimate) : std::nullopt;
+  }
+  return points;
+}
+
+}  // namespace
+
+Section closed_section(const Subject& subject) {
+  Section section{.title = "Closed loop", .id = "closed"};
+  const std::vector<SweepRow> points = closed_points(subject.inputs.rows);
+  if (points.empty()) {
     return section;
   }
-  const auto point = [](const SweepRow& row) {
-    return std::pair(row.conditions(), row.outstanding);
-  };
-  std::stable_sort(rows.begin(), rows.end(),
-                   [&](const auto* a, const auto* b) { return point(*a) < point(*b); });
-  rows = middle_repeats(rows,
-                        [&](const SweepRow& a, const SweepRow& b) { return point(a) == point(b); });
+  Rows rows(points.size());
+  std::ranges::transform(points, rows.begin(), [](const SweepRow& point) { return &point; });
   std::stable_sort(rows.begin(), rows.end(), [](const auto* a, const auto* b) {
     return a->achieved_per_s > b->achieved_per_s;
   });
@@ -438,7 +456,7 @@ Section closed_section(const Subject& subject) {
   section.add(
       Paragraph("Each response triggers the next request, so the load falls when the cluster slows "
                 "down. Pauses are under-represented. Of several repeats, this section shows the "
-                "one with the median p50."));
+                "overall throughput, and the latencies of the one with the median p50."));
   if (rows.size() > 1) {
     section.add(Figures{ranges_figure(
         subject, "Latency from p50 to maximum",

@@ -42,8 +42,8 @@ batch_max=64  -        9,600                    -    25.0    50.0       0
 batch_max=8   worse    4,800  0.50 (0.50 to 0.50)    25.0    50.0       0
 batch_max=1   worse    1,080  0.11 (0.11 to 0.11)    25.0    50.0  40.0 %
 
-- medians of 3 repeats at 200 clients; ratios are paired by repeat, with 95 %
-  confidence
+- overall throughput and median latencies of 3 repeats at 200 clients; ratios
+  are paired by repeat, with 95 % confidence
 - batch_max=1: overloaded, or operations failed, in 3 of 3 runs
 )");
 }

@@ -44,15 +44,15 @@ test("systems that are overloaded at nearly the same point share one label", asy
   await close();
 });
 
-test("with eight systems, no name lies on another or in the plot, nor does the target's", async () => {
-  const rows = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((i) => curve(`system-${i}`).slice(0, 2 + (i % 4)));
-  const { output } = await report(sweep("eight.csv", rows));
+test("with four systems, no name lies on another or in the plot, nor does the target's", async () => {
+  const rows = [1, 2, 3, 4].flatMap((i) => curve(`system-${i}`).slice(0, 2 + (i % 4)));
+  const { output } = await report(sweep("four.csv", rows));
   const { page, close } = await open(output);
   const chart = page.locator("#answer .chart").first();
   const boxes = (locator) => locator.evaluateAll((all) => all.map((each) => each.getBoundingClientRect().toJSON()));
   const marks = await boxes(chart.locator("g.mark-line path"));
   const names = (await boxes(chart.locator("text:not([stroke])", { hasText: /^system-/ }))).sort((a, b) => a.y - b.y);
-  assert.equal(names.length, 8);
+  assert.equal(names.length, 4);
   for (const [i, name] of names.entries()) {
     assert.ok(marks.every((mark) => mark.right < name.left), `name ${i} begins at ${name.left} px`);
     assert.ok(i === 0 || name.y - names[i - 1].y >= 14, `name ${i} is at ${name.y} px`);
@@ -60,6 +60,23 @@ test("with eight systems, no name lies on another or in the plot, nor does the t
   const [target] = await boxes(chart.locator("text", { hasText: "target: p99" }));
   assert.ok(marks.every((mark) => target.bottom < mark.top), `the target's label ends at ${target.bottom} px`);
   await close();
+});
+
+test("above four systems, each has a panel of its own on the same axes", async () => {
+  const rows = [1, 2, 3, 4, 5].flatMap((i) => curve(`system-${i}`).slice(0, 2 + (i % 4)));
+  const { output } = await report(sweep("five.csv", rows));
+  for (const options of [{}, { viewport: { width: 400, height: 740 } }]) {
+    const { page, said, close } = await open(output, options);
+    const chart = page.locator("#answer .chart").first();
+    assert.deepEqual(await chart.locator(".role-title-text text").allTextContents(), [1, 2, 3, 4, 5].map((i) => `system-${i}`));
+    const lines = await chart.locator("g.mark-line path").evaluateAll((all) => all.map((each) => each.getAttribute("d")));
+    assert.equal(lines.length, 2 * 5);
+    // All curves share their first two points, so these have the same place in each panel.
+    assert.equal(new Set(lines.map((path) => path.split("L", 2).join())).size, 2);
+    assert.deepEqual(said, []);
+    assert.deepEqual(await cutOff(page), []);
+    await close();
+  }
 });
 
 test("the page opens with the answer of the terminal, and its chart", async () => {

@@ -96,7 +96,7 @@ TEST_P(KeptFailure, FailsAbAlsoWhenItIsResumed) {
 TEST_P(KeptFailure, FailsBench) {
   plant(200'000);
   const Ended ended =
-      start(Words{"bench", "./bad.toml", "./good.toml", "--quick", "--within", "27s"} + place())
+      start(Words{"bench", "./bad.toml", "./good.toml", "--quick", "--within", "28s"} + place())
           .wait(3 * kLong);
   SCOPED_TRACE(ended.out + ended.err);
   if (!was_reached()) {
