@@ -23,8 +23,8 @@ struct ValueResult {
   std::map<Metric, double> figures{};
   std::size_t overloaded_runs = 0;    ///< Also those with many failed operations.
   std::optional<std::size_t> rank{};  ///< One more than the number of values that beat it.
-  std::size_t failed_runs =
-      0;  ///< With a failure or a violation, whether their figures count or not.
+  /// The runs with a failure or a violation, whether their figures count or not.
+  std::size_t failed_runs = 0;
 };
 
 /// Value `a` against value `b`, over the repeats that both have.

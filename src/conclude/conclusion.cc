@@ -34,8 +34,7 @@ ExitStatus status_of(Effect effect) {
 
 /// REQUIRES: the statements are sorted by effect.
 ExitStatus exit_status_of(const Statements& statements) {
-  // To `ab --margin`, a build that refuses or ignores requests is a regression, and has that
-  // status.
+  // To `ab --margin`, a build that refuses or ignores requests is a regression.
   const auto other = std::ranges::find_if(statements, [](const Statement& each) {
     return each.code != "stopped_serving" && each.code != "refused_requests" &&
            each.code != "runs_invalid";

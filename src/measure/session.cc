@@ -9,12 +9,12 @@
 #include <system_error>
 
 #include "check/validity.h"
+#include "engine/load_in_turns.h"
 #include "measure/baseline.h"
 #include "measure/cluster_lease.h"
 #include "measure/descriptor_limit.h"
 #include "measure/footprint.h"
 #include "measure/idle_wait.h"
-#include "measure/load_in_turns.h"
 #include "measure/measured_cluster.h"
 #include "measure/node_logs.h"
 #include "measure/room.h"

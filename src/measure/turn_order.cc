@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <random>
 
-#include "measure/load_in_turns.h"
+#include "engine/load_in_turns.h"
 
 namespace raftperf::run {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Turns in real time. The limits follow from the order of events, so they hold on a busy machine.
-#include "measure/load_in_turns.h"
+#include "engine/load_in_turns.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "measure/load_in_turns.h"
+#include "engine/load_in_turns.h"
 
 #include <algorithm>
 #include <utility>
