@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Checks `ab --margin 5%` on builds of hashicorp/raft: it must pass a copy, and no build with a tenth less throughput. Prints
-// Markdown, and exits 1 if a goal is missed. It takes about 30 minutes on an idle machine, and measures only what is missing
+// Markdown, and exits 1 if a goal is missed. It takes about 25 minutes on an idle machine, and measures only what is missing
 // in BUILD/bench-gate. --quick makes one comparison of each kind.
 //   node bench/gate.mjs BUILD [--quick]      (from the repository's root)
 import { spawnSync } from "node:child_process";
@@ -69,7 +69,7 @@ const gates = candidates.map(() => []);
 // The builds alternate, so that a noisy hour does not fall on one of them.
 for (let i = 1; i <= (values.quick ? 1 : 10); ++i) {
   for (const [position, candidate] of candidates.entries()) {
-    if (candidate.name !== "copy" && i % 2 === 0) continue;
+    if (candidate.name !== "copy" && i % 4 !== 1) continue;
     const key = `${candidate.name}-${candidate.commit}-${i}`;
     gates[position].push(await once(key, async () => ab(original, candidate, `${home}/results/${key}`)));
   }

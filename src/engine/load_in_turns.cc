@@ -29,11 +29,12 @@ Result<void> LoadInTurns::connect(const drivers::DriverFactory& factory,
   return execution_.connect(extended, factory);
 }
 
-void LoadInTurns::take_turn() {
+void LoadInTurns::take_turn(load::Duration shortest) {
   // Filling and emptying the cluster's queues takes about one latency.
   constexpr int kLatenciesPerTurn = 10;
   const load::TimePoint now = std::chrono::steady_clock::now();
-  gate_.open(now, std::clamp(kLatenciesPerTurn * execution_.mean_latency(), kTurn, longest_turn()));
+  const load::Duration length = std::max(shortest, kLatenciesPerTurn * execution_.mean_latency());
+  gate_.open(now, std::min(length, longest_turn()));
   if (++turns_ == 1) {
     start_ = now;
     execution_.start(now, callbacks_, &gate_);

@@ -10,6 +10,9 @@ namespace raftperf::run {
 /// The shortest turn. A longer one cancels less of the machine's changes of speed, and a shorter
 /// one lets a cluster defer more of its work into the turns of others.
 inline constexpr load::Duration kTurn = std::chrono::milliseconds{200};
+/// The shortest turn of a cluster that is frozen between its turns. A thawed cluster needs time to
+/// regain its speed: Aeron loses the work of about 30 ms in each turn.
+inline constexpr load::Duration kTurnAfterThaw = 4 * kTurn;
 
 /// A closed loop that runs in turns and rests between them, with its connections open and nothing
 /// in flight. Its result counts loaded time only, up to the last reply of the last turn.
@@ -23,7 +26,7 @@ class LoadInTurns {
 
   Result<void> connect(const drivers::DriverFactory& factory, ObserverCallbacks callbacks);
   /// Blocks until the last reply of one more turn. REQUIRES: it is connected, and not complete.
-  void take_turn();
+  void take_turn(load::Duration shortest = kTurn);
 
   // The following require a first turn.
   /// The time of all turns so far, including the warm-up. The observer's callbacks may ask too.

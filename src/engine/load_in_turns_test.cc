@@ -62,6 +62,12 @@ TEST_F(LoadInTurnsTest, ASlowClusterGetsTurnsOfTenLatencies) {
   EXPECT_GE(load_->loaded() - first, 500ms);
 }
 
+TEST_F(LoadInTurnsTest, ATurnLastsAtLeastAsLongAsAsked) {
+  connect("1ms", 60s);
+  load_->take_turn(kTurnAfterThaw);
+  EXPECT_GE(load_->loaded(), kTurnAfterThaw);
+}
+
 TEST_F(LoadInTurnsTest, TheWindowLastsUntilTheLastReply) {
   connect("600ms", 100ms);
   load_->take_turn();

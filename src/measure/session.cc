@@ -14,6 +14,7 @@
 #include "measure/cluster_lease.h"
 #include "measure/descriptor_limit.h"
 #include "measure/footprint.h"
+#include "measure/frozen_nodes.h"
 #include "measure/idle_wait.h"
 #include "measure/measured_cluster.h"
 #include "measure/node_logs.h"
@@ -338,7 +339,7 @@ class Session final : public SessionInTurns {
       TRY(turns_->connect(*state_.factory, follow_load()));
     }
     call_hooks(&SessionHook::turn_started);
-    turns_->take_turn();
+    turns_->take_turn(ignores_freeze(state_.plan) ? kTurnAfterThaw : kTurn);
     call_hooks(&SessionHook::turn_ended);
     if (turns_->is_complete()) {
       result_ = turns_->finish();
