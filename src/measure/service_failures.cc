@@ -21,8 +21,8 @@ void note_service_failure(const RunResult& result, SessionState& state) {
   const double refused = static_cast<double>(summary.refused) /
                          static_cast<double>(std::max<std::uint64_t>(1, books.scheduled));
   // If no request has ever succeeded, the requests themselves may be wrong.
-  const bool has_served = state.has_served || books.ok > 0;
-  if (refused >= load::kFailedShareMax && !is_overloaded && has_served) {
+  state.has_served = state.has_served || books.ok > 0;
+  if (refused >= load::kFailedShareMax && !is_overloaded && state.has_served) {
     const std::string reply = record::server_line(
         record::without_credentials(result.refusal.words, state.load.driver.settings));
     state.record.failures.push_back(

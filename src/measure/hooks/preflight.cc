@@ -67,7 +67,7 @@ class Preflight final : public SessionHook {
         std::ranges::count(surroundings.observed, "shm_full", &load::Finding::code) > 0;
     const load::Books& books = result.summary.books;
     const bool is_in_doubt = state_.plan.is_in_experiment && !surroundings.access_denied &&
-                             books.rejected + books.unknown_total() > 0;
+                             state_.has_served && books.rejected + books.unknown_total() > 0;
     if (!(surroundings.fault_planned || is_in_doubt) || has_failed || result.summary.interrupted ||
         !is_meant_to_serve()) {
       return;
