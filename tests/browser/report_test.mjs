@@ -226,16 +226,19 @@ test("hostile names are text", async () => {
     "</script><b id=injected>x", "\"quoted\" & 'single' %s %d /slash\\", "{{figures}} {{title}}",
     "x".repeat(500), "Größe \u2028 測試 🚀 <!--", "line\nbreak",
   ];
-  const { output } = await report(sweep("hostile.csv", names.flatMap((name) => curve(name))));
-  const { page, said, close } = await open(output);
-  assert.equal(await page.locator("#injected").count(), 0);
-  assert.ok((await drawn(page)).every(Boolean));
-  assert.deepEqual(said, []);
-  const cells = await page.$$eval("#comfort td:first-child", (all) => all.map((cell) => cell.textContent));
-  assert.deepEqual(cells, names);
-  const keys = await page.$$eval("#answer .keys button", (all) => all.map((key) => key.textContent));
-  assert.deepEqual(keys, names);
-  await close();
+  // Three systems share a chart with keys, and six get a panel each.
+  for (const [i, some] of [names.slice(0, 3), names.slice(3), names].entries()) {
+    const { output } = await report(sweep(`hostile-${i}.csv`, some.flatMap((name) => curve(name))));
+    const { page, said, close } = await open(output);
+    assert.equal(await page.locator("#injected").count(), 0);
+    assert.ok((await drawn(page)).every(Boolean));
+    assert.deepEqual(said, []);
+    const cells = await page.$$eval("#comfort td:first-child", (all) => all.map((cell) => cell.textContent));
+    assert.deepEqual(cells, some);
+    const keys = await page.$$eval("#answer .keys button", (all) => all.map((key) => key.textContent));
+    assert.deepEqual(keys, some === names ? [] : some);
+    await close();
+  }
 });
 
 test("one point, and one without p99", async () => {
