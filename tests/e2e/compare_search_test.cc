@@ -91,7 +91,8 @@ TEST_F(Search, LeavesARecordOfEveryRunAndSaysWhereTheEdgeIs) {
   const auto table = analysis::read_sweep_csv(read_file(out() / "sweep.csv"));
   ASSERT_TRUE(table.ok()) << table.error();
   const auto peaks = std::ranges::count(table->rows, "peak", &analysis::SweepRow::trial);
-  ASSERT_EQ(std::ssize(table->rows), std::ssize(json["runs"]) + 1 + peaks)
+  const auto choices = std::ranges::count(table->rows, "clients", &analysis::SweepRow::trial);
+  ASSERT_EQ(std::ssize(table->rows), std::ssize(json["runs"]) + 1 + choices + peaks)
       << "and the closed loops";
   const double pause_s = longest_pause_s(table->rows);
   const auto& system = json["answer"]["systems"][0];
