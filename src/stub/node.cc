@@ -414,6 +414,10 @@ void Node::answer_control(const wire::Frame& request, TimePoint now, std::vector
     wire::append_node_status(out, request.correlation_id, status(now));
     return;
   }
+  if (request.kind == wire::Kind::kAppliedWrites) {
+    wire::append_applied_writes(out, request.correlation_id, state_.ledger().page(request.body));
+    return;
+  }
   CHECK(request.kind == wire::Kind::kTransferLeader);
   ++counters_->transfers;
   const auto node = wire::load<std::int32_t>(request.body.data());
@@ -433,7 +437,7 @@ std::optional<std::chrono::nanoseconds> Node::elapsed(TimePoint now) const noexc
 }
 
 wire::HelloReply Node::hello() const noexcept {
-  return {.version = wire::kVersion,
+  return {.version = wire::kLedgerVersion,
           .node = identity_.node,
           .run_token = identity_.run_token,
           .body_length_max = wire::kBodyLengthMax};

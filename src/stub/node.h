@@ -176,7 +176,7 @@ class Node {
   /// REQUIRES: an append, compare_and_set or get, received at `now`.
   Decision decide(const wire::Frame& operation, TimePoint now);
 
-  /// Answers a status or transfer_leader. REQUIRES: one of these.
+  /// Answers a status, transfer_leader or applied_writes. REQUIRES: one of these.
   void answer_control(const wire::Frame& request, TimePoint now, std::vector<std::byte>& out);
 
   /// Writes an answer of `decide` and counts it.

@@ -275,7 +275,8 @@ bool Server::receive(Connection& connection) {
 
 wire::After Server::handle(Connection& connection, const wire::Frame& frame, TimePoint arrival) {
   ++counters_.frames_received;
-  if (frame.kind == wire::Kind::kStatus || frame.kind == wire::Kind::kTransferLeader) {
+  if (frame.kind == wire::Kind::kStatus || frame.kind == wire::Kind::kTransferLeader ||
+      frame.kind == wire::Kind::kAppliedWrites) {
     node_.answer_control(frame, arrival, connection.out());
     return wire::After::kContinue;
   }

@@ -28,6 +28,8 @@ Reply to_reply(const Frame& frame) {
     case Status::kOk:
       if (frame.kind == Kind::kStatus) {
         reply.node_status = get_node_status(frame.body);
+      } else if (frame.kind == Kind::kAppliedWrites) {
+        reply.page = as_text(frame.body);
       } else if (frame.kind != Kind::kTransferLeader) {
         reply.value = load<std::uint64_t>(frame.body.data());
       }
@@ -59,16 +61,16 @@ Result<Client> Client::connect(const net::Endpoint& endpoint, Timeout timeout) {
 
 Result<void> Client::say_hello(TimePoint deadline) {
   std::array<std::byte, kHelloRequestSize> body;
-  put(body.data(), HelloRequest{});
+  put(body.data(), HelloRequest{.version_max = kLedgerVersion});
   TRY_ASSIGN(const auto reply, exchange(Kind::kHello, body, deadline));
   if (reply.status != Status::kOk) {
     const auto text = reply.status == Status::kError ? as_text(reply.body) : std::string_view{};
     return give_up(fmt::format("hello was answered {}: {}", to_string(reply.status), text));
   }
   hello_ = get_hello_reply(reply.body);
-  if (hello_.version != kVersion) {
+  if (hello_.version != kVersion && hello_.version != kLedgerVersion) {
     return give_up(
-        fmt::format("the server chose version {}, offered was {}", hello_.version, kVersion));
+        fmt::format("the server chose version {}, which was not offered", hello_.version));
   }
   return {};
 }
@@ -96,6 +98,11 @@ Result<Reply> Client::transfer_leader(std::int32_t node, Timeout timeout) {
   std::array<std::byte, sizeof node> body;
   store(body.data(), node);
   return call(Kind::kTransferLeader, body, timeout);
+}
+
+Result<Reply> Client::applied_writes(std::uint64_t stream, std::uint64_t from, Timeout timeout) {
+  const std::array body{stream, from};
+  return call(Kind::kAppliedWrites, std::as_bytes(std::span(body)), timeout);
 }
 
 Result<Reply> Client::call(Kind kind, std::span<const std::byte> body, Timeout timeout) {

@@ -22,6 +22,7 @@ struct Reply {
   std::int32_t hint = kNoNode;  ///< Of not_leader.
   std::string error_text;       ///< Of error.
   NodeStatus node_status;       ///< Of status.
+  std::string page{};           ///< Of applied_writes.
 };
 
 /// A blocking client for control traffic, one request outstanding: status, readiness,
@@ -49,6 +50,8 @@ class Client {
   Result<Reply> compare_and_set(const CompareAndSet& request, Timeout timeout);
   Result<Reply> get(std::uint64_t key, Timeout timeout);
   Result<Reply> transfer_leader(std::int32_t node, Timeout timeout);
+  /// REQUIRES: the server speaks `kLedgerVersion`.
+  Result<Reply> applied_writes(std::uint64_t stream, std::uint64_t from, Timeout timeout);
 
  private:
   using TimePoint = std::chrono::steady_clock::time_point;

@@ -100,6 +100,7 @@ void answer_each_kind(const Frame& frame, Bytes& out) {
           ? append_done(out, reply_to(frame))
           : append_error(out, reply_to(frame), "no such node");
       break;
+    case Kind::kAppliedWrites:
     case Kind::kHello:
       FAIL();
   }

@@ -29,6 +29,8 @@ bool request_body_fits(Kind kind, std::size_t length) noexcept {
       return length == 0;
     case Kind::kTransferLeader:
       return length == 4;
+    case Kind::kAppliedWrites:
+      return length == 16;
   }
   return false;
 }
@@ -45,6 +47,8 @@ bool ok_reply_body_fits(Kind kind, std::size_t length) noexcept {
       return length == kNodeStatusSize;
     case Kind::kTransferLeader:
       return length == 0;
+    case Kind::kAppliedWrites:
+      return length >= 32 && length % 16 == 0;
   }
   return false;
 }
@@ -103,7 +107,7 @@ std::uint64_t hash(std::uint64_t kind, std::span<const std::byte> bytes) noexcep
 
 std::string_view to_string(Kind kind) noexcept {
   return enum_name(kind, {"unknown", "hello", "append", "compare_and_set", "get", "status",
-                          "transfer_leader"});  // from 1
+                          "transfer_leader", "applied_writes"});  // from 1
 }
 
 std::string_view to_string(Status status) noexcept {
@@ -129,7 +133,7 @@ Parsed parse_frame(std::span<const std::byte> buffer) noexcept {
   }
   const bool is_reply = (kind_byte & 0x80U) != 0;
   const auto kind = static_cast<Kind>(kind_byte & 0x7FU);
-  if (kind < Kind::kHello || kind > Kind::kTransferLeader) {
+  if (kind < Kind::kHello || kind > Kind::kAppliedWrites) {
     return malformed("unknown kind");
   }
   if (status_byte > static_cast<std::uint8_t>(Status::kError)) {

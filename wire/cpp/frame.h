@@ -13,6 +13,8 @@
 namespace raftperf::wire {
 
 inline constexpr std::uint16_t kVersion = 1;
+/// The version that adds the request applied_writes.
+inline constexpr std::uint16_t kLedgerVersion = 2;
 inline constexpr std::uint64_t kMagic = 0x4552495754464152;
 inline constexpr std::size_t kHeaderSize = 16;
 inline constexpr std::uint32_t kBodyLengthMax = 1U << 20U;
@@ -31,6 +33,7 @@ enum class Kind : std::uint8_t {
   kGet = 4,
   kStatus = 5,
   kTransferLeader = 6,
+  kAppliedWrites = 7,
 };
 
 enum class Status : std::uint8_t {

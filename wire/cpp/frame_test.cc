@@ -89,6 +89,7 @@ Bytes encode_request(const TestVector& vector, Kind kind) {
     case Kind::kGet:
       append_integer(body, vector.number("key"));
       break;
+    case Kind::kAppliedWrites:
     case Kind::kStatus:
       break;
     case Kind::kTransferLeader:

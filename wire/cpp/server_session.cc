@@ -61,6 +61,12 @@ void append_node_status(std::vector<std::byte>& out, std::uint64_t correlation_i
   put(append_frame(out, to, Status::kOk, kNodeStatusSize), status);
 }
 
+void append_applied_writes(std::vector<std::byte>& out, std::uint64_t correlation_id,
+                           std::span<const std::uint64_t> page) {
+  const ReplyTo to{.kind = Kind::kAppliedWrites, .correlation_id = correlation_id};
+  std::ranges::copy(std::as_bytes(page), append_frame(out, to, Status::kOk, page.size_bytes()));
+}
+
 void append_hello(std::vector<std::byte>& out, std::uint64_t correlation_id,
                   const HelloReply& hello) {
   const ReplyTo to{.kind = Kind::kHello, .correlation_id = correlation_id};
@@ -103,7 +109,10 @@ void ServerSession::greet(const Frame& frame, std::vector<std::byte>& out, Consu
   }
   const std::uint16_t version = std::min(hello.version_max, identity_.version);
   if (version < hello.version_min || version == 0) {
-    append_error(out, reply_to(frame), "no common version: this server speaks version 1");
+    append_error(out, reply_to(frame),
+                 identity_.version == kVersion
+                     ? "no common version: this server speaks version 1"
+                     : "no common version: this server speaks versions 1 and 2");
     closed_ = true;
     return;
   }

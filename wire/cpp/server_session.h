@@ -45,6 +45,8 @@ void append_error(std::vector<std::byte>& out, ReplyTo to, std::string_view text
 
 void append_node_status(std::vector<std::byte>& out, std::uint64_t correlation_id,
                         const NodeStatus& status);
+void append_applied_writes(std::vector<std::byte>& out, std::uint64_t correlation_id,
+                           std::span<const std::uint64_t> page);
 void append_hello(std::vector<std::byte>& out, std::uint64_t correlation_id,
                   const HelloReply& hello);
 
@@ -95,6 +97,10 @@ class ServerSession {
         greet(frame, out, done);
         done.bytes += closed_ ? 0 : parsed.frame_size;
         continue;
+      }
+      if (frame.kind == Kind::kAppliedWrites && identity_.version < kLedgerVersion) [[unlikely]] {
+        refuse(done, "unknown kind");
+        break;
       }
       done.bytes += parsed.frame_size;
       if constexpr (std::is_void_v<std::invoke_result_t<Handler&, const Frame&>>) {

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -14,6 +15,8 @@ constexpr std::size_t kKeysExpected = 1U << 16U;
 // "RAFTPERF" and a version, so that a foreign file is told from ours.
 constexpr std::uint64_t kSnapshotMagic = 0x4652455054464152;
 constexpr std::uint64_t kSnapshotVersion = 1;
+// In this version the ledger follows the keys.
+constexpr std::uint64_t kSnapshotWithLedger = 2;
 constexpr std::size_t kSnapshotHeaderSize = 5 * sizeof(std::uint64_t);
 constexpr std::size_t kPairSize = 2 * sizeof(std::uint64_t);
 
@@ -21,8 +24,10 @@ constexpr std::size_t kPairSize = 2 * sizeof(std::uint64_t);
 
 State::State() { values_.reserve(kKeysExpected); }
 
-std::uint64_t State::append(std::span<const std::byte> payload) noexcept {
-  checksum_ += mix_append(payload);
+std::uint64_t State::append(std::span<const std::byte> payload) {
+  const std::uint64_t mix = mix_append(payload);
+  checksum_ += mix;
+  ledger_.record(payload, mix);
   return ++operation_count_;
 }
 
@@ -58,8 +63,9 @@ std::uint64_t State::get(std::uint64_t key) const noexcept {
   return found == values_.end() ? 0 : found->second;
 }
 
-std::size_t State::snapshot_size() const noexcept {
-  return kSnapshotHeaderSize + values_.size() * kPairSize;
+std::size_t State::snapshot_size() const {
+  return kSnapshotHeaderSize + values_.size() * kPairSize +
+         ledger_.save().size() * sizeof(std::uint64_t);
 }
 
 void State::write_snapshot(std::span<std::byte> to) const {
@@ -69,8 +75,9 @@ void State::write_snapshot(std::span<std::byte> to) const {
     store(at, word);
     at += sizeof word;
   };
+  const std::vector<std::uint64_t> ledger = ledger_.save();
   put(kSnapshotMagic);
-  put(kSnapshotVersion);
+  put(ledger.empty() ? kSnapshotVersion : kSnapshotWithLedger);
   put(operation_count_);
   put(checksum_);
   put(values_.size());
@@ -78,6 +85,7 @@ void State::write_snapshot(std::span<std::byte> to) const {
     put(key);
     put(value);
   }
+  std::ranges::for_each(ledger, put);
 }
 
 Result<void> State::restore(std::span<const std::byte> snapshot) {
@@ -87,12 +95,13 @@ Result<void> State::restore(std::span<const std::byte> snapshot) {
   const auto word = [&snapshot](std::size_t i) {
     return load<std::uint64_t>(snapshot.data() + i * sizeof(std::uint64_t));
   };
-  if (word(0) != kSnapshotMagic || word(1) != kSnapshotVersion) {
+  const bool has_ledger = word(1) == kSnapshotWithLedger;
+  if (word(0) != kSnapshotMagic || (word(1) != kSnapshotVersion && !has_ledger)) {
     return Error{"unknown snapshot format or version"};
   }
   const std::uint64_t pairs = word(4);
   const std::size_t body = snapshot.size() - kSnapshotHeaderSize;
-  if (body % kPairSize != 0 || pairs != body / kPairSize) {
+  if (pairs > body / kPairSize || (!has_ledger && body != pairs * kPairSize)) {
     return Error{fmt::format("the snapshot says {} keys, but has {} bytes of them", pairs, body)};
   }
   std::unordered_map<std::uint64_t, std::uint64_t> values;
@@ -100,6 +109,8 @@ Result<void> State::restore(std::span<const std::byte> snapshot) {
   for (std::uint64_t i = 0; i < pairs; ++i) {
     values.emplace(word(5 + 2 * i), word(6 + 2 * i));
   }
+  TRY_ASSIGN(ledger_,
+             has_ledger ? Ledger::restore(snapshot.last(body - pairs * kPairSize)) : Ledger());
   values_ = std::move(values);
   operation_count_ = word(2);
   checksum_ = word(3);

@@ -8,14 +8,16 @@
 
 #include "base/result.h"
 #include "wire/cpp/frame.h"
+#include "wire/cpp/ledger.h"
 
 namespace raftperf::wire {
 
 /// The state that SPEC.md's operations change, for any server: a compare-and-set map where
-/// a key never written is 0, a count of operations and their checksum.
+/// a key never written is 0, a count of operations, their checksum and the ledger.
 ///
 /// Deterministic: the same operations in the same order give the same state on every node.
-/// Allocates for keys not seen before only. One thread. Knows nothing of logs and Raft.
+/// Allocates only for new keys and for gaps in the ledger. One thread. Knows nothing of logs and
+/// Raft.
 class State {
  public:
   struct Compared {
@@ -26,7 +28,7 @@ class State {
   State();
 
   /// Returns the number of operations applied so far, this one included.
-  std::uint64_t append(std::span<const std::byte> payload) noexcept;
+  std::uint64_t append(std::span<const std::byte> payload);
 
   Compared compare_and_set(const CompareAndSet& request);
 
@@ -41,10 +43,11 @@ class State {
 
   [[nodiscard]] std::uint64_t operation_count() const noexcept { return operation_count_; }
   [[nodiscard]] std::uint64_t checksum() const noexcept { return checksum_; }
+  [[nodiscard]] const Ledger& ledger() const noexcept { return ledger_; }
   [[nodiscard]] std::size_t key_count() const noexcept { return values_.size(); }
 
   /// Bytes that a snapshot of the present state takes; a multiple of 8.
-  [[nodiscard]] std::size_t snapshot_size() const noexcept;
+  [[nodiscard]] std::size_t snapshot_size() const;
 
   /// Writes the present state. REQUIRES: `to` has exactly snapshot_size() bytes.
   void write_snapshot(std::span<std::byte> to) const;
@@ -57,6 +60,7 @@ class State {
   std::unordered_map<std::uint64_t, std::uint64_t> values_;
   std::uint64_t operation_count_ = 0;
   std::uint64_t checksum_ = 0;
+  Ledger ledger_;
 };
 
 }  // namespace raftperf::wire

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	version      = 1
+	versionMax   = 2
 	magic        = 0x4552495754464152
 	headerSize   = 16
 	bodyMax      = 1 << 20
@@ -27,6 +27,7 @@ const (
 	kindGet
 	kindStatus
 	kindTransferLeader
+	kindAppliedWrites
 )
 
 type replyStatus uint8
@@ -77,6 +78,7 @@ type request struct {
 // Of each kind but append, which has 1 or more.
 var requestBodySizes = [...]uint32{
 	kindHello: 12, kindCompareAndSet: 24, kindGet: 8, kindStatus: 0, kindTransferLeader: 4,
+	kindAppliedWrites: 16,
 }
 
 // parse reads the first frame of input. Its size is 0 if it has not all come yet. An error says
@@ -94,7 +96,7 @@ func parse(input []byte, isFirst bool) (frame request, size int, err error) {
 		return frame, 0, errors.New("reserved field is not 0")
 	case frame.kind&0x80 != 0:
 		return frame, 0, errors.New("a reply from a client")
-	case frame.kind < kindHello || frame.kind > kindTransferLeader:
+	case frame.kind < kindHello || frame.kind > kindAppliedWrites:
 		return frame, 0, errors.New("unknown kind")
 	case input[5] != 0:
 		return frame, 0, errors.New("a request with a status")
@@ -143,9 +145,9 @@ func appendError(out []byte, kind kind, id uint64, text string) []byte {
 	return append(appendHeader(out, kind, id, statusError, len(text)), text...)
 }
 
-func appendHello(out []byte, id uint64, node int, runToken uint64) []byte {
+func appendHello(out []byte, id uint64, version uint16, node int, runToken uint64) []byte {
 	out = appendHeader(out, kindHello, id, statusOK, 20)
-	out = little.AppendUint32(out, version)
+	out = little.AppendUint32(out, uint32(version))
 	out = little.AppendUint32(out, uint32(int32(node)))
 	out = little.AppendUint64(out, runToken)
 	return little.AppendUint32(out, bodyMax)

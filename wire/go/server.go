@@ -144,6 +144,9 @@ func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
 		s.greet(c, frame)
 	case kindStatus:
 		c.reply(appendNodeStatus(c.output, frame.id, *status))
+	case kindAppliedWrites:
+		page := s.state.ledger.page(frame.body)
+		c.reply(append(appendHeader(c.output, frame.kind, frame.id, statusOK, len(page)), page...))
 	case kindTransferLeader:
 		s.transfer(c, frame, status)
 	default:
@@ -168,14 +171,17 @@ func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
 }
 
 func (s *Server) greet(c *client, frame request) {
-	if lowest, highest := little.Uint16(frame.body[8:]), little.Uint16(frame.body[10:]); lowest > version ||
-		highest < version {
-		c.reply(appendError(c.output, frame.kind, frame.id, "no common version: this server speaks version 1"))
+	lowest, version := little.Uint16(frame.body[8:]), little.Uint16(frame.body[10:])
+	if version > versionMax {
+		version = versionMax
+	}
+	if version < lowest || version == 0 {
+		c.reply(appendError(c.output, frame.kind, frame.id, "no common version: this server speaks versions 1 and 2"))
 		c.close()
 		return
 	}
 	c.isGreeted = true
-	c.reply(appendHello(c.output, frame.id, s.node, s.runToken))
+	c.reply(appendHello(c.output, frame.id, version, s.node, s.runToken))
 }
 
 func (s *Server) transfer(c *client, frame request, status *NodeStatus) {

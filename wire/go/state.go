@@ -5,16 +5,19 @@ package wire
 import "errors"
 
 // state is what SPEC.md's operations change: a compare-and-set map, in which a key never written
-// is 0, and the count and checksum of the operations.
+// is 0, and the count, checksum and ledger of the operations.
 type state struct {
 	values         map[uint64]uint64 // only those other than 0
 	operationCount uint64
 	checksum       uint64
+	ledger         ledger
 }
 
 func (s *state) append(payload []byte) {
 	s.operationCount++
-	s.checksum += mix(kindAppend, payload)
+	mixed := mix(kindAppend, payload)
+	s.checksum += mixed
+	s.ledger.record(payload, mixed)
 }
 
 // compareAndSet takes a request's body and returns the value after it.
@@ -37,9 +40,10 @@ func (s *state) compareAndSet(body []byte) (value uint64, matched bool) {
 	return value, matched
 }
 
+const multiplier = 0x9E3779B97F4A7C15
+
 // mix is what an operation adds to the checksum: SPEC.md, section 5.
 func mix(kind kind, bytes []byte) uint64 {
-	const multiplier = 0x9E3779B97F4A7C15
 	x := 0xcbf29ce484222325 ^ uint64(kind)
 	length := uint64(len(bytes))
 	for ; len(bytes) >= 8; bytes = bytes[8:] {
@@ -57,6 +61,7 @@ func mix(kind kind, bytes []byte) uint64 {
 }
 
 // A snapshot is a row of 64-bit words: applied index, count, checksum, then keys and values.
+// If the ledger is not empty, it follows a pair of zeros, since no stored value is 0.
 const snapshotHeader = 3 * 8
 
 func (s *state) snapshot(appliedIndex uint64) []byte {
@@ -67,18 +72,30 @@ func (s *state) snapshot(appliedIndex uint64) []byte {
 	for key, value := range s.values {
 		out = little.AppendUint64(little.AppendUint64(out, key), value)
 	}
+	if s.ledger.streamsBegun > 0 {
+		out = s.ledger.save(append(out, make([]byte, 16)...))
+	}
 	return out
 }
 
 func (s *state) restore(snapshot []byte) (appliedIndex uint64, err error) {
-	if len(snapshot)%16 != snapshotHeader%16 || len(snapshot) < snapshotHeader {
-		return 0, errors.New("this is not one of our snapshots")
+	foreign := errors.New("this is not one of our snapshots")
+	if len(snapshot) < snapshotHeader {
+		return 0, foreign
 	}
-	pairs := snapshot[snapshotHeader:]
-	values := make(map[uint64]uint64, len(pairs)/16)
-	for ; len(pairs) > 0; pairs = pairs[16:] {
-		values[little.Uint64(pairs)] = little.Uint64(pairs[8:])
+	rest := snapshot[snapshotHeader:]
+	values := make(map[uint64]uint64, len(rest)/16)
+	for ; len(rest) >= 16 && little.Uint64(rest[8:]) != 0; rest = rest[16:] {
+		values[little.Uint64(rest)] = little.Uint64(rest[8:])
 	}
-	*s = state{values, little.Uint64(snapshot[8:]), little.Uint64(snapshot[16:])}
+	var applied ledger
+	if len(rest) >= 16 {
+		if applied, err = restoreLedger(rest[16:]); err != nil {
+			return 0, err
+		}
+	} else if len(rest) > 0 {
+		return 0, foreign
+	}
+	*s = state{values, little.Uint64(snapshot[8:]), little.Uint64(snapshot[16:]), applied}
 	return little.Uint64(snapshot), nil
 }

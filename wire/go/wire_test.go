@@ -108,7 +108,7 @@ func (v vector) reply(t *testing.T) []byte {
 	case status == statusBusy, kind == kindTransferLeader:
 		return appendHeader(nil, kind, id, status, 0)
 	case kind == kindHello:
-		return appendHello(nil, id, int(int64(v.number(t, "node"))), v.number(t, "run_token"))
+		return appendHello(nil, id, uint16(v.number(t, "version")), int(int64(v.number(t, "node"))), v.number(t, "run_token"))
 	case kind == kindStatus:
 		return appendNodeStatus(nil, id, NodeStatus{
 			Node:   int(int64(v.number(t, "node"))),

@@ -20,6 +20,25 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The ledger of applied writes is that of the Java kit. -->
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/java</root>
+                <root>${project.basedir}/../../../wire/java/src/main/java</root>
+              </compileSourceRoots>
+              <includes>
+                <include>raftperf/aeron/**/*.java</include>
+                <include>raftperf/wire/Ledger.java</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
     </plugins>

@@ -204,7 +204,6 @@ void Replica::on_apply(braft::Iterator& iterator) {
     }
     ++since_snapshot_;
   }
-  publish();
   // braft itself takes snapshots only by time.
   if (options_.snapshot_threshold > 0 && since_snapshot_ >= options_.snapshot_threshold &&
       started_) {
@@ -215,6 +214,7 @@ void Replica::on_apply(braft::Iterator& iterator) {
 
 Ending Replica::apply(std::span<const std::byte> entry) {
   const auto body = entry.subspan(1);
+  const std::lock_guard lock(mutex_);
   if (static_cast<wire::Kind>(entry[0]) == wire::Kind::kAppend) {
     state_.append(body);
     return {.fate = Fate::kApplied};
@@ -231,17 +231,18 @@ Ending Replica::apply(std::span<const std::byte> entry) {
   return {.fate = Fate::kApplied, .compared = state_.compare_and_set(request)};
 }
 
-void Replica::publish() {
+std::vector<std::uint64_t> Replica::applied_writes(std::span<const std::byte> request) {
   const std::lock_guard lock(mutex_);
-  operation_count_ = state_.operation_count();
-  checksum_ = state_.checksum();
+  return state_.ledger().page(request);
 }
 
 void Replica::on_snapshot_save(braft::SnapshotWriter* writer, braft::Closure* done) {
   fmt::print(stderr, "{{\"event\":\"snapshot\",\"unix_ms\":{}}}\n", butil::gettimeofday_ms());
+  std::unique_lock lock(mutex_);
   auto job = std::make_unique<SnapshotJob>(
       SnapshotJob{std::vector<std::byte>(state_.snapshot_size()), writer, done});
   state_.write_snapshot(job->bytes);
+  lock.unlock();
   bthread_t thread = 0;
   if (bthread_start_background(&thread, nullptr, SnapshotJob::run, job.get()) == 0) {
     (void)job.release();
@@ -253,11 +254,11 @@ void Replica::on_snapshot_save(braft::SnapshotWriter* writer, braft::Closure* do
 int Replica::on_snapshot_load(braft::SnapshotReader* reader) {
   std::ifstream file(reader->get_path() + "/" + kSnapshotFile, std::ios::binary);
   const std::string bytes{std::istreambuf_iterator<char>(file), {}};
+  const std::lock_guard lock(mutex_);
   if (const auto restored = state_.restore(std::as_bytes(std::span(bytes))); !restored) {
     fmt::print(stderr, "raftperf-braft-server: {}\n", restored.error());
     return -1;
   }
-  publish();
   return 0;
 }
 
@@ -302,8 +303,8 @@ Replica::Status Replica::status() {
           .term = raft.term,
           .commit_index = raft.committed_index,
           .applied_index = raft.known_applied_index,
-          .operation_count = operation_count_,
-          .checksum = checksum_};
+          .operation_count = state_.operation_count(),
+          .checksum = state_.checksum()};
 }
 
 }  // namespace raftperf::braft_server

@@ -74,6 +74,8 @@ class Replica final : private braft::StateMachine {
     std::uint64_t checksum = 0;
   };
   [[nodiscard]] Status status();
+  /// As `wire::Ledger::page`. Any thread.
+  [[nodiscard]] std::vector<std::uint64_t> applied_writes(std::span<const std::byte> request);
 
  private:
   class Proposal;
@@ -81,7 +83,6 @@ class Replica final : private braft::StateMachine {
   void propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on_end,
                bool ends_inline = false);
   [[nodiscard]] Ending apply(std::span<const std::byte> entry);
-  void publish();
 
   // braft::StateMachine, one call at a time.
   void on_apply(braft::Iterator& iterator) override;
@@ -98,12 +99,10 @@ class Replica final : private braft::StateMachine {
   std::atomic<std::int64_t> under_way_{0};     ///< Proposals without an end.
   std::atomic<bool> started_{false};  ///< Calls come before it: the server listens already.
   std::atomic<bool> stopping_{false};
-  wire::State state_;                 ///< Belongs to braft's calls.
   std::vector<std::byte> gathered_;   ///< An entry that lies in several blocks.
   std::uint64_t since_snapshot_ = 0;  ///< Entries; belongs to braft's calls.
   std::mutex mutex_;
-  std::uint64_t operation_count_ = 0;  // GUARDED_BY(mutex_), and so below
-  std::uint64_t checksum_ = 0;
+  wire::State state_;  // GUARDED_BY(mutex_)
 };
 
 }  // namespace raftperf::braft_server

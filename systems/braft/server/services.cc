@@ -146,7 +146,9 @@ class WireClient final : public wire::ThreadedConnection,
   /// Adds the protocol to those that brpc recognises on every port. Once, before a server starts.
   static bool add_protocol(Replica& replica, const Options& options) {
     replica_ = &replica;
-    identity_ = {.node = static_cast<std::int32_t>(options.node), .run_token = options.run_token};
+    identity_ = {.version = wire::kLedgerVersion,
+                 .node = static_cast<std::int32_t>(options.node),
+                 .run_token = options.run_token};
     brpc::Protocol protocol{};
     protocol.parse = parse;
     protocol.process_request = [](brpc::InputMessageBase*) {};  // `parse` leaves no message.
@@ -191,6 +193,9 @@ class WireClient final : public wire::ThreadedConnection,
     const wire::ReplyTo to = wire::reply_to(request);
     if (request.kind == wire::Kind::kStatus) {
       report_status(request.correlation_id);
+    } else if (request.kind == wire::Kind::kAppliedWrites) {
+      const std::vector<std::uint64_t> page = replica_->applied_writes(request.body);
+      reply([&](Bytes& out) { wire::append_applied_writes(out, to.correlation_id, page); });
     } else if (request.kind == wire::Kind::kTransferLeader) {
       transfer(to, wire::load<std::uint32_t>(request.body.data()));
     } else if (replica_->under_way() >= kPendingMax) {

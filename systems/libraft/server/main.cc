@@ -31,6 +31,7 @@ constexpr std::uint64_t kLingerMs = 300;
 
 Connection::Settings connection_settings(const Options& options) {
   Connection::Settings settings;
+  settings.identity.version = wire::kLedgerVersion;
   settings.identity.node = options.node;
   settings.identity.run_token = options.run_token;
   settings.output_max = options.output_max;
@@ -230,6 +231,10 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
     switch (request.kind) {
       case wire::Kind::kStatus:
         wire::append_node_status(from.reply(), request.correlation_id, node_.status());
+        return;
+      case wire::Kind::kAppliedWrites:
+        wire::append_applied_writes(from.reply(), request.correlation_id,
+                                    node_.state().ledger().page(request.body));
         return;
       case wire::Kind::kTransferLeader:
         transfer(from, request);

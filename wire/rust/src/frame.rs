@@ -8,7 +8,6 @@ use crate::{NodeId, Operation, Role, Status};
 const HEADER_BYTES: usize = 16;
 const BODY_MAX: usize = 1 << 20;
 const MAGIC: u64 = 0x4552_4957_5446_4152;
-pub const VERSION: u16 = 1;
 
 const HELLO: u8 = 1;
 const APPEND: u8 = 2;
@@ -16,6 +15,7 @@ const COMPARE_AND_SET: u8 = 3;
 const GET: u8 = 4;
 const STATUS: u8 = 5;
 const TRANSFER_LEADER: u8 = 6;
+const APPLIED_WRITES: u8 = 7;
 const IS_REPLY: u8 = 0x80;
 
 /// What a reply repeats of its request.
@@ -33,6 +33,8 @@ pub enum Request {
     Get(u64),
     Status,
     TransferLeader(i32),
+    /// The stream, and the first run that is wanted.
+    AppliedWrites(u64, u64),
 }
 
 /// Takes the next request off `input`: nothing if it is not whole yet, or why it is
@@ -83,6 +85,7 @@ fn check(length: usize, kind: u8, status: u8, reserved: u16) -> Result<(), &'sta
         GET => length == 8,
         STATUS => length == 0,
         TRANSFER_LEADER => length == 4,
+        APPLIED_WRITES => length == 16,
         _ => return Err("unknown kind"),
     };
     if fits {
@@ -105,12 +108,14 @@ fn parse(kind: u8, mut body: Bytes) -> Result<Request, &'static str> {
         }),
         GET => Request::Get(body.get_u64_le()),
         TRANSFER_LEADER => Request::TransferLeader(body.get_i32_le()),
+        APPLIED_WRITES => Request::AppliedWrites(body.get_u64_le(), body.get_u64_le()),
         _ => Request::Status,
     })
 }
 
 pub enum Reply<'a> {
     Hello {
+        version: u16,
         node: NodeId,
         run_token: u64,
     },
@@ -119,6 +124,7 @@ pub enum Reply<'a> {
     /// The value that a key has instead of the expected one.
     Mismatch(u64),
     Status(&'a Status),
+    AppliedWrites(&'a [u64]),
     Started,
     /// With the node that leads, if one is known.
     NotLeader(Option<NodeId>),
@@ -147,8 +153,8 @@ impl Reply<'_> {
 
     fn encode_body(&self, output: &mut BytesMut) {
         match self {
-            Reply::Hello { node, run_token } => {
-                output.put_u16_le(VERSION);
+            Reply::Hello { version, node, run_token } => {
+                output.put_u16_le(*version);
                 output.put_u16_le(0);
                 output.put_i32_le(*node as i32);
                 output.put_u64_le(*run_token);
@@ -156,6 +162,7 @@ impl Reply<'_> {
             }
             Reply::Number(value) | Reply::Mismatch(value) => output.put_u64_le(*value),
             Reply::Status(status) => encode_status(status, output),
+            Reply::AppliedWrites(page) => page.iter().for_each(|word| output.put_u64_le(*word)),
             Reply::NotLeader(hint) => output.put_i32_le(index(*hint)),
             Reply::Error(text) => output.put_slice(&text.as_bytes()[..text.len().min(1024)]),
             Reply::Started | Reply::Busy => {}
@@ -219,6 +226,7 @@ mod tests {
             Request::Get(key) => assert_eq!(key, vector.number("key")),
             Request::TransferLeader(node) => assert_eq!(node, vector.number("node") as i32),
             Request::Status => assert_eq!(vector.text("kind"), "status"),
+            Request::AppliedWrites(..) => panic!("frames.txt has version 1 only"),
         }
     }
 
@@ -250,6 +258,7 @@ mod tests {
         let mut encode = |reply: Reply| reply.encode(tag(vector), &mut output);
         match (vector.text("status"), vector.text("kind")) {
             ("ok", "hello") => encode(Reply::Hello {
+                version: vector.number("version") as u16,
                 node: vector.number("node"),
                 run_token: vector.number("run_token"),
             }),

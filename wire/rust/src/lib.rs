@@ -8,6 +8,7 @@ mod entries;
 pub mod events;
 mod frame;
 mod handover;
+mod ledger;
 mod options;
 pub mod peers;
 mod raft;

@@ -78,6 +78,11 @@ pub trait Raft: Send + Sync + Sized + 'static {
     /// The value of `key` in this replica.
     fn value(&self, key: u64) -> u64;
 
+    /// [`crate::State::applied_writes`] of this replica. Without it, a server speaks version 1.
+    fn applied_writes(&self, _stream: u64, _from: u64) -> Option<Vec<u64>> {
+        None
+    }
+
     /// Starts a transfer, or says why `to` cannot lead. Called on a leader, for another node.
     fn transfer_leader(&self, to: NodeId) -> impl Future<Output = Result<(), String>> + Send;
 

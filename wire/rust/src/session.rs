@@ -14,7 +14,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::task::{unconstrained, JoinSet};
 
-use crate::frame::{decode, Reply, Request, Tag, VERSION};
+use crate::frame::{decode, Reply, Request, Tag};
 use crate::{events, Compared, NodeId, Operation, Raft, Refusal, Role, Stop, Written};
 
 const INPUT_BYTES: usize = 64 << 10;
@@ -144,15 +144,10 @@ impl<R: Raft> Session<R> {
                     self.new_gets.push((tag, key));
                     self.open_gets += 1;
                 }
-                Request::Hello(lowest, highest) if !(lowest..=highest).contains(&VERSION) => {
-                    self.reply(tag, Reply::Error("this server speaks version 1"));
-                    return Err(None);
-                }
-                Request::Hello(..) => {
-                    self.is_greeted = true;
-                    let status = self.node.status();
-                    let (node, run_token) = (status.node, status.run_token);
-                    self.reply(tag, Reply::Hello { node, run_token });
+                Request::Hello(lowest, highest) => self.greet(tag, lowest, highest)?,
+                Request::AppliedWrites(stream, from) => {
+                    let page = self.node.applied_writes(stream, from).ok_or("unknown kind")?;
+                    self.reply(tag, Reply::AppliedWrites(&page));
                 }
                 Request::Status => {
                     let status = self.node.status();
@@ -165,6 +160,19 @@ impl<R: Raft> Session<R> {
             let (node, gets) = (self.node.clone(), mem::take(&mut self.new_gets));
             self.confirmations.spawn(async move { (gets, node.confirm().await) });
         }
+        Ok(())
+    }
+
+    fn greet(&mut self, tag: Tag, lowest: u16, highest: u16) -> Result<(), Closed> {
+        let newest = if self.node.applied_writes(0, 0).is_some() { 2 } else { 1 };
+        let version = highest.min(newest);
+        if version < lowest.max(1) {
+            self.reply(tag, Reply::Error(&format!("this server speaks up to version {newest}")));
+            return Err(None);
+        }
+        self.is_greeted = true;
+        let status = self.node.status();
+        self.reply(tag, Reply::Hello { version, node: status.node, run_token: status.run_token });
         Ok(())
     }
 

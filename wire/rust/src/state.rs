@@ -7,6 +7,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use crate::checksum;
+use crate::ledger::Ledger;
 
 /// A client's write.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -32,6 +33,8 @@ pub struct State {
     pub operation_count: u64,
     /// Equal on replicas that applied the same operations.
     pub checksum: u64,
+    #[serde(default, deserialize_with = "Ledger::or_empty")]
+    ledger: Ledger,
 }
 
 impl State {
@@ -39,7 +42,9 @@ impl State {
     pub fn apply(&mut self, operation: &Operation) -> Option<Compared> {
         match *operation {
             Operation::Append { ref payload } => {
-                self.count(checksum::of_append(payload));
+                let mix = checksum::of_append(payload);
+                self.count(mix);
+                self.ledger.record(payload, mix);
                 None
             }
             Operation::CompareAndSet { key, expected, desired } => {
@@ -59,6 +64,11 @@ impl State {
     pub fn count(&mut self, mix: u64) {
         self.operation_count += 1;
         self.checksum = self.checksum.wrapping_add(mix);
+    }
+
+    /// The reply to applied_writes: the runs of a stream's numbers, from run number `from`.
+    pub fn applied_writes(&mut self, stream: u64, from: u64) -> Vec<u64> {
+        self.ledger.page(stream, from)
     }
 
     /// 0 for a key that was never written.

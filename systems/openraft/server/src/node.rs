@@ -153,6 +153,10 @@ impl raftperf_wire::Raft for Node {
         self.state.value(key)
     }
 
+    fn applied_writes(&self, stream: u64, from: u64) -> Option<Vec<u64>> {
+        Some(self.state.applied_writes(stream, from))
+    }
+
     async fn transfer_leader(&self, to: NodeId) -> Result<(), String> {
         if !self.raft.voter_ids().any(|id| id == to) {
             return Err(format!("node {to} is not a voter in this cluster"));

@@ -119,6 +119,10 @@ impl StateMachine {
         self.state().common.value(key)
     }
 
+    pub fn applied_writes(&self, stream: u64, from: u64) -> Vec<u64> {
+        self.state().common.applied_writes(stream, from)
+    }
+
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().expect("nobody panics with the state in hand")
     }

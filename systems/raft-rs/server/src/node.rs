@@ -127,6 +127,10 @@ impl Raft for Node {
         self.shared.lock().replica.state.value(key)
     }
 
+    fn applied_writes(&self, stream: u64, from: u64) -> Option<Vec<u64>> {
+        Some(self.shared.lock().replica.state.applied_writes(stream, from))
+    }
+
     async fn transfer_leader(&self, to: NodeId) -> Result<(), String> {
         if to >= self.node_count {
             return Err(format!("node {to} is not one of 0 to {}", self.node_count - 1));

@@ -9,7 +9,7 @@ import raftperf.wire.Request.Kind;
 
 /** Encoded replies that are not sent yet. Not thread-safe. */
 final class Replies {
-  static final int VERSION = 1;
+  static final int VERSION_MAX = 2;
   private static final int ERROR_TEXT_MAX = 1024;
 
   /** In the protocol's order. */
@@ -50,9 +50,9 @@ final class Replies {
     header(kind, id, Outcome.ERROR, encoded.position()).put(encoded.flip());
   }
 
-  void hello(long id, int node, long runToken) {
+  void hello(long id, int version, int node, long runToken) {
     header(Kind.HELLO, id, Outcome.OK, 20)
-        .putInt(VERSION).putInt(node).putLong(runToken).putInt(Request.BODY_MAX);
+        .putInt(version).putInt(node).putLong(runToken).putInt(Request.BODY_MAX);
   }
 
   void status(long id, int node, Raft.Status status, State.Totals totals, long runToken) {
@@ -62,8 +62,12 @@ final class Replies {
         .putLong(totals.operationCount()).putLong(totals.checksum()).putLong(runToken);
   }
 
+  void appliedWrites(long id, byte[] page) {
+    header(Kind.APPLIED_WRITES, id, Outcome.OK, page.length).put(page);
+  }
+
   private ByteBuffer header(Kind kind, long id, Outcome outcome, int length) {
-    if (bytes.remaining() < Request.HEADER_SIZE + length) {
+    while (bytes.remaining() < Request.HEADER_SIZE + length) {
       bytes = allocate(2 * bytes.capacity()).put(bytes.flip());
     }
     return bytes.putInt(length).put((byte) (kind.code() | 0x80)).put((byte) outcome.ordinal())

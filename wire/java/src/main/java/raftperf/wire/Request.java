@@ -16,7 +16,7 @@ record Request(Kind kind, long id, ByteBuffer body) {
   /** In the protocol's order, from 1. */
   enum Kind {
     HELLO(12, 12), APPEND(1, BODY_MAX), COMPARE_AND_SET(24, 24), GET(8, 8), STATUS(0, 0),
-    TRANSFER_LEADER(4, 4);
+    TRANSFER_LEADER(4, 4), APPLIED_WRITES(16, 16);
 
     private static final Kind[] ALL = values();
     private final int bodyMin;

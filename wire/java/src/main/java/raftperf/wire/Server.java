@@ -176,6 +176,8 @@ public final class Server {
         }
       } else if (request.kind() == Kind.STATUS) {
         reportStatus(from, request.id());
+      } else if (request.kind() == Kind.APPLIED_WRITES) {
+        reportAppliedWrites(from, request);
       } else if (!isLeader) {
         from.reply(replies -> replies.notLeader(request.kind(), request.id(), hint));
       } else if (request.kind() == Kind.TRANSFER_LEADER) {
@@ -192,14 +194,14 @@ public final class Server {
 
   private boolean greet(Connection from, Request hello) {
     int lowest = Short.toUnsignedInt(hello.body().getShort(8));
-    int highest = Short.toUnsignedInt(hello.body().getShort(10));
-    if (lowest > Replies.VERSION || highest < Replies.VERSION) {
-      String text = "no common version: this server speaks version " + Replies.VERSION;
+    int version = Math.min(Short.toUnsignedInt(hello.body().getShort(10)), Replies.VERSION_MAX);
+    if (version < Math.max(lowest, 1)) {
+      String text = "no common version: this server speaks versions 1 and 2";
       from.reply(replies -> replies.error(Kind.HELLO, hello.id(), text));
       from.close();
       return false;
     }
-    from.reply(replies -> replies.hello(hello.id(), options.node(), options.runToken()));
+    from.reply(replies -> replies.hello(hello.id(), version, options.node(), options.runToken()));
     return true;
   }
 
@@ -212,6 +214,10 @@ public final class Server {
       from.reply(replies ->
           replies.status(id, options.node(), status, state.totals(), options.runToken()));
     }
+  }
+
+  private synchronized void reportAppliedWrites(Connection from, Request request) {
+    from.reply(replies -> replies.appliedWrites(request.id(), state.appliedWrites(request.body())));
   }
 
   private void transfer(Connection from, Request request) {

@@ -10,7 +10,7 @@ import raftperf.wire.Request.Kind;
 
 /**
  * What the protocol's operations change: a compare-and-set map, in which a key never written is 0,
- * and the count and checksum of the operations. Not thread-safe.
+ * and the count, checksum and ledger of the operations. Not thread-safe.
  */
 final class State {
   record Totals(long operationCount, long checksum) {}
@@ -22,9 +22,15 @@ final class State {
   private final Map<Long, Long> values = new HashMap<>(); // only those other than 0
   private long operationCount;
   private long checksum;
+  private Ledger ledger = new Ledger();
 
   Totals totals() {
     return new Totals(operationCount, checksum);
+  }
+
+  /** The reply to the body of a request of kind applied_writes. */
+  byte[] appliedWrites(ByteBuffer request) {
+    return ledger.page(request.getLong(0), request.getLong(Long.BYTES));
   }
 
   long get(long key) {
@@ -33,6 +39,7 @@ final class State {
 
   /** Consumes the payload, which is little-endian. */
   void append(ByteBuffer payload) {
+    int start = payload.position();
     int length = payload.remaining();
     long x = seed(Kind.APPEND);
     while (payload.remaining() >= Long.BYTES) {
@@ -45,7 +52,11 @@ final class State {
       }
       x = mix(x, last);
     }
-    count(mix(x, length));
+    long hash = mix(x, length);
+    count(hash);
+    if (length >= Ledger.IDENTITY_SIZE) {
+      ledger.record(payload.getLong(start), payload.getLong(start + Long.BYTES), hash);
+    }
   }
 
   /** Returns the value before, which equals the expected one if it was replaced. */
@@ -62,23 +73,33 @@ final class State {
     return before;
   }
 
-  /** A row of 64-bit words: count, checksum, then keys and values. */
+  /**
+   * A row of 64-bit words: count, checksum, then keys and values. If the ledger is not empty, it
+   * follows a pair of zeros, since no stored value is 0.
+   */
   byte[] snapshot() {
-    ByteBuffer out = ByteBuffer.allocate(SNAPSHOT_HEADER + SNAPSHOT_PAIR * values.size())
+    byte[] applied = ledger.save();
+    int pairs = values.size() + (applied.length > 0 ? 1 : 0);
+    ByteBuffer out = ByteBuffer.allocate(SNAPSHOT_HEADER + SNAPSHOT_PAIR * pairs + applied.length)
         .order(ByteOrder.LITTLE_ENDIAN).putLong(operationCount).putLong(checksum);
     values.forEach((key, value) -> out.putLong(key).putLong(value));
-    return out.array();
+    return out.put(out.capacity() - applied.length, applied).array();
   }
 
   void restore(byte[] snapshot) throws IOException {
-    if (snapshot.length < SNAPSHOT_HEADER || snapshot.length % SNAPSHOT_PAIR != 0) {
+    ByteBuffer in = ByteBuffer.wrap(snapshot).order(ByteOrder.LITTLE_ENDIAN);
+    int end = SNAPSHOT_HEADER; // of the values
+    while (end + SNAPSHOT_PAIR <= snapshot.length && in.getLong(end + Long.BYTES) != 0) {
+      end += SNAPSHOT_PAIR;
+    }
+    if (end != snapshot.length && end + SNAPSHOT_PAIR >= snapshot.length) {
       throw new IOException("a snapshot of " + snapshot.length + " bytes is not one of ours");
     }
-    ByteBuffer in = ByteBuffer.wrap(snapshot).order(ByteOrder.LITTLE_ENDIAN);
-    operationCount = in.getLong();
+    ledger = Ledger.restore(in.position(Math.min(end + SNAPSHOT_PAIR, snapshot.length)));
+    operationCount = in.rewind().getLong();
     checksum = in.getLong();
     values.clear();
-    while (in.hasRemaining()) {
+    while (in.position() < end) {
       values.put(in.getLong(), in.getLong());
     }
   }

@@ -140,7 +140,7 @@ class ServerTest implements Raft {
   @Test
   void closesOnlyAConnectionThatBreaksTheProtocol() throws Exception {
     Socket first = client;
-    try (Socket future = greet(2)) {
+    try (Socket future = greet(3)) {
       client = future;
       expect(0, Outcome.ERROR);
       expectEnd();

@@ -102,7 +102,7 @@ class VectorsTest {
     } else if (outcome == Outcome.BUSY || kind == Kind.TRANSFER_LEADER) {
       replies.empty(kind, id, outcome);
     } else if (kind == Kind.HELLO) {
-      replies.hello(id, (int) v.number("node"), v.number("run_token"));
+      replies.hello(id, (int) v.number("version"), (int) v.number("node"), v.number("run_token"));
     } else if (kind == Kind.STATUS) {
       Raft.Status status = new Raft.Status(v.constant("role", Raft.Role.class),
           (int) v.number("leader"), v.number("term"), v.number("commit_index"),

@@ -8,12 +8,16 @@ import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
+import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The replicated state machine: counts each message and sends it back to its session.
@@ -26,7 +30,7 @@ final class EchoService implements ClusteredService {
   /** A new leader connects to its clients only when it has something to send. */
   static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  private final ReplicaState state = new ReplicaState();
+  private final ReplicaState state;
   private final StatusBoard board;
   private final LongHashSet gone = new LongHashSet();
   private Cluster cluster;
@@ -34,6 +38,7 @@ final class EchoService implements ClusteredService {
 
   EchoService(StatusBoard board) {
     this.board = board;
+    state = board.replica();
   }
 
   @Override
@@ -124,25 +129,38 @@ final class EchoService implements ClusteredService {
 
   @Override
   public void onTakeSnapshot(ExclusivePublication snapshot) {
-    final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(ReplicaState.SNAPSHOT_LENGTH);
-    state.save(buffer, 0);
+    final UnsafeBuffer buffer = new UnsafeBuffer(state.save());
     board.publishSnapshot(state);
     System.err.println("{\"event\":\"snapshot\",\"unix_ms\":" + System.currentTimeMillis() + "}");
     final IdleStrategy idle = cluster.idleStrategy();
-    while (snapshot.offer(buffer, 0, ReplicaState.SNAPSHOT_LENGTH) < 0) {
-      idle.idle();
+    final int piece = snapshot.maxPayloadLength();
+    for (int at = 0; at < buffer.capacity(); at += piece) {
+      while (snapshot.offer(buffer, at, Math.min(piece, buffer.capacity() - at)) < 0) {
+        idle.idle();
+      }
     }
   }
 
   private void loadSnapshot(Image snapshot) {
     final IdleStrategy idle = cluster.idleStrategy();
+    final ByteArrayOutputStream pieces = new ByteArrayOutputStream();
+    final FragmentHandler gather =
+        (buffer, offset, length, header) -> {
+          final byte[] piece = new byte[length];
+          buffer.getBytes(offset, piece);
+          pieces.writeBytes(piece);
+        };
     while (!snapshot.isEndOfStream()) {
-      final int fragments =
-          snapshot.poll((buffer, offset, length, header) -> state.load(buffer, offset), 1);
+      final int fragments = snapshot.poll(gather, 1);
       if (fragments == 0 && snapshot.isClosed()) {
         throw new IllegalStateException("the snapshot ended early");
       }
       idle.idle(fragments);
+    }
+    try {
+      state.load(pieces.toByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

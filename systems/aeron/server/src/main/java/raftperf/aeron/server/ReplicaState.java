@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package raftperf.aeron.server;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
+import raftperf.wire.Ledger;
 
 /**
  * What the replicated service has applied: how many messages, and a sum over them that is
  * equal on replicas which applied the same ones (wire/SPEC.md, section 5). For the service's
- * thread only; others read the {@link StatusBoard}.
+ * thread only; others read the {@link StatusBoard}, or call {@link #appliedWrites}.
  */
 final class ReplicaState {
-  /** Bytes of a snapshot. */
-  static final int SNAPSHOT_LENGTH = 2 * Long.BYTES;
+  /** A message is the client's correlation id, followed by the payload. */
+  private static final int PAYLOAD_OFFSET = Long.BYTES;
 
   private static final long KIND_APPEND = 2;
   private static final long SEED = 0xCBF29CE484222325L;
@@ -20,6 +22,7 @@ final class ReplicaState {
 
   private long operationCount;
   private long checksum;
+  private Ledger ledger = new Ledger(); // GUARDED_BY this
 
   long operationCount() {
     return operationCount;
@@ -29,20 +32,38 @@ final class ReplicaState {
     return checksum;
   }
 
-  void apply(DirectBuffer buffer, int offset, int length) {
+  synchronized void apply(DirectBuffer buffer, int offset, int length) {
+    final long hash = mix(buffer, offset, length);
     ++operationCount;
-    checksum += mix(buffer, offset, length);
+    checksum += hash;
+    if (length >= PAYLOAD_OFFSET + Ledger.IDENTITY_SIZE) {
+      ledger.record(
+          buffer.getLong(offset + PAYLOAD_OFFSET, ByteOrder.LITTLE_ENDIAN),
+          buffer.getLong(offset + PAYLOAD_OFFSET + Long.BYTES, ByteOrder.LITTLE_ENDIAN),
+          hash);
+    }
   }
 
-  /** REQUIRES: room for {@link #SNAPSHOT_LENGTH} bytes. */
-  void save(MutableDirectBuffer buffer, int offset) {
-    buffer.putLong(offset, operationCount, ByteOrder.LITTLE_ENDIAN);
-    buffer.putLong(offset + Long.BYTES, checksum, ByteOrder.LITTLE_ENDIAN);
+  synchronized byte[] appliedWrites(long stream, long from) {
+    return ledger.page(stream, from);
   }
 
-  void load(DirectBuffer buffer, int offset) {
-    operationCount = buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
-    checksum = buffer.getLong(offset + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
+  /** A snapshot has the count, the checksum and the ledger. */
+  synchronized byte[] save() {
+    final byte[] applied = ledger.save();
+    return ByteBuffer.allocate(2 * Long.BYTES + applied.length)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(operationCount)
+        .putLong(checksum)
+        .put(applied)
+        .array();
+  }
+
+  synchronized void load(byte[] snapshot) throws IOException {
+    final ByteBuffer in = ByteBuffer.wrap(snapshot).order(ByteOrder.LITTLE_ENDIAN);
+    operationCount = in.getLong();
+    checksum = in.getLong();
+    ledger = Ledger.restore(in);
   }
 
   private static long mix(DirectBuffer buffer, int offset, int length) {

@@ -9,11 +9,17 @@ final class StatusBoard {
   /** {@code leader} is -1 before the first term. Positions are bytes of the log. */
   record Entry(int leader, long appliedPosition, long operationCount, long checksum) {}
 
+  private final ReplicaState replica = new ReplicaState();
   private int leader = -1;
   private long appliedPosition;
   private long operationCount;
   private long checksum;
   private long countAtSnapshot;
+
+  /** The state itself, whose ledger is too large to be copied in each duty cycle. */
+  ReplicaState replica() {
+    return replica;
+  }
 
   synchronized void publish(long position, ReplicaState state) {
     appliedPosition = position;

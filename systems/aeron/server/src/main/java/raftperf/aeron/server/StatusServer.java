@@ -11,6 +11,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The status document over HTTP (docs/ADDING_A_SYSTEM.md, B.4). Threads of its own, so that a
@@ -18,6 +20,7 @@ import java.util.concurrent.Executors;
  */
 final class StatusServer implements AutoCloseable {
   private static final int OK = 200;
+  private static final int BAD_REQUEST = 400;
   private static final int NOT_FOUND = 404;
   private static final int NOT_IMPLEMENTED = 501;
   private static final int UNAVAILABLE = 503;
@@ -26,6 +29,8 @@ final class StatusServer implements AutoCloseable {
 
   private static final String CANNOT_MOVE =
       "Aeron Cluster cannot move its leader; start it with --set appointed_leader=N to choose one";
+
+  private static final Pattern PAGE = Pattern.compile("stream=(\\d{1,19})&from=(\\d{1,19})");
 
   private final HttpServer server;
   private final ExecutorService threads =
@@ -66,12 +71,27 @@ final class StatusServer implements AutoCloseable {
       exchange.getRequestBody().readAllBytes();
       switch (exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath()) {
         case "GET /raftperf/status" -> send(exchange, OK, document());
+        case "GET /raftperf/applied-writes" -> listAppliedWrites(exchange);
         case "POST /raftperf/write" -> write(exchange);
         case "POST /raftperf/transfer-leader" ->
             refuse(exchange, NOT_IMPLEMENTED, CANNOT_MOVE);
         default -> refuse(exchange, NOT_FOUND, "no such route");
       }
     }
+  }
+
+  private void listAppliedWrites(HttpExchange exchange) throws IOException {
+    final Matcher query = PAGE.matcher(String.valueOf(exchange.getRequestURI().getQuery()));
+    if (!query.matches()) {
+      refuse(exchange, BAD_REQUEST, "expected ?stream=NUMBER&from=NUMBER");
+      return;
+    }
+    final long stream = Long.parseUnsignedLong(query.group(1));
+    final long from = Long.parseUnsignedLong(query.group(2));
+    final byte[] page = board.replica().appliedWrites(stream, from);
+    exchange.getResponseHeaders().set("Content-Type", "application/octet-stream");
+    exchange.sendResponseHeaders(OK, page.length);
+    exchange.getResponseBody().write(page);
   }
 
   private void write(HttpExchange exchange) throws IOException {
@@ -108,7 +128,7 @@ final class StatusServer implements AutoCloseable {
     return String.format(
         "{\"node\":%d,\"role\":\"%s\",\"leader\":%s,\"term\":\"%d\",\"commit_index\":\"%d\","
             + "\"applied_index\":\"%d\",\"operation_count\":\"%d\",\"checksum\":\"%s\","
-            + "\"run_token\":\"%s\"}",
+            + "\"run_token\":\"%s\",\"applied_writes\":true}",
         consensus.clusterMemberId(),
         role.name().toLowerCase(java.util.Locale.ROOT),
         electing || entry.leader() < 0 ? "null" : Integer.toString(entry.leader()),

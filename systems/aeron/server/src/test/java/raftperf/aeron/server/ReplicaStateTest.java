@@ -3,6 +3,7 @@ package raftperf.aeron.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -44,12 +45,25 @@ class ReplicaStateTest {
   }
 
   @Test
-  void snapshotContinuesCountAndSum() {
-    apply(1);
-    final UnsafeBuffer snapshot = new UnsafeBuffer(new byte[ReplicaState.SNAPSHOT_LENGTH]);
-    state.save(snapshot, 0);
+  void ledgerSkipsTheCorrelationIdAndSurvivesSnapshots() throws IOException {
+    final long stream = 0x3157505200000001L;
+    final UnsafeBuffer message = new UnsafeBuffer(new byte[24]);
+    message.putLong(8, stream);
+    message.putLong(16, 41);
+    state.apply(message, 0, 24);
     final ReplicaState restored = new ReplicaState();
-    restored.load(snapshot, 0);
+    restored.load(state.save());
+    final UnsafeBuffer page = new UnsafeBuffer(restored.appliedWrites(stream, 0));
+    assertEquals(41, page.getLong(32));
+    assertEquals(42, page.getLong(40));
+  }
+
+  @Test
+  void snapshotContinuesCountAndSum() throws IOException {
+    apply(1);
+    assertEquals(16, state.save().length, "as in releases without a ledger");
+    final ReplicaState restored = new ReplicaState();
+    restored.load(state.save());
     assertEquals(state.operationCount(), restored.operationCount());
     assertEquals(state.checksum(), restored.checksum());
   }
