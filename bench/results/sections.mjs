@@ -30,7 +30,7 @@ const comparisons = (prefix, words) => [
 
 const CRASH = {
   part: "chaos", quick: "--warmup 200ms",
-  words: "chaos --rate 30% --fault kill-leader@1s+3s --durability memory --profile uniform --check off --p99 100ms",
+  words: "chaos --rate 30% --fault kill-leader@1s+3s --durability memory --profile uniform --check writes --p99 100ms",
 };
 
 /** @type {Record<string, Section>} In the order of measuring. */

@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/numbers.h"
 #include "check/divergence.h"
 
 namespace raftperf::run {
@@ -30,20 +31,24 @@ bool is_behind_proxy(const NodeView& view) {
   return view.last && view.last->role == cluster::NodeStatus::Role::kUntold;
 }
 
-/// The operations that a cluster has applied: its leader's word, once that has applied
-/// all it committed.
-std::optional<std::uint64_t> applied_by_leader(const std::vector<NodeView>& views) {
-  const cluster::LeaderView leader = cluster::decide_leader(views);
-  if (leader.leader < 0) {
+/// The node whose count is that of the cluster: its leader, once that has applied all it committed.
+/// -1 if there is none.
+int settled_leader(const std::vector<NodeView>& views) {
+  const int leader = cluster::decide_leader(views).leader;
+  if (leader < 0) {
     const auto proxy = std::ranges::find_if(views, is_behind_proxy);
-    return proxy == views.end() ? std::nullopt : proxy->last->operation_count;
+    return proxy == views.end() ? -1 : static_cast<int>(proxy - views.begin());
   }
-  const NodeView& view = views[static_cast<std::size_t>(leader.leader)];
-  if (view.contact != Contact::kAnswers || !view.last ||
-      view.last->applied_index != view.last->commit_index) {
-    return std::nullopt;
-  }
-  return view.last->operation_count;
+  const NodeView& view = views[static_cast<std::size_t>(leader)];
+  return view.contact == Contact::kAnswers && view.last &&
+                 view.last->applied_index == view.last->commit_index
+             ? leader
+             : -1;
+}
+
+std::optional<std::uint64_t> applied_by_leader(const std::vector<NodeView>& views) {
+  const int leader = settled_leader(views);
+  return leader < 0 ? std::nullopt : views[static_cast<std::size_t>(leader)].last->operation_count;
 }
 
 /// Whether a count is missing only for the moment: a majority runs, and its leader is being
@@ -112,13 +117,13 @@ bool reports_no_count(const NodeView& view) {
 
 }  // namespace
 
-std::string unconfirmed_replicas(const std::vector<NodeView>& views, std::uint64_t applied,
-                                 std::size_t members) {
+std::string unconfirmed_replicas(const std::vector<NodeView>& views,
+                                 const std::vector<Standing>& standings, std::size_t members) {
   for (std::size_t i = 0; i < views.size(); ++i) {
     if (views[i].contact == Contact::kSilent) {
       return fmt::format("node{} did not report its state in time", i);
     }
-    if (views[i].last && views[i].last->operation_count != applied) {
+    if (standings[i] == Standing::kAhead) {
       return fmt::format("node{} is running but has not converged", i);
     }
   }
@@ -196,8 +201,6 @@ Result<void> Verification::expect_rest() {
                : Result<void>();
 }
 
-void Verification::allow_for_partition() { follows_partition_ = true; }
-
 void Verification::follow(std::vector<NodeView> views, const std::vector<net::Endpoint>& nodes) {
   if (auto probe = probe_ ? cluster::ClusterProbe::create(source_, nodes) : Error{}) {
     probe_.emplace(*std::move(probe));
@@ -223,44 +226,110 @@ record::SafetyEvidence Verification::compare_replicas(record::VerificationRecord
     return {.unconfirmed = problem_};
   }
   const FinalState state = await_convergence(0);
-  const auto applied = applied_by_leader(state.views);
-  if (!applied) {
+  if (!state.applied) {
     return {.unconfirmed = "no leader reported its state after the run"};
   }
-  record.equal_checksums = checksums_at(*applied, state.views);
-  record.replicas_differ = state.replicas_differ;
-  record.detail = fmt::format("{}/{} nodes agree", agreeing_with(*applied, state.views), members);
-  if (state.replicas_differ) {
-    Divergence divergence = find_divergence(views_before_, state.views);
-    record.differing_nodes = std::move(divergence.nodes);
-    record.detail = std::move(divergence.words);
-  }
-  return {.replicas_differ = state.replicas_differ,
-          .unconfirmed = unconfirmed_replicas(state.views, *applied, members)};
+  record.detail =
+      fmt::format("{}/{} nodes agree", agreeing_with(*state.applied, state.views), members);
+  return judge_replicas(state, record, members);
 }
 
-Verification::FinalState Verification::await_convergence(std::uint64_t complete) {
+record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
+                                                    record::VerificationRecord& record,
+                                                    std::size_t members) const {
+  record::SafetyEvidence evidence{.unconfirmed =
+                                      unconfirmed_replicas(state.views, state.standings, members)};
+  std::string difference;
+  std::string lag;
+  if (state.replicas_differ) {
+    const Divergence divergence = find_divergence(views_before_, state.views);
+    record.differing_nodes = divergence.nodes;
+    difference =
+        "replicas that applied equally many operations hold different states: " + divergence.words;
+  }
+  for (std::size_t i = 0; i < state.views.size(); ++i) {
+    const int node = static_cast<int>(i);
+    const Standing standing = state.standings[i];
+    const auto& status = state.views[i].last;
+    const std::string position =
+        status ? fmt::format("{} writes, and its leader {}",
+                             report::count_text(status->operation_count.value_or(0)),
+                             report::count_text(*state.applied))
+               : "";
+    if (standing == Standing::kDiverged) {
+      record.differing_nodes.push_back(node);
+      difference = fmt::format("at log index {}, node{} has applied {}", status->applied_index,
+                               node, position);
+    } else if (status && (standing == Standing::kBehind || standing == Standing::kStuck)) {
+      record.lagging_nodes.push_back(node);
+      lag += fmt::format("; node{} {}", node,
+                         standing == Standing::kStuck ? "is stuck" : "was still catching up");
+    }
+    if (standing == Standing::kStuck && views_before_[i].last) {
+      evidence.stuck.push_back(
+          {.code = "replica_stuck",
+           .node = node,
+           .detail = fmt::format("node{} made no progress for {} s without load or fault: it {}",
+                                 node, patience_.standstill.count(),
+                                 status ? "has applied " + position : "does not respond")});
+    }
+  }
+  record.equal_checksums = checksums_at(*state.applied, state.views);
+  evidence.replicas_differ = record.replicas_differ = record.replicas_differ || !difference.empty();
+  if (!difference.empty() && record.missing.value_or(0) == 0 && record.violations.empty()) {
+    record.status = VerificationStatus::kFailed;
+    record.detail = difference;
+  }
+  record.detail += lag;
+  return evidence;
+}
+
+bool Verification::awaits_replica(const FinalState& state) const {
+  for (std::size_t i = 0; i < state.views.size(); ++i) {
+    if (state.standings[i] == Standing::kBehind && (state.views[i].last || views_before_[i].last)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+Verification::FinalState Verification::await_convergence(std::uint64_t complete, Awaited awaited) {
   FinalState state;
+  ReplicaProgress progress(patience_.standstill);
   const auto start = Clock::now();
-  while (true) {
+  for (bool is_announced = false;;) {
     const std::vector<NodeView> before = std::exchange(state.views, look());
-    const auto deadline = start + (follows_partition_           ? kRestWaitAfterPartition
-                                   : awaits_leader(state.views) ? kElectionWait
-                                                                : kRestWait);
+    const auto now = Clock::now();
+    progress.observe(state.views, settled_leader(state.views), now);
+    state.standings = progress.standings();
+    state.applied = applied_by_leader(state.views);
     state.replicas_differ = differ(unchanged(before, state.views));
-    const auto applied = applied_by_leader(state.views);
-    const auto running = std::ranges::count_if(
-        state.views, [](const NodeView& view) { return view.contact != Contact::kGone; });
-    const bool converged =
-        applied && (applied == complete || applied == applied_by_leader(before)) &&
-        agreeing_with(*applied, state.views) == static_cast<std::size_t>(running) &&
-        differ(state.views) == state.replicas_differ;
+    const auto running =
+        std::ssize(state.views) - std::ranges::count(state.standings, Standing::kGone);
+    const bool is_settled =
+        state.applied && (state.applied == complete || state.applied == applied_by_leader(before));
+    const bool all_agree = std::ranges::count(state.standings, Standing::kLevel) == running &&
+                           differ(state.views) == state.replicas_differ;
     // The first look finds a restarted node gone, because it uses the old connection.
     const bool is_certain = !before.empty() || running == std::ssize(state.views);
-    if ((converged && is_certain) || (Clock::now() >= deadline && !before.empty())) {
+    const auto quiet = patience_.follows_partition  ? kRestWaitAfterPartition
+                       : awaits_leader(state.views) ? kElectionWait
+                                                    : kRestWait;
+    const bool is_over =
+        (now >= progress.last_change() + quiet && !awaits_replica(state)) ||
+        now >= start + (patience_.is_interrupted() ? kRestWait : patience_.limit());
+    if ((is_settled && is_certain && (all_agree || awaited == Awaited::kLeader)) ||
+        (is_over && !before.empty())) {
       return state;
     }
-    std::this_thread::sleep_for(applied == complete ? kCatchUpStep : kRestStep);
+    const bool is_long = now >= start + kRestWait;
+    if (is_long && !std::exchange(is_announced, true)) {
+      patience_.announce(fmt::format("waiting up to {} s for the replicas to catch up",
+                                     patience_.limit().count()));
+    }
+    std::this_thread::sleep_for(is_long                     ? kForeignStep
+                                : state.applied == complete ? kCatchUpStep
+                                                            : kRestStep);
   }
 }
 
@@ -275,7 +344,7 @@ Result<Verification::FinalState> Verification::final_state(std::uint64_t acknowl
   // A leader learns what is committed only by committing an entry of its own term. After a restart
   // it has applied all that it knows of, and that may be nothing.
   TRY(probe_->write(kElectionWait));
-  const auto first = applied_by_leader(await_convergence(complete + 1).views);
+  const auto first = await_convergence(complete + 1, Awaited::kLeader).applied;
   // A second write shows whether this system counts them.
   TRY(probe_->write(kElectionWait));
   state = await_convergence(first.value_or(complete) + 1);
@@ -301,8 +370,7 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
     record.detail = "the new leader did not confirm its write count: " + state.error();
     return {.unconfirmed = record.detail};
   }
-  const auto& [views, replicas_differ, own_writes] = *state;
-  const auto applied = applied_by_leader(views);
+  const auto& [views, standings, applied, replicas_differ, own_writes] = *state;
   if (!applied) {
     record.detail = "no leader reported its operation count after the run";
     return {.unconfirmed = record.detail};
@@ -315,16 +383,9 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
   const std::string books = fmt::format("{} acknowledged, {} unknown, {} applied",
                                         record.acknowledged, record.unknown, during);
   const std::size_t agreeing = agreeing_with(*applied, views);
-  record.equal_checksums = checksums_at(*applied, views);
-  record.replicas_differ = replicas_differ;
   record.status = VerificationStatus::kFailed;
   if (*record.missing > 0) {
     record.detail = fmt::format("{} missing: {}", *record.missing, books);
-  } else if (replicas_differ) {
-    const Divergence divergence = find_divergence(views_before_, views);
-    record.differing_nodes = divergence.nodes;
-    record.detail =
-        "replicas that applied equally many operations hold different states: " + divergence.words;
   } else if (during > most) {
     record.detail = fmt::format("{} more than were sent: {}", during - most, books);
   } else {
@@ -333,8 +394,7 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
                         ? books
                         : fmt::format("{}; {}/{} nodes agree", books, agreeing, members);
   }
-  return {.replicas_differ = replicas_differ,
-          .unconfirmed = unconfirmed_replicas(views, *applied, members)};
+  return judge_replicas(*state, record, members);
 }
 
 }  // namespace raftperf::run

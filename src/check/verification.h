@@ -2,23 +2,38 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "check/replica_progress.h"
+#include "check/write_audit.h"
 #include "cluster/monitor.h"
 #include "record/safety.h"
 
 namespace raftperf::run {
 
-/// Why `views` do not show that all running replicas, and a majority of the cluster's `members`,
-/// applied `applied` writes. Empty if they do.
-std::string unconfirmed_replicas(const std::vector<cluster::NodeView>& views, std::uint64_t applied,
-                                 std::size_t members);
+/// Why `views` do not show the state of all running replicas, and of a majority of the cluster's
+/// `members`. Empty if they do. A replica that is merely behind leaves no doubt about the others.
+std::string unconfirmed_replicas(const std::vector<cluster::NodeView>& views,
+                                 const std::vector<Standing>& standings, std::size_t members);
+
+/// How long a verification waits for the replicas.
+struct Patience {
+  /// For one that does not advance. A leader may wait 10 s before it tries a follower again.
+  std::chrono::seconds standstill{20};
+  bool follows_partition = false;  ///< Then even a leader may be missing for longer.
+  std::function<bool()> is_interrupted = [] { return false; };
+  std::function<void(const std::string&)> announce = [](const std::string&) {};
+
+  /// For one that advances.
+  [[nodiscard]] std::chrono::seconds limit() const { return 3 * standstill; }
+};
 
 /// Compares what a cluster acknowledged during a run with what it applied, by the
-/// operation count and the checksum that its nodes report.
+/// operation count and the checksum that its nodes report, or by their lists of writes.
 class Verification {
  public:
   /// Notes the cluster's count before the run. `source` and `nodes` are those by which the
@@ -29,7 +44,7 @@ class Verification {
   /// rest within a few seconds.
   Result<void> expect_rest();
 
-  /// After the run, once nothing is outstanding: waits up to a few seconds for the replicas to
+  /// After the run, once nothing is outstanding: waits for the replicas to
   /// converge, then completes `record`, which has the acknowledged and unknown counts. `members` is
   /// the size of the whole cluster. The caller sets `sole_writer` in the result.
   record::SafetyEvidence finish(record::VerificationRecord& record, std::size_t members);
@@ -38,26 +53,54 @@ class Verification {
   /// nodes with each other.
   record::SafetyEvidence compare_replicas(record::VerificationRecord& record, std::size_t members);
 
-  /// Before either, if the members have changed: `views` and `nodes` include those that joined.
+  /// Before the first identified write: how many streams the nodes' ledgers have begun. None unless
+  /// every node that responds has a ledger.
+  std::optional<std::uint64_t> streams_begun();
+
+  /// In place of `finish`, for identified writes: checks each on each replica. `commit` makes the
+  /// leader commit one more write; if it is empty, the status probe does.
+  record::SafetyEvidence audit(const SentStream& sent, const std::function<Result<void>()>& commit,
+                               record::RunRecord& run, std::size_t members);
+
+  /// Before any of them, if the members have changed: `views` and `nodes` include those that
+  /// joined.
   void follow(std::vector<cluster::NodeView> views, const std::vector<net::Endpoint>& nodes);
 
-  /// Lets `finish` wait longer. TCP doubles its delay with each lost retransmission, so a healed
-  /// link can stay silent for as long as it was cut, and each direction has its own timer.
-  void allow_for_partition();
+  void set_patience(Patience patience) { patience_ = std::move(patience); }
 
  private:
   struct FinalState {
     std::vector<cluster::NodeView> views;
+    std::vector<Standing> standings;
+    std::optional<std::uint64_t> applied;  ///< By the leader.
     bool replicas_differ = false;
     std::uint64_t own_writes = 0;  ///< Writes of this check that the counts include.
+  };
+
+  enum class Awaited : std::uint8_t { kLeader, kAllReplicas };
+  struct Lists {
+    std::vector<ReplicaWrites> replicas;
+    std::string problem;  ///< Of a node whose list is missing.
   };
 
   /// A removed node counts as gone.
   std::vector<cluster::NodeView> look();
   /// `complete` is the count at which every write that was sent has been applied.
-  FinalState await_convergence(std::uint64_t complete);
+  FinalState await_convergence(std::uint64_t complete, Awaited awaited = Awaited::kAllReplicas);
+  /// Whether a replica that responded before the run may still catch up.
+  [[nodiscard]] bool awaits_replica(const FinalState& state) const;
   /// The same, but a new leader whose count is below `acknowledged` must commit a write first.
   Result<FinalState> final_state(std::uint64_t acknowledged, std::uint64_t complete);
+  /// Notes in `record` which replicas differ or lag, and adds that to its detail.
+  /// REQUIRES: `state.applied`.
+  record::SafetyEvidence judge_replicas(const FinalState& state, record::VerificationRecord& record,
+                                        std::size_t members) const;
+  Lists read_lists(const FinalState& state, const SentStream& sent);
+  record::SafetyEvidence judge_lists(const FinalState& state, const Lists& lists,
+                                     const SentStream& sent, record::RunRecord& run,
+                                     std::size_t members) const;
+  /// Whether no node of `state` that was caught up has applied a write since.
+  bool is_at_rest(const FinalState& state);
 
   cluster::StatusSource source_;
   std::vector<cluster::NodeView> followed_;  ///< Empty while the members are the first ones.
@@ -66,7 +109,7 @@ class Verification {
   cluster::LeaderView leader_before_;
   std::vector<cluster::NodeView> views_before_;
   std::string problem_;
-  bool follows_partition_ = false;
+  Patience patience_;
 };
 
 }  // namespace raftperf::run

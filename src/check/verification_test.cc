@@ -22,13 +22,17 @@ NodeView at(std::uint64_t count) {
 TEST(Verification, NeedsEveryRunningReplicaAndAMajority) {
   const NodeView gone{.contact = NodeView::Contact::kGone, .last = {}};
   const NodeView silent{.contact = NodeView::Contact::kSilent, .last = {}};
-  EXPECT_EQ(unconfirmed_replicas({at(9), at(9), at(9)}, 9, 3), "");
-  EXPECT_EQ(unconfirmed_replicas({gone, at(9), at(9)}, 9, 3), "");
-  EXPECT_EQ(unconfirmed_replicas({at(9), at(9), at(8)}, 9, 3),
-            "node2 is running but has not converged");
-  EXPECT_EQ(unconfirmed_replicas({at(9), silent, at(9)}, 9, 3),
-            "node1 did not report its state in time");
-  EXPECT_EQ(unconfirmed_replicas({at(9), gone, gone}, 9, 3), "no majority confirmed the writes");
+  const auto doubt = [](const std::vector<NodeView>& views) {
+    ReplicaProgress progress(std::chrono::seconds{1});
+    progress.observe(views, 0, {});
+    return unconfirmed_replicas(views, progress.standings(), 3);
+  };
+  EXPECT_EQ(doubt({at(9), at(9), at(9)}), "");
+  EXPECT_EQ(doubt({at(9), gone, at(9)}), "");
+  EXPECT_EQ(doubt({at(9), at(9), at(8)}), "") << "progress is a separate answer";
+  EXPECT_EQ(doubt({at(9), at(9), at(10)}), "node2 is running but has not converged");
+  EXPECT_EQ(doubt({at(9), silent, at(9)}), "node1 did not report its state in time");
+  EXPECT_EQ(doubt({at(9), gone, gone}), "no majority confirmed the writes");
 }
 
 /// A single node that wrote 100 entries and then restarted. It leads again, but applies its log
@@ -75,9 +79,7 @@ class RestartedLeader : public ::testing::Test {
     become({.log = 0, .term = 1, .leads_from = first_leads_from});
     auto verification = Verification::begin("http", {{.host = "127.0.0.1", .port = port_}});
     become(after);
-    if (was_partitioned) {
-      verification.allow_for_partition();
-    }
+    verification.set_patience({.follows_partition = was_partitioned});
     record::VerificationRecord counts{.acknowledged = 100};
     unconfirmed = verification.finish(counts, 1).unconfirmed;
     return counts;

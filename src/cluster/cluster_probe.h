@@ -80,6 +80,12 @@ class ClusterProbe {
   /// Commits one small write through the leader, with `timeout` for each request.
   Result<void> write(Timeout timeout);
 
+  /// See `StatusProbe::applied_writes`.
+  Result<wire::AppliedWrites> applied_writes(std::size_t node, std::uint64_t stream,
+                                             Timeout timeout) {
+    return probes_.at(node)->applied_writes(stream, timeout);
+  }
+
   /// Moves the leader to `node`, and returns once it leads. Done at once if it does.
   Result<void> transfer_leader(int node, Timeout timeout);
 

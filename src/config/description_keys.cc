@@ -206,6 +206,9 @@ constexpr auto kHttpKeys = std::to_array<DescriptionKey>({
     {"read_value", "as `value`", "the value read follows this text; `\"\"`: it starts the body"},
     {"prefix", "", "reserved: raftperf sets it to the value of `{prefix}`"},
     {"delete_path", "", "a DELETE request that removes the run's keys; must contain `{prefix}`"},
+    {"list_path", "",
+     "for `--check writes`: a GET request that returns the keys below `{prefix}` in the node's own "
+     "copy, as a JSON array of strings"},
     {"content_type", "`\"application/json\"`", "of the body, if there is one"},
     {"headers", "",
      "additional headers, one per line: `\"Authorization: Bearer x\"`. Records keep header names, "

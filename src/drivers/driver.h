@@ -127,7 +127,7 @@ class Driver {
 using DriverPtr = std::unique_ptr<Driver>;
 
 /// Raised when Driver, DriverConfig or anything they contain changes.
-inline constexpr int kPluginAbi = 9;
+inline constexpr int kPluginAbi = 10;
 
 /// How many connections a worker has to each node.
 enum class Connections : std::uint8_t {

@@ -54,6 +54,8 @@ struct Protocol {
   const RequestSyntax* requests = nullptr;
   /// Whether a refusal, in the driver's words, is about credentials or permissions.
   bool (*denies_access)(std::string_view words) = nullptr;
+  /// The smallest value that carries a write's identity to a server's ledger; 0: none does.
+  std::uint32_t identity_size = 0;
 
   // The remaining members apply where this protocol is the status source.
 

@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "drivers/status_source.h"
 #include "net/socket.h"
+#include "wire/cpp/applied_writes.h"
 
 namespace raftperf::cluster {
 
@@ -42,6 +43,7 @@ struct NodeStatus {
       0;  ///< Of its store, equal at an equal `applied_index`; 0: not reported.
   std::uint64_t leader_id = 0;  ///< The `member_id` of `leader`; 0: not reported.
   bool is_learner = false;
+  bool has_ledger = false;  ///< It lists the appends that it applied (wire/SPEC.md section 7).
 };
 
 /// An entry of the cluster's own list.
@@ -97,6 +99,13 @@ class StatusProbe {
 
   /// Asks this node, the leader, to hand over to `node`. Done means that it has begun.
   virtual Result<void> transfer_leader(int node, Timeout timeout) = 0;
+
+  /// The identified writes that this node itself has applied: from its ledger of `stream`, or else
+  /// from the keys below the source's prefix. `timeout` is for each request.
+  virtual Result<wire::AppliedWrites> applied_writes(std::uint64_t /*stream*/,
+                                                     Timeout /*timeout*/) {
+    return Error{"this protocol cannot list writes"};
+  }
 
   /// Creates what must exist before clients can write below the source's prefix.
   virtual Result<void> prepare_keys(Timeout /*timeout*/) { return {}; }

@@ -39,7 +39,8 @@ WorkerThreadOptions options_of(const RunPlan& plan, load::Window window, std::ui
                     .send_stamp = plan.send_stamp,
                     .nodes = static_cast<std::uint32_t>(plan.driver.nodes.size()),
                     .leader = plan.leader,
-                    .send_to = plan.send_to};
+                    .send_to = plan.send_to,
+                    .numbering = plan.numbering};
   if (plan.history != nullptr) {
     options.worker.reads_on_every_node = true;
     options.worker.hook =

@@ -28,6 +28,9 @@ drivers::DriverConfig driver_config(const RunPlan& plan) {
   if (plan.history != nullptr) {
     config.key_max = plan.history->first_key() + std::numeric_limits<std::uint32_t>::max();
   }
+  if (plan.numbering.stream != 0) {
+    config.key_max = plan.numbering.first + plan.all_workers() * load::kNumbersPerWorker;
+  }
   config.read_values = plan.records_history();
   for (const load::Group& group : plan.workload.mix.groups) {
     config.groups.push_back(group.name);

@@ -23,6 +23,7 @@ enum class HistoryCheck : std::uint8_t {
   kLinearizable,
   kNoReads,             ///< Requested for a profile without reads: only the write count is checked.
   kLinearizableWrites,  ///< Reads may be stale.
+  kWrites,              ///< No history, but every write must be accounted for.
 };
 
 /// One run, every option resolved.
@@ -49,7 +50,8 @@ struct RunPlan {
   load::SendTo send_to = load::SendTo::kLeader;
   HistoryCheck check = HistoryCheck::kOff;
   load::Duration check_timeout = std::chrono::seconds{60};
-  std::uint64_t state_bytes = 0;  ///< Loaded before the warm-up, beside the workload's keys.
+  std::uint64_t state_bytes = 0;     ///< Loaded before the warm-up, beside the workload's keys.
+  load::WriteNumbering numbering{};  ///< For one execution only, since numbers must not repeat.
   // State of this process, which is not sent to other clients. Any may be null.
   std::shared_ptr<load::LastValues> last_values{};  ///< Left by the preload.
   std::shared_ptr<load::History> history{};         ///< Records the next execution.
@@ -62,6 +64,9 @@ struct RunPlan {
     return workload.keys > 0 ? workload.keys : outstanding;
   }
   [[nodiscard]] std::uint32_t all_workers() const noexcept { return workers * clients; }
+  [[nodiscard]] bool has_key_per_write() const noexcept {
+    return check == HistoryCheck::kWrites && workload.has_keys();
+  }
   [[nodiscard]] bool records_history() const noexcept {
     return check == HistoryCheck::kLinearizable || check == HistoryCheck::kLinearizableWrites;
   }

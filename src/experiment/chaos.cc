@@ -206,7 +206,9 @@ Result<SweepSchedule> plan_throughputs(const std::vector<std::string>& systems,
     override_option(system, "mode", "closed");
     override_option(system, "threads",
                     std::to_string(std::min(plan.load.outstanding, kClientsMax)));
-    if (plan.load.check != run::HistoryCheck::kOff && !flags.given("workload")) {
+    if (plan.load.check == run::HistoryCheck::kWrites) {  // It may change the profile and the keys.
+      override_option(system, "check", "writes");
+    } else if (plan.load.check != run::HistoryCheck::kOff && !flags.given("workload")) {
       override_option(system, "reads", fmt::format("{}%", plan.load.workload.read_percent));
     }
     warm_up_a_jvm(plan, flags, system);

@@ -57,6 +57,9 @@ Worker::Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, Ti
       pauses_.expect_quiet_spells();
     }
   }
+  if (options.numbering.stream != 0) {
+    numberer_.emplace(options.numbering, options.stripe.worker, options.slots);
+  }
   if (options.send_to != SendTo::kLeader || options.reads_on_every_node) {
     balancer_ = std::make_unique<Balancer>(options);
   }
@@ -157,6 +160,7 @@ WorkerTotals Worker::totals() const {
     totals.response_by_node.push_back(response.to_bytes());
   }
   totals.resumptions = resumptions_;
+  totals.writes = numberer_ ? numberer_->sent() : SentWrites();
   return totals;
 }
 

@@ -220,6 +220,7 @@ class Worker final {
   InFlightTable table_;
   LeaderTracker leaders_;
   std::unique_ptr<Balancer> balancer_;  ///< Null if everything goes to the leader.
+  std::optional<WriteNumberer> numberer_;
   LatencyRecorder recorder_;
   AnswerPauses pauses_;
   std::optional<ScheduleCursor> cursor_;  ///< None in a closed loop.
@@ -308,6 +309,7 @@ struct WorkerTotals {
   Histogram turn_gap;
   std::vector<std::string> response_by_node;  ///< As `Histogram::to_bytes`, in its range.
   std::vector<Resumption> resumptions;
+  SentWrites writes;  ///< Empty unless they were numbered.
 };
 
 }  // namespace raftperf::load

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "load/completion.h"
+#include "load/write_numbers.h"
 #include "workload/arrival_schedule.h"
 #include "workload/time.h"
 #include "workload/workload.h"
@@ -56,6 +57,7 @@ struct WorkerOptions {
   /// Each operation in flight has its own connection, so responses never share a timestamp.
   bool connection_per_slot = false;
   std::uint32_t spare_nodes = 0;  ///< The last of `nodes`: for members that join during the run.
+  WriteNumbering numbering{};     ///< REQUIRES: none if the workload has reads.
 
   /// The longest latency that can occur when nothing goes wrong, doubled, since a client
   /// that is stopped for a while must still find its values recorded.

@@ -55,8 +55,8 @@ Unknown unknown_by(Reason reason) noexcept {
     [[likely]] case Outcome::kOk : end_ok(index, completion, arrival);
     return;
     case Outcome::kUnknown:
-      // Not into a history, which has one entry for each operation.
-      if (completion.reason == Reason::kUnprocessed && !options_.hook &&
+      // Not where operations are checked individually, since it could be applied twice.
+      if (completion.reason == Reason::kUnprocessed && !options_.hook && !numberer_ &&
           (slot.is_read ? slot.resends < kUnprovenResendsOfRead : !slot.is_unproven)) {
         ++slot.tally->counts.resent_unproven;
         slot.is_unproven = true;
@@ -312,6 +312,9 @@ void Worker::end_waiting(std::uint32_t index, TimePoint now) noexcept {
   pauses_.failed(table_[index].intended_start - start_, now - start_);
   if (now - table_[index].intended_start < kStallMin || (cursor_ && table_.size() == 1)) {
     pauses_.ended_otherwise();
+  }
+  if (numberer_) {
+    numberer_->failed(index, table_[index].k, outcome, reason);
   }
   if (options_.hook != nullptr) {
     const Slot& slot = table_[index];

@@ -212,6 +212,9 @@ void Worker::put_in_batch(std::uint32_t index, int node) {
   operation.id = OperationId(index, slot.generation);
   operation.node = slot.node;
   operation.lane = cursor_ ? batch_number_ : index;
+  if (numberer_) {
+    numberer_->identify(operation, slot.k, handed_over_ - start_);
+  }
   if (options_.hook != nullptr) {
     prepare_by_hook(operation, slot);
   }

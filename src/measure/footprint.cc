@@ -38,6 +38,9 @@ bool Footprint::counts_other_keys() const { return counts_by_prefix(options_) &&
 cluster::StatusSource Footprint::status_protocol() const {
   cluster::StatusSource source = options_.status_protocol;
   source.prefix = prefix_;
+  if (plan_.has_key_per_write()) {
+    source.settings["key_per_write"] = "on";
+  }
   if (has_prefix()) {
     std::uint32_t largest = plan_.workload.value_size;
     for (const load::Group& group : plan_.workload.mix.groups) {

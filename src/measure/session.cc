@@ -193,6 +193,7 @@ class Session final : public SessionInTurns {
     TRY(try_hooks(&SessionHook::nodes_known));
     TRY(place_leader());
     TRY(try_hooks(&SessionHook::cluster_ready));
+    TRY(writes_.prepare());
     TRY(prepare_load(*state_.factory));
     TRY(writes_.begin());
     if (state_.signals.stopping()) {
@@ -275,9 +276,15 @@ class Session final : public SessionInTurns {
     const Signals& signals = footprint_.signals();
     if (state_.plan.auto_warmup) {
       state_.record.auto_warmup = warm_up(
-          state_.load, factory, state_.running.keepers, signals, state_.callbacks.step,
+          state_.load, state_.running.keepers, signals, state_.callbacks.step,
           [this] { writes_.rehearse(); },
-          [this](const RunResult& step) { note_service_failure(step, state_); });
+          [&](const RunPlan& step) {
+            auto result = writes_.execute_warm_up(step, signals);
+            if (result) {
+              note_service_failure(*result, state_);
+            }
+            return result;
+          });
     }
     if (state_.plan.idle_p50 && !state_.is_fresh_cluster() && state_.has_cluster &&
         !signals.stopping()) {
@@ -326,16 +333,17 @@ class Session final : public SessionInTurns {
 
   Result<void> execute_load() {
     const ObserverCallbacks observed = follow_load();
-    TRY_ASSIGN(result_, state_.plan.client_hosts ? execute_on_clients(observed)
-                                                 : execute(state_.load, *state_.factory,
-                                                           footprint_.signals(), observed));
+    TRY_ASSIGN(result_, state_.plan.client_hosts
+                            ? execute_on_clients(observed)
+                            : execute(writes_.numbered(state_.load), *state_.factory,
+                                      footprint_.signals(), observed));
     return {};
   }
 
   Result<void> load_for_one_turn(const cluster::Keepers& others) {
     if (!turns_) {
       state_.resting = others;
-      turns_.emplace(state_.load, footprint_.signals(), state_.clock);
+      turns_.emplace(writes_.numbered(state_.load), footprint_.signals(), state_.clock);
       TRY(turns_->connect(*state_.factory, follow_load()));
     }
     call_hooks(&SessionHook::turn_started);
@@ -348,8 +356,8 @@ class Session final : public SessionInTurns {
   }
 
   Result<RunResult> execute_on_clients(const ObserverCallbacks& observed) {
-    TRY_ASSIGN(auto result, execute_on(*state_.plan.client_hosts, state_.load, state_.plan.protocol,
-                                       footprint_.signals(), observed));
+    TRY_ASSIGN(auto result, execute_on(*state_.plan.client_hosts, writes_.numbered(state_.load),
+                                       state_.plan.protocol, footprint_.signals(), observed));
     clients_ = std::move(result.clients);
     if (!result.lost.empty()) {
       state_.client_lost = true;
@@ -373,7 +381,7 @@ class Session final : public SessionInTurns {
     describe_clients(state_, clients_, surroundings);
     call_hooks(&SessionHook::after_load, result, surroundings);
     describe_events(state_, result);
-    writes_.finish(result.summary, surroundings);
+    writes_.finish(result, surroundings);
     call_hooks(&SessionHook::after_verification, result, surroundings);
     for (const record::FailureRecord& failure : state_.record.failures) {
       if (std::ranges::count(surroundings.observed, failure.code, &load::Finding::code) == 0) {

@@ -71,10 +71,10 @@ RunPlan warm_up_step(RunPlan plan, ClusterOwner owner) {
   return plan;
 }
 
-record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& factory,
-                                 const cluster::Keepers& keepers, const Signals& signals,
-                                 const cluster::Notice& step, const std::function<void()>& rehearse,
-                                 const std::function<void(const RunResult&)>& inspect) {
+record::AutoWarmupRecord warm_up(RunPlan plan, const cluster::Keepers& keepers,
+                                 const Signals& signals, const cluster::Notice& step,
+                                 const std::function<void()>& rehearse,
+                                 const std::function<Result<RunResult>(const RunPlan&)>& run_step) {
   // Only the nodes that raftperf started have supervisors.
   plan = warm_up_step(plan, keepers.any() ? ClusterOwner::kRaftperf : ClusterOwner::kUser);
   const bool is_open = plan.mode == load::LoadMode::kOpen;
@@ -86,13 +86,10 @@ record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& fac
                : "warming up until throughput and CPU time per operation level off");
   while (record.length_s < load::warmup_limit_s(samples) && !signals.stopping()) {
     const CpuUsed before = cpu_used(keepers);
-    const auto result = execute(plan, factory, signals, {});
+    const auto result = run_step(plan);
     const CpuUsed after = cpu_used(keepers);
     record.length_s =
         std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
-    if (result) {
-      inspect(*result);
-    }
     if (!result || result->summary.books.ok == 0) {
       break;  // The run that follows reports the cause.
     }

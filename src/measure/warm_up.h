@@ -20,10 +20,11 @@ RunPlan warm_up_step(RunPlan plan, ClusterOwner owner);
 /// Repeats `warm_up_step` until the cluster's performance levels off, or a time limit is reached.
 /// Blocks; `signals` end it.
 /// `rehearse` is called after the first second, to make the other requests that precede a run: a
-/// JVM that first meets them when it is warm discards its compiled code. `inspect` gets each step.
-record::AutoWarmupRecord warm_up(RunPlan plan, const drivers::DriverFactory& factory,
-                                 const cluster::Keepers& keepers, const Signals& signals,
-                                 const cluster::Notice& step, const std::function<void()>& rehearse,
-                                 const std::function<void(const RunResult&)>& inspect);
+/// JVM that first meets them when it is warm discards its compiled code. `run_step` executes a
+/// step.
+record::AutoWarmupRecord warm_up(RunPlan plan, const cluster::Keepers& keepers,
+                                 const Signals& signals, const cluster::Notice& step,
+                                 const std::function<void()>& rehearse,
+                                 const std::function<Result<RunResult>(const RunPlan&)>& run_step);
 
 }  // namespace raftperf::run

@@ -19,9 +19,8 @@ TEST(WarmUp, RehearsesAfterItsFirstSecond) {
   plan.driver.settings = {{"service_time", "1ms"}};
   Signals signals;
   const record::AutoWarmupRecord record = warm_up(
-      plan, **drivers::find_driver("sim", "/nonexistent"), {}, signals,
-      [](const std::string& /*step*/) {}, [&] { signals.stop(); },
-      [](const RunResult& /*step*/) {});
+      plan, {}, signals, [](const std::string& /*step*/) {}, [&] { signals.stop(); },
+      [&](const RunPlan& step) { return execute(step, drivers::kSimDriver, signals, {}); });
   EXPECT_TRUE(signals.stopping());
   EXPECT_EQ(record.achieved_per_s.size(), 1U);
 }
@@ -43,9 +42,8 @@ RunPlan open_loop(std::uint64_t per_s) {
 TEST(WarmUp, SendsTheRunsRateToAClusterWithoutSupervisors) {
   Signals signals;
   const record::AutoWarmupRecord record = warm_up(
-      open_loop(2), **drivers::find_driver("sim", "/nonexistent"), {}, signals,
-      [](const std::string& /*step*/) {}, [&] { signals.stop(); },
-      [](const RunResult& /*step*/) {});
+      open_loop(2), {}, signals, [](const std::string& /*step*/) {}, [&] { signals.stop(); },
+      [&](const RunPlan& step) { return execute(step, drivers::kSimDriver, signals, {}); });
   EXPECT_EQ(record.operations, 2U);
   EXPECT_GE(record.length_s, 1);
 }

@@ -4,9 +4,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <random>
 
+#include "config/secrets.h"
+#include "engine/key_pass.h"
 #include "fault/failures.h"
 #include "fault/kind.h"
+#include "plan/plan_write_check.h"
+#include "wire/cpp/ledger.h"
 
 namespace raftperf::run {
 
@@ -39,9 +44,54 @@ Result<void> WriteCheck::admit() const {
                                                  : Result<void>();
 }
 
+Result<void> WriteCheck::prepare() {
+  const bool is_demanded = state_.load.check == HistoryCheck::kWrites;
+  // A fault may bring in an earlier server, which cannot open a snapshot that has a ledger.
+  const bool may_change_servers = std::ranges::any_of(
+      state_.plan.faults.schedule,
+      [](const fault::Fault& each) { return each.kind().needs.program && !each.argument.empty(); });
+  std::optional<std::uint64_t> streams_before;
+  if (state_.load.has_key_per_write()) {
+    streams_before = state_.monitor ? std::optional(0) : std::nullopt;
+  } else if (why_not_verified().empty() && carries_identity(state_.plan) &&
+             (is_demanded || !may_change_servers)) {
+    streams_before = begin_verification().streams_begun();
+  }
+  if (streams_before) {
+    stream_ = {.id = wire::kStreamTag << 32U | std::random_device()(),
+               .streams_before = *streams_before};
+  } else if (is_demanded) {
+    state_.refused = true;
+    return Error{
+        fmt::format("--check writes: not every node of {} lists its writes; upgrade the servers, "
+                    "or omit the option",
+                    state_.plan.system)};
+  }
+  return {};
+}
+
+RunPlan WriteCheck::numbered(RunPlan plan) {
+  if (stream_) {
+    plan.numbering = {.stream = stream_->id, .first = next_number_};
+    next_number_ += plan.all_workers() * load::kNumbersPerWorker;
+  }
+  return plan;
+}
+
+Result<RunResult> WriteCheck::execute_warm_up(const RunPlan& step, const Signals& signals) {
+  if (!stream_ || step.has_key_per_write()) {  // A long warm-up would fill a store with keys.
+    return execute(step, *state_.factory, signals, {});
+  }
+  TRY_ASSIGN(RunResult result, execute(numbered(step), *state_.factory, signals, {}));
+  for (const WorkerReport& worker : result.workers) {
+    stream_->warm_up.push_back(worker.totals->writes);
+  }
+  return result;
+}
+
 void WriteCheck::rehearse() const {
   if (why_not_verified().empty()) {
-    (void)begin_verification();
+    (void)begin_verification().streams_begun();
   }
 }
 
@@ -67,17 +117,78 @@ std::size_t WriteCheck::follow_members() {
          static_cast<std::size_t>(std::ranges::count_if(views, &cluster::NodeView::is_removed));
 }
 
-void WriteCheck::finish(const load::Summary& summary, load::Surroundings& surroundings) {
-  state_.record.verification.acknowledged = summary.acknowledged;
-  state_.record.verification.unknown = summary.unknown;
+Patience WriteCheck::patience() const {
+  // A replica shows no progress while it receives a snapshot.
+  constexpr std::uint64_t kSnapshotBytesPerSecond = 5'000'000;
+  // TCP and many leaders double their delay with each failed attempt, so a healed node can be left
+  // alone for as long as it was away.
+  load::Duration away{0};
+  for (const fault::Fault& each : state_.plan.faults.schedule) {
+    const load::Duration rest = state_.load.schedule.measure - each.at;
+    away = std::max(away, std::min(rest, each.length.value_or(rest)));
+  }
+  Patience patience{
+      .follows_partition = fault::needs(state_.plan.faults.schedule, &fault::Needs::packet_filter),
+      .is_interrupted = [this] { return state_.signals.stopping(); },
+      .announce = state_.callbacks.step};
+  patience.standstill += std::chrono::ceil<std::chrono::seconds>(away) +
+                         std::chrono::seconds(state_.load.state_bytes / kSnapshotBytesPerSecond);
+  return patience;
+}
+
+/// The status probe of a store may have no way to write.
+Result<void> WriteCheck::commit_key() const {
+  RunPlan plan = state_.load;
+  const int leader = state_.monitor->current_leader().leader;
+  plan.leader = leader < std::ssize(plan.driver.nodes) ? leader : load::kNoNode;
+  const auto done = visit_keys(plan, *state_.factory, state_.signals, {.count = 1});
+  return done ? Result<void>()
+              : Error{record::without_credentials(done.error(), plan.driver.settings)};
+}
+
+record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
+  verification_->set_patience(patience());
+  const std::size_t members = follow_members();
+  if (!stream_) {
+    return state_.check_stored
+               ? verification_->compare_replicas(state_.record.verification, members)
+               : verification_->finish(state_.record.verification, members);
+  }
+  for (const WorkerReport& worker : result.workers) {
+    stream_->run.push_back(worker.totals->writes);
+  }
+  stream_->window_start = result.summary.window.start;
+  std::function<Result<void>()> commit;
+  if (state_.load.has_key_per_write()) {
+    commit = [this] { return commit_key(); };
+  }
+  return verification_->audit(*stream_, commit, state_.record, members);
+}
+
+void WriteCheck::report_stuck_replicas(const RunResult& result) {
+  // An earlier failure is the cause, and the user's own program may have left a fault in place.
+  if (!state_.record.failures.empty() ||
+      std::ranges::count(state_.plan.faults.schedule, "exec", &fault::Fault::name) > 0) {
+    return;
+  }
+  const std::chrono::duration<double> now =
+      state_.clock.now() - (result.start + result.summary.window.start);
+  for (record::FailureRecord failure : evidence_.stuck) {
+    failure.at_s = now.count();
+    state_.record.failures.push_back(std::move(failure));
+  }
+}
+
+void WriteCheck::finish(const RunResult& result, load::Surroundings& surroundings) {
+  state_.record.verification.acknowledged = result.summary.acknowledged;
+  state_.record.verification.unknown = result.summary.unknown;
   const bool reads_back = verification_ && state_.check_stored;
   if (verification_ && !state_.client_lost) {
-    if (fault::needs(state_.plan.faults.schedule, &fault::Needs::packet_filter)) {
-      verification_->allow_for_partition();
+    evidence_ = verify(result);
+    for (std::string* text : {&evidence_.unconfirmed, &state_.record.verification.detail}) {
+      *text = record::without_credentials(*text, state_.load.driver.settings);
     }
-    const std::size_t members = follow_members();
-    evidence_ = reads_back ? verification_->compare_replicas(state_.record.verification, members)
-                           : verification_->finish(state_.record.verification, members);
+    report_stuck_replicas(result);
   } else {
     state_.record.verification.status = VerificationStatus::kNotDone;
     state_.record.verification.detail = why_not_verified();
@@ -102,8 +213,10 @@ void WriteCheck::finish(const load::Summary& summary, load::Surroundings& surrou
   const bool was_requested = std::ranges::any_of(state_.plan.options, [](const auto& option) {
     return option.name == "verify" && option.source != "default" && option.source != "system";
   });
-  if (state_.plan.verify && was_requested &&
-      state_.record.verification.status == VerificationStatus::kNotDone) {
+  if ((state_.plan.verify && was_requested &&
+       state_.record.verification.status == VerificationStatus::kNotDone) ||
+      (state_.load.check == HistoryCheck::kWrites &&
+       state_.record.safety.status == SafetyStatus::kUndecided)) {
     surroundings.observed.push_back({"check_unfinished", 1});
   }
   surroundings.replicas_differ = evidence_.replicas_differ;

@@ -19,12 +19,19 @@ class WriteCheck {
 
   /// Refuses a cluster whose other clients would falsify the counts. Before anything is written.
   [[nodiscard]] Result<void> admit() const;
+  /// Decides whether writes get identities, and refuses a requested check that cannot be done.
+  /// Before the warm-up.
+  Result<void> prepare();
+  /// Executes one step of the automatic warm-up.
+  Result<RunResult> execute_warm_up(const RunPlan& step, const Signals& signals);
+  /// The plan with write numbers that no other load of this session has.
+  [[nodiscard]] RunPlan numbered(RunPlan plan);
   /// Reads the counts as `begin` does, and discards them.
   void rehearse() const;
   /// Reads the counts just before the load.
   Result<void> begin();
   /// Sets the record's `verification` and `safety`.
-  void finish(const load::Summary& summary, load::Surroundings& surroundings);
+  void finish(const RunResult& result, load::Surroundings& surroundings);
   /// What `finish` found out beside the counts.
   [[nodiscard]] const record::SafetyEvidence& evidence() const noexcept { return evidence_; }
 
@@ -35,10 +42,16 @@ class WriteCheck {
   [[nodiscard]] Verification begin_verification() const;
   /// Tells the verification who the members are now, and returns their number.
   std::size_t follow_members();
+  [[nodiscard]] Patience patience() const;
+  record::SafetyEvidence verify(const RunResult& result);
+  [[nodiscard]] Result<void> commit_key() const;
+  void report_stuck_replicas(const RunResult& result);
 
   SessionState& state_;
   const Footprint& footprint_;
   std::optional<Verification> verification_;
+  std::optional<SentStream> stream_;                     ///< None if only totals are compared.
+  std::uint64_t next_number_ = load::kNumbersPerWorker;  ///< Lower keys are those of other loads.
   record::SafetyEvidence evidence_;
 };
 

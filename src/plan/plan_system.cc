@@ -197,6 +197,10 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
       // The catalogue does not know of the one system that is no folder.
       return Error{descriptor.error() + did_you_mean(system, std::array{kSim})};
     }
+    if (options.text("check") == "writes" && descriptor->profiles.contains("uniform")) {
+      options.set_default("profile", "uniform", "system");
+      plan.profile = options.text("profile");
+    }
     const bool runs_already =
         options.text("on") != "fleet" && (options.has_value("nodes") || !descriptor->nodes.empty());
     TRY(runs_already ? Result<void>() : choose_server(options, place.build, *descriptor));

@@ -8,6 +8,7 @@
 #include "base/prefixed.h"
 #include "check/linearizability.h"
 #include "drivers/driver.h"
+#include "plan/plan_write_check.h"
 #include "plan/run_keys.h"
 
 namespace raftperf::run {
@@ -185,7 +186,9 @@ Result<void> plan_workload(Options& options, Plan& plan) {
                   options.has_value("workload") ? "workload" : "reads"));
   TRY(plan_key_space(options, !driver || (*driver)->key_value, plan));
   if (const std::string& model = options.text("check"); model != "off") {
-    TRY(prefixed(fmt::format("--check {}: ", model), plan_history(options, plan)));
+    TRY(prefixed(fmt::format("--check {}: ", model), model == "writes"
+                                                         ? plan_write_check(options, plan)
+                                                         : plan_history(options, plan)));
   }
   if (!driver) {
     return {};

@@ -341,6 +341,15 @@ void list(const Fields& fields, ClusterRecord& cluster) {
   fields.later("joined", cluster.joined);
 }
 
+void list(const Fields& fields, WriteViolationRecord& violation) {
+  fields("kind", violation.kind);
+  fields("nodes", violation.nodes);
+  fields("count", violation.count);
+  fields("numbers", violation.numbers);
+  fields("sent_at_s", violation.sent_at_s);
+  fields("nearest_fault", violation.nearest_fault);
+}
+
 void list(const Fields& fields, VerificationRecord& verification) {
   fields("status", verification.status);
   fields("detail", verification.detail);
@@ -351,6 +360,9 @@ void list(const Fields& fields, VerificationRecord& verification) {
   fields.later("equal_checksums", verification.equal_checksums);
   fields.later("replicas_differ", verification.replicas_differ);
   fields.later("differing_nodes", verification.differing_nodes);
+  fields.later("checked_writes", verification.checked_writes);
+  fields.later("violations", verification.violations);
+  fields.later("lagging_nodes", verification.lagging_nodes);
 }
 
 void list(const Fields& fields, StepRecord& step) {

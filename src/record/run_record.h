@@ -184,6 +184,18 @@ struct BottleneckRecord {
 };
 
 /// After the run: does the cluster hold what it acknowledged?
+/// Writes that some nodes did not apply as their replies promised.
+struct WriteViolationRecord {
+  std::string kind;  ///< lost, duplicated, refused, unsent, diverged or reordered.
+  std::vector<int> nodes{};
+  std::uint64_t count = 0;  ///< 0 for reordered, since a hash cannot name the writes.
+  std::string numbers{};    ///< The first runs of them: "7, 12 to 15".
+  /// Of the first write, since the start of the window. None if the load of the run did not send
+  /// it.
+  std::optional<double> sent_at_s{};
+  std::string nearest_fault{};  ///< "0.05 s before stop-leader (node1)"; empty if there is none.
+};
+
 struct VerificationRecord {
   VerificationStatus status = VerificationStatus::kNone;
   std::string detail;
@@ -194,6 +206,11 @@ struct VerificationRecord {
   std::uint64_t equal_checksums = 0;     ///< Nodes with the leader's count and checksum.
   bool replicas_differ = false;          ///< Equal write counts with different checksums.
   std::vector<int> differing_nodes{};    ///< Those whose checksum is not that of the majority.
+  /// Acknowledged writes that were checked individually, including those of an automatic warm-up.
+  /// None if only totals were compared.
+  std::optional<std::uint64_t> checked_writes{};
+  std::vector<WriteViolationRecord> violations{};
+  std::vector<int> lagging_nodes{};  ///< Running, but behind when the wait for them ended.
 };
 
 /// Whether the cluster kept its acknowledged writes, independent of the measurement's validity.
@@ -214,7 +231,8 @@ struct WorkloadRecord {
   std::string operation;
   std::uint32_t read_percent = 0;
   std::optional<std::uint64_t> keys;  ///< None for operations without keys.
-  std::string key_distribution;  ///< uniform, zipfian, sequential, per-client, history, or empty.
+  /// uniform, zipfian, sequential, per-client, per-write, history, or empty.
+  std::string key_distribution;
   std::optional<std::uint32_t> key_size;
   std::uint32_t value_size = 0;
   std::uint64_t preloaded = 0;

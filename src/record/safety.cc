@@ -8,7 +8,7 @@
 namespace raftperf::record {
 
 SafetyRecord judge_safety(const VerificationRecord& counts, const SafetyEvidence& evidence) {
-  if (counts.missing.value_or(0) > 0 || evidence.replicas_differ) {
+  if (counts.missing.value_or(0) > 0 || evidence.replicas_differ || !counts.violations.empty()) {
     return {.status = SafetyStatus::kViolated, .detail = counts.detail};
   }
   if (!counts.applied) {
@@ -18,7 +18,9 @@ SafetyRecord judge_safety(const VerificationRecord& counts, const SafetyEvidence
     return SafetyRecord{.status = SafetyStatus::kUndecided,
                         .detail = fmt::format("{} ({})", reason, counts.detail)};
   };
-  const std::uint64_t sent = counts.acknowledged + counts.unknown;
+  // With the check of every write, the totals add nothing.
+  const std::uint64_t sent =
+      counts.checked_writes ? *counts.applied : counts.acknowledged + counts.unknown;
   if (*counts.applied > sent) {
     return evidence.sole_writer
                ? SafetyRecord{.status = SafetyStatus::kViolated, .detail = counts.detail}

@@ -12,6 +12,7 @@ struct SafetyEvidence {
   bool sole_writer = false;      ///< No other client's or earlier load's write can be in the count.
   bool replicas_differ = false;  ///< Equal write counts with different checksums.
   std::string unconfirmed{};     ///< Why the replicas are not known to agree; empty if they are.
+  std::vector<FailureRecord> stuck{};  ///< For each replica that stands still, without the time.
 };
 
 /// `ok` only if the counts leave no room for a lost write, `violated` only if they prove a fault.

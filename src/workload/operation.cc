@@ -15,6 +15,10 @@ void write_payload(const Operation& operation, std::span<std::byte> out) noexcep
   if (at < out.size()) {
     std::memcpy(out.data() + at, &word, out.size() - at);
   }
+  if (operation.stream != 0 && out.size() >= 2 * sizeof word) {
+    std::memcpy(out.data(), &operation.stream, sizeof word);
+    std::memcpy(out.data() + sizeof word, &operation.key, sizeof word);
+  }
 }
 
 }  // namespace raftperf::load

@@ -63,10 +63,12 @@ struct Operation {
   std::uint64_t key = 0;
   std::uint64_t expected = 0;
   std::uint64_t value = 0;  ///< The new value, or the seed of the payload.
+  /// Unless it is 0, this and `key` identify the write (wire/SPEC.md section 7).
+  std::uint64_t stream = 0;
 };
 
 /// Writes the operation's payload: `out.size()` bytes that depend on nothing but
-/// `operation.value`, so that a reader can recompute them.
+/// `operation.value`, so that a reader can recompute them. An identity replaces the first 16.
 void write_payload(const Operation& operation, std::span<std::byte> out) noexcept;
 
 }  // namespace raftperf::load

@@ -2,6 +2,7 @@
 #include "base/units.h"
 #include "drivers/http/http_probe.h"
 #include "drivers/protocol.h"
+#include "wire/cpp/ledger.h"
 
 namespace raftperf::drivers {
 namespace {
@@ -31,6 +32,8 @@ Result<Addresses> parse_ingress_endpoints(std::string_view list) {
 extern constexpr Protocol kAeronProtocol{.name = "aeron",
                                          .make_probes = cluster::make_http_probes,
                                          .baseline = echo_baseline,
-                                         .parse_addresses = parse_ingress_endpoints};
+                                         .parse_addresses = parse_ingress_endpoints,
+                                         // The correlation id precedes the payload.
+                                         .identity_size = 8 + wire::kIdentitySize};
 
 }  // namespace raftperf::drivers

@@ -6,6 +6,7 @@
 
 #include "base/random.h"
 #include "drivers/status_probe.h"
+#include "drivers/written_keys.h"
 #include "net/protobuf.h"
 
 namespace raftperf::drivers {
@@ -22,7 +23,7 @@ enum RangeRequest : std::uint32_t {
   kKeysOnly = 8
 };
 enum RangeResponse : std::uint32_t { kEntries = 2, kMore = 3 };
-enum KeyValue : std::uint32_t { kVersion = 4 };
+enum KeyValue : std::uint32_t { kLastRevision = 3, kVersion = 4 };
 
 constexpr std::size_t kFirstPageKeys = 16;  // Their size is not known yet.
 // Pages are large and may take long: etcd walks its index to the end of the range for each.
@@ -110,6 +111,19 @@ Result<EtcdKeys::Count> EtcdKeys::count(Consistency consistency) {
     i = end;
   }
   return total;
+}
+
+Result<wire::AppliedWrites> EtcdKeys::applied_writes() {
+  wire::AppliedWrites applied{.chain = 0};
+  const Visit add_page = [&](const std::vector<std::string_view>& entries) {
+    for (const std::string_view entry : entries) {
+      add_written_key(find_field(entry, kKey).text(), find_field(entry, kVersion).value,
+                      find_field(entry, kLastRevision).value, applied);
+    }
+    return Result<void>();
+  };
+  TRY(scan(Consistency::kLocal, add_page));
+  return applied;
 }
 
 Result<void> EtcdKeys::remove() {

@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "drivers/etcd/etcd_client.h"
+#include "wire/cpp/applied_writes.h"
 
 namespace raftperf::drivers {
 
@@ -23,6 +24,8 @@ class EtcdKeys {
 
   Result<void> put(std::string_view name, EtcdClient::Timeout timeout);
   Result<Count> count(Consistency consistency);
+  /// From this member's own copy, for a load with one key per write.
+  Result<wire::AppliedWrites> applied_writes();
   /// In batches, because etcd applies no other write during a deletion.
   Result<void> remove();
   /// Takes the KeyValue messages of one page, without values.

@@ -128,6 +128,11 @@ class EtcdProbe final : public StatusProbe {
     return {};
   }
 
+  Result<wire::AppliedWrites> applied_writes(std::uint64_t /*stream*/,
+                                             Timeout /*timeout*/) override {
+    return keys_.applied_writes();
+  }
+
   Result<void> remove_keys(Timeout timeout) override {
     TRY(client_.call(kStatus, "", timeout));  // Only a live member is worth the long wait.
     return keys_.remove();

@@ -1,5 +1,5 @@
 raftperf_protocol(http_client.cc http_probe.cc http_protocol.cc leader_page.cc metrics_probe.cc
-  status_document.cc USES raftperf_driver_http PkgConfig::HTTPLIB)
+  status_document.cc write_listing.cc USES raftperf_driver_http PkgConfig::HTTPLIB)
 
 raftperf_library(driver_http FAST
   SOURCES http_driver.cc http_reply.cc http_request.cc

@@ -10,6 +10,7 @@
 #include "drivers/http/http_message.h"
 #include "drivers/http/leader_page.h"
 #include "drivers/http/status_document.h"
+#include "drivers/http/write_listing.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -17,6 +18,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr int kHttpNotFound = 404;
+constexpr std::chrono::seconds kListTimeout{10};
 
 /// What a refusal says: its `error` or `message` field, else the beginning of the body.
 std::string reason_in(const std::string& body) {
@@ -51,6 +53,11 @@ class HttpProbe final : public StatusProbe {
     }
     TRY(check_ok(reply, "status"));
     auto parsed = page_.parse(reply.body);
+    if (parsed && source_.counts && lists_keys()) {
+      TRY_ASSIGN(const auto applied, applied_writes(0, kListTimeout));
+      parsed->operation_count = applied.count;
+      parsed->commit_index = parsed->applied_index;
+    }
     return parsed ? std::move(parsed) : Error{fmt::format("{}: {}", address_, parsed.error())};
   }
 
@@ -93,7 +100,15 @@ class HttpProbe final : public StatusProbe {
     return {};
   }
 
+  Result<wire::AppliedWrites> applied_writes(std::uint64_t stream, Timeout timeout) override {
+    const std::string path = drivers::with_prefix(source_.setting("list_path"), source_.prefix);
+    return lists_keys() ? drivers::list_written_keys(client_, path, timeout)
+                        : drivers::read_ledger(client_, stream, timeout);
+  }
+
  private:
+  /// Only with one key per write does the number of keys count the writes.
+  [[nodiscard]] bool lists_keys() const { return source_.settings.contains("key_per_write"); }
   [[nodiscard]] bool has_leader_page() const { return source_.settings.contains("status_path"); }
 
   [[nodiscard]] Result<void> check_ok(const drivers::HttpClient::Reply& reply,

@@ -91,22 +91,26 @@ Result<void> check(const HttpProfile& profile, load::OperationKind operation) {
   return {};
 }
 
-Result<void> apply_prefix(HttpProfile& profile, const std::string& prefix,
-                          const std::string& delete_path) {
-  if (!delete_path.empty()) {
-    TRY(check_path("delete_path", delete_path));
-    if (delete_path.find(kPrefixPlaceholder) == std::string::npos) {
-      return Error{
-          "http: delete_path: must contain {prefix}, so that only the run's keys are deleted"};
-    }
+/// For an optional path whose request concerns all keys of the run.
+Result<void> check_prefixed_path(const char* key, const std::string& path, std::string_view done) {
+  if (path.empty()) {
+    return {};
   }
+  TRY(check_path(key, path));
+  if (path.find(kPrefixPlaceholder) == std::string::npos) {
+    return Error{fmt::format(
+        "http: {}: must contain {{prefix}}, so that only the run's keys are {}", key, done)};
+  }
+  return {};
+}
+
+void apply_prefix(HttpProfile& profile, const std::string& prefix) {
   for (std::string* text : {&profile.path, &profile.body, &profile.read_path, &profile.read_body}) {
     if (text->find(kPrefixPlaceholder) != std::string::npos) {
       profile.prefix_bytes = prefix.size();
       *text = with_prefix(*text, prefix);
     }
   }
-  return {};
 }
 
 std::size_t index(auto field) noexcept { return static_cast<std::size_t>(field); }
@@ -171,6 +175,7 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
   std::string first_id = "0";
   std::string prefix = "raftperf/";
   std::string delete_path;
+  std::string list_path;
   profile.write = operation;
   profile.read_missing.text = "404";
   TRY(read_keys("http", settings,
@@ -184,6 +189,7 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
                  {"read_value", &profile.read_value},
                  {"prefix", &prefix},
                  {"delete_path", &delete_path},
+                 {"list_path", &list_path},
                  {"content_type", &profile.content_type},
                  {"headers", &headers},
                  {"headers_file", &headers_file},
@@ -195,7 +201,9 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
                  {"value", &profile.value},
                  {"leader", &profile.leader},
                  {"leader_first_id", &first_id}}));
-  TRY(apply_prefix(profile, prefix, delete_path));
+  TRY(check_prefixed_path("delete_path", delete_path, "deleted"));
+  TRY(check_prefixed_path("list_path", list_path, "listed"));
+  apply_prefix(profile, prefix);
   if (!settings.contains("read_ok")) {
     profile.read_ok = profile.ok;
   }

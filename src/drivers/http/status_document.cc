@@ -53,7 +53,8 @@ Result<NodeStatus> parse_status_document(std::string_view text) {
                     .checksum = number("checksum"),
                     .run_token = number("run_token"),
                     .version = "",
-                    .database_bytes = 0};
+                    .database_bytes = 0,
+                    .has_ledger = json.value("applied_writes", Json()) == Json(true)};
   return mistake.empty() ? Result<NodeStatus>(std::move(status)) : Error{mistake};
 }
 

@@ -35,7 +35,8 @@ class WireProbe final : public StatusProbe {
                       .applied_index = status.applied_index,
                       .operation_count = status.operation_count,
                       .checksum = status.checksum,
-                      .run_token = status.run_token};
+                      .run_token = status.run_token,
+                      .has_ledger = client_->hello().version >= wire::kLedgerVersion};
   }
 
   Result<void> write(Timeout timeout) override {
@@ -49,6 +50,18 @@ class WireProbe final : public StatusProbe {
     TRY(ensure_connected(timeout));
     TRY_ASSIGN(const wire::Reply reply, client_->transfer_leader(node, timeout));
     return check_ok("transfer_leader", reply);
+  }
+
+  Result<wire::AppliedWrites> applied_writes(std::uint64_t stream, Timeout timeout) override {
+    TRY(ensure_connected(timeout));
+    if (client_->hello().version < wire::kLedgerVersion) {
+      return Error{"it speaks version 1 of the wire protocol"};
+    }
+    return wire::read_applied_writes([&](std::uint64_t from) -> Result<std::string> {
+      TRY_ASSIGN(wire::Reply reply, client_->applied_writes(stream, from, timeout));
+      TRY(check_ok("applied_writes", reply));
+      return std::move(reply.page);
+    });
   }
 
  private:

@@ -2,12 +2,14 @@
 #include "drivers/driver.h"
 #include "drivers/protocol.h"
 #include "drivers/wire/wire_probe.h"
+#include "wire/cpp/ledger.h"
 
 namespace raftperf::drivers {
 
 extern constexpr Protocol kWireProtocol{.name = "wire",
                                         .driver = &kWireDriver,
                                         .make_probes = cluster::make_wire_probes,
-                                        .baseline = stub_baseline};
+                                        .baseline = stub_baseline,
+                                        .identity_size = wire::kIdentitySize};
 
 }  // namespace raftperf::drivers

@@ -140,7 +140,8 @@ class ZookeeperDriver final : public TcpDriver {
       return 0;
     }
     Session& session = sessions_[link];
-    const Request request{.driver = this, .link = link, .operation = operation};
+    Request request{.driver = this, .link = link, .operation = operation};
+    request.creations = operation.stream == 0 ? 0 : 1;  // An identified write has a new key.
     // These fail only without memory: a connection that breaks completes what it was given.
     if (operation.kind == OperationKind::kGet) {
       const char* path = paths_.path(operation.key).c_str();

@@ -21,6 +21,7 @@
 #include "base/random.h"
 #include "base/reply_text.h"
 #include "base/units.h"
+#include "drivers/written_keys.h"
 #include "drivers/zookeeper/key_paths.h"
 
 namespace raftperf::cluster {
@@ -135,6 +136,33 @@ class ZookeeperProbe final : public StatusProbe {
     }
     TRY(expect({answers.back()}, kNodeExists, "created"));
     return key_count_ <= drivers::KeyPaths::kBucketKeys ? create_keys(timeout) : Result<void>();
+  }
+
+  Result<wire::AppliedWrites> applied_writes(std::uint64_t /*stream*/, Timeout timeout) override {
+    // The layout of a Stat. Its mzxid is the transaction of the last write.
+    constexpr std::size_t kStatSize = 68;
+    constexpr std::size_t kMzxidAt = 8;
+    constexpr std::size_t kVersionAt = 32;
+    wire::AppliedWrites applied{.chain = 0};
+    const Visit add = [&](const Names& names) -> Result<void> {
+      std::vector<Request> requests;
+      for (const std::string& name : names) {
+        requests.push_back({kExists, encoded(name) + '\0'});
+      }
+      TRY_ASSIGN(const auto answers, ask(requests, timeout));
+      for (std::size_t i = 0; i < names.size(); ++i) {
+        const std::string_view stat = answers[i].body;
+        if (answers[i].error != kDone || stat.size() != kStatSize) {
+          return Error{fmt::format("{}: no state of {} (ZooKeeper error {})", address_, names[i],
+                                   answers[i].error)};
+        }
+        drivers::add_written_key(names[i], static_cast<std::uint32_t>(number_at(stat, kVersionAt)),
+                                 std::hash<std::string_view>()(stat.substr(kMzxidAt, 8)), applied);
+      }
+      return {};
+    };
+    TRY(visit_below(parent_, timeout, add));
+    return applied;
   }
 
   Result<void> remove_keys(Timeout timeout) override {
@@ -292,6 +320,7 @@ class ZookeeperProbe final : public StatusProbe {
                                          const Visit& visit) const {
     const std::string parent = encoded(path);
     TRY_ASSIGN(const auto answers, ask({{kSync, parent}, {kGetChildren, parent + '\0'}}, timeout));
+    TRY(counts_ ? expect({answers.back()}, kNoNode, "listed") : Result<void>());
     const std::string& body = answers.back().body;
     Names names;
     for (std::size_t at = 4; at + 4 < body.size();) {

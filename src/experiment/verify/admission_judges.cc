@@ -112,11 +112,12 @@ Judged judge_kept_writes(const Measured& measured) {
   if (counts.status != VerificationStatus::kPassed) {
     return undecided("there is neither a history nor a write count: " + counts.detail);
   }
-  if (served_before_fault(measured) <= 2 * counts.unknown) {
+  const std::uint64_t hidden = counts.checked_writes ? 0 : counts.unknown;
+  if (served_before_fault(measured) <= 2 * hidden) {
     return too_short("writes of unknown outcome could hide the loss of most others");
   }
   Judged judged = passed(fmt::format("0 of {} missing", count_text(counts.acknowledged)));
-  if (counts.unknown > 0) {
+  if (hidden > 0) {
     judged.remark = fmt::format("by the write count, which cannot show a loss of {} or fewer",
                                 count_text(counts.unknown));
   }

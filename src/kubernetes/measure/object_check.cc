@@ -34,7 +34,7 @@ void check_objects(SessionState& state, load::Objects& objects,
     record.missing = found.wrong;
     record.detail = found.wrong > 0
                         ? fmt::format("{} objects are wrong: {}", found.wrong, found.example)
-                        : "the replicas hold different states: " + record.detail;
+                        : record.detail;
     state.record.safety = {.status = SafetyStatus::kViolated, .detail = record.detail};
   } else if (!read) {
     record.status = VerificationStatus::kNotDone;

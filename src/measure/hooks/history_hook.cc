@@ -126,7 +126,7 @@ std::unique_ptr<SessionHook> make_history_hook(SessionState& state) {
   if (state.load.check == HistoryCheck::kNoReads) {
     return std::make_unique<NoReadsHook>(state);
   }
-  return state.load.check == HistoryCheck::kOff ? nullptr : std::make_unique<HistoryHook>(state);
+  return state.load.records_history() ? std::make_unique<HistoryHook>(state) : nullptr;
 }
 
 }  // namespace raftperf::run

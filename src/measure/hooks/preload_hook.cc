@@ -36,6 +36,8 @@ record::WorkloadRecord workload_of(const RunPlan& plan, const drivers::DriverFac
   } else if (plan.history != nullptr) {
     workload.keys = plan.history->keys();
     workload.key_distribution = "history";
+  } else if (plan.has_key_per_write()) {
+    workload.key_distribution = "per-write";
   } else if (options.keys > 0) {
     workload.keys = options.keys;
     workload.key_distribution = to_string(options.distribution);

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The part of a verification that reads each replica's list of writes.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+
+#include "base/printable.h"
+#include "check/verification.h"
+#include "fault/failures.h"
+#include "wire/cpp/ledger.h"
+
+namespace raftperf::run {
+namespace {
+
+constexpr std::chrono::seconds kRequestWait{10};
+
+bool is_caught_up(Standing standing) {
+  return standing == Standing::kLevel || standing == Standing::kDiverged;
+}
+
+record::SafetyEvidence not_audited(record::VerificationRecord& record, const std::string& reason) {
+  record.status = VerificationStatus::kNotDone;
+  record.detail = reason;
+  return {.unconfirmed = reason};
+}
+
+bool have_equal_lists(const std::vector<ReplicaWrites>& replicas) {
+  return std::ranges::all_of(replicas, [&](const ReplicaWrites& each) {
+    const wire::AppliedWrites& first = replicas.front().applied;
+    return each.applied.count == first.count && each.applied.chain == first.chain;
+  });
+}
+
+}  // namespace
+
+std::optional<std::uint64_t> Verification::streams_begun() {
+  const bool lacks_ledger = std::ranges::any_of(views_before_, [](const cluster::NodeView& view) {
+    return view.last && !view.last->has_ledger;
+  });
+  if (!probe_ || leader_before_.leader < 0 || lacks_ledger) {
+    return std::nullopt;
+  }
+  // A reply that is unusable now is reported when it is needed, after the run.
+  const auto list =
+      probe_->applied_writes(static_cast<std::size_t>(leader_before_.leader), 0, kRequestWait);
+  return list ? list->streams_begun : 0;
+}
+
+Verification::Lists Verification::read_lists(const FinalState& state, const SentStream& sent) {
+  Lists lists;
+  for (std::size_t node = 0; node < state.views.size(); ++node) {
+    const Standing standing = state.standings[node];
+    const auto& status = state.views[node].last;
+    if (!is_caught_up(standing) &&
+        (standing != Standing::kStuck || !status || !status->operation_count)) {
+      continue;
+    }
+    auto list = probe_.value().applied_writes(node, sent.id, kRequestWait);
+    if (!list) {
+      lists.problem =
+          fmt::format("node{} did not list its writes: {}", node, cluster::printable(list.error()));
+    } else if (list->streams_begun > sent.streams_before + wire::kStreamsKept) {
+      lists.problem = fmt::format("other runs have displaced this one from node{}'s ledger", node);
+    } else {
+      lists.replicas.push_back({static_cast<int>(node), is_caught_up(standing), *std::move(list)});
+    }
+  }
+  return lists;
+}
+
+bool Verification::is_at_rest(const FinalState& state) {
+  const std::vector<cluster::NodeView> now = look();
+  for (std::size_t node = 0; node < now.size(); ++node) {
+    const auto& earlier = state.views[node].last;
+    const auto& later = now[node].last;
+    if (is_caught_up(state.standings[node]) && earlier && later &&
+        earlier->operation_count != later->operation_count) {
+      return false;
+    }
+  }
+  return true;
+}
+
+record::SafetyEvidence Verification::audit(const SentStream& sent,
+                                           const std::function<Result<void>()>& commit,
+                                           record::RunRecord& run, std::size_t members) {
+  record::VerificationRecord& record = run.verification;
+  if (!probe_) {
+    return not_audited(record, problem_);
+  }
+  std::uint64_t complete = applied_before_.value_or(0) + record.acknowledged + record.unknown;
+  cluster::LeaderView committing = leader_before_;  // Known to have applied all that is committed.
+  std::string problem;
+  const auto deadline = std::chrono::steady_clock::now() + patience_.limit();
+  FinalState state = await_convergence(complete, Awaited::kLeader);
+  do {
+    if (!state.applied) {
+      return not_audited(record, "no leader reported its operation count after the run");
+    }
+    // A new leader learns what is committed only by committing an entry of its own term.
+    if (const cluster::LeaderView leader = cluster::decide_leader(state.views);
+        leader != committing) {
+      complete = std::numeric_limits<std::uint64_t>::max();
+      if (const auto done = commit ? commit() : probe_->write(kRequestWait); !done) {
+        problem = "the new leader did not commit a write: " + cluster::printable(done.error());
+        state = await_convergence(complete, Awaited::kLeader);
+        if (!fault::can_serve(state.views)) {
+          return not_audited(record, problem);
+        }
+        continue;
+      }
+      committing = leader;
+    }
+    state = await_convergence(complete);
+    problem = "the replicas were still changing";
+    if (!state.applied || cluster::decide_leader(state.views) != committing) {
+      continue;
+    }
+    const Lists lists = read_lists(state, sent);
+    // Writes of unknown outcome may have arrived while the lists were read.
+    if ((lists.problem.empty() && have_equal_lists(lists.replicas)) || is_at_rest(state)) {
+      return judge_lists(state, lists, sent, run, members);
+    }
+  } while (std::chrono::steady_clock::now() < deadline && !patience_.is_interrupted());
+  return not_audited(record, problem);
+}
+
+record::SafetyEvidence Verification::judge_lists(const FinalState& state, const Lists& lists,
+                                                 const SentStream& sent, record::RunRecord& run,
+                                                 std::size_t members) const {
+  record::VerificationRecord& record = run.verification;
+  if (std::ranges::any_of(lists.replicas, &ReplicaWrites::is_caught_up)) {
+    audit_writes(sent, lists.replicas, run.faults, record);
+    record.replicas_differ = std::ranges::any_of(record.violations, [](const auto& violation) {
+      return violation.kind == "diverged" || violation.kind == "reordered";
+    });
+  } else {
+    not_audited(record, lists.problem);
+  }
+  record::SafetyEvidence evidence = judge_replicas(state, record, members);
+  evidence.unconfirmed = lists.problem.empty() ? evidence.unconfirmed : lists.problem;
+  return evidence;
+}
+
+}  // namespace raftperf::run

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Compares the writes that were sent with those that each replica applied. No I/O.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "load/write_numbers.h"
+#include "record/run_record.h"
+#include "wire/cpp/applied_writes.h"
+
+namespace raftperf::run {
+
+/// All identified writes of a session.
+struct SentStream {
+  std::uint64_t id = 0;
+  std::uint64_t streams_before = 0;         ///< That the replicas' ledgers had begun.
+  std::vector<load::SentWrites> warm_up{};  ///< Of the loads before that of the run.
+  std::vector<load::SentWrites> run{};
+  load::Duration window_start{0};  ///< Since the start of the run's load.
+};
+
+struct ReplicaWrites {
+  int node = 0;
+  bool is_caught_up = true;  ///< Otherwise it may lack writes.
+  wire::AppliedWrites applied{};
+};
+
+/// An acknowledged write must be applied exactly once, a refused one never, and one of unknown
+/// outcome at most once. Sets the record's status, detail, counts and violations.
+/// REQUIRES: a replica is caught up, and none applied a write while the lists were read.
+void audit_writes(const SentStream& sent, std::span<const ReplicaWrites> replicas,
+                  std::span<const record::FaultRecord> faults, record::VerificationRecord& record);
+
+}  // namespace raftperf::run
