@@ -103,7 +103,8 @@ TEST_P(NoisyDuels, OfEqualSystems) {
 }
 
 TEST_P(NoisyDuels, OfSystemsThirtyPercentApart) {
-  const Outcomes found = duels(1.3, GetParam());
+  // The share that is ordered has a standard error of 2 points in 200 duels, and of 0.5 in 4,000.
+  const Outcomes found = duels(1.3, GetParam(), GetParam() <= 1 ? 20 * kDuels : kDuels);
   EXPECT_GE(found.covered, 0.85);
   // A rate meets rarer stalls only a few times, which leaves ties. docs/VALIDATION.md has their
   // share.
