@@ -308,8 +308,8 @@ Verification::FinalState Verification::await_convergence(std::uint64_t complete,
         std::ssize(state.views) - std::ranges::count(state.standings, Standing::kGone);
     const bool is_settled =
         state.applied && (state.applied == complete || state.applied == applied_by_leader(before));
-    const bool all_agree = std::ranges::count(state.standings, Standing::kLevel) == running &&
-                           differ(state.views) == state.replicas_differ;
+    state.is_converged = std::ranges::count(state.standings, Standing::kLevel) == running &&
+                         differ(state.views) == state.replicas_differ;
     // The first look finds a restarted node gone, because it uses the old connection.
     const bool is_certain = !before.empty() || running == std::ssize(state.views);
     const auto quiet = patience_.follows_partition  ? kRestWaitAfterPartition
@@ -318,7 +318,7 @@ Verification::FinalState Verification::await_convergence(std::uint64_t complete,
     const bool is_over =
         (now >= progress.last_change() + quiet && !awaits_replica(state)) ||
         now >= start + (patience_.is_interrupted() ? kRestWait : patience_.limit());
-    if ((is_settled && is_certain && (all_agree || awaited == Awaited::kLeader)) ||
+    if ((is_settled && is_certain && (state.is_converged || awaited == Awaited::kLeader)) ||
         (is_over && !before.empty())) {
       return state;
     }
@@ -335,10 +335,15 @@ Verification::FinalState Verification::await_convergence(std::uint64_t complete,
 
 Result<Verification::FinalState> Verification::final_state(std::uint64_t acknowledged,
                                                            std::uint64_t complete) {
-  FinalState state = await_convergence(complete);
-  const auto applied = applied_by_leader(state.views);
-  if (!applied || *applied >= acknowledged ||
-      cluster::decide_leader(state.views) == leader_before_) {
+  const auto is_final = [&](const FinalState& found) {
+    return !found.applied || *found.applied >= acknowledged ||
+           cluster::decide_leader(found.views) == leader_before_;
+  };
+  FinalState state = await_convergence(complete, Awaited::kLeader);
+  if (state.applied && is_final(state) && !state.is_converged) {
+    state = await_convergence(complete);
+  }
+  if (is_final(state)) {
     return state;
   }
   // A leader learns what is committed only by committing an entry of its own term. After a restart
@@ -370,7 +375,7 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
     record.detail = "the new leader did not confirm its write count: " + state.error();
     return {.unconfirmed = record.detail};
   }
-  const auto& [views, standings, applied, replicas_differ, own_writes] = *state;
+  const auto& [views, standings, applied, is_converged, replicas_differ, own_writes] = *state;
   if (!applied) {
     record.detail = "no leader reported its operation count after the run";
     return {.unconfirmed = record.detail};

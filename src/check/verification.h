@@ -73,6 +73,7 @@ class Verification {
     std::vector<cluster::NodeView> views;
     std::vector<Standing> standings;
     std::optional<std::uint64_t> applied;  ///< By the leader.
+    bool is_converged = false;             ///< Every running replica has the leader's count.
     bool replicas_differ = false;
     std::uint64_t own_writes = 0;  ///< Writes of this check that the counts include.
   };

@@ -26,6 +26,16 @@ record::SafetyEvidence not_audited(record::VerificationRecord& record, const std
   return {.unconfirmed = reason};
 }
 
+/// The lists cover only this session, so it takes the totals to miss older writes.
+void note_earlier_loss(std::uint64_t missing, record::VerificationRecord& record) {
+  if (missing > 0) {
+    record.status = VerificationStatus::kFailed;
+    record.missing = missing;
+    record.detail =
+        fmt::format("{} missing of the writes that were applied before this run", missing);
+  }
+}
+
 bool have_equal_lists(const std::vector<ReplicaWrites>& replicas) {
   return std::ranges::all_of(replicas, [&](const ReplicaWrites& each) {
     const wire::AppliedWrites& first = replicas.front().applied;
@@ -92,8 +102,9 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
   }
   std::uint64_t complete = applied_before_.value_or(0) + record.acknowledged + record.unknown;
   cluster::LeaderView committing = leader_before_;  // Known to have applied all that is committed.
+  bool has_written = false;
   std::string problem;
-  const auto deadline = std::chrono::steady_clock::now() + patience_.limit();
+  const auto deadline = std::chrono::steady_clock::now() + patience_.standstill;
   FinalState state = await_convergence(complete, Awaited::kLeader);
   do {
     if (!state.applied) {
@@ -102,6 +113,7 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
     // A new leader learns what is committed only by committing an entry of its own term.
     if (const cluster::LeaderView leader = cluster::decide_leader(state.views);
         leader != committing) {
+      has_written = true;
       complete = std::numeric_limits<std::uint64_t>::max();
       if (const auto done = commit ? commit() : probe_->write(kRequestWait); !done) {
         problem = "the new leader did not commit a write: " + cluster::printable(done.error());
@@ -112,8 +124,11 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
         continue;
       }
       committing = leader;
+      state.is_converged = false;
     }
-    state = await_convergence(complete);
+    if (!state.is_converged) {
+      state = await_convergence(complete);
+    }
     problem = "the replicas were still changing";
     if (!state.applied || cluster::decide_leader(state.views) != committing) {
       continue;
@@ -121,8 +136,16 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
     const Lists lists = read_lists(state, sent);
     // Writes of unknown outcome may have arrived while the lists were read.
     if ((lists.problem.empty() && have_equal_lists(lists.replicas)) || is_at_rest(state)) {
-      return judge_lists(state, lists, sent, run, members);
+      record::SafetyEvidence evidence = judge_lists(state, lists, sent, run, members);
+      if (applied_before_ && record.status == VerificationStatus::kPassed) {
+        const std::uint64_t expected = *applied_before_ + record.applied.value_or(0);
+        evidence.unidentified =
+            has_written ? 0 : *state.applied - std::min(*state.applied, expected);
+        note_earlier_loss(expected - std::min(*state.applied, expected), record);
+      }
+      return evidence;
     }
+    state.is_converged = false;
   } while (std::chrono::steady_clock::now() < deadline && !patience_.is_interrupted());
   return not_audited(record, problem);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+#include "cli/random_front_end.h"
 #include "cli/sweep_front_end.h"
 #include "experiment/chaos.h"
 
@@ -14,10 +15,13 @@ class ChaosCommand final : public Command {
     front_.add_to(arguments());
     arguments().add_option("system", systems_, "system names or description files").required();
     arguments().add_flag("--partitions", partitions_, "run the published partial partitions");
+    arguments().add_flag("--random", random_, "search for bugs with rounds of random faults");
+    arguments().add_option("--within", within_, "time for --random [5m]").type_name("TIME");
     arguments().add_examples(
         {"raftperf chaos libraft etcd           # at most 5 minutes each",
          "raftperf chaos libraft --dry-run      # which faults, and for how long?",
          "raftperf chaos libraft --rate 30%     # at that share of its throughput",
+         "raftperf chaos libraft --random       # can it be made to lose data?",
          "raftperf chaos etcd --partitions      # stable, recovers or stays down?",
          "raftperf chaos etcd --fault isolate-leader@2s+4s"});
   }
@@ -28,6 +32,18 @@ class ChaosCommand final : public Command {
                prefixed("--rate ", read_share(options.take_percentage("rate"), 1)));
     TRY(read_given_target(options));
     const Place planning = front_.for_planning(place);
+    if (random_ && (systems_.size() > 1 || partitions_ || share)) {
+      return Error{
+          "--random: it takes one system, and neither --partitions nor a rate in per cent"};
+    }
+    if (random_) {
+      return execute_random_chaos({systems_.front(), within_.empty() ? "5m" : within_,
+                                   front_.output(), front_.is_verbose()},
+                                  options, planning);
+    }
+    if (!within_.empty()) {
+      return Error{"--within: it applies only to --random"};
+    }
     const std::string name = partitions_ ? "partitions" : "chaos";
     TRY_ASSIGN(auto plan, share ? experiment::plan_throughputs(systems_, options, planning, name)
                                 : experiment::plan_chaos(systems_, options, planning, name));
@@ -47,6 +63,8 @@ class ChaosCommand final : public Command {
   SweepFrontEnd front_;
   std::vector<std::string> systems_;
   bool partitions_ = false;
+  bool random_ = false;
+  std::string within_;
 };
 
 }  // namespace

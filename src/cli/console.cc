@@ -41,7 +41,7 @@ run::SessionCallbacks Console::run_started(const run::Plan& plan) {
       progress_.notice(text);
     }
   };
-  if (shows_ == Shows::kEverySecond) {
+  if (shows_ == Shows::kEverySecond || shows_ == Shows::kNothing) {
     callbacks.notice = cluster::kNobody;  // They would repeat for every run.
   } else if (shows_ == Shows::kLongSteps) {
     const std::string nodes = net::to_string(plan.load.driver.nodes);

@@ -19,7 +19,7 @@ namespace raftperf::cli {
 class Console final : public experiment::Listener {
  public:
   /// What is printed during a run, beside the live line on a terminal.
-  enum class Shows : std::uint8_t { kProblems, kLongSteps, kEverySecond };
+  enum class Shows : std::uint8_t { kNothing, kProblems, kLongSteps, kEverySecond };
 
   /// `place` is borrowed. With `lists_steps`, every step keeps a line of its own.
   Console(const Place& place, Output output, Shows shows, bool lists_steps = false);
@@ -29,6 +29,8 @@ class Console final : public experiment::Listener {
   /// The context for real measurements. From now on Ctrl-C ends the experiment, not the process.
   const experiment::Context& start();
 
+  /// Shows what is being done now.
+  void step(const std::string& stage, const std::string& text);
   /// Takes the live line away, before the result is printed.
   void finish() { progress_.print(stream_, ""); }
 
@@ -46,8 +48,6 @@ class Console final : public experiment::Listener {
   void point_ended(const record::RunRecord& record) override;
 
  private:
-  void step(const std::string& stage, const std::string& text);
-
   std::FILE* stream_;
   Shows shows_;
   bool lists_steps_;

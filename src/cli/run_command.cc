@@ -11,6 +11,7 @@
 
 #include "base/json_text.h"
 #include "base/numbers.h"
+#include "base/toml_reader.h"
 #include "cli/progress_line.h"
 #include "kubernetes/plan/plan_model.h"
 #include "measure/measurer.h"
@@ -60,11 +61,9 @@ class RunCommand final : public Command {
  public:
   explicit RunCommand(const Arguments& root)
       : Command(root, "run", "Measure one system once, and validate the measurement") {
+    arguments().add_option("system", system_, "system name, description file, or sim (simulated)");
     arguments()
-        .add_option("system", system_, "system name, description file, or sim (simulated)")
-        .required();
-    arguments()
-        .add_option("--config", config_file_, "TOML file with these options as keys")
+        .add_option("--config", config_file_, "TOML file with the system and options as keys")
         .type_name("FILE");
     arguments().add_flag("--json", json_, "print the record as JSON");
     arguments().add_flag("--verbose", verbose_, "also print cost, set-up and all diagnostics");
@@ -79,6 +78,13 @@ class RunCommand final : public Command {
 
   Result<int> execute(const Place& place) override {
     TRY(options_.resolve(config_file_));
+    if (system_.empty() && !config_file_.empty()) {
+      TRY_ASSIGN(const toml::table table, read_toml(config_file_, "--config " + config_file_));
+      system_ = table["system"].value_or("");
+    }
+    if (system_.empty()) {
+      return Error{"system is required (see: raftperf run --help)"};
+    }
     return run_once(options_, system_, place, json_ ? Output::kJson : Output::kText,
                     report::detail_of(verbose_));
   }

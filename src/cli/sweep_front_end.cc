@@ -225,9 +225,7 @@ Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const 
   print_omissions(json_ || markdown_ ? stderr : stdout, plan.left_out);
   if (!dry_run_) {
     // After `--progress json` nothing but JSON stands on standard output, an object a line.
-    const Output output = json_ || options_.text("progress") == "json" ? Output::kJson
-                          : markdown_                                  ? Output::kMarkdown
-                                                                       : Output::kText;
+    const Output output = options_.text("progress") == "json" ? Output::kJson : this->output();
     Console console(place, output, Console::Shows::kProblems, verbose_ || lists_runs_);
     TRY(console.set_up(options_));
     TRY_ASSIGN(auto opened, prefixed("--out: ", sweep::SweepFolder::open(folder)));

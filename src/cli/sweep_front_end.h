@@ -30,6 +30,12 @@ class SweepFrontEnd {
   void add_to(const Arguments& arguments);
   Options& options() noexcept { return options_; }
 
+  [[nodiscard]] Output output() const noexcept {
+    const Output for_people = markdown_ ? Output::kMarkdown : Output::kText;
+    return json_ ? Output::kJson : for_people;
+  }
+  [[nodiscard]] bool is_verbose() const noexcept { return verbose_; }
+
   [[nodiscard]] Place for_planning(Place place) const {
     place.is_dry_run = dry_run_;
     return place;

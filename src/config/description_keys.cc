@@ -48,6 +48,7 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
     {"leader", "", "[how the leader is found and moved](#leader)"},
     {"log_patterns", "", "[log lines that explain stalls](#log_patterns)"},
     {"snapshots", "", "[how to cause and recognise a snapshot](#snapshots)"},
+    {"elections", "", "[how to speed up elections](#elections)"},
     {"join", "", "[how a new member is started](#join)"},
     {"limitations", "", "[what the system cannot do](#limitationsname)"},
     {"metrics", "", "[Prometheus metrics](#metrics)"},
@@ -164,6 +165,13 @@ constexpr auto kJoinKeys = std::to_array<DescriptionKey>({
     {"args", "",
      "arguments that follow all others of the start command; `{members}` is the member list, as "
      "the status probe spells it"},
+});
+
+constexpr auto kElectionKeys = std::to_array<DescriptionKey>({
+    {"fast", "",
+     "a table of knobs for the fastest elections that the system supports on a busy machine: `{ "
+     "election_timeout = \"100ms\" }`"},
+    {"timeout", "`\"1s\"`", "the election timeout that results, with which the faults scale"},
 });
 
 constexpr auto kSnapshotKeys = std::to_array<DescriptionKey>({
@@ -352,6 +360,12 @@ The [admission check](ADDING_A_SYSTEM.md#admission) `power-loss` passes only if 
 written a snapshot. Without this table it can fail, but is otherwise undecided.
 )md",
      .keys = kSnapshotKeys,
+     .remarks = ""},
+    {.path = "elections",
+     .introduction = R"md(
+[`chaos --random`](SAFETY.md#search-for-bugs) uses this table and `snapshots.frequent` to fit more faults into its time.
+)md",
+     .keys = kElectionKeys,
      .remarks = ""},
     {.path = "join",
      .introduction = R"md(

@@ -93,6 +93,9 @@ void require_changed_knobs(const toml::table& own, toml::table& base) {
       if (auto* inherited = base["knobs"][name.str()].as_table()) {
         inherited->erase("optional");
       }
+      if (base["elections"]["fast"][name.str()]) {  // The fast values may no longer fit together.
+        base.erase("elections");
+      }
     }
   }
 }

@@ -41,6 +41,12 @@ class Extension : public ClusterTest {
   }
 };
 
+TEST_F(Extension, InheritsFastElectionsUnlessItChangesTheirKnobs) {
+  EXPECT_EQ(load("a.toml", "extends = 'libraft'").value().elections.fast.at("heartbeat"), "10ms");
+  const auto narrow = load("b.toml", "extends = 'libraft'\nknobs.election_timeout.min = '500ms'");
+  EXPECT_TRUE(narrow.value().elections.fast.empty());
+}
+
 TEST_F(Extension, ItsOwnRequestsAreNotReplacedByAnInheritedProtocol) {
   const auto protocol_with = [this](const std::string& keys) {
     SystemDescriptor system = load("mine.toml", "extends = 'openraft'\n" + keys).value();

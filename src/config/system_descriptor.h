@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -85,6 +86,12 @@ struct SystemDescriptor {
     std::string interval{};  ///< The knob that counts the entries between two; empty: none.
   };
 
+  /// How `chaos --random` speeds up elections.
+  struct Elections {
+    std::map<std::string, std::string> fast;                     ///< Knobs.
+    std::chrono::nanoseconds timeout = std::chrono::seconds{1};  ///< With those knobs.
+  };
+
   /// How a node without data is started as a new member.
   struct Join {
     std::string port;  ///< At which the other members reach it; empty: it cannot join.
@@ -140,6 +147,7 @@ struct SystemDescriptor {
   MetricsSource metrics;
   std::map<std::string, std::string> log_patterns;  ///< By cause of a stall: log_pattern.h.
   Snapshots snapshots;
+  Elections elections{};
   Join join;
   std::map<std::string, Limitation> limitations;
 

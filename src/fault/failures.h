@@ -41,6 +41,12 @@ std::vector<NodeLife> node_lives(std::span<const cluster::Event> events, std::si
 std::vector<record::FailureRecord> find_exits(std::span<const cluster::Event> events,
                                               Instant window_start);
 
+/// Whether the failure may leave the cluster impaired. A node that is slow to stop is killed and
+/// restarted, as in a planned crash.
+inline bool impairs_cluster(const record::FailureRecord& failure) {
+  return failure.code != "stop_failed";
+}
+
 /// Whether a leader responds, and enough of the other nodes for it to commit.
 bool can_serve(std::span<const cluster::NodeView> views);
 

@@ -282,10 +282,16 @@ bool Injector::claim(Entry& entry) {
     return is_there && is_voter && (same == leader || node == same) && !is_taken(node, fault);
   };
   const std::scoped_lock lock(mutex_);
-  if (fault.kind().needs.membership && std::ranges::any_of(entries_, [](const Entry& other) {
-        return other.state == State::kActive && other.fault.kind().needs.membership;
-      })) {
-    entry.reason = "another change of the members had not ended";
+  const auto is_under_way = [&](bool Needs::*need) {
+    return fault.kind().needs.*need && std::ranges::any_of(entries_, [need](const Entry& other) {
+             return other.state == State::kActive && other.fault.kind().needs.*need;
+           });
+  };
+  // Two transfers at once would keep taking the leadership from each other's node.
+  if (const bool of_members = is_under_way(&Needs::membership);
+      of_members || is_under_way(&Needs::leader_transfer)) {
+    entry.reason =
+        fmt::format("another change of the {} had not ended", of_members ? "members" : "leader");
     return false;
   }
   Targets targets = fault.kind().choose(fault, {.leader = leader,

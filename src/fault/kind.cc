@@ -52,8 +52,10 @@ const Name& name_of(const Fault& fault) {
 }
 
 bool needs(const Schedule& schedule, bool Needs::*need) {
-  return std::ranges::any_of(schedule,
-                             [need](const Fault& fault) { return fault.kind().needs.*need; });
+  return std::ranges::any_of(schedule, [need](const Fault& fault) {
+    const bool chooses_no_node = need == &Needs::leader && fault.target() == Target::kAll;
+    return fault.kind().needs.*need && !chooses_no_node;
+  });
 }
 
 }  // namespace raftperf::fault

@@ -148,7 +148,9 @@ Result<void> remove_tree(const fs::path& directory) {
         fmt::format("refusing to remove {}: not a raftperf data directory", directory.string())};
   }
   std::error_code code;
-  fs::remove_all(directory, code);
+  do {  // Another raftperf may be removing the same files.
+    fs::remove_all(directory, code);
+  } while (code == std::errc::no_such_file_or_directory);
   if (code) {
     return system_error(directory, code.value());
   }

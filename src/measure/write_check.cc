@@ -167,7 +167,7 @@ record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
 
 void WriteCheck::report_stuck_replicas(const RunResult& result) {
   // An earlier failure is the cause, and the user's own program may have left a fault in place.
-  if (!state_.record.failures.empty() ||
+  if (std::ranges::any_of(state_.record.failures, fault::impairs_cluster) ||
       std::ranges::count(state_.plan.faults.schedule, "exec", &fault::Fault::name) > 0) {
     return;
   }

@@ -122,6 +122,9 @@ Result<void> Options::read_file(const std::string& path) {
     known.push_back(option_key(name));
   }
   for (const auto& [key, node] : table) {
+    if (key.str() == "system" && node.is_string()) {
+      continue;  // The command reads it.
+    }
     if (std::find(known.begin(), known.end(), std::string(key.str())) == known.end()) {
       return toml_mistake(file, node, key.str(), "unknown option" + did_you_mean(key.str(), known));
     }

@@ -151,6 +151,9 @@ void add_details(RunRecord& record) {
   record.counts.resent_unproven = 2;
   record.counts.waited_ns = {1, 2, 3, 4};
   record.verification.differing_nodes = {2};
+  record.verification.lagging_nodes = {1};
+  record.verification.checked_writes = 9;
+  record.verification.violations = {{"lost", {2}, 1, "7", 1.5, "0.05 s before kill-leader"}};
   record.undisturbed = record.response;
   record.cost.at(0).slowest_syncs = {.count = 7, .over_us = 512'000};
   record.cost.at(0).sync_p99_us = 8000;
@@ -366,12 +369,14 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/verification/replicas_differ" || pointer == "/window/busiest_per_s" ||
          pointer == "/window/turns" || pointer.starts_with("/counts/resent") ||
          pointer == "/counts/waited_ns" || pointer == "/verification/differing_nodes" ||
-         pointer == "/undisturbed_response_ns" || pointer == "/cost/0/slowest_syncs" ||
-         pointer == "/leases" || pointer == "/watch/unchecked" ||
-         pointer == "/cost/0/sync_p99_us" || pointer == "/cost/0/commit_p99_us" ||
-         pointer == "/cost/0/resident_peak_bytes" || pointer == "/cost/0/database_bytes" ||
-         pointer == "/cost/0/quota_bytes" || pointer == "/operations" || pointer == "/watch" ||
-         pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
+         pointer == "/verification/lagging_nodes" || pointer == "/verification/checked_writes" ||
+         pointer == "/verification/violations" || pointer == "/undisturbed_response_ns" ||
+         pointer == "/cost/0/slowest_syncs" || pointer == "/leases" ||
+         pointer == "/watch/unchecked" || pointer == "/cost/0/sync_p99_us" ||
+         pointer == "/cost/0/commit_p99_us" || pointer == "/cost/0/resident_peak_bytes" ||
+         pointer == "/cost/0/database_bytes" || pointer == "/cost/0/quota_bytes" ||
+         pointer == "/operations" || pointer == "/watch" || pointer == "/watch_lag_ns" ||
+         pointer == "/check_perf" || pointer.ends_with("/joined") ||
          pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
          pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
          pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses" ||

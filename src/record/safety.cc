@@ -18,7 +18,12 @@ SafetyRecord judge_safety(const VerificationRecord& counts, const SafetyEvidence
     return SafetyRecord{.status = SafetyStatus::kUndecided,
                         .detail = fmt::format("{} ({})", reason, counts.detail)};
   };
-  // With the check of every write, the totals add nothing.
+  if (evidence.sole_writer && evidence.unidentified > 0) {
+    return {
+        .status = SafetyStatus::kViolated,
+        .detail = fmt::format("the nodes applied {} more than were sent", evidence.unidentified)};
+  }
+  // With the check of every write, unknown outcomes and other clients hide nothing.
   const std::uint64_t sent =
       counts.checked_writes ? *counts.applied : counts.acknowledged + counts.unknown;
   if (*counts.applied > sent) {

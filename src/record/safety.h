@@ -13,6 +13,7 @@ struct SafetyEvidence {
   bool replicas_differ = false;  ///< Equal write counts with different checksums.
   std::string unconfirmed{};     ///< Why the replicas are not known to agree; empty if they are.
   std::vector<FailureRecord> stuck{};  ///< For each replica that stands still, without the time.
+  std::uint64_t unidentified = 0;  ///< Writes applied during the run beside its identified ones.
 };
 
 /// `ok` only if the counts leave no room for a lost write, `violated` only if they prove a fault.

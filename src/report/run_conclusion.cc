@@ -16,6 +16,7 @@
 #include "report/answer.h"
 #include "report/deciding_stall.h"
 #include "report/failure_counts.h"
+#include "report/fault_digest.h"
 #include "report/outage_text.h"
 #include "report/run_details.h"
 #include "report/stall_text.h"
@@ -136,7 +137,7 @@ std::string fault_sentence(const RunRecord& record, const RunVerdict& verdict) {
              (recovery.empty() || recovery == "recovered" ? "" : ", but no recovery was seen");
   }
   return fmt::format("{} at {} with {}: {}, and {} failed{}", record.system, offered_words(record),
-                     schedule_text(record.option("fault")), fault_cost_text(record),
+                     brief_schedule_text(record), fault_cost_text(record),
                      percent_text(failed_share(record.books)), target);
 }
 

@@ -16,6 +16,7 @@
 #include "kubernetes/report/run_blocks.h"
 #include "report/answer.h"
 #include "report/failure_counts.h"
+#include "report/fault_digest.h"
 #include "report/function_costs.h"
 #include "report/outage_text.h"
 #include "report/printed.h"
@@ -252,7 +253,8 @@ Blocks failures(const RunRecord& record, const SweepRow& row) {
 Blocks outage(const RunRecord& record) {
   const std::vector<std::string> nodes = node_event_parts(record);
   return fields("outage", {outage_text(record)}) +
-         (nodes.empty() ? Blocks() : field("nodes", nodes));
+         (nodes.empty() ? Blocks()
+                        : details_unless(!has_many_faults(record), field("nodes", nodes)));
 }
 
 /// Why it was no more, or no quicker. A person asks that only of a run that missed something.
@@ -427,7 +429,8 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
                               record.safety.status != SafetyStatus::kViolated;
   std::vector<Section> topics{
       {"Faults", "fault-events",
-       table_block(fault_table(record)) +
+       (has_many_faults(record) ? fault_digest(record) : Blocks()) +
+           details_unless(!has_many_faults(record), table_block(fault_table(record))) +
            details(fields("schedule", {schedule_text(record.option("fault"))}))},
       {"Load steps", "steps", steps(record, target)},
       {"Latency in ms", "result",
@@ -438,7 +441,8 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
            details_unless(record.load.status == LoadStatus::kOverloaded,
                           judgement("load", record.load)) +
            outage(record) + events(record)},
-      {"Stalls", "stalls", bottleneck(record, row, target)},
+      {"Stalls", "stalls",
+       details_unless(!has_many_faults(record), bottleneck(record, row, target))},
       {"Cost", "node-cost",
        sizing_blocks(row) +
            details_unless(!is_model(record), run_cost_text(record, row.client_cpu_us)) +

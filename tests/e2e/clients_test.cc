@@ -97,5 +97,13 @@ TEST_F(Clients, StopWithTheirTool) {
   EXPECT_TRUE(eventually([&] { return clients().empty(); }, 30s));
 }
 
+TEST_F(Clients, HaveEveryWriteChecked) {
+  run(run_libraft({"--rate", "500", "--warmup", "0", "--measure", "1s", "--client-hosts", "2",
+                   "--workers", "2", "--check", "writes"}));
+  const auto record = read_record();
+  expect_applied(record);
+  EXPECT_EQ(record.verification.checked_writes, record.books.ok);
+}
+
 }  // namespace
 }  // namespace raftperf::e2e

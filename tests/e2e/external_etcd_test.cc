@@ -333,5 +333,15 @@ TEST_F(ExternalEtcd, AnAddressThatLeadsNowhereIsNotAdvised) {
   EXPECT_GT(read_record().books.ok, 0U);
 }
 
+TEST_F(ExternalEtcd, AKeyForEachWriteIsReadFromEachMemberAndDeleted) {
+  start_members(3);
+  const Ended ended =
+      measure(fmt::format("{},{},{}", url(0), url(1), url(2)), brief_ + Words{"--check", "writes"});
+  const auto record = read_record();
+  expect_applied(record);
+  EXPECT_EQ(record.verification.checked_writes, record.books.ok) << ended.err;
+  expect_unharmed();
+}
+
 }  // namespace
 }  // namespace raftperf::e2e

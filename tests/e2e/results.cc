@@ -146,7 +146,9 @@ void expect_writes(const record::RunRecord& record) {
 void expect_applied(const record::RunRecord& record) {
   expect_writes(record);
   EXPECT_EQ(record.verification.acknowledged, record.books.ok + record.warmup_books.ok);
-  EXPECT_NE(record.verification.detail.find("3/3 nodes agree"), std::string::npos)
+  const char* words = record.verification.checked_writes ? "on 3 nodes, once and in the same order"
+                                                         : "3/3 nodes agree";
+  EXPECT_NE(record.verification.detail.find(words), std::string::npos)
       << record.verification.detail;
 }
 

@@ -37,11 +37,11 @@ profiles.native.operation = "append"
   const Words brief_{"--warmup", "0", "--measure", "300ms"};
 };
 
-TEST_F(RunSafeguards, LossesHiddenByUnknownWritesAreUndecided) {
+TEST_F(RunSafeguards, LossesHiddenByUnknownWritesAreUndecidedWithoutRoomForAnIdentity) {
   const auto stub = start_stub({"--ack-without-apply-every", "49", "--hold-every", "10"});
-  const Ended ended = run(run_against(
-      to_string(stub.endpoint()),
-      brief_ + Words{"--profile", "uniform", "--threads", "100", "--timeout", "500ms"}));
+  const Ended ended = run(run_against(to_string(stub.endpoint()),
+                                      brief_ + Words{"--profile", "uniform", "--threads", "100",
+                                                     "--timeout", "500ms", "--value-size", "8"}));
   EXPECT_EQ(read_record().safety.status, SafetyStatus::kUndecided);
   EXPECT_TRUE(has(ended.out, "undecided: writes of unknown outcome")) << ended.out;
   EXPECT_FALSE(has(ended.out, "passed")) << ended.out;

@@ -46,10 +46,13 @@ TEST_F(Zookeeper, ARunningClusterIsLeftAsItWas) {
   const Ended started =
       run(Words{"cluster", "start", "zookeeper", "--port-base", port()} + kPatient);
   ASSERT_EQ(started.status, 0) << started.err;
-  for (const char* profile : {"native", "versioned"}) {
-    const Ended ended = run({"run", "zookeeper", "--nodes", nodes(), "--leader", "any",
-                             "--key-root", "raftperf/team/a", "--threads", "4", "--warmup", "0s",
-                             "--measure", "1s", "--profile", profile, "--out", out()});
+  for (const char* profile : {"native", "versioned", "uniform"}) {
+    const char* check = std::string_view(profile) == "uniform" ? "writes" : "off";
+    const Ended ended = run({"run",       "zookeeper", "--nodes",    nodes(),
+                             "--leader",  "any",       "--key-root", "raftperf/team/a",
+                             "--threads", "4",         "--warmup",   "0s",
+                             "--measure", "1s",        "--profile",  profile,
+                             "--check",   check,       "--out",      out()});
     const auto record = read_record();
     SCOPED_TRACE(ended.out + ended.err);
     expect_books_close(record);

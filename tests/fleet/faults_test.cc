@@ -98,5 +98,15 @@ TEST_F(FleetFaults, AMissingNftIsReportedBeforeNodesStart) {
   EXPECT_EQ(on("node0", "ls"), "");
 }
 
+TEST_F(FleetFaults, EveryWriteIsCheckedAfterACrash) {
+  up_with_libraft();
+  const Ended ended =
+      fleet({"client", "libraft", "--rate", "200", "--warmup", "0", "--measure", "4s", "--out",
+             out(), "--fault", "kill-leader@1s+200ms", "--check", "writes"});
+  const auto record = read_record();
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk) << ended.out;
+  EXPECT_EQ(record.verification.checked_writes, record.books.ok);
+}
+
 }  // namespace
 }  // namespace raftperf::e2e

@@ -294,7 +294,8 @@ Judged judge_shared_syncs(const Measured& measured) {
 
 Judged judge_round_trip(const Measured& measured) {
   const RunRecord& record = measured.record;
-  if (!record.failures.empty()) {
+  // Followers that never get the writes are what this check looks for.
+  if (!record.failures.empty() && record.failures.front().code != "replica_stuck") {
     return undecided(record.failures.front().detail);
   }
   if (record.faults.empty() || !record.faults.front().confirmed) {

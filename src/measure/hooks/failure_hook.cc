@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <thread>
 
-#include "config/secrets.h"
 #include "fault/recovery.h"
 #include "host/directories.h"
 #include "measure/service_failures.h"
@@ -70,10 +69,6 @@ class FailureHook final : public SessionHook {
     if (!surroundings.access_denied && !surroundings.fault_planned) {
       note_service_failure(result, state_);
     }
-    if (surroundings.fault_planned && failures.empty() && state_.plan.starts_nodes &&
-        state_.monitor) {
-      await_commit(result);
-    }
   }
 
   void aborted(const std::string& error) override {
@@ -92,32 +87,6 @@ class FailureHook final : public SessionHook {
   }
 
  private:
-  /// A leader with a majority may still accept no write. This comes after the verification, whose
-  /// totals the write would change.
-  void await_commit(const RunResult& result) {
-    constexpr std::chrono::seconds kWriteTimeout{5};
-    auto probe =
-        cluster::ClusterProbe::create(state_.plan.status_protocol, state_.monitor->addresses());
-    const load::Window window = result.summary.window;
-    while (probe && !state_.signals.stopping() && fault::can_serve(look())) {
-      const auto written = probe->write(kWriteTimeout);
-      if (written) {
-        return;
-      }
-      if (const auto now = state_.clock.now() - result.start;
-          now >= window.end + fault::kRecoveryAfterFault) {
-        add_new(
-            {{.code = "not_recovered",
-              .at_s = std::chrono::duration<double>(now - window.start).count(),
-              .detail = fmt::format(
-                  "the cluster committed no write {} s after the load and the faults had ended: {}",
-                  fault::kRecoveryAfterFault.count(), record::server_line(written.error()))}});
-        return;
-      }
-      std::this_thread::sleep_for(kRecoveryStep);
-    }
-  }
-
   /// A fault's own step may have reported the same.
   void add_new(const std::vector<record::FailureRecord>& found) {
     std::vector<record::FailureRecord>& known = state_.record.failures;

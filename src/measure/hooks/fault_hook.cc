@@ -112,8 +112,8 @@ class FaultHook final : public SessionHook {
     for (const std::string& reason : outcome.missed) {
       state_.events.record(cluster::EventCode::kNote, std::nullopt,
                            "the planned fault did not happen: " + reason);
-      state_.callbacks.notice("--fault: " + reason);
     }
+    announce_missed(outcome.missed);
     surroundings.fault_planned = !outcome.steps.empty();
     if (surroundings.fault_planned) {
       surroundings.leader_changes_unplanned =
@@ -148,6 +148,17 @@ class FaultHook final : public SessionHook {
   }
 
  private:
+  void announce_missed(const std::vector<std::string>& reasons) const {
+    constexpr std::size_t kShown = 2;
+    for (std::size_t i = 0; i < std::min(reasons.size(), kShown); ++i) {
+      state_.callbacks.notice("--fault: " + reasons[i]);
+    }
+    if (reasons.size() > kShown) {
+      state_.callbacks.notice(
+          fmt::format("--fault: run.json lists {} more without effect", reasons.size() - kShown));
+    }
+  }
+
   /// What a program reported belongs in the record even if its step does not.
   void note_late_step(const record::FaultRecord& step) {
     if (!step.action.empty()) {

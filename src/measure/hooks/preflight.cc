@@ -63,7 +63,7 @@ class Preflight final : public SessionHook {
   /// it has passed.
   void after_verification(const RunResult& result, load::Surroundings& surroundings) override {
     const bool has_failed =
-        !state_.record.failures.empty() ||
+        std::ranges::any_of(state_.record.failures, fault::impairs_cluster) ||
         std::ranges::count(surroundings.observed, "shm_full", &load::Finding::code) > 0;
     const load::Books& books = result.summary.books;
     const bool is_in_doubt = state_.plan.is_in_experiment && !surroundings.access_denied &&

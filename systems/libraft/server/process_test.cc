@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <thread>
 
 #include "base/linux_calls.h"
 #include "net/socket.h"
@@ -81,6 +82,12 @@ TEST(LibraftProcess, EveryTcpConnectionHasNoDelay) {
   auto client = cluster.connect(leader);
   ASSERT_TRUE(client.status(kAnswer).ok());
   for (std::size_t node = 0; node < 3; ++node) {
+    // A majority can elect the leader before the third node has a connection.
+    const auto deadline = std::chrono::steady_clock::now() + kAnswer;
+    while (cluster.errors(node).find("no_delay") == std::string::npos &&
+           std::chrono::steady_clock::now() < deadline) {
+      std::this_thread::sleep_for(std::chrono::milliseconds{10});
+    }
     const TcpSockets found = look_at_sockets(cluster.process(node).pid());
     if (!found.permitted) {
       GTEST_SKIP() << "this kernel does not let one look at another process's sockets";

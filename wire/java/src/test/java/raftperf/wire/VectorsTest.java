@@ -69,7 +69,9 @@ class VectorsTest {
         long key = v.number("key");
         long after = v.number("value_after");
         long before = after == v.number("desired") ? v.number("expected") : after;
-        state.restore(Vector.little(new byte[32]).putLong(16, key).putLong(24, before).array());
+        if (before != 0) { // A snapshot omits the keys whose value is 0.
+          state.restore(Vector.little(new byte[32]).putLong(16, key).putLong(24, before).array());
+        }
         assertEquals(before, state.compareAndSet(key, v.number("expected"), v.number("desired")));
         assertEquals(after, state.get(key), v::toString);
       }

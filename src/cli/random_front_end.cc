@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/random_front_end.h"
+
+#include <random>
+
+#include "base/files.h"
+#include "base/json_text.h"
+#include "base/units.h"
+#include "cli/console.h"
+#include "cli/report_page.h"
+#include "experiment/random_report.h"
+#include "report/printed.h"
+
+namespace raftperf::cli {
+namespace {
+
+void list_rounds(const experiment::RandomPlan& plan, load::Duration within, Output output) {
+  constexpr std::int64_t kListedMax = 1000;
+  const auto count = static_cast<std::uint64_t>(
+      std::clamp<std::int64_t>(within / plan.repertoire.window, 1, kListedMax));
+  report::Blocks blocks = random_set_up(plan, plan.left_out);
+  record::Json rounds = record::Json::array();
+  for (std::uint64_t number = 1; number <= count; ++number) {
+    const experiment::RandomRound round = plan.round(number);
+    blocks += report::field(fmt::format("round {}", number), {round.text()});
+    rounds.push_back({{"summary", round.text()}, {"faults", round.faults}});
+  }
+  const record::Json json{{"seed", plan.seed}, {"left_out", plan.left_out}, {"planned", rounds}};
+  say(stdout, "{}", output == Output::kJson ? json_text(json) + "\n" : printed(blocks));
+}
+
+/// Short, so that the command that repeats a round fits on one line.
+std::string unused_directory() {
+  std::string path = "results/random";
+  std::error_code ignored;
+  for (int number = 2; std::filesystem::exists(path, ignored); ++number) {
+    path = fmt::format("results/random-{}", number);
+  }
+  return path;
+}
+
+Result<void> make_empty_directory(const std::filesystem::path& path) {
+  std::error_code error;
+  std::filesystem::create_directories(path, error);
+  if (error || !entries_of(path).empty()) {
+    return Error{fmt::format("--out {}: {}; use a new directory", path.string(),
+                             error ? error.message() : "not empty")};
+  }
+  return {};
+}
+
+Result<void> store_outcome(const experiment::RandomPlan& plan,
+                           const experiment::RandomOutcome& outcome,
+                           const std::filesystem::path& out, const Place& place) {
+  TRY(write_file(out / "random.json", json_text(random_json(plan, outcome)) + "\n"));
+  TRY(write_file(out / "summary.txt", printed(random_document(plan, outcome))));
+  std::vector<experiment::FailedRun> kept = outcome.failures;
+  if (outcome.reduced) {
+    kept.push_back(*outcome.reduced);
+  }
+  for (const experiment::FailedRun& failed : kept) {
+    TRY(write_report(place, {failed.folder}, failed.folder / "report.html",
+                     [](const auto& /*rows*/) { return analysis::kDefaultTarget; }));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<int> execute_random_chaos(const RandomRequest& request, const Options& options,
+                                 const Place& place) {
+  constexpr std::uint64_t kSeeds = 1'000'000;  // Short enough to type.
+  TRY_ASSIGN(const load::Duration within, prefixed("--within ", parse_duration(request.within)));
+  const std::uint64_t seed =
+      options.given("seed") ? options.count("seed") : std::random_device()() % kSeeds;
+  TRY_ASSIGN(const auto plan, experiment::plan_random(request.system, options, seed, place));
+  if (place.is_dry_run) {
+    list_rounds(plan, within, request.output);
+    return kDone;
+  }
+  Console console(place, request.output, Console::Shows::kNothing, request.is_verbose);
+  TRY(console.set_up(options));
+  const std::filesystem::path out =
+      options.has_value("out") ? options.text("out") : unused_directory();
+  TRY(make_empty_directory(out));
+  auto outcome =
+      run_random_chaos(plan, within, out, console.start(),
+                       [&console](const std::string& text) { console.step("rounds", text); });
+  if (const auto stored = store_outcome(plan, outcome, out, place); !stored) {
+    outcome.trouble = stored.error();
+  }
+  console.finish();
+  const report::Document document = random_document(plan, outcome);
+  const auto format =
+      request.output == Output::kMarkdown ? report::Format::kMarkdown : report::Format::kText;
+  say(stdout, "{}",
+      request.output == Output::kJson ? json_text(random_json(plan, outcome)) + "\n"
+                                      : printed(document, format));
+  return document.status;
+}
+
+}  // namespace raftperf::cli
