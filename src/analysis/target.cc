@@ -23,6 +23,21 @@ std::optional<Target> target_in(const SweepRow& row) {
   return target == Target{} ? std::nullopt : std::optional(target);
 }
 
+/// Keeps the lower of each limit that either has.
+void tighten(Target& target, const Target& other) {
+  const auto lower = [](auto& limit, const auto& bound) {
+    limit = bound && (!limit || bound < limit) ? bound : limit;
+  };
+  for (const auto& [name, limit] : kTargetPercentiles) {
+    lower(target.*limit, other.*limit);
+  }
+  for (std::size_t part = 0; part < record::kParts.size(); ++part) {
+    lower(target.p99_of_max_ns.at(part), other.p99_of_max_ns.at(part));
+  }
+  lower(target.p99_over_p50_max, other.p99_over_p50_max);
+  target.given |= other.given;
+}
+
 /// False if `target` differs from what was found so far.
 bool join_target(const Target& target, std::optional<Target>& found) {
   if (found && *found != target) {
@@ -55,6 +70,17 @@ std::optional<Target> common_target(std::span<const SweepRow> rows, const Target
     }
   }
   return found.value_or(kDefaultTarget.with(given));
+}
+
+Target strictest_target(std::span<const SweepRow> rows, const Target& given) {
+  Target strictest;
+  for (const SweepRow& row : rows) {
+    if (const auto target = target_in(row);
+        target && (!target->is_default() || !row.trial.empty())) {
+      tighten(strictest, target->with(given));
+    }
+  }
+  return strictest;
 }
 
 std::string untimed_text(const std::vector<std::string_view>& parts) {

@@ -44,6 +44,9 @@ std::optional<Target> stored_target(std::span<const SweepRow> rows);
 /// What `rows` are judged by: their stored target, or else the default, with the limits of `given`
 /// in place of its own. None if their targets still differ then.
 std::optional<Target> common_target(std::span<const SweepRow> rows, const Target& given);
+/// For rows without a common target: the strictest of their limits, so that no run is judged more
+/// leniently than when it was measured.
+Target strictest_target(std::span<const SweepRow> rows, const Target& given);
 
 /// Percentiles that a target can limit.
 struct Tail {

@@ -49,10 +49,8 @@ analysis::Target target_for(const analysis::Target& given,
   if (const auto target = analysis::common_target(rows, given)) {
     return *target;
   }
-  say(stderr, "raftperf: warning: the runs had different targets, so {}\n",
-      given.given.any() ? "only the limits that you gave apply"
-                        : "the default applies; choose one with --p99");
-  return analysis::kDefaultTarget.with(given);
+  say(stderr, "raftperf: warning: the runs had different targets, so the strictest limits apply\n");
+  return analysis::strictest_target(rows, given);
 }
 
 }  // namespace raftperf::cli

@@ -11,6 +11,7 @@
 #include "analysis/run_verdict.h"
 #include "base/json_text.h"
 #include "cli/options.h"
+#include "record/results_folder.h"
 #include "report/report.h"
 #include "report/run_conclusion.h"
 #include "report/temporary_folder_for_test.h"
@@ -185,6 +186,19 @@ TEST_F(StoredTarget, OnlyALimitThatTheUserGaveNeedsSamples) {
   const auto implied = report::run_conclusion(carried(4), resolved({}, "kubernetes"));
   EXPECT_EQ(implied.status, kDone);
   EXPECT_EQ(implied.headline.find("list"), std::string::npos) << implied.headline;
+}
+
+TEST_F(StoredTarget, AnOlderRecordHasThatOfItsOptions) {
+  const auto row = analysis::sweep_row(
+      record::read_record("tests/releases/739149b8/kubernetes/run.json").value());
+  EXPECT_EQ(target_for({}, {&row, 1}).p99_max_ns, 1000 * kMillisecond);
+}
+
+TEST_F(StoredTarget, DifferentOnesGiveTheStrictestLimits) {
+  std::vector<analysis::SweepRow> rows(2);
+  store_target(resolved({{"p99", 6}, {"p95", 2}}), rows[0]);
+  store_target(resolved({{"p99", 5}}), rows[1]);
+  EXPECT_EQ(target_for({}, rows), resolved({{"p99", 5}, {"p95", 2}}));
 }
 
 TEST_F(StoredTarget, ATableKeepsItAndOlderRowsHaveTheDefault) {

@@ -74,15 +74,20 @@ Result<void> check_line_ends(const std::filesystem::path& program) {
   return {};
 }
 
-Result<void> check_unchanged(const SystemDescriptor& system) {
+Result<void> check_unchanged(const SystemDescriptor& system, const std::filesystem::path& build) {
   if (system.choice.checksum.empty()) {
     return {};
   }
-  TRY_ASSIGN(const std::string now, checksum_of_program(system.choice.executable));
+  // Without --executable, the description itself has named the build.
+  const std::filesystem::path program =
+      system.choice.executable.empty()
+          ? std::filesystem::path(find_executable(system, build).executable)
+          : std::filesystem::path(system.choice.executable);
+  TRY_ASSIGN(const std::string now, checksum_of_program(program));
   if (now != system.choice.checksum) {
     return Error{
         fmt::format("{} was rebuilt while it was being measured; start again with a new --out",
-                    std::string(system.choice.executable))};
+                    program.string())};
   }
   return {};
 }

@@ -38,6 +38,6 @@ Result<void> add_server_flags(SystemDescriptor& system, const std::string& flags
 Result<void> check_line_ends(const std::filesystem::path& program);
 
 /// Refuses a chosen executable that is no longer the one whose checksum will be recorded.
-Result<void> check_unchanged(const SystemDescriptor& system);
+Result<void> check_unchanged(const SystemDescriptor& system, const std::filesystem::path& build);
 
 }  // namespace raftperf::cluster

@@ -67,7 +67,7 @@ Result<cluster::RunningNodes> ClusterLease::start_nodes(const Plan& plan,
   if (started_) {
     return *started_;
   }
-  TRY(cluster::check_unchanged(*plan.servers));
+  TRY(cluster::check_unchanged(*plan.servers, place_.build));
   callbacks.step(fmt::format("starting {} node{} of {} on {}", plan.nodes(),
                              plan.nodes() == 1 ? "" : "s", plan.system,
                              plan.fleet ? "the fleet" : "this machine"));

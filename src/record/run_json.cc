@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/json_fields.h"
+#include "base/units.h"
 #include "config/secrets.h"
 #include "record/cost.h"
 #include "record/run_record.h"
@@ -515,6 +516,27 @@ void list(const Fields& fields, analysis::Target& target) {
   target.mark_given(given);
 }
 
+/// Records before 0.5.0 have their target only in their options. None if nobody chose one.
+std::optional<analysis::Target> target_in_options(const std::vector<OptionRecord>& options) {
+  analysis::Target target;
+  for (const OptionRecord& option : options) {
+    if (option.source == "default") {
+      continue;
+    }
+    for (const auto& [name, limit] : analysis::kTargetPercentiles) {
+      std::string key = name;
+      std::ranges::replace(key, '.', '_');
+      if (const auto value = parse_duration(option.value); value && option.name == key) {
+        target.*limit = value->count();
+      }
+    }
+    if (const auto parts = option.name == "p99_of" ? parse_part_latencies(option.value) : Error{}) {
+      target.p99_of_max_ns = *parts;
+    }
+  }
+  return target == analysis::Target() ? std::nullopt : std::optional(target);
+}
+
 /// What is timed apart from the whole.
 void list_parts(const Fields& fields, RunRecord& record) {
   for (const auto& [name, part] :
@@ -550,6 +572,9 @@ void list(const Fields& fields, RunRecord& record) {
   fields("request_bytes", record.request_bytes);
   list_options(fields.at("options"), record.options);
   fields.later("target", record.target);
+  if (!fields.writes() && !fields.has("target")) {
+    record.target = target_in_options(record.options);
+  }
   fields("window", record.window);
   fields("warmup", record.warmup_books);
   fields("books", record.books);

@@ -98,8 +98,9 @@ TEST_F(Clients, StopWithTheirTool) {
 }
 
 TEST_F(Clients, HaveEveryWriteChecked) {
-  run(run_libraft({"--rate", "500", "--warmup", "0", "--measure", "1s", "--client-hosts", "2",
+  const Ended ended = run(run_libraft({"--rate", "500", "--warmup", "0", "--measure", "1s", "--client-hosts", "2",
                    "--workers", "2", "--check", "writes"}));
+SCOPED_TRACE(ended.err);
   const auto record = read_record();
   expect_applied(record);
   EXPECT_EQ(record.verification.checked_writes, record.books.ok);

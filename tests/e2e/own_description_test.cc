@@ -53,6 +53,17 @@ knobs.signature = {flag = '--signature', default = 'rsa', unit = 'rsa|dsa'}
   }
 };
 
+using OwnExtension = LibraftTest;
+
+TEST_F(OwnExtension, RunsTheExecutableThatItNames) {
+  fs::copy_file(RAFTPERF_PROGRAM "-libraft-server", here() / "server");
+  std::ofstream(here() / "mine.toml") << "extends = 'libraft'\nexecutable = './server'\n";
+  const Ended ended = run({"run", "./mine.toml", "--threads", "2", "--warmup", "0", "--measure",
+                           "300ms", "--port-base", port(), "--out", out()});
+  ASSERT_NE(ended.status, 3) << ended.err;
+  expect_applied(read_record());
+}
+
 TEST_F(OwnDescription, ASweepKeepsVariantsApartAndCredentialsOut) {
   describe();
   const Ended ended = sweep(

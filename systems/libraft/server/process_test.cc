@@ -13,7 +13,6 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
-#include <thread>
 
 #include "base/linux_calls.h"
 #include "net/socket.h"
@@ -83,11 +82,7 @@ TEST(LibraftProcess, EveryTcpConnectionHasNoDelay) {
   ASSERT_TRUE(client.status(kAnswer).ok());
   for (std::size_t node = 0; node < 3; ++node) {
     // A majority can elect the leader before the third node has a connection.
-    const auto deadline = std::chrono::steady_clock::now() + kAnswer;
-    while (cluster.errors(node).find("no_delay") == std::string::npos &&
-           std::chrono::steady_clock::now() < deadline) {
-      std::this_thread::sleep_for(std::chrono::milliseconds{10});
-    }
+    ASSERT_TRUE(eventually([&] { return cluster.errors(node).find("no_delay") != std::string::npos; }));
     const TcpSockets found = look_at_sockets(cluster.process(node).pid());
     if (!found.permitted) {
       GTEST_SKIP() << "this kernel does not let one look at another process's sockets";
