@@ -300,7 +300,11 @@ Result<RunningNodes> Cluster::start(const StartOptions& options) {
     return Error{record::server_text(
         record::without_server_credentials(started.error(), system_, options.knobs))};
   }
-  return running();
+  auto nodes = running();
+  if (!nodes) {
+    (void)stop();
+  }
+  return nodes;
 }
 
 Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<Json>& specs) {

@@ -28,7 +28,7 @@ std::string repeat_command(const FailedRun& failed) {
 }
 
 std::string hit_rate_text(const FailedRun& failed) {
-  return failed.tries == 0 ? "(no time was left to measure how often it fails)"
+  return failed.tries == 0 ? "(the command ended before it could measure how often this fails)"
                            : fmt::format("(failed in {} of {} tries)", failed.hits, failed.tries);
 }
 

@@ -186,10 +186,11 @@ Json Jobs::state(const std::string& name) const {
   const auto keeper = job.process("keeper");
   const bool is_kept = keeper && is_alive(*keeper);
   const Json end = job.read("end");
+  const Json started = job.read("program");  // Its owner may be removing the job right now.
   Json json{{"name", name},
             {"state", "gone"},
             {"pid", program ? program->pid : -1},
-            {"keeper", program ? job.read("program").value("keeper", "") : ""},
+            {"keeper", program && started.is_object() ? started.value("keeper", "") : ""},
             {"spec", spec ? to_json(*spec) : Json()}};
   if (end.is_object()) {
     json.update(end);

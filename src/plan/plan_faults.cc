@@ -73,6 +73,10 @@ Result<void> check_restart(const Fault& entry, const Plan& plan) {
     return {};
   }
   const auto other = std::ranges::find_if_not(classes, forgets);
+  if (!chosen->second.forgets_log && other != classes.end()) {
+    return Error{fmt::format("durability class {} keeps no data on disk; use --durability {}",
+                             chosen->first, other->first)};
+  }
   return Error{fmt::format(
       "{} forgets its log in durability class {} and cannot restart safely; use {}", plan.system,
       chosen->first,
