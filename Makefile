@@ -72,7 +72,7 @@ bench-ratios: libraries := libraft etcd-raft openraft raft-rs hashicorp-raft dra
 bench-ratios:
 	@$(MAKE) --no-print-directory build SYSTEMS='$(libraries)'
 	cmake --build $(BUILD) -j $(JOBS) --target raftperf-turn-lengths
-	$(BUILD)/raftperf-turn-lengths $(BUILD)/bench-ratios$(if $(filter-out 0,$(QUICK)),-quick 2 3s, 8 auto) $(libraries)
+	$(BUILD)/raftperf-turn-lengths $(BUILD)/bench-ratios$(if $(filter-out 0,$(QUICK)),-quick 2 3s, 16 auto) $(libraries)
 bench-gate:
 	node bench/gate.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)
 

@@ -12,7 +12,7 @@ namespace raftperf::run {
 inline constexpr load::Duration kTurn = std::chrono::milliseconds{200};
 /// The shortest turn of a cluster that is frozen between its turns. A thawed cluster needs time to
 /// regain its speed: Aeron loses the work of about 30 ms in each turn.
-inline constexpr load::Duration kTurnAfterThaw = 4 * kTurn;
+inline constexpr load::Duration kTurnAfterThaw = 10 * kTurn;
 
 /// A closed loop that runs in turns and rests between them, with its connections open and nothing
 /// in flight. Its result counts loaded time only, up to the last reply of the last turn.
