@@ -26,14 +26,12 @@ record::SafetyEvidence not_audited(record::VerificationRecord& record, const std
   return {.unconfirmed = reason};
 }
 
-/// The lists cover only this session, so it takes the totals to miss older writes.
+/// The lists cover only this session, so only the totals show the loss of older writes.
 void note_earlier_loss(std::uint64_t missing, record::VerificationRecord& record) {
-  if (missing > 0) {
-    record.status = VerificationStatus::kFailed;
-    record.missing = missing;
-    record.detail =
-        fmt::format("{} missing of the writes that were applied before this run", missing);
-  }
+  record.status = VerificationStatus::kFailed;
+  record.missing = missing;
+  record.detail =
+      fmt::format("{} missing of the writes that were applied before this run", missing);
 }
 
 bool have_equal_lists(const std::vector<ReplicaWrites>& replicas) {
@@ -141,7 +139,10 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
         const std::uint64_t expected = *applied_before_ + record.applied.value_or(0);
         evidence.unidentified =
             has_written ? 0 : *state.applied - std::min(*state.applied, expected);
-        note_earlier_loss(expected - std::min(*state.applied, expected), record);
+        // The lists are younger than the count, so a late write would look like a loss.
+        if (*state.applied < expected && is_at_rest(state)) {
+          note_earlier_loss(expected - *state.applied, record);
+        }
       }
       return evidence;
     }

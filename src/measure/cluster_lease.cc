@@ -25,8 +25,11 @@ std::chrono::seconds limit_of(const Plan& plan) {
   constexpr std::uint64_t kPreloadBytesPerSMin = 1U << 20U;
   const std::chrono::seconds preload{(run.state_bytes + run.workload.mix.preload_bytes()) /
                                      kPreloadBytesPerSMin};
+  // After faults, the verification may wait for a replica three times as long as they lasted.
+  const load::Duration catch_up =
+      plan.faults.schedule.empty() ? 0s : 3 * run.schedule.measure + kAroundTheRun;
   return std::chrono::ceil<std::chrono::seconds>(run.schedule.warmup + run.schedule.measure +
-                                                 run.drain + run.timeout) +
+                                                 run.drain + run.timeout + catch_up) +
          kAroundTheRun + preload + (plan.auto_warmup ? load::kWarmupMax : 0s);
 }
 

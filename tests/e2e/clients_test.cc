@@ -98,9 +98,10 @@ TEST_F(Clients, StopWithTheirTool) {
 }
 
 TEST_F(Clients, HaveEveryWriteChecked) {
-  const Ended ended = run(run_libraft({"--rate", "500", "--warmup", "0", "--measure", "1s", "--client-hosts", "2",
-                   "--workers", "2", "--check", "writes"}));
-SCOPED_TRACE(ended.err);
+  const Ended ended =
+      run(run_libraft({"--rate", "500", "--warmup", "0", "--measure", "1s", "--client-hosts", "2",
+                       "--workers", "2", "--check", "writes"}));
+  SCOPED_TRACE(ended.err);
   const auto record = read_record();
   expect_applied(record);
   EXPECT_EQ(record.verification.checked_writes, record.books.ok);

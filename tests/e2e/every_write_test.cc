@@ -118,6 +118,13 @@ TEST_F(EveryWrite, NamesAnEntryThatASnapshotForgot) {
   expect_violation(load(forgetful_snapshot()), "node2 lost 1 acknowledged write (no. 100000000010");
 }
 
+TEST_F(EveryWrite, FindsTheLossOfAnEarlierRunsWrites) {
+  const auto forget = [](wire::NodeStatus& status) {
+    status.operation_count += status.applied_index == 0 ? 5 : 0;
+  };
+  expect_violation(load({.status = forget}), "5 missing of the writes that were applied before");
+}
+
 TEST_F(EveryWrite, AnOlderServerHasTheCheckOfTotals) {
   load({.version = 1});
   expect_safety(SafetyStatus::kOk, "200 acknowledged, 0 unknown, 200 applied; 3/3 nodes agree");

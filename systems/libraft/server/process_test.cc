@@ -82,7 +82,8 @@ TEST(LibraftProcess, EveryTcpConnectionHasNoDelay) {
   ASSERT_TRUE(client.status(kAnswer).ok());
   for (std::size_t node = 0; node < 3; ++node) {
     // A majority can elect the leader before the third node has a connection.
-    ASSERT_TRUE(eventually([&] { return cluster.errors(node).find("no_delay") != std::string::npos; }));
+    ASSERT_TRUE(
+        eventually([&] { return cluster.errors(node).find("no_delay") != std::string::npos; }));
     const TcpSockets found = look_at_sockets(cluster.process(node).pid());
     if (!found.permitted) {
       GTEST_SKIP() << "this kernel does not let one look at another process's sockets";
