@@ -26,6 +26,7 @@ bool differ_at_one_index(const StatusPair& a, const StatusPair& b) {
 void ReplicaProgress::observe(const std::vector<cluster::NodeView>& views, int leader,
                               Clock::time_point now) {
   last_change_ = replicas_.empty() ? now : last_change_;
+  leaderless_since_ = leader < 0 ? std::optional(leaderless_since_.value_or(now)) : std::nullopt;
   replicas_.resize(views.size(), {.still_since = now, .differing_since = now});
   standings_.resize(views.size(), Standing::kBehind);
   const std::vector<Replica> before = replicas_;

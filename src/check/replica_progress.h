@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "cluster/cluster_probe.h"
@@ -34,7 +36,10 @@ class ReplicaProgress {
 
   [[nodiscard]] const std::vector<Standing>& standings() const { return standings_; }
   /// When the write count of any node last changed, or else the time of the first look.
-  [[nodiscard]] Clock::time_point last_change() const { return last_change_; }
+  /// While there is no leader, its loss counts as a change, so that the election gets its time.
+  [[nodiscard]] Clock::time_point last_change() const {
+    return std::max(last_change_, leaderless_since_.value_or(last_change_));
+  }
 
  private:
   struct Replica {
@@ -49,6 +54,7 @@ class ReplicaProgress {
 
   Clock::duration standstill_;
   Clock::time_point last_change_{};
+  std::optional<Clock::time_point> leaderless_since_;
   std::vector<Replica> replicas_;
   std::vector<Standing> standings_;
 };

@@ -59,5 +59,19 @@ TEST(ReplicaProgress, NodesWithoutAnIndexDoNotDiverge) {
             Standing::kBehind);
 }
 
+TEST(ReplicaProgressWait, BeginsAgainWhileTheLeaderIsMissing) {
+  const auto second = [](int n) {
+    return ReplicaProgress::Clock::time_point(std::chrono::seconds(n));
+  };
+  const std::vector<cluster::NodeView> views(3);
+  ReplicaProgress progress(std::chrono::seconds(20));
+  progress.observe(views, 0, second(1));
+  progress.observe(views, -1, second(15));
+  progress.observe(views, -1, second(16));
+  EXPECT_EQ(progress.last_change(), second(15));
+  progress.observe(views, 1, second(17));
+  EXPECT_EQ(progress.last_change(), second(1));
+}
+
 }  // namespace
 }  // namespace raftperf::run

@@ -15,6 +15,8 @@ namespace raftperf::run {
 namespace {
 
 constexpr std::chrono::seconds kRequestWait{10};
+/// One wait for a slow replica can outlast the deadline, and an election can end it.
+constexpr int kLeastAttempts = 3;
 
 bool is_caught_up(Standing standing) {
   return standing == Standing::kLevel || standing == Standing::kDiverged;
@@ -101,10 +103,12 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
   std::uint64_t complete = applied_before_.value_or(0) + record.acknowledged + record.unknown;
   cluster::LeaderView committing = leader_before_;  // Known to have applied all that is committed.
   bool has_written = false;
+  int attempts = 0;
   std::string problem;
   const auto deadline = std::chrono::steady_clock::now() + patience_.standstill;
   FinalState state = await_convergence(complete, Awaited::kLeader);
   do {
+    ++attempts;
     if (!state.applied) {
       return not_audited(record, "no leader reported its operation count after the run");
     }
@@ -147,7 +151,8 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
       return evidence;
     }
     state.is_converged = false;
-  } while (std::chrono::steady_clock::now() < deadline && !patience_.is_interrupted());
+  } while ((attempts < kLeastAttempts || std::chrono::steady_clock::now() < deadline) &&
+           !patience_.is_interrupted());
   return not_audited(record, problem);
 }
 
