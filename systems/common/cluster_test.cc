@@ -311,6 +311,16 @@ TEST_P(WireServer, SigtermHandsOverToANodeThatIsUp) {
       << cluster.errors(leader);
 }
 
+TEST_P(WireServer, SigtermDoesNotSpendAllItsTimeOnAPausedSuccessor) {
+  TestCluster cluster(GetParam(), 5, {"--drain-timeout", "12s", "--election-timeout", "1s"});
+  const std::size_t leader = cluster.wait_for_leader();
+  cluster.process((leader + 1) % 5).stop();
+  cluster.process(leader).send_signal(SIGTERM);
+  EXPECT_EQ(cluster.process(leader).wait_for_exit(), 0);
+  EXPECT_NE(cluster.errors(leader).find(R"("event":"handed_over")"), std::string::npos)
+      << cluster.errors(leader);
+}
+
 TEST_P(WireServer, SigtermEndsInTimeAlsoWhenNothingCanBeAnswered) {
   TestCluster cluster(GetParam(), 3, {"--drain-timeout", "100ms", "--election-timeout", "3s"});
   const std::size_t leader = cluster.wait_for_leader();

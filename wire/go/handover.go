@@ -16,7 +16,8 @@ const (
 )
 
 // handOver moves the leadership of this node to the next one that is up, and returns once another
-// node leads, none is left, or the timeout has passed.
+// node leads, none is left, or the timeout has passed. A candidate may be paused or far behind, so
+// each but the last gets only half of the time that remains.
 func handOver(raft Raft, options Options, timeout time.Duration) {
 	if raft.Status().Role != Leader {
 		return
@@ -24,7 +25,11 @@ func handOver(raft Raft, options Options, timeout time.Duration) {
 	deadline := time.Now().Add(timeout)
 	for step := 1; step < len(options.Nodes); step++ {
 		to := (options.Node + step) % len(options.Nodes)
-		for poll := 0; time.Now().Before(deadline) && listens(options.Nodes[to]); poll++ {
+		until := deadline
+		if step+1 < len(options.Nodes) {
+			until = time.Now().Add(time.Until(deadline) / 2)
+		}
+		for poll := 0; time.Now().Before(until) && listens(options.Nodes[to]); poll++ {
 			time.Sleep(handoverPoll)
 			if leader := raft.Status().Leader; leader != NoNode && leader != options.Node {
 				Event("handed_over", "to", leader)

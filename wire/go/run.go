@@ -36,7 +36,7 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 	flag.DurationVar(&options.ElectionTimeout, "election-timeout", time.Second,
 		"a follower that hears nothing this long stands for election")
 	runToken := flag.Uint64("run-token", 0, "number that is repeated to clients")
-	pendingMax := flag.Int("pending-max", 1<<16, "requests without an answer above which clients are told busy")
+	pendingMax := flag.Int("pending-max", 4096, "requests without an answer above which clients are told busy")
 	drain := flag.Duration("drain-timeout", 2*time.Second, "how long SIGTERM waits for the open requests, and for a new leader")
 	flag.Parse()
 

@@ -55,6 +55,9 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
   add("--snapshot-threshold", options.snapshot_threshold,
       "entries between two snapshots; 0: only by time");
   add("--keys-max", options.keys_max, "key limit; the same on every node");
+  add("--pending-max", options.pending_max,
+      "requests in flight above which wire clients are told busy")
+      .in_range(1, 16777216);
   add("--drain-timeout", raw.drain_timeout, "longest wait for open requests after SIGTERM");
   add("--flags", raw.flags, "more flags of braft and brpc: NAME=VALUE,...");
   add("--run-token", options.run_token, "number that the ready line and the status repeat");

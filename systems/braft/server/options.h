@@ -23,6 +23,7 @@ struct Options {
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds snapshot_interval{30'000};  ///< 0: none.
   std::uint64_t snapshot_threshold = 100'000;           ///< Entries between two; 0: no limit.
+  std::uint32_t pending_max = 4096;
   std::chrono::milliseconds drain_timeout{2000};
   std::uint64_t keys_max = 1U << 24U;  ///< Beyond it a write of a new key is refused.
   std::uint64_t run_token = 0;

@@ -146,6 +146,7 @@ class WireClient final : public wire::ThreadedConnection,
   /// Adds the protocol to those that brpc recognises on every port. Once, before a server starts.
   static bool add_protocol(Replica& replica, const Options& options) {
     replica_ = &replica;
+    pending_max_ = options.pending_max;
     identity_ = {.version = wire::kLedgerVersion,
                  .node = static_cast<std::int32_t>(options.node),
                  .run_token = options.run_token};
@@ -161,8 +162,6 @@ class WireClient final : public wire::ThreadedConnection,
   explicit WireClient(brpc::SocketId socket) : ThreadedConnection(identity_), socket_(socket) {}
 
  private:
-  static constexpr std::int64_t kPendingMax = 1 << 16;  // As in the other kits.
-
   /// Keeps the client for its socket, or for a flush.
   struct Holder final : brpc::Destroyable {
     explicit Holder(std::shared_ptr<WireClient> held) : client(std::move(held)) {}
@@ -181,12 +180,16 @@ class WireClient final : public wire::ThreadedConnection,
     if (holder == nullptr) {
       return brpc::MakeParseError(brpc::PARSE_ERROR_TRY_OTHERS);
     }
+    if (input->empty()) {
+      return brpc::MakeParseError(brpc::PARSE_ERROR_NOT_ENOUGH_DATA);
+    }
     for (std::size_t i = 0; i < input->backing_block_num(); ++i) {
       const butil::StringPiece block = input->backing_block(i);
       holder->client->receive(std::as_bytes(std::span(block.data(), block.size())));
     }
     input->clear();
-    return brpc::MakeParseError(brpc::PARSE_ERROR_NOT_ENOUGH_DATA);
+    // brpc sizes its reads by the mean of complete messages, and reads 4 KiB until it has seen one.
+    return brpc::MakeMessage(nullptr);
   }
 
   void handle(const wire::Frame& request) override {
@@ -198,7 +201,7 @@ class WireClient final : public wire::ThreadedConnection,
       reply([&](Bytes& out) { wire::append_applied_writes(out, to.correlation_id, page); });
     } else if (request.kind == wire::Kind::kTransferLeader) {
       transfer(to, wire::load<std::uint32_t>(request.body.data()));
-    } else if (replica_->under_way() >= kPendingMax) {
+    } else if (replica_->under_way() >= pending_max_) {
       reply([to](Bytes& out) { wire::append_busy(out, to); });
     } else {
       replica_->propose(request, [self = shared_from_this(), to](const Ending& ending) {
@@ -275,6 +278,7 @@ class WireClient final : public wire::ThreadedConnection,
   void close() override { brpc::Socket::SetFailed(socket_); }
 
   static inline Replica* replica_ = nullptr;
+  static inline std::int64_t pending_max_ = 0;
   static inline wire::HelloReply identity_;
   brpc::SocketId socket_;
 };

@@ -4,13 +4,15 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "net/socket.h"
 #include "systems/libraft/server/raft_node.h"
 
 namespace raftperf::libraft {
 
-/// Moves the leadership of a node that is about to stop to the next one that is up.
+/// Moves the leadership of a node that is about to stop to the next one that is up. A candidate may
+/// be paused or far behind, so each but the last gets only half of the time that remains.
 class Handover {
  public:
   static constexpr std::uint64_t kPollMs = 20;
@@ -29,9 +31,11 @@ class Handover {
       return true;
     }
     const std::size_t count = options_.nodes.size();
-    for (; step_ < count && std::chrono::steady_clock::now() < deadline_; ++step_) {
+    for (; step_ < count && std::chrono::steady_clock::now() < deadline_; ++step_, until_.reset()) {
+      const auto now = std::chrono::steady_clock::now();
+      until_ = until_.value_or(step_ + 1 < count ? now + (deadline_ - now) / 2 : deadline_);
       const std::size_t to = (static_cast<std::size_t>(options_.node) + step_) % count;
-      if (net::connect_to(options_.nodes[to], kConnectTimeout)) {
+      if (now < *until_ && net::connect_to(options_.nodes[to], kConnectTimeout)) {
         (void)node_.transfer(static_cast<std::int32_t>(to));  // Refused once one is under way.
         return false;
       }
@@ -46,6 +50,7 @@ class Handover {
   const Options& options_;
   const Events& events_;
   std::chrono::steady_clock::time_point deadline_;
+  std::optional<std::chrono::steady_clock::time_point> until_;  ///< Of the present candidate.
   std::size_t step_ = 1;  ///< From this node to the successor, in the order of the list.
 };
 

@@ -28,7 +28,7 @@ struct Options {
   unsigned snapshot_threshold = 100000;
   unsigned snapshot_trailing = 8192;
   std::size_t segment_size = 16U << 20U;  ///< Bytes of a log file.
-  std::size_t pending_max = 65536;
+  std::size_t pending_max = 4096;
   std::size_t batch_max = 4096;
   std::size_t output_max = 1U << 20U;  ///< Unsent reply bytes at which a client is not read.
   std::uint64_t run_token = 0;

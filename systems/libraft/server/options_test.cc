@@ -43,7 +43,7 @@ TEST(Options, DefaultsAreLoopbackAndTheDocumentedNumbers) {
   EXPECT_EQ(options.heartbeat.count(), 100);
   EXPECT_TRUE(options.pre_vote);
   EXPECT_FALSE(options.bootstrap);
-  EXPECT_EQ(options.pending_max, 65536U);
+  EXPECT_EQ(options.pending_max, 4096U);
   EXPECT_NE(options.incarnation, 0U);
   EXPECT_NE(options.incarnation, parse({}).options->incarnation);
 }

@@ -68,7 +68,7 @@ class Log {
 class Proposals {
  public:
   struct Limits {
-    std::size_t pending_max = 65536;                ///< Requests without an answer.
+    std::size_t pending_max = 4096;                 ///< Requests without an answer.
     std::size_t pending_bytes_max = 256ULL << 20U;  ///< Their entries.
     std::size_t batch_max = 4096;                   ///< Entries in one call.
     std::size_t batch_bytes_max = 4ULL << 20U;      ///< Bytes in one call.

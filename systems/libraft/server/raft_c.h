@@ -23,3 +23,11 @@ extern "C" {
 #else
 #define RAFTPERF_LIBRAFT_VERSION 1500
 #endif
+
+namespace raftperf::libraft {
+#if RAFTPERF_LIBRAFT_VERSION >= 2201
+inline constexpr auto kAppendEntries = RAFT_APPEND_ENTRIES;
+#else
+inline constexpr auto kAppendEntries = RAFT_IO_APPEND_ENTRIES;
+#endif
+}  // namespace raftperf::libraft

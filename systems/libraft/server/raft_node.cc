@@ -101,6 +101,9 @@ Result<void> RaftNode::open(const DataDirectory& directory) {
   raft_uv_set_segment_size(io_.get(), options_.segment_size);
   raft_uv_set_connect_retry_delay(io_.get(), static_cast<unsigned>(options_.connect_retry.count()));
   count_syncs();
+  if constexpr (RAFTPERF_LIBRAFT_VERSION > 1500) {
+    batch_requests();
+  }
   io_.install(static_cast<unsigned>(options_.nodes.size()));
   const std::string address = options_.raft_address(options_.node);
   code = raft_init(&raft_, io_.get(), &fsm_, id_of(options_.node), address.c_str());
@@ -129,6 +132,16 @@ void RaftNode::count_syncs() {
                          unsigned count, raft_io_append_cb done) {
     auto* node = static_cast<RaftNode*>(static_cast<raft*>(io->data)->data);
     return node->syncs_.append(node->append_, io, request, entries, count, done);
+  };
+}
+
+void RaftNode::batch_requests() {
+  batch_.emplace(*io_.get());
+  io_.get()->append = [](raft_io* io, auto... request) {
+    return static_cast<RaftNode*>(static_cast<raft*>(io->data)->data)->batch_->append(request...);
+  };
+  io_.get()->send = [](raft_io* io, auto... request) {
+    return static_cast<RaftNode*>(static_cast<raft*>(io->data)->data)->batch_->send(request...);
   };
 }
 
@@ -192,10 +205,14 @@ int RaftNode::propose(std::span<const raft_buffer> entries) {
   if (!is_leader()) {
     return RAFT_NOTLEADER;
   }
-  if constexpr (RAFTPERF_LIBRAFT_VERSION <= 1500) {
+  if (!batch_) {
     return submit(entries);
   }
+  batch_->begin();
   submit_each(entries);
+  if (const int code = batch_->flush(); code != 0) {
+    fail(fmt::format("the log could not be written: {}", raft_strerror(code)));
+  }
   return 0;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "systems/libraft/server/batched_io.h"
 #include "systems/libraft/server/data_directory.h"
 #include "systems/libraft/server/events.h"
 #include "systems/libraft/server/guarded_io.h"
@@ -82,6 +83,7 @@ class RaftNode final : public Log {
 
   Result<void> open(const DataDirectory& directory);
   void count_syncs();
+  void batch_requests();
   Result<void> bootstrap(const DataDirectory& directory);
   Result<void> check_configuration(const DataDirectory& directory) const;
   Error error_of(const char* what, int code) const;
@@ -103,6 +105,7 @@ class RaftNode final : public Log {
   GuardedIo io_;
   SyncCounter syncs_;
   SyncCounter::Append append_ = nullptr;  ///< The library's own.
+  std::optional<BatchedIo> batch_;        ///< Only if `raft_apply` takes single entries.
   raft_fsm fsm_{};
   raft raft_{};
   struct raft_transfer transfer_ {};

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde_json::json;
 use tokio::net::TcpStream;
-use tokio::time::{sleep, timeout};
+use tokio::time::{sleep, timeout, Instant};
 
 use crate::{events, NodeId, Options, Raft, Role};
 
@@ -14,14 +14,20 @@ const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Moves the leadership of this node to the next one that is up. Returns once another node leads
 /// or none is left. Meanwhile the library refuses new writes and replicates the open ones.
+/// A candidate may be paused or far behind, so each but the last gets only half of the time that
+/// remains.
 pub async fn hand_over(node: &impl Raft, options: &Options) {
     if node.status().role != Role::Leader {
         return;
     }
     let count = options.nodes.len() as NodeId;
-    for to in (1..count).map(|step| (options.node + step) % count) {
+    let deadline = Instant::now() + options.drain_timeout;
+    for step in 1..count {
+        let to = (options.node + step) % count;
+        let now = Instant::now();
+        let until = if step + 1 < count { now + (deadline - now) / 2 } else { deadline };
         let mut is_candidate = listens(options, to).await && node.transfer_leader(to).await.is_ok();
-        while is_candidate {
+        while is_candidate && Instant::now() < until {
             sleep(POLL).await;
             if let Some(leader) = node.status().leader.filter(|leader| *leader != options.node) {
                 return events::log("handed_over", json!({ "to": leader }));

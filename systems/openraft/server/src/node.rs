@@ -14,6 +14,7 @@ use openraft::type_config::alias::{OneshotReceiverOf, WatchReceiverOf};
 use openraft::{Config, RaftMetrics, ReadPolicy, ServerState, SnapshotPolicy};
 use raftperf_wire::{disk, NodeId, Operation, Refusal, Status, Stop, Written};
 use tokio::net::TcpStream;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::log_store::LogStore;
 use crate::options::{self, Options, Protocol};
@@ -32,10 +33,17 @@ pub struct Node {
     pub metrics: WatchReceiverOf<TypeConfig, RaftMetrics<TypeConfig>>,
     protocol: Protocol,
     run_token: u64,
+    /// One permit for each further write of a wire client that may be in flight.
+    room: Arc<Semaphore>,
 }
 
+type Submitted = OneshotReceiverOf<TypeConfig, WriteResult>;
+
 /// A write on its way through the log.
-pub struct Proposal(OneshotReceiverOf<TypeConfig, WriteResult>);
+pub struct Proposal {
+    result: Submitted,
+    _room: OwnedSemaphorePermit,
+}
 
 impl Node {
     pub async fn start(options: &Options) -> Result<Arc<Self>, String> {
@@ -60,25 +68,26 @@ impl Node {
             state,
             protocol: options.protocol,
             run_token: common.run_token,
+            room: Arc::new(Semaphore::new(options.pending_max as usize)),
         }))
     }
 
     /// `None` if the write may or may not be applied; an error if it certainly is not.
     pub async fn write(&self, command: Command) -> Option<WriteResult> {
         match self.submit(command).await {
-            Ok(proposal) => definite(proposal.0.await.ok()),
+            Ok(result) => definite(result.await.ok()),
             Err(refusal) => Some(Err(WriteError::ForwardToLeader(refusal))),
         }
     }
 
     /// Puts a command into the log. Commands are taken in the order of the calls.
-    async fn submit(&self, command: Command) -> Result<Proposal, ForwardToLeader<TypeConfig>> {
+    async fn submit(&self, command: Command) -> Result<Submitted, ForwardToLeader<TypeConfig>> {
         if let Some(refusal) = self.refusal() {
             return Err(refusal);
         }
         let (responder, result) = ProgressResponder::complete_only();
         match self.raft.client_write_ff(command, Some(responder)).await {
-            Ok(()) => Ok(Proposal(result)),
+            Ok(()) => Ok(result),
             Err(_) => Err(ForwardToLeader::empty()),
         }
     }
@@ -106,7 +115,7 @@ impl Future for Proposal {
     type Output = Written;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context) -> Poll<Written> {
-        Pin::new(&mut self.0).poll(context).map(|result| match definite(result.ok()) {
+        Pin::new(&mut self.result).poll(context).map(|result| match definite(result.ok()) {
             Some(Ok(response)) => {
                 Written::Applied { index: response.log_id.index, compared: response.data.compared }
             }
@@ -137,7 +146,11 @@ impl raftperf_wire::Raft for Node {
     }
 
     async fn propose(&self, operation: Operation) -> Result<Proposal, Refusal> {
-        self.submit(operation.into()).await.map_err(|to| Refusal::NotLeader(to.leader_id))
+        let room = self.room.clone().try_acquire_owned().map_err(|_| Refusal::Busy)?;
+        match self.submit(operation.into()).await {
+            Ok(result) => Ok(Proposal { result, _room: room }),
+            Err(to) => Err(Refusal::NotLeader(to.leader_id)),
+        }
     }
 
     async fn confirm(&self) -> Result<(), Refusal> {

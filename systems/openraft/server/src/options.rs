@@ -56,4 +56,7 @@ pub struct Options {
     /// Entries kept for followers that lag
     #[arg(long, default_value_t = 10_000)]
     pub snapshot_trailing: u64,
+    /// Writes in flight above which the leader returns busy to wire clients
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..), default_value = "4096")]
+    pub pending_max: u32,
 }

@@ -42,7 +42,7 @@ pub struct Options {
     #[arg(long, default_value_t = 10_000)]
     pub snapshot_trailing: u64,
     /// Writes in flight above which the leader returns busy
-    #[arg(long, value_parser = value_parser!(u32).range(1..), default_value = "65536")]
+    #[arg(long, value_parser = value_parser!(u32).range(1..), default_value = "4096")]
     pub pending_max: u32,
 }
 

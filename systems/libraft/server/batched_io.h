@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "systems/libraft/server/raft_c.h"
+
+namespace raftperf::libraft {
+
+/// `raft_apply` of cowsql/raft takes one entry, and asks its `raft_io` for a log write and for a
+/// message to each follower. Between `begin` and `flush`, this class joins those requests into one
+/// write and one message per follower, which is what 0.15 does for the entries of one call.
+class BatchedIo {
+ public:
+  /// Copies the functions of `io` that do the work, so the caller may replace them afterwards.
+  explicit BatchedIo(raft_io& io) : io_(io), send_(io.send), append_(io.append) {}
+
+  void begin() noexcept { is_open_ = true; }
+
+  /// Returns 0, or the error with which the log refused the write.
+  int flush() {
+    is_open_ = false;
+    for (auto& [peer, held] : messages_) {
+      release(held);
+    }
+    if (!write_) {
+      return 0;
+    }
+    Write* write = write_.release();
+    const int code = append_(&io_, write, write->entries.data(), write->size(), &Write::complete);
+    if (code != 0) {
+      write_.reset(write);  // The library cannot take a failed write, so the node has to exit.
+    }
+    return code;
+  }
+
+  int append(raft_io_append* request, const raft_entry* entries, unsigned count,
+             raft_io_append_cb done) {
+    if (!is_open_) {
+      return append_(&io_, request, entries, count, done);
+    }
+    request->cb = done;
+    Write::add(write_, request, entries, count);
+    return 0;
+  }
+
+  int send(raft_io_send* request, const raft_message* message, raft_io_send_cb done) {
+    if (!is_open_) {
+      return send_(&io_, request, message, done);
+    }
+    HeldMessage& held = messages_[message->server_id];
+    if (!held.is_continued_by(*message)) {
+      release(held);
+      held.first = *message;
+    }
+    if (message->type != kAppendEntries) {
+      return send_(&io_, request, message, done);
+    }
+    request->cb = done;
+    const raft_append_entries& part = message->append_entries;
+    Send::add(held.parts, request, part.entries, part.n_entries);
+    return 0;
+  }
+
+ private:
+  /// One request that stands for several. Their entries stay valid until their callbacks.
+  template <typename Request>
+  struct Joined : Request {
+    std::vector<Request*> requests;
+    std::vector<raft_entry> entries;
+
+    [[nodiscard]] unsigned size() const { return static_cast<unsigned>(entries.size()); }
+
+    static void add(std::unique_ptr<Joined>& to, Request* request, const raft_entry* more,
+                    unsigned count) {
+      if (!to) {
+        to = std::make_unique<Joined>();
+      }
+      to->requests.push_back(request);
+      to->entries.insert(to->entries.end(), more, more + count);
+    }
+
+    static void complete(Request* own, int status) {
+      const std::unique_ptr<Joined> joined(static_cast<Joined*>(own));
+      for (Request* request : joined->requests) {
+        request->cb(request, status);
+      }
+    }
+  };
+  using Write = Joined<raft_io_append>;
+  using Send = Joined<raft_io_send>;
+
+  struct HeldMessage {
+    raft_message first{};
+    std::unique_ptr<Send> parts;  ///< Null if nothing is held.
+
+    [[nodiscard]] bool is_continued_by(const raft_message& next) const {
+      return parts && next.type == kAppendEntries &&
+             next.append_entries.term == first.append_entries.term &&
+             next.append_entries.prev_log_index ==
+                 first.append_entries.prev_log_index + parts->size();
+    }
+  };
+
+  void release(HeldMessage& held) {
+    if (Send* parts = held.parts.release()) {
+      held.first.append_entries.entries = parts->entries.data();
+      held.first.append_entries.n_entries = parts->size();
+      if (const int code = send_(&io_, parts, &held.first, &Send::complete); code != 0) {
+        Send::complete(parts, code);
+      }
+    }
+  }
+
+  raft_io& io_;
+  decltype(raft_io::send) send_;
+  decltype(raft_io::append) append_;
+  bool is_open_ = false;
+  std::unique_ptr<Write> write_;
+  std::map<raft_id, HeldMessage> messages_;
+};
+
+}  // namespace raftperf::libraft
