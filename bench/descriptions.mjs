@@ -19,11 +19,15 @@ function describe(name) {
 /** @type {Description[]} In alphabetical order. */
 export const DESCRIPTIONS = fs.readdirSync(SYSTEMS).filter((name) => fs.existsSync(`${SYSTEMS}${name}/system.toml`)).sort().map(describe);
 
-/** @param {string} name @returns {boolean} */
-export const isLibrary = (name) => DESCRIPTIONS.some((each) => each.name === name && each.kind === "library");
+/** @param {string} system A name, or the file of a description. @returns {string} The shipped system that it is or extends. */
+export const shippedName = (system) =>
+  (system.endsWith(".toml") && fs.existsSync(system) && /^extends = ["'](.*?)["']/m.exec(fs.readFileSync(system, "utf8"))?.[1]) || system;
 
 /** @param {string} name @returns {boolean} */
-export const runsOnJvm = (name) => DESCRIPTIONS.some((each) => each.name === name && each.title.includes("(Java"));
+export const isLibrary = (name) => DESCRIPTIONS.some((each) => each.name === shippedName(name) && each.kind === "library");
+
+/** @param {string} name @returns {boolean} */
+export const runsOnJvm = (name) => DESCRIPTIONS.some((each) => each.name === shippedName(name) && each.title.includes("(Java"));
 
 /** @type {string[]} Without the no-op baseline and second descriptions of one project. */
 export const SYSTEM_NAMES = DESCRIPTIONS

@@ -2,8 +2,8 @@
 //
 // The values that bench/knobs.mjs tries, and what their runs show.
 
-/** The rules of systems/README.md fix these: the snapshot interval, the handling of failures, and what is safe. */
-const FIXED = /^snapshot_(threshold|interval|every)$|timeout|heartbeat|^(pre_vote|pin_leader|appointed_leader|max_pause|read_mode|compose_appends)$/;
+/** The rules of systems/README.md fix these: the snapshot interval, admission, the handling of failures, and what is safe. */
+const FIXED = /^snapshot_(threshold|interval|every)$|timeout|heartbeat|^(pending_max|pre_vote|pin_leader|appointed_leader|max_pause|read_mode|compose_appends)$/;
 /** @type {Record<string, [number, string]>} */
 const UNITS = {
   "": [1, ""], KiB: [2 ** 10, ""], MiB: [2 ** 20, ""], GiB: [2 ** 30, ""], us: [1, "us"], ms: [1e3, "us"], s: [1e6, "us"],

@@ -8,6 +8,7 @@ import path from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { shippedName } from "../descriptions.mjs";
 import { generate } from "./page.mjs";
 import { SECTIONS } from "./sections.mjs";
 import { measureSection, thisMachine } from "./session.mjs";
@@ -17,6 +18,7 @@ const DOCS = fileURLToPath(new URL("../../docs", import.meta.url));
 
 const USAGE = `usage: node bench/results/main.mjs [RAFTPERF SYSTEM...] [OPTIONS]
 Without RAFTPERF it only generates the page, with $RAFTPERF or else build/raftperf.
+A SYSTEM is the name of a shipped system, or a description that extends one.
   --sections A,B    ${Object.keys(SECTIONS).join(",")} [all]
   --machine NAME    directory of the results [from the CPU]
   --docs DIR        where the page and results/ are written [docs]
@@ -37,7 +39,7 @@ function classesOf(program, systems) {
   /** @type {{name: string, built: boolean, remedy: string, durability: string[]}[]} */
   const known = JSON.parse(execFileSync(program, ["systems", "--json"], { encoding: "utf8" }));
   return new Map(systems.map((name) => {
-    const system = known.find((each) => each.name === name);
+    const system = known.find((each) => each.name === shippedName(name));
     if (!system) throw new Error(`system '${name}' is not known; allowed: ${known.map((each) => each.name).join(", ")}`);
     if (!system.built) throw new Error(`${name}: ${system.remedy}`);
     return [name, system.durability];

@@ -7,12 +7,13 @@ import os from "node:os";
 import path from "node:path";
 import { table, withPart } from "../markdown.mjs";
 import { earlierParagraphs } from "./earlier.mjs";
+import { comparisonTable, crashTable, randomTable } from "./tables.mjs";
 
 /** @typedef {import("./store.mjs").Machine} Machine */
 /** @typedef {import("./store.mjs").Measurement} Measurement */
 
 /** @type {Record<string, RegExp>} The charts of a part, by the names that `report --charts` gives them. */
-const CHARTS = { libraries: /^ranking/, original: /^(latency|system)/ };
+const CHARTS = { libraries: /^ranking/, original: /^latency/ };
 
 /** A stored failure or safety violation is a result too. @param {string} program @param {string[]} args @returns {string} */
 function outputOf(program, args) {
@@ -43,6 +44,27 @@ const originText = ({ raftperf, commit, date, method }, machine) =>
 /** @param {(string | undefined)[]} texts @returns {string[]} */
 const distinct = (texts) => [...new Set(texts.flatMap((each) => each ?? []))];
 
+/**
+ * Systems are ranked only within one measurement, but the rows of crashes and of random faults stand alone, so they share a table.
+ * @param {string} program @param {Measurement[]} measurements Of one part. @returns {string[]}
+ */
+function tablesOf(program, measurements) {
+  const searches = measurements.flatMap((each) => each.searches ?? []);
+  /** @type {string[]} */
+  const tables = searches.length > 0 ? [randomTable(searches)] : [];
+  const scores = [];
+  for (const { folder } of measurements.filter((each) => !each.searches)) {
+    const { answer, scorecard, safety_violations: violations } = JSON.parse(outputOf(program, ["analyze", folder, "--json"]));
+    const printed = outputOf(program, ["analyze", folder, "--markdown"]);
+    if (violations.length > 0 || printed.split("\n")[0].includes(" FAILED: ")) tables.push(printed.split("\n")[0]);
+    const partitions = /^Partial partitions\n\n((?:\|.*\n)+)/m.exec(printed)?.[1];
+    if (partitions) tables.push(partitions);
+    else if (scorecard.length > 0) scores.push(...scorecard);
+    else tables.push(answer.systems.length > 0 ? comparisonTable(answer) : printed);
+  }
+  return scores.length > 0 ? [...tables, crashTable(scores)] : tables;
+}
+
 /** @param {Machine[]} machines @returns {string} */
 const machineTable = (machines) => table(["machine", "hardware", "operating system", "notes"], machines.map(({ name, hardware, measurements, earlier }) => [
   `\`${name}\``, hardware,
@@ -61,19 +83,16 @@ export function generate(program, file, page, machines) {
 
   /** @param {Measurement} measurement @param {string} machine @returns {string[]} */
   function paragraphs(measurement, machine) {
-    const { folder, versions, notes = [] } = measurement;
-    // The table of partial partitions sums up the scorecard before it, which has a row for each cell.
-    const answer = outputOf(program, ["analyze", folder, "--markdown"]).replace(/\n\n\| fault [^]*\nPartial partitions\n/, "\n");
-    const cost = /^Latency\n\n(\|[^]*?\n\n- [^]*?)\n\n/m.exec(outputOf(program, ["analyze", folder, "--markdown", "--verbose"]))?.[1];
+    const { folder, searches, notes = [] } = measurement;
     const charts = chartsOf(program, measurement);
     for (const [name, svg] of charts) files.set(name, svg);
-    return [answer, ...charts.map(([name, svg]) => `![${/Title text '(.*?)'"/.exec(svg)?.[1] ?? "A chart"}](${link(name)})`), cost ?? [], notes,
-      `${originText(measurement, machine)} [The runs](${link(folder)}/sweep.csv) are of ` +
-      `${Object.entries(versions).map((each) => each.join(" ").trim()).join(", ")}.`].flat();
+    return [...charts.map(([name, svg]) => `![${/Title text '(.*?)'"/.exec(svg)?.[1] ?? "A chart"}](${link(name)})`), ...notes,
+      `${originText(measurement, machine)} [Data](${link(folder)}/${searches ? "origin.json" : "sweep.csv"}).`];
   }
 
   /** @type {(part: string) => string} */
   const content = (part) => machines.flatMap(({ name, measurements, earlier }) => [
+    ...tablesOf(program, measurements.filter((each) => each.part === part)),
     ...measurements.filter((each) => each.part === part).flatMap((each) => paragraphs(each, name)),
     ...earlierParagraphs(earlier, part),
     ...distinct(earlier.map(({ sections }) => sections[part] && originText(sections[part], name))),

@@ -10,6 +10,7 @@ import { isLibrary, runsOnJvm } from "../descriptions.mjs";
  * @property {string} quick The options that only try it.
  * @property {(system: string) => boolean} [covers] Otherwise it covers all.
  * @property {string} [warmup]
+ * @property {boolean} [alone] It takes one system at a time, and its JSON is stored in place of a table.
  */
 /**
  * @typedef {object} Section
@@ -29,8 +30,8 @@ const comparisons = (prefix, words) => [
 ];
 
 const CRASH = {
-  part: "chaos", quick: "--warmup 200ms",
-  words: "chaos --rate 30% --fault kill-leader@1s+3s --durability memory --profile uniform --check writes --p99 100ms",
+  part: "chaos", quick: "--warmup 1s --measure 7s",
+  words: "chaos --rate 30% --fault kill-leader@1s+3s --durability memory --profile uniform --check writes --p99 100ms --measure 30s",
 };
 
 /** @type {Record<string, Section>} In the order of measuring. */
@@ -45,6 +46,7 @@ export const SECTIONS = {
   fsync: { log: "fsync", commands: comparisons("fsync_", "bench --durability fsync --p99 50ms") },
   rtt: { log: "memory", commands: [{ part: "rtt", words: "sweep sweep/rtt.toml --durability memory --p99 1s --systems", quick: BRIEF }] },
   partitions: { log: "memory", commands: [{ part: "partitions", words: "chaos --partitions --durability memory", quick: "--warmup 200ms" }] },
+  random: { log: "memory", commands: [{ part: "random", words: "chaos --random --seed 1 --within 2m", quick: "--within 15s", alone: true }] },
   accuracy: { check: ({ program, quick }) => ["node", "bench/known_capacity.mjs", program, ...(quick ? ["plain"] : [])] },
   verdicts: { check: ({ program, quick }) => ["node", "bench/verdicts.mjs", program, ...(quick ? ["growing-queue", "--runs", "1"] : [])] },
   history: { check: ({ program, quick, out, options }) => ["node", "bench/history_cost.mjs", program, out, quick ? "1" : "7", ...options] },

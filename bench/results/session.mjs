@@ -56,6 +56,29 @@ function execute([program, ...args], capture = false) {
   return { status: status ?? 1, stdout };
 }
 
+/** @param {string} program @param {string[]} args @returns {Omit<import("./store.mjs").OriginFile, "commit" | "versions">} */
+const originOf = (program, args) => ({
+  raftperf: execFileSync(program, ["--version"], { encoding: "utf8" }).trim(), date: new Date().toISOString().slice(0, 10),
+  method: args.join(" "), machine: thisMachine(), os: operatingSystem(),
+});
+
+/** Leaves the command's JSON in `out`.json. @param {Settings} settings @param {string[]} args @param {string} out @returns {number} */
+function searchForBugs({ program, options }, args, out) {
+  fs.rmSync(out, { recursive: true, force: true });
+  const { status, stdout } = execute([program, ...args, ...options, "--json", "--out", out], true);
+  replaceFile(`${out}.json`, stdout.replaceAll(`${path.dirname(out)}/`, ""));
+  return status;
+}
+
+/** @param {Settings} settings @param {string} part @param {string[]} args @param {string[]} keys Of its steps. @returns {void} */
+function saveSearches({ program, folder, directory }, part, args, keys) {
+  const outs = keys.map((key) => path.join(directory, key));
+  const searches = outs.map((out) => contentOf(`${out}.json`)).filter(Boolean).map((json) => JSON.parse(json));
+  if (searches.length === 0) return;
+  save(folder, part, directory, { ...originOf(program, args), commit: outs.map((out) => buildsIn(out).commit).find(Boolean) ?? null,
+    versions: Object.fromEntries(searches.map((each) => [each.system, each.version])), searches });
+}
+
 /** @param {Settings} settings @param {string} part @param {string[]} args @param {string} out @returns {number} The exit status. */
 function measureTable({ program, folder, options }, part, args, out) {
   if (args[0] === "bench") fs.rmSync(out, { recursive: true, force: true }); // The others resume.
@@ -63,10 +86,7 @@ function measureTable({ program, folder, options }, part, args, out) {
   const { commit, versions } = buildsIn(out);
   const hasAnswer = spawnSync(program, ["analyze", path.join(out, "sweep.csv")], { stdio: "ignore" }).status !== 2;
   if (!hasAnswer || Object.keys(versions).length === 0) return status || 1;
-  save(folder, part, out, {
-    raftperf: execFileSync(program, ["--version"], { encoding: "utf8" }).trim(), commit, date: new Date().toISOString().slice(0, 10),
-    method: args.join(" "), machine: thisMachine(), os: operatingSystem(), versions,
-  });
+  save(folder, part, out, { ...originOf(program, args), commit, versions });
   return status;
 }
 
@@ -85,6 +105,12 @@ export async function measureSection(settings, name, systems) {
   for (const [i, command] of commands.entries()) {
     const covered = systems.filter((system) => command.covers?.(system) ?? true);
     if (covered.length === 0) continue;
+    if (command.alone) {
+      const keys = covered.map((system) => `${name}-${path.basename(system)}`);
+      for (const [j, key] of keys.entries()) await step(key, (out) => searchForBugs(settings, argumentsOf(command, [covered[j]], settings.quick), out));
+      saveSearches(settings, command.part, argumentsOf(command, ["SYSTEM"], settings.quick), keys);
+      continue;
+    }
     await step(`${name}-${i + 1}`, (out) => measureTable(settings, command.part, argumentsOf(command, covered, settings.quick), out));
   }
   if (check) {

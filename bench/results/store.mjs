@@ -7,7 +7,8 @@ import path from "node:path";
 /**
  * @typedef {{cpu: string, cores: number, virtual: boolean, note?: string}} Hardware
  * @typedef {{raftperf: string, commit: string | null, date: string, os: string, method: string, notes?: string[]}} Origin
- * @typedef {Origin & {machine: Hardware, versions: Record<string, string>}} OriginFile
+ * @typedef {Origin & {machine: Hardware, versions: Record<string, string>, searches?: any[]}} OriginFile
+ *   `searches` are the JSON results of `chaos --random`, which has no table of runs.
  * @typedef {OriginFile & {part: string, folder: string}} Measurement
  * @typedef {Origin & {version?: string | null, withheld?: string, shown_because?: string, figures: object}} EarlierSection
  * @typedef {{system: string, machine: Hardware, not_measured?: string, sections: Record<string, EarlierSection>}} EarlierFile
@@ -55,8 +56,11 @@ const entriesOf = (folder) =>
 /** @param {string} entry @returns {boolean} */
 const isDirectory = (entry) => fs.statSync(entry).isDirectory();
 
+/** @param {string} folder @returns {boolean} */
+const isMeasurement = (folder) => ["sweep.csv", "origin.json"].some((name) => fs.existsSync(path.join(folder, name)));
+
 /** @param {string} machine Its directory. @returns {Measurement[]} */
-const measurementsIn = (machine) => entriesOf(machine).filter((folder) => fs.existsSync(path.join(folder, "sweep.csv"))).map((folder) => ({
+const measurementsIn = (machine) => entriesOf(machine).filter(isMeasurement).map((folder) => ({
   ...readJson(path.join(folder, "origin.json"), (data) => expectFields(data, { ...ORIGIN, versions: Object })),
   part: path.basename(folder).replace(/-\d+$/, ""), folder,
 }));

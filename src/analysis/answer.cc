@@ -70,6 +70,22 @@ void take_bottleneck(const std::vector<const SweepRow*>& rows, const Target& tar
   }
 }
 
+/// The admission limit is among the settings only in runs that reached it, so it counts if it did
+/// in those that give a figure.
+std::string deciding_settings(const std::vector<const SweepRow*>& rows,
+                              const SystemAnswer& system) {
+  std::string most;
+  for (const SweepRow* row : rows) {
+    const bool gives_figure =
+        is_closed_peak(*row) ||
+        (row->offered_per_s && row->offered_per_s <= system.missed_per_s.value_or(HUGE_VAL));
+    if (gives_figure && row->deciding_settings.size() > most.size()) {
+      most = row->deciding_settings;
+    }
+  }
+  return most;
+}
+
 /// A limit that the user gave is unchecked for a system of which no run timed that part, or none at
 /// the rate that would be its answer.
 void add_unchecked_limits(const std::vector<SweepRow>& rows, Answer& answer) {
@@ -255,6 +271,7 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
                               row->load == LoadStatus::kCarried;
       system.changed = system.changed || (is_at_rate && row->findings.has("changed"));
     }
+    system.row.deciding_settings = deciding_settings(own, system);
     take_bottleneck(own, target, system);
     answer.systems.push_back(std::move(system));
   }

@@ -137,6 +137,8 @@ Json system_json(const SystemAnswer& system) {
           {"protocol", text_json(system.row.protocol)},
           {"snapshot_entries", optional_json(system.row.snapshot_entries)},
           {"limitations", text_json(system.row.limitations)},
+          {"deciding_settings", text_json(system.row.deciding_settings)},
+          {"title", system.title()},
           {"request_bytes", optional_json(system.row.request_bytes)},
           {"payload_bytes", optional_json(system.row.payload_bytes)},
           {"doubt", text_json(system.doubt)}};

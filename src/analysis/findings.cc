@@ -180,12 +180,12 @@ void label_all(std::vector<SeriesRows>& all, const std::set<std::uint64_t>& vers
 }
 
 /// Spreadsheets capitalise a retyped name, which splits its series.
-void note_similar_names(Selection& selection) {
+void note_similar_names(const std::vector<SweepRow>& rows, Selection& selection) {
   std::map<std::string, std::set<std::string>> spellings;
-  for (const SeriesRows& each : selection.series) {
-    std::string key = look_alike_key(each.series.conditions.system);
+  for (const SweepRow& row : rows) {
+    std::string key = look_alike_key(row.system);
     key.erase(key.find_last_not_of('.') + 1);
-    spellings[key].insert(each.series.conditions.system);
+    spellings[key].insert(row.system);
   }
   for (const auto& [key, names] : spellings) {
     if (names.size() > 1) {
@@ -248,7 +248,7 @@ Selection select(const std::vector<SweepRow>& rows) {
         "{} {} left out: {}{}", same.rows, same.rows == 1 ? "row" : "rows", why,
         same.reasons.empty() ? "" : fmt::format(" ({})", fmt::join(same.reasons, ", "))));
   }
-  note_similar_names(selection);
+  note_similar_names(rows, selection);
   note_versions(versions, selection.notes);
   return selection;
 }

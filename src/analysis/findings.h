@@ -198,6 +198,8 @@ struct SystemAnswer {
   std::optional<double> per_node_per_s{};
   std::string watch_stalled{};      ///< At `missed_per_s`.
   std::optional<SweepRow> sized{};  ///< At the sustained rate, with the worst sizing of its trials.
+  /// `label` with the version, for rankings and charts.
+  [[nodiscard]] std::string title() const { return with_version(label, conditions); }
 };
 
 struct Answer {
@@ -210,7 +212,7 @@ struct Answer {
   std::vector<std::string> violations{};  ///< Of safety: system, run and reason, a line each.
   std::set<std::uint64_t> measurement_versions{};
   conclude::Statements statements{};  ///< What outranks the figures; a command may add its own.
-  std::vector<SystemPair> pairs{};
+  std::vector<SystemPair> pairs{};    ///< In the order of `a`, then `b`.
   std::set<double> compared_per_s{};  ///< The rates behind `Question::kLatency`.
   bool has_reads = false;
 

@@ -266,5 +266,14 @@ TEST(Findings, ZonesOfSingleRepeatsGiveARange) {
   EXPECT_EQ(only_series(rows).zone.rate_per_s, 2000);
 }
 
+TEST(SimilarNames, AreNotedInClosedLoopsToo) {
+  std::vector<SweepRow> rows(2);
+  rows[0].system = "libraft";
+  rows[1].system = "LIBRAFT";
+  rows[0].mode = rows[1].mode = "closed";
+  EXPECT_EQ(analyze(rows).notes.back(),
+            "LIBRAFT and libraft count as different systems; use one spelling to merge them");
+}
+
 }  // namespace
 }  // namespace raftperf::analysis

@@ -38,6 +38,13 @@ RunVerdict judge_run(const record::RunRecord& record, const Target& target) {
       }
     }
   }
+  // Recovery was timed against the run's own limit, which says nothing about a looser one.
+  if (const auto slow =
+          std::ranges::find(record.findings, "slow_recovery", &record::FindingRecord::code);
+      slow != record.findings.end() && record.target && target.p99_max_ns &&
+      target.p99_max_ns <= record.target->p99_max_ns) {
+    verdict.unrecovered_s = slow->measured;
+  }
   std::ranges::copy(parts.beyond(target), std::back_inserter(verdict.missed));
   for (std::size_t i = 0; i < record::kParts.size(); ++i) {
     if (!parts.p99_of_ns.at(i)) {

@@ -17,8 +17,10 @@ struct RunVerdict {
   std::vector<Failure> missed{};
   std::vector<std::string_view> unmeasured{};  ///< As `Tail::unmeasured`.
   bool has_responses = true;                   ///< To take the percentiles from.
+  /// The time after the last fault, if p99 should have returned to the target in it and did not.
+  std::optional<double> unrecovered_s{};
 
-  [[nodiscard]] bool is_slow() const { return !missed.empty() || !has_responses; }
+  [[nodiscard]] bool is_slow() const { return !missed.empty() || !has_responses || unrecovered_s; }
   [[nodiscard]] bool is_met() const { return !is_slow() && unmeasured.empty(); }
 };
 

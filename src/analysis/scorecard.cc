@@ -31,6 +31,16 @@ std::string load_text(const SweepRow& row) {
                               : value_of(asked_of(row), "rate") + "/s";
 }
 
+/// Without the fault, which the scorecard names anyway.
+Conditions conditions_beside_fault(const SweepRow& row) {
+  Conditions conditions = row.conditions();
+  if (!row.has_fault_event()) {
+    const std::size_t at = conditions.variant.rfind("fault=" + row.fault);
+    conditions.variant.resize(at == 0 ? 0 : at - 1);
+  }
+  return conditions;
+}
+
 std::string joined(std::vector<std::string> parts) {
   std::erase(parts, "");
   return fmt::format("{}", fmt::join(parts, ", "));
@@ -56,6 +66,26 @@ std::optional<std::uint64_t> total(const Rows& rows,
   return sum;
 }
 
+const char* ending_of(const SweepRow& row) {
+  const auto& [recovered, over_target, overloaded, no_service] = kEndings;
+  return row.recovery == "recovered"     ? recovered
+         : row.recovery == "unavailable" ? no_service
+         : row.backlog == "remains"      ? overloaded
+                                         : over_target;
+}
+
+/// The load of `run`, as a share of what a closed loop without faults achieved in the same table.
+std::optional<double> share_of_throughput(const SweepRow& run, const std::vector<SweepRow>& rows) {
+  const auto closed = std::ranges::find_if(rows, [&run](const SweepRow& row) {
+    return row.mode == "closed" && row.fault.empty() && row.trial.empty() &&
+           row.system == run.system && row.version == run.version && row.profile == run.profile &&
+           row.durability == run.durability && row.achieved_per_s > 0;
+  });
+  return closed != rows.end() && run.offered_per_s
+             ? std::optional(*run.offered_per_s / *closed->achieved_per_s)
+             : std::nullopt;
+}
+
 void take_timings(const Rows& faulted, FaultScore& score) {
   std::vector<double> outages;
   std::vector<double> recoveries;
@@ -70,6 +100,9 @@ void take_timings(const Rows& faulted, FaultScore& score) {
     // Older rows have only the longest outage of the whole run.
     outages.push_back(row->fault_outage_s.value_or(row->outage_s.value_or(0)));
     score.outage_open = score.outage_open || row->recovery == "unavailable";
+    if (!row->recovery.empty()) {
+      ++score.endings[ending_of(*row)];
+    }
     if (row->recovery_s) {
       recoveries.push_back(*row->recovery_s);
     } else if (!row->recovery.empty()) {
@@ -134,11 +167,14 @@ FaultScore score_of(const Rows& repeats) {
   FaultScore score{
       .system = first.system,
       .fault = first.fault,
-      .conditions = joined({load_text(first), first.profile, first.durability, first.variant}),
+      .conditions = joined({load_text(first), first.profile, first.durability,
+                            conditions_beside_fault(first).variant}),
       .runs = repeats.size(),
       .without_fault = repeats.size() - faulted.size(),
       .elections = total(faulted, &SweepRow::elections),
-      .unknown = total(faulted, &SweepRow::unknown)};
+      .unknown = total(faulted, &SweepRow::unknown),
+      .version = first.version,
+      .measure_s = std::ranges::min(repeats, {}, &SweepRow::measure_s)->measure_s.value_or(0)};
   const auto scheduled = total(faulted, &SweepRow::scheduled);
   if (const auto ok = total(faulted, &SweepRow::ok); scheduled && ok) {
     score.failed = *scheduled - std::min(*scheduled, *ok);
@@ -165,7 +201,8 @@ Scorecard scorecard(const std::vector<SweepRow>& rows) {
   std::map<std::pair<std::string, std::string>, Variants> groups;
   for (const SweepRow& row : rows) {
     if (!row.fault.empty() && row.trial.empty()) {
-      groups[{row.fault, row.system}][{row.conditions(), load_text(row)}].push_back(&row);
+      groups[{row.fault, row.system}][{conditions_beside_fault(row), load_text(row)}].push_back(
+          &row);
     }
   }
   Scorecard card;
@@ -180,6 +217,7 @@ Scorecard scorecard(const std::vector<SweepRow>& rows) {
     }
     for (const auto& [key, repeats] : variants) {
       card.push_back(score_of(repeats));
+      card.back().share_of_throughput = share_of_throughput(*repeats.front(), rows);
       card.back().label =
           joined({names.second, loads.size() > 1 ? key.second : "", apart(key.first, others)});
     }
@@ -220,7 +258,10 @@ Json to_json(const Scorecard& card) {
          {"missing", optional_json(score.missing)},
          {"safety", score.safety == SafetyStatus::kNone ? Json(nullptr)
                                                         : Json(raftperf::to_string(score.safety))},
-         {"safety_detail", score.safety_detail}});
+         {"safety_detail", score.safety_detail},
+         {"endings", score.endings},
+         {"title", score.title()},
+         {"measure_s", score.measure_s}});
   }
   return list;
 }

@@ -3,6 +3,7 @@
 // Systems by faults; docs/FAULTS.md, "Fault scorecard", defines the figures.
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -11,6 +12,10 @@
 #include "record/sweep_row.h"
 
 namespace raftperf::analysis {
+
+/// How a run with a fault can end, from best to worst. A cluster is overloaded if it commits, but
+/// its backlog remains.
+inline constexpr std::array kEndings{"recovered", "over target", "overloaded", "no service"};
 
 struct Spread {
   double median = 0;
@@ -56,6 +61,16 @@ struct FaultScore {
   SafetyStatus safety = SafetyStatus::kNone;  ///< The worst verdict.
   std::string safety_detail;
 
+  /// The timed runs by how they ended; see `kEndings`. Older runs do not say.
+  std::map<std::string, std::size_t> endings{};
+  std::string version{};
+  double measure_s = 0;                         ///< The shortest window.
+  std::optional<double> share_of_throughput{};  ///< Of the load, if that throughput was measured.
+
+  /// `label` with the version.
+  [[nodiscard]] std::string title() const {
+    return with_version(label, {.system = system, .version = version});
+  }
   [[nodiscard]] std::size_t timed_runs() const noexcept { return runs - without_fault - invalid; }
 };
 

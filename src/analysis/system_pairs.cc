@@ -30,21 +30,32 @@ struct Turns {
   [[nodiscard]] Pairing pairing() const { return interleaved ? Pairing::kByRound : Pairing::kNone; }
 };
 
-Turns turns_of(const std::vector<SweepRow>& rows, const SystemAnswer& first,
-               const SystemAnswer& second, Question question) {
+/// The trials of one system, in the order of the table.
+using Trials = std::map<Question, Runs>;
+
+Trials trials_of(const std::vector<SweepRow>& rows, const SystemAnswer& system) {
+  Trials trials;
+  for (const SweepRow& row : rows) {
+    if (row.system == system.conditions.system && !row.trial.empty() &&
+        belongs_to(row, system.conditions)) {
+      trials[question_of(row)].push_back(&row);
+    }
+  }
+  return trials;
+}
+
+Turns turns_of(Trials& first, Trials& second, Question question) {
+  const Runs& of_first = first[question];
+  Runs both;
+  std::ranges::set_union(of_first, second[question], std::back_inserter(both));
   Turns turns;
   std::size_t changes = 0;
   const Runs* last = nullptr;
-  for (const SweepRow& row : rows) {
-    Runs* own = row.trial.empty() || question_of(row) != question ? nullptr
-                : belongs_to(row, first.conditions)               ? &turns.runs.b
-                : belongs_to(row, second.conditions)              ? &turns.runs.a
-                                                                  : nullptr;
-    if (own != nullptr) {
-      changes += std::exchange(last, own) == own ? 0U : 1U;
-    }
-    if (own != nullptr && disturbance(row).empty()) {
-      own->push_back(&row);
+  for (const SweepRow* row : both) {
+    Runs* own = std::ranges::binary_search(of_first, row) ? &turns.runs.b : &turns.runs.a;
+    changes += std::exchange(last, own) == own ? 0U : 1U;
+    if (disturbance(*row).empty()) {
+      own->push_back(row);
     }
   }
   // In shuffled rounds, one system may end a round and begin the next.
@@ -181,13 +192,14 @@ void rank_by(Question question, Answer& answer) {
 }  // namespace
 
 Contrast Answer::contrast(std::size_t first, std::size_t second, Question question) const {
-  for (const SystemPair& pair : pairs) {
-    if (pair.a == std::min(first, second) && pair.b == std::max(first, second)) {
-      const Contrast& found = pair.contrasts.at(question);
-      return first < second ? found : found.reversed();
-    }
+  const auto key = [](const SystemPair& each) { return std::pair(each.a, each.b); };
+  const std::pair wanted(std::min(first, second), std::max(first, second));
+  const auto pair = std::ranges::lower_bound(pairs, wanted, {}, key);
+  if (pair == pairs.end() || key(*pair) != wanted) {
+    return {};
   }
-  return {};
+  const Contrast& found = pair->contrasts.at(question);
+  return first < second ? found : found.reversed();
 }
 
 void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
@@ -196,6 +208,9 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
     return;
   }
   answer.compared_per_s = compared_rates(rows);
+  std::vector<Trials> trials(answer.systems.size());
+  std::ranges::transform(answer.systems, trials.begin(),
+                         [&rows](const SystemAnswer& system) { return trials_of(rows, system); });
   for (std::size_t i = 0; i < answer.systems.size(); ++i) {
     for (std::size_t j = i + 1; j < answer.systems.size(); ++j) {
       const SystemAnswer& a = answer.systems[i];
@@ -203,9 +218,9 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
       if (!a.capacity || !b.capacity || a.failed_runs + b.failed_runs > 0) {
         continue;
       }
-      const Turns rounds = turns_of(rows, a, b, Question::kThroughput);
-      const Turns references = turns_of(rows, a, b, Question::kLatency);
-      const Turns passes = turns_of(rows, a, b, Question::kEdge);
+      const Turns rounds = turns_of(trials[i], trials[j], Question::kThroughput);
+      const Turns references = turns_of(trials[i], trials[j], Question::kLatency);
+      const Turns passes = turns_of(trials[i], trials[j], Question::kEdge);
       answer.pairs.push_back(
           {.a = i,
            .b = j,

@@ -75,8 +75,8 @@ std::vector<double> common_loads(const std::vector<Contender>& contenders) {
 
 std::size_t overloaded_runs(const std::vector<const SweepRow*>& round) {
   return static_cast<std::size_t>(std::ranges::count_if(round, [](const SweepRow* row) {
-    return row->load == LoadStatus::kOverloaded || !row->failure.empty() ||
-           failed_share(*row).value_or(0) >= kFailedShareMax;
+    return row->load == LoadStatus::kOverloaded || row->load_reasons.has("achieved") ||
+           !row->failure.empty() || failed_share(*row).value_or(0) >= kFailedShareMax;
   }));
 }
 
@@ -393,7 +393,7 @@ std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
   // What no sweep varies makes another comparison, and so does running without a log.
   std::map<std::pair<Conditions, bool>, std::vector<const SweepRow*>> groups;
   for (const SweepRow& row : rows) {
-    if (row.repeat && row.trial.empty() && row.fault.empty() && row.rates.empty()) {
+    if (row.repeat && row.trial.empty() && !row.has_fault_event() && row.rates.empty()) {
       const Conditions fixed{.system = row.system,
                              .durability = row.durability == record::kNoLog ? row.durability : "",
                              .placement = row.placement,

@@ -47,8 +47,10 @@ Widths widths_of(const Table& table) {
   };
   Widths widths = widths_of(table, std::string::npos);
   if (!widths.empty() && table.columns.front().align == Align::kText && !fits(widths)) {
-    if (Widths narrower = widths_of(table, kLabel); fits(narrower)) {
-      return narrower;
+    for (std::size_t label = std::min(widths.front(), kTerminal); label >= kLabel; --label) {
+      if (Widths narrower = widths_of(table, label); fits(narrower)) {
+        return narrower;
+      }
     }
   }
   return widths;

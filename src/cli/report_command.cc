@@ -46,7 +46,7 @@ class ReportCommand final : public Command {
         .required()
         .type_name("PATH");
     arguments()
-        .add_option("-o,--out,--output", output_, "file for the page [report.html]")
+        .add_option("-o,--out,--output", output_, "file for the HTML report [report.html]")
         .type_name("FILE");
     arguments()
         .add_option("--charts", charts_, "directory for charts as SVG and PNG (needs node)")

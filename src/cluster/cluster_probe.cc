@@ -52,7 +52,8 @@ NodeView ask(StatusProbe& probe, StatusProbe::Timeout timeout, std::string& prob
   const auto status = probe.status(timeout);
   problem = status ? "" : status.error();
   if (status) {
-    return NodeView{.contact = Contact::kAnswers, .last = *status, .asked = asked};
+    return NodeView{
+        .contact = Contact::kAnswers, .last = *status, .asked = asked, .answered = Clock::now()};
   }
   return NodeView{.contact = Clock::now() - asked >= timeout ? Contact::kSilent : Contact::kGone,
                   .last = {}};
@@ -130,18 +131,22 @@ Result<void> ClusterProbe::write(Timeout timeout) {
   return probes_[static_cast<std::size_t>(leader)]->write(timeout);
 }
 
-Result<void> ClusterProbe::transfer_leader(int node, Timeout timeout) {
+Result<std::uint64_t> ClusterProbe::transfer_leader(int node, Timeout timeout) {
   if (node < 0 || static_cast<std::size_t>(node) >= probes_.size()) {
     return Error{fmt::format("node {} is not one of the {} nodes; allowed: 0 to {}", node,
                              probes_.size(), probes_.size() - 1)};
   }
   const auto deadline = Clock::now() + timeout;
   LeaderView asked;
+  std::optional<std::uint64_t> first_term;
   std::string problem = "no leader is known";
   while (Clock::now() < deadline) {
     const LeaderView view = decide_leader(look(std::min(timeout, kRequestTimeout)));
+    if (view.leader >= 0 && !first_term) {
+      first_term = view.term;
+    }
     if (view.leader == node) {
-      return {};
+      return view.term - std::min(view.term, first_term.value_or(0));
     }
     // One request per leader and term: a second would find the first one under way.
     if (view.leader >= 0 && view != asked) {

@@ -37,6 +37,7 @@ struct NodeView {
   std::optional<NodeStatus> last;                 ///< Its latest answer, however old.
   std::chrono::steady_clock::time_point asked{};  ///< When `last` was requested.
   Membership membership = Membership::kVoter;
+  std::chrono::steady_clock::time_point answered{};  ///< When `last` arrived.
 
   [[nodiscard]] bool is_voter() const noexcept { return membership == Membership::kVoter; }
   [[nodiscard]] bool is_removed() const noexcept { return membership == Membership::kRemoved; }
@@ -86,8 +87,9 @@ class ClusterProbe {
     return probes_.at(node)->applied_writes(stream, timeout);
   }
 
-  /// Moves the leader to `node`, and returns once it leads. Done at once if it does.
-  Result<void> transfer_leader(int node, Timeout timeout);
+  /// Moves the leader to `node`, and returns once it leads. Done at once if it does. Returns the
+  /// number of terms that this took, which is 1 for a clean handover and 0 if it is not known.
+  Result<std::uint64_t> transfer_leader(int node, Timeout timeout);
 
  private:
   explicit ClusterProbe(Probes probes) : probes_(std::move(probes)), problems_(probes_.size()) {}

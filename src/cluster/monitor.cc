@@ -213,6 +213,7 @@ void Monitor::note(std::size_t node, Clock::time_point asked, const NodeView& fr
   if (fresh.last) {
     view.last = fresh.last;
     view.asked = fresh.asked;
+    view.answered = fresh.answered;
   }
   if (fresh.last && fresh.last->leader_id != 0) {  // A probe does not know the nodes that joined.
     const auto leading = std::ranges::find_if(views_, [&fresh](const NodeView& each) {

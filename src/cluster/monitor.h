@@ -38,7 +38,8 @@ struct Silence {
 class Monitor {
  public:
   struct Options {
-    std::chrono::milliseconds interval{100};
+    /// Not a round number, so that the requests meet every phase of a periodic load.
+    std::chrono::milliseconds interval{93};
     std::chrono::milliseconds timeout{500};  ///< After which a node counts as silent.
   };
 

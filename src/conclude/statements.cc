@@ -137,6 +137,14 @@ Statements statements_of(const std::vector<SweepRow>& rows) {
     }
     add_leading(row, statements);
   }
+  const auto is_slow = [](const SweepRow& row) {
+    return row.rig != RigStatus::kInvalid && row.findings.has("slow_recovery");
+  };
+  if (const auto slow = std::ranges::count_if(rows, is_slow); slow > 0) {
+    statements.push_back(statement(
+        "slow_recovery",
+        fmt::format("In {} run{}, p99 did not return to the target", slow, slow == 1 ? "" : "s")));
+  }
   return statements;
 }
 

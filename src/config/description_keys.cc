@@ -104,6 +104,8 @@ constexpr auto kKnobKeys = std::to_array<DescriptionKey>({
     {"optional", "`false`",
      "`true` if older builds of the server lack the option: [another build](../systems/README.md#"
      "another-build-or-more-flags) gets it only through `--set`"},
+    {"decides", "",
+     "how the default decides a figure; results print this while the default is in force"},
     {"driver", "`false`", "`true` also passes a server's knob to the client's driver"},
     {"description", "", "one line for the reader"},
 });
@@ -142,7 +144,9 @@ constexpr auto kLeaderKeys = std::to_array<DescriptionKey>({
      "the client protocol's probe; another probe, such as `\"etcd\"` or `\"http\"`; or `\"none\"`"},
     {"move", "`\"protocol\"`; `\"none\"` with `status_path`", "one of these two"},
     {"status_path", "", "a page of each node"},
-    {"is_leader", "", "text that only the leader's page contains"},
+    {"is_leader", "",
+     "text that only the leader's page contains; `{node}` stands for the index of the node that is "
+     "asked"},
     {"term", "", "the text before the term on that page"},
     {"applied_index", "",
      "the text before the applied index; without it, catch-up after a fault is unknown"},

@@ -295,6 +295,7 @@ void read_knobs(TomlReader& top, const toml::table& file, SystemDescriptor& syst
     knob.is_optional = reader.one_of("optional", {"true", "false"}, "false") == "true";
     knob.fleet_default = read_other_default(reader, "fleet_default", knob);
     knob.tmpfs_default = read_other_default(reader, "tmpfs_default", knob);
+    knob.decides = reader.text("decides", "");
     finish_table(reader, "knobs.NAME");
     system.knobs.emplace(name, std::move(knob));
   }

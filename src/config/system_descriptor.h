@@ -50,6 +50,7 @@ struct SystemDescriptor {
     std::string fleet_default{};  ///< Replaces the default with `--on fleet`; "" for none.
     std::string tmpfs_default{};  ///< Replaces it where the data are on tmpfs; "" for none.
     bool is_optional = false;     ///< The user's own build gets it only if a value was chosen.
+    std::string decides{};        ///< How its default decides a figure; "" if it does not.
 
     /// What `--set` may say. Valid as long as this knob.
     [[nodiscard]] ValueType type() const;

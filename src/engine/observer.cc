@@ -206,6 +206,7 @@ load::SummaryBuilder Observer::finish() {
   }
   merger_.collect();
   report_idle_seconds_before(load::interval_index(end, window_) + 1);
+  callbacks_.drained();
   return std::move(builder_);
 }
 

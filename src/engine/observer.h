@@ -28,6 +28,9 @@ struct ObserverCallbacks {
   std::function<void(std::optional<load::TimePoint>)> waiting = [](const auto&) {};
   /// Once all is connected: when the run begins. On the thread that executes it. None: at once.
   std::function<load::TimePoint()> agree_on_start;
+  /// After the last response, while the connections are still open. On the thread that executes the
+  /// run. Not called for clients on other machines.
+  std::function<void()> drained = [] {};
 };
 
 /// A thread beside the workers: samples what is in flight a hundred times a second,
@@ -40,7 +43,7 @@ class Observer {
   Observer(const Observer&) = delete;
   Observer& operator=(const Observer&) = delete;
 
-  /// Ends the thread. REQUIRES: every worker is joined.
+  /// Ends the thread. REQUIRES: every worker has finished.
   load::SummaryBuilder finish();
   [[nodiscard]] const load::InFlightSamples& in_flight() const noexcept { return in_flight_; }
 

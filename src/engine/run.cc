@@ -162,12 +162,13 @@ load::Duration Execution::mean_latency() const {
 
 RunResult Execution::finish() {
   for (const auto& thread : threads_) {
-    thread->join();
+    thread->await_end_of_load();
   }
   load::SummaryBuilder seconds = observer_->finish();
   std::vector<WorkerReport> reports;
   reports.reserve(threads_.size());
   for (const auto& thread : threads_) {
+    thread->join();
     reports.push_back(std::move(thread->report()));
   }
   RunResult result = sum_up(std::move(seconds), std::move(reports), start_);

@@ -51,8 +51,11 @@ void WorkerThread::start(load::TimePoint start, TurnGate* gate) {
   start_.set_value(start);
 }
 
+void WorkerThread::await_end_of_load() { load_ended_.wait(); }
+
 void WorkerThread::join() {
   if (thread_.joinable()) {
+    may_disconnect_.count_down();
     thread_.join();
   }
 }
@@ -99,6 +102,8 @@ void WorkerThread::run(const drivers::DriverFactory& factory) {
   report_.totals->facts.busy = turns.busy;
   report_.cpu_wait = turns.cpu_wait;
   report_.overslept = turns.overslept;
+  load_ended_.count_down();
+  may_disconnect_.wait();
 }
 
 void WorkerThread::loop(drivers::Driver& driver, ThreadStopwatch& in_window) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <future>
+#include <latch>
 #include <memory>
 #include <optional>
 #include <thread>
@@ -42,6 +43,8 @@ class WorkerThread {
   /// Lets a connected worker begin. Once. With a `gate`, which is open, it loads in turns.
   void start(load::TimePoint start, TurnGate* gate = nullptr);
   void join();
+  /// Its connections stay open until `join`. REQUIRES: it was started.
+  void await_end_of_load();
 
   /// Valid after `join`, and in part between `connected` and `start`.
   [[nodiscard]] WorkerReport& report() noexcept { return report_; }
@@ -65,6 +68,8 @@ class WorkerThread {
   WorkerReport report_;
   std::promise<Result<void>> connected_;
   std::promise<std::optional<load::TimePoint>> start_;
+  std::latch load_ended_{1};
+  std::latch may_disconnect_{1};
   bool start_given_ = false;
   TurnGate* gate_ = nullptr;  ///< Set before `start_`.
   TurnGate::Opening opening_;

@@ -38,10 +38,8 @@ Problems remove_missing(std::vector<std::string>& systems, const Options& option
 }
 
 load::Duration default_bench_time(const Options& options) {
-  // It makes room for longer trials, a fixed warm-up, and a fleet's transfers.
-  const load::Duration extra =
-      (options.text("warmup") == "auto" ? 0s : options.duration("warmup")) +
-      (options.text("on") == "fleet" ? 4s : 0s);
+  // It makes room for longer trials and a fixed warm-up.
+  const load::Duration extra = options.text("warmup") == "auto" ? 0s : options.duration("warmup");
   constexpr int kShortTrials = 180;
   return kShortTrials * std::max<load::Duration>(options.duration("measure"), 1s) + 25 * extra;
 }

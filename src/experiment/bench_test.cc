@@ -60,6 +60,15 @@ class Search : public ExperimentTest {
   Problems problems_;
 };
 
+TEST_F(Search, OnAFleetOnlyMeasuringUsesUpTheBudget) {
+  ASSERT_TRUE(options_.give("on", "fleet").ok());
+  place_.is_dry_run = true;
+  context_.now = [this, now = context_.now] { return now() + 20s * std::ssize(measurer_.plans); };
+  ASSERT_EQ(search(), kDone) << notices_;
+  expect_capacity_of("libraft");
+  EXPECT_GT(measurer_.plans.front().start.limit, 22s * std::ssize(measurer_.plans));
+}
+
 TEST_F(Search, FindsTheCapacityOnOneClusterAndStopsIt) {
   ASSERT_EQ(search(), kDone) << notices_;
   expect_capacity_of("libraft");

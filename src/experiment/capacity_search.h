@@ -25,6 +25,7 @@ struct SearchOptions {
   std::uint64_t clients_min = 1;  ///< No peak has fewer clients.
   /// A peak may have this many clients, or as many as a trial's in-flight limit if that is more.
   std::uint64_t clients_allowed = 0;
+  std::optional<std::uint64_t> clients_admitted{};  ///< The servers would reply busy to any more.
 };
 
 struct TrialRequest {

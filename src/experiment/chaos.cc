@@ -8,6 +8,7 @@
 #include <map>
 
 #include "base/check.h"
+#include "base/units.h"
 #include "drivers/protocol.h"
 #include "experiment/systems.h"
 #include "kubernetes/plan/plan_model.h"
@@ -91,16 +92,18 @@ Result<void> lengthen_rolling_runs(std::vector<SweepRun>& runs, sweep::Plan writ
     return std::ranges::count(each.session.faults.schedule, fault::Target::kEach,
                               &fault::Fault::target) > 0;
   };
+  const bool has_jvm = std::ranges::any_of(runs, [](const SweepRun& each) {
+    return each.session.servers && runs_on_jvm(*each.session.servers);
+  });
   std::map<std::string, std::vector<SweepRun>> by_window;
   for (std::size_t i = 0; i < runs.size(); ++i) {
     if (!rolls(runs[i])) {
       continue;
     }
     const run::Plan& session = runs[i].session;
-    const bool is_jvm = session.servers && runs_on_jvm(*session.servers);
     const load::Duration window =
         session.load.schedule.measure +
-        session.nodes() * (is_jvm ? kTimePerRolledJvm : kTimePerRolledNode);
+        session.nodes() * (has_jvm ? kTimePerRolledJvm : kTimePerRolledNode);
     const std::string measure = fmt::format("{}s", window / std::chrono::seconds(1));
     if (!by_window.contains(measure)) {
       sweep::override_option(written, "measure", measure);
@@ -109,6 +112,17 @@ Result<void> lengthen_rolling_runs(std::vector<SweepRun>& runs, sweep::Plan writ
     CHECK_EQ(by_window[measure].size(), runs.size());  // The same points, in the same order.
     runs[i] = std::move(by_window[measure][i]);
   }
+  return {};
+}
+
+/// Gives every system the longest window of any, so that all have the same time to recover.
+Result<void> share_window(sweep::Plan& written, const Options& flags, const Place& place) {
+  load::Duration longest{0};
+  for (sweep::SystemPlan& system : written.systems) {
+    TRY_ASSIGN(const run::Plan plan, try_plan(faults_of(system)->front(), system, flags, place));
+    longest = std::max(longest, plan.load.schedule.measure);
+  }
+  sweep::override_option(written, "measure", format_duration(longest));
   return {};
 }
 
@@ -246,6 +260,7 @@ Result<SweepSchedule> plan_chaos(const std::vector<std::string>& systems, const 
       TRY(set_rate(rates.at(system.system), system, flags, place));
     }
   }
+  TRY(written.systems.size() > 1 ? share_window(written, flags, place) : Result<void>());
   TRY_ASSIGN(plan.runs, plan_runs(written, file, flags, place));
   if (flags.source("measure") != "flag") {
     TRY(lengthen_rolling_runs(plan.runs, written, file, flags, place));

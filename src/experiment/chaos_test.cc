@@ -122,5 +122,17 @@ TEST(ShippedProfiles, DeclareReadsThatMayBeStale) {
   }
 }
 
+TEST_F(ChaosCheck, GivesAllSystemsTheSameTimeToRecover) {
+  ASSERT_TRUE(options_.give("on", "fleet").ok());
+  place_.is_dry_run = true;
+  const SweepSchedule plan = plan_chaos({"raft-rs", "ratis"}, options_, place_).value();
+  std::map<std::string, load::Duration> windows;
+  for (const SweepRun& each : plan.runs) {
+    const load::Duration own = each.session.load.schedule.measure;
+    EXPECT_EQ(windows.emplace(each.session.faults.schedule.at(0).name, own).first->second, own);
+  }
+  EXPECT_EQ(windows.at("kill-leader"), std::chrono::seconds(30));
+}
+
 }  // namespace
 }  // namespace raftperf::experiment

@@ -59,8 +59,9 @@ ClientChoice choose_clients(std::span<const SweepRow> rows, const SearchOptions&
   const double needed = analysis::InFlightDemand(placing, options.target).least_clients(most);
   const auto in_flight =
       std::ranges::max_element(placing, {}, &SweepRow::max_inflight)->max_inflight;
-  const double limit =
-      in_flight ? static_cast<double>(std::max(*in_flight, options.clients_allowed)) : HUGE_VAL;
+  const double limit = static_cast<double>(
+      std::min(std::max(in_flight.value_or(UINT64_MAX), options.clients_allowed),
+               options.clients_admitted.value_or(UINT64_MAX)));
   const double highest = std::min(limit, std::max(kClientQueueMaxS * most, 2 * needed));
   const auto allowed = [&](double clients) {
     return std::max(options.clients_min,

@@ -13,9 +13,11 @@
 #include "experiment/systems.h"
 #include "kubernetes/plan/plan_model.h"
 #include "kubernetes/plan/plan_objects.h"
+#include "load/steady_state.h"
 #include "measure/frozen_nodes.h"
 #include "measure/measurer.h"
 #include "measure/warm_up.h"
+#include "plan/admission_limit.h"
 #include "plan/load_request.h"
 
 namespace raftperf::experiment {
@@ -99,7 +101,10 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
     prepare_for_freeze(run.session);
   }
   if (run.session.fleet) {
-    run.session.start.limit = std::chrono::ceil<std::chrono::seconds>(within);
+    // Abandoned nodes end at this limit. It must cover the transfers, which `within` does not.
+    constexpr double kAroundTrialS = 30;
+    run.session.start.limit = std::chrono::ceil<std::chrono::seconds>(
+        (within + load::kWarmupMax) * (1 + kAroundTrialS / std::max(1.0, search.short_s)));
   }
   if ((is_open || trial.round > 0) && !trial.with_baseline) {
     run.session.stub_program.clear();
@@ -178,6 +183,10 @@ Result<SearchPlan> plan_search(const std::string& system, const Options& options
       plan.run_of({.measure_s = trial.measure_s, .clients = kManyClients}, ClusterState::kWarm, {},
                   place)) {
     plan.search.clients_allowed = kManyClients;
+  }
+  if (const auto admitted = run::admission_limit(closed.session)) {
+    // Rounded down to thousands, so that 4,096 clients do not challenge 4,000.
+    plan.search.clients_admitted = *admitted - (*admitted > 1000 ? *admitted % 1000 : 0);
   }
   trial.rate_per_s = lowest_rate(plan.search);
   TRY_ASSIGN(const auto open, plan.run_of(trial, ClusterState::kWarm, {}, place));

@@ -39,6 +39,12 @@ bool is_long_warmup_of_jvm(const record::AutoWarmupRecord& warmup, const run::Pl
          (is_declared ? kLongWarmup : load::kWarmupMaxWithoutJit + kLastIntervalMax);
 }
 
+/// What a trial on a fleet takes from the budget: no installation, start or transfer.
+load::Duration loaded_time(const record::RunRecord& record) {
+  return seconds(record.window.warmup_s + record.window.measure_s +
+                 (record.auto_warmup ? record.auto_warmup->length_s : 0));
+}
+
 conclude::Statement interruption() {
   return conclude::statement("command_interrupted",
                              "The search was interrupted, so its figures are incomplete");
@@ -156,7 +162,8 @@ Result<bool> SearchRunner::attempt(const TrialRequest& trial) {
   const auto start = context_.now();
   context_.measurer.select(cluster_);
   const run::SessionResult result = context_.measure(run_.session);
-  const load::Duration took = context_.now() - start;
+  const load::Duration took =
+      run_.session.fleet && !result.error ? loaded_time(result.record) : context_.now() - start;
   if (state_ == ClusterState::kWarm) {
     overhead_ += took - seconds(trial.measure_s);
     ++warm_trials_;
@@ -231,6 +238,9 @@ void SearchRunner::keep(const SweepRun& run, const TrialRequest& trial,
   const record::RunRecord& record = result.record;
   const bool is_first_of_cluster = std::exchange(is_cluster_new_, false);
   clusters_ += is_first_of_cluster ? 1 : 0;
+  if (is_first_of_cluster) {
+    was_leader_placed_ = record.cluster.leader_at_start == run.session.leader_wanted;
+  }
   if (const auto& warmup = record.auto_warmup) {
     context_.listener.warmed_up(*warmup);
     if (is_first_of_cluster && clusters_ <= kClustersWithTimeForJvm &&
@@ -282,6 +292,11 @@ std::string SearchRunner::wear(const run::Plan& session, const record::RunRecord
   if (const auto& idle = record.cluster.idle_p50_ns;
       idle && !record::is_idle(*idle, idle_p50_.count())) {
     return "the cluster did not drain after an overload";
+  }
+  if (const auto wanted = session.leader_wanted; wanted && !session.can_move_leader &&
+                                                 record.cluster.leader_at_end != wanted &&
+                                                 was_leader_placed_) {
+    return fmt::format("node{} no longer leads", *wanted);
   }
   const Headroom on_fleet = Headroom::of_fleet(record);
   const Headroom left = on_fleet.free_bytes.empty() ? context_.headroom() : on_fleet;

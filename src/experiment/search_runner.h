@@ -78,8 +78,9 @@ class SearchRunner final : public Contestant {
   bool thaws_ = false;      ///< That run follows a freeze.
   bool has_nodes_ = false;  ///< That it started.
   bool is_frozen_ = false;
-  bool is_cluster_new_ = true;  ///< It has had no trial yet.
-  int clusters_ = 0;            ///< That have had one.
+  bool was_leader_placed_ = false;  ///< The present cluster began with the wanted leader.
+  bool is_cluster_new_ = true;      ///< It has had no trial yet.
+  int clusters_ = 0;                ///< That have had one.
   Headroom headroom_ = context_.headroom();
   ClusterState state_ = ClusterState::kCold;
   bool warms_again_ = false;    ///< After its first overload: the system is slow to warm up.

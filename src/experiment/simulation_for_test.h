@@ -165,17 +165,17 @@ class ExperimentTest : public report::FolderTest, public Listener {
     };
   }
 
-  const Place place_{.executable = {}, .build = folder(), .root = "."};
+  Place place_{.executable = {}, .build = folder(), .root = "."};
   Options options_;
   SimulatedMeasurer measurer_;
   Headroom headroom_{.free_bytes = {{"memory", 3000}}};
   run::Signals signals_;
-  const Context context_{.place = place_,
-                         .measurer = measurer_,
-                         .signals = signals_,
-                         .listener = *this,
-                         .now = [this] { return measurer_.now; },
-                         .headroom = [this] { return headroom_; }};
+  Context context_{.place = place_,
+                   .measurer = measurer_,
+                   .signals = signals_,
+                   .listener = *this,
+                   .now = [this] { return measurer_.now; },
+                   .headroom = [this] { return headroom_; }};
   sweep::SweepFolder results_ = sweep::SweepFolder::open(folder() / "results").value();
   std::string notices_;
 };

@@ -36,8 +36,8 @@ Result<analysis::SweepRow> store_row(const sweep::Point& point, const run::Sessi
   row.direction = point.direction;
   row.folder = point.name();
   row.trial = trial;
-  if (!trial.empty() && !row.fault.empty()) {  // Such a search must not join one without a fault.
-    row.variant += (row.variant.empty() ? "fault=" : " fault=") + row.fault;
+  if (!trial.empty()) {
+    row.make_fault_a_condition();
   }
   if (target != analysis::Target()) {
     store_target(target, row);

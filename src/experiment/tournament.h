@@ -11,6 +11,7 @@
 
 #include "experiment/contestant.h"
 #include "experiment/context.h"
+#include "experiment/sweep/folder.h"
 
 namespace raftperf::experiment {
 

@@ -16,6 +16,8 @@ constexpr double kSlackS = 0.1;
 
 // A node that has caught up, or a new leader, may still disturb the cluster for so long.
 constexpr double kAftermathS = 5;
+// A shorter gap at the end of the window does not show that the service is gone.
+constexpr double kLastingS = 1;
 constexpr double kNeverS = std::numeric_limits<double>::infinity();
 
 /// Whether the step leaves nothing to heal.
@@ -57,15 +59,43 @@ std::optional<std::size_t> cause_of(const Service::Outage& outage, const Steps& 
   return cause;
 }
 
-/// A fault also hits the operations in flight. It keeps its own second and, unless the healing
-/// comes at the very start of it, the second in which it is healed.
-double first_second(const Steps& steps, std::size_t i) {
+/// A fault keeps its own second and, unless the healing comes at the very start of it, the second
+/// in which it is healed. It also hits the operations in flight, which may have been due in the
+/// second before; that second is its own only if no earlier step explains the failures in it.
+double first_second(const Service& service, const Steps& steps, std::size_t i) {
   if (!steps[i].healing) {
-    return std::floor(steps[i].at_s - kSlackS);
+    const double earliest = std::floor(steps[i].at_s - kSlackS);
+    const auto before = std::ranges::find(service.seconds, earliest - 1, &Service::Second::start_s);
+    const bool is_explained = i > 0 && (steps[i - 1].at_s >= earliest ||
+                                        (before != service.seconds.end() && before->failed > 0));
+    return is_explained ? std::floor(steps[i].at_s) : earliest;
   }
   const bool follows_injection = i > 0 && !steps[i - 1].healing;
   return std::max(std::ceil(steps[i].at_s - kSlackS),
                   follows_injection ? std::floor(steps[i - 1].at_s) + 1 : 0);
+}
+
+/// The step that the failures of a second belong to: the cause of the outage that covers most of
+/// the second, or else the latest step.
+std::optional<std::size_t> cause_of_failures(double second_s, const Service& service,
+                                             const Steps& steps) {
+  const auto overlap = [second_s](const Service::Outage& outage) {
+    return std::min(outage.end_s + outage.overloaded_s, second_s + 1) -
+           std::max(outage.start_s, second_s);
+  };
+  const auto longest = std::ranges::max_element(service.outages, {}, overlap);
+  if (longest != service.outages.end() && overlap(*longest) > kSlackS) {
+    if (const auto cause = cause_of(*longest, steps)) {
+      return cause;
+    }
+  }
+  for (std::size_t i = steps.size(); i-- > 0;) {
+    if (steps[i].at_s < std::min(service.length_s, second_s + 2) &&
+        first_second(service, steps, i) <= second_s) {
+      return i;
+    }
+  }
+  return std::nullopt;
 }
 
 /// The first time from `from_s` on with service and two consecutive seconds that are `good`. One
@@ -93,6 +123,29 @@ std::optional<double> recovered_at(const Service& service, const Steps& steps, d
 
 }  // namespace
 
+void separate_overload(std::span<const double> commits_s, Service& service) {
+  // Repeated elections also advance an index, but less often.
+  constexpr double kCommitsPerSMin = 2;
+  for (Service::Outage& outage : service.outages) {
+    const auto last = std::make_reverse_iterator(std::ranges::upper_bound(commits_s, outage.end_s));
+    auto commit = last;
+    double from_s = outage.end_s;
+    while (commit != commits_s.rend() && *commit > outage.start_s &&
+           from_s - *commit <= kLastingS) {
+      from_s = *commit++;
+    }
+    if (const double length_s = outage.end_s - from_s;
+        length_s >= kLastingS && static_cast<double>(commit - last) > kCommitsPerSMin * length_s) {
+      outage = {.start_s = outage.start_s, .end_s = from_s, .overloaded_s = length_s};
+    }
+  }
+}
+
+bool missed_recovery(const Service& service, std::span<const record::FaultRecord> steps) {
+  return !steps.empty() && !steps.back().recovery_s &&
+         steps.back().at_s + kAftermathS <= service.length_s;
+}
+
 void attribute_impact(const Service& service, Steps& steps) {
   std::vector<double> resumed_s(steps.size());
   std::vector<double> reach_s(steps.size());
@@ -104,22 +157,24 @@ void attribute_impact(const Service& service, Steps& steps) {
     if (const auto cause = cause_of(outage, steps);
         cause && (outage.start_s <= reach_s[*cause] || outage.end_s >= service.length_s)) {
       record::FaultRecord& step = steps[*cause];
-      reach_s[*cause] = std::max(reach_s[*cause], outage.end_s + kAftermathS);
+      reach_s[*cause] = std::max(reach_s[*cause], outage.end_s + outage.overloaded_s + kAftermathS);
       if (outage.end_s - outage.start_s > step.outage_s) {
         step.outage_s = outage.end_s - outage.start_s;
         step.outage_ended_by_timeout = outage.ended_by_timeout;
       }
       step.unavailable_s += outage.end_s - outage.start_s;
-      step.outage_open = outage.end_s >= service.length_s;
+      step.overloaded_s += outage.overloaded_s;
+      step.outage_open =
+          outage.end_s >= service.length_s &&
+          (outage.end_s - outage.start_s >= kLastingS || step.at_s + kLastingS >= service.length_s);
       resumed_s[*cause] = outage.end_s;
     }
   }
   for (const Service::Second& second : service.seconds) {
-    for (std::size_t i = steps.size(); i-- > 0;) {
-      if (first_second(steps, i) <= second.start_s && steps[i].at_s < service.length_s) {
-        steps[i].failed += second.start_s <= reach_s[i] ? second.failed : 0;
-        break;
-      }
+    const auto cause =
+        second.failed > 0 ? cause_of_failures(second.start_s, service, steps) : std::nullopt;
+    if (cause && second.start_s <= reach_s[*cause]) {
+      steps[*cause].failed += second.failed;
     }
   }
   for (std::size_t i = 0; i < steps.size(); ++i) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "record/fault_record.h"
@@ -15,6 +16,7 @@ struct Service {
     double start_s = 0;
     double end_s = 0;
     bool ended_by_timeout = false;
+    double overloaded_s = 0;  ///< What `separate_overload` has cut from its end.
   };
   /// The operations that were due in one second.
   struct Second {
@@ -29,6 +31,15 @@ struct Service {
   std::vector<Outage> outages;  ///< In order, as are the seconds.
   std::vector<Second> seconds;
 };
+
+/// Ends each outage when the cluster began to commit steadily, if its clients still got no response
+/// in time for a second or more. `commits_s` are the times at which it was seen to advance, in
+/// order.
+void separate_overload(std::span<const double> commits_s, Service& service);
+
+/// Whether p99 stayed over the target although the last step left the cluster time to recover.
+/// REQUIRES: `steps` have been through `attribute_impact`.
+bool missed_recovery(const Service& service, std::span<const record::FaultRecord> steps);
 
 /// Fills in outage, recovery, backlog and failed operations of each injection and healing, as
 /// docs/FAULTS.md defines them. REQUIRES: `steps` are in the order of `at_s`.

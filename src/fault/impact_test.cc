@@ -103,5 +103,52 @@ TEST(Impact, AStallLongAfterAFinishedChangeIsNotItsOutage) {
   EXPECT_TRUE(last_step(replacement(1)).outage_open);
 }
 
+TEST(Impact, AFaultAtAWholeSecondDoesNotTakeTheFailuresOfTheOneBefore) {
+  for (const auto& outages :
+       {std::vector<Service::Outage>{{5.04, 6.18}}, std::vector<Service::Outage>{}}) {
+    const Service service{.length_s = 10, .outages = outages, .seconds = {{5, 925}, {6, 372}, {7}}};
+    std::vector<record::FaultRecord> steps{{.at_s = 5.02, .action = "moved"},
+                                           {.at_s = 7.02, .action = "moved"}};
+    attribute_impact(service, steps);
+    EXPECT_EQ(steps[0].failed, 1297U);
+    EXPECT_EQ(steps[1].failed, 0U);
+  }
+}
+
+TEST(Impact, FailuresOfAnOutageThatOutlastsItsFaultAreNotThoseOfTheHealing) {
+  const auto steps = impact(3, {{2, 5.5}}, "..ffff..");
+  EXPECT_EQ(steps[0].failed, 400U);
+  EXPECT_EQ(steps[1].failed, 0U);
+}
+
+TEST(Impact, ARunThatEndsInAShortGapStillHasService) {
+  const auto steps = impact(4, {{2, 3.5}, {9.8, 10}}, "..ffssssss");
+  EXPECT_FALSE(steps[0].outage_open || steps[1].outage_open);
+}
+
+TEST(Impact, AClusterThatCommitsButAnswersTooLateIsOverloaded) {
+  const auto with_commits_every = [](double gap_s) {
+    std::vector<double> commits;
+    for (int i = 0; i * gap_s < 26; ++i) {
+      commits.push_back(4 + i * gap_s);
+    }
+    Service service{.length_s = 30, .outages = {{1, 30}}};
+    separate_overload(commits, service);
+    std::vector<record::FaultRecord> steps{{.at_s = 1}};
+    attribute_impact(service, steps);
+    return steps[0];
+  };
+  EXPECT_EQ(with_commits_every(0.1).outage_s, 3);
+  EXPECT_EQ(with_commits_every(0.1).overloaded_s, 26);
+  EXPECT_FALSE(with_commits_every(0.1).outage_open);
+  EXPECT_TRUE(with_commits_every(0.9).outage_open) << "only the entries of new leaders";
+}
+
+TEST(Impact, ARecoveryIsMissedOnlyIfThereWasTimeForIt) {
+  EXPECT_TRUE(missed_recovery({.length_s = 9}, impact(4, {}, "..sssssss")));
+  EXPECT_FALSE(missed_recovery({.length_s = 8}, impact(4, {}, "..ssssss")));
+  EXPECT_FALSE(missed_recovery({.length_s = 9}, impact(4, {}, "..sssss..")));
+}
+
 }  // namespace
 }  // namespace raftperf::fault

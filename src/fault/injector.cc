@@ -262,9 +262,13 @@ bool Injector::is_taken(int node, const Fault& fault) const {
 
 bool Injector::claim(Entry& entry) {
   const Fault& fault = entry.fault;
-  const int leader = controls_.monitor == nullptr ? -1 : controls_.monitor->current_leader().leader;
-  entry.reason = leader < 0 && fault.target() != Target::kAll ? "no leader was known"
-                                                              : "no suitable node was available";
+  // Among nodes that never name their leader, a rolling restart ends with node 0.
+  const int leader = controls_.monitor != nullptr      ? controls_.monitor->current_leader().leader
+                     : fault.target() == Target::kEach ? 0
+                                                       : -1;
+  entry.reason = leader < 0 && fault.target() != Target::kAll && fault.target() != Target::kNode
+                     ? "no leader was known"
+                     : "no suitable node was available";
   const auto& keepers = controls_.nodes.keepers().nodes;
   const std::vector<cluster::NodeView> views = node_views();
   // Repetitions stay with one follower until it leads.
@@ -347,11 +351,21 @@ bool Injector::heal(Entry& entry) {
   return is_back;
 }
 
+bool Injector::await_port(const Step& healing) const {
+  const auto node = static_cast<std::size_t>(healing.record.nodes.front());
+  for (; !giving_up_ && !has_exited(controls_.log, healing); std::this_thread::sleep_for(kStep)) {
+    if (net::connect_to(controls_.clients.at(node), kSlowHealing)) {
+      return true;
+    }
+  }
+  return false;
+}
+
 bool Injector::await_catch_up(Entry& entry, const std::vector<cluster::NodeView>& before,
                               Step& healing) const {
   if (controls_.monitor == nullptr || controls_.status.via_proxy) {
     healing.record.catch_up_unknown = "the nodes do not report their own status";
-    return false;
+    return entry.fault.target() == Target::kEach && await_port(healing);
   }
   std::vector<int> nodes = healing.record.nodes;
   for (std::size_t node = 0; healing.record.nodes.empty() && node < before.size(); ++node) {

@@ -106,6 +106,8 @@ class Injector {
   bool heal(Entry& entry);
   bool await_catch_up(Entry& entry, const std::vector<cluster::NodeView>& before,
                       Step& healing) const;
+  /// For a node that reports no status: true once it accepts connections.
+  [[nodiscard]] bool await_port(const Step& healing) const;
   /// False if the load ends first.
   bool wait_until(Clock::time_point time);
 

@@ -13,6 +13,9 @@ Targets choose_by_target(const Fault& fault, const Candidates& candidates) {
     return std::vector<int>();
   }
   const int nodes = candidates.nodes;
+  if (target == Target::kNode) {
+    return candidates.is_free(fault.node()) ? Targets(std::vector{fault.node()}) : std::nullopt;
+  }
   const int leader = target == Target::kAll ? 0 : candidates.leader;
   if (leader < 0) {
     return std::nullopt;
@@ -53,8 +56,11 @@ const Name& name_of(const Fault& fault) {
 
 bool needs(const Schedule& schedule, bool Needs::*need) {
   return std::ranges::any_of(schedule, [need](const Fault& fault) {
-    const bool chooses_no_node = need == &Needs::leader && fault.target() == Target::kAll;
-    return fault.kind().needs.*need && !chooses_no_node;
+    const Target target = fault.target();
+    const bool is_leaderless =
+        target == Target::kAll || target == Target::kEach || target == Target::kNode ||
+        (fault.kind().is_leaderless != nullptr && fault.kind().is_leaderless(fault));
+    return fault.kind().needs.*need && !(need == &Needs::leader && is_leaderless);
   });
 }
 

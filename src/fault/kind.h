@@ -62,6 +62,8 @@ struct Kind {
   Result<void> (*check)(const Fault& fault, int nodes) = nullptr;
   /// Before the load. An Error refuses the run.
   Result<void> (*prepare)(const Fault& fault, const Controls& controls) = nullptr;
+  /// Whether this fault of the kind does without the leader, although `needs` has it.
+  bool (*is_leaderless)(const Fault& fault) = nullptr;
   Targets (*choose)(const Fault& fault, const Candidates& candidates) = choose_by_target;
   /// Never null: `make_effect` of its class.
   std::unique_ptr<Effect> (*make)(const Fault& fault, std::vector<int> targets,

@@ -73,6 +73,9 @@ Result<Fault> parse_fault(std::string_view text) {
   Fault fault{.text = std::string(text),
               .name = std::string(name.name),
               .argument = std::string(head.substr(std::min(head.size(), name.name.size() + 1)))};
+  if (name.target == Target::kNode && fault.node() < 0) {
+    return invalid(name, "expected the number of a node after ':'");
+  }
   auto read = read_times(text.substr(std::min(text.size(), head.size() + 1)), fault);
   if (read && name.kind->parse != nullptr) {
     read = name.kind->parse(fault);
@@ -99,6 +102,12 @@ const Kind& Fault::kind() const { return *name_of(*this).kind; }
 
 Target Fault::target() const { return name_of(*this).target; }
 
+int Fault::node() const {
+  const auto number = parse_digits<std::uint16_t>(
+      std::string_view(argument).substr(argument.starts_with("node") ? 4 : 0));
+  return number ? *number : -1;
+}
+
 Result<Schedule> parse_schedule(std::string_view text) {
   Schedule schedule;
   std::istringstream entries(text.empty() ? "" : std::string(text) + ",");
@@ -112,6 +121,12 @@ Result<Schedule> parse_schedule(std::string_view text) {
   return schedule;
 }
 
+bool lasts_throughout(const Schedule& schedule, std::chrono::nanoseconds window) {
+  return !schedule.empty() && std::ranges::all_of(schedule, [window](const Fault& fault) {
+    return fault.kind().heals && fault.at.count() == 0 && fault.length.value_or(window) >= window;
+  });
+}
+
 Result<void> check_schedule(const Schedule& schedule, std::chrono::nanoseconds window, int nodes) {
   for (auto fault = schedule.begin(); fault != schedule.end(); ++fault) {
     if (fault->at >= window) {
@@ -121,6 +136,9 @@ Result<void> check_schedule(const Schedule& schedule, std::chrono::nanoseconds w
     }
     if (nodes == 1 && (fault->target() == Target::kFollower || fault->kind().needs.network())) {
       return Error{"a cluster of one node has no follower"};
+    }
+    if (fault->target() == Target::kNode && fault->node() >= nodes) {
+      return Error{fmt::format("there is no node {}; use 0 to {}", fault->node(), nodes - 1)};
     }
     if (fault->kind().check != nullptr) {
       TRY(fault->kind().check(*fault, nodes));

@@ -22,6 +22,7 @@ enum class Target : std::uint8_t {
   kAll,
   kEach,     ///< One after the other, each once the previous one has caught up.
   kCluster,  ///< Those that the kind chooses, if any.
+  kNode,     ///< The one that the argument names.
 };
 
 /// One entry of --fault.
@@ -34,12 +35,17 @@ struct Fault {
 
   [[nodiscard]] const Kind& kind() const;
   [[nodiscard]] Target target() const;
+  /// The node that the argument names, as "2" or "node2"; -1 if it names none.
+  [[nodiscard]] int node() const;
 };
 
 using Schedule = std::vector<Fault>;
 
 /// Reads a comma-separated list of NAME[:ARGUMENT]@WHEN[+LENGTH] and sorts it by time. "" is empty.
 Result<Schedule> parse_schedule(std::string_view text);
+
+/// Whether there are faults, and all are in force from the start of the window to its end.
+bool lasts_throughout(const Schedule& schedule, std::chrono::nanoseconds window);
 
 /// Whether the faults can happen in this window, to a cluster of this size.
 Result<void> check_schedule(const Schedule& schedule, std::chrono::nanoseconds window, int nodes);

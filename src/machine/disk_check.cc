@@ -32,6 +32,14 @@ std::string confirming_command(const DiskFigures& disk) {
       cluster::shell_word((disk.directory / "raftperf").string()));
 }
 
+/// "4 of 10,029 syncs took 1 s or more (up to 1.5 s)"
+std::string stall_words(const DiskFigures& disk, load::Duration limit) {
+  const auto count = std::ranges::count_if(disk.slow, [limit](auto time) { return time >= limit; });
+  return fmt::format("{} of {} syncs took {} or more (up to {})", count,
+                     report::count_text(disk.syncs), latency_text(limit.count()),
+                     latency_text(disk.max.count()));
+}
+
 Answer judge_disk(const DiskFigures& disk) {
   const std::string p99 = latency_text(disk.p99.count());
   const std::string figure = fmt::format("p99 of fdatasync is {}, and etcd needs less than {} ms",
@@ -44,7 +52,15 @@ Answer judge_disk(const DiskFigures& disk) {
                                    "No answer: this directory is in memory, where a sync does "
                                    "nothing and a reboot loses all data")}};
   }
-  if (disk.p99 >= kSyncP99Limit) {
+  if (disk.max >= kEtcdElectionTimeout) {
+    return {.findings = {statement("disk_slow", "This disk can cost etcd its leader: " +
+                                                    stall_words(disk, kEtcdElectionTimeout) +
+                                                    ", which is its election timeout")},
+            .result = "The " + figure + "."};
+  }
+  // So many slow syncs would decide p99 of a full sample too.
+  if (constexpr std::size_t kSlowOfAThousand = 10;
+      disk.p99 >= kSyncP99Limit && disk.slow.size() > kSlowOfAThousand) {
     return {.findings = {statement("disk_slow", "This disk is too slow for etcd: " + figure)}};
   }
   if (load::is_thin(disk.syncs, load::kP99)) {
@@ -57,9 +73,13 @@ Answer judge_disk(const DiskFigures& disk) {
   if (disk.p50 < kPlausibleSyncMin) {
     return {.findings = {statement(
                 "disk_too_fast",
-                fmt::format("This disk may not make writes durable: a sync takes only {} us",
-                            report::micros_brief_text(disk.p50.count())))},
-            .result = "It is fast enough for etcd: " + figure + "."};
+                fmt::format("No answer: a sync takes only {} us, so it can hardly reach a disk",
+                            report::micros_brief_text(disk.p50.count())))}};
+  }
+  if (disk.max >= kEtcdHeartbeat) {
+    return {.findings = {statement("disk_stalls", "This disk can delay etcd's heartbeats: " +
+                                                      stall_words(disk, kEtcdHeartbeat))},
+            .result = "Otherwise it is fast enough: " + figure + "."};
   }
   return {.result = "This disk is fast enough for etcd: " + figure + "."};
 }
@@ -70,8 +90,11 @@ Result<DiskFigures> check_disk(const std::filesystem::path& directory, load::Dur
                                const cluster::Interrupted& interrupted) {
   TRY_ASSIGN(const Medium medium, inspect_directory(directory));
   TRY_ASSIGN(SyncedLog log, SyncedLog::create(directory));
-  DiskFigures disk{.directory = std::filesystem::absolute(directory).lexically_normal(),
-                   .medium = medium};
+  std::error_code error;
+  DiskFigures disk{.directory = std::filesystem::canonical(directory, error), .medium = medium};
+  if (error) {
+    return Error{error.message()};
+  }
   std::vector<load::Duration> times;
   const auto start = std::chrono::steady_clock::now();
   do {
@@ -85,6 +108,7 @@ Result<DiskFigures> check_disk(const std::filesystem::path& directory, load::Dur
   disk.p50 = times[load::nearest_rank(disk.syncs, load::kP50) - 1];
   disk.p99 = times[load::nearest_rank(disk.syncs, load::kP99) - 1];
   disk.max = times.back();
+  disk.slow.assign(std::ranges::lower_bound(times, kSyncP99Limit), times.end());
   return disk;
 }
 

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <vector>
 
 #include "host/process.h"
 #include "machine/answer.h"
@@ -15,6 +16,9 @@ namespace raftperf::machine {
 
 /// What etcd's documentation asks of p99 of the syncs of its log.
 inline constexpr load::Duration kSyncP99Limit = std::chrono::milliseconds{10};
+/// etcd's defaults. A longer stall of the leader delays a heartbeat, or costs it the leadership.
+inline constexpr load::Duration kEtcdHeartbeat = std::chrono::milliseconds{100};
+inline constexpr load::Duration kEtcdElectionTimeout = std::chrono::seconds{1};
 
 struct DiskFigures {
   std::filesystem::path directory;
@@ -25,6 +29,7 @@ struct DiskFigures {
   load::Duration p99{0};
   load::Duration max{0};
   bool is_interrupted = false;
+  std::vector<load::Duration> slow{};  ///< The syncs from `kSyncP99Limit` on.
 };
 
 /// Appends to a log in `directory` until it is full or `limit` has passed.

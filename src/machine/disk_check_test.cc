@@ -38,9 +38,13 @@ TEST(DiskAnswer, IsNoFromTheLimitOn) {
   disk.p99 = 10ms - 1ns;
   EXPECT_EQ(disk_answer(disk).conclusion().status, kDone);
   disk.p99 = 10ms;
+  disk.slow.assign(101, 10ms);
   EXPECT_EQ(disk_answer(disk).conclusion().status, kSlow);
   disk.syncs = 40;
+  disk.slow.resize(11);
   EXPECT_EQ(disk_answer(disk).conclusion().status, kSlow) << "a slow disk makes few syncs";
+  disk.slow.resize(10);
+  EXPECT_EQ(disk_answer(disk).conclusion().status, kInvalid) << "a thousand syncs may have no more";
 }
 
 TEST(DiskAnswer, AYesNeedsAThousandSyncs) {
@@ -58,8 +62,8 @@ TEST(DiskAnswer, DoubtsSyncsThatNoDeviceCouldMake) {
   EXPECT_TRUE(disk_answer(disk).findings.empty());
   disk.p50 = 19us;
   const conclude::Conclusion doubted = disk_answer(disk).conclusion();
-  EXPECT_TRUE(doubted.headline.starts_with("This disk may not make writes durable: a sync takes"));
-  EXPECT_EQ(doubted.status, kDone);
+  EXPECT_TRUE(doubted.headline.starts_with("No answer: a sync takes"));
+  EXPECT_EQ(doubted.status, kInvalid);
 }
 
 TEST(DiskAnswer, MemoryIsNoDisk) {
@@ -83,6 +87,27 @@ TEST(DiskCheck, StopsWhenInterruptedAndLeavesNothing) {
   EXPECT_EQ(disk->syncs, 3U);
   EXPECT_EQ(disk_answer(*disk).conclusion().status, kInterrupted);
   EXPECT_EQ(entries_of(directory->path()), before);
+}
+
+TEST(DiskAnswer, LeadsWithTheWorstSyncsWhateverItsP99) {
+  DiskFigures disk = good_disk();
+  disk.slow = {20ms, 150ms};
+  disk.max = 150ms;
+  EXPECT_TRUE(disk_answer(disk).conclusion().headline.starts_with(
+      "This disk can delay etcd's heartbeats: 1 of 10,029 syncs took 100 ms or more"));
+  EXPECT_EQ(disk_answer(disk).conclusion().status, kDone);
+  disk.slow.resize(6, disk.max = 1500ms);
+  EXPECT_TRUE(disk_answer(disk).conclusion().headline.starts_with(
+      "This disk can cost etcd its leader: 4 of 10,029 syncs took 1 s or more"));
+  EXPECT_EQ(disk_answer(disk).conclusion().status, kSlow);
+}
+
+TEST(DiskCheck, NamesTheDirectoryThatItMeasured) {
+  const auto directory = TemporaryDirectory::create("raftperf-disk-test");
+  const auto top = std::filesystem::canonical(directory->path());
+  std::filesystem::create_directories(top / "a/b");
+  std::filesystem::create_directory_symlink(top / "a/b", top / "link");
+  EXPECT_EQ(check_disk(top / "link/..", 1ms, nullptr).value().directory, top / "a");
 }
 
 }  // namespace

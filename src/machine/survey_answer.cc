@@ -11,6 +11,7 @@
 #include "base/numbers.h"
 #include "diagnose/stalls.h"
 #include "diagnose/wording.h"
+#include "machine/disk_check.h"
 #include "report/wrapping.h"
 
 namespace raftperf::machine {
@@ -26,8 +27,15 @@ constexpr int kTargetsPerMargin = 4;
 constexpr double kOtherProgramsShareMax = 0.1;
 // One or two predict nothing.
 constexpr std::size_t kRecurringPausesMin = 3;
+// Ten periods of a CPU quota.
+constexpr load::Duration kLoadedPhaseMin = std::chrono::seconds{1};
 
 std::string time_text(load::Duration time) { return report::latency_text(time.count()); }
+
+std::string_view strain_words(Strain strain) {
+  return enum_name(strain, {"Even when idle", "Under CPU load", "Under synced writes",
+                            "Under synced writes with CPU load"});
+}
 
 std::string_view strain_label(Strain strain) {
   return enum_name(strain, {"idle", "CPU load", "syncs", "both"});
@@ -64,14 +72,11 @@ std::optional<double> cores_of_others(const Survey& survey) {
 conclude::Statement pause_finding(const Survey& survey, const Phase& phase) {
   const MachinePauses& pauses = phase.pauses;
   const bool is_own_quota = survey.quota_cores && 2 * phase.throttled_periods >= pauses.count;
-  std::string text = fmt::format(
-      "{}, this machine stops for about {} {}",
-      enum_name(phase.strain, {"Even when idle", "Under CPU load", "Under synced writes",
-                               "Under synced writes with CPU load"}),
-      time_text(mean_length(pauses)),
-      pauses.period
-          ? "every " + time_text(*pauses.period)
-          : fmt::format("{} times in {:.1f} s", pauses.count, diagnose::seconds_of(phase.length)));
+  std::string text = fmt::format("{}, this machine stops for about {} {}",
+                                 strain_words(phase.strain), time_text(mean_length(pauses)),
+                                 pauses.period ? "every " + time_text(*pauses.period)
+                                               : fmt::format("{} times in {:.1f} s", pauses.count,
+                                                             diagnose::seconds_of(phase.length)));
   text += diagnose::quota_words(is_own_quota ? survey.quota_cores : std::nullopt,
                                 pauses.period.has_value());
   text += fmt::format(". That alone gives a p99 of {}", time_text(pauses.imposed_p99));
@@ -94,6 +99,14 @@ conclude::Statement pause_finding(const Survey& survey, const Phase& phase) {
 conclude::Statements survey_findings(const Survey& survey, load::Duration p99_target) {
   if (survey.is_interrupted) {
     return {statement("command_interrupted", "No answer: the check was interrupted")};
+  }
+  for (const Phase& phase : survey.phases) {
+    if (phase.pauses.longest >= kEtcdElectionTimeout) {
+      return {statement(
+          "machine_pauses",
+          fmt::format("{}, this machine stopped for {}, which can cost a cluster its leader",
+                      strain_words(phase.strain), time_text(phase.pauses.longest)))};
+    }
   }
   const double others = cores_of_others(survey).value_or(0);
   if (others > kOtherProgramsShareMax * static_cast<double>(survey.cores)) {
@@ -179,7 +192,12 @@ bool disturbs(const Phase& phase, load::Duration p99_target) {
 Answer survey_answer(const Survey& survey, load::Duration p99_target) {
   Answer answer{.findings = survey_findings(survey, p99_target), .details = survey_details(survey)};
   const std::string can_measure = "can measure a p99 of " + time_text(p99_target);
-  if (answer.findings.empty()) {
+  if (const Phase* loaded = survey.phase(Strain::kCpu);
+      answer.findings.empty() && (loaded == nullptr || loaded->length < kLoadedPhaseMin)) {
+    answer.findings = {
+        statement("check_unfinished", "No answer: the check was too short to meet pauses")};
+    answer.findings.back().advice = "use --measure 2s or more";
+  } else if (answer.findings.empty()) {
     answer.result = fmt::format(
         "This machine {}{}.", can_measure,
         survey.sync_problem.empty() ? ", also with synced writes" : " with logs in memory");

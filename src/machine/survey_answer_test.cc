@@ -99,5 +99,18 @@ TEST(Survey, EndsWithThePhaseThatIsInterrupted) {
   EXPECT_FALSE(forecast({.syncs = true, .p99_target = 1ns}, at_once));
 }
 
+TEST(SurveyAnswer, OnePauseThatWouldCostALeaderIsInTheHeadline) {
+  Survey survey = quiet_machine();
+  survey.phases[1].pauses = {.count = 1, .total = 3s, .longest = 3s};
+  EXPECT_EQ(survey_answer(survey, 1h).conclusion().headline,
+            "Under CPU load, this machine stopped for 3 s, which can cost a cluster its leader.");
+}
+
+TEST(SurveyAnswer, AShortCheckApprovesNothing) {
+  Survey survey = quiet_machine();
+  survey.phases[1].length = 200ms;
+  EXPECT_EQ(survey_answer(survey, 10ms).conclusion().status, kInvalid);
+}
+
 }  // namespace
 }  // namespace raftperf::machine

@@ -18,6 +18,18 @@ using namespace std::chrono_literals;
 
 constexpr std::chrono::seconds kAroundTheRun = 120s;  // Floor, leader, verification, record.
 
+// If every node is as likely to be elected, the wanted one is missed in under 1 % of the runs.
+constexpr int kStartsPerNode = 5;
+
+/// False unless all nodes respond, since another start would hide a crash.
+bool is_led_by_another(cluster::Cluster& cluster, int wanted) {
+  const auto status = cluster.status();
+  return status && status->in_service &&
+         std::ranges::all_of(status->nodes,
+                             [](const auto& node) { return node.value("answers", false); }) &&
+         status->nodes.at(static_cast<std::size_t>(wanted)).value("role", "") != "leader";
+}
+
 }  // namespace
 
 std::chrono::seconds limit_of(const Plan& plan) {
@@ -86,8 +98,20 @@ Result<cluster::RunningNodes> ClusterLease::start_nodes(const Plan& plan,
   start.notice = callbacks.notice;
   start.step = callbacks.step;
   start.events = events;
-  TRY_ASSIGN(started_, cluster_->start(start));
-  return *started_;
+  // A leader that cannot be moved has to be elected where it is wanted.
+  const int starts_max =
+      plan.leader_wanted && !plan.can_move_leader ? kStartsPerNode * plan.nodes() : 1;
+  for (int starts = 1;; ++starts) {
+    TRY_ASSIGN(started_, cluster_->start(start));
+    if (starts >= starts_max || !is_led_by_another(*cluster_, plan.leader_wanted.value_or(0))) {
+      return *started_;
+    }
+    callbacks.step(
+        fmt::format("node{} does not lead and {} cannot transfer its leadership; starting again",
+                    plan.leader_wanted.value_or(0), plan.system));
+    started_.reset();
+    TRY(cluster::first_error(cluster_->stop()));
+  }
 }
 
 void ClusterLease::release() {

@@ -45,7 +45,8 @@ CostWatch::CostWatch(SessionState& state, NodeWatch::Second report)
         .supervisor = i < supervisors.size() ? supervisors[i] : std::nullopt,
         .metrics = state.plan.metrics,
         .access = state.plan.status_protocol,
-        .clock = &state.clock};
+        .clock = &state.clock,
+        .is_told_of_drain = !state.plan.client_hosts};
     observe::NodeEvidence node{.supervised = options.supervisor.has_value(),
                                .client_port = client.port};
     if (node.supervised) {  // Each name costs a search of the whole page.
@@ -59,6 +60,18 @@ CostWatch::CostWatch(SessionState& state, NodeWatch::Second report)
     }
     evidence_.push_back(std::move(node));
     meters_.push_back(std::make_unique<observe::NodeMeter>(std::move(options)));
+  }
+}
+
+void CostWatch::load_started() {
+  for (const auto& meter : meters_) {
+    meter->window_starts_in(state_.load.schedule.warmup);
+  }
+}
+
+void CostWatch::drained() {
+  for (const auto& meter : meters_) {
+    meter->finish();
   }
 }
 

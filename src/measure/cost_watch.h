@@ -21,8 +21,10 @@ class CostWatch {
   /// `state` must outlive it.
   CostWatch(SessionState& state, NodeWatch::Second report);
 
+  void load_started();
   void window_started();
   void window_ended();
+  void drained();
   /// The supervisors' rows of a second. They are reported once the metrics of that second are in.
   void add_second(std::int64_t second, const NodeSeconds& nodes);
   void report_ready();

@@ -39,7 +39,7 @@ bool waits_in_vain(const std::vector<NodeView>& nodes) {
 
 /// A service's own status page is not made to be polled: Consul's costs a node about 2 ms. A run
 /// with faults asks more often again, because it times elections.
-constexpr std::chrono::milliseconds kStatusPageInterval = 1s;
+constexpr std::chrono::milliseconds kStatusPageInterval = 1037ms;
 
 class Search {
  public:
@@ -70,7 +70,7 @@ class Search {
       return Error{describe_no_leader(Clock::now() - started)};
     }
     TRY(admit(found_.monitor));
-    if (options_.leader_wanted &&
+    if (options_.leader_wanted && options_.can_move_leader &&
         found_.monitor->current_leader().leader != *options_.leader_wanted) {
       move_leader(*options_.leader_wanted);
     }

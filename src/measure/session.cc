@@ -274,17 +274,23 @@ class Session final : public SessionInTurns {
   /// The unmeasured load before the run.
   Result<void> prepare_load(const drivers::DriverFactory& factory) {
     const Signals& signals = footprint_.signals();
+    const auto run_step = [&](const RunPlan& step) {
+      auto result = writes_.execute_warm_up(step, signals);
+      if (result) {
+        note_service_failure(*result, state_);
+      }
+      return result;
+    };
     if (state_.plan.auto_warmup) {
       state_.record.auto_warmup = warm_up(
           state_.load, state_.running.keepers, signals, state_.callbacks.step,
-          [this] { writes_.rehearse(); },
-          [&](const RunPlan& step) {
-            auto result = writes_.execute_warm_up(step, signals);
-            if (result) {
-              note_service_failure(*result, state_);
-            }
-            return result;
-          });
+          [this] { writes_.rehearse(); }, run_step);
+    } else if (state_.plan.reuses_nodes && !state_.plan.fleet_facts.is_null()) {
+      // On a fleet, every trial has a new client process.
+      if (const int seconds = warm_up_client(state_.load, signals, run_step); seconds > 0) {
+        state_.events.record(cluster::EventCode::kNote, std::nullopt,
+                             fmt::format("the client's JVM was warmed up for {} s", seconds));
+      }
     }
     if (state_.plan.idle_p50 && !state_.is_fresh_cluster() && state_.has_cluster &&
         !signals.stopping()) {
@@ -319,6 +325,7 @@ class Session final : public SessionInTurns {
       call_hooks(&SessionHook::window_started);
     };
     observed.window_ended = [this] { call_hooks(&SessionHook::window_ended); };
+    observed.drained = [this] { call_hooks(&SessionHook::drained); };
     observed.waiting = [this](const auto& since) { call_hooks(&SessionHook::waiting, since); };
     observed.sampled = [this] { call_hooks(&SessionHook::sampled); };
     // Not through the observer: while it waits for a disk, an outage would grow.

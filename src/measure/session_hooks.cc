@@ -11,6 +11,7 @@
 #include "measure/hooks/failure_hook.h"
 #include "measure/hooks/fault_hook.h"
 #include "measure/hooks/flamegraph_hook.h"
+#include "measure/hooks/follower_lag_hook.h"
 #include "measure/hooks/history_hook.h"
 #include "measure/hooks/log_hook.h"
 #include "measure/hooks/machine_hook.h"
@@ -39,6 +40,7 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_membership_hook(state));
   hooks.push_back(make_check_perf_hook(state));
   hooks.push_back(make_outage_hook(state));
+  hooks.push_back(make_follower_lag_hook(state));
   hooks.push_back(make_log_hook(state));
   hooks.push_back(make_network_hook(state));
   hooks.push_back(make_discovery_hook(state));

@@ -35,6 +35,9 @@ class SessionHook {
   virtual void second(const SecondReport& /*report*/) {}
   virtual void window_ended() {}
 
+  /// See `ObserverCallbacks::drained`.
+  virtual void drained() {}
+
   /// Before the events are copied to the record and the writes are verified.
   virtual void after_load(const RunResult& /*result*/, load::Surroundings& /*surroundings*/) {}
   /// The writes are verified, and the run's keys still exist.

@@ -48,6 +48,15 @@ std::string version_measured(const SessionState& state) {
   return version;
 }
 
+/// Whether the admission limit rejected requests, or left no room for more clients.
+bool has_reached(const std::string& limit, const SessionState& state) {
+  const auto count = parse_count(limit);
+  return state.plan.protocol == "wire" &&
+         (state.record.counts.rejected_by.at(static_cast<std::size_t>(load::Reason::kBusy)) > 0 ||
+          (count && state.load.mode == load::LoadMode::kClosed && state.load.outstanding < *count &&
+           state.load.outstanding > *count / 10 * 9));
+}
+
 void describe_set_up(SessionState& state) {
   const cluster::Json& started = state.running.started;
   if (!started.is_object()) {
@@ -58,6 +67,16 @@ void describe_set_up(SessionState& state) {
     state.record.cluster.snapshot_entries = *entries;
   }
   state.record.cluster.limitations = state.plan.limitations;
+  for (const auto& [name, value] : started.at("knobs").get<std::map<std::string, std::string>>()) {
+    const std::string setting = fmt::format("{}={}", name, value);
+    if (state.plan.deciding_settings.contains(setting)) {
+      state.record.cluster.deciding_settings.push_back(
+          fmt::format("{} ({})", state.plan.deciding_settings.at(setting), setting));
+    } else if (name == kAdmissionKnob && has_reached(value, state)) {
+      state.record.cluster.deciding_settings.push_back(
+          fmt::format("the leader admitted no more requests ({})", setting));
+    }
+  }
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "measure/warm_up.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cmath>
@@ -22,9 +23,9 @@ struct CpuUsed {
   double compiler = 0;  ///< By HotSpot's "C1 CompilerThread" and "C2 CompilerThread".
 };
 
-CpuUsed cpu_used(const cluster::Keepers& keepers) {
+CpuUsed cpu_used(const cluster::NodeUsages& usages) {
   CpuUsed used;
-  for (const auto& node : cluster::read_usage(keepers).get()) {
+  for (const auto& node : usages) {
     if (!node) {
       continue;
     }
@@ -71,6 +72,25 @@ RunPlan warm_up_step(RunPlan plan, ClusterOwner owner) {
   return plan;
 }
 
+int warm_up_client(const RunPlan& plan, const Signals& signals,
+                   const std::function<Result<RunResult>(const RunPlan&)>& run_step) {
+  constexpr int kStepsMax = 15;
+  constexpr double kCompilingMaxS = 0.05;  // In a step of one second.
+  const auto compiled_s = [] {
+    return cpu_used({cluster::read_usage({::getpid()}, "/")}).compiler;
+  };
+  const RunPlan step = warm_up_step(plan, ClusterOwner::kRaftperf);
+  int steps = 0;
+  for (bool is_compiling = compiled_s() > 0;
+       is_compiling && steps < kStepsMax && !signals.stopping(); ++steps) {
+    const double before_s = compiled_s();
+    const auto result = run_step(step);
+    is_compiling =
+        result && result->summary.books.ok > 0 && compiled_s() - before_s > kCompilingMaxS;
+  }
+  return steps;
+}
+
 record::AutoWarmupRecord warm_up(RunPlan plan, const cluster::Keepers& keepers,
                                  const Signals& signals, const cluster::Notice& step,
                                  const std::function<void()>& rehearse,
@@ -85,9 +105,9 @@ record::AutoWarmupRecord warm_up(RunPlan plan, const cluster::Keepers& keepers,
                              plan.schedule.rate.per_second())
                : "warming up until throughput and CPU time per operation level off");
   while (record.length_s < load::warmup_limit_s(samples) && !signals.stopping()) {
-    const CpuUsed before = cpu_used(keepers);
+    const CpuUsed before = cpu_used(cluster::read_usage(keepers).get());
     const auto result = run_step(plan);
-    const CpuUsed after = cpu_used(keepers);
+    const CpuUsed after = cpu_used(cluster::read_usage(keepers).get());
     record.length_s =
         std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
     if (!result || result->summary.books.ok == 0) {

@@ -16,6 +16,8 @@ using namespace std::chrono_literals;
 constexpr std::chrono::milliseconds kTimeout = 2s;
 // The client closes its connections when the window ends, and their counters go with them.
 constexpr std::chrono::nanoseconds kTrafficLead = 500ms;
+// The first readings take this long at most, and fit into the lead-in of a short trial.
+constexpr std::chrono::nanoseconds kLeadBeforeWindow = 250ms;
 // A reading walks the kernel's whole table of sockets, which can take 10 ms. Those of all nodes at
 // once would occupy every core of a small machine, and stall the cluster.
 constexpr std::chrono::nanoseconds kTrafficStagger = 25ms;
@@ -37,15 +39,17 @@ NodeMeter::NodeMeter(NodeMeterOptions options)
 
 NodeMeter::~NodeMeter() { finish(); }
 
-void NodeMeter::window_started() {
+void NodeMeter::window_starts_in(std::chrono::nanoseconds time) {
   const std::lock_guard lock(mutex_);
-  start_ = now();
+  start_ = start_.value_or(now() + time);
   changed_.notify_one();
 }
 
 void NodeMeter::window_ended() {
   const std::lock_guard lock(mutex_);
-  ended_ = true;
+  if (!std::exchange(ended_, true)) {
+    ended_at_ = now();
+  }
   changed_.notify_one();
 }
 
@@ -64,6 +68,7 @@ record::NodeSecond NodeMeter::take(std::int64_t second) {
 const NodeReadings& NodeMeter::finish() {
   window_ended();
   if (thread_.joinable()) {
+    finishing_.count_down();
     thread_.join();
   }
   const std::lock_guard lock(mutex_);
@@ -96,11 +101,14 @@ void NodeMeter::run() {
   const Clock::time_point last_scrape = start + options_.window - kScrapeGapMin;
   const auto own_turn = std::min(options_.node * kTrafficStagger, options_.window / 4);
   Clock::time_point traffic_at =
-      start + options_.window - std::min(kTrafficLead, options_.window / 5) - own_turn;
+      options_.is_told_of_drain
+          ? never
+          : start + options_.window - std::min(kTrafficLead, options_.window / 5) - own_turn;
   const Clock::time_point first_scrape = start + options_.node * kScrapeStagger;
-  Clock::time_point scrape_at = client ? first_scrape : never;
+  const Clock::time_point first_readings = std::max(now(), start - kLeadBeforeWindow) + own_turn;
+  Clock::time_point scrape_at = client ? first_readings : never;
   bool scraped_to_end = false;
-  (void)wait_until(start + own_turn);
+  (void)wait_until(first_readings);
   readings_.traffic_at_start = read_traffic();
   while (wait_until(std::min(traffic_at, scrape_at))) {
     if (now() >= traffic_at) {
@@ -114,7 +122,14 @@ void NodeMeter::run() {
       scraped_to_end = !readings_.scrape_error.empty() && !wait_until(now());
     }
   }
-  if (traffic_at != never) {
+  if (options_.supervisor && options_.is_told_of_drain) {
+    finishing_.wait();
+    const Clock::duration without_load = now() - ended_at_;
+    readings_.traffic_at_end = read_traffic();
+    if (readings_.traffic_at_end) {
+      readings_.traffic_at_end->at -= without_load;
+    }
+  } else if (traffic_at != never) {
     readings_.traffic_at_end = read_traffic();
   }
   if (client && !scraped_to_end) {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <latch>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -31,6 +32,9 @@ struct NodeMeterOptions {
   cluster::MetricsSource metrics{};
   cluster::StatusSource access{};                        ///< TLS settings and headers.
   const run::LoadedClock* clock = &run::kUninterrupted;  ///< Dates every reading.
+  /// `finish` is called while the connections of the load are still open. Otherwise the last
+  /// reading of the traffic must fall within the window.
+  bool is_told_of_drain = false;
 
   /// Otherwise it is scraped at both ends of the window only.
   [[nodiscard]] bool scrapes_in_window() const {
@@ -56,7 +60,10 @@ class NodeMeter {
   NodeMeter(const NodeMeter&) = delete;
   NodeMeter& operator=(const NodeMeter&) = delete;
 
-  void window_started();
+  /// The load runs, and its window starts in `time`. Without this call, the first readings fall
+  /// into the window, where they delay requests.
+  void window_starts_in(std::chrono::nanoseconds time);
+  void window_started() { window_starts_in({}); }
   void window_ended();
   /// Only the stalls of a node that serves the load need its events dated to the second.
   void set_serves_load(bool serves) { serves_load_ = serves; }
@@ -89,6 +96,8 @@ class NodeMeter {
   bool ended_ = false;                               // GUARDED_BY mutex_
   std::int64_t done_below_ = 0;                      // GUARDED_BY mutex_
   std::map<std::int64_t, record::NodeSecond> rows_;  // GUARDED_BY mutex_
+  Clock::time_point ended_at_;                       ///< Constant once `ended_` is set.
+  std::latch finishing_{1};
   std::thread thread_;
 };
 

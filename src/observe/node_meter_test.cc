@@ -87,5 +87,18 @@ TEST(NodeMeter, LeavesAFollowerAloneAfterTheFirstScrape) {
   EXPECT_EQ(scrapes_in_window(false, 1), 1);
 }
 
+TEST(NodeMeter, TakesItsFirstScrapeBeforeTheWindow) {
+  const FileDescriptor listener = *net::listen_on("127.0.0.1", 0);
+  run::LoadedClock clock;
+  clock.begin_rest(std::chrono::steady_clock::now());  // So the window never starts.
+  NodeMeter meter({.window = 1s,
+                   .metrics_address = net::Endpoint{"127.0.0.1", net::bound_port(listener.get())},
+                   .metrics = {.path = "/metrics"},
+                   .clock = &clock});
+  meter.window_starts_in(200ms);
+  pollfd waiting{.fd = listener.get(), .events = POLLIN, .revents = 0};
+  EXPECT_EQ(::poll(&waiting, 1, 60'000), 1);
+}
+
 }  // namespace
 }  // namespace raftperf::observe

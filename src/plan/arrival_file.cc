@@ -72,9 +72,26 @@ struct Times {
   std::size_t totals = 0;
 };
 
+/// Whether the last offset is the sum of the others, which identifies a total whatever its label.
+bool ends_with_sum(const std::vector<load::Duration>& due) {
+  constexpr double kRounding = 1e-3;
+  double sum = 0;
+  std::for_each(due.begin(), due.end() - 1, [&sum](auto each) { sum += seconds(each); });
+  // In "0, 1, 2, 3" the last is a sum too.
+  return due.size() > 3 && due.back() / 3 > due[due.size() - 2] &&
+         std::abs(seconds(due.back()) - sum) < kRounding * sum;
+}
+
+/// Whether a cell is empty, a number or a word.
+int kind_of_cell(const std::string& cell) {
+  return cell.empty() ? 0 : cell.find_first_not_of(kDigits) == std::string::npos ? 1 : 2;
+}
+
 Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cells& first_row,
                          const std::string& file) {
   Times times;
+  std::size_t odd_rows = 0;  // Whose first cell is empty, or a word among numbers.
+  bool is_last_odd = false;
   for (auto row = table.next(); row; row = table.next()) {
     if (!times.due.empty() && is_total(*row, first_row)) {
       ++times.totals;
@@ -97,6 +114,26 @@ Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cell
     }
     times.are_rounded = times.are_rounded && is_rounded(cell);
     times.due.push_back(time->value);
+    is_last_odd = column.index > 0 && kind_of_cell(row->front()) != kind_of_cell(first_row.front());
+    odd_rows += is_last_odd ? 1 : 0;
+  }
+  if (times.due.empty() || times.first.is_absolute) {
+    return times;
+  }
+  if (column.has_unknown_unit) {
+    return Error{
+        fmt::format("{}: the unit of column {} is not known; name it with h, min, s, ms, us or ns "
+                    "(example: time_ms)",
+                    file, column.name)};
+  }
+  if (ends_with_sum(times.due)) {
+    times.due.pop_back();
+    ++times.totals;
+  } else if (is_last_odd && odd_rows == 1) {
+    return Error{
+        fmt::format("{}:{}: this row may be a total or an arrival; delete it, or fill in its first "
+                    "column like the others",
+                    file, table.line_number())};
   }
   return times;
 }

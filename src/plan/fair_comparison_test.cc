@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "plan/admission_limit.h"
 #include "plan/plan_for_test.h"
 
 namespace raftperf::run {
@@ -81,6 +82,22 @@ TEST(FairComparison, TheRustServersGetAllCoresOfAFleet) {
   for (const char* system : {"openraft", "raft-rs"}) {
     EXPECT_EQ(started(system, {}).start.knobs.at("threads"), "8");
   }
+}
+
+TEST(FairComparison, EveryWireServerAdmitsTheSameNumberOfRequests) {
+  const auto catalogue = cluster::SystemCatalogue::scan(".");
+  for (const cluster::SystemDescriptor& system : catalogue.value().systems) {
+    if (system.is_library && system.name != "aeron") {
+      EXPECT_EQ(admission_limit(started(system.name, {"--profile", "uniform"})), 4096U)
+          << system.name;
+    }
+  }
+}
+
+TEST(FairComparison, AClosedLoopIsAdmittedWholeUnlessTheUserSetsALimit) {
+  EXPECT_EQ(admission_limit(started("libraft", {"--threads", "9000"})), 9000U);
+  EXPECT_EQ(admission_limit(started("libraft", {"--threads", "9000", "--set", "pending_max=5"})),
+            5U);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "config/secrets.h"
 #include "config/server_choice.h"
 #include "kubernetes/plan/plan_objects.h"
+#include "plan/admission_limit.h"
 #include "plan/plan_faults.h"
 #include "plan/plan_flamegraph.h"
 #include "plan/plan_load.h"
@@ -32,6 +33,7 @@ Result<Plan> make_plan(Options& options, const std::string& system, const Place&
   TRY(plan_clients(options, place, plan));
   TRY(plan_flamegraph(options, plan));
   plan_cores(plan);
+  admit_all_clients(plan);
   plan.auto_warmup = options.text("warmup") == "auto";
   plan.verify = options.text("verify") == "on";
   if (options.has_value("out")) {

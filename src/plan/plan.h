@@ -24,6 +24,9 @@ namespace raftperf::run {
 /// Unmeasured load at a run's own rate on a warm cluster: it fills connections and queues.
 inline constexpr load::Duration kLeadIn = std::chrono::milliseconds{300};
 
+/// The knob that limits the unanswered requests at a leader (systems/README.md).
+inline constexpr const char* kAdmissionKnob = "pending_max";
+
 /// One measurement, every option resolved, wherever its cluster is.
 struct Plan {
   // The workload, and the checks on it.
@@ -48,6 +51,8 @@ struct Plan {
   std::string durability;           ///< As recorded; `start` has the description's name for it.
   std::string snapshot_knob;        ///< SystemDescriptor::Snapshots::interval.
   std::vector<std::string> limitations;  ///< SystemDescriptor::Limitation::text.
+  /// `Knob::decides`, by the setting at which it holds: "idle=backoff".
+  std::map<std::string, std::string> deciding_settings;
   std::filesystem::path plugin_dir;
   /// The stub that speaks this protocol, for the driver's floor; empty: not measured.
   std::filesystem::path stub_program;
@@ -56,6 +61,7 @@ struct Plan {
   std::string version;             ///< Of the library under test; "" if it is not known.
   std::uint64_t servers_here = 0;  ///< Nodes that share this machine with the client.
   std::optional<int> leader_wanted;
+  bool can_move_leader = true;
   /// For runs one after the other on a cluster that runs already: `ClusterRecord::idle_p50_ns` of
   /// the first of them, or 0 for this one. None: the run begins at once.
   std::optional<load::Duration> idle_p50;

@@ -177,8 +177,10 @@ Result<void> plan_schedule(const Options& options, Plan& plan) {
         "machine"};
   }
   if (needs(schedule, &fault::Needs::leader) && plan.status_protocol.is_untold()) {
-    return Error{fmt::format("--fault: {} does not report its leader ([leader] find = \"none\")",
-                             plan.system)};
+    return Error{
+        fmt::format("--fault: {} does not report its leader ([leader] find = \"none\"); name a "
+                    "node instead (example: kill-node:1@5s+1s)",
+                    plan.system)};
   }
   TRY(prefixed(fmt::format("--fault {}: ", text),
                fault::check_schedule(schedule, plan.load.schedule.measure, plan.nodes())));

@@ -105,6 +105,20 @@ TEST_F(ArrivalFile, SaysWhatItRead) {
             "3 arrivals in 2 s: offsets in ms, from column 'time_ms', without the totals");
 }
 
+TEST_F(ArrivalFile, KnowsATotalByItsValueAndAUnitByItsSymbol) {
+  const std::string rows = "id,time\n1,0\n2,1\n3,2\n4,3\n5,4\n6,5\n7,6\n";
+  for (const auto& [text, start] :
+       {std::pair(rows + ",21\n", "7 arrivals in 6 s"),
+        {rows + "Summe,21\n", "7 arrivals in 6 s"},
+        {rows + "8,22\n", "8 arrivals in 22 s"},
+        {"0\n1\n2\n3\n", "4 arrivals in 3 s"},
+        {"time (h),op\n0,put\n0.01,put\n", "2 arrivals in 36 s"},
+        {"Time (\u03bcs),op\n0,put\n2000000,put\n", "2 arrivals in 2 s"}}) {
+    ASSERT_TRUE(read(text).ok()) << text;
+    EXPECT_TRUE(read_arrivals(folder_ / "trace.txt")->reading.starts_with(start)) << text;
+  }
+}
+
 TEST_F(ArrivalFile, RefusesWhatIsAmbiguous) {
   for (const auto& [text, words] :
        {std::pair(table_of("id,op", "{0},put"), "cannot tell which column"),
@@ -112,6 +126,9 @@ TEST_F(ArrivalFile, RefusesWhatIsAmbiguous) {
         {table_of("id,sent,received", "{0},{1} {2},{1} {2}"), "'sent' or 'received'"},
         {table_of("time,created", "{3},{1} 1{0}:00:00"), "'time' or 'created'"},
         {table_of("timestamp,op", "1.7683{0}E+12,put"), "lost their last digits"},
+        {table_of("time (jiffies)", "{4}"), "the unit of column 'time (jiffies)' is not known"},
+        {table_of("time_days,op", "{3},put"), "is not known"},
+        {table_of("id,time", "{0},{3}") + "Max,2\n", "may be a total or an arrival"},
         {table_of("timestamp", "1768330000"), "all its times are the same"},
         {table_of("time", "46035.7618{0}"), "start only at 46036 s"},
         {table_of("", "{1} 18:17:03,25{0}"), "decimal mark or begin a column"},

@@ -62,8 +62,9 @@ Result<void> plan_nodes(Options& options, Plan& plan) {
   plan.running = cluster::find_cluster_here(plan.load.driver.nodes);
   plan.is_external = !plan.running.keepers.any();
   const auto faults = fault::parse_schedule(options.text("fault"));
-  const bool as_given =
-      options.text("send-to") == "given" && faults && !needs(*faults, &fault::Needs::leader);
+  const bool as_given = options.text("send-to") == "given" && faults &&
+                        !needs(*faults, &fault::Needs::leader) &&
+                        !needs(*faults, &fault::Needs::supervisors);
   if (plan.is_external || as_given) {
     options.set_default("leader", "any", "system");
     plan.status_protocol.via_proxy = as_given && options.text("leader") == "any";

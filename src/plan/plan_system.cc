@@ -43,6 +43,9 @@ Result<void> plan_settings(const Options& options, const Descriptor& system, Pla
   }
   TRY_ASSIGN(const auto knobs, prefixed("--set: ", cluster::resolve_knobs(system, given)));
   for (const auto& [name, knob] : system.knobs) {
+    if (!knob.decides.empty()) {
+      plan.deciding_settings[name + "=" + knob.default_value] = knob.decides;
+    }
     const auto chosen = knobs.find(name);
     if ((!knob.flag.empty() && !knob.for_driver) || chosen == knobs.end()) {
       continue;
@@ -97,6 +100,7 @@ Result<void> plan_described(Options& options, const Descriptor& system, const Pl
   for (const auto& [name, limitation] : system.limitations) {
     plan.limitations.push_back(limitation.text());
   }
+  plan.can_move_leader = system.leader_move != Descriptor::LeaderControl::kNone;
   const auto profile = system.profiles.find(plan.profile);
   if (profile == system.profiles.end()) {
     return Error{fmt::format("--profile '{}': {} has no such profile; allowed: {}", plan.profile,

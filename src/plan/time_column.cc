@@ -29,16 +29,19 @@ constexpr std::size_t kOtherName = kPossibleName + 1;
 std::string words_of(const std::string& name) {
   std::string words = " ";
   bool follows_lower = false;
+  unsigned char previous = 0;
   for (const char each : name) {
     const auto c = static_cast<unsigned char>(each);
     const bool is_letter = std::isalnum(c) != 0;
     if ((!is_letter || (follows_lower && std::isupper(c) != 0)) && words.back() != ' ') {
       words += ' ';
     }
-    if (is_letter || c == 0xB5) {  // The last byte of the micro sign.
+    if (is_letter || c == 0xB5 ||
+        (c == 0xBC && previous == 0xCE)) {  // The last byte of a micro sign or a mu.
       words += is_letter ? static_cast<char>(std::tolower(c)) : 'u';
     }
     follows_lower = std::islower(c) != 0;
+    previous = c;
   }
   return words.back() == ' ' ? words : words + ' ';
 }
@@ -62,7 +65,17 @@ std::optional<nanoseconds> unit_in(const std::string& words) {
   if (has_word(words, {"min", "mins", "minute", "minutes"})) {
     return 1min;
   }
-  return has_word(words, {"hour", "hours"}) ? std::optional<nanoseconds>(1h) : std::nullopt;
+  return has_word(words, {"h", "hr", "hrs", "hour", "hours"}) ? std::optional<nanoseconds>(1h)
+                                                              : std::nullopt;
+}
+
+/// Whether the name seems to state a unit, in brackets or by a word, but none that is supported.
+bool has_unknown_unit(const std::string& name) {
+  const std::string words = words_of(name);
+  return !unit_in(words) && !has_word(words, {"s", "sec", "secs", "second", "seconds"}) &&
+         (name.find_first_of("([/") != std::string::npos ||
+          has_word(words,
+                   {"d", "day", "days", "m", "ps", "tick", "ticks", "cycles", "week", "weeks"}));
 }
 
 std::size_t rank_of(const std::string& name) {
@@ -150,7 +163,10 @@ std::vector<Candidate> candidates_of(const Cells& header, const std::vector<Cell
   std::vector<Candidate> all;
   for (std::size_t i = 0; i < std::max(first.size(), header.size()); ++i) {
     const std::string name = i < header.size() ? header[i] : "";
-    TimeColumn column{.index = i, .unit = unit_in(words_of(name)), .name = name_of(header, i)};
+    TimeColumn column{.index = i,
+                      .unit = unit_in(words_of(name)),
+                      .name = name_of(header, i),
+                      .has_unknown_unit = has_unknown_unit(name)};
     if (clock != first.end() && parse_timestamp(column.cell_of(first) + " " + *clock)) {
       column.clock = static_cast<std::size_t>(clock - first.begin());
       column.name += " and " + name_of(header, *column.clock);

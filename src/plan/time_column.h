@@ -20,6 +20,7 @@ struct TimeColumn {
   std::optional<std::size_t> clock{};  ///< Holds the time of day, where `index` has only the date.
   std::optional<std::chrono::nanoseconds> unit{};  ///< That its name gives.
   std::string name{};  ///< Quoted, or its number; empty for a plain list.
+  bool has_unknown_unit = false;
 
   /// Empty if the row lacks it.
   [[nodiscard]] std::string cell_of(const Cells& row) const;

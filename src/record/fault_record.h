@@ -22,6 +22,9 @@ struct JoinRecord {
   double exposed_s = 0;   ///< Until then, in which one more failure would have cost the quorum.
 };
 
+/// The first measurement version that has `FaultRecord::backlog_s`.
+inline constexpr int kBacklogRecordedSince = 9;
+
 /// One injection or healing of a fault, and its effect on the clients.
 struct FaultRecord {
   std::string fault;  ///< Its entry of --fault: "isolate-leader@2s+4s".
@@ -54,6 +57,8 @@ struct FaultRecord {
   std::optional<JoinRecord> joined{};  ///< Of the step that added a learner.
   /// Until new operations no longer queued behind earlier ones; none: not within the window.
   std::optional<double> backlog_s{};
+  /// After its outages, the time in which the cluster committed writes but answered none in time.
+  double overloaded_s = 0;
 
   /// Whether it came after a window of this length, so that no load measured its effect.
   [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }

@@ -325,6 +325,13 @@ void list(const Fields& fields, FlamegraphRecord& flamegraph) {
   fields("note", flamegraph.note);
 }
 
+void list(const Fields& fields, FollowerLagRecord& lag) {
+  fields("node", lag.node);
+  fields("mean_us", lag.mean_us);
+  fields("resolution_us", lag.resolution_us);
+  fields("longest_us", lag.longest_us);
+}
+
 void list(const Fields& fields, ClusterRecord& cluster) {
   fields("nodes", cluster.nodes);
   fields.later("version", cluster.version);
@@ -340,6 +347,8 @@ void list(const Fields& fields, ClusterRecord& cluster) {
   fields.later("snapshot_entries", cluster.snapshot_entries);
   fields.later("limitations", cluster.limitations);
   fields.later("joined", cluster.joined);
+  fields.later("deciding_settings", cluster.deciding_settings);
+  fields.later("follower_lag", cluster.follower_lag);
 }
 
 void list(const Fields& fields, WriteViolationRecord& violation) {
@@ -432,6 +441,7 @@ void list(const Fields& fields, FaultRecord& fault) {
   fields.later("nodes_with_snapshot", fault.nodes_with_snapshot);
   fields.later("joined", fault.joined);
   fields.later("backlog_s", fault.backlog_s);
+  fields.later("overloaded_s", fault.overloaded_s);
 }
 
 void list(const Fields& fields, LinkRecord& link) {
@@ -621,6 +631,7 @@ void list(const Fields& fields, RunRecord& record) {
   fields.later("faults", record.faults);
   fields.later("failures", record.failures);
   fields.later("undisturbed_response_ns", record.undisturbed);
+  fields.later("fault_is_condition", record.fault_is_condition);
   fields.later("flamegraphs", record.flamegraphs);
   fields.later("network", record.network);
   list_cost(fields, record);

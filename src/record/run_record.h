@@ -28,7 +28,7 @@ using Json = nlohmann::ordered_json;  // Who does more than pass it on includes 
 /// Raised when a field changes its name, place or meaning.
 inline constexpr int kRecordVersion = 3;
 /// Raised by any change of the program that can move a number.
-inline constexpr int kMeasurementVersion = 10;
+inline constexpr int kMeasurementVersion = 11;
 
 /// The durability class of a server that writes no log.
 inline constexpr const char* kNoLog = "no-log";
@@ -157,6 +157,14 @@ struct EventRecord {
   std::optional<double> uncertainty_s{};  ///< `at_s` may be wrong by this much, either way.
 };
 
+/// How much later than the leader a follower applied the writes of the window.
+struct FollowerLagRecord {
+  int node = 0;
+  double mean_us = 0;
+  double resolution_us = 0;  ///< A smaller mean cannot be told from 0.
+  double longest_us = 0;     ///< A lower bound, since the nodes are only sampled.
+};
+
 struct ClusterRecord {
   std::vector<std::string> nodes;
   std::string version;  ///< Of the library under test; empty for a cluster that was running.
@@ -175,6 +183,9 @@ struct ClusterRecord {
   std::optional<std::uint64_t> snapshot_entries{};  ///< Between two snapshots, as they were told.
   std::vector<std::string> limitations{};           ///< Those that the description declares.
   std::vector<std::string> joined{};  ///< During the run; their indices follow those of `nodes`.
+  /// Those of raftperf's choices for the servers that decide a figure: "idle=backoff: ...".
+  std::vector<std::string> deciding_settings{};
+  std::vector<FollowerLagRecord> follower_lag{};  ///< Of the followers for which it is known.
 };
 
 /// What kept the cluster from doing more, or more quickly: load::Bottleneck.
@@ -332,6 +343,8 @@ struct RunRecord {
   std::vector<FaultRecord> faults;           ///< In time order.
   std::vector<FailureRecord> failures;       ///< In time order.
   std::optional<LatencyRecord> undisturbed;  ///< With faults: the response apart from them.
+  /// All faults were planned for the whole window, so its latency compares with that of its like.
+  bool fault_is_condition = false;
   std::vector<FlamegraphRecord> flamegraphs;
   std::optional<NetworkRecord> network;
   std::vector<NodeCostRecord> cost;         ///< By node.

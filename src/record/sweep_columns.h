@@ -208,6 +208,8 @@ inline constexpr std::array kColumns{
     Column{"stall_cause", &SweepRow::stall_cause, "/stalls/causes/0/cause"},
     Column{"turns", &SweepRow::turns, "/window/turns"},
     Column{"baseline", &SweepRow::baseline},
+    Column{"deciding_settings", &SweepRow::deciding_settings},
+    Column{"follower_lag_us", &SweepRow::follower_lag_us},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

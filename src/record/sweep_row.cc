@@ -105,6 +105,19 @@ std::string running_cluster(const record::RunRecord& record) {
   return fmt::format("{}", fmt::join(nodes, " "));
 }
 
+void take_cluster(const record::RunRecord& record, SweepRow& row) {
+  if (!record.cluster.nodes.empty()) {
+    row.nodes = record.cluster.nodes.size();
+  }
+  row.cluster = running_cluster(record);
+  row.limitations = fmt::format("{}", fmt::join(record.cluster.limitations, kLogSeparator));
+  row.deciding_settings =
+      fmt::format("{}", fmt::join(record.cluster.deciding_settings, kLogSeparator));
+  for (const record::FollowerLagRecord& lag : record.cluster.follower_lag) {
+    row.follower_lag_us = std::max(row.follower_lag_us.value_or(0), lag.mean_us);
+  }
+}
+
 void take_costs(const record::RunRecord& record, SweepRow& row) {
   const record::ClientRecord& client = record.client;
   if (record.window.achieved_per_s > 0 && client.cpu_us_per_operation > 0 &&
@@ -181,8 +194,7 @@ void take_faults(const std::vector<record::FaultRecord>& faults, SweepRow& row) 
     row.backlog = "cleared";
     row.backlog_s =
         std::ranges::max_element(faults, {}, &record::FaultRecord::backlog_s)->backlog_s;
-  } else if (constexpr std::uint64_t kRecordedSince = 9;
-             row.measurement_version >= kRecordedSince) {
+  } else if (row.measurement_version >= std::uint64_t{record::kBacklogRecordedSince}) {
     row.backlog = "remains";
   }
   if (row.catch_up != "reached") {
@@ -288,6 +300,30 @@ bool SweepRow::is_alarming() const {
          !rig_reasons.first_with(conclude::Effect::kFailure).empty();
 }
 
+void SweepRow::make_fault_a_condition() {
+  if (has_fault_event()) {
+    variant += (variant.empty() ? "fault=" : " fault=") + fault;
+  }
+}
+
+bool SweepRow::has_fault_event() const {
+  return !fault.empty() && !variant.ends_with("fault=" + fault);
+}
+
+std::string with_version(const std::string& label, const Conditions& conditions) {
+  // A version may be written "etcd 3.7.5", "HEAD ab0017f of 2024-10-25" or "0.7.0 (commit 1a2b)".
+  std::istringstream words(conditions.version);
+  for (std::string word; label.starts_with(conditions.system) && words >> word;) {
+    if (word != conditions.system && word.find_first_of("0123456789") != std::string::npos) {
+      return label.find(word) != std::string::npos
+                 ? label
+                 : fmt::format("{} {}{}", conditions.system, word,
+                               label.substr(conditions.system.size()));
+    }
+  }
+  return label;
+}
+
 std::string disturbance(const SweepRow& row) {
   if (row.rig == RigStatus::kInvalid) {
     return kInvalidRig;
@@ -299,7 +335,8 @@ std::string disturbance(const SweepRow& row) {
     return "frozen in slices";
   }
   // The fault of a search is part of what it measures.
-  return row.load == LoadStatus::kFaulted && row.trial.empty() ? "a planned fault" : "";
+  const bool is_condition = !row.trial.empty() || (!row.fault.empty() && !row.has_fault_event());
+  return row.load == LoadStatus::kFaulted && !is_condition ? "a planned fault" : "";
 }
 
 std::set<std::string> reasons_of(const SweepRow& row) {
@@ -345,6 +382,9 @@ SweepRow sweep_row(const record::RunRecord& record) {
     row.payload_bytes = *size;
   }
   row.fault = record.option("fault");
+  if (record.fault_is_condition) {
+    row.make_fault_a_condition();
+  }
   row.thin = fmt::format("{}", fmt::join(record.response.thin, " "));
   row.rig_reasons = codes(record.rig.reasons);
   row.steal_percent = measured(record.rig, "steal");
@@ -358,11 +398,7 @@ SweepRow sweep_row(const record::RunRecord& record) {
   take_failures(record.failures, row);
   take_outcomes(record.faults, row);
   row.interrupted = interruption(record);
-  if (!record.cluster.nodes.empty()) {
-    row.nodes = record.cluster.nodes.size();
-  }
-  row.cluster = running_cluster(record);
-  row.limitations = fmt::format("{}", fmt::join(record.cluster.limitations, kLogSeparator));
+  take_cluster(record, row);
   row.p99_of = p99_of_parts(record);
   if (record.watch && !record.watch->stalls.empty()) {
     row.watch_stalled =

@@ -223,6 +223,13 @@ struct SweepRow : Conditions {
   std::optional<std::uint64_t> turns;  ///< As `record::WindowRecord::turns`.
   std::string baseline;  ///< In the rows of `ab`: the executable that the other is compared with.
 
+  std::string deciding_settings;          ///< `kLogSeparator` between them.
+  std::optional<double> follower_lag_us;  ///< The mean of the slowest follower.
+
+  /// Makes the fault part of `variant`, so that the run joins only runs with the same fault.
+  void make_fault_a_condition();
+  /// Whether it has a fault that is an event in the run, rather than one of its conditions.
+  [[nodiscard]] bool has_fault_event() const;
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
   /// Whether the system failed or violated safety. Such a row is never replaced or left out.
@@ -230,6 +237,10 @@ struct SweepRow : Conditions {
 
   friend bool operator==(const SweepRow&, const SweepRow&) = default;
 };
+
+/// Puts the version after the system's name in `label`: "libraft 0.15.0, fsync". A label that has
+/// the version already stays as it is.
+std::string with_version(const std::string& label, const Conditions& conditions);
 
 inline constexpr std::string_view kLogSeparator = " | ";
 inline constexpr const char* kInvalidRig = "measurement INVALID";

@@ -340,5 +340,16 @@ TEST(SweepCsv, DigitsMayBeGroupedBySpaces) {
             "line 2: offered_per_s: '10<U+202F>00' is not a valid number for this column");
 }
 
+TEST(WithVersion, TakesTheNumberOrCommitFromAnyFormOfAVersion) {
+  for (const auto& [version, title] : {std::pair("0.22.1 (cowsql fork)", "k3 0.22.1, fsync"),
+                                       {"k3 3.7.5", "k3 3.7.5, fsync"},
+                                       {"HEAD ab0017f of 2024-10-25", "k3 ab0017f, fsync"},
+                                       {"as installed", "k3, fsync"},
+                                       {"", "k3, fsync"}}) {
+    EXPECT_EQ(with_version("k3, fsync", {.system = "k3", .version = version}), title);
+  }
+  EXPECT_EQ(with_version("a, 1.2", {.system = "a", .version = "1.2"}), "a, 1.2");
+}
+
 }  // namespace
 }  // namespace raftperf::analysis

@@ -30,6 +30,7 @@ struct Target {
 
   /// Whether nobody chose it. Such a target fails no run.
   [[nodiscard]] bool is_default() const;
+  [[nodiscard]] bool gives_p99() const { return given[1]; }
   [[nodiscard]] bool gives_part(std::size_t part) const { return given[kFirstPart + part]; }
   /// Each limit that `other` was given replaces the same one here, and any replaces the default.
   [[nodiscard]] Target with(const Target& other) const;

@@ -58,7 +58,7 @@ TEST(Analysis, SaysWhenThereIsNoZoneOrNoEdge) {
   expect_lines(text_of({failing}), {"\nx                    none              -              -",
                                     "\n- x: at 1,000/s 100.0 % was never sent.\n"});
   expect_lines(text_of({analysis::comfortable(1000)}),
-               {"\n- x: no rate failed; the edge lies above what was measured.\n"});
+               {"\n- x: no rate failed; the zone ends above what was measured.\n"});
 }
 
 TEST(Analysis, SaysWhatDiffersOnTheWayDown) {

@@ -39,7 +39,7 @@ std::string rate_sentence(const Answer& answer, const std::vector<const SystemAn
   }
   constexpr std::size_t kListedMax = 3;
   const SystemAnswer& first = *known.front();
-  std::vector<std::string> parts{first.label + " sustains " + carried_text(first)};
+  std::vector<std::string> parts{first.title() + " sustains " + carried_text(first)};
   if (known.size() > kListedMax && !mixes_no_log(answer)) {
     const auto same = std::ranges::count_if(known, [&first](const SystemAnswer* each) {
       return carried_text(*each) == carried_text(first);
@@ -49,7 +49,7 @@ std::string rate_sentence(const Answer& answer, const std::vector<const SystemAn
                          : fmt::format(", the highest of {} figures", known.size());
   } else {
     for (const SystemAnswer* system : std::span(known).subspan(1)) {
-      parts.push_back(system->label + " " + carried_text(*system));
+      parts.push_back(system->title() + " " + carried_text(*system));
     }
   }
   std::string text = listed(parts);

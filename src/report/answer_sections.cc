@@ -237,7 +237,7 @@ std::vector<Cell> zone_cells(const Series& series) {
 std::string edge_text(const Series& series, const std::string& name) {
   std::string text = name + ": ";
   if (!series.zone.first_failing_per_s) {
-    return text + "no rate failed; the edge lies above what was measured.";
+    return text + "no rate failed; the zone ends above what was measured.";
   }
   const double failing = *series.zone.first_failing_per_s;
   text += fmt::format("at {}", offered_text(failing));
@@ -254,12 +254,12 @@ std::string edge_text(const Series& series, const std::string& name) {
   if (const auto& repeated = series.repeated_zones; repeated && repeated->highest_per_s) {
     const std::string highest = offered_text(*repeated->highest_per_s);
     if (!repeated->lowest_per_s) {
-      text += fmt::format(" Single repeats put the edge at {} or found none.", highest);
+      text += fmt::format(" Single repeats put its end at {} or found none.", highest);
     } else if (repeated->lowest_per_s == repeated->highest_per_s) {
       text +=
-          fmt::format(" Each of {} repeats alone puts the edge at {}.", repeated->repeats, highest);
+          fmt::format(" Each of {} repeats alone puts its end at {}.", repeated->repeats, highest);
     } else {
-      text += fmt::format(" Single repeats put the edge between {} and {}.",
+      text += fmt::format(" Single repeats put its end between {} and {}.",
                           offered_text(*repeated->lowest_per_s), highest);
     }
   }

@@ -64,22 +64,23 @@ std::vector<Cell> point_cells(const analysis::Point& point, bool cpu) {
   return cells;
 }
 
-/// "rate within p99 10 ms"; the headline has a target of several limits.
+/// "within p99 10 ms"; the headline has a target of several limits.
 std::string carried_title(const Answer& answer) {
   const auto& p99 = answer.target.p99_max_ns;
   return p99 && answer.target == analysis::Target{.p99_max_ns = p99}
-             ? "rate within p99 " + latency_text(p99)
+             ? "within p99 " + latency_text(p99)
              : "within the target";
 }
 
 /// A table with a row for each system, built column by column.
 class SystemTable {
  public:
-  SystemTable(const Answer& answer, std::string title)
+  SystemTable(const Answer& answer, std::string title, bool with_versions = false)
       : answer_(answer), order_(order_by(analysis::Question::kThroughput, answer)) {
     table_.rows.resize(order_.size());
-    add({{std::move(title), Align::kText}},
-        [](const SystemAnswer& system) { return Cell(system.label, Tone::kStrong); });
+    add({{std::move(title), Align::kText}}, [with_versions](const SystemAnswer& system) {
+      return Cell(with_versions ? system.title() : system.label, Tone::kStrong);
+    });
   }
 
   /// `cells_of` returns one cell, or one for each column.
@@ -102,7 +103,7 @@ class SystemTable {
 }  // namespace
 
 Table summary_table(const Answer& answer) {
-  SystemTable systems(answer, "system");
+  SystemTable systems(answer, "system", is_searched(answer));
   if (!is_searched(answer)) {
     const bool cpu = has_cpu(answer);
     systems.add({{"sustains"}}, carried_cell);
@@ -115,9 +116,9 @@ Table summary_table(const Answer& answer) {
     return answer.names_figures_of(each) ? throughput_cell(each) : Cell("FAILED", Tone::kBad);
   });
   if (!answer.pairs.empty()) {
-    systems.add({{is_quick ? "relative (95 % interval)" : "relative",
-                  is_quick ? Align::kText : Align::kNumber}},
-                [&](const auto& each) { return relative_text(each, answer, is_quick); });
+    systems.add(
+        {{is_quick ? "ratio (95 % interval)" : "ratio", is_quick ? Align::kText : Align::kNumber}},
+        [&](const auto& each) { return relative_text(each, answer, is_quick); });
   }
   if (answer.common_per_s) {
     systems.add({{"p50 at " + offered_text(*answer.common_per_s)}}, [](const auto& each) {

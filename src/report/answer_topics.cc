@@ -181,13 +181,21 @@ std::string common_rate_note(const Answer& answer) {
                               listed(labels), offered_text(answer.common_per_s.value_or(0)));
 }
 
-std::vector<std::string> limitations_of(const SystemAnswer& system) {
+std::vector<std::string> parts_of(std::string_view rest) {
   std::vector<std::string> all;
-  for (std::string_view rest = system.row.limitations; !rest.empty();) {
+  while (!rest.empty()) {
     all.emplace_back(rest.substr(0, rest.find(analysis::kLogSeparator)));
     rest.remove_prefix(std::min(rest.size(), all.back().size() + analysis::kLogSeparator.size()));
   }
   return all;
+}
+
+std::vector<std::string> limitations_of(const SystemAnswer& system) {
+  return parts_of(system.row.limitations);
+}
+
+std::vector<std::string> settings_of(const SystemAnswer& system) {
+  return parts_of(system.row.deciding_settings);
 }
 
 /// The systems whose clients cost more or less than those of the others.
@@ -271,13 +279,14 @@ Blocks answer_blocks(const Answer& answer) {
   const Blocks ranges =
       answer.systems.size() > 1 ? fields("range", by_system(answer, variation_of)) : Blocks();
 
-  const Blocks summary =
-      table_block(summary_table(answer)) + (is_searched(answer) ? Blocks() : cpu_legend) +
-      (compares ? Blocks() : limits) + ranges + sizing_blocks(answer) +
-      fields("failed", by_system(answer, failed_operations_of)) +
-      fields("doubt", by_system(answer, doubts_about)) +
-      (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
-      fields("estimate", {is_quick ? "" : core_note(answer)}) + set_up_line(answer);
+  const Blocks summary = table_block(summary_table(answer)) +
+                         (is_searched(answer) ? Blocks() : cpu_legend) +
+                         (compares ? Blocks() : limits) + ranges + sizing_blocks(answer) +
+                         fields("failed", by_system(answer, failed_operations_of)) +
+                         fields("caveat", by_system(answer, doubts_about)) +
+                         (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
+                         fields("estimate", {is_quick ? "" : core_note(answer)}) +
+                         set_up_line(answer) + fields("setting", by_system(answer, settings_of));
   const Blocks ratios = table_block(pair_table(answer));
   const Blocks capacity =
       table_block(capacity_table(answer)) + (compares ? limits : Blocks()) +

@@ -82,7 +82,7 @@ std::string range_text(const analysis::RateRange& range, PerNode per_node_per_s)
 }
 
 std::string edge_title(PerNode per_node_per_s) {
-  return per_node_per_s ? "edge, nodes" : "edge, /s";
+  return per_node_per_s ? "capacity, nodes" : "capacity, /s";
 }
 
 std::optional<double> headline_rate(const SystemAnswer& system) {
@@ -129,7 +129,8 @@ std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
       [](const SystemAnswer& each) {
         return each.capacity->rough && !each.capacity->is_throughput_only();
       });
-  add("An earlier release searched without passes, so the edge was recomputed from its trials for",
+  add("An earlier release did not repeat its rates, so the capacity was recomputed from its trials "
+      "for",
       [](const SystemAnswer& each) { return each.capacity->recomputed; });
   if (!std::ranges::all_of(answer.pairs, &analysis::SystemPair::interleaved)) {
     sentences.emplace_back(
@@ -165,7 +166,7 @@ std::vector<Cell> throughput_cells(const SystemAnswer& system) {
 }
 
 Table other_targets_table(const analysis::Answer& answer) {
-  Table table{.columns = {{"edge with", Align::kText}}};
+  Table table{.columns = {{"capacity with", Align::kText}}};
   for (const SystemAnswer& system : answer.systems) {
     if (system.other_targets.empty()) {
       continue;
@@ -187,10 +188,10 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
   std::vector<std::string> remarks;
   const analysis::Capacity capacity = system.capacity.value_or(analysis::Capacity{});
   if (const auto& held = capacity.held) {
-    remarks.push_back(fmt::format("{} is confirmed by {} runs of {:g} s, and the edge is near {}",
-                                  load_text(system, held->rate_per_s), held->passes,
-                                  held->measure_s,
-                                  load_text(system, system.rate_per_s.value_or(0))));
+    remarks.push_back(
+        fmt::format("{} is confirmed by {} runs of {:g} s, and the capacity is near {}",
+                    load_text(system, held->rate_per_s), held->passes, held->measure_s,
+                    load_text(system, system.rate_per_s.value_or(0))));
   }
   if (capacity.bound == Bound::kInFlight || capacity.throughput_bound == Bound::kInFlight) {
     remarks.push_back(fmt::format(
@@ -202,7 +203,7 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
       range && range->high_per_s > kWideRange * range->low_per_s) {
     remarks.emplace_back(capacity.is_between
                              ? "the range is wide because few rates were measured in it"
-                             : "the range is wide because the passes disagree");
+                             : "the range is wide because the repetitions disagree");
   }
   if (const auto& most = capacity.throughput; most && most->low_per_s < most->high_per_s) {
     remarks.push_back(fmt::format("maximum throughput is {}/s", range_text(*most)));
@@ -211,13 +212,14 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
     remarks.emplace_back("it fell throughout the search, which suggests that state accumulates");
   }
   if (capacity.left_out > 0) {
-    remarks.push_back(fmt::format(
-        "{} {} not counted, because the machine paused or other programs took CPU time",
-        capacity.left_out,
-        capacity.passes > 0 ? fmt::format("of {} passes {}", capacity.passes + capacity.left_out,
-                                          capacity.left_out == 1 ? "was" : "were")
-        : capacity.left_out == 1 ? "trial was"
-                                 : "trials were"));
+    remarks.push_back(
+        fmt::format("{} {} not counted, because the machine paused or other programs took CPU time",
+                    capacity.left_out,
+                    capacity.passes > 0
+                        ? fmt::format("of {} repetitions {}", capacity.passes + capacity.left_out,
+                                      capacity.left_out == 1 ? "was" : "were")
+                    : capacity.left_out == 1 ? "trial was"
+                                             : "trials were"));
   }
   return remarks;
 }

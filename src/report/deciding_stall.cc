@@ -94,7 +94,8 @@ std::string request_stall_words(const record::RunRecord& record, const analysis:
     return "";
   }
   const record::StallsRecord& stalls = *record.stalls;
-  const bool is_apart = miss.part.empty() && record.undisturbed && !record.faults.empty();
+  const bool is_apart = miss.part.empty() && record.undisturbed && !record.faults.empty() &&
+                        !record.fault_is_condition;
   StallList listed = stalls.list;
   std::erase_if(listed, [&](const StallRecord& stall) {
     return is_apart && stall.at_s + stall.length_ms / 1000 >= record.faults.front().at_s;

@@ -11,12 +11,27 @@
 #include "load/outage_bound.h"
 
 namespace raftperf::report {
+namespace {
+
+double overloaded_s(const record::RunRecord& record) {
+  double sum = 0;
+  for (const record::FaultRecord& step : record.faults) {
+    sum += step.overloaded_s;
+  }
+  return sum;
+}
+
+}  // namespace
 
 std::string outage_text(const record::RunRecord& record) {
   constexpr double kRoundingS = 1e-6;
   const auto& outage = record.window.outage;
   if (!outage) {
     return "";
+  }
+  if (overloaded_s(record) > 0) {
+    return fmt::format("{:.2f} s without a response in time, starting at {:.2f} s",
+                       outage->length_s, outage->at_s);
   }
   const std::string text =
       fmt::format("{:.2f} s without service, starting at {:.2f} s", outage->length_s, outage->at_s);
@@ -38,11 +53,16 @@ double shortest_outage_s(const record::RunRecord& record) {
 std::string fault_cost_text(const record::RunRecord& record) {
   const auto worst = std::ranges::max_element(record.faults, {}, &record::FaultRecord::outage_s);
   if (worst != record.faults.end() && worst->outage_s > 0) {
-    return fmt::format("an outage of {}{:.2f} s",
-                       worst->outage_open               ? "at least "
-                       : worst->outage_ended_by_timeout ? "at most "
-                                                        : "",
-                       worst->outage_s);
+    return fmt::format(
+        "an outage of {}{:.2f} s{}",
+        worst->outage_open               ? "at least "
+        : worst->outage_ended_by_timeout ? "at most "
+                                         : "",
+        worst->outage_s,
+        overloaded_s(record) > 0
+            ? fmt::format(", {:.0f} s of overload in which it committed but answered too late",
+                          overloaded_s(record))
+            : "");
   }
   if (const auto& outage = record.window.outage) {
     // Older records have no row for a fault.

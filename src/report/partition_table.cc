@@ -65,7 +65,7 @@ Table partition_table(const Scorecard& card) {
   for (const FaultScore& score : card) {
     if (const auto scenario = scenario_of(score)) {
       schedules.emplace(*scenario, score.fault);
-      systems[score.label][score.fault] = &score;
+      systems[score.title()][score.fault] = &score;
     }
   }
   Table table{.columns = {{"system", Align::kText}}, .rows = {}};

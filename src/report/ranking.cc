@@ -64,7 +64,7 @@ std::string level_text(const Lead& lead, const Answer& answer) {
   }
   std::vector<std::string> labels;
   for (const std::size_t i : lead.level) {
-    labels.push_back(answer.systems[i].label);
+    labels.push_back(answer.systems[i].title());
   }
   return listed(labels);
 }
@@ -81,7 +81,7 @@ std::string multiples_text(const Lead& lead, const Answer& answer) {
     return fmt::format(
         "{} times {}",
         std::isinf(contrast.interval->high) ? ratio_text(contrast) : factor_text(*contrast.change),
-        answer.systems[other].label);
+        answer.systems[other].title());
   };
   if (lead.beaten.size() > kListedMax) {
     return fmt::format("from {} to {}", multiple(lead.beaten.front()),
@@ -100,16 +100,16 @@ const char* operations_of(const Answer& answer) {
 
 std::string latency_sentence(const Lead& lead, const Answer& answer) {
   return lead.level.size() == 1
-             ? answer.systems[lead.first].label + " has the lowest median latency."
+             ? answer.systems[lead.first].title() + " has the lowest median latency."
              : fmt::format("In p50, {}.", undecided_text(lead, answer));
 }
 
 std::string edge_sentence(const Lead& lead, const Answer& answer) {
   const SystemAnswer& first = answer.systems[lead.first];
   return fmt::format("With {}, {}.", target_text(answer.target),
-                     lead.level.size() == 1
-                         ? fmt::format("{} sustains the most: {}", first.label, carried_text(first))
-                         : undecided_text(lead, answer));
+                     lead.level.size() == 1 ? fmt::format("{} sustains the most: {}", first.title(),
+                                                          carried_text(first))
+                                            : undecided_text(lead, answer));
 }
 
 /// Names the systems that are ranked by throughput, but not in this question.
@@ -197,7 +197,7 @@ std::string quotient_text(const Contrast& contrast) {
 
 std::string question_title(Question question, const Answer& answer) {
   if (question != Question::kLatency) {
-    return question == Question::kThroughput ? "throughput" : "edge";
+    return question == Question::kThroughput ? "throughput" : "capacity";
   }
   std::vector<std::string> rates;
   rates.reserve(answer.compared_per_s.size());
@@ -241,14 +241,14 @@ std::string throughput_sentence(const Answer& answer) {
       if (const auto& capacity = system.capacity;
           capacity && capacity->throughput && answer.names_figures_of(system)) {
         parts.push_back(
-            fmt::format("{} completes {} {} {}/s", system.label,
+            fmt::format("{} completes {} {} {}/s", system.title(),
                         is_lower_bound(capacity->throughput_bound) ? "at least" : "up to",
                         bare_rate(capacity->throughput->estimate_per_s), operations_of(answer)));
       }
     }
     return parts.empty() ? "" : listed(parts) + ".";
   }
-  const std::string& first = answer.systems[lead->first].label;
+  const std::string first = answer.systems[lead->first].title();
   // A lower bound loses to nobody, however small it is, which is not the same as being close.
   std::vector<std::string> bounded;
   for (const std::size_t other : std::span(lead->level).subspan(1)) {
@@ -334,7 +334,7 @@ Figures ranking_chart(const Subject& subject) {
   for (const auto& [system, contrast] : relative_throughputs(subject.answer)) {
     const double ratio = *contrast.change;
     const auto [low, high] = contrast.interval.value_or(analysis::Shift::Interval{ratio, ratio});
-    rows.push_back({{"label", system->label},
+    rows.push_back({{"label", system->title()},
                     {"colour", subject.colour_of(system->conditions.system)},
                     {"ratio", ratio},
                     {"low", low > 0 ? low : ratio},

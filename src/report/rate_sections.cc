@@ -116,7 +116,7 @@ Json all_series(const Subject& subject) {
 const char* band_caption(const Subject& subject) {
   return std::ranges::any_of(subject.answer.systems,
                              [](const auto& system) { return !system.curve.empty(); })
-             ? " The band is the 90 % interval of p99 over all passes."
+             ? " The band is the 90 % interval of p99 over all repetitions."
              : "";
 }
 
@@ -446,8 +446,8 @@ Section closed_section(const Subject& subject) {
                row->outstanding == rows.front()->outstanding && !row->variant.empty();
       });
   const auto label = [mixed, only_variants](const SweepRow& row) {
-    const std::string load =
-        row.system + (row.outstanding ? fmt::format(", {} clients", *row.outstanding) : "");
+    const std::string load = with_version(row.system, row) +
+                             (row.outstanding ? fmt::format(", {} clients", *row.outstanding) : "");
     return (only_variants ? "" : load + (row.variant.empty() ? "" : ", ")) + row.variant +
            (mixed && row.measurement_version
                 ? fmt::format(", measurement version {}", *row.measurement_version)

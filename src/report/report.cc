@@ -325,10 +325,13 @@ Document make_summary(const std::vector<SweepRow>& rows, const analysis::Answer&
   for (Section& section : answer_sections(rows, answer)) {
     all.blocks += std::move(section.blocks);
   }
+  const bool is_about_faults = std::ranges::any_of(rows, &SweepRow::has_fault_event) ||
+                               !values_lead(analysis::compare_values(rows), answer);
   return concluding(conclusion_of(rows, answer),
                     {all,
                      {.title = "Fault scorecard",
-                      .blocks = scorecard_blocks(analysis::scorecard(rows), format)}});
+                      .blocks = details_unless(
+                          is_about_faults, scorecard_blocks(analysis::scorecard(rows), format))}});
 }
 
 Document make_analysis(const Subject& subject) {

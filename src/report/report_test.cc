@@ -127,7 +127,7 @@ TEST_F(Report, SystemsThatCouldNotBeMeasuredAreNamed) {
   const auto inputs = read_inputs({folder()});
   ASSERT_TRUE(inputs.ok()) << inputs.error();
   const std::string text = text_of(*inputs);
-  EXPECT_NE(text.find("\ndoubt       three: port 8300 is taken\n"), std::string::npos) << text;
+  EXPECT_NE(text.find("\ncaveat      three: port 8300 is taken\n"), std::string::npos) << text;
   EXPECT_EQ(text.find("failed once"), std::string::npos) << text;
   write("unmeasured.json", "[");
   EXPECT_EQ(read_inputs({folder()})->left_out.size(), 1U);

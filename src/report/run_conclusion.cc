@@ -85,10 +85,15 @@ std::string miss_words(const RunRecord& record, const RunVerdict& verdict) {
   if (!verdict.has_responses) {
     return "no operation succeeded";
   }
+  if (verdict.unrecovered_s && verdict.missed.empty()) {
+    return fmt::format("p99 was still over {} when the run ended, {:.0f} s after the last event",
+                       latency_text(verdict.checked.p99_max_ns), *verdict.unrecovered_s);
+  }
   std::vector<std::string> figures;
   std::string because;
   for (const analysis::Failure& miss : verdict.missed) {
-    const bool is_apart = record.load.status == LoadStatus::kFaulted && miss.part.empty();
+    const bool is_apart = record.load.status == LoadStatus::kFaulted &&
+                          !record.fault_is_condition && miss.part.empty();
     figures.push_back(failure_text(miss) + (is_apart ? " even apart from the fault" : "") +
                       limit_words(miss));
     because = because.empty() ? deciding_stall(record, miss) : because;
@@ -131,13 +136,15 @@ std::string fault_sentence(const RunRecord& record, const RunVerdict& verdict) {
   // The default is worth naming only with a figure that misses it.
   const bool is_told = !verdict.checked.is_default() || !verdict.missed.empty();
   std::string target = is_told ? target_clause(record, verdict) : "";
-  if (is_told && verdict.is_met()) {
+  if (is_told && verdict.is_met() && !record.fault_is_condition) {
     const std::string recovery = analysis::sweep_row(record).recovery;
     target = "; apart from the fault, it is within the target of " + target_text(verdict.checked) +
              (recovery.empty() || recovery == "recovered" ? "" : ", but no recovery was seen");
   }
-  return fmt::format("{} at {} with {}: {}, and {} failed{}", record.system, offered_words(record),
-                     brief_schedule_text(record), fault_cost_text(record),
+  const std::string latency = record.fault_is_condition ? latency_words(record) : "";
+  return fmt::format("{} at {} with {}: {}{}{}, and {} failed{}", record.system,
+                     offered_words(record), brief_schedule_text(record), latency,
+                     latency.empty() ? "" : ", ", fault_cost_text(record),
                      percent_text(failed_share(record.books)), target);
 }
 
@@ -284,6 +291,9 @@ conclude::Conclusion run_conclusion(const RunRecord& record, const analysis::Tar
                                     conclude::Statements of_command) {
   const RunVerdict verdict = analysis::judge_run(record, target);
   std::ranges::move(conclude::statements_of(record), std::back_inserter(of_command));
+  if (!verdict.unrecovered_s) {
+    std::erase_if(of_command, [](const auto& each) { return each.code == "slow_recovery"; });
+  }
   if (verdict.is_slow() && !target.is_default()) {
     of_command.push_back(conclude::statement("over_target"));
   }

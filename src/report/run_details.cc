@@ -60,13 +60,18 @@ std::string step_text(const record::FaultRecord& fault) {
 
 std::vector<Cell> step_row(const record::RunRecord& record, const record::FaultRecord& fault) {
   const bool no_service = std::ranges::any_of(record.faults, &record::FaultRecord::outage_open);
+  const bool is_overloaded =
+      !fault.backlog_s && record.measurement_version >= record::kBacklogRecordedSince;
   const bool is_late = fault.is_after(record.window.measure_s);
   return {"  " + step_text(fault),
           fmt::format("{:.2f}", fault.at_s),
           is_late ? Cell("-") : step_outage_cell(record, fault),
           is_late            ? Cell("-")
           : fault.recovery_s ? Cell(fmt::format("{:.1f}", *fault.recovery_s))
-                             : Cell(no_service ? "no service" : "over target", Tone::kDoubt),
+                             : Cell(no_service      ? "no service"
+                                    : is_overloaded ? "overloaded"
+                                                    : "over target",
+                                    Tone::kDoubt),
           count_text(fault.elections),
           is_late ? "-" : count_text(fault.failed),
           step_catch_up_cell(fault)};

@@ -202,6 +202,34 @@ Blocks responses(const RunRecord& record, const analysis::Target& target) {
   return text + details(table_block(unlimited));
 }
 
+/// Of the slowest follower. With a fault, the table of catch-up times says more.
+Blocks follower_lag(const RunRecord& record) {
+  if (record.cluster.follower_lag.empty()) {
+    return {};
+  }
+  const auto lag =
+      std::ranges::max(record.cluster.follower_lag, {}, &record::FollowerLagRecord::mean_us);
+  const auto time = [](double us) { return latency_text(std::llround(us / 1000) * 1'000'000); };
+  std::string text = fmt::format("trail the leader by {}{} on average",
+                                 lag.mean_us < lag.resolution_us ? "less than " : "",
+                                 time(std::max(lag.mean_us, lag.resolution_us)));
+  // Only a lag that spans two samples is certain to be more than the delay of a status reply.
+  if (constexpr double kCertainUs = 80'000;
+      lag.longest_us > std::max(kCertainUs, 2 * lag.mean_us)) {
+    text += ", at times over " + time(lag.longest_us);
+  }
+  return details_unless(record.faults.empty() || record.fault_is_condition,
+                        field("followers", {text}));
+}
+
+Blocks deciding_settings(const RunRecord& record) {
+  Blocks text;
+  for (const std::string& setting : record.cluster.deciding_settings) {
+    text += field("setting", {printable_text(setting)});
+  }
+  return text;
+}
+
 /// What came of each part of a load that changes.
 Blocks steps(const RunRecord& record, const analysis::Target& target) {
   if (record.steps.empty()) {
@@ -434,7 +462,8 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
            details(fields("schedule", {schedule_text(record.option("fault"))}))},
       {"Load steps", "steps", steps(record, target)},
       {"Latency in ms", "result",
-       responses(record, target) + wait_lines(record) + object_blocks(record)},
+       responses(record, target) + wait_lines(record) + follower_lag(record) +
+           object_blocks(record)},
       {"Throughput", "throughput",
        rates(record) + auto_warmup(record) + failures(record, row) +
            details_unless(record.counts.misses > 0, fields("misses", {misses_text(record)})) +
@@ -448,7 +477,8 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
            details_unless(!is_model(record), run_cost_text(record, row.client_cpu_us)) +
            flamegraph_lines(record)},
       {"Set-up", "workload",
-       cluster(record) + network(record) + details(workload(record) + model_blocks(record))},
+       cluster(record) + deciding_settings(record) + network(record) +
+           details(workload(record) + model_blocks(record))},
       {"Safety", "safety", safety(record) + history(record)},
       {"Measurement", "measured",
        details_unless(record.rig.status != RigStatus::kValid && !is_in_headline,

@@ -48,7 +48,7 @@ Cell recovery_cell(const FaultScore& score) {
     return {"FAILED", Tone::kBad};
   }
   if (score.not_recovered > 0) {
-    return {score.outage_open ? "no service" : "over target", Tone::kDoubt};
+    return {score.endings.size() == 1 ? score.endings.begin()->first : "mixed", Tone::kDoubt};
   }
   return score.recovery_s ? fmt::format("{:.1f}", score.recovery_s->median) : "-";
 }
@@ -94,19 +94,25 @@ std::string caveats(const FaultScore& score) {
       parts.push_back(fmt::format("{} in {} of {} runs", what, count, score.runs));
     }
   };
-  add(score.backlog_remains, "the backlog did not clear");
+  for (const char* ending : analysis::kEndings) {
+    add(score.endings.size() > 1 && score.endings.contains(ending) ? score.endings.at(ending) : 0,
+        ending);
+  }
+  if (score.recovery_s && score.not_recovered > 0 && !parts.empty()) {
+    parts.front() += fmt::format(", after {:.1f} s", score.recovery_s->median);
+  }
   if (score.backlog_s && score.backlog_s->median > 0) {
-    parts.push_back(fmt::format("{} cleared after {:.1f} s",
-                                score.backlog_remains > 0 ? "otherwise it" : "the backlog",
-                                score.backlog_s->median));
+    parts.push_back(fmt::format(
+        "{} after {:.1f} s",
+        score.backlog_remains > 0 ? "where the backlog cleared, it did so" : "the backlog cleared",
+        score.backlog_s->median));
   }
   add(score.without_fault, "the fault did not take effect");
   add(score.invalid, "INVALID");
   add(score.suspect, "SUSPECT");
-  add(score.recovery_s ? score.not_recovered : 0, "p99 stayed over the target");
   add(score.ended_by_timeout, "--timeout ended the outage");
   add(score.with_snapshot, "a returning node needed a snapshot");
-  add(score.not_caught_up, "a node did not catch up");
+  add(score.not_caught_up, "a node was still behind 10 s after the load");
   add(score.catch_up_unknown, "catch-up is unknown (no applied index, or interrupted)");
   if (score.safety == SafetyStatus::kViolated && !score.safety_detail.empty()) {
     parts.push_back(score.safety_detail);
@@ -114,19 +120,29 @@ std::string caveats(const FaultScore& score) {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+std::string conditions_of(const FaultScore& score) {
+  std::string text = score.conditions;
+  if (score.share_of_throughput) {
+    text.insert(text.find("/s") + 2,
+                fmt::format(" ({:.0f} % of its throughput)", 100 * *score.share_of_throughput));
+  }
+  return score.measure_s > 0 ? fmt::format("{}, for {} s", text, number_text(score.measure_s))
+                             : text;
+}
+
 /// Each system's usual conditions, then its exceptions.
 std::vector<std::string> condition_notes(const Scorecard& card) {
   std::map<std::string, std::map<std::string, std::size_t>> counts;
   for (const FaultScore& score : card) {
-    ++counts[score.label][score.conditions];
+    ++counts[score.label][conditions_of(score)];
   }
   std::map<std::string, std::set<std::string>> users;
   for (const FaultScore& score : card) {
     const auto usual = std::ranges::max_element(counts[score.label], {},
                                                 [](const auto& count) { return count.second; });
-    users[score.conditions].insert(usual->first == score.conditions
-                                       ? score.label
-                                       : score.label + " with " + schedule_text(score.fault));
+    users[conditions_of(score)].insert(usual->first == conditions_of(score)
+                                           ? score.label
+                                           : score.label + " with " + schedule_text(score.fault));
   }
   std::vector<std::string> notes;
   notes.reserve(users.size());
@@ -141,7 +157,7 @@ Table flat_table(const Scorecard& card) {
   Table table{.columns = columns("system")};
   table.columns.insert(table.columns.begin(), {"fault", Align::kText});
   for (const FaultScore& score : card) {
-    auto& row = table.rows.emplace_back(cells(score.label, score));
+    auto& row = table.rows.emplace_back(cells(score.title(), score));
     row.emplace(row.begin(), schedule_text(score.fault));
   }
   return table;
@@ -163,13 +179,13 @@ Table scorecard_table(const Scorecard& card) {
   const bool grouped = std::ranges::any_of(card, [&](const FaultScore& score) {
     return score.label != card.front().label || score.fault.size() > kCellMax;
   });
-  Table table{.columns = columns(grouped ? "system" : card.front().label)};
+  Table table{.columns = columns(grouped ? "system" : card.front().title())};
   for (std::size_t i = 0; i < card.size(); ++i) {
     if (grouped && (i == 0 || card[i].fault != card[i - 1].fault)) {
       table.rows.push_back({Cell(wrapped(schedule_text(card[i].fault), 0))});
     }
     table.rows.push_back(
-        cells(grouped ? "  " + card[i].label : schedule_text(card[i].fault), card[i]));
+        cells(grouped ? "  " + card[i].title() : schedule_text(card[i].fault), card[i]));
   }
   return table;
 }
@@ -248,7 +264,7 @@ std::string scorecard_sentence(const Scorecard& card) {
                      worst->outage_open            ? "at least "
                      : worst->ended_by_timeout > 0 ? "at most "
                                                    : "",
-                     worst->outage_s->median, worst->label, schedule_text(worst->fault));
+                     worst->outage_s->median, worst->title(), schedule_text(worst->fault));
 }
 
 Blocks scorecard_blocks(const Scorecard& card, Format format) {

@@ -197,6 +197,20 @@ TEST(Scorecard, FitsEightyColumnsAndEscapesMarkdown) {
       "");
 }
 
+TEST(Scorecard, CountsItsRunsByHowTheyEnded) {
+  const std::string run = "one,1.2,VALID,FAULTED,kill-leader@1s,2,";
+  const auto card = card_of("version,rig,load,fault,fault_outage_s,recovery,recovery_s,backlog",
+                            {run + "recovered,3,cleared", run + "degraded,,remains",
+                             run + "degraded,,remains", run + "unavailable,,remains"});
+  EXPECT_EQ(analysis::to_json(card).at(0).at("endings").dump(),
+            R"({"no service":1,"overloaded":2,"recovered":1})");
+  EXPECT_EQ(scorecard_notes(card).at(0), "one: 500/s, for 10 s");
+  EXPECT_EQ(scorecard_notes(card).at(1),
+            "one, kill-leader@1s: recovered in 1 of 4 runs, after 3.0 s; overloaded in 2 of 4 "
+            "runs; no service in 1 of 4 runs");
+  EXPECT_TRUE(to_text(scorecard_table(card)).starts_with("one 1.2 "));
+}
+
 }  // namespace
 
 }  // namespace raftperf::report

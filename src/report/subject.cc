@@ -57,7 +57,7 @@ Subject::Subject(const Inputs& all, const analysis::Target& target, double p99_o
     const std::string own = colour_of(series.conditions.system);
     colours.push_back(ink == 100 ? own
                                  : fmt::format("color-mix(in srgb, {} {}%, var(--ink))", own, ink));
-    std::string name = series.label;
+    std::string name = with_version(series.label, series.conditions);
     const std::string& durability = series.conditions.durability;
     if (durability_mixed && name.find(durability) == std::string::npos) {
       name += ", " + durability;

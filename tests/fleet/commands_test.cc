@@ -118,6 +118,22 @@ TEST_F(CommandsTest, MeasureAFleet) {
   EXPECT_EQ(both.err, "raftperf: --nodes: --on fleet measures the machines of .env\n");
 }
 
+TEST_F(CommandsTest, ABenchOnAFleetWarmsAeronsClientAndAttemptsNoTransfer) {
+  if (!fs::exists(RAFTPERF_PROGRAM "-aeron-server")) {
+    GTEST_SKIP() << "needs the system aeron";
+  }
+  up();
+  const Ended ended = start_tool({"bench", "aeron", "--on", "fleet", "--quick", "--within", "20s",
+                                  "--measure", "2s", "--out", out()})
+                          .wait(3 * kLong);
+  const Rows rows = analysis::read_sweep_csv(read_file(out() / "sweep.csv")).value().rows;
+  ASSERT_GT(rows.size(), 1U) << ended.err;
+  EXPECT_FALSE(has(ended.err, "did not become the leader")) << ended.err;
+  EXPECT_TRUE(has(rows[1].deciding_settings, "idle=backoff"));
+  EXPECT_TRUE(
+      has(read_file(out() / rows[1].folder / "run.json"), "the client's JVM was warmed up"));
+}
+
 TEST_F(CommandsTest, ASweepOfTwoSystemsOnAFleetGoesOnAfterCtrlCAndAfterSigkill) {
   up();
   std::ofstream(here() / "plan.toml")

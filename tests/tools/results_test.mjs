@@ -72,18 +72,26 @@ test("the results page and its charts are what raftperf makes of the stored runs
   for (const chart of charts) assert.equal(box.read(chart), fileOfProject(chart), chart);
 });
 
-test("the README's comparison is what its command prints", () => {
-  const [, folder, shown] = /^\$ raftperf analyze (\S+)\n([^`]+)```/m.exec(fileOfProject("README.md"));
-  const { output } = new Sandbox().run([RAFTPERF, "analyze", ROOT + folder]);
-  assert.match(shown, /^libraft .*\d\/s/m);
-  for (const paragraph of shown.split("\n\n")) assert.ok(output.includes(paragraph), `${paragraph}\nis not in\n${output}`);
+test("the README's ranking is the first columns of the results page, with every row", () => {
+  const ranking = (page) => /^\| system \| maximum.*\n(\|.*\n)+/m.exec(fileOfProject(page))[0].trim().split("\n");
+  assert.deepEqual(ranking("README.md"), ranking("docs/RESULTS.md").map((row) => `${row.split("|").slice(0, 3).join("|")}|`));
+});
+
+test("each search for bugs is stored and shown, also one that finds a violation", () => {
+  const box = new Bench();
+  const search = { system: "NAME", version: "1.2", rounds: 3, conclusion: { exit_status: 1 }, passed: { rounds: 2, faults: 50, writes: 9000 },
+    failures: [{ code: "node_exited", detail: "a crash" }, { code: "safety_violated", detail: "a lost write" }] };
+  box.write("raftperf", FAKE.replace("esac", () => `chaos) echo '${JSON.stringify(search)}' | sed "s/NAME/$7/"; exit 1 ;; esac`));
+  box.write("mine.toml", 'extends = "libraft"');
+  assert.deepEqual([box.measure("etcd mine.toml --sections random").status, box.stored()], [1, ["random"]]);
+  for (const name of ["etcd", "mine.toml"]) assert.ok(box.read().includes(`| ${name} 1.2 | **safety violated**: a lost write | 2 of 3 | 50 | 9,000 |`));
 });
 
 test("a chart has the same range as the table, and shades only the rates below it", () => {
   const box = new Sandbox();
   box.run([RAFTPERF, "report", `${ROOT}tests/golden/bench.csv`, "-o", "page.html"]);
   const page = fs.readFileSync(`${box.path}/page.html`, "utf8");
-  for (const part of ["libraft: 3,120 to 24,900/s within the target", '"within":3120']) assert.ok(page.includes(part), part);
+  for (const part of ["libraft 0.15.0: 3,120 to 24,900/s within the target", '"within":3120']) assert.ok(page.includes(part), part);
 });
 
 test("raftperf accepts the plans for faults and synced writes", () => {
@@ -115,14 +123,14 @@ test("libraries and services are stored apart, with their origin", () => {
   const box = new Bench();
   const { status, output } = box.measure("etcd libraft ratis --sections memory");
   assert.deepEqual([status, box.stored()], [0, ["libraries", "services"]], output);
-  assert.match(box.read(), /^Measured on `mine` by raftperf 9\.9\.9 \(abc1234\) on [\d-]+: `bench --durability memory libraft ratis`.* libraft 1\.2, ratis 1\.2\.$/m);
-  assert.match(box.read(), /generated: services -->[^<]*^\| etcd \| ≥ 1,000\/s /m);
+  assert.match(box.read(), /^Measured on `mine` by raftperf 9\.9\.9 \(abc1234\) on [\d-]+: `bench --durability memory libraft ratis`/m);
+  assert.match(box.read(), /generated: services -->[^<]*^\| etcd \| ≥ 1,000 /m);
 });
 
 test("a doubtful or unsafe result is published as such", () => {
   const box = new Bench();
   box.measure("etcd --sections memory", { RIG: "SUSPECT" });
-  assert.match(box.read(), /^\| etcd \| ≥ 1,000\/s .*SUSPECT/m);
+  assert.match(box.read(), /^\| etcd \| ≥ 1,000 .*SUSPECT/m);
   assert.equal(box.measure("etcd --sections memory", { SAFETY: "VIOLATED" }).status, 1);
   assert.match(box.read(), /generated: services -->\s*.*violat/i);
 });

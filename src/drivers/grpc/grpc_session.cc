@@ -19,7 +19,7 @@ constexpr std::size_t kFrameMax = 16384;  // a server may allow more, and etcd d
 constexpr std::uint32_t kStreamWindow = 4U << 20U;
 constexpr std::int32_t kConnectionWindow = (1U << 31U) - 1;  // answers are small: never in the way
 constexpr std::size_t kMessageMax = 1024;
-constexpr std::size_t kBodyMax = 64U << 20U;
+constexpr std::size_t kBodyMax = 256U << 20U;
 constexpr int kOk = 200;
 
 enum Status : int { kUnknown = 2, kResourceExhausted = 8, kInternal = 13, kUnavailable = 14 };
@@ -286,7 +286,7 @@ void GrpcSession::end(Call& call, std::uint32_t error_code) noexcept {
   std::string words;
   if (call.body.size() > kBodyMax) [[unlikely]] {
     reply.status = kResourceExhausted;
-    words = "the response is larger than 64 MiB";
+    words = "the response is larger than 256 MiB";
   } else if (call.status == 0 && error_code == NGHTTP2_NO_ERROR) [[likely]] {
     if (call.body.size() >= kPrefixSize && call.body.front() == std::byte{0}) {
       reply.body = std::span<const std::byte>(call.body).subspan(kPrefixSize);

@@ -136,7 +136,12 @@ class HttpProbe final : public StatusProbe {
 
 Probes make_page_probes(const StatusSource& source, const Endpoints& endpoints,
                         const StatusPage& fallback) {
-  return make_each<HttpProbe>(endpoints, source, fallback);
+  Probes probes;
+  for (const net::Endpoint& endpoint : endpoints) {
+    probes.push_back(
+        std::make_unique<HttpProbe>(endpoint, for_node(source, probes.size()), fallback));
+  }
+  return probes;
 }
 
 Result<Probes> make_http_probes(const StatusSource& source, const Endpoints& endpoints) {

@@ -28,6 +28,16 @@ Result<void> check_leader_page_key(const StatusSource& source, std::string_view 
   return {};
 }
 
+StatusSource for_node(StatusSource source, std::size_t node) {
+  constexpr std::string_view kNode = "{node}";
+  if (const auto text = source.settings.find("is_leader"); text != source.settings.end()) {
+    for (std::size_t at = 0; (at = text->second.find(kNode)) != std::string::npos;) {
+      text->second.replace(at, kNode.size(), std::to_string(node));
+    }
+  }
+  return source;
+}
+
 StatusPage leader_page(const StatusSource& source) {
   const auto parse = [source](std::string_view body) -> Result<NodeStatus> {
     const bool leads = body.find(source.setting("is_leader")) != std::string_view::npos;

@@ -13,6 +13,9 @@ inline constexpr std::array<std::string_view, 5> kLeaderPageKeys{"status_path", 
 
 Result<void> check_leader_page_key(const StatusSource& source, std::string_view key);
 
+/// Replaces `{node}` in `is_leader` by the node's index.
+StatusSource for_node(StatusSource source, std::size_t node);
+
 /// REQUIRES: each key passes `check_leader_page_key`.
 StatusPage leader_page(const StatusSource& source);
 

@@ -21,6 +21,10 @@ class LeaderTransfer final : public Effect {
     injection_.confirmed = moved.ok();
     injection_.evidence =
         moved ? "node" + std::to_string(targets_[0]) + " leads" : controls_.redact(moved.error());
+    if (moved && *moved > 1) {
+      injection_.evidence +=
+          ", but the handover failed: it took elections over " + std::to_string(*moved) + " terms";
+    }
     return {};
   }
 };

@@ -191,8 +191,12 @@ Result<void> prepare_filters(const Fault& fault, const Controls& controls) {
   return kPacketDrop.prepare(fault, controls);
 }
 
+bool names_only_nodes(const Fault& fault) {
+  return !fault.argument.empty() && !LinkPattern::parse(fault.argument)->has_roles();
+}
+
 Targets choose_leader(const Fault& fault, const Candidates& candidates) {
-  if (!fault.argument.empty() && !LinkPattern::parse(fault.argument)->has_roles()) {
+  if (names_only_nodes(fault)) {
     return std::vector<int>();
   }
   return candidates.leader < 0 ? std::nullopt : Targets(std::vector{candidates.leader});
@@ -204,6 +208,7 @@ extern const Kind kCut{.needs = {.packet_filter = true},
                        .parse = parse_links,
                        .check = check_links,
                        .prepare = prepare_filters,
+                       .is_leaderless = names_only_nodes,
                        .choose = choose_leader,
                        .make = make_effect<Cut>};
 extern const Kind kChained{.needs = {.packet_filter = true},

@@ -20,6 +20,8 @@ std::span<const Name> names() {
       Name{"stop-leader", &kPause, Target::kLeader},
       Name{"kill-follower", &kKill, Target::kFollower},
       Name{"stop-follower", &kPause, Target::kFollower},
+      Name{"kill-node", &kKill, Target::kNode, "1"},
+      Name{"stop-node", &kPause, Target::kNode, "1"},
       Name{"isolate-leader", &kPacketDrop, Target::kLeader},
       Name{"isolate-follower", &kPacketDrop, Target::kFollower},
       Name{"cut-link", &kPacketDrop, Target::kLink},

@@ -54,7 +54,7 @@ Result<load::Mix> parse_mix(const std::string& text, const load::WorkloadOptions
 }
 
 Result<void> plan_pages(const Options& options, load::Mix& mix) {
-  constexpr std::uint64_t kResponseBytesMax = 64U << 20U;  // What the gRPC driver accepts.
+  constexpr std::uint64_t kResponseBytesMax = 256U << 20U;  // What the gRPC driver accepts.
   if (!options.has_value("page-size")) {
     mix.page_bytes_max = kResponseBytesMax / 2;
     return {};
@@ -64,7 +64,7 @@ Result<void> plan_pages(const Options& options, load::Mix& mix) {
     const std::uint64_t fitting = kResponseBytesMax / load::listed_bytes(group.value_size);
     if (group.objects > fitting && (mix.page_size == 0 || mix.page_size > fitting)) {
       return Error{
-          fmt::format("a response may have 64 MiB; use a --page-size from 1 to {}", fitting)};
+          fmt::format("a response may have 256 MiB; use a --page-size from 1 to {}", fitting)};
     }
   }
   return {};

@@ -47,7 +47,7 @@ std::string node_sentences(const analysis::SystemAnswer& system) {
     text += range.empty() ? " (not confirmed)" : "";
   } else if (system.capacity && system.capacity->within_target && is_limit) {
     const analysis::RateRange& edge = *system.capacity->within_target;
-    text += fmt::format(" (the edge is at {} to {})", nodes(edge.low_per_s),
+    text += fmt::format(" (the capacity is {} to {})", nodes(edge.low_per_s),
                         nodes(edge.high_per_s, Rounding::kUp));
   }
   if (!is_limit || system.missed.empty()) {

@@ -32,8 +32,12 @@ class FailureHook final : public SessionHook {
     const load::Window window = result.summary.window;
     fault::RunEnd end{.window_start = result.start + window.start,
                       .window_end = result.start + window.end};
+    const auto& faults = state_.record.faults;
+    const bool is_overloaded =
+        std::ranges::any_of(faults, [](const auto& step) { return step.overloaded_s > 0; }) &&
+        std::ranges::none_of(faults, &record::FaultRecord::outage_open);
     if (const auto outages = result.summary.outages();
-        !outages.empty() && outages.back().end >= window.end) {
+        !is_overloaded && !outages.empty() && outages.back().end >= window.end) {
       end.no_service_since = result.start + outages.back().start;
     }
     if (!state_.has_cluster || (!state_.monitor && !end.no_service_since)) {

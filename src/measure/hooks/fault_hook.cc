@@ -70,7 +70,12 @@ class FaultHook final : public SessionHook {
  public:
   explicit FaultHook(SessionState& state)
       : state_(state),
-        undisturbed_(std::ranges::min(state.plan.faults.schedule, {}, &fault::Fault::at).at) {}
+        is_condition_(lasts_throughout(state.plan.faults.schedule, state.load.schedule.measure)),
+        undisturbed_(is_condition_
+                         ? load::Duration::max()
+                         : std::ranges::min(state.plan.faults.schedule, {}, &fault::Fault::at).at) {
+    state.record.fault_is_condition = is_condition_;
+  }
 
   Result<void> before_load() override {
     const fault::Schedule& schedule = state_.plan.faults.schedule;
@@ -87,6 +92,20 @@ class FaultHook final : public SessionHook {
   }
 
   void window_started() override { injector_->window_started(); }
+
+  /// Notes when the cluster commits. On the user's own cluster, other clients may be the reason.
+  void sampled() override {
+    if (!state_.monitor || state_.plan.is_external) {
+      return;
+    }
+    const std::uint64_t before = applied_;
+    for (const cluster::NodeView& node : state_.monitor->nodes()) {
+      applied_ = std::max(applied_, node.last ? node.last->applied_index : 0);
+    }
+    if (applied_ > before) {
+      commits_.push_back(state_.clock.now());
+    }
+  }
 
   void second(const SecondReport& report) override { undisturbed_.add(report.interval); }
 
@@ -119,7 +138,8 @@ class FaultHook final : public SessionHook {
       surroundings.leader_changes_unplanned =
           outcome.steps.front().leader_changes - state_.changes_before;
     }
-    const fault::Service service = service_of(result.summary, state_.plan.faults.p99_target);
+    fault::Service service = service_of(result.summary, state_.plan.faults.p99_target);
+    fault::separate_overload(commits_since(result.start + result.summary.window.start), service);
     std::vector<record::FaultRecord>& records = state_.record.faults;
     for (auto step = outcome.steps.begin(); step != outcome.steps.end(); ++step) {
       const double at_s = seconds(step->time - (result.start + result.summary.window.start));
@@ -138,16 +158,32 @@ class FaultHook final : public SessionHook {
     }
     fault::attribute_impact(service, records);
     fault::judge_outcomes(service, records);
-    // A search asks for no recovery time.
-    if (!state_.plan.reuses_nodes && !records.empty() &&
-        std::ranges::none_of(records, &record::FaultRecord::outage_open) &&
+    if (!state_.plan.reuses_nodes && !is_condition_) {  // A search asks for no recovery time.
+      judge_recovery(service, surroundings);
+    }
+  }
+
+ private:
+  [[nodiscard]] std::vector<double> commits_since(load::TimePoint start) const {
+    std::vector<double> times(commits_.size());
+    std::ranges::transform(commits_, times.begin(),
+                           [start](auto at) { return seconds(at - start); });
+    return times;
+  }
+
+  void judge_recovery(const fault::Service& service, load::Surroundings& surroundings) const {
+    const std::vector<record::FaultRecord>& records = state_.record.faults;
+    if (state_.plan.target.gives_p99() && fault::missed_recovery(service, records)) {
+      surroundings.observed.push_back(
+          {"slow_recovery", service.length_s - records.back().at_s, 0, "s"});
+    }
+    if (!records.empty() && std::ranges::none_of(records, &record::FaultRecord::outage_open) &&
         std::ranges::none_of(service.seconds, &fault::Service::Second::within_target)) {
       state_.callbacks.notice(
           "no recovery time: no second of the run met the p99 target; raise --p99");
     }
   }
 
- private:
   void announce_missed(const std::vector<std::string>& reasons) const {
     constexpr std::size_t kShown = 2;
     for (std::size_t i = 0; i < std::min(reasons.size(), kShown); ++i) {
@@ -200,7 +236,10 @@ class FaultHook final : public SessionHook {
   }
 
   SessionState& state_;
+  const bool is_condition_;
   fault::Undisturbed undisturbed_;
+  std::uint64_t applied_ = 0;  ///< The highest index that any node has reported.
+  std::vector<load::TimePoint> commits_;
   std::optional<fault::Injector> injector_;
 };
 

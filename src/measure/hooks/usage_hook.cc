@@ -2,6 +2,7 @@
 #include "measure/hooks/usage_hook.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "measure/bystanders.h"
 #include "measure/cost_watch.h"
@@ -35,6 +36,10 @@ class UsageHook final : public SessionHook {
   }
 
   void sampled() override {
+    // Clients on other machines are sampled before their load starts.
+    if (!state_.plan.client_hosts && !std::exchange(has_load_, true)) {
+      cost_->load_started();
+    }
     watch_->sampled();
     cost_->follow_leader();
     cost_->report_ready();
@@ -45,6 +50,8 @@ class UsageHook final : public SessionHook {
     cost_->window_ended();
     bystanders_->read_usage();
   }
+
+  void drained() override { cost_->drained(); }
 
   void after_load(const RunResult& /*result*/, load::Surroundings& surroundings) override {
     surroundings.nodes = watch_->whole();
@@ -68,6 +75,7 @@ class UsageHook final : public SessionHook {
   SessionState& state_;
   SessionOutputs& outputs_;
   cluster::Keepers members_;  ///< Without the spare nodes.
+  bool has_load_ = false;
   std::optional<Bystanders> bystanders_;
   std::optional<CostWatch> cost_;
   std::optional<NodeWatch> watch_;

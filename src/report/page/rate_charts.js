@@ -28,7 +28,7 @@ const rateCharts = (() => {
     lines.push(["p50", text.micros(point.p50)], ["p99", text.micros(point.p99)]);
     if (point.failed > 0) lines.push(["failed", text.percent(point.failed)]);
     if (point.high > 0) lines.push(["range of p99", `${text.micros(point.low)} to ${text.micros(point.high)}`]);
-    if (point.runs > 1) lines.push(point.high > 0 ? ["merged from", `${point.runs} passes`] : ["median of", `${point.runs} runs`]);
+    if (point.runs > 1) lines.push(point.high > 0 ? ["merged from", `${point.runs} repetitions`] : ["median of", `${point.runs} runs`]);
     if (point.state !== "carried") lines.push([point.state, point.why]);
     if (point.doubt) lines.push(["suspect", point.doubt]);
     return lines;

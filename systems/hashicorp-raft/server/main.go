@@ -28,6 +28,7 @@ var (
 	logStore          = flag.String("log-store", "wal", "boltdb or wal")
 	logCache          = flag.Int("log-cache", 16384, "newest entries that replication reads from memory")
 	inflightMessages  = flag.Int("inflight-messages", raft.DefaultMaxRPCsInFlight, "unanswered messages to a follower")
+	commitTimeout     = flag.Duration("commit-timeout", raft.DefaultConfig().CommitTimeout, "time without a write after which followers are told the commit index")
 	segmentSize       = flag.Int("segment-size", wal.DefaultSegmentSize, "bytes of a log file of raft-wal")
 	freelistSync      = flag.String("freelist-sync", "off", "on or off: BoltDB writes its list of free pages with each commit")
 	snapshotInterval  = flag.Duration("snapshot-interval", 25*time.Millisecond, "between two looks at --snapshot-threshold")
@@ -65,6 +66,7 @@ func newConfig(options wire.Options, logger hclog.Logger) *raft.Config {
 	config.Logger = logger
 	config.HeartbeatTimeout, config.ElectionTimeout = options.ElectionTimeout, options.ElectionTimeout
 	config.LeaderLeaseTimeout = options.ElectionTimeout / 2
+	config.CommitTimeout = *commitTimeout
 	config.MaxAppendEntries = *batchMax
 	config.BatchApplyCh = *batchApply == "on"
 	config.SnapshotInterval = *snapshotInterval
