@@ -19,7 +19,11 @@ int measure_plan_main(const Place& place) {
   ProgressLine progress(Output::kJson);
   run::Signals signals;
   const Interrupts interrupts(signals);
-  const auto result = run::make_measurer(place, signals)->measure(*plan, progress.callbacks(*plan));
+  run::SessionCallbacks callbacks = progress.callbacks(*plan);
+  if (plan->reuses_nodes) {  // A search reports its own progress, as it does on one machine.
+    callbacks.progress = run::SessionCallbacks().progress;
+  }
+  const auto result = run::make_measurer(place, signals)->measure(*plan, callbacks);
   progress.close();
   return result.error ? refused(result.error->message, exit_status_of(result.error->kind)) : kDone;
 }

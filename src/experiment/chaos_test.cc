@@ -68,7 +68,7 @@ TEST_F(ChaosCheck, GivesOnlyTheRollingRestartALongerWindow) {
   EXPECT_EQ(windows.at("rolling-restart"), std::chrono::seconds(16));
 }
 
-TEST_F(ChaosCheck, GivesAJvmMoreTimeToRestartThanTheSystemsBesideIt) {
+TEST_F(ChaosCheck, GivesTheTimeThatAJvmNeedsToRestartToTheSystemsBesideItToo) {
   const std::string jvm =
       write("jvm.toml", read_file(describe("mine")).value() +
                             "\n[requires.java]\ncommand = 'echo 17'\nminimum = '17'\n");
@@ -79,7 +79,7 @@ TEST_F(ChaosCheck, GivesAJvmMoreTimeToRestartThanTheSystemsBesideIt) {
       windows[each.planned.point.system] = each.session.load.schedule.measure;
     }
   }
-  EXPECT_EQ(windows.at("libraft"), std::chrono::seconds(16));
+  EXPECT_EQ(windows.at("libraft"), std::chrono::seconds(34));
   EXPECT_EQ(windows.at("mine"), std::chrono::seconds(34));
 }
 

@@ -82,11 +82,13 @@ std::vector<record::FollowerLagRecord> FollowerLag::lags() const {
   for (const auto& [node, follower] : followers_) {
     if (entries_ > 0 && follower.samples >= kLagSamplesMin) {
       const double per_entry_s = seconds_ / entries_ / follower.samples;
-      all.push_back(
-          {.node = node,
-           .mean_us = 1e6 * std::max(0.0, follower.entries_behind * per_entry_s),
-           .resolution_us = 1e6 * std::max(kLagResolutionMinS, kEntriesByChance * per_entry_s),
-           .longest_us = 1e6 * follower.longest_s});
+      const double mean_s = std::max(0.0, follower.entries_behind * per_entry_s);
+      // The rate is known only to one entry.
+      const double error_s = kEntriesByChance * per_entry_s + mean_s / entries_;
+      all.push_back({.node = node,
+                     .mean_us = 1e6 * mean_s,
+                     .resolution_us = 1e6 * std::max(kLagResolutionMinS, error_s),
+                     .longest_us = 1e6 * follower.longest_s});
     }
   }
   return all;

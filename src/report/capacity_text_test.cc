@@ -150,7 +150,7 @@ TEST(CapacityText, AQuickBenchDoesNotHideTheRatesOfOtherRuns) {
   auto answer = analysis::answer(searched({{"a", 50'000}}));
   answer.systems.at(0).capacity->rounds = 3;
   answer.systems.at(0).capacity->passes = 0;
-  EXPECT_EQ(answer_text(answer, Format::kMarkdown).find("rate within"), std::string::npos);
+  EXPECT_EQ(answer_text(answer, Format::kMarkdown).find("within p99"), std::string::npos);
   answer.systems.push_back(analysis::answer(std::vector{analysis::comfortable(700)}).systems.at(0));
   EXPECT_NE(answer_text(answer, Format::kMarkdown).find("| ≥ 700/s |"), std::string::npos);
 }

@@ -103,12 +103,12 @@ kill-leader@2s
 }
 
 TEST(Scorecard, SaysWhenTheBacklogCleared) {
-  const auto card =
-      card_of("rig,load,fault,backlog,backlog_s", {"one,VALID,FAULTED,kill-leader@2s,cleared,3.5",
-                                                   "one,VALID,FAULTED,kill-leader@2s,remains,"});
+  const auto card = card_of("rig,load,fault,recovery,backlog,backlog_s",
+                            {"one,VALID,FAULTED,kill-leader@2s,degraded,cleared,3.5",
+                             "one,VALID,FAULTED,kill-leader@2s,degraded,remains,"});
   EXPECT_EQ(scorecard_notes(card).at(1),
-            "one, kill-leader@2s: the backlog did not clear in 1 of 2 runs; otherwise it cleared "
-            "after 3.5 s");
+            "one, kill-leader@2s: over target in 1 of 2 runs; overloaded in 1 of 2 runs; where the "
+            "backlog cleared, it did so after 3.5 s");
 }
 
 TEST(Scorecard, ShowsTheFailedOperationsOfAMeanRun) {
@@ -141,7 +141,7 @@ TEST(Scorecard, KeepsBoundsAndUnknownsApartFromFigures) {
   EXPECT_EQ(details.rows.at(2)[4].text, "4.30");
   const std::string text = scorecard_text(card);
   for (const char* part :
-       {"≤ 5.02", "a, f: --timeout ended the outage", "b, f: a node did not catch up"}) {
+       {"≤ 5.02", "a, f: --timeout ended the outage", "b, f: a node was still behind"}) {
     EXPECT_NE(text.find(part), std::string::npos) << text;
   }
   EXPECT_EQ(scorecard_sentence(card), "The longest outage was at most 5.02 s: a with f.");
@@ -164,7 +164,8 @@ TEST(Scorecard, ARunThatNeverRecoversIsNotHiddenByTheMedian) {
       {"a,FAULTED,f,1,recovered,2", "a,FAULTED,f,2,recovered,3", "a,FAULTED,f,8,unavailable,"});
   const auto row = scorecard_table(card).rows.at(0);
   EXPECT_EQ(row[2].text, "≥ 2.00 (1.00-8.00)");
-  EXPECT_EQ(row[3].text, "no service");
+  EXPECT_EQ(row[3].text, "mixed");
+  EXPECT_TRUE(scorecard_notes(card).at(1).ends_with("no service in 1 of 3 runs"));
   const record::Json json = to_json(card).at(0);
   EXPECT_EQ(json["outage_s"].dump(), R"({"median":2.0,"min":1.0,"max":8.0})");
   EXPECT_EQ(json["recovery_s"]["median"], 2.5);
@@ -176,7 +177,7 @@ TEST(Scorecard, KeepsConditionsApart) {
   EXPECT_EQ(card.at(0).label, "a, rtt=2ms");
   EXPECT_EQ(card.at(1).label, "a, rtt=30ms");
   EXPECT_EQ(scorecard_notes(card_of("fault,profile,durability", {"a,f,serializable,fsync"})).at(0),
-            "a: 500/s, serializable, fsync");
+            "a: 500/s, serializable, fsync, for 10 s");
 }
 
 TEST(Scorecard, FitsEightyColumnsAndEscapesMarkdown) {

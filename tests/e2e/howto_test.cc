@@ -144,7 +144,9 @@ TEST_F(HowTo, ChecksADisk) {
   ASSERT_EQ(blocks_.size(), 1U);
   const Ended ended = shell(blocks_.at(0));
   const std::map<int, std::string> answers{
-      {0, "fast enough"}, {1, "No answer"}, {5, "too slow for etcd"}};
+      {0, has(ended.out, "heartbeats") ? "can delay" : "fast enough"},
+      {1, "No answer"},
+      {5, has(ended.out, "leader") ? "cost etcd its leader" : "too slow for etcd"}};
   ASSERT_TRUE(answers.contains(ended.status)) << ended.err;
   expect_in(ended.out, {answers.at(ended.status), "\nfdatasync   p50 "});
 }

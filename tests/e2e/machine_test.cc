@@ -51,8 +51,7 @@ TEST_F(MachineCheck, ADiskWithSlowSyncsIsTooSlow) {
     GTEST_SKIP() << "needs seccomp user notification";
   }
   const Ended ended =
-      start_on_slow_disk({"machine", "--dir", ".", "--measure", "300ms", "--json"}, 12ms)
-          .wait(kLong);
+      start_on_slow_disk({"machine", "--dir", ".", "--measure", "3s", "--json"}, 12ms).wait(kLong);
   const auto disk = nlohmann::json::parse(ended.out);
   EXPECT_EQ(ended.status, disk["in_memory"] ? 1 : 5) << ended.out;
   EXPECT_GE(disk["p50_us"], 12'000);
@@ -114,7 +113,7 @@ nlohmann::json loaded_phase(const Ended& ended) {
 }
 
 TEST_F(MachineCheck, SurveysWithoutLeavingAFile) {
-  const Ended ended = run({"machine", "--measure", "1s"}, {.shell = on_one_core()});
+  const Ended ended = run({"machine", "--measure", "2s"}, {.shell = on_one_core()});
   EXPECT_EQ(ended.status, 0) << ended.err;
   for (const char* part : {"\ncores       1 allowed ", "\nquota  ", "\nidle  ", "\nCPU load  "}) {
     EXPECT_TRUE(has(ended.out, part)) << part << " not in:\n" << ended.out;

@@ -9,7 +9,7 @@ namespace {
 class FleetMachines : public FleetTest {
  protected:
   Ended inquire(const Words& more) {
-    return start_tool(Words{"machine", "--on", "fleet", "--measure", "200ms"} + more).wait(kLong);
+    return start_tool(Words{"machine", "--on", "fleet", "--measure", "2s"} + more).wait(kLong);
   }
 };
 

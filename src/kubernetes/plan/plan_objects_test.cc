@@ -4,6 +4,11 @@
 namespace raftperf::run::planning {
 namespace {
 
+TEST(PlanObjects, APageHoldsAsManyPodsAsAnApiServerAsksFor) {
+  const load::Mix mix = plan("etcd", {"--workload", "kubernetes:500"}).value().load.workload.mix;
+  EXPECT_GE(mix.page_bytes_max / load::listed_bytes(10 * 1024), 10'000U);
+}
+
 TEST(PlanObjects, NodesAndRateFollowFromEachOther) {
   const auto by_nodes = plan("etcd", {"--workload", "kubernetes:500"});
   ASSERT_TRUE(by_nodes) << by_nodes.error();
@@ -72,7 +77,9 @@ TEST(PlanObjects, RefusesWhatItCannotDoInOneLine) {
       {"etcd",
        {"--workload", "kubernetes:10", "--measure", "30s"},
        "too few to be judged; use --measure"},
-      {"etcd", {"--workload", "kubernetes:500", "--page-size", "0"}, "--page-size from 1 to 6393"},
+      {"etcd",
+       {"--workload", "kubernetes:1000", "--page-size", "0"},
+       "--page-size from 1 to 25575"},
       {"etcd", {"--api-servers", "2"}, "needs --workload kubernetes"},
       {"etcd", {"--page-size", "9"}, "needs `list` in --mix"},
       {"etcd", {"--mix", "update", "--lease-ttl", "5s"}, "needs `lease` in --mix"},
