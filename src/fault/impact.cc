@@ -126,6 +126,8 @@ std::optional<double> recovered_at(const Service& service, const Steps& steps, d
 void separate_overload(std::span<const double> commits_s, Service& service) {
   // Repeated elections also advance an index, but less often.
   constexpr double kCommitsPerSMin = 2;
+  // Commits are also seen at both ends of a true outage. Only a longer time needs some in between.
+  constexpr double kOverloadMinS = 2 * kLastingS;
   for (Service::Outage& outage : service.outages) {
     const auto last = std::make_reverse_iterator(std::ranges::upper_bound(commits_s, outage.end_s));
     auto commit = last;
@@ -135,7 +137,8 @@ void separate_overload(std::span<const double> commits_s, Service& service) {
       from_s = *commit++;
     }
     if (const double length_s = outage.end_s - from_s;
-        length_s >= kLastingS && static_cast<double>(commit - last) > kCommitsPerSMin * length_s) {
+        length_s >= kOverloadMinS &&
+        static_cast<double>(commit - last) > kCommitsPerSMin * length_s) {
       outage = {.start_s = outage.start_s, .end_s = from_s, .overloaded_s = length_s};
     }
   }

@@ -33,7 +33,7 @@ struct Service {
 };
 
 /// Ends each outage when the cluster began to commit steadily, if its clients still got no response
-/// in time for a second or more. `commits_s` are the times at which it was seen to advance, in
+/// in time for two seconds or more. `commits_s` are the times at which it was seen to advance, in
 /// order.
 void separate_overload(std::span<const double> commits_s, Service& service);
 

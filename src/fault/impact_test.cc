@@ -144,6 +144,12 @@ TEST(Impact, AClusterThatCommitsButAnswersTooLateIsOverloaded) {
   EXPECT_TRUE(with_commits_every(0.9).outage_open) << "only the entries of new leaders";
 }
 
+TEST(Impact, CommitsAtBothEndsOfAnElectionAreNoOverload) {
+  Service service{.length_s = 10, .outages = {{1, 2.1}}};
+  separate_overload(std::vector{1.02, 2.0, 2.05, 2.08}, service);
+  EXPECT_EQ(service.outages[0].end_s, 2.1);
+}
+
 TEST(Impact, ARecoveryIsMissedOnlyIfThereWasTimeForIt) {
   EXPECT_TRUE(missed_recovery({.length_s = 9}, impact(4, {}, "..sssssss")));
   EXPECT_FALSE(missed_recovery({.length_s = 8}, impact(4, {}, "..ssssss")));

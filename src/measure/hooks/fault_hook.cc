@@ -100,7 +100,8 @@ class FaultHook final : public SessionHook {
     }
     const std::uint64_t before = applied_;
     for (const cluster::NodeView& node : state_.monitor->nodes()) {
-      applied_ = std::max(applied_, node.last ? node.last->applied_index : 0);
+      applied_ = std::max(
+          applied_, node.last ? node.last->operation_count.value_or(node.last->applied_index) : 0);
     }
     if (applied_ > before) {
       commits_.push_back(state_.clock.now());
@@ -238,7 +239,7 @@ class FaultHook final : public SessionHook {
   SessionState& state_;
   const bool is_condition_;
   fault::Undisturbed undisturbed_;
-  std::uint64_t applied_ = 0;  ///< The highest index that any node has reported.
+  std::uint64_t applied_ = 0;  ///< The most writes, or else the highest index, of any node.
   std::vector<load::TimePoint> commits_;
   std::optional<fault::Injector> injector_;
 };
