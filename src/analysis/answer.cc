@@ -74,11 +74,12 @@ void take_bottleneck(const std::vector<const SweepRow*>& rows, const Target& tar
 /// in those that give a figure.
 std::string deciding_settings(const std::vector<const SweepRow*>& rows,
                               const SystemAnswer& system) {
+  const bool has_rate = !system.capacity || !system.capacity->is_throughput_only();
   std::string most;
   for (const SweepRow* row : rows) {
     const bool gives_figure =
-        is_closed_peak(*row) ||
-        (row->offered_per_s && row->offered_per_s <= system.missed_per_s.value_or(HUGE_VAL));
+        is_closed_peak(*row) || (has_rate && row->offered_per_s &&
+                                 row->offered_per_s <= system.missed_per_s.value_or(HUGE_VAL));
     if (gives_figure && row->deciding_settings.size() > most.size()) {
       most = row->deciding_settings;
     }
