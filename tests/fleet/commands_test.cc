@@ -123,9 +123,13 @@ TEST_F(CommandsTest, ABenchOnAFleetWarmsAeronsClientAndAttemptsNoTransfer) {
     GTEST_SKIP() << "needs the system aeron";
   }
   up();
-  const Ended ended = start_tool({"bench", "aeron", "--on", "fleet", "--quick", "--within", "20s",
-                                  "--measure", "2s", "--out", out()})
-                          .wait(3 * kLong);
+  Process tool = start_tool({"bench", "aeron", "--on", "fleet", "--quick", "--out", out()});
+  const auto has_two_trials = [&] {
+    return std::ranges::count(read_file(out() / "sweep.csv"), '\n') > 2;
+  };
+  EXPECT_TRUE(eventually([&] { return has_two_trials() || !tool.running(); }, 2 * kLong));
+  tool.send_signal_to_group(SIGINT);
+  const Ended ended = tool.wait(kLong);
   const Rows rows = analysis::read_sweep_csv(read_file(out() / "sweep.csv")).value().rows;
   ASSERT_GT(rows.size(), 1U) << ended.err;
   EXPECT_FALSE(has(ended.err, "did not become the leader")) << ended.err;
