@@ -61,13 +61,13 @@ struct Plan {
   std::string version;             ///< Of the library under test; "" if it is not known.
   std::uint64_t servers_here = 0;  ///< Nodes that share this machine with the client.
   std::optional<int> leader_wanted;
-  bool can_move_leader = true;
   /// For runs one after the other on a cluster that runs already: `ClusterRecord::idle_p50_ns` of
   /// the first of them, or 0 for this one. None: the run begins at once.
   std::optional<load::Duration> idle_p50;
   std::optional<ClientHosts> client_hosts;  ///< None: this process is the only client.
   bool is_external = false;                 ///< raftperf did not start this cluster.
-  std::string key_root = "raftperf";        ///< REQUIRES: passes `check_key_root`.
+  bool can_move_leader = true;
+  std::string key_root = "raftperf";  ///< REQUIRES: passes `check_key_root`.
   bool verify = true;
   bool preflight = true;
   bool flamegraph = false;    ///< Only with `starts_here`.
