@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -13,6 +15,10 @@ namespace raftperf::libraft {
 /// `raft_apply` of cowsql/raft takes one entry, and asks its `raft_io` for a log write and for a
 /// message to each follower. Between `begin` and `flush`, this class joins those requests into one
 /// write and one message per follower, which is what 0.15 does for the entries of one call.
+///
+/// For each entry that a leader has stored, the library counts the votes of all uncommitted ones,
+/// which takes quadratic time for a batch. So a stored entry is reported only once its predecessor
+/// in the batch has committed. It could not commit any sooner.
 class BatchedIo {
  public:
   /// Copies the functions of `io` that do the work, so the caller may replace them afterwards.
@@ -26,25 +32,36 @@ class BatchedIo {
     for (auto& [peer, held] : messages_) {
       release(held);
     }
-    if (!write_) {
-      return 0;
+    // The library cannot take a failed write, so the node has to exit on an error.
+    return write_ ? write(write_) : 0;
+  }
+
+  /// Reports stored entries, in order, as far as their commits allow.
+  void report_stored() {
+    const raft& node = *static_cast<raft*>(io_.data);
+    while (!stored_.empty()) {
+      const Stored next = stored_.front();
+      if (next.has_predecessor && !is_closing_ && node.state == RAFT_LEADER &&
+          node.commit_index < node.last_stored) {
+        return;
+      }
+      stored_.pop_front();
+      next.request->cb(next.request, next.status);
     }
-    Write* write = write_.release();
-    const int code = append_(&io_, write, write->entries.data(), write->size(), &Write::complete);
-    if (code != 0) {
-      write_.reset(write);  // The library cannot take a failed write, so the node has to exit.
-    }
-    return code;
+  }
+
+  /// Stops holding reports back. Call it before `raft_close`.
+  void close() {
+    is_closing_ = true;
+    report_stored();
   }
 
   int append(raft_io_append* request, const raft_entry* entries, unsigned count,
              raft_io_append_cb done) {
-    if (!is_open_) {
-      return append_(&io_, request, entries, count, done);
-    }
     request->cb = done;
-    Write::add(write_, request, entries, count);
-    return 0;
+    std::unique_ptr<Write> alone;
+    Write::add(is_open_ ? write_ : alone, request, entries, count);
+    return alone ? write(alone) : 0;
   }
 
   int send(raft_io_send* request, const raft_message* message, raft_io_send_cb done) {
@@ -82,16 +99,15 @@ class BatchedIo {
       to->requests.push_back(request);
       to->entries.insert(to->entries.end(), more, more + count);
     }
-
-    static void complete(Request* own, int status) {
-      const std::unique_ptr<Joined> joined(static_cast<Joined*>(own));
-      for (Request* request : joined->requests) {
-        request->cb(request, status);
-      }
-    }
   };
   using Write = Joined<raft_io_append>;
   using Send = Joined<raft_io_send>;
+
+  struct Stored {
+    raft_io_append* request = nullptr;
+    int status = 0;
+    bool has_predecessor = false;
+  };
 
   struct HeldMessage {
     raft_message first{};
@@ -105,12 +121,38 @@ class BatchedIo {
     }
   };
 
+  /// Takes `parts` unless the log refuses them.
+  int write(std::unique_ptr<Write>& parts) {
+    parts->data = this;
+    const int code = append_(&io_, parts.get(), parts->entries.data(), parts->size(), &written);
+    if (code == 0) {
+      std::ignore = parts.release();
+    }
+    return code;
+  }
+
+  static void written(raft_io_append* own, int status) {
+    const std::unique_ptr<Write> parts(static_cast<Write*>(own));
+    auto& self = *static_cast<BatchedIo*>(parts->data);
+    for (raft_io_append* request : parts->requests) {
+      self.stored_.push_back({request, status, request != parts->requests.front()});
+    }
+    self.report_stored();
+  }
+
+  static void sent(raft_io_send* own, int status) {
+    const std::unique_ptr<Send> parts(static_cast<Send*>(own));
+    for (raft_io_send* request : parts->requests) {
+      request->cb(request, status);
+    }
+  }
+
   void release(HeldMessage& held) {
     if (Send* parts = held.parts.release()) {
       held.first.append_entries.entries = parts->entries.data();
       held.first.append_entries.n_entries = parts->size();
-      if (const int code = send_(&io_, parts, &held.first, &Send::complete); code != 0) {
-        Send::complete(parts, code);
+      if (const int code = send_(&io_, parts, &held.first, &sent); code != 0) {
+        sent(parts, code);
       }
     }
   }
@@ -119,6 +161,8 @@ class BatchedIo {
   decltype(raft_io::send) send_;
   decltype(raft_io::append) append_;
   bool is_open_ = false;
+  bool is_closing_ = false;
+  std::deque<Stored> stored_;
   std::unique_ptr<Write> write_;
   std::map<raft_id, HeldMessage> messages_;
 };

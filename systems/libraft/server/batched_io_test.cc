@@ -16,7 +16,7 @@ class BatchedIoTest : public ::testing::Test {
  protected:
   static int record_send(raft_io* io, raft_io_send* request, const raft_message* message,
                          raft_io_send_cb done) {
-    auto& test = *static_cast<BatchedIoTest*>(io->data);
+    auto& test = *static_cast<BatchedIoTest*>(io->impl);
     test.calls += fmt::format("send {} after {} to {}; ", message->append_entries.n_entries,
                               message->append_entries.prev_log_index, message->server_id);
     test.completions.emplace_back([=] { done(request, 0); });
@@ -25,7 +25,7 @@ class BatchedIoTest : public ::testing::Test {
 
   static int record_append(raft_io* io, raft_io_append* request, const raft_entry* /*entries*/,
                            unsigned count, raft_io_append_cb done) {
-    auto& test = *static_cast<BatchedIoTest*>(io->data);
+    auto& test = *static_cast<BatchedIoTest*>(io->impl);
     test.calls += fmt::format("write {}; ", count);
     test.completions.emplace_back([=] { done(request, 0); });
     return 0;
@@ -49,7 +49,8 @@ class BatchedIoTest : public ::testing::Test {
     return completed;
   }
 
-  raft_io io{.data = this, .send = record_send, .append = record_append};
+  raft node{};
+  raft_io io{.data = &node, .impl = this, .send = record_send, .append = record_append};
   BatchedIo batch{io};
   raft_entry entry{};
   std::deque<raft_io_append> writes;
@@ -78,6 +79,45 @@ TEST_F(BatchedIoTest, MessagesWithAGapStayApartAndInOrder) {
             "send 1 after 7 to 2; send 1 after 7 to 3; send 1 after 9 to 2; send 1 after 9 to 3; "
             "write 2; ");
   EXPECT_EQ(complete(), 6);
+}
+
+class StoredBatch : public BatchedIoTest {
+ protected:
+  /// A leader's log has stored a batch of three entries, and then a single one.
+  StoredBatch() {
+    node.state = RAFT_LEADER;
+    batch.begin();
+    for (int i = 0; i < 3; ++i) {
+      append();
+    }
+    EXPECT_EQ(batch.flush(), 0);
+    append();
+    complete();
+  }
+
+  void append() {
+    batch.append(&writes.emplace_back(raft_io_append{.data = &node}), &entry, 1,
+                 [](auto* request, int) { ++static_cast<raft*>(request->data)->last_stored; });
+  }
+};
+
+TEST_F(StoredBatch, IsReportedAsFarAsItCommits) {
+  for (const raft_index reported : {1U, 2U, 4U}) {
+    batch.report_stored();
+    EXPECT_EQ(node.last_stored, reported);
+    ++node.commit_index;
+  }
+}
+
+TEST_F(StoredBatch, IsReportedWholeToADeposedLeader) {
+  node.state = RAFT_FOLLOWER;
+  batch.report_stored();
+  EXPECT_EQ(node.last_stored, 4U);
+}
+
+TEST_F(StoredBatch, IsReportedWholeBeforeTheNodeCloses) {
+  batch.close();
+  EXPECT_EQ(node.last_stored, 4U);
 }
 
 TEST_F(BatchedIoTest, NothingIsHeldOutsideABatch) {

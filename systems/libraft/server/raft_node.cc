@@ -189,6 +189,9 @@ Result<void> RaftNode::check_configuration(const DataDirectory& directory) const
 
 void RaftNode::close() {
   CHECK(!closing_);
+  if (batch_) {
+    batch_->close();
+  }
   closing_ = true;
   if (!raft_open_) {
     owner_.closed();
@@ -284,6 +287,9 @@ void RaftNode::watch() {
   syncs_.turn_ended();
   if (!started_ || closing_) {
     return;
+  }
+  if (batch_) {
+    batch_->report_stored();
   }
   const Seen now{.role = raft_.state, .term = raft_.current_term, .leader = leader()};
   if (now != seen_) [[unlikely]] {
