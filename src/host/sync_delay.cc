@@ -67,11 +67,14 @@ bool read_from(const seccomp::Notification& call, std::uint64_t address, T& valu
   return ::process_vm_readv(static_cast<pid_t>(call.pid), &local, 1, &remote, 1, 0) > 0;
 }
 
+/// Whether an event loop submits the write. A caller without an eventfd waits for the result
+/// itself, as libraft does when it probes the file system, and would take EAGAIN for a disk error.
 bool must_not_block(const seccomp::Notification& call) {
   std::uint64_t first = 0;
   iocb request{};
   return call.data.nr == SYS_io_submit && read_from(call, call.data.args[2], first) &&
-         read_from(call, first, request) && (request.aio_rw_flags & RWF_NOWAIT) != 0;
+         read_from(call, first, request) && (request.aio_rw_flags & RWF_NOWAIT) != 0 &&
+         (request.aio_flags & IOCB_FLAG_RESFD) != 0;
 }
 
 /// Fails the call with `error`; with 0 the kernel executes it.

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "host/sync_delay.h"
+
+#include <gtest/gtest.h>
+#include <linux/aio_abi.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <future>
+
+namespace raftperf::cluster {
+namespace {
+
+/// The error of a non-blocking write. It has no AIO context, so the kernel's answer is EINVAL.
+int error_of_write(std::uint32_t flags) {
+  iocb request{};
+  request.aio_rw_flags = RWF_NOWAIT;
+  request.aio_flags = flags;
+  iocb* first = &request;
+  return ::syscall(SYS_io_submit, 0L, 1L, &first) < 0 ? errno : 0;
+}
+
+TEST(SyncDelay, RefusesOnlyTheWriteOfAnEventLoop) {
+  if (const auto possible = SyncDelay::check(); !possible) {
+    GTEST_SKIP() << possible.error();
+  }
+  SyncDelay disk;
+  disk.add(std::chrono::milliseconds(1));
+  std::future<int> of_loop;
+  std::future<int> of_probe;
+  const auto launched = disk.launch([&] {
+    of_loop = std::async(std::launch::async, error_of_write, IOCB_FLAG_RESFD);
+    of_probe = std::async(std::launch::async, error_of_write, 0);
+    return Result<void>();
+  });
+  ASSERT_TRUE(launched.ok()) << launched.error();
+  EXPECT_EQ(of_loop.get(), EAGAIN);
+  EXPECT_EQ(of_probe.get(), EINVAL);
+  EXPECT_EQ(disk.delayed_calls(), 1U);
+}
+
+}  // namespace
+}  // namespace raftperf::cluster
