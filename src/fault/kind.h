@@ -56,6 +56,8 @@ struct Kind {
   Needs needs{};
   bool halts = false;  ///< It stops or pauses its targets' processes.
   bool heals = true;   ///< False: it is over once it is injected, and takes no length.
+  /// Whether service returns under it is the result, so staying down misses no target.
+  bool is_scenario = false;
   /// Checks the argument and the length, and fills in a default length.
   Result<void> (*parse)(Fault& fault) = nullptr;
   /// Whether it fits a cluster of this size.

@@ -65,10 +65,11 @@ TEST_F(EtcdPartitions, QuorumLossElectsTheFollowerThatReachesAMajority) {
 TEST_F(EtcdPartitions, TheConstrainedElectionStaysDownUntilTheLinksHeal) {
   // Twice the time in which quorum loss is overcome.
   // `measure` fails the test if no leader appears after the healing (`not_recovered`).
-  const auto record = measure("constrained-election@0", "11s", {});
+  const auto record = measure("constrained-election@1s", "12s", {"--p99", "1m"});
   const record::FaultRecord& fault = record.faults.at(0);
   EXPECT_EQ(fault.outcome, "stays_down") << said_;
   EXPECT_TRUE(fault.outage_open) << said_;
+  EXPECT_EQ(std::ranges::count(record.findings, "slow_recovery", &record::FindingRecord::code), 0);
 }
 
 using OpenraftPartitions = ToolTest;

@@ -174,7 +174,12 @@ class FaultHook final : public SessionHook {
 
   void judge_recovery(const fault::Service& service, load::Surroundings& surroundings) const {
     const std::vector<record::FaultRecord>& records = state_.record.faults;
-    if (state_.plan.target.gives_p99() && fault::missed_recovery(service, records)) {
+    const bool ends_in_scenario =
+        !records.empty() && !records.back().healing &&
+        std::ranges::any_of(state_.plan.faults.schedule,
+                            [](const fault::Fault& each) { return each.kind().is_scenario; });
+    if (state_.plan.target.gives_p99() && !ends_in_scenario &&
+        fault::missed_recovery(service, records)) {
       surroundings.observed.push_back(
           {"slow_recovery", service.length_s - records.back().at_s, 0, "s"});
     }
