@@ -117,6 +117,19 @@ Attribution with_events(Attribution seen, const std::vector<EventEvidence>& even
   return seen;
 }
 
+/// The nodes whose process did not exist at some time of the stall.
+std::set<int> nodes_down(const record::ClusterRecord& cluster, Span stall) {
+  std::set<int> nodes;
+  for (const record::EventRecord& event : cluster.events) {
+    if (event.node && event.code == "node_exited" && event.at_s < stall.to) {
+      nodes.insert(*event.node);
+    } else if (event.node && event.code == "node_started" && event.at_s < stall.from) {
+      nodes.erase(*event.node);
+    }
+  }
+  return nodes;
+}
+
 std::string node_words(std::set<int> nodes, const record::ClusterRecord& cluster) {
   nodes.erase(kWholeCluster);
   if (nodes.size() > 1 && nodes.size() == cluster.nodes.size()) {
@@ -159,6 +172,12 @@ std::vector<Attribution> attribute(const std::vector<Stall>& stalls,
       attributions.push_back(
           stall.is_foreign ? Attribution{.cause = kClient}
                            : with_events(by_threads(threads, quorum, span), events, quorum, span));
+    }
+    if (attributions.back().cause == kUnexplained) {
+      if (auto down = nodes_down(record.cluster, span); quorum.is_lost_without(down, span.from)) {
+        attributions.back() = {
+            .cause = kDown, .nodes = std::move(down), .thread_words = "not running"};
+      }
     }
   }
   return attributions;

@@ -79,6 +79,15 @@ class Causes : public ::testing::Test {
   std::vector<ThreadState> usually;
 };
 
+TEST_F(Causes, ALeaderThatWasDownAndLeadsAgainIsNamed) {
+  for (const auto& [node, at_s] : {std::pair(0, 1.0), {2, 5.0}}) {
+    stall(at_s, 1.5);
+    record.cluster.events.push_back({.at_s = at_s + 0.01, .node = node, .code = "node_exited"});
+    record.cluster.events.push_back({.at_s = at_s + 1, .node = node, .code = "node_started"});
+  }
+  EXPECT_EQ(causes(), "down unexplained ");
+}
+
 TEST_F(Causes, ASnapshotIsNamedWithWhatTheThreadsDid) {
   for (const double at_s : {0.5, 3.5, 6.5, 9.5}) {
     stall(at_s);

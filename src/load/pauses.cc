@@ -2,6 +2,7 @@
 #include "load/pauses.h"
 
 #include <functional>
+#include <utility>
 
 namespace raftperf::load {
 namespace {
@@ -72,9 +73,16 @@ void AnswerPauses::failed(Duration due, Duration at) noexcept {
   failures_ = {failures_.end > start() ? std::min(failures_.start, from) : from, at};
 }
 
+void AnswerPauses::answered_without_service(Duration due, Duration at) noexcept {
+  delayed_without_service_ += at - std::max(due, last()) >= kStallMin ? 1U : 0U;
+  failed(due, at);
+  ended_otherwise();
+}
+
 void AnswerPauses::note(Duration at, const Answer& answer) noexcept {
   const Duration from = std::max(last(), std::min(answer.due, waiting_from().value_or(answer.due)));
   close_failures_before(from);
+  const std::uint64_t ended = std::exchange(delayed_without_service_, 0);
   const bool waited = at - from >= kStallMin;
   if (!waited && at - last() < kOutageMin) {
     follow_backlog(at, answer);
@@ -82,12 +90,12 @@ void AnswerPauses::note(Duration at, const Answer& answer) noexcept {
   }
   Pause pause = until(at, from);
   pause.answered_before = answer.answered_before;
-  pause.delayed = answer.in_flight;
+  pause.delayed = ended + answer.in_flight;
   pauses_.add(pause);
   gate_ = waited && answer.has_backlog ? Duration::min() : kStallMin;
   backlog_until_ = at;
   backlog_latency_ = at - from;
-  backlog_answers_ = 1;
+  backlog_answers_ = ended + 1;
 }
 
 // Operations that become due while a backlog drains queue behind it, each round for less time than

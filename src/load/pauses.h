@@ -73,6 +73,9 @@ class AnswerPauses {
 
   /// An operation ended without an answer that shows service.
   void failed(Duration due, Duration at) noexcept;
+  /// An ok answer that shows no service, such as a read from one replica. It ends no pause, but may
+  /// have waited in one.
+  void answered_without_service(Duration due, Duration at) noexcept;
   /// The arrivals have no rate: a time without any separates the failures before it from what
   /// follows.
   void expect_quiet_spells() noexcept { quiet_min_ = kOutageMin; }
@@ -118,6 +121,7 @@ class AnswerPauses {
   Duration backlog_until_{0};    ///< What was due before this stands in the backlog.
   Duration backlog_latency_{0};  ///< Of the answer that moved `backlog_until_`.
   std::uint64_t backlog_answers_ = 0;
+  std::uint64_t delayed_without_service_ = 0;  ///< In the current pause.
   Window
       failures_;  ///< The latest series, from the first one's due time. Over if it ends by `start`.
   Duration closed_until_{0};  ///< The end of the last series that became a pause of its own.

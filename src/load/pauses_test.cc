@@ -60,6 +60,16 @@ TEST(Outage, BearsStampsThatGoBack) {
   EXPECT_FALSE(longest({pauses.inside(kTenSeconds)}));
 }
 
+TEST(Outage, DelaysTheReadsThatWaitedInItAndWereAnsweredFirst) {
+  AnswerPauses pauses;
+  answer_at_once(pauses, 1s);
+  pauses.answered_without_service(1100ms, 1101ms);
+  pauses.answered_without_service(1200ms, 2s);
+  pauses.answered_without_service(1300ms, 2s);
+  pauses.answered(2s, [] { return AnswerPauses::Answer{.due = 1s, .in_flight = 5}; });
+  EXPECT_EQ(pauses.inside(kTenSeconds).at(1).delayed, 7U);
+}
+
 Window longest_unserved(const AnswerPauses& pauses) {
   return std::ranges::max(pauses.inside(kTenSeconds), {},
                           [](const Pause& each) { return each.end - each.unserved().start; })

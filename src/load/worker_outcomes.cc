@@ -219,8 +219,7 @@ void Worker::end_ok(std::uint32_t index, const Completion& completion,
   }
   recorder_.completed_at(came - start_);
   if (balancer_ != nullptr && !note_balanced(slot, response)) {
-    pauses_.failed(slot.intended_start - start_, came - start_);
-    pauses_.ended_otherwise();
+    pauses_.answered_without_service(slot.intended_start - start_, came - start_);
   } else {
     leaders_.answered(slot.node, arrival.read());
     pauses_.answered(came - start_, [&] {

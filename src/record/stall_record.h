@@ -25,6 +25,7 @@ inline constexpr std::string_view kClient = "client";     ///< The load generato
 inline constexpr std::string_view kMachine = "machine";   ///< A whole machine stood still.
 inline constexpr std::string_view kBusy = "busy";         ///< A thread computed throughout.
 inline constexpr std::string_view kBlocked = "blocked";   ///< In a system call other than a sync.
+inline constexpr std::string_view kDown = "down";         ///< The process had exited.
 inline constexpr std::string_view kUnexplained = "unexplained";
 }  // namespace cause
 
