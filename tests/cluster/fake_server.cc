@@ -91,7 +91,8 @@ class Server {
     } else if (frame.kind == wire::Kind::kTransferLeader) {
       const int to = wire::load<std::int32_t>(frame.body.data());
       const std::string file = options_.at("--leader-file");
-      std::ofstream(file + ".new") << to << " " << now.term + 1 << "\n";
+      std::ofstream(file + ".new")
+          << to << " " << now.term + (options_.bad("handover") ? 3 : 1) << "\n";
       ::rename((file + ".new").c_str(), file.c_str());
       wire::append_done(out, wire::reply_to(frame));
     } else {

@@ -68,6 +68,21 @@ TEST_F(FaultFigures, ANodeThatDoesNotExistIsRefused) {
   }
 }
 
+TEST_F(FaultFigures, ATransferThatTookElectionsSaysSo) {
+  const Ended ended =
+      run_described(R"(protocol = 'wire'
+executable = '{build}/tests/raftperf-fake-server'
+ports.client = 9300
+durability = {default = 'memory', memory.data_dir = 'tmpfs'}
+start.command = ['{executable}', '--node', '{node}', '--listen', '{address.client}', '--run-token', '{run_token}', '--leader-file', '{system}/leader', '--pid-file', '-', '--bad', 'handover']
+profiles.uniform.operation = 'append'
+)",
+                    {"--measure", "2s", "--verify", "off", "--fault", "transfer-leader@0"});
+  const auto record = read_record();
+  ASSERT_EQ(record.faults.size(), 1U) << ended.err;
+  EXPECT_TRUE(has(record.faults[0].evidence, "it took elections over 3 terms"));
+}
+
 // Node 0 leads at the first start, and node 1 at the second. Only `{node}` tells which does.
 TEST_F(FaultFigures, ALeaderThatCannotMoveIsElectedWhereItIsWanted) {
   const Ended ended = run_described(R"(protocol = 'http'
