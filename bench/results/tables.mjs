@@ -69,5 +69,5 @@ function outcomeOf({ failures, conclusion }) {
 
 /** @param {any[]} searches @returns {string} */
 export const randomTable = (searches) => table(["system", "outcome", "rounds passed", "their faults", "their checked writes"], searches.map((each) =>
-  [`${each.system} ${each.version.replace(`${each.system} `, "")}`, outcomeOf(each),
+  [each.title, outcomeOf(each),
     `${each.passed.rounds} of ${each.rounds}`, text(each.passed.faults), text(each.passed.writes)]), 2);

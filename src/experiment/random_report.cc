@@ -9,6 +9,7 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "host/shell_text.h"
+#include "record/sweep_row.h"
 #include "report/printed.h"
 
 namespace raftperf::experiment {
@@ -58,11 +59,13 @@ std::string evidence_text(const RandomEvidence& evidence) {
                      counted_noun(evidence.writes, "checked write"));
 }
 
+std::string title_of(const RandomPlan& plan, const RandomOutcome& outcome) {
+  return printable_text(
+      analysis::with_version(plan.name, {.system = plan.name, .version = outcome.version}));
+}
+
 conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutcome& outcome) {
-  const std::string title =
-      printable_text(outcome.version.starts_with(plan.name)
-                         ? outcome.version
-                         : plan.name + (outcome.version.empty() ? "" : " ") + outcome.version);
+  const std::string title = title_of(plan, outcome);
   conclude::Statements statements;
   for (const FailedRun& failed : outcome.failures) {
     conclude::Statement statement = failure_statement(failed.record);
@@ -174,6 +177,7 @@ record::Json random_json(const RandomPlan& plan, const RandomOutcome& outcome) {
   return {
       {"system", plan.name},
       {"version", outcome.version},
+      {"title", title_of(plan, outcome)},
       {"seed", plan.seed},
       {"conclusion",
        {{"headline", conclusion.headline}, {"exit_status", static_cast<int>(conclusion.status)}}},

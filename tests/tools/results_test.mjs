@@ -79,9 +79,9 @@ test("the README's ranking is the first columns of the results page, with every 
 
 test("each search for bugs is stored and shown, also one that finds a violation", () => {
   const box = new Bench();
-  const search = { system: "NAME", version: "1.2", rounds: 3, conclusion: { exit_status: 1 }, passed: { rounds: 2, faults: 50, writes: 9000 },
+  const search = { system: "NAME", version: "1.2", title: "NAME 1.2", rounds: 3, conclusion: { exit_status: 1 }, passed: { rounds: 2, faults: 50, writes: 9000 },
     failures: [{ code: "node_exited", detail: "a crash" }, { code: "safety_violated", detail: "a lost write" }] };
-  box.write("raftperf", FAKE.replace("esac", () => `chaos) echo '${JSON.stringify(search)}' | sed "s/NAME/$7/"; exit 1 ;; esac`));
+  box.write("raftperf", FAKE.replace("esac", () => `chaos) echo '${JSON.stringify(search)}' | sed "s/NAME/$7/g"; exit 1 ;; esac`));
   box.write("mine.toml", 'extends = "libraft"');
   assert.deepEqual([box.measure("etcd mine.toml --sections random").status, box.stored()], [1, ["random"]]);
   for (const name of ["etcd", "mine.toml"]) assert.ok(box.read().includes(`| ${name} 1.2 | **safety violated**: a lost write | 2 of 3 | 50 | 9,000 |`));
