@@ -18,7 +18,7 @@ class ChaosCommand final : public Command {
     arguments().add_flag("--random", random_, "search for bugs with rounds of random faults");
     arguments().add_option("--within", within_, "time for --random [5m]").type_name("TIME");
     arguments().add_examples(
-        {"raftperf chaos libraft etcd           # at most 5 minutes each",
+        {"raftperf chaos libraft etcd           # crashes, pauses and partitions",
          "raftperf chaos libraft --dry-run      # which faults, and for how long?",
          "raftperf chaos libraft --rate 30%     # at that share of its throughput",
          "raftperf chaos libraft --random       # can it be made to lose data?",

@@ -63,8 +63,9 @@ Result<void> WriteCheck::prepare() {
   } else if (is_demanded) {
     state_.refused = true;
     return Error{
-        fmt::format("--check writes: not every node of {} lists its writes; upgrade the servers, "
-                    "or omit the option",
+        fmt::format("--check writes: not every node of {} lists its writes; that needs servers "
+                    "with the ledger of wire version 2, so "
+                    "upgrade them or omit the option",
                     state_.plan.system)};
   }
   return {};

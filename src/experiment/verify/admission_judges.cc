@@ -204,7 +204,8 @@ Judged judge_handover(const Measured& measured) {
   // A slow machine delays the exit of a leader that hands over as much as its successor.
   return replaced_s - exited_s < kVacancyMaxS
              ? passed("handed over")
-             : failed("an election", "the leader exits without a successor; transfer on SIGTERM");
+             : failed(replaced_s < kNever ? "an election" : "no successor",
+                      "the leader exits without a successor; transfer on SIGTERM");
 }
 
 Judged judge_power_loss(const Measured& measured) {
