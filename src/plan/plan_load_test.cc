@@ -127,6 +127,8 @@ TEST_F(ArrivalFile, RefusesWhatIsAmbiguous) {
         {table_of("time,created", "{3},{1} 1{0}:00:00"), "'time' or 'created'"},
         {table_of("timestamp,op", "1.7683{0}E+12,put"), "lost their last digits"},
         {table_of("time (jiffies)", "{4}"), "the unit of column 'time (jiffies)' is not known"},
+        {"time,op\n#DIV/0!,put\n1,put\n2,put\n", "'#DIV/0!' is not a time"},
+        {"0\n#N/A\n2\n", "'#N/A' is not a time"},
         {table_of("time_days,op", "{3},put"), "is not known"},
         {table_of("id,time", "{0},{3}") + "Max,2\n", "may be a total or an arrival"},
         {table_of("timestamp", "1768330000"), "all its times are the same"},

@@ -15,14 +15,24 @@ namespace {
 constexpr char kNoSeparator = '\x1f';
 constexpr std::size_t kTitleLinesMax = 20;
 
+/// A spreadsheet's error, such as `#N/A`, `#DIV/0!` or `#NAME?`, is a missing value and no comment.
+bool is_comment(std::string_view text) {
+  const bool is_error =
+      text == "#N/A" ||
+      ((text.ends_with('!') || text.ends_with('?')) &&
+       text.find_first_not_of("#ABCDEFGHIJKLMNOPQRSTUVWXYZ/0") == text.size() - 1);
+  return text.starts_with('#') && !is_error;
+}
+
 std::string_view without_comment(std::string_view text) {
-  return strip_blanks(text.substr(0, text.find('#')));
+  text = strip_blanks(text);
+  return is_comment(text) ? "" : strip_blanks(text.substr(0, text.find('#', 1)));
 }
 
 /// The next line that is no comment, with its cells cleaned.
 std::optional<analysis::CsvLine> next_row(analysis::CsvLines& lines) {
   auto line = lines.next();
-  while (line && strip_blanks(line->cells.front()).starts_with('#')) {
+  while (line && is_comment(strip_blanks(line->cells.front()))) {
     line = lines.next();
   }
   if (line) {
