@@ -250,7 +250,7 @@ lint: build
 	@$(install) deep
 	node tools/lint/lint.mjs --build $(BUILD)
 
-## make tidy-all     clang-tidy on every file
+## make tidy-all     clang-tidy on every file but tests and benchmarks
 tidy-all: build
 	node tools/lint/lint.mjs --build $(BUILD) $$(git ls-files '*.h' '*.cc' ':!tests' ':!*_test.*' ':!*_bench.cc')
 

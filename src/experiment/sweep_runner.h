@@ -26,7 +26,7 @@ struct SweepOutcome {
 conclude::Statements statements_of(const SweepOutcome& outcome);
 
 /// Measures points one after the other, each with servers of its own, which are stopped
-/// before the next (docs/decisions/README.md has the reason).
+/// before the next (docs/ARCHITECTURE.md has the reason).
 class SweepRunner {
  public:
   /// Both are borrowed. A repeat is skipped if it would take its system beyond `time_per_system`.

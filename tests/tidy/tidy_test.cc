@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// docs/STYLE.md as a test: what the compiler and clang-tidy do not say, or say too late.
+// The style of CONTRIBUTING.md as a test: what the compiler and clang-tidy do not say in time.
 // Every finding is printed with file, line and what to do instead.
 #include <gtest/gtest.h>
 
