@@ -67,7 +67,7 @@ TEST(Outage, DelaysTheReadsThatWaitedInItAndWereAnsweredFirst) {
   pauses.answered_without_service(1200ms, 2s);
   pauses.answered_without_service(1300ms, 2s);
   pauses.answered(2s, [] { return AnswerPauses::Answer{.due = 1s, .in_flight = 5}; });
-  EXPECT_EQ(pauses.inside(kTenSeconds).at(1).delayed, 7U);
+  EXPECT_EQ(pauses.inside(kTenSeconds).front().delayed, 7U);
 }
 
 Window longest_unserved(const AnswerPauses& pauses) {
