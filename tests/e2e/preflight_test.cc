@@ -22,6 +22,18 @@ TEST_F(Preflight, WaitsForALeader) {
             0U);
 }
 
+TEST_F(Preflight, RepeatsALostRequestHoweverLongTheTimeout) {
+  const auto stub = start_stub({"--drop-every", "2"});
+  const Words common{"run",       "libraft", "--nodes",         to_string(stub.endpoint()),
+                     "--warmup",  "0",       "--measure",       "1s",
+                     "--timeout", "40s",     "--drain-timeout", "100ms"};
+  // After this single write, the stub loses the next one.
+  run(common + Words{"--rate", "1", "--preflight", "off", "--out", here() / "first"});
+  const Ended ended = run(common + Words{"--rate", "100", "--out", out()});
+  EXPECT_FALSE(has(ended.err, "preflight")) << ended.err;
+  EXPECT_GT(read_record().books.ok, 0U);
+}
+
 TEST_F(Preflight, SendsNoLoadToAServerThatRefuses) {
   stub::StubProcess stub = start_stub({"--error-every", "1"});
   expect_refused({"libraft", "--nodes", to_string(stub.endpoint())}, "", "preflight write");

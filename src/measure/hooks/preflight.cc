@@ -121,13 +121,16 @@ class Preflight final : public SessionHook {
   Result<void> insist(OperationKind kind) {
     operation_.kind = kind;
     const auto deadline = Clock::now() + kPatience;
+    // A server may lose or hold back a lone request, so a long --timeout applies only to retries.
+    load::Duration timeout = kRequestTimeout;
     for (int refusals = 0; !state_.signals.stopping();) {
       const std::uint32_t node = operation_.node;
-      const std::optional<Failure> failure = attempt();
+      const std::optional<Failure> failure = attempt(timeout);
       if (!failure) {
         return {};
       }
       requests_.reset();
+      timeout = std::max(state_.load.timeout, kRequestTimeout);
       refusals += failure->is_refusal ? 1 : 0;
       if (refusals == kRefusalsMax || Clock::now() >= deadline) {
         // A cluster of ours that earlier load has worn out can be replaced.
@@ -147,15 +150,14 @@ class Preflight final : public SessionHook {
     return Error{"interrupted before the run began"};
   }
 
-  std::optional<Failure> attempt() {
+  std::optional<Failure> attempt(load::Duration timeout) {
     if (!requests_) {
       requests_.emplace(config_, state_.signals);
       if (const auto connected = requests_->connect(*state_.factory); !connected) {
         return Failure{connected.error(), "check the addresses and access options", is_settled()};
       }
     }
-    const load::Completion done =
-        requests_->send(operation_, std::max(state_.load.timeout, kRequestTimeout));
+    const load::Completion done = requests_->send(operation_, timeout);
     const bool is_read = operation_.kind == OperationKind::kGet;
     if (done.outcome == Outcome::kOk) {
       return is_read && protocol_.is_templated() ? check_read(done) : std::nullopt;
