@@ -1,2 +1,3 @@
-raftperf_layer(check USES raftperf_diagnose TEST_USES raftperf_engine PkgConfig::HTTPLIB)
+raftperf_layer(check USES raftperf_diagnose raftperf_fault
+  TEST_USES raftperf_engine PkgConfig::HTTPLIB)
 add_subdirectory(porcupine)
