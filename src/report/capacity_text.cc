@@ -202,7 +202,7 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
   if (const auto& range = capacity.within_target;
       range && range->high_per_s > kWideRange * range->low_per_s) {
     remarks.emplace_back(capacity.is_between
-                             ? "the range is wide because few rates were measured in it"
+                             ? "few rates were measured near the latency target"
                              : "the range is wide because the repetitions disagree");
   }
   if (const auto& most = capacity.throughput; most && most->low_per_s < most->high_per_s) {
