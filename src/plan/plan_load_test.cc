@@ -112,6 +112,7 @@ TEST_F(ArrivalFile, KnowsATotalByItsValueAndAUnitByItsSymbol) {
         {rows + "Summe,21\n", "7 arrivals in 6 s"},
         {rows + "8,22\n", "8 arrivals in 22 s"},
         {"0\n1\n2\n3\n", "4 arrivals in 3 s"},
+        {"0\n#BURST!\n1\n2\n3\n", "4 arrivals in 3 s"},
         {"time (h),op\n0,put\n0.01,put\n", "2 arrivals in 36 s"},
         {"Time (\u03bcs),op\n0,put\n2000000,put\n", "2 arrivals in 2 s"}}) {
     ASSERT_TRUE(read(text).ok()) << text;

@@ -2,6 +2,7 @@
 #include "plan/trace_table.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <vector>
 
@@ -15,13 +16,11 @@ namespace {
 constexpr char kNoSeparator = '\x1f';
 constexpr std::size_t kTitleLinesMax = 20;
 
-/// A spreadsheet's error, such as `#N/A`, `#DIV/0!` or `#NAME?`, is a missing value and no comment.
+/// A spreadsheet's error is a missing value and no comment.
 bool is_comment(std::string_view text) {
-  const bool is_error =
-      text == "#N/A" ||
-      ((text.ends_with('!') || text.ends_with('?')) &&
-       text.find_first_not_of("#ABCDEFGHIJKLMNOPQRSTUVWXYZ/0") == text.size() - 1);
-  return text.starts_with('#') && !is_error;
+  constexpr std::array<std::string_view, 7> kErrors{"#N/A",  "#DIV/0!", "#NAME?", "#NULL!",
+                                                    "#NUM!", "#REF!",   "#VALUE!"};
+  return text.starts_with('#') && std::ranges::count(kErrors, text) == 0;
 }
 
 std::string_view without_comment(std::string_view text) {

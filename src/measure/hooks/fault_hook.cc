@@ -176,8 +176,9 @@ class FaultHook final : public SessionHook {
     const std::vector<record::FaultRecord>& records = state_.record.faults;
     const bool ends_in_scenario =
         !records.empty() && !records.back().healing &&
-        std::ranges::any_of(state_.plan.faults.schedule,
-                            [](const fault::Fault& each) { return each.kind().is_scenario; });
+        std::ranges::any_of(state_.plan.faults.schedule, [&](const fault::Fault& each) {
+          return each.kind().is_scenario && each.text == records.back().fault;
+        });
     if (state_.plan.target.gives_p99() && !ends_in_scenario &&
         fault::missed_recovery(service, records)) {
       surroundings.observed.push_back(
