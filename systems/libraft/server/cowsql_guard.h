@@ -4,18 +4,21 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "systems/libraft/server/raft_c.h"
 
 #if RAFTPERF_LIBRAFT_VERSION >= 2201
 namespace raftperf::libraft {
 
-/// GuardedIo for cowsql/raft 0.22.1, which has two faults of its own:
+/// GuardedIo for cowsql/raft 0.22.1, which has three faults of its own:
 ///
 /// 1. A follower that receives a snapshot while it writes one dereferences a null pointer. The
 ///    message is delayed until the first tick after that write.
 /// 2. A leader sends its only TimeoutNow at the successor's first acknowledgement, and a successor
 ///    that is still writing ignores it. It is held back until the last entry is acknowledged.
+/// 3. A leader takes a follower for unreachable if it was silent since the last tick, even if it
+///    was sent nothing. The next write then waits for a heartbeat. So every tick sends one.
 class CowsqlGuard : private raft_io {
  public:
   CowsqlGuard() : raft_io{} {}
@@ -62,11 +65,14 @@ class CowsqlGuard : private raft_io {
 
   static void on_tick(raft_io* io) {
     auto& self = *static_cast<CowsqlGuard*>(io);
-    if (self.snapshot_ && !static_cast<raft*>(io->data)->legacy.snapshot_taking) {
+    auto& node = *static_cast<raft*>(io->data);
+    if (self.snapshot_ && !node.legacy.snapshot_taking) {
       self.receive_(io, &*self.snapshot_);
       self.snapshot_.reset();
     }
+    const unsigned interval_ms = std::exchange(node.heartbeat_timeout, 0);
     self.tick_(io);
+    node.heartbeat_timeout = interval_ms;
   }
 
   void discard_snapshot() noexcept {

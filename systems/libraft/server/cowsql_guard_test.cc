@@ -26,7 +26,9 @@ class CowsqlGuardTest : public ::testing::Test {
       of(table).senders.emplace_back(message->server_address);
       of(table).may_hand_over = !of(table).node.leader_state.transferring;
     };
-    const auto on_tick = [](raft_io*) {};
+    const auto on_tick = [](raft_io* table) {
+      of(table).is_heartbeat_due = of(table).node.heartbeat_timeout == 0;
+    };
     io->start(io, 100, on_tick, on_receive);
   }
 
@@ -39,6 +41,7 @@ class CowsqlGuardTest : public ::testing::Test {
   raft_io_recv_cb receive = nullptr;
   std::vector<std::string> senders;
   bool may_hand_over = false;
+  bool is_heartbeat_due = false;
 };
 
 TEST_F(CowsqlGuardTest, AReceivedSnapshotWaitsForTheOneBeingWritten) {
@@ -54,6 +57,13 @@ TEST_F(CowsqlGuardTest, AReceivedSnapshotWaitsForTheOneBeingWritten) {
   tick(io);
   tick(io);
   EXPECT_EQ(senders, std::vector<std::string>{"leader"});
+}
+
+TEST_F(CowsqlGuardTest, AHeartbeatIsDueAtEveryTickButNotBetweenThem) {
+  node.heartbeat_timeout = 100;
+  tick(io);
+  EXPECT_TRUE(is_heartbeat_due);
+  EXPECT_EQ(node.heartbeat_timeout, 100U);
 }
 
 TEST_F(CowsqlGuardTest, LeadershipIsHandedOverOnlyAfterTheLastEntry) {
