@@ -58,7 +58,8 @@ export const crashTable = (scores) => withRemarks(["system", "load", "outage, s"
     Object.entries({ ...each.endings, INVALID: each.invalid + each.without_fault }).filter(([, runs]) => runs > 0)
       .map(([ending, runs]) => `${runs} ${ending}`).join(", "),
     spreadCell(each.recovery_s, 0), each.safety ?? "-",
-    joined([each.failure && `FAILED: ${each.failure}`, each.not_caught_up > 0 && `a node was still behind 10 s after ${each.not_caught_up} of the runs`])]), Infinity);
+    joined([each.failure && `FAILED: ${each.failure}`, each.deciding_settings,
+      each.not_caught_up > 0 && `a node was still behind 10 s after ${each.not_caught_up} of the runs`])]), Infinity);
 
 /** @param {any} search @returns {string} */
 function outcomeOf({ failures, conclusion }) {

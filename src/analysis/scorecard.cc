@@ -118,6 +118,10 @@ void take_timings(const Rows& faulted, FaultScore& score) {
           std::max(score.shortest_outage_s,
                    load::outage_bound_s(row->offered_per_s, row->burst.value_or(1), row->p50_ns));
     }
+    if (row->recovery == "degraded" &&
+        row->deciding_settings.size() > score.deciding_settings.size()) {
+      score.deciding_settings = row->deciding_settings;
+    }
     score.not_caught_up += row->catch_up == "not_reached" ? 1U : 0U;
     score.catch_up_unknown += row->catch_up == "unknown" ? 1U : 0U;
     score.with_snapshot += row->snapshots.value_or(0) > 0 ? 1U : 0U;
@@ -249,6 +253,7 @@ Json to_json(const Scorecard& card) {
          {"catch_up_s", spread_json(score.catch_up_s)},
          {"not_caught_up", score.not_caught_up},
          {"catch_up_unknown", score.catch_up_unknown},
+         {"deciding_settings", score.deciding_settings},
          {"with_snapshot", score.with_snapshot},
          {"outcomes", score.outcomes},
          {"ended_by_timeout", score.ended_by_timeout},

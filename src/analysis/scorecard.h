@@ -49,6 +49,7 @@ struct FaultScore {
   std::optional<Spread> catch_up_s;
   std::size_t not_caught_up = 0;
   std::size_t catch_up_unknown = 0;
+  std::string deciding_settings;  ///< Those of the runs that served again but missed the target.
   std::map<std::string, std::size_t> outcomes;  ///< Runs by `SweepRow::fault_outcome`.
   std::size_t with_snapshot = 0;                ///< Runs in which a returning node installed one.
 

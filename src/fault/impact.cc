@@ -121,6 +121,14 @@ std::optional<double> recovered_at(const Service& service, const Steps& steps, d
   return std::nullopt;
 }
 
+/// Whether `outage` is a brief stall of a cluster that had already recovered since `from_s`.
+bool follows_recovery(const Service::Outage& outage, const Service& service, const Steps& steps,
+                      double from_s, bool Service::Second::*good) {
+  const auto at_s = recovered_at(service, steps, from_s, good);
+  return at_s && *at_s + 2 <= outage.start_s && outage.end_s < service.length_s &&
+         outage.end_s + outage.overloaded_s - outage.start_s < kLastingS;
+}
+
 }  // namespace
 
 void separate_overload(std::span<const double> commits_s, Service& service) {
@@ -150,7 +158,7 @@ bool missed_recovery(const Service& service, std::span<const record::FaultRecord
 }
 
 void attribute_impact(const Service& service, Steps& steps) {
-  std::vector<double> resumed_s(steps.size());
+  std::vector<std::vector<Service::Outage>> caused(steps.size());
   std::vector<double> reach_s(steps.size());
   for (std::size_t i = 0; i < steps.size(); ++i) {
     reach_s[i] = reach_of(steps, i);
@@ -170,7 +178,7 @@ void attribute_impact(const Service& service, Steps& steps) {
       step.outage_open =
           outage.end_s >= service.length_s &&
           (outage.end_s - outage.start_s >= kLastingS || step.at_s + kLastingS >= service.length_s);
-      resumed_s[*cause] = outage.end_s;
+      caused[*cause].push_back(outage);
     }
   }
   for (const Service::Second& second : service.seconds) {
@@ -182,7 +190,13 @@ void attribute_impact(const Service& service, Steps& steps) {
   }
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const auto time_until = [&](bool Service::Second::*good) {
-      const auto at_s = recovered_at(service, steps, std::max(steps[i].at_s, resumed_s[i]), good);
+      double from_s = steps[i].at_s;
+      for (const Service::Outage& outage : caused[i]) {
+        if (!follows_recovery(outage, service, steps, from_s, good)) {
+          from_s = std::max(from_s, outage.end_s);
+        }
+      }
+      const auto at_s = recovered_at(service, steps, from_s, good);
       return at_s ? std::optional(*at_s - steps[i].at_s) : std::nullopt;
     };
     steps[i].recovery_s = time_until(&Service::Second::within_target);

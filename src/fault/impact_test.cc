@@ -41,6 +41,16 @@ TEST(Impact, ABacklogCanClearWhileTheTailMissesTheTarget) {
   EXPECT_EQ(impact(7, {{2, 3.25}}, "ttsssssss")[0].backlog_s, std::nullopt);
 }
 
+TEST(Impact, ABriefStallDoesNotUndoARecoveryButAnOutageOfASecondDoes) {
+  const auto stalled = impact(4, {{2, 4.5}, {12.25, 12.5}}, "..fff.......f...");
+  EXPECT_EQ(stalled[1].recovery_s, 1);
+  EXPECT_EQ(stalled[1].backlog_s, 1);
+  EXPECT_EQ(stalled[1].outage_s, 0.25);
+  EXPECT_EQ(stalled[1].failed, 100U);
+  EXPECT_EQ(impact(4, {{2, 4.5}, {12.25, 12.5}}, "ttffftttttttfttt")[1].backlog_s, 1);
+  EXPECT_EQ(impact(4, {{2, 4.5}, {12, 13}}, "..fff.......f...")[1].recovery_s, 9);
+}
+
 TEST(Impact, AnOutageThatOutlastsTheFaultIsCountedOnce) {
   for (const double start_s : {1.9, 2.0, 2.03}) {
     const auto steps = impact(2.05, {{start_s, 4.5}}, "..sss...");

@@ -107,6 +107,9 @@ std::string caveats(const FaultScore& score) {
         score.backlog_remains > 0 ? "where the backlog cleared, it did so" : "the backlog cleared",
         score.backlog_s->median));
   }
+  if (!score.deciding_settings.empty()) {
+    parts.push_back(score.deciding_settings);
+  }
   add(score.without_fault, "the fault did not take effect");
   add(score.invalid, "INVALID");
   add(score.suspect, "SUSPECT");

@@ -198,6 +198,16 @@ TEST(Scorecard, FitsEightyColumnsAndEscapesMarkdown) {
       "");
 }
 
+TEST(Scorecard, NamesOurSettingOnlyBesideRunsThatMissedTheTarget) {
+  for (const std::string ending : {"degraded", "recovered"}) {
+    const auto card = card_of("rig,load,fault,fault_outage_s,deciding_settings,recovery",
+                              {"one,VALID,FAULTED,kill-leader@1s,2,pending_max=9," + ending});
+    EXPECT_EQ(analysis::to_json(card).at(0).at("deciding_settings"),
+              ending == "degraded" ? "pending_max=9" : "");
+    EXPECT_EQ(scorecard_notes(card).at(1).ends_with("pending_max=9"), ending == "degraded");
+  }
+}
+
 TEST(Scorecard, CountsItsRunsByHowTheyEnded) {
   const std::string run = "one,1.2,VALID,FAULTED,kill-leader@1s,2,";
   const auto card = card_of("version,rig,load,fault,fault_outage_s,recovery,recovery_s,backlog",

@@ -72,6 +72,11 @@ TEST_F(EtcdPartitions, TheConstrainedElectionStaysDownUntilTheLinksHeal) {
   EXPECT_EQ(std::ranges::count(record.findings, "slow_recovery", &record::FindingRecord::code), 0);
 }
 
+TEST_F(EtcdPartitions, AHealedPartitionDoesNotExcuseALaterOutage) {
+  const auto record = measure("chained@0+1s,kill-node:1@3s,kill-node:2@3s", "12s", {"--p99", "1m"});
+  EXPECT_EQ(std::ranges::count(record.findings, "slow_recovery", &record::FindingRecord::code), 1);
+}
+
 using OpenraftPartitions = ToolTest;
 
 // Without check-quorum, which is off upstream, the old leader keeps its one follower from standing.
