@@ -87,14 +87,21 @@ void add_pauses_of_closed_loop(const load::Summary& summary, const ForeignPauses
   std::ranges::sort(stalls, {}, &Stall::from_s);
 }
 
-/// For each stall. One that follows another at once finds its backlog, so their delays add up.
+/// Whether operations that waited in `earlier` were still unanswered when `later` began.
+bool finds_backlog(const Stall& later, const Stall& earlier) {
+  const bool follows_at_once = 4 * (later.from_s - earlier.to_s) < earlier.length_s();
+  return follows_at_once || (later.answered_before && earlier.answered_before &&
+                             *later.answered_before - *earlier.answered_before <
+                                 static_cast<double>(earlier.operations));
+}
+
+/// The longest delay in each stall. If one finds the backlog of another, their delays add up.
 std::vector<double> longest_delays_s(const std::vector<Stall>& stalls) {
   std::vector<double> delays_s;
   delays_s.reserve(stalls.size());
   const Stall* previous = nullptr;
   for (const Stall& stall : stalls) {
-    const bool follows =
-        previous != nullptr && 4 * (stall.from_s - previous->to_s) < previous->length_s();
+    const bool follows = previous != nullptr && finds_backlog(stall, *previous);
     delays_s.push_back(stall.length_s() + (follows ? delays_s.back() : 0));
     previous = &stall;
   }

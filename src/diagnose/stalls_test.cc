@@ -100,6 +100,16 @@ TEST(Stalls, InQuickSuccessionAddUp) {
   EXPECT_LT(stalls.p99_without_ns.value_or(INT64_MAX), 1'000'000);
 }
 
+TEST(Stalls, AddUpWhileTheBacklogOfTheFirstRemains) {
+  run::SimulationOptions options = even_service();
+  options.server.server.servers = 1;  // It needs 120 ms for what arrives in 300 ms.
+  options.server.server.stalls = {{.at = 3s, .length = 300ms}, {.at = 3380ms, .length = 300ms}};
+  options.schedule.measure = 3s;
+  const record::StallsRecord stalls = stalls_of(options);
+  EXPECT_EQ(stalls.count, 2U);
+  EXPECT_EQ(stalls.tail_share, 1);
+}
+
 TEST(Stalls, OneShortStallIsASmallPartOfTheTail) {
   run::SimulationOptions options = even_service();
   options.server.server.stalls = {{.at = 3s, .length = 15ms}};
