@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Runs on three real nodes of braft, where it is built.
+#include <csignal>
+
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {
@@ -40,6 +42,22 @@ TEST_F(Braft, WhatTheStateRefusesIsRejectedAndNotSentAgain) {
   expect_passed(record);
   EXPECT_GT(record.books.rejected, 0U);
   EXPECT_EQ(record.books.unknown_total(), 0U);
+}
+
+TEST_F(Braft, ReadsLargeValuesInPiecesOfMoreThanFourKiB) {
+  Process tool = start(run_braft({"--rate", "200", "--warmup", "0s", "--measure", "60s",
+                                  "--profile", "uniform", "--value-size", "60000"}));
+  const auto counter = [](pid_t server, const std::string& name) {
+    const std::string counters = read_file("/proc/" + std::to_string(server) + "/io");
+    return std::stoull(counters.substr(counters.find(name) + name.size()));
+  };
+  ASSERT_TRUE(eventually([&] { return servers().size() == 3; }, kLong)) << tool.err();
+  for (const pid_t server : servers()) {
+    ASSERT_TRUE(eventually([&] { return counter(server, "rchar:") > 40'000'000; }, kLong));
+    EXPECT_GT(counter(server, "rchar:") / counter(server, "syscr:"), 4096U);
+  }
+  tool.send_signal(SIGINT);
+  tool.wait(kLong);
 }
 
 TEST_F(Braft, ClusterMovesItsLeaderAndLogsNoWarnings) {
