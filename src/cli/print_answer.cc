@@ -103,7 +103,11 @@ int print_answer(const Place& place, const sweep::SweepFolder& folder,
   answer.statements.insert(answer.statements.end(), of_command.begin(), of_command.end());
   store_figures(folder, answer);
   const report::Format format = format_of(output);
-  say(stdout, "\n{}", printed(make_summary(folder.rows(), answer, format), format, detail));
+  const report::Document summary = make_summary(folder.rows(), answer, format);
+  say(stdout, "\n{}", printed(summary, format, detail));
+  if (output == Output::kMarkdown) {  // A CI job redirects the Markdown, and logs standard error.
+    say(stderr, "{}", printed(report::concluding({.headline = summary.standfirst})));
+  }
   const fs::path page = folder.path() / "report.html";
   if (const auto written = write_page(place, folder.path(), page, target, problems); !written) {
     say(stderr, "raftperf: {}\n", written.error());

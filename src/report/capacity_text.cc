@@ -134,7 +134,7 @@ std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
       [](const SystemAnswer& each) { return each.capacity->recomputed; });
   if (!std::ranges::all_of(answer.pairs, &analysis::SystemPair::interleaved)) {
     sentences.emplace_back(
-        "Not all systems were measured in turns, so their ratios have wider intervals.");
+        "Some systems had trials apart from the others, so those comparisons are less certain.");
   }
   return sentences;
 }

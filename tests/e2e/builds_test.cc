@@ -71,6 +71,7 @@ TEST_F(Builds, ASlowBuildFailsTheJob) {
   EXPECT_EQ(ended.status, 5);
   EXPECT_NE(ended.out.find("REGRESSION: ./new is more than 10 % worse than ./old"),
             std::string::npos);
+  EXPECT_TRUE(has(run(command + Words{"--markdown"}).err, "REGRESSION: ./new is more than 10 %"));
   const Ended again = run(command + Words{"--json"});
   EXPECT_EQ(again.status, 5);
   const auto result = nlohmann::json::parse(again.out);

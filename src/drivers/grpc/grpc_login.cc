@@ -35,7 +35,7 @@ Result<std::optional<GrpcLogin>> GrpcLogin::create(const Credentials& credential
     return std::optional<GrpcLogin>();
   }
   if (profile.login.path.empty()) {
-    return Error{"user: this system's profile has no login (systems/README.md)"};
+    return Error{"user: this system's profile has no login (docs/DESCRIPTIONS.md)"};
   }
   std::string text = profile.login.request;
   fill_in(text, "{user}", escaped(credentials.user));
