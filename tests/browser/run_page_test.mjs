@@ -114,3 +114,26 @@ test("an old run has a heat map, and a record alone says why it has none", async
   await old.close();
   assert.match(readFileSync(pageOf("alone", "70c1974/open"), "utf8"), /No timeline: timeline\.csv/);
 });
+
+test("among very many runs, a timeline is drawn only once it is seen", async () => {
+  const stored = new URL("../releases/67e7a605/closed/", import.meta.url);
+  const record = JSON.parse(readFileSync(new URL("run.json", stored), "utf8"));
+  for (let i = 0; i < 100; ++i) {
+    const run = join(folder, "many", `run-${i}`);
+    cpSync(stored, run, { recursive: true });
+    record.window.start_utc = `${2030 + i}-01-01T00:00:00.000Z`;
+    writeFileSync(join(run, "run.json"), JSON.stringify(record));
+  }
+  raftperf("report", "many", "-o", "many.html");
+  const { page, said, close } = await open(join(folder, "many.html"));
+  const undrawn = page.locator(".chart:not([data-state])");
+  const last = await undrawn.last().elementHandle();
+  await last.evaluate((chart) => {
+    document.querySelectorAll("details").forEach((each) => (each.open = true));
+    chart.scrollIntoView({ block: "center", behavior: "instant" });
+  });
+  await last.waitForSelector("svg");
+  assert.ok(await undrawn.count() >= 20);
+  assert.deepEqual(said, []);
+  await close();
+});

@@ -127,6 +127,10 @@
     }
   }
 
+  // A drawn chart takes megabytes, and a comparison can have a thousand runs. So only this many
+  // charts in closed folds are drawn in advance, for printing, and the others once they are seen.
+  const kFoldedMax = 50;
+
   async function start() {
     const tables = document.querySelectorAll("main table");
     tables.forEach(addTitles);
@@ -134,20 +138,29 @@
     await document.fonts.ready; // labels are placed by their measured width
     const charts = [...document.querySelectorAll(".chart")];
     charts.forEach(addKeys);
-    await drawAll(charts);
+    const deferred = new Set([...document.querySelectorAll("details:not([open]) .chart")].slice(kFoldedMax));
+    const viewport = new IntersectionObserver((entries) => {
+      const seen = entries.filter((entry) => entry.isIntersecting).map((entry) => entry.target);
+      seen.forEach((chart) => deferred.delete(chart));
+      drawAll(seen);
+    });
+    deferred.forEach((chart) => viewport.observe(chart));
+    const drawDue = () => drawAll(charts.filter((chart) => !deferred.has(chart)));
+    await drawDue();
     let timer = 0;
     new ResizeObserver(() => {
       clearTimeout(timer);
-      timer = setTimeout(() => drawAll(charts), 120);
+      timer = setTimeout(drawDue, 120);
     }).observe(document.querySelector("main"));
-    document.addEventListener("toggle", () => drawAll(charts), true);
+    document.addEventListener("toggle", drawDue, true);
     document.documentElement.dataset.state = "drawn";
   }
 
   // On paper nothing can be opened.
   let opened = [];
   addEventListener("beforeprint", () => {
-    opened = [...document.querySelectorAll("details:not([open])")];
+    const undrawn = [...document.querySelectorAll(".chart:not([data-state])")].map((chart) => chart.closest("details"));
+    opened = [...document.querySelectorAll("details:not([open])")].filter((each) => !undrawn.includes(each));
     opened.forEach((each) => (each.open = true));
   });
   addEventListener("afterprint", () => opened.forEach((each) => (each.open = false)));
