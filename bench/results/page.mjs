@@ -56,8 +56,10 @@ function tablesOf(program, measurements) {
   for (const { folder } of measurements.filter((each) => !each.searches)) {
     const { answer, scorecard, safety_violations: violations } = JSON.parse(outputOf(program, ["analyze", folder, "--json"]));
     const printed = outputOf(program, ["analyze", folder, "--markdown"]);
-    if (violations.length > 0 || printed.split("\n")[0].includes(" FAILED: ")) tables.push(printed.split("\n")[0]);
     const partitions = /^Partial partitions\n\n((?:\|.*\n)+)/m.exec(printed)?.[1];
+    const [headline] = printed.split("\n");
+    const tableNamesFailure = !partitions && scorecard.some((/** @type {any} */ each) => each.failure);
+    if (violations.length > 0 || (headline.includes(" FAILED: ") && !tableNamesFailure)) tables.push(headline);
     if (partitions) tables.push(partitions);
     else if (scorecard.length > 0) scores.push(...scorecard);
     else tables.push(answer.systems.length > 0 ? comparisonTable(answer) : printed);

@@ -87,6 +87,16 @@ test("each search for bugs is stored and shown, also one that finds a violation"
   for (const name of ["etcd", "mine.toml"]) assert.ok(box.read().includes(`| ${name} 1.2 | **safety violated**: a lost write | 2 of 3 | 50 | 9,000 |`));
 });
 
+test("a failure after a crash stands once, in its row", () => {
+  const box = new Bench();
+  box.measure("etcd --sections chaos");
+  box.write("docs/results/mine/chaos/sweep.csv",
+    "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,rig,load,fault,fault_outage_s,recovery,findings,failure\n" +
+    "etcd,9,9,100,200,0,9,1,VALID,FAULTED,kill-leader@1s,2,degraded,node_exited,node1 exited\n");
+  box.run(MAIN, { RAFTPERF });
+  assert.deepEqual(box.read().split("\n").filter((line) => line.includes("node1 exited")).map((line) => line.slice(0, 8)), ["| etcd |"]);
+});
+
 test("a chart has the same range as the table, and shades only the rates below it", () => {
   const box = new Sandbox();
   box.run([RAFTPERF, "report", `${ROOT}tests/golden/bench.csv`, "-o", "page.html"]);
