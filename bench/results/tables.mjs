@@ -71,4 +71,4 @@ function outcomeOf({ failures, conclusion }) {
 /** @param {any[]} searches @returns {string} */
 export const randomTable = (searches) => table(["system", "outcome", "rounds passed", "their faults", "their checked writes"], searches.map((each) =>
   [each.title, outcomeOf(each),
-    `${each.passed.rounds} of ${each.rounds}`, text(each.passed.faults), text(each.passed.writes)]), 2);
+    `${each.passed.rounds} of ${each.rounds}`, ...[each.passed.faults, each.passed.writes].map((count) => count.toLocaleString("en-US"))]), 2);
