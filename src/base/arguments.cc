@@ -4,8 +4,26 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
+#include <iostream>
 
 namespace raftperf {
+namespace {
+
+/// Whoever repeats a flag whose value is a list ("K=V,...") probably expects the lists to add up.
+void warn_of_replaced_lists(const CLI::App& command, const std::string& program) {
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->count() > 1 && option->get_type_name().ends_with(",...") &&
+        option->get_multi_option_policy() == CLI::MultiOptionPolicy::TakeLast) {
+      std::cerr << program << ": warning: only the last " << option->get_name()
+                << " counts; to use all of them, join their values with commas\n";
+    }
+  }
+  for (const CLI::App* below : command.get_subcommands()) {
+    warn_of_replaced_lists(*below, program);
+  }
+}
+
+}  // namespace
 
 Argument Argument::required() { return Argument(option_->required()); }
 Argument Argument::type_name(const std::string& name) { return Argument(option_->type_name(name)); }
@@ -80,6 +98,7 @@ std::optional<EarlyEnd> Arguments::parse(std::vector<std::string> words) const {
   std::reverse(words.begin(), words.end());  // CLI11 takes them from the back.
   try {
     app_->parse(std::move(words));
+    warn_of_replaced_lists(*app_, app_->get_name());
     return std::nullopt;
   } catch (const CLI::CallForVersion& version) {
     return EarlyEnd{Kind::kHelp, std::string(version.what()) + "\n", "", *this};

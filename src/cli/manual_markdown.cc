@@ -24,7 +24,7 @@ the record is written, and a cluster started for the run is stopped.
 
 ## Setting options
 
-The first source in this table that sets an option wins.
+The first source in this table that sets an option wins. If a flag is repeated, its last value counts.
 
 | source | example |
 | --- | --- |

@@ -75,6 +75,21 @@ TEST(OptionSources, AFlagBeatsTheFile) {
       << "the last one counts";
 }
 
+TEST(OptionSources, AListThatReplacesAnotherGetsAWarning) {
+  testing::internal::CaptureStderr();
+  const Resolved resolved({"--set=a=1", "--set=b=2", "--timeout=7s", "--timeout=6s"});
+  EXPECT_EQ(testing::internal::GetCapturedStderr(),
+            "test: warning: only the last --set counts; to use all of them, join their values "
+            "with commas\n");
+  EXPECT_EQ(resolved.options.text("set"), "b=2");
+
+  testing::internal::CaptureStderr();
+  const Resolved faults({"--fault=kill-leader@1s", "--fault=stop-leader@2s", "--set=a=1,b=2"});
+  EXPECT_EQ(testing::internal::GetCapturedStderr(),
+            "test: warning: only the last --fault counts; to use all of them, join their values "
+            "with commas\n");
+}
+
 TEST(OptionSources, ADefaultOfTheSystemYieldsToWhatWasGiven) {
   Resolved resolved({"--max-inflight", "5"});
   resolved.options.set_default("max-inflight", "9", "system");
