@@ -4,7 +4,8 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
-#include <iostream>
+
+#include "base/say.h"
 
 namespace raftperf {
 namespace {
@@ -14,8 +15,10 @@ void warn_of_replaced_lists(const CLI::App& command, const std::string& program)
   for (const CLI::Option* option : command.get_options()) {
     if (option->count() > 1 && option->get_type_name().ends_with(",...") &&
         option->get_multi_option_policy() == CLI::MultiOptionPolicy::TakeLast) {
-      std::cerr << program << ": warning: only the last " << option->get_name()
-                << " counts; to use all of them, join their values with commas\n";
+      say(stderr,
+          "{}: warning: only the last {} counts; to use all of them, join their values with "
+          "commas\n",
+          program, option->get_name());
     }
   }
   for (const CLI::App* below : command.get_subcommands()) {
