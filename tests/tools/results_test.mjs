@@ -70,6 +70,7 @@ test("the results page and its charts are what raftperf makes of the stored runs
   const charts = [...page.matchAll(/\((results\/.*\.svg)\)/g)].map((link) => `docs/${link[1]}`);
   assert.notDeepEqual(charts, []);
   for (const chart of charts) assert.equal(box.read(chart), fileOfProject(chart), chart);
+  for (const chart of charts) assert.ok(!box.read(chart).includes("…"), `${chart} cuts a name short`);
 });
 
 test("the README's ranking is the first columns of the results page, with every row", () => {

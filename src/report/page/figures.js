@@ -15,7 +15,7 @@ const figures = (() => {
     if (isMultiple({ kind, data })) return { ...base, right: 16, height: wide ? 150 : 110 };
     if (kNamed.has(kind)) {
       const longest = Math.max(...data.series.map((each) => each.label.length));
-      return { ...base, right: wide ? Math.min(190, Math.max(96, 32 + 9 * longest)) : 36,
+      return { ...base, right: wide ? Math.min(260, Math.max(96, 32 + 9 * longest)) : 36,
                height: kind === "latency" ? (wide ? 370 : 270) : wide ? 230 : 190 };
     }
     switch (kind) {
@@ -25,8 +25,10 @@ const figures = (() => {
         return { ...base, height: data.resources ? (wide ? 270 : 210) : wide ? 190 : 150 };
       case "flamegraph":
         return { left: 0 };
-      case "ranking":
-        return { ...base, left: wide ? 150 : 110, right: 38, top: 8, height: 40 * data.rows.length };
+      case "ranking": {
+        const names = Math.max(150, ...data.rows.map((row) => 8 + 9 * row.label.length));
+        return { ...base, left: wide ? Math.min(260, names) : 110, right: 38, top: 8, height: 40 * data.rows.length };
+      }
       case "ranges":
         return { ...base, left: wide ? 230 : 8, right: 24, top: 24, bottom: 28,
                  height: (wide ? 34 : 50) * data.rows.length };
