@@ -136,7 +136,7 @@ constexpr auto kLimitationKeys = std::to_array<DescriptionKey>({
     {"reason", "required", "one line for the reader of a result"},
     {"upstream", "required", "the URL of the code, documentation or issue that shows it"},
     {"outcome", "`\"passes\"`",
-     "`\"undecided\"` or `\"fails\"`, if NAME is an admission check that the system cannot pass"},
+     "`\"undecided\"` or `\"fails\"`, if NAME is a conformance check that the system cannot pass"},
 });
 
 constexpr auto kLeaderKeys = std::to_array<DescriptionKey>({
@@ -336,7 +336,7 @@ command, requests, or keys in that profile.
     {.path = "limitations.NAME",
      .introduction = R"md(
 Something that the system cannot do. It is printed in the details of its figures, and by
-[admission](ADDING_A_SYSTEM.md#admission) beside the check of that name, whose outcome it does not change.
+`verify` beside the [conformance check](ADDING_A_SYSTEM.md#conformance-checks) of that name, whose outcome it does not change.
 )md",
      .keys = kLimitationKeys,
      .remarks = ""},
@@ -360,7 +360,7 @@ line that reports its event.
      .remarks = ""},
     {.path = "snapshots",
      .introduction = R"md(
-The [admission check](ADDING_A_SYSTEM.md#admission) `power-loss` passes only if every node had
+The [conformance check](ADDING_A_SYSTEM.md#conformance-checks) `power-loss` passes only if every node had
 written a snapshot. Without this table it can fail, but is otherwise undecided.
 )md",
      .keys = kSnapshotKeys,

@@ -17,10 +17,10 @@ constexpr std::string_view kIntroduction = R"(# Findings
 A finding is something that raftperf observed about a run or a command. All findings together give one conclusion: a
 headline, at most one piece of advice, and the exit status. The most serious effect decides, in this order: safety was
 violated; the system failed; the command was interrupted; a requested check did not finish; nothing could be measured;
-the measurement is INVALID; the result and its cause; doubts.
+the measurement is INVALID; the result and its cause; caveats.
 
 A problem of the system under test is a result. Only a problem of the load generator, the environment or the set-up
-makes a measurement SUSPECT. A doubt that is too small to matter is kept as a note, and a severe one makes the measurement
+makes a measurement SUSPECT. A problem that is too small to matter is kept as a note, and a severe one makes the measurement
 INVALID; the record gives its value and its limit. Where several findings have advice, a cause wins over its
 symptoms, which is the order of this table.
 
@@ -35,9 +35,9 @@ std::string_view effect_words(Effect effect) {
 }
 
 std::string_view search_words(InSearch meaning) {
-  return enum_name(
-      meaning, {"", "counts even if INVALID", "its pass is left out", "does not count if INVALID",
-                "the cluster is replaced", "ends the system's trials", "ends the command"});
+  return enum_name(meaning, {"", "counts even if INVALID", "its repetition is left out",
+                             "does not count if INVALID", "the cluster is replaced",
+                             "ends the system's trials", "ends the command"});
 }
 
 std::string advice_text(const Advice& advice) {
