@@ -92,7 +92,8 @@ TEST_F(Releases, RecordsOfEveryFormatOpenWhole) {
   for (const char* name :
        {"70c1974/open", "050dc33/closed", "050dc33/fault", "b0910d5/closed", "b0910d5/fault",
         "739abb0/closed", "739abb0/fault", "67e7a605/closed", "67e7a605/fault", "739149b8/fault",
-        "739149b8/kubernetes", "739149b8/replace", "9db73ab3/closed", "9db73ab3/fault"}) {
+        "739149b8/kubernetes", "739149b8/replace", "9db73ab3/closed", "9db73ab3/fault",
+        "a1a605fe/fault", "a1a605fe/writes", "a1a605fe/random/2"}) {
     const fs::path folder = fs::absolute("tests/releases") / name;
     const auto opened = record::read_record(folder / "run.json");
     ASSERT_TRUE(opened.ok()) << opened.error();
@@ -172,6 +173,16 @@ TEST_F(Releases, TablesWithSlicesKeepTheirFieldsAndAreRankedByUninterruptedRuns)
       answers["ab"]["pairs"][0]["ratio"].get<double>(),
       values[0]["achieved_per_s"].get<double>() / values[1]["achieved_per_s"].get<double>());
   EXPECT_EQ(run({"analyze", release / "chaos"}).status, 0);
+}
+
+TEST_F(Releases, TablesOfEveryExperimentKeepTheFieldsOfTheirAnalyses) {
+  const fs::path release = fs::absolute("tests/releases/a1a605fe");
+  for (const std::string name : {"ab", "bench", "search", "chaos"}) {
+    const Ended ended = run({"analyze", release / name, "--json"});
+    ASSERT_EQ(ended.status, 0) << name << ended.err;
+    expect_fields(json::parse(read_file(release / "json" / ("analyze-" + name + ".json"))),
+                  json::parse(ended.out), name);
+  }
 }
 
 TEST_F(Releases, TheFirstStaticHttpDescriptionRuns) {
