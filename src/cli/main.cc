@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/exhaustion.h"
 #include "base/files.h"
 #include "base/nearest.h"
 #include "cli/aliases.h"
@@ -146,6 +147,7 @@ int with_output(int status) {
 
 int main(int argc, char** argv) {
   hold_standard_streams();
+  exit_on_exhaustion();
   // What this program does for itself, and for a raftperf elsewhere, is no subcommand.
   if (argc > 2 && std::string_view(argv[1]) == "host") {
     return std::string_view(argv[2]) == "inquire"

@@ -111,10 +111,10 @@ Result<int> run_once(Options& options, const std::string& system, const Place& p
   progress.close();
   if (result.error) {
     say(stderr, "raftperf: {}\n", result.error->message);
-    const bool is_usage = result.error->kind == run::SessionFailure::kUsage;
-    const char* code = signals.stopping() ? "command_interrupted"
-                       : is_usage         ? "bad_options"
-                                          : "no_cluster";
+    const run::RunOutcome outcome = outcome_of(result, signals.stopping());
+    const char* code = outcome == run::RunOutcome::kInterrupted  ? "command_interrupted"
+                       : outcome == run::RunOutcome::kWrongUsage ? "bad_options"
+                                                                 : "no_cluster";
     return conclude::conclusion_of({conclude::statement(code)}).status;
   }
   conclude::Statements statements = statements_of(result);

@@ -11,9 +11,11 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
+#include "cluster/failed_start.h"
 #include "cluster/monitor.h"
 #include "cluster/node_control.h"
 #include "config/system_descriptor.h"
@@ -90,8 +92,13 @@ class Cluster {
 
   /// Starts every node and returns once all answer and a write was committed, seen from the
   /// client's machine. On an error, or interrupted, none of them runs. The first line of the error
-  /// is the reason; the last lines of a node's log may follow.
+  /// is the reason; lines of a node's log may follow.
   Result<RunningNodes> start(const StartOptions& options);
+
+  /// Once after `start` has failed: what the nodes did, if the cause may be theirs.
+  std::optional<FailedStart> take_failed_start() {
+    return std::exchange(failed_start_, std::nullopt);
+  }
 
   /// Stops every node and removes its data. For each a line, or why it may still run.
   std::vector<Result<std::string>> stop();
@@ -157,6 +164,8 @@ class Cluster {
   static void note(const StartOptions& options, std::optional<int> node, const std::string& text);
   Result<void> await_commit(const StartOptions& options, std::uint64_t run_token);
   Result<void> check_running();
+  /// Before the nodes of a failed start are stopped. `is_overdue`: they have had their time.
+  std::optional<FailedStart> examine_start(const StartOptions& options, bool is_overdue);
   std::vector<Result<Json>> jobs();  ///< Of each node; null if it has none.
   /// Asks each node's machine about its job; `requests` may be one for all.
   std::vector<Result<Json>> ask_nodes(const std::string& verb, const std::vector<Json>& requests,
@@ -173,6 +182,7 @@ class Cluster {
   std::optional<ClusterLayout> layout_;
   int spares_ = 0;  ///< The last nodes of `layout_`.
   std::optional<std::vector<Facts>> facts_;
+  std::optional<FailedStart> failed_start_;
   std::vector<std::string> installed_executables_;  ///< From `Provisioner::prepare`.
 };
 

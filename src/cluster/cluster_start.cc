@@ -295,7 +295,9 @@ Result<RunningNodes> Cluster::start(const StartOptions& options) {
     layout_->avoid_taken_ports(system_);
   }
   TRY_ASSIGN(const auto specs, describe_jobs(options));
+  const auto begin = Clock::now();
   if (const auto started = start_jobs(options, specs); !started) {
+    failed_start_ = examine_start(options, Clock::now() - begin >= options.ready_timeout);
     (void)stop();
     return Error{record::server_text(
         record::without_server_credentials(started.error(), system_, options.knobs))};

@@ -6,6 +6,7 @@
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <utility>
@@ -70,7 +71,10 @@ void NodeControl::watch() {
       text += got <= 0 ? "unplanned ended with its supervisor\n"
                        : std::string(buffer, static_cast<std::size_t>(got));
       for (std::size_t end = 0; (end = text.find('\n')) != std::string::npos;) {
-        const std::string line = text.substr(0, end);
+        const std::size_t tab = std::min(text.find('\t'), end);
+        const std::string line = text.substr(0, tab);
+        const NodeExit exit =
+            node_exit_from(Json::parse(text.substr(tab, end - tab), nullptr, false));
         text.erase(0, end + 1);
         if (line == kFarewell) {
           waiting[node].fd = -1;
@@ -80,7 +84,7 @@ void NodeControl::watch() {
         const bool planned =
             std::exchange(nodes_[node].is_killed, false) || line.starts_with("planned");
         log_.record(EventCode::kNodeExited, static_cast<int>(node), line.substr(line.find(' ') + 1),
-                    planned ? EventOrigin::kPlanned : EventOrigin::kUnplanned);
+                    planned ? EventOrigin::kPlanned : EventOrigin::kUnplanned, exit);
       }
     }
   }

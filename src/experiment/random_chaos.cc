@@ -148,7 +148,7 @@ class RandomChaos {
 
   /// Only a running server shows whether it lists its writes.
   bool drops_write_check(const run::SessionResult& result) {
-    if (!result.error || !result.error->message.starts_with("--check writes:") ||
+    if (!result.error || result.error->kind != run::SessionFailure::kNoLedger ||
         plan_.flags.given("check")) {
       return false;
     }

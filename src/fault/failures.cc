@@ -113,7 +113,7 @@ std::vector<record::FailureRecord> find_exits(std::span<const cluster::Event> ev
     } else if (event.code == EventCode::kReachable || event.code == EventCode::kMemberAdded) {
       restarting.erase(node);
     } else if (event.code == EventCode::kNodeExited &&
-               event.origin == cluster::EventOrigin::kUnplanned &&
+               event.origin == cluster::EventOrigin::kUnplanned && !event.exit.taken_port &&
                !follows_removal(events, event)) {
       const double at_s = std::chrono::duration<double>(event.time - window_start).count();
       const bool at_restart = restarting.erase(node) > 0;
@@ -122,10 +122,20 @@ std::vector<record::FailureRecord> find_exits(std::span<const cluster::Event> ev
            .node = node,
            .at_s = at_s,
            .detail = fmt::format("node{} {}{} {}", node, at_restart ? "failed to restart and " : "",
-                                 manner_of_exit(event.detail), time_clause(at_s))});
+                                 manner_of_exit(event.detail), time_clause(at_s)),
+           .exit_status = event.exit.status,
+           .signal = event.exit.signal});
     }
   }
   return failures;
+}
+
+std::string find_port_conflict(std::span<const cluster::Event> events) {
+  const auto found = std::ranges::find_if(
+      events, [](const cluster::Event& event) { return event.exit.taken_port.has_value(); });
+  return found == events.end() ? ""
+                               : fmt::format("another program took port {} of node{}",
+                                             *found->exit.taken_port, found->node.value_or(0));
 }
 
 bool can_serve(std::span<const NodeView> views) {

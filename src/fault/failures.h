@@ -41,6 +41,10 @@ std::vector<NodeLife> node_lives(std::span<const cluster::Event> events, std::si
 std::vector<record::FailureRecord> find_exits(std::span<const cluster::Event> events,
                                               Instant window_start);
 
+/// Says which node exited because it could not have its port; empty if none did. Such an exit is
+/// the environment's failure, and whatever answers on that port is no part of the cluster.
+std::string find_port_conflict(std::span<const cluster::Event> events);
+
 /// Whether the failure may leave the cluster impaired. A node that is slow to stop is killed and
 /// restarted, as in a planned crash.
 inline bool impairs_cluster(const record::FailureRecord& failure) {

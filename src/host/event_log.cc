@@ -20,7 +20,7 @@ std::string_view to_string(EventOrigin origin) noexcept {
 }
 
 void EventLog::record(EventCode code, std::optional<int> node, std::string detail,
-                      std::optional<EventOrigin> origin) {
+                      std::optional<EventOrigin> origin, NodeExit exit) {
   const std::scoped_lock lock(mutex_);
   const EventOrigin by_scope =
       planned_scopes_ > 0 ? EventOrigin::kPlanned : EventOrigin::kUnplanned;
@@ -28,7 +28,8 @@ void EventLog::record(EventCode code, std::optional<int> node, std::string detai
                           .node = node,
                           .code = code,
                           .detail = std::move(detail),
-                          .origin = origin.value_or(by_scope)});
+                          .origin = origin.value_or(by_scope),
+                          .exit = exit});
 }
 
 std::vector<Event> EventLog::events() const {

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "host/node_exit.h"
+
 namespace raftperf::cluster {
 
 /// What happened to a cluster or one of its nodes.
@@ -52,6 +54,7 @@ struct Event {
   EventCode code = EventCode::kNote;
   std::string detail;
   EventOrigin origin = EventOrigin::kUnplanned;
+  NodeExit exit{};  ///< Of kNodeExited.
 };
 
 /// What happened to a cluster, in the order in which it was noticed. Thread-safe. Never
@@ -64,7 +67,7 @@ class EventLog {
 
   /// Notes an event now. Without an origin it is planned if a PlannedScope is open.
   void record(EventCode code, std::optional<int> node, std::string detail,
-              std::optional<EventOrigin> origin = std::nullopt);
+              std::optional<EventOrigin> origin = std::nullopt, NodeExit exit = {});
 
   [[nodiscard]] std::vector<Event> events() const;
 

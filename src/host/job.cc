@@ -33,7 +33,8 @@ constexpr milliseconds kKillPatience = 12s;
 constexpr milliseconds kLookInterval = 50ms;
 constexpr milliseconds kFollowWait = 1s;
 constexpr std::size_t kFollowMax = 256UL << 10U;
-constexpr int kLogLines = 10;
+constexpr int kFirstLogLines = 3;
+constexpr int kLastLogLines = 7;
 
 std::uintmax_t size_of(const fs::path& file) {
   std::error_code code;
@@ -44,9 +45,10 @@ std::uintmax_t size_of(const fs::path& file) {
 /// What a program has said last, or its keeper where that could not start it; one line or several.
 std::string last_words(const JobFolder& job) {
   const bool was_silent = size_of(job.log()) == 0;
-  const std::string tail = log_tail(was_silent ? job.path() / "keeper.log" : job.log(), kLogLines);
+  const std::string tail = log_head_and_tail(was_silent ? job.path() / "keeper.log" : job.log(),
+                                             kFirstLogLines, kLastLogLines);
   return tail.find('\n') == std::string::npos ? ": " + tail.substr(tail.find_first_not_of(' '))
-                                              : "; the last lines of its log:\n" + tail;
+                                              : "; from its log:\n" + tail;
 }
 
 /// Ends the processes of a job: how its program came to its end.

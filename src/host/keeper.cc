@@ -20,9 +20,11 @@
 #include "host/job.h"
 #include "host/keeper_client.h"
 #include "host/machine_report.h"
+#include "host/node_exit.h"
 #include "host/node_faults.h"
 #include "host/node_log.h"
 #include "host/plain_numbers.h"
+#include "host/ports.h"
 #include "host/thread_states.h"
 #include "host/traffic.h"
 #include "host/usage.h"
@@ -157,6 +159,7 @@ class Keeper {
     fs::remove(folder_.path() / "end.json", ignored);
     look_at_ = {};
     unplanned_exit_.clear();
+    taken_port_.reset();
     if (const std::uintmax_t size = fs::file_size(folder_.log(), ignored); !ignored) {
       restarts_.push_back(size);
     }
@@ -402,6 +405,7 @@ class Keeper {
     }
     const bool has_ended = process_->ended();
     if (has_ended) {
+      taken_port_ = origin == EventOrigin::kUnplanned ? find_taken_port() : std::nullopt;
       tell_watchers(origin);
     }
     const milliseconds grace = cause == "owner" ? std::min(spec_.grace, kOrphanGrace) : spec_.grace;
@@ -412,9 +416,7 @@ class Keeper {
     const ExitStatus status = process_->exit_status().value_or(ExitStatus{});
     Json end{
         {"cause", cause}, {"how", to_string(status)}, {"outcome", std::string(to_string(outcome))}};
-    if (status.code) {
-      end["exit_status"] = *status.code;
-    }
+    end.update(to_json(exit_of_program()));
     if (const auto written = folder_.write("end", end); !written) {
       (void)fail(written.error());
     }
@@ -423,10 +425,27 @@ class Keeper {
     process_.reset();
   }
 
+  [[nodiscard]] std::optional<int> find_taken_port() const {
+    for (const std::string& text : spec_.listens) {
+      if (const auto own = net::parse_endpoint(text);
+          own &&
+          is_held_by_stranger(own->host, own->port, spec_.run_token, process_->identity().pid)) {
+        return own->port;
+      }
+    }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] NodeExit exit_of_program() const {
+    const ExitStatus status = process_->exit_status().value_or(ExitStatus{});
+    return {.status = status.code, .signal = status.signal_number, .taken_port = taken_port_};
+  }
+
   void tell_watchers(EventOrigin origin) {
     const std::string line =
-        fmt::format("{} pid {} {}", to_string(origin), process_->identity().pid,
-                    to_string(process_->exit_status().value_or(ExitStatus{})));
+        fmt::format("{} pid {} {}\t{}", to_string(origin), process_->identity().pid,
+                    to_string(process_->exit_status().value_or(ExitStatus{})),
+                    to_json(exit_of_program()).dump());
     unplanned_exit_ = origin == EventOrigin::kUnplanned ? line : "";
     for (const FileDescriptor& watcher : watchers_) {
       tell(watcher, line);
@@ -458,6 +477,7 @@ class Keeper {
   Clock::time_point look_at_;            ///< When it looks for new ones.
   std::vector<std::uint64_t> restarts_;  ///< Offsets in the log.
   std::string unplanned_exit_;           ///< What watchers were told, while the program is down.
+  std::optional<int> taken_port_;        ///< See `NodeExit`.
   std::chrono::nanoseconds cpu_of_ended_{0};    ///< The program's earlier lives.
   std::chrono::nanoseconds cpu_of_running_{0};  ///< As `note_usage` last saw it.
   TrafficMeter traffic_;

@@ -46,6 +46,17 @@ std::string log_tail(const std::filesystem::path& log, int lines) {
   return text;
 }
 
+std::string log_head_and_tail(const std::filesystem::path& log, int first, int last) {
+  std::ifstream input(log, std::ios::binary);
+  std::string head;
+  int count = 0;
+  for (std::string line; count <= first + last && std::getline(input, line);) {
+    head += ++count <= first ? "    " + line.substr(0, kTailBytes) + "\n" : "";
+  }
+  return count <= first + last ? log_tail(log, first + last)
+                               : head + "    ...\n" + log_tail(log, last);
+}
+
 std::optional<ReadyLine> find_ready_line(const std::filesystem::path& log, std::uint64_t offset) {
   std::ifstream input(log, std::ios::binary);
   input.seekg(static_cast<std::streamoff>(offset));

@@ -16,6 +16,10 @@ std::string last_line(std::string_view text);
 /// empty. Reads at most 8 KiB.
 std::string log_tail(const std::filesystem::path& log, int lines);
 
+/// The same, after the first `first` lines: a program that rejects its arguments says why before
+/// it prints its help.
+std::string log_head_and_tail(const std::filesystem::path& log, int first, int last);
+
 /// A line {"event":"ready","run_token":...} in the log of a server.
 struct ReadyLine {
   std::optional<std::uint64_t> run_token;

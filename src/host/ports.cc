@@ -2,6 +2,7 @@
 #include "host/ports.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <fstream>
 #include <sstream>
@@ -69,6 +70,17 @@ std::optional<PortOwner> find_port_owner(std::uint16_t port) {
 
 bool port_is_free(const std::string& host, std::uint16_t port) {
   return net::listen_on(host, port).ok();
+}
+
+bool is_held_by_stranger(const std::string& host, std::uint16_t port, std::uint64_t run_token,
+                         pid_t group) {
+  const auto owner = port_is_free(host, port) ? std::nullopt : find_port_owner(port);
+  if (!owner || owner->run_token == run_token ||
+      (owner->pid > 0 && ::getpgid(owner->pid) == group)) {
+    return false;
+  }
+  // A process of the run that was exiting during the search looks like a stranger.
+  return !find_socket(port).empty();
 }
 
 }  // namespace raftperf::cluster

@@ -23,4 +23,8 @@ std::optional<PortOwner> find_port_owner(std::uint16_t port);
 /// Whether a server could listen on the port now, tried by doing it.
 bool port_is_free(const std::string& host, std::uint16_t port);
 
+/// Whether a program holds the port that belongs neither to this run nor to this process group.
+bool is_held_by_stranger(const std::string& host, std::uint16_t port, std::uint64_t run_token,
+                         pid_t group);
+
 }  // namespace raftperf::cluster

@@ -102,7 +102,9 @@ Result<cluster::RunningNodes> ClusterLease::start_nodes(const Plan& plan,
   const int starts_max =
       plan.leader_wanted && !plan.can_move_leader ? kStartsPerNode * plan.nodes() : 1;
   for (int starts = 1;; ++starts) {
-    TRY_ASSIGN(started_, cluster_->start(start));
+    auto running = cluster_->start(start);
+    failed_start_ = cluster_->take_failed_start();
+    TRY_ASSIGN(started_, std::move(running));
     if (starts >= starts_max || !is_led_by_another(*cluster_, plan.leader_wanted.value_or(0))) {
       return *started_;
     }

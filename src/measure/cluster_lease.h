@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <optional>
+#include <utility>
 
 #include "cluster/cluster.h"
 #include "measure/session.h"
@@ -35,6 +36,10 @@ class ClusterLease {
   /// Opens, and starts the plan's nodes unless this object holds some. `events` may be null.
   Result<cluster::RunningNodes> start_nodes(const Plan& plan, const SessionCallbacks& callbacks,
                                             cluster::EventLog* events);
+  /// Once after `start_nodes` has failed: what the nodes did, if the cause may be theirs.
+  std::optional<cluster::FailedStart> take_failed_start() {
+    return std::exchange(failed_start_, std::nullopt);
+  }
   /// Stops the nodes, if there are any.
   void release();
   /// Also drops the connections.
@@ -62,6 +67,7 @@ class ClusterLease {
   const Signals& signals_;
   std::optional<cluster::Cluster> cluster_;
   std::optional<cluster::RunningNodes> started_;
+  std::optional<cluster::FailedStart> failed_start_;
   std::shared_ptr<fault::EmulatedNetwork> network_;
 };
 

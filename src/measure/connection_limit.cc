@@ -59,7 +59,7 @@ Result<void> fit_connections(SessionState& state, std::uint32_t node) {
     state.callbacks.notice(fmt::format("{}; continuing with --max-inflight {}", limit, usable));
     return check(load);
   }
-  state.refused = true;
+  state.refuse();
   return Error{fmt::format("{}; use {} {}, or raise the server's connection limit", limit,
                            !per_slot ? "--connections"
                            : is_open ? "--max-inflight"

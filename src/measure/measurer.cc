@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "measure/cluster_lease.h"
+#include "measure/failed_start.h"
 #include "measure/frozen_nodes.h"
 #include "measure/measure_here.h"
 #include "measure/measure_on_fleet.h"
@@ -29,7 +30,7 @@ class ClusterMeasurer final : public Measurer {
     if (!plan.reuses_nodes || result.error) {
       release();
     }
-    return result;
+    return with_failed_start(std::move(result), adapted, held);
   }
 
   void release() override { selected().release(); }
@@ -76,6 +77,7 @@ class ClusterMeasurer final : public Measurer {
       if (results.back().error) {
         rival.held.release();
       }
+      results.back() = with_failed_start(std::move(results.back()), rival.plan, rival.held);
     }
     return results;
   }
@@ -108,6 +110,12 @@ class ClusterMeasurer final : public Measurer {
     Signals signals;  ///< They carry the leader of this cluster.
     std::unique_ptr<SessionInTurns> session;
   };
+
+  static SessionResult with_failed_start(SessionResult result, const Plan& plan, Held& held) {
+    const auto start = held.lease.take_failed_start();
+    return start && result.error ? after_failed_start(plan, *std::move(result.error), *start)
+                                 : std::move(result);
+  }
 
   Held& held_at(std::size_t cluster) {
     return clusters_.try_emplace(cluster, place_, signals_).first->second;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <map>
 
 #include "base/printable.h"
@@ -60,13 +61,21 @@ Result<std::string> redacted_log(const SessionState& state, std::size_t node, st
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
                                           std::string_view log) {
   // A process cannot log that signal, and its last lines would suggest a cause.
-  return failure.detail.find("SIGKILL") == std::string::npos ? observe::explaining_lines(log)
-                                                             : std::vector<std::string>();
+  return failure.signal == SIGKILL ? std::vector<std::string>() : observe::explaining_lines(log);
+}
+
+std::vector<std::string> redacted_logs(const SessionState& state) {
+  std::vector<std::string> logs;
+  for (std::size_t node = 0; node < state.running.keepers.nodes.size(); ++node) {
+    const auto log = redacted_log(state, node, 0);
+    logs.push_back(log ? *log : "[raftperf: " + log.error() + "]\n");
+  }
+  return logs;
 }
 
 std::string explain_with_logs(const SessionState& state, std::string error) {
   const auto exits = fault::find_exits(state.events.events(), std::chrono::steady_clock::now());
-  if (exits.empty() && error.find(" log") != std::string::npos) {  // It advises to read the log.
+  if (exits.empty() && state.log_may_explain) {
     show_log_lines(state, {.node = std::max(0, state.load.leader)});
   }
   std::string causes;

@@ -15,6 +15,9 @@ namespace raftperf::run {
 /// What `observe::keep_log` keeps from the offset `from` on, without credentials.
 Result<std::string> redacted_log(const SessionState& state, std::size_t node, std::uint64_t from);
 
+/// The same for each node, from the start of its log.
+std::vector<std::string> redacted_logs(const SessionState& state);
+
 /// The lines of its node's log that explain a failure; none where the log cannot.
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
                                           std::string_view log);

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/plan_codec.h"
 
+#include <algorithm>
+#include <array>
+#include <utility>
+
 #include "base/exit_status.h"
 #include "base/json_text.h"
 #include "engine/distributed/run_plan_fields.h"
@@ -77,7 +81,13 @@ namespace raftperf::run {
 namespace {
 
 constexpr std::uint64_t kMagic = 0x7261667470657266;  // "raftperf"
-constexpr int kRefusedStatus = 6;                     // Only between two raftperf processes.
+
+using FailureStatus = std::pair<SessionFailure, int>;
+/// The statuses from 6 on pass only between two raftperf processes.
+constexpr std::array kFailureStatuses{
+    FailureStatus(SessionFailure::kUsage, kUsage),
+    FailureStatus(SessionFailure::kCluster, kNoCluster), FailureStatus(SessionFailure::kRefused, 6),
+    FailureStatus(SessionFailure::kNoLedger, 7), FailureStatus(SessionFailure::kNotStarted, 8)};
 
 }  // namespace
 
@@ -101,17 +111,12 @@ Result<Plan> decode_plan(std::string_view bytes, const Place& place) {
 }
 
 int exit_status_of(SessionFailure failure) {
-  if (failure == SessionFailure::kRefused) {
-    return kRefusedStatus;
-  }
-  return failure == SessionFailure::kUsage ? kUsage : kNoCluster;
+  return std::ranges::find(kFailureStatuses, failure, &FailureStatus::first)->second;
 }
 
 SessionFailure failure_of(int exit_status) {
-  if (exit_status == kRefusedStatus) {
-    return SessionFailure::kRefused;
-  }
-  return exit_status == kUsage ? SessionFailure::kUsage : SessionFailure::kCluster;
+  const auto found = std::ranges::find(kFailureStatuses, exit_status, &FailureStatus::second);
+  return found == kFailureStatuses.end() ? SessionFailure::kCluster : found->first;
 }
 
 }  // namespace raftperf::run

@@ -56,7 +56,8 @@ TEST(PlanCodec, RefusesAnythingButAWholePlan) {
 
 TEST(PlanCodec, TheKindOfAFailureSurvivesAsAnExitStatus) {
   for (const auto kind :
-       {SessionFailure::kUsage, SessionFailure::kCluster, SessionFailure::kRefused}) {
+       {SessionFailure::kUsage, SessionFailure::kCluster, SessionFailure::kRefused,
+        SessionFailure::kNoLedger, SessionFailure::kNotStarted}) {
     EXPECT_EQ(failure_of(exit_status_of(kind)), kind);
   }
 }

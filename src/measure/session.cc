@@ -8,6 +8,7 @@
 #include <new>
 #include <system_error>
 
+#include "base/exhaustion.h"
 #include "check/validity.h"
 #include "engine/load_in_turns.h"
 #include "measure/baseline.h"
@@ -103,15 +104,14 @@ class Session final : public SessionInTurns {
   void attempt(const std::function<Result<void>()>& step) {
     try {
       if (const auto done = error_ ? Result<void>() : step(); !done) {
-        error_ = {state_.refused ? SessionFailure::kRefused : SessionFailure::kCluster,
-                  done.error()};
+        error_ = {state_.error_kind, done.error()};
       }
     } catch (const std::filesystem::filesystem_error& error) {
       error_ = no_cluster(error.what());
     } catch (const std::system_error& error) {
-      error_ = no_cluster(fmt::format("no thread can be started: {}", error.what()));
+      error_ = no_cluster(no_thread_text(error));
     } catch (const std::bad_alloc&) {
-      error_ = no_cluster("there is not enough memory for this run");
+      error_ = no_cluster(kNoMemoryText);
     }
   }
 
@@ -134,6 +134,11 @@ class Session final : public SessionInTurns {
       if (!state_.record.failures.empty()) {
         describe_failure_before_load(state_);
         return std::nullopt;
+      }
+      error.logs = redacted_logs(state_);
+      if (error.kind == SessionFailure::kCluster && state_.is_unserving &&
+          state_.keeps_own_nodes()) {
+        error.kind = SessionFailure::kNotStarted;
       }
     }
     error.message = explain_with_logs(state_, error.message);
@@ -224,10 +229,7 @@ class Session final : public SessionInTurns {
     state_.running = state_.plan.running;
     if (state_.plan.starts_nodes) {
       state_.nodes_are_new = !lease_.has_nodes();
-      auto running = lease_.start_nodes(state_.plan, state_.callbacks, &state_.events);
-      // A second attempt could hide a crash. An orderly exit may be due to a port that was taken.
-      state_.refused = !running && running.error().find("killed by signal") != std::string::npos;
-      TRY_ASSIGN(state_.running, std::move(running));
+      TRY_ASSIGN(state_.running, lease_.start_nodes(state_.plan, state_.callbacks, &state_.events));
       state_.load.driver.nodes = state_.running.clients;
     }
     state_.has_cluster = !state_.load.driver.nodes.empty();
@@ -240,7 +242,7 @@ class Session final : public SessionInTurns {
     state_.monitor = monitor;
     TRY(writes_.admit());
     if (auto room = check_room_for_preload(state_); !room) {
-      state_.refused = true;
+      state_.refuse();
       return room;
     }
     TRY(footprint_.prepare(monitor.get()));
@@ -404,7 +406,7 @@ class Session final : public SessionInTurns {
     const load::Surroundings surroundings = observe(result);
     state_.record.take(result.summary, judge_rig(result.summary, surroundings),
                        judge_load(result.summary, surroundings));
-    if (state_.history) {
+    if (state_.history && fault::find_port_conflict(state_.events.events()).empty()) {
       state_.record.safety =
           combine_safety(state_.record.safety, writes_.evidence(), *state_.history);
     }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "measure/outcome.h"
 #include "plan/plan.h"
 
 namespace raftperf::run {
@@ -19,24 +20,6 @@ struct SessionCallbacks {
   cluster::Notice step = cluster::kNobody;    ///< What is being done.
   /// The lags of watch events since the last call. May be empty.
   std::function<void(const load::Histogram&)> watch_lag{};
-};
-
-enum class SessionFailure {
-  kUsage,
-  kCluster,  ///< It could not be started or reached; another attempt may succeed.
-  kRefused,  ///< It refuses the workload, or crashed at its start; it gets no other attempt.
-};
-
-struct SessionError {
-  SessionFailure kind;
-  std::string message;
-};
-
-struct SessionResult {
-  std::optional<SessionError> error;  ///< Then nothing was measured.
-  record::RunRecord record;
-  std::filesystem::path folder;
-  std::string trouble;  ///< Why a file in `folder` is missing or cut short; empty: all are whole.
 };
 
 class ClusterLease;

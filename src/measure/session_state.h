@@ -12,6 +12,7 @@
 #include "check/linearizability.h"
 #include "cluster/monitor.h"
 #include "engine/loaded_clock.h"
+#include "fault/failures.h"
 #include "host/keeper.h"
 #include "measure/session.h"
 #include "record/safety.h"
@@ -41,9 +42,10 @@ struct SessionState {
   bool nodes_are_new = false;  ///< They were started for this session and hold no data.
   bool client_lost = false;
   bool wrote_before =
-      false;             ///< An earlier write of unknown outcome may be applied during the run.
-  bool refused = false;  ///< Makes an error a SessionFailure::kRefused.
-  std::uint64_t changes_before = 0;            ///< Leader changes before the load.
+      false;  ///< An earlier write of unknown outcome may be applied during the run.
+  SessionFailure error_kind = SessionFailure::kCluster;  ///< Of the next Error.
+  bool log_may_explain = false;      ///< That error, since the leader did not say what is wrong.
+  std::uint64_t changes_before = 0;  ///< Leader changes before the load.
   std::optional<HistoryVerdict> history{};     ///< Of a requested check; the session combines it.
   std::vector<record::SafetyRecord> checks{};  ///< Likewise, of any other.
   /// Replaces the count of writes, for a load whose deletions leave nothing to count. It is given
@@ -66,9 +68,18 @@ struct SessionState {
     return all;
   }
 
+  /// Declares that a new cluster would not get past the next Error either.
+  void refuse(bool is_refusal = true) {
+    error_kind = is_refusal ? SessionFailure::kRefused : SessionFailure::kCluster;
+  }
+
   /// Without those that joined during the load.
   [[nodiscard]] std::size_t first_nodes() const {
     return load.driver.nodes.size() - record.cluster.joined.size();
+  }
+  /// Whether raftperf started the nodes, and no other program has taken a port of theirs.
+  [[nodiscard]] bool keeps_own_nodes() const {
+    return !plan.is_external && fault::find_port_conflict(events.events()).empty();
   }
   /// Whether the nodes serve this session only.
   [[nodiscard]] bool is_fresh_cluster() const { return plan.starts_nodes && !plan.reuses_nodes; }

@@ -61,7 +61,7 @@ Result<void> WriteCheck::prepare() {
     stream_ = {.id = wire::kStreamTag << 32U | std::random_device()(),
                .streams_before = *streams_before};
   } else if (is_demanded) {
-    state_.refused = true;
+    state_.error_kind = SessionFailure::kNoLedger;
     return Error{
         fmt::format("--check writes: not every node of {} lists its writes; that needs servers "
                     "with the ledger of wire version 2, so "
@@ -183,8 +183,12 @@ void WriteCheck::report_stuck_replicas(const RunResult& result) {
 void WriteCheck::finish(const RunResult& result, load::Surroundings& surroundings) {
   state_.record.verification.acknowledged = result.summary.acknowledged;
   state_.record.verification.unknown = result.summary.unknown;
-  const bool reads_back = verification_ && state_.check_stored;
-  if (verification_ && !state_.client_lost) {
+  const std::string conflict = fault::find_port_conflict(state_.events.events());
+  const bool reads_back = verification_ && state_.check_stored && conflict.empty();
+  if (!conflict.empty()) {
+    state_.record.verification.status = VerificationStatus::kNotDone;
+    state_.record.verification.detail = evidence_.unconfirmed = conflict;
+  } else if (verification_ && !state_.client_lost) {
     evidence_ = verify(result);
     for (std::string* text : {&evidence_.unconfirmed, &state_.record.verification.detail}) {
       *text = record::without_credentials(*text, state_.load.driver.settings);
@@ -194,7 +198,7 @@ void WriteCheck::finish(const RunResult& result, load::Surroundings& surrounding
     state_.record.verification.status = VerificationStatus::kNotDone;
     state_.record.verification.detail = why_not_verified();
   }
-  if (state_.monitor) {
+  if (state_.monitor && conflict.empty()) {
     const std::vector<cluster::NodeView> views = state_.monitor->nodes();
     if (const auto lost = fault::find_lost_node(
             fault::node_lives(state_.events.events(), views.size(), views), views)) {

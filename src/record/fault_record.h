@@ -68,9 +68,11 @@ struct FaultRecord {
 struct FailureRecord {
   std::string code;  ///< A finding, such as node_exited or heal_failed.
   std::optional<int> node;
-  double at_s = 0;                 ///< Since the start of the window.
-  std::string detail;              ///< A clause: "node1 exited with status 1 at 7.2 s".
-  std::vector<std::string> log{};  ///< The lines of the node's log that explain it.
+  double at_s = 0;                   ///< Since the start of the window.
+  std::string detail;                ///< A clause: "node1 exited with status 1 at 7.2 s".
+  std::vector<std::string> log{};    ///< The lines of the node's log that explain it.
+  std::optional<int> exit_status{};  ///< Of a node that exited by itself.
+  std::optional<int> signal{};       ///< That killed the node.
 };
 
 struct LinkRecord {

@@ -312,6 +312,8 @@ void list(const Fields& fields, FailureRecord& failure) {
   fields("at_s", failure.at_s);
   fields("detail", failure.detail);
   fields("log", failure.log);
+  fields.later("exit_status", failure.exit_status);
+  fields.later("signal", failure.signal);
 }
 
 void list(const Fields& fields, FlamegraphRecord& flamegraph) {

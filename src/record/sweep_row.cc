@@ -295,9 +295,10 @@ void sweep_columns::derive_safety(SweepRow& row) {
   row.safety = SafetyStatus::kViolated;
 }
 
-bool SweepRow::is_alarming() const {
-  return is_violation() || !findings.first_with(conclude::Effect::kFailure).empty() ||
-         !rig_reasons.first_with(conclude::Effect::kFailure).empty();
+std::string SweepRow::failure_code() const {
+  const std::string code =
+      is_violation() ? "safety_violated" : findings.first_with(conclude::Effect::kFailure);
+  return code.empty() ? rig_reasons.first_with(conclude::Effect::kFailure) : code;
 }
 
 void SweepRow::make_fault_a_condition() {

@@ -233,7 +233,9 @@ struct SweepRow : Conditions {
   [[nodiscard]] const Conditions& conditions() const noexcept { return *this; }
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
   /// Whether the system failed or violated safety. Such a row is never replaced or left out.
-  [[nodiscard]] bool is_alarming() const;
+  [[nodiscard]] bool is_alarming() const { return !failure_code().empty(); }
+  /// The finding that makes it so, a violation before any other; empty if there is none.
+  [[nodiscard]] std::string failure_code() const;
 
   friend bool operator==(const SweepRow&, const SweepRow&) = default;
 };

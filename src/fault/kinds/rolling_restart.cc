@@ -3,8 +3,7 @@
 // One node's turn in a rolling restart: SIGTERM, and a start on the same data.
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <array>
+#include <csignal>
 #include <thread>
 
 #include "fault/failures.h"
@@ -16,9 +15,9 @@ namespace {
 using namespace std::chrono_literals;
 
 /// After SIGTERM, Consul exits with 1 and a JVM with 143. A panic gives 2 in Go and 101 in Rust.
-bool is_orderly(std::string_view manner) {
-  return std::ranges::any_of(std::array{"SIGTERM", "status 0", "status 1", "status 143"},
-                             [manner](const char* ending) { return manner.ends_with(ending); });
+bool is_orderly(const cluster::NodeExit& exit) {
+  const int status = exit.status.value_or(0);
+  return exit.signal ? exit.signal == SIGTERM : status == 0 || status == 1 || status == 143;
 }
 
 class RollingRestart final : public Halt {
@@ -61,12 +60,14 @@ class RollingRestart final : public Halt {
           // etcd shuts down in order, and then raises the signal again.
           const std::string manner = manner_of_exit(event.detail);
           const std::string text = fmt::format(
-              "{} {:.2f} s after SIGTERM", manner.ends_with("SIGTERM") ? "ended" : manner,
+              "{} {:.2f} s after SIGTERM", event.exit.signal == SIGTERM ? "ended" : manner,
               std::chrono::duration<double>(event.time - asked).count());
-          if (!is_orderly(manner)) {
-            failure_ = {.code = manner.ends_with("SIGKILL") ? "stop_failed" : "node_exited",
+          if (!is_orderly(event.exit)) {
+            failure_ = {.code = event.exit.signal == SIGKILL ? "stop_failed" : "node_exited",
                         .node = targets_[0],
-                        .detail = fmt::format("node{} {}", targets_[0], text)};
+                        .detail = fmt::format("node{} {}", targets_[0], text),
+                        .exit_status = event.exit.status,
+                        .signal = event.exit.signal};
           }
           return text;
         }

@@ -26,7 +26,7 @@ class DiscoveryHook final : public SessionHook {
     for (std::size_t i = 0;
          probes && i < probes->size() && members.empty() && !state_.signals.stopping(); ++i) {
       if (const auto access = (*probes)[i]->check_access(kTimeout); !access) {
-        state_.refused = true;
+        state_.refuse();
         return Error{record::without_credentials(access.error(), source_.settings)};
       }
       members = voter_addresses((*probes)[i]->members(kTimeout));

@@ -28,7 +28,11 @@ class FailureHook final : public SessionHook {
  public:
   explicit FailureHook(SessionState& state) : state_(state) {}
 
-  void after_load(const RunResult& result, load::Surroundings& /*surroundings*/) override {
+  void after_load(const RunResult& result, load::Surroundings& surroundings) override {
+    if (!fault::find_port_conflict(state_.events.events()).empty()) {
+      surroundings.observed.push_back({"port_taken", 1});
+      return;  // The cluster lacks that node through no fault of its own.
+    }
     const load::Window window = result.summary.window;
     fault::RunEnd end{.window_start = result.start + window.start,
                       .window_end = result.start + window.end};
@@ -60,13 +64,10 @@ class FailureHook final : public SessionHook {
 
   void after_verification(const RunResult& result, load::Surroundings& surroundings) override {
     std::vector<record::FailureRecord>& failures = state_.record.failures;
-    const auto exits =
+    auto exits =
         fault::find_exits(state_.dated_events(), result.start + result.summary.window.start);
-    if (!exits.empty() && state_.plan.servers_here > 0 && is_shared_memory_full()) {
-      // The events still have the exits.
-      std::erase_if(failures, [](const auto& each) { return each.code != "heal_failed"; });
+    if (note_full_shared_memory(exits)) {
       surroundings.observed.push_back({"shm_full", static_cast<double>(exits.size())});
-      return;
     }
     failures.insert(failures.begin(), exits.begin(), exits.end());
     std::ranges::stable_sort(failures, {}, &record::FailureRecord::at_s);
@@ -76,14 +77,16 @@ class FailureHook final : public SessionHook {
   }
 
   void aborted(const std::string& error) override {
-    if (!state_.nodes || (state_.plan.servers_here > 0 && is_shared_memory_full())) {
+    if (!state_.nodes) {
       return;
     }
-    add_new(fault::find_exits(state_.dated_events(), state_.clock.now()));
+    auto exits = fault::find_exits(state_.dated_events(), state_.clock.now());
+    note_full_shared_memory(exits);
+    add_new(exits);
     const auto is_silent = [](const cluster::NodeView& view) {
       return view.contact != cluster::NodeView::Contact::kAnswers;
     };
-    if (state_.record.failures.empty() && state_.has_served && !state_.plan.is_external &&
+    if (state_.record.failures.empty() && state_.has_served && state_.keeps_own_nodes() &&
         (state_.is_unserving || std::ranges::any_of(look(), is_silent))) {
       add_new({{.code = "stopped_serving",
                 .detail = "the cluster stopped serving: " + error.substr(0, error.find(';'))}});
@@ -91,6 +94,17 @@ class FailureHook final : public SessionHook {
   }
 
  private:
+  /// The exits remain failures, because the nodes themselves may have filled it.
+  bool note_full_shared_memory(std::vector<record::FailureRecord>& exits) const {
+    if (exits.empty() || state_.plan.servers_here == 0 || !is_shared_memory_full()) {
+      return false;
+    }
+    for (record::FailureRecord& exit : exits) {
+      exit.detail += ", while /dev/shm was full";
+    }
+    return true;
+  }
+
   /// A fault's own step may have reported the same.
   void add_new(const std::vector<record::FailureRecord>& found) {
     std::vector<record::FailureRecord>& known = state_.record.failures;

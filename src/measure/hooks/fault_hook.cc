@@ -81,7 +81,7 @@ class FaultHook final : public SessionHook {
     const fault::Schedule& schedule = state_.plan.faults.schedule;
     const fault::Controls controls = make_controls();
     if (const auto prepared = fault::prepare_faults(schedule, controls); !prepared) {
-      state_.refused = true;
+      state_.refuse();
       return Error{"--fault: " + prepared.error()};
     }
     if (state_.monitor) {

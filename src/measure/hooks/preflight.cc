@@ -36,6 +36,7 @@ struct Failure {
   std::string_view fix;
   bool is_refusal = false;  ///< Waiting is unlikely to help.
   bool is_certain = false;  ///< The server itself blames the request.
+  bool log_may_explain = false;
 };
 
 class Preflight final : public SessionHook {
@@ -64,7 +65,7 @@ class Preflight final : public SessionHook {
   void after_verification(const RunResult& result, load::Surroundings& surroundings) override {
     const bool has_failed =
         std::ranges::any_of(state_.record.failures, fault::impairs_cluster) ||
-        std::ranges::count(surroundings.observed, "shm_full", &load::Finding::code) > 0;
+        std::ranges::count(surroundings.observed, "port_taken", &load::Finding::code) > 0;
     const load::Books& books = result.summary.books;
     const bool is_in_doubt = state_.plan.is_in_experiment && !surroundings.access_denied &&
                              state_.has_served && books.rejected + books.unknown_total() > 0;
@@ -134,7 +135,8 @@ class Preflight final : public SessionHook {
       refusals += failure->is_refusal ? 1 : 0;
       if (refusals == kRefusalsMax || Clock::now() >= deadline) {
         // A cluster of ours that earlier load has worn out can be replaced.
-        state_.refused = failure->is_refusal && (!state_.plan.starts_nodes || state_.nodes_are_new);
+        state_.refuse(failure->is_refusal && (!state_.plan.starts_nodes || state_.nodes_are_new));
+        state_.log_may_explain = failure->log_may_explain;
         const std::string reply =
             record::server_line(record::without_credentials(failure->reply, config_.settings));
         if (is_final_) {
@@ -190,20 +192,25 @@ class Preflight final : public SessionHook {
   [[nodiscard]] Failure explain(const load::Completion& done) const {
     const std::string words = requests_->refusal();
     const std::string reply = words.empty() ? std::string(to_string(done.reason)) : words;
-    constexpr std::string_view kHealth = "check the cluster's health and logs";
+    const auto unhealthy = [](const std::string& what) {
+      return Failure{
+          .reply = what, .fix = "check the cluster's health and logs", .log_may_explain = true};
+    };
     switch (done.reason) {
       case Reason::kTimeout:
-        return {"no response", kHealth};
+        return unhealthy("no response");
       case Reason::kNotLeader:
-        return {"no reachable node is the leader", kHealth};
+        return unhealthy("no reachable node is the leader");
       case Reason::kBusy:
-        return {reply, kHealth};
+        return unhealthy(reply);
       case Reason::kLost:
       case Reason::kUnprocessed:
-        return {requests_->trouble(),
-                "the server's log may say why; some close the connection if --value-size exceeds "
-                "their limit",
-                is_settled()};
+        return {.reply = requests_->trouble(),
+                .fix =
+                    "the server's log may say why; some close the connection if --value-size "
+                    "exceeds their limit",
+                .is_refusal = is_settled(),
+                .log_may_explain = true};
       default:
         return {reply, fix_for(words, done), done.outcome == Outcome::kRejected || is_settled(),
                 done.outcome == Outcome::kRejected};

@@ -62,7 +62,7 @@ class PreloadHook final : public SessionHook {
     const auto unknown = preload(state_.load, *state_.factory, *state_.load_signals, show);
     if (!unknown) {
       const bool at_quota = state_.load_signals->stopping() && !state_.signals.stopping();
-      state_.refused = at_quota;
+      state_.refuse(at_quota);
       return Error{"cannot preload the keys: " +
                    (at_quota ? "the database came close to its quota; lower --keys or --value-size"
                              : cluster::printable(record::without_credentials(

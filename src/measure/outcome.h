@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// How a run ends. Every decision about a run depends on these types, and none on a message.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "record/run_record.h"
+
+namespace raftperf::run {
+
+enum class RunOutcome : std::uint8_t {
+  kMeasured,           ///< There is a record, which may be INVALID.
+  kSystemFailed,       ///< There is a record, with a failure of the system or a safety violation.
+  kEnvironmentFailed,  ///< There was no cluster that could be measured.
+  kWrongUsage,
+  kInterrupted,
+};
+
+/// Why a session has no record.
+enum class SessionFailure {
+  kUsage,
+  kCluster,   ///< It could not be started or reached; another attempt may succeed.
+  kRefused,   ///< It refuses the workload; it gets no other attempt.
+  kNoLedger,  ///< Its servers cannot list their writes, which the requested check needs.
+  /// Its nodes exited or hung at their start. That is a failure of the system if the same set-up
+  /// starts at another time, and otherwise a mistake in the set-up.
+  kNotStarted,
+};
+
+struct SessionError {
+  SessionFailure kind;
+  std::string message;
+  std::vector<record::FailureRecord> exits{};  ///< Of kNotStarted; empty if the nodes hung.
+  std::vector<std::string> logs{};             ///< Of each node, redacted; empty if unavailable.
+};
+
+struct SessionResult {
+  std::optional<SessionError> error;  ///< Then nothing was measured.
+  record::RunRecord record;
+  std::filesystem::path folder;
+  std::string trouble;  ///< Why a file in `folder` is missing or cut short; empty: all are whole.
+};
+
+/// An interruption never hides a failure that the run has recorded.
+RunOutcome outcome_of(const SessionResult& result, bool is_interrupted);
+
+}  // namespace raftperf::run
