@@ -21,6 +21,11 @@ enum class Standing : std::uint8_t {
   kAhead,     ///< It has applied more of the log, or there is no leader to compare it with.
 };
 
+/// Whether the replica has applied the leader's whole log.
+inline bool is_caught_up(Standing standing) {
+  return standing == Standing::kLevel || standing == Standing::kDiverged;
+}
+
 /// Follows the replicas from one look to the next. No I/O and no clock.
 class ReplicaProgress {
  public:

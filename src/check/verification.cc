@@ -138,11 +138,11 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views,
   if (members > cluster::count_voters(views) + learners) {
     return "members that --nodes does not name were not checked";
   }
-  const auto confirming = std::ranges::count_if(
-      views, [](const NodeView& view) { return view.is_voter() && view.last; });
-  return static_cast<std::size_t>(confirming) * 2 > members - learners
-             ? ""
-             : "no majority confirmed the writes";
+  std::size_t confirming = 0;
+  for (std::size_t i = 0; i < views.size(); ++i) {
+    confirming += views[i].is_voter() && is_caught_up(standings[i]) ? 1U : 0U;
+  }
+  return confirming * 2 > members - learners ? "" : "no majority confirmed the writes";
 }
 
 Verification Verification::begin(cluster::StatusSource source,

@@ -16,7 +16,7 @@
 namespace raftperf::run {
 
 /// Why `views` do not show the state of all running replicas, and of a majority of the cluster's
-/// `members`. Empty if they do. A replica that is merely behind leaves no doubt about the others.
+/// `members`. Empty if they do. Only replicas that have caught up count towards that majority.
 std::string unconfirmed_replicas(const std::vector<cluster::NodeView>& views,
                                  const std::vector<Standing>& standings, std::size_t members);
 

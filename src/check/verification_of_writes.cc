@@ -18,10 +18,6 @@ constexpr std::chrono::seconds kRequestWait{10};
 /// One wait for a slow replica can outlast the deadline, and an election can end it.
 constexpr int kLeastAttempts = 3;
 
-bool is_caught_up(Standing standing) {
-  return standing == Standing::kLevel || standing == Standing::kDiverged;
-}
-
 record::SafetyEvidence not_audited(record::VerificationRecord& record, const std::string& reason) {
   record.status = VerificationStatus::kNotDone;
   record.detail = reason;
@@ -63,8 +59,7 @@ Verification::Lists Verification::read_lists(const FinalState& state, const Sent
   for (std::size_t node = 0; node < state.views.size(); ++node) {
     const Standing standing = state.standings[node];
     const auto& status = state.views[node].last;
-    if (!is_caught_up(standing) &&
-        (standing != Standing::kStuck || !status || !status->operation_count)) {
+    if (!status || !status->operation_count) {
       continue;
     }
     auto list = probe_.value().applied_writes(node, sent.id, kRequestWait);

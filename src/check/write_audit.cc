@@ -8,6 +8,7 @@
 #include <array>
 #include <cmath>
 
+#include "base/check.h"
 #include "base/numbers.h"
 
 namespace raftperf::run {
@@ -61,6 +62,7 @@ WriteOutcomes outcomes_of(const std::vector<load::SentWrites>& workers, WriteOut
     all.refused = joined(std::move(all.refused), worker.refused);
   }
   all = {union_of(all.sent), union_of(all.unknown), union_of(all.refused)};
+  CHECK(difference(union_of(joined(all.unknown, all.refused)), all.sent).empty());
   all.acknowledged = difference(difference(all.sent, all.unknown), all.refused);
   return all;
 }
@@ -242,7 +244,13 @@ class WriteAudit {
 
 void audit_writes(const SentStream& sent, std::span<const ReplicaWrites> replicas,
                   std::span<const record::FaultRecord> faults, record::VerificationRecord& record) {
+  CHECK(std::ranges::any_of(replicas, &ReplicaWrites::is_caught_up));
   WriteAudit(sent, replicas, faults).describe(record);
+  CHECK(record.status == VerificationStatus::kFailed || record.missing == 0U);
+}
+
+std::uint64_t count_acknowledged(const std::vector<load::SentWrites>& workers) {
+  return size_of(outcomes_of(workers).acknowledged);
 }
 
 }  // namespace raftperf::run

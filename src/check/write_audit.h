@@ -34,4 +34,7 @@ struct ReplicaWrites {
 void audit_writes(const SentStream& sent, std::span<const ReplicaWrites> replicas,
                   std::span<const record::FaultRecord> faults, record::VerificationRecord& record);
 
+/// The writes that the audit takes for acknowledged: those neither refused nor of unknown outcome.
+std::uint64_t count_acknowledged(const std::vector<load::SentWrites>& workers);
+
 }  // namespace raftperf::run

@@ -413,6 +413,8 @@ class Session final : public SessionInTurns {
     for (const record::SafetyRecord& check : state_.checks) {
       state_.record.safety = record::combine(state_.record.safety, check);
     }
+    CHECK(state_.record.safety.status != SafetyStatus::kOk ||
+          (surroundings.acknowledged_missing == 0 && !surroundings.replicas_differ));
     state_.record.window.interrupted = result.summary.interrupted && state_.signals.stopping();
     describe_run(state_, result);
     call_hooks(&SessionHook::describe, result);

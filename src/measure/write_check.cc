@@ -158,6 +158,8 @@ record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
   for (const WorkerReport& worker : result.workers) {
     stream_->run.push_back(worker.totals->writes);
   }
+  // The workers count each acknowledgement, whereas the audit infers them from the failures.
+  CHECK(count_acknowledged(stream_->run) == result.summary.acknowledged);
   stream_->window_start = result.summary.window.start;
   std::function<Result<void>()> commit;
   if (state_.load.has_key_per_write()) {
@@ -167,9 +169,8 @@ record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
 }
 
 void WriteCheck::report_stuck_replicas(const RunResult& result) {
-  // An earlier failure is the cause, and the user's own program may have left a fault in place.
-  if (std::ranges::any_of(state_.record.failures, fault::impairs_cluster) ||
-      std::ranges::count(state_.plan.faults.schedule, "exec", &fault::Fault::name) > 0) {
+  // An earlier failure is the cause, or a fault that could not be healed.
+  if (std::ranges::any_of(state_.record.failures, fault::impairs_cluster)) {
     return;
   }
   const std::chrono::duration<double> now =
