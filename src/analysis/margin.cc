@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "analysis/student.h"
 #include "base/enum_name.h"
@@ -95,7 +96,7 @@ MarginResult margin_result(const ValuePair& pair, const std::vector<Metric>& met
   result.repeats = pair.repeats;
   result.failed = mean_of(pair.failed.a);
   result.failed_baseline = mean_of(pair.failed.b);
-  result.fails_more = pair.reversed().a_wins_by_failures();
+  result.fails_more = pair.reversed().b_fails_more();
   for (const auto& [metric, ratio] : pair.contrasts) {
     const bool is_shown = is_latency(metric) || margins.contains(metric);
     if (is_shown && ratio.standing() == Standing::kWorse) {
@@ -116,15 +117,18 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
       break;
     }
   }
+  std::set<std::string> of_candidate;
+  std::set<std::string> of_baseline;
   for (const SweepRow& row : rows) {
     if (row.is_alarming()) {
-      ++(value_of(asked_of(row), "executable") == check.candidate ? result.failed_runs
-                                                                  : result.failed_runs_baseline);
+      const bool is_candidate = value_of(asked_of(row), "executable") == check.candidate;
+      ++(is_candidate ? result.failed_runs : result.failed_runs_baseline);
+      (is_candidate ? of_candidate : of_baseline).insert(row.failure_code());
     }
   }
   if (result.failed_runs + result.failed_runs_baseline > 0) {
-    result.outcome = result.failed_runs > 0 ? MarginOutcome::kWorse : MarginOutcome::kUndecided;
-    result.fails_more = result.failed_runs > 0;
+    result.fails_more = !std::ranges::includes(of_baseline, of_candidate);
+    result.outcome = result.fails_more ? MarginOutcome::kWorse : MarginOutcome::kUndecided;
     result.metric = Metric::kFailed;
     result.ratio.reset();
   }

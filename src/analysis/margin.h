@@ -37,7 +37,7 @@ struct MarginResult {
 
 /// Worse if the whole interval of one judged figure is beyond its margin. Within only if the
 /// intervals of all of them, the failed share included, are inside. A candidate that has failed
-/// is worse, and a baseline that has failed decides nothing.
+/// in a way that the baseline has not is worse. Any other failure decides nothing.
 MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& check);
 
 record::Json to_json(const MarginCheck& check, const MarginResult& result);

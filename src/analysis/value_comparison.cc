@@ -328,13 +328,26 @@ ValuePair ValuePair::reversed() const {
   return other;
 }
 
-bool ValuePair::a_wins_by_failures() const {
+bool ValuePair::b_fails_more() const {
   if (a_has_failed || b_has_failed) {
     return !a_has_failed;
   }
   return (repeats > 1 && b_failed_more == repeats) ||
          (contrasts.contains(Metric::kFailed) &&
           contrasts.at(Metric::kFailed).standing() == Standing::kBetter);
+}
+
+bool ValuePair::a_wins_by_failures() const {
+  const auto is_worse = [this](Metric metric) {
+    return contrasts.contains(metric) && contrasts.at(metric).standing() == Standing::kWorse;
+  };
+  // Failures never raise a throughput, and only many of them can lower a median.
+  constexpr double kShareThatMovesMedian = 0.1;
+  const bool is_median_fair = b_failed_more == 0 || std::ranges::all_of(failed.b, [](double share) {
+                                return share > 0 && share < kShareThatMovesMedian;
+                              });
+  return b_fails_more() && !is_worse(Metric::kAchieved) &&
+         !(is_median_fair && is_worse(Metric::kP50));
 }
 
 bool ValuePair::a_is_flattered() const {

@@ -42,6 +42,8 @@ struct ValuePair {
   [[nodiscard]] ValuePair reversed() const;
   /// Only `b` has failed, or it was overloaded more often in every repeat, or failed a larger share
   /// of its operations.
+  [[nodiscard]] bool b_fails_more() const;
+  /// That holds, and `a` is not slower in a figure that those failures cannot have improved.
   [[nodiscard]] bool a_wins_by_failures() const;
   /// Percentiles improve when slow operations fail, so then the figures of `a` prove no advantage.
   [[nodiscard]] bool a_is_flattered() const;

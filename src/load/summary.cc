@@ -383,6 +383,7 @@ Summary SummaryBuilder::finish(const std::vector<const WorkerTotals*>& workers) 
     summary_.due_in_second_half += facts.due_in_second_half;
     summary_.under_way += facts.under_way;
     summary_.late_replies += facts.late_replies;
+    summary_.silent_timeouts += facts.silent_timeouts;
     summary_.bad_stamps += facts.bad_stamps;
     summary_.uncertain_arrivals += facts.uncertain_arrivals;
     summary_.arrival_error_max = std::max(summary_.arrival_error_max, facts.arrival_error_max);

@@ -109,6 +109,7 @@ struct Summary {
   std::vector<Resumption> resumptions;   ///< Of all workers, in order.
 
   std::uint64_t late_replies = 0;
+  std::uint64_t silent_timeouts = 0;  ///< See `Worker::Facts`.
   std::uint64_t bad_stamps = 0;
   std::uint64_t uncertain_arrivals = 0;  ///< See Worker::Facts, as for the next.
   Duration arrival_error_max{0};

@@ -117,7 +117,9 @@ class Worker final {
   /// What is known beside books and histograms. Whole once `finished`.
   struct Facts {
     std::uint64_t late_replies = 0;  ///< Answers after the operation's deadline.
-    std::uint64_t bad_stamps = 0;    ///< Arrivals a driver dated before the send or after now.
+    /// Timeouts after at least half of that time without any reply, even a late one.
+    std::uint64_t silent_timeouts = 0;
+    std::uint64_t bad_stamps = 0;  ///< Arrivals a driver dated before the send or after now.
     std::optional<std::uint32_t> unanswered_at_window_start;
     /// Due for more than 1 ms and not sent.
     std::optional<std::uint32_t> unsent_at_window_start;

@@ -152,7 +152,9 @@ void Worker::expire(TimePoint now) {
   const int leader = leaders_.leader();
   const bool had_no_slot = table_.full() && table_.unsent().empty() &&
                            now - table_[table_.sent().back()].handed_over >= kOutageMin;
-  leaders_.timed_out(table_[index].node, table_[index].handed_over, now);
+  const TimePoint sent = table_[index].handed_over;
+  facts_.silent_timeouts += last_arrival_ <= sent + (now - sent) / 2 ? 1U : 0U;
+  leaders_.timed_out(table_[index].node, sent, now);
   if (had_no_slot || (options_.send_to == SendTo::kLeader && leaders_.leader() != leader)) {
     unblocked_at_ = now;
   }

@@ -9,6 +9,18 @@
 
 namespace raftperf::run {
 
+bool has_refused(const load::Summary& summary) {
+  constexpr std::uint64_t kRefusalsMin = 10;  // A short trial has few operations.
+  load::Books books = summary.books;
+  books.add(summary.warmup_books);
+  // An overloaded server may shed load with errors, about as much as it fails to answer.
+  const std::uint64_t unanswered = books.dropped_total() + books.count(load::Unknown::kTimeout);
+  const std::uint64_t unexplained = summary.refused - std::min(summary.refused, unanswered);
+  return unexplained >= kRefusalsMin &&
+         static_cast<double>(unexplained) >=
+             load::kFailedShareMax * static_cast<double>(books.scheduled);
+}
+
 void note_service_failure(const RunResult& result, SessionState& state) {
   if (!state.plan.is_in_experiment || !state.record.failures.empty()) {
     return;
@@ -16,13 +28,11 @@ void note_service_failure(const RunResult& result, SessionState& state) {
   const load::Summary& summary = result.summary;
   load::Books books = summary.books;
   books.add(summary.warmup_books);
-  const std::uint64_t timeouts = books.count(load::Unknown::kTimeout);
-  const bool is_overloaded = books.dropped_total() + timeouts > 0;
-  const double refused = static_cast<double>(summary.refused) /
-                         static_cast<double>(std::max<std::uint64_t>(1, books.scheduled));
   // If no request has ever succeeded, the requests themselves may be wrong.
   state.has_served = state.has_served || books.ok > 0;
-  if (refused >= load::kFailedShareMax && !is_overloaded && state.has_served) {
+  if (has_refused(summary) && state.has_served) {
+    const double refused =
+        static_cast<double>(summary.refused) / static_cast<double>(books.scheduled);
     const std::string reply = record::server_line(
         record::without_credentials(result.refusal.words, state.load.driver.settings));
     state.record.failures.push_back(
@@ -33,6 +43,7 @@ void note_service_failure(const RunResult& result, SessionState& state) {
   }
   // A turn lasts until every request has ended, so a hang in it runs into the timeout. A timeout
   // below the default may be meant to cut off slow replies.
+  const std::uint64_t timeouts = summary.silent_timeouts;
   if (summary.turns > 0 && timeouts >= summary.slots && state.load.timeout >= RunPlan().timeout &&
       state.record.cluster.leader_changes == 0) {
     state.record.failures.push_back(

@@ -173,6 +173,9 @@ std::string failed_shares_text(const analysis::MarginResult& result) {
 }
 
 std::string margin_reason(const analysis::MarginResult& result) {
+  if (result.failed_runs > 0 && !result.fails_more) {
+    return "both builds failed alike";
+  }
   if (const std::size_t runs = result.failed_runs; runs > 0) {
     return fmt::format("it failed in {} run{}", runs, runs == 1 ? "" : "s");
   }

@@ -107,9 +107,9 @@ RAFTPERF_FIELDS(raftperf::load::Histograms, response, service, lag, burst_lag, h
 RAFTPERF_FIELDS(raftperf::load::Tally, books, counts, histograms)
 RAFTPERF_FIELDS(raftperf::load::Refusal, words, since, lasts, node, due)
 RAFTPERF_FIELDS(raftperf::load::InFlightSamples, count, sum, sum_of_squares, max_in_second_half)
-RAFTPERF_FIELDS(raftperf::load::Worker::Facts, late_replies, bad_stamps, unanswered_at_window_start,
-                unsent_at_window_start, acknowledged, busy, looped, paused, under_way,
-                due_in_second_half, uncertain_arrivals, arrival_error_max)
+RAFTPERF_FIELDS(raftperf::load::Worker::Facts, late_replies, silent_timeouts, bad_stamps,
+                unanswered_at_window_start, unsent_at_window_start, acknowledged, busy, looped,
+                paused, under_way, due_in_second_half, uncertain_arrivals, arrival_error_max)
 RAFTPERF_FIELDS(raftperf::load::Resumption, at, from, to, after_timeout)
 RAFTPERF_FIELDS(raftperf::NumberRun, first, end)
 RAFTPERF_FIELDS(raftperf::load::SentWrites::Mark, number, at)
