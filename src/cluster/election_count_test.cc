@@ -23,5 +23,12 @@ TEST(ElectionCount, ALeaderAndItsTermThatAreSeenApartAreOneElection) {
   EXPECT_EQ(elections_in({{0, 0}, {1, 0}, {0, 0}}), 2U) << "the system tells no term";
 }
 
+TEST(ElectionCount, EveryTermIsAnElectionAlthoughItsLeaderWasNotSeen) {
+  ElectionCount elections;
+  elections.add({0, 3}, {1, 6});
+  EXPECT_EQ(elections.count(), 1U);
+  EXPECT_EQ(elections.count_with_unseen(), 3U);
+}
+
 }  // namespace
 }  // namespace raftperf::cluster

@@ -106,6 +106,11 @@ std::uint64_t Monitor::leader_changes() const {
   return changes_.count();
 }
 
+std::uint64_t Monitor::elections() const {
+  const std::scoped_lock lock(mutex_);
+  return changes_.count_with_unseen();
+}
+
 std::vector<NodeView> Monitor::nodes() const {
   const std::scoped_lock lock(mutex_);
   return views_;

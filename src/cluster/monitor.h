@@ -81,6 +81,8 @@ class Monitor {
   /// Changes of leader since the first one was seen; leaving and coming back are two. So is
   /// an election that the same node wins again: nobody led meanwhile.
   [[nodiscard]] std::uint64_t leader_changes() const;
+  /// Those changes, and the terms between them.
+  [[nodiscard]] std::uint64_t elections() const;
 
   /// The latest of every node.
   [[nodiscard]] std::vector<NodeView> nodes() const;

@@ -9,7 +9,8 @@ namespace raftperf::fault {
 
 Step Step::now(const cluster::Monitor* monitor) {
   return {.time = std::chrono::steady_clock::now(),
-          .leader_changes = monitor == nullptr ? 0 : monitor->leader_changes()};
+          .leader_changes = monitor == nullptr ? 0 : monitor->leader_changes(),
+          .elections = monitor == nullptr ? 0 : monitor->elections()};
 }
 
 Effect::Effect(const Fault& fault, std::vector<int> targets, const Controls& controls)

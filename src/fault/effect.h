@@ -45,6 +45,7 @@ struct Controls {
 struct Step {
   std::chrono::steady_clock::time_point time;
   std::uint64_t leader_changes = 0;  ///< The monitor's count at that time.
+  std::uint64_t elections = 0;       ///< Likewise.
   record::FaultRecord record;        ///< Without its time and the effect on the load.
   /// It is what the fault is meant to measure, and so must fall within the load. Others complete
   /// it.

@@ -111,7 +111,7 @@ class FaultHook final : public SessionHook {
   void second(const SecondReport& report) override { undisturbed_.add(report.interval); }
 
   void after_load(const RunResult& result, load::Surroundings& surroundings) override {
-    const std::uint64_t changes_at_end = state_.monitor ? state_.monitor->leader_changes() : 0;
+    const std::uint64_t changes_at_end = state_.monitor ? state_.monitor->elections() : 0;
     auto outcome = injector_->settle([this] { return state_.signals.stopping(); },
                                      [this](const std::string& fault) {
                                        state_.callbacks.notice("waiting for the end of " + fault);
@@ -152,10 +152,10 @@ class FaultHook final : public SessionHook {
         continue;  // No load was there to measure it.
       }
       const std::uint64_t changes =
-          step + 1 == outcome.steps.end() ? changes_at_end : step[1].leader_changes;
+          step + 1 == outcome.steps.end() ? changes_at_end : step[1].elections;
       records.push_back(step->record);
       records.back().at_s = at_s;
-      records.back().elections = changes - std::min(changes, step->leader_changes);
+      records.back().elections = changes - std::min(changes, step->elections);
     }
     fault::attribute_impact(service, records);
     fault::judge_outcomes(service, records);
