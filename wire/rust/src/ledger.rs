@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //! Which identified writes a replica has applied, and in what order: section 7 of wire/SPEC.md.
 
+use std::fmt;
+
 use bytes::Buf;
+use serde::de::{Error, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 
 const STREAM_TAG: u64 = 0x3157_5052;
@@ -9,6 +12,7 @@ const IDENTITY_BYTES: usize = 16;
 const WRITE_NUMBER_END: u64 = 1 << 62;
 const STREAMS_KEPT: usize = 4;
 const RUNS_PER_PAGE: usize = 4096;
+const VARINT_BYTES_MAX: usize = 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ledger {
@@ -61,7 +65,34 @@ impl Ledger {
 
     /// A snapshot of a release before 0.6 ends where the ledger would begin.
     pub fn or_empty<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        Ok(Self::deserialize(from).unwrap_or_default())
+        from.deserialize_tuple(VARINT_BYTES_MAX + 1, OptionalLedger)
+    }
+}
+
+/// Reads postcard's encoding of a ledger. It takes the first number byte by byte, because only the
+/// lack of the very first byte means that there is no ledger. Any other error is damage.
+struct OptionalLedger;
+
+impl<'de> Visitor<'de> for OptionalLedger {
+    type Value = Ledger;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        formatter.write_str("a ledger, or the end of the snapshot")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut input: A) -> Result<Ledger, A::Error> {
+        let damaged = || A::Error::custom("the ledger is damaged");
+        let Ok(Some(mut byte)) = input.next_element::<u8>() else {
+            return Ok(Ledger::default());
+        };
+        let mut streams_begun = u64::from(byte & 0x7F);
+        let mut shift = 0;
+        while byte & 0x80 != 0 {
+            byte = input.next_element()?.ok_or_else(damaged)?;
+            shift += 7;
+            streams_begun |= u64::from(byte & 0x7F).checked_shl(shift).ok_or_else(damaged)?;
+        }
+        Ok(Ledger { streams_begun, streams: input.next_element()?.ok_or_else(damaged)? })
     }
 }
 
@@ -123,6 +154,21 @@ mod tests {
                 let reply: Vec<u8> = page.into_iter().flat_map(u64::to_le_bytes).collect();
                 assert_eq!(reply, vector.bytes("reply"), "{}", vector.text("name"));
             }
+        }
+    }
+
+    #[test]
+    fn a_snapshot_that_ends_within_its_ledger_is_refused() {
+        let mut state = State::default();
+        for stream in 0..200 {
+            let payload = [(STREAM_TAG << 32 | stream).to_le_bytes(), [0; 8]].concat();
+            state.apply(&Operation::Append { payload: payload.into() });
+        }
+        let whole = postcard::to_stdvec(&state).unwrap();
+        assert_eq!(postcard::from_bytes::<State>(&whole).unwrap(), state);
+        let before = postcard::to_stdvec(&(0u8, state.operation_count, state.checksum)).unwrap();
+        for end in before.len() + 1..whole.len() {
+            assert!(postcard::from_bytes::<State>(&whole[..end]).is_err(), "{end}");
         }
     }
 
