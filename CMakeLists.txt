@@ -53,7 +53,7 @@ set(layers base conclude/findings net workload load drivers stub host config eng
   diagnose check engine/distributed plan measure conclude analysis report machine experiment
   cli)
 raftperf_merge_layers(host config cluster record observe fault diagnose check distributed plan measure
-  conclude analysis report machine sweep verify experiment cli)
+  conclude analysis report machine experiment cli)
 set(RAFTPERF_SOURCE "" CACHE PATH "A local checkout of a Raft library to build its server against")
 set(RAFTPERF_SOURCE_SYSTEMS "" CACHE STRING "The systems that are built against RAFTPERF_SOURCE")
 raftperf_subdirectories(wire EXCEPT cpp)  # the kits in other languages

@@ -13,7 +13,7 @@
 
 #include "analysis/contrast.h"
 #include "base/units.h"
-#include "experiment/bench.h"
+#include "experiment/bench/bench.h"
 
 namespace raftperf::experiment {
 namespace {

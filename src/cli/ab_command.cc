@@ -3,7 +3,7 @@
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "cli/sweep_front_end.h"
-#include "experiment/two_builds.h"
+#include "experiment/ab/two_builds.h"
 
 namespace raftperf::cli {
 namespace {

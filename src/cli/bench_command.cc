@@ -7,7 +7,7 @@
 #include "cli/print_answer.h"
 #include "cli/search_budget.h"
 #include "cli/selftest_command.h"
-#include "experiment/bench.h"
+#include "experiment/bench/bench.h"
 #include "kubernetes/plan/plan_model.h"
 
 namespace raftperf::cli {

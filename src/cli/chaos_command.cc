@@ -2,7 +2,7 @@
 
 #include "cli/random_front_end.h"
 #include "cli/sweep_front_end.h"
-#include "experiment/chaos.h"
+#include "experiment/chaos/chaos.h"
 
 namespace raftperf::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "cli/progress_line.h"
-#include "experiment/context.h"
+#include "experiment/series/context.h"
 
 namespace raftperf::cli {
 

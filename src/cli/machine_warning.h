@@ -3,8 +3,8 @@
 
 #include <span>
 
-#include "experiment/context.h"
-#include "experiment/search_plan.h"
+#include "experiment/search/search_plan.h"
+#include "experiment/series/context.h"
 
 namespace raftperf::cli {
 

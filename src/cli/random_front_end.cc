@@ -8,7 +8,7 @@
 #include "base/units.h"
 #include "cli/console.h"
 #include "cli/report_page.h"
-#include "experiment/random_report.h"
+#include "experiment/random/random_report.h"
 #include "report/printed.h"
 
 namespace raftperf::cli {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/options.h"
-#include "experiment/search_plan.h"
+#include "experiment/search/search_plan.h"
 
 namespace raftperf::cli {
 

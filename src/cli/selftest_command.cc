@@ -10,7 +10,7 @@
 #include "base/json_text.h"
 #include "base/say.h"
 #include "conclude/conclusion.h"
-#include "experiment/selftest.h"
+#include "experiment/selftest/selftest.h"
 
 namespace raftperf::cli {
 namespace {

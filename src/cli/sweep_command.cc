@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "cli/sweep_front_end.h"
-#include "experiment/plan_sweep.h"
+#include "experiment/sweep/plan_sweep.h"
 
 namespace raftperf::cli {
 namespace {

@@ -8,8 +8,8 @@
 #include "analysis/margin.h"
 #include "cli/command.h"
 #include "cli/options.h"
-#include "experiment/context.h"
-#include "experiment/sweep_run.h"
+#include "experiment/series/context.h"
+#include "experiment/sweep/sweep_run.h"
 
 namespace raftperf::cli {
 

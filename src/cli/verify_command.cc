@@ -9,7 +9,7 @@
 #include "base/say.h"
 #include "base/table.h"
 #include "cli/console.h"
-#include "experiment/verify.h"
+#include "experiment/verify/verify.h"
 #include "plan/plan_faults.h"
 #include "report/printed.h"
 #include "report/terminal.h"

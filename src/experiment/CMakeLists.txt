@@ -1,3 +1,6 @@
-add_subdirectory(sweep)
-add_subdirectory(verify)
-raftperf_layer(experiment USES raftperf_sweep raftperf_verify raftperf_stub)
+# Each command has a directory, and series/ has the runner that they share.
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
+file(GLOB_RECURSE tests CONFIGURE_DEPENDS *_test.cc)
+list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
+raftperf_library(experiment SOURCES ${sources} USES raftperf_measure raftperf_report raftperf_stub)
+raftperf_test(experiment SOURCES ${tests} USES raftperf_experiment rapidcheck)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "experiment/context.h"
-#include "experiment/sweep_run.h"
+#include "experiment/series/context.h"
+#include "experiment/sweep/sweep_run.h"
 
 namespace raftperf::experiment {
 

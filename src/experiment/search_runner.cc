@@ -11,7 +11,7 @@
 #include "analysis/findings.h"
 #include "conclude/statements.h"
 #include "experiment/inspection.h"
-#include "experiment/tournament.h"
+#include "experiment/search/tournament.h"
 #include "load/steady_state.h"
 
 namespace raftperf::experiment {

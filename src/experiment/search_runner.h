@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "conclude/conclusion.h"
-#include "experiment/contestant.h"
-#include "experiment/context.h"
-#include "experiment/headroom.h"
-#include "experiment/search_plan.h"
+#include "experiment/search/contestant.h"
+#include "experiment/search/search_plan.h"
+#include "experiment/series/context.h"
+#include "experiment/series/headroom.h"
 
 namespace raftperf::experiment {
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "base/files.h"
-#include "experiment/context.h"
+#include "experiment/series/context.h"
 #include "experiment/sweep/folder.h"
 #include "experiment/systems.h"
 #include "report/temporary_folder_for_test.h"

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "conclude/conclusion.h"
-#include "experiment/context.h"
-#include "experiment/sweep_run.h"
+#include "experiment/series/context.h"
+#include "experiment/sweep/sweep_run.h"
 
 namespace raftperf::experiment {
 

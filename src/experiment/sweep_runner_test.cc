@@ -7,7 +7,7 @@
 #include <numeric>
 #include <set>
 
-#include "experiment/chaos.h"
+#include "experiment/chaos/chaos.h"
 #include "experiment/simulation_for_test.h"
 #include "fault/emulated_network.h"
 

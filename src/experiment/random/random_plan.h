@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "experiment/random/random_round.h"
+#include "experiment/systems.h"
+#include "plan/plan.h"
+#include "plan/settings.h"
+
+namespace raftperf::experiment {
+
+/// Turns the rounds of `chaos --random` into runs of one system. The user's options win over those
+/// of a round.
+struct RandomPlan {
+  std::string system;  ///< As the user named it.
+  Options flags;
+  std::uint64_t seed = 0;
+  std::string name{};  ///< Of the system, as in its records.
+  Repertoire repertoire{};
+  run::Settings fast_elections{};       ///< Without the knobs that the user set.
+  run::Settings frequent_snapshots{};   ///< Likewise.
+  std::vector<std::string> left_out{};  ///< What the rounds cannot use, each with its reason.
+
+  [[nodiscard]] RandomRound round(std::uint64_t number) const;
+  [[nodiscard]] Result<run::Plan> run_of(const RandomRound& round, const Place& place) const;
+  /// A file for `raftperf run --config` that repeats the run, without its credentials.
+  [[nodiscard]] std::string config_of(const run::Plan& run) const;
+};
+
+/// Finds out which faults and checks are possible. It is an error if no fault is.
+/// REQUIRES: the process has one thread, so that it can get namespaces.
+Result<RandomPlan> plan_random(const std::string& system, const Options& flags, std::uint64_t seed,
+                               const Place& place);
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The search of one system, on simulated time.
+#include "experiment/search/capacity_search.h"
+
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "experiment/search/model_for_test.h"
+#include "experiment/search/tournament.h"
+#include "experiment/simulation_for_test.h"
+
+namespace raftperf::experiment {
+namespace {
+
+using analysis::Bound;
+using analysis::Capacity;
+using analysis::SweepRow;
+
+class Ladder : public ExperimentTest {
+ protected:
+  Capacity search(const Model& model) {
+    now_s_ = 0;
+    ModelContestant system("x", model, now_s_, 1);
+    Tournament({&system}, context_, results_, 0).search();
+    rows_ = system.rows();
+    truth_ = system.true_edge();
+    return analysis::capacity_of(rows_, analysis::kDefaultTarget);
+  }
+
+  void expect_truth(const Capacity& found, double tolerance) const {
+    EXPECT_NEAR(found.within_target.value().estimate_per_s / truth_, 1, tolerance) << truth_;
+    EXPECT_LE(found.held.value().rate_per_s, truth_);
+    EXPECT_GE(found.held.value().rate_per_s, 0.6 * truth_);
+  }
+
+  static void set_slow(SweepRow& row, bool is_slow) {
+    row.tail_excess = is_slow ? 100 : *row.tail_excess;
+    row.p99_ns = is_slow ? 100'000'000 : *row.p99_ns;
+  }
+
+  double now_s_ = 0;
+  double truth_ = 0;
+  std::vector<SweepRow> rows_;
+};
+
+TEST_F(Ladder, GoesOnAfterPeaksInWhichTheClientWasPaused) {
+  int peaks = 0;
+  const auto pause = [&peaks](SweepRow& row) {
+    if (is_closed_peak(row) && ++peaks > 4) {
+      row.rig = RigStatus::kInvalid;
+      row.rig_reasons.add("client_paused");
+    }
+  };
+  expect_truth(search({.queueing_per_s = 10'000, .change = pause}), 0.05);
+  EXPECT_GE(peaks, 7);
+}
+
+TEST_F(Ladder, WithoutNoiseBothFiguresAreWithinFivePercentAndItEndsEarly) {
+  for (const double edge : {400, 2500, 10'000, 31'000, 50'000}) {
+    const Capacity found = search({.queueing_per_s = edge});
+    expect_truth(found, 0.05);
+    EXPECT_LE(found.within_target->low_per_s, 1.01 * truth_) << edge;
+    EXPECT_GE(found.within_target->high_per_s, 0.99 * truth_) << edge;
+    EXPECT_EQ(found.throughput.value().estimate_per_s, 40'000);
+    EXPECT_EQ(found.bound, Bound::kSystem);
+    EXPECT_LT(now_s_, 140) << edge;
+  }
+}
+
+TEST_F(Ladder, ACeilingThatIsMetIsTheOnlyRate) {
+  EXPECT_EQ(search({.ceiling_per_s = 5000}).held.value().rate_per_s, 5000);
+  for (const SweepRow& row : std::span(rows_).subspan(1)) {
+    EXPECT_EQ(row.offered_per_s, 5000);
+  }
+}
+
+TEST_F(Ladder, ACeilingThatIsBarelyMetIsNotTheOnlyRate) {
+  const Capacity found = search({.ceiling_per_s = 5000, .change = [](SweepRow& row) {
+                                   if (row.offered_per_s == 5000 && row.pass != 1U) {
+                                     row.tail_excess = 1;
+                                   }
+                                 }});
+  EXPECT_EQ(found.held.value().rate_per_s, 3540);
+}
+
+TEST_F(Ladder, FindsACliffBetweenTwoRungs) {
+  for (const double cliff : {7000, 8000, 9000}) {
+    const auto found =
+        search({.queueing_per_s = HUGE_VAL,
+                .change = [cliff](SweepRow& row) { set_slow(row, row.offered_per_s > cliff); }})
+            .within_target.value();
+    EXPECT_LE(found.low_per_s, cliff);
+    EXPECT_GE(found.high_per_s, cliff);
+    EXPECT_LE(found.high_per_s, 1.1 * found.low_per_s);
+  }
+}
+
+TEST_F(Ladder, StallsCountAlthoughMostTrialsMissThem) {
+  const Capacity found = search({.queueing_per_s = HUGE_VAL, .stall_period_s = 3});
+  ASSERT_NEAR(truth_, 28'000, 10);
+  expect_truth(found, 0.1);
+}
+
+TEST_F(Ladder, APassIsFourFallingRatesAroundTheEdgeAndNoOverload) {
+  search({});
+  std::vector<double> rates;
+  for (const SweepRow& row : rows_) {
+    if (row.pass == 2U) {
+      rates.push_back(*row.offered_per_s);
+    }
+  }
+  EXPECT_EQ(rates, (std::vector<double>{19'000, 13'400, 9500, 6720}));
+}
+
+TEST_F(Ladder, FollowsAnEdgeThatTheDescentMissed) {
+  for (const bool is_too_low : {true, false}) {
+    expect_truth(search({.queueing_per_s = 3000,
+                         .change =
+                             [is_too_low](SweepRow& row) {
+                               if (row.pass == 0U) {
+                                 row.p99_ns = 1'000'000;
+                                 row.tail_excess = 0;
+                                 set_slow(row, is_too_low);
+                               }
+                             }}),
+                 0.1);
+  }
+}
+
+TEST_F(Ladder, ARateThatItReachesLateGetsTheTrialsThatEarlierPassesLack) {
+  const Capacity found = search({.change = [](SweepRow& row) {
+    if (row.pass == 7U && row.offered_per_s > 5000) {
+      row.tail_excess = *row.tail_excess + 5;
+      row.p99_ns = 50'000'000;
+    }
+  }});
+  const auto added = std::ranges::is_sorted_until(rows_, {}, &SweepRow::pass);
+  ASSERT_NE(added, rows_.end());
+  EXPECT_LT(added->offered_per_s, 5000);
+  EXPECT_FALSE(analysis::capacity_of({rows_.begin(), added}, analysis::kDefaultTarget).held);
+  const auto next_pass = std::find_if(
+      added, rows_.end(), [added](const SweepRow& row) { return row.pass > (added - 1)->pass; });
+  const Capacity then = analysis::capacity_of({rows_.begin(), next_pass}, analysis::kDefaultTarget);
+  EXPECT_EQ(then.held.value().rate_per_s, added->offered_per_s);
+  EXPECT_TRUE(found.held);
+}
+
+TEST_F(Ladder, MissesAtLowRatesDoNotHideAPassingRange) {
+  expect_truth(search({.change = [](SweepRow& row) { set_slow(row, row.offered_per_s < 2000); }}),
+               0.05);
+}
+
+TEST_F(Ladder, AStallThatLooksLikeSaturationDoesNotLimitTheThroughput) {
+  const Capacity found = search({.change = [](SweepRow& row) {
+    if (row.pass == 0U && row.offered_per_s == 20'000) {
+      row.achieved_per_s = 15'000;
+    }
+  }});
+  EXPECT_GT(found.throughput.value().estimate_per_s, 30'000);
+}
+
+TEST_F(Ladder, ThroughputThatCollapsesUnderOverloadIsTakenBelowIt) {
+  const Capacity found = search({.queueing_per_s = HUGE_VAL, .change = [](SweepRow& row) {
+                                   *row.achieved_per_s /= row.offered_per_s > 40'000 ? 4 : 1;
+                                 }});
+  EXPECT_GT(found.throughput.value().estimate_per_s, 30'000);
+}
+
+TEST_F(Ladder, DisturbedPassesAreLeftOutAndCounted) {
+  const Capacity found = search({.bursts = 0.25});
+  std::set<std::uint64_t> disturbed;
+  for (const SweepRow& row : rows_) {
+    if (row.pass > 0U && row.rig == RigStatus::kSuspect) {
+      disturbed.insert(*row.pass);
+    }
+  }
+  EXPECT_GT(found.left_out, 0U);
+  EXPECT_EQ(found.left_out, disturbed.size());
+  expect_truth(found, 0.05);
+  EXPECT_EQ(found.bound, Bound::kSystem);
+}
+
+TEST_F(Ladder, MostlyDisturbedPassesGiveALowerBound) {
+  const Capacity found = search({.bursts = 0.9});
+  EXPECT_EQ(found.left_out, 0U);
+  EXPECT_EQ(found.bound, Bound::kInterference);
+  EXPECT_EQ(found.throughput_bound, Bound::kInterference);
+  EXPECT_LT(found.within_target.value().estimate_per_s, truth_);
+}
+
+TEST_F(Ladder, RareLongPausesAtEveryRateConfirmNothingButLeaveTheThroughput) {
+  const Capacity found =
+      search({.change = [](SweepRow& row) { set_slow(row, *row.pass % 3 == 2); }});
+  EXPECT_FALSE(found.held);
+  EXPECT_TRUE(found.lacks_hold);
+  EXPECT_EQ(found.throughput.value().estimate_per_s, 40'000);
+}
+
+TEST_F(Ladder, ALateClientPassesWithinTheTargetAndIsNamedBeyondIt) {
+  const Capacity found = search({.change = [](SweepRow& row) {
+    if (row.offered_per_s > 5000) {
+      row.rig = RigStatus::kInvalid;
+      row.rig_reasons = conclude::Codes("rig_late");
+    }
+  }});
+  expect_truth(found, 0.05);
+  EXPECT_EQ(found.bound, Bound::kClient);
+}
+
+TEST_F(Ladder, ABusyClientIsTheLimitOnlyIfItWasLate) {
+  for (const bool is_late : {true, false}) {
+    const Capacity found = search({.change = [is_late](SweepRow& row) {
+      row.bottleneck_code = "client";
+      row.rig = is_late ? RigStatus::kSuspect : RigStatus::kValid;
+      row.rig_reasons = conclude::Codes(is_late ? "rig_share_p99" : "");
+    }});
+    EXPECT_EQ(found.bound, is_late ? Bound::kClient : Bound::kSystem);
+  }
+}
+
+TEST_F(Ladder, TheMachineIsNamedWhereTheBaselineMissesToo) {
+  for (const bool misses : {true, false}) {
+    const Capacity found = search({.change = [misses](SweepRow& row) {
+      set_slow(row, true);
+      row.floor_p99_ns = row.floor_p99_ns && misses ? row.p99_ns : row.floor_p99_ns;
+    }});
+    EXPECT_FALSE(found.within_target || found.lacks_hold);
+    EXPECT_EQ(found.failing_per_s, 150);
+    EXPECT_EQ(found.bound, misses ? Bound::kBaseline : Bound::kSystem);
+  }
+}
+
+TEST_F(Ladder, SaturatedCoresAreTheLimitUnlessTheMissIsFarBelowSaturation) {
+  for (const double edge : {10'000, 1000}) {
+    const Capacity found = search({.queueing_per_s = edge, .change = [](SweepRow& row) {
+                                     row.placement = "sharing this machine with the client";
+                                     row.bottleneck_code = "cores";
+                                   }});
+    EXPECT_EQ(found.bound, edge > 1000 ? Bound::kCores : Bound::kSystem);
+  }
+}
+
+TEST_F(Ladder, BrokenMeasurementsEndItWithoutAFigure) {
+  const Capacity found = search({.change = [](SweepRow& row) {
+    row.rig = RigStatus::kInvalid;
+    row.rig_reasons = conclude::Codes("read_misses");
+  }});
+  EXPECT_EQ(rows_.size(), 4U);
+  EXPECT_FALSE(found.within_target || found.confirmed);
+}
+
+TEST_F(Ladder, EndsWithALowerBoundWhereEverythingPasses) {
+  const Capacity found = search({.throughput_per_s = 1e9, .queueing_per_s = HUGE_VAL});
+  EXPECT_EQ(found.bound, Bound::kUntried);
+  EXPECT_EQ(found.within_target.value().estimate_per_s, 1e7);
+}
+
+TEST_F(Ladder, NoticesASystemThatSlowsDown) {
+  EXPECT_FALSE(search({.deviation = 0.2}).degrades);
+  EXPECT_TRUE(search({.change = [](SweepRow& row) {
+                row.achieved_per_s =
+                    std::min(*row.achieved_per_s, 40'000 * std::pow(0.95, *row.repeat));
+              }}).degrades);
+}
+
+TEST_F(Ladder, ReferenceRatesStayWithinTheTarget) {
+  const SearchOptions options{.target = analysis::kDefaultTarget};
+  search({.queueing_per_s = 5000});
+  EXPECT_EQ(reference_trials(rows_, options).at(0).rate_per_s, 1000);
+  search({.queueing_per_s = 20'000});
+  EXPECT_EQ(reference_trials(rows_, options).at(0).rate_per_s, 10'000);
+}
+
+}  // namespace
+}  // namespace raftperf::experiment

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The options of a capacity search, and the run that each of its trials becomes.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "experiment/search/capacity_search.h"
+#include "experiment/sweep/sweep_run.h"
+#include "experiment/systems.h"
+#include "measure/room.h"
+
+namespace raftperf::experiment {
+
+inline constexpr int kShortTrialsPerBudget = 120;
+
+/// What a search looks for, and how long it may take.
+struct SearchGoal {
+  analysis::Target target;
+  load::Duration within{0};
+  double precision = 0;  ///< See SearchOptions, also for the next.
+  bool has_passes = true;
+};
+
+enum class ClusterState : std::uint8_t { kCold, kWarm };
+
+struct SearchPlan {
+  std::string system;    ///< Its name in records.
+  std::string argument;  ///< Its name or the path of its description, as given.
+  Options options;
+  SearchOptions search;
+  load::Duration within{0};  ///< No trial begins that is expected to end later.
+  /// `bench` names the closed loop's directory without the number of clients, and gives a JVM's
+  /// warm-up time on top of `within`.
+  bool is_bench = false;
+  /// Its cluster can stay up while others are measured.
+  bool stays = false;
+  /// It can also be frozen meanwhile, unless raftperf did not start it, and go on as it was.
+  bool takes_turns = false;
+  bool takes_short_turns = false;  ///< By `run::can_take_short_turns`, for its closed loops.
+
+  /// `earlier` are the system's rows so far. The error is a usage mistake.
+  [[nodiscard]] Result<SweepRun> run_of(const TrialRequest& trial, ClusterState state,
+                                        std::span<const analysis::SweepRow> earlier,
+                                        const Place& place) const;
+
+  /// Whether the in-flight limit held `run` back, and a repeat would get a higher one. `rows` end
+  /// with that of `run`.
+  [[nodiscard]] bool can_lift_limit(const TrialRequest& trial, const SweepRun& run,
+                                    std::vector<analysis::SweepRow> rows, const Place& place) const;
+};
+
+/// Where the preload grows with the rate, lowers the highest rate until it fits. Returns what the
+/// user should be told, or nothing.
+std::string fit_into(run::FreeBytes free, SearchPlan& plan, const Place& place);
+
+/// Prepares a plan for a comparison with others. The error is a usage mistake.
+Result<void> plan_turns(SearchPlan& plan, const Place& place);
+
+/// Refuses options that a trial would not take, and a budget that is too small. Starts nothing.
+/// REQUIRES: resolved options.
+Result<SearchPlan> plan_search(const std::string& system, const Options& options,
+                               const SearchGoal& goal, const Place& place);
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <span>
+#include <string>
+
+#include "analysis/target.h"
+#include "base/exit_status.h"
+#include "experiment/search/capacity_search.h"
+#include "experiment/series/headroom.h"
+#include "measure/measurer.h"
+#include "record/sweep_row.h"
+
+namespace raftperf::experiment {
+
+/// Receives the progress of an experiment, on the experiment's thread. By default it shows nothing.
+class Listener {
+ public:
+  Listener() = default;
+  virtual ~Listener() = default;
+  Listener(const Listener&) = delete;
+  Listener& operator=(const Listener&) = delete;
+
+  /// A problem or a change of course, as one line.
+  virtual void notice(const std::string& /*text*/) {}
+
+  /// Returns the callbacks for this run.
+  virtual run::SessionCallbacks run_started(const run::Plan& /*plan*/) { return {}; }
+  virtual void run_ended() {}
+
+  // Searches. Positions count from 0.
+  virtual void system_started(const std::string& /*system*/, std::size_t /*position*/,
+                              std::size_t /*count*/) {}
+  virtual void warmed_up(const record::AutoWarmupRecord& /*warmup*/) {}
+  /// Of the rounds for the throughput, from 1. There may be time for fewer than `count`.
+  virtual void round_started(std::uint64_t /*round*/, std::uint64_t /*count*/) {}
+  /// `rows` are those of all systems so far; passes follow.
+  virtual void throughput_measured(const std::vector<analysis::SweepRow>& /*rows*/) {}
+  /// `capacity` is what all its passes so far give; `left` is the most that all systems in turns
+  /// may still take.
+  virtual void pass_ended(const std::string& /*system*/, std::span<const TrialRequest> /*pass*/,
+                          const analysis::Capacity& /*capacity*/, load::Duration /*left*/) {}
+
+  // Sweeps.
+  virtual void point_started(const std::string& /*name*/, std::size_t /*position*/,
+                             std::size_t /*count*/, load::Duration /*left*/) {}
+  virtual void point_ended(const record::RunRecord& /*record*/) {}
+};
+
+/// Everything that an experiment needs from its caller; all of it is borrowed.
+struct Context {
+  const run::Place& place;
+  run::Measurer& measurer;
+  const run::Signals& signals;
+  Listener& listener;
+  std::function<std::chrono::steady_clock::time_point()> now = [] {
+    return std::chrono::steady_clock::now();
+  };
+  std::function<Headroom()> headroom = Headroom::read;
+
+  /// Blocks for one run, and reports its start and end to the listener.
+  [[nodiscard]] run::SessionResult measure(const run::Plan& plan) const {
+    run::SessionResult result = measurer.measure(plan, listener.run_started(plan));
+    listener.run_ended();
+    return result;
+  }
+
+  /// The same for runs that take short turns.
+  [[nodiscard]] std::vector<run::SessionResult> measure_in_turns(
+      std::vector<run::TurnPlan> plans) const {
+    for (run::TurnPlan& each : plans) {
+      each.callbacks = listener.run_started(each.plan);
+    }
+    std::vector<run::SessionResult> results = measurer.measure_in_turns(plans);
+    listener.run_ended();
+    return results;
+  }
+};
+
+}  // namespace raftperf::experiment

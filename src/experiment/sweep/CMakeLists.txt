@@ -1,1 +1,0 @@
-raftperf_layer(sweep USES raftperf_measure raftperf_report TEST_USES rapidcheck)

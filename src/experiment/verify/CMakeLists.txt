@@ -1,1 +1,0 @@
-raftperf_layer(verify USES raftperf_measure raftperf_report)

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "experiment/series/context.h"
+#include "experiment/systems.h"
+#include "experiment/verify/admission.h"
+
+namespace raftperf::experiment {
+
+/// Reads the value of `--only`: groups and single admission checks, separated by commas. The result
+/// has "stall", "modes" and the names of admission checks.
+Result<verify::CheckNames> parse_verify_checks(const std::string& text);
+
+struct VerifyPlan {
+  std::string system;
+  Options options;  ///< Of all runs; the checks choose the load.
+  /// Empty: all, and an admission check that is undecided then leaves the exit status alone.
+  verify::CheckNames only;
+  std::filesystem::path out;  ///< Gets a directory for each run.
+};
+
+struct VerifyOutcome {
+  std::vector<verify::Check> checks;  ///< Safety violations first.
+  std::string problem{};  ///< Why the checks could not be completed; empty if they were.
+  ExitStatus status = kDone;
+  std::string headline{};  ///< One sentence; empty without checks.
+};
+
+/// Checks that the load generator measures this system as it claims to, and that the system is fit
+/// to be compared. Blocks for minutes.
+VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context);
+
+}  // namespace raftperf::experiment
