@@ -8,7 +8,7 @@ namespace raftperf::experiment {
 Result<void> inspect_after(SweepRun last, const Context& context, sweep::SweepFolder& folder) {
   // Other clusters never wait, and their supervisors may be out of reach from here.
   if (!is_own_here(last.session) || context.signals.stopping() ||
-      !context.measurer.has_lost_node()) {
+      !context.measurer.is_impaired(last.session)) {
     return {};
   }
   // A session finds the exit before it sends any load, and keeps the nodes' logs.

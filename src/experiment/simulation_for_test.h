@@ -40,7 +40,7 @@ class SimulatedMeasurer final : public run::Measurer {
     cluster_of_run.push_back(clusters);
     now += plan.load.schedule.warmup + plan.load.schedule.measure + overhead;
     run::SessionResult result{.record = record_of(plan), .folder = plan.out.value()};
-    if (has_lost_node()) {
+    if (is_impaired(plan)) {
       fail(result.record, "node_exited");
     }
     change(plan, result);
@@ -67,7 +67,9 @@ class SimulatedMeasurer final : public run::Measurer {
     states_[selected_] = State::kFrozen;
     ++freezes;
   }
-  bool has_lost_node() override { return with_dead_node_.contains(selected_); }
+  bool is_impaired(const run::Plan& /*last*/) override {
+    return with_dead_node_.contains(selected_);
+  }
 
   /// For `change`: a node of this run's cluster exits once the run is over.
   void lose_node_afterwards() { with_dead_node_.insert(selected_); }

@@ -44,10 +44,16 @@ class ClusterMeasurer final : public Measurer {
 
   void freeze() override { selected().freeze(); }
 
-  bool has_lost_node() override {
+  bool is_impaired(const Plan& last) override {
+    constexpr std::chrono::seconds kCommitTimeout{5};
     const cluster::RunningNodes nodes = selected().lease.nodes();
     const cluster::NodeUsages usages = cluster::read_usage(nodes.keepers).get();
-    return std::ranges::any_of(usages, [](const auto& usage) { return !usage; });
+    if (std::ranges::any_of(usages, [](const auto& usage) { return !usage; })) {
+      return true;
+    }
+    auto probe = cluster::ClusterProbe::create(
+        last.status_protocol, cluster::status_endpoints(nodes.clients, last.status_port_offset));
+    return !selected().is_frozen && probe && !probe->write(kCommitTimeout);
   }
 
   std::vector<SessionResult> measure_in_turns(std::span<const TurnPlan> plans) override {

@@ -45,8 +45,9 @@ class Measurer {
   /// for a stable leader. REQUIRES: they run on this machine, in its own network.
   virtual void freeze() = 0;
 
-  /// Whether one of those nodes has exited. The next measurement then records that failure.
-  [[nodiscard]] virtual bool has_lost_node() = 0;
+  /// Whether one of those nodes has exited, or they commit no write although they are not frozen.
+  /// The next measurement then records that failure. `last` is the plan of their last run.
+  [[nodiscard]] virtual bool is_impaired(const Plan& last) = 0;
 
   /// As `measure` for each plan, but their loads alternate in short turns. A cluster that
   /// `ignores_freeze` is frozen outside its turns, and stays so.

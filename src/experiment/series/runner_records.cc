@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The part of the runner that decides what is kept, and stores it.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "base/files.h"
+#include "experiment/series/runner.h"
+#include "experiment/series/stored_row.h"
+#include "measure/failed_start.h"
+
+namespace raftperf::experiment {
+namespace {
+
+/// All that a plan tells its servers. It may contain credentials, so it is never shown.
+std::string set_up_of(const run::Plan& plan) {
+  return fmt::format("{} {} {} {} {} {}", plan.system, plan.nodes(), plan.start.durability,
+                     plan.start.knobs, plan.servers ? plan.servers->choice.executable : "",
+                     plan.servers ? fmt::format("{}", plan.servers->server_flags) : "");
+}
+
+}  // namespace
+
+bool Runner::make_room(RunRequest& request) {
+  const auto place = series_.table_ == nullptr ? series_.directory_ / request.name
+                                               : series_.table_->make_room(request.name);
+  if (!place) {
+    series_.problem_ = place.error();
+    return false;
+  }
+  run::Plan& plan = request.plan;
+  plan.is_in_experiment = true;
+  plan.out = *place;
+  if (plan.hdr_out) {
+    plan.hdr_out = *place / plan.hdr_out->filename();
+  }
+  return true;
+}
+
+std::optional<analysis::SweepRow> Runner::store(const RunRequest& request,
+                                                const run::SessionResult& result) {
+  CHECK(!result.error);
+  const analysis::SweepRow row = row_of(request, result);
+  const auto write = [&]() -> Result<void> {
+    if (!result.trouble.empty()) {
+      return Error{fmt::format("{}: {}", request.name, result.trouble)};
+    }
+    if (row.is_alarming() && !request.repeat_file.empty()) {
+      TRY(write_file(result.folder / "repeat.toml", request.repeat_file));
+    }
+    return series_.table_ == nullptr ? Result<void>() : series_.table_->add(row);
+  };
+  if (row.is_alarming()) {
+    series_.failures_.push_back(result);  // Also if it cannot be written.
+  }
+  if (const auto written = write(); !written) {
+    series_.problem_ = written.error();
+    return std::nullopt;
+  }
+  return row;
+}
+
+RunRequest Runner::beside(RunRequest request, std::string_view suffix) {
+  request.name.append("-").append(suffix);
+  request.plan.hdr_out.reset();
+  request.pass = 0;
+  request.trial = [](const analysis::SweepRow& /*row*/) {
+    return std::string(analysis::kInspectionTrial);
+  };
+  return request;
+}
+
+void Runner::judge_start(const RunRequest& request, run::SessionResult& result) {
+  const std::string set_up = set_up_of(request.plan);
+  if (result.error && result.error->kind == run::SessionFailure::kNotStarted) {
+    if (started_.contains(set_up)) {
+      result = record_failed_start(request.plan, *result.error);
+    } else {
+      failed_starts_.try_emplace(set_up, FailedStart{.request = request, .error = *result.error});
+    }
+  } else if (!result.error && result.record.books.scheduled > 0) {
+    started_.insert(set_up);
+    if (const auto earlier = failed_starts_.extract(set_up)) {
+      RunRequest failed = beside(earlier.mapped().request, "start");
+      if (make_room(failed)) {
+        store(failed, record_failed_start(failed.plan, earlier.mapped().error));
+      }
+    }
+  }
+  series_.has_failed_start_ = !failed_starts_.empty();
+}
+
+void Runner::forget_failed_start(const RunRequest& request) {
+  failed_starts_.erase(set_up_of(request.plan));
+  series_.has_failed_start_ = !failed_starts_.empty();
+}
+
+void Runner::discard(const std::filesystem::path& folder) {
+  const std::vector<run::SessionResult>& failures = series_.failures_;
+  if (const auto failed = std::ranges::find(failures, folder, &run::SessionResult::folder);
+      failed != failures.end()) {
+    const std::string code = analysis::sweep_row(failed->record).failure_code();
+    CHECK(std::ranges::any_of(failures, [&](const run::SessionResult& other) {
+      return other.folder != folder && !discarded_.contains(other.folder) &&
+             analysis::sweep_row(other.record).failure_code() == code;
+    }));
+    discarded_.insert(folder);
+  }
+  std::error_code ignored;
+  std::filesystem::remove_all(folder, ignored);
+}
+
+}  // namespace raftperf::experiment
