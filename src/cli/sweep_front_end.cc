@@ -18,9 +18,9 @@
 #include "cli/console.h"
 #include "cli/print_answer.h"
 #include "conclude/statements.h"
+#include "experiment/ab/strategy.h"
 #include "experiment/sweep/drift.h"
 #include "experiment/sweep/fleet_estimate.h"
-#include "experiment/sweep_runner.h"
 #include "load/steady_state.h"
 #include "record/results_folder.h"
 #include "report/printed.h"
@@ -304,18 +304,15 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
     say(stream, "--hdr-out: each point's directory gets its own {}\n",
         fs::path(options_.text("hdr-out")).filename().string());
   }
-  experiment::SweepRunner runner(context, folder, plan.time_per_system);
-  if (plan.pairs) {
-    TRY(folder.set_baseline(plan.pairs->baseline));
-    runner.compare(*plan.pairs);
-  }
-  const SweepOutcome outcome = runner.measure(runs, progress.to_do);
+  TRY(plan.pairs ? folder.set_baseline(plan.pairs->baseline) : Result<void>());
+  const SweepOutcome outcome = plan.pairs ? run_ab(plan, progress.to_do, context, folder)
+                                          : run_sweep(plan, progress.to_do, context, folder);
   if (!outcome.cannot_go_on.empty()) {
     say(stderr, "raftperf: {}; run the same command to resume\n", outcome.cannot_go_on);
   }
   const auto drift =
       plan.checks_drift ? sweep::find_drift(points_of(runs), folder.rows()) : std::nullopt;
-  conclude::Statements own = statements_of(outcome);
+  conclude::Statements own = outcome.statements;
   if (plan.sequel && own.empty()) {
     const auto sequel = plan.sequel(folder.rows());
     if (sequel) {

@@ -11,10 +11,10 @@
 #include "analysis/findings.h"
 #include "analysis/margin.h"
 #include "base/random.h"
+#include "experiment/ab/strategy.h"
 #include "experiment/ab/two_builds.h"
 #include "experiment/bench/bench.h"
 #include "experiment/simulation_for_test.h"
-#include "experiment/sweep_runner.h"
 #include "report/answer.h"
 #include "report/report.h"
 #include "report/value_text.h"
@@ -63,11 +63,9 @@ class InTurns : public ExperimentTest {
     const auto plan = plan_two_builds(builds_, options_, place_).value();
     auto results = new_folder();
     EXPECT_TRUE(results.set_baseline(builds_.baseline).ok());
-    SweepRunner runner(context_, results);
-    runner.compare(plan.pairs.value());
     std::vector<std::size_t> all(plan.runs.size());
     std::iota(all.begin(), all.end(), 0);
-    conclude::Statements own = statements_of(runner.measure(plan.runs, all));
+    conclude::Statements own = run_ab(plan, all, context_, results).statements;
     own.push_back(report::margin_statement(check_, check_margin(results.rows(), check_)));
     return answer_with(own, results);
   }

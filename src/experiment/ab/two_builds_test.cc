@@ -5,7 +5,7 @@
 
 #include "conclude/statements.h"
 #include "experiment/simulation_for_test.h"
-#include "experiment/sweep_runner.h"
+#include "experiment/sweep/strategy.h"
 #include "report/value_text.h"
 
 namespace raftperf::experiment {
@@ -33,7 +33,7 @@ TEST_F(TwoBuildsTest, TakeTurnsSoThatASlowingMachineHidesNoRegression) {
     result.record.window.achieved_per_s =
         (is_new ? 700 : 1000) * std::pow(0.95, static_cast<double>(order.size()));
   };
-  SweepRunner(context_, results_).measure(plan->runs, {0, 1, 2, 3, 4, 5, 6, 7});
+  run_sweep(*plan, {0, 1, 2, 3, 4, 5, 6, 7}, context_, results_);
   EXPECT_EQ(plan->runs.size(), 8U);
   EXPECT_EQ(order, "ABBAABBA");
   const auto conclude_at = [&](double margin) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "analysis/target.h"
+#include "experiment/series/order.h"
 #include "experiment/sweep/folder.h"
 #include "experiment/sweep/progress.h"
 #include "experiment/sweep/timetable.h"
@@ -21,6 +22,13 @@ struct SweepRun {
   /// Warm-up and window.
   [[nodiscard]] load::Duration length() const {
     return session.load.schedule.warmup + session.load.schedule.measure;
+  }
+  [[nodiscard]] RunRequest request() const {
+    const sweep::Point& point = planned.point;
+    return {.plan = session,
+            .name = point.name(),
+            .repeat = point.repeat,
+            .direction = point.direction};
   }
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "experiment/sweep_runner.h"
+#include "experiment/sweep/strategy.h"
 
 #include <gtest/gtest.h>
 
@@ -19,7 +19,7 @@ class Sweep : public ExperimentTest {
   SweepOutcome measure(const SweepSchedule& schedule) {
     std::vector<std::size_t> to_do(schedule.runs.size());
     std::iota(to_do.begin(), to_do.end(), 0);
-    return SweepRunner(context_, results_, schedule.time_per_system).measure(schedule.runs, to_do);
+    return run_sweep(schedule, to_do, context_, results_);
   }
 
   SweepOutcome measure_plan(const std::string& text, const std::vector<std::string>& systems = {}) {
@@ -43,7 +43,7 @@ TEST_F(Sweep, MeasuresADescriptionBesideThePlanOnANewClusterPerPoint) {
   describe("mine");
   const auto outcome = measure_plan(
       "systems = ['libraft', './description.toml']\nrate = [100, 200]\n[mine]\nrate = 50\n");
-  EXPECT_EQ(conclusion_of(statements_of(outcome)).status, kDone);
+  EXPECT_EQ(conclusion_of(outcome.statements).status, kDone);
   EXPECT_EQ(first_repeats(), (std::set<std::string>{"libraft-open-100-r1", "libraft-open-200-r1",
                                                     "mine-open-50-r1"}));
   EXPECT_EQ(measurer_.clusters, 4) << "the first point is repeated to show drift";
@@ -53,7 +53,7 @@ TEST_F(Sweep, GivesUpOnASystemAtItsFirstRefusal) {
   fail_runs_of("mine", run::SessionFailure::kRefused);
   const auto outcome =
       measure_plan("systems = 'built'\nrate = [100, 200]\n", {"libraft", describe("mine")});
-  EXPECT_EQ(conclusion_of(statements_of(outcome)).status, kNoCluster);
+  EXPECT_EQ(conclusion_of(outcome.statements).status, kNoCluster);
   EXPECT_EQ(measurer_.runs_of("mine"), 1);
   EXPECT_EQ(outcome.problems.at("mine"), "permission denied");
   EXPECT_EQ(first_repeats().size(), 2U);
@@ -69,9 +69,8 @@ TEST_F(Sweep, GivesUpOnASystemThatRevokesAccess) {
   measurer_.change = [](const run::Plan& /*plan*/, run::SessionResult& result) {
     result.record.rig = {RigStatus::kInvalid, {{.code = "access_denied"}}};
   };
-  EXPECT_EQ(
-      conclusion_of(statements_of(measure_plan("systems = ['libraft']\nrepeats = 5\n"))).status,
-      kNoCluster);
+  EXPECT_EQ(conclusion_of(measure_plan("systems = ['libraft']\nrepeats = 5\n").statements).status,
+            kNoCluster);
   EXPECT_EQ(measurer_.runs_of("libraft"), 1);
 }
 
@@ -108,7 +107,7 @@ TEST_F(Chaos, RunsOrNamesEveryFaultWithinFiveMinutesEvenIfStartsAreSlow) {
   ASSERT_TRUE(schedule.ok()) << schedule.error();
   measurer_.overhead = 18s;
   const SweepOutcome outcome = measure(*schedule);
-  EXPECT_EQ(conclusion_of(statements_of(outcome)).status, kDone);
+  EXPECT_EQ(conclusion_of(outcome.statements).status, kDone);
   EXPECT_LE(measurer_.now.time_since_epoch(), 5min);
   EXPECT_GT(measurer_.now.time_since_epoch(), 5min - 36s) << "the longest run would have fitted";
   EXPECT_EQ(first_repeats().size() + schedule->left_out.size(), 10U + 1U) << "faults and the check";
