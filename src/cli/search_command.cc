@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <string>
 
@@ -13,24 +14,30 @@
 #include "cli/machine_warning.h"
 #include "cli/print_answer.h"
 #include "cli/search_budget.h"
-#include "experiment/search_runner.h"
+#include "experiment/search/strategy.h"
 #include "report/answer.h"
 #include "report/report.h"
 
 namespace raftperf::cli {
 namespace {
 
-using experiment::SearchRunner;
+using experiment::SearchOutcome;
 using record::Json;
 
-conclude::Statements statements_of(const SearchRunner& runner, const analysis::Capacity& capacity) {
-  conclude::Statements statements = runner.statements();
-  if (statements.empty() && capacity.bound == analysis::Bound::kClient) {
+/// Adds what the findings of the rows do not say.
+void add_statements(const SearchOutcome& outcome, const analysis::Capacity& capacity,
+                    conclude::Statements& statements) {
+  for (const conclude::Statement& each : outcome.statements) {
+    if (!each.text.empty() ||
+        std::ranges::count(statements, each.code, &conclude::Statement::code) == 0) {
+      statements.push_back(each);
+    }
+  }
+  if (!outcome.has_ended_early && capacity.bound == analysis::Bound::kClient) {
     statements.push_back(conclude::statement("no_figure"));
-  } else if (statements.empty() && !capacity.within_target) {
+  } else if (!outcome.has_ended_early && !capacity.within_target) {
     statements.push_back(conclude::statement("no_rate"));
   }
-  return statements;
 }
 
 Json run_json(const analysis::Trial& trial) {
@@ -60,11 +67,12 @@ std::string demand_text(const analysis::Target& target) {
   return text;
 }
 
-Json to_json(const std::string& system, const SearchRunner& runner, const analysis::Answer& answer,
+Json to_json(const std::string& system, const SearchOutcome& outcome,
+             const std::vector<analysis::SweepRow>& rows, const analysis::Answer& answer,
              const analysis::Capacity& capacity, const std::string& folder) {
   Json list = Json::array();
-  for (const analysis::SweepRow& row : runner.rows()) {
-    if (row.offered_per_s) {
+  for (const analysis::SweepRow& row : rows) {
+    if (row.offered_per_s && row.trial != analysis::kInspectionTrial) {
       list.push_back(run_json(analysis::judge_trial(row, answer.target)));
     }
   }
@@ -72,8 +80,8 @@ Json to_json(const std::string& system, const SearchRunner& runner, const analys
           {"answer", to_json(answer)},
           {"target", to_json(answer.target)},
           {"demand", demand_text(answer.target)},
-          {"interrupted", runner.status() == kInterrupted},
-          {"found", runner.status() == kDone && capacity.within_target},
+          {"interrupted", outcome.is_interrupted},
+          {"found", !outcome.has_ended_early && capacity.within_target},
           {"highest_passing_per_s", optional_json(capacity.passing_per_s)},
           {"lowest_failing_per_s", optional_json(capacity.failing_per_s)},
           {"failed_by_rig", capacity.bound == analysis::Bound::kClient},
@@ -132,19 +140,19 @@ class SearchCommand final : public Command {
     std::fflush(stream);
     const experiment::Context& context = console.start();
     warn_of_machine({&plan, 1}, context);
-    SearchRunner runner(plan, context, folder);
-    runner.search();
+    const SearchOutcome outcome = run_search(plan, context, folder);
     console.finish();
-    const analysis::Capacity capacity = analysis::capacity_of(runner.rows(), target);
-    analysis::Answer answer = analysis::answer(runner.rows(), target);
-    if (!runner.problem().empty()) {
-      answer.add_unmeasured(system_, runner.problem());
+    const analysis::Capacity capacity = analysis::capacity_of(folder.rows(), target);
+    analysis::Answer answer = analysis::answer(folder.rows(), target);
+    if (!outcome.problem.empty()) {
+      answer.add_unmeasured(system_, outcome.problem);
     }
-    std::ranges::move(statements_of(runner, capacity), std::back_inserter(answer.statements));
+    add_statements(outcome, capacity, answer.statements);
     store_figures(folder, answer);
     if (json_) {
-      say(stdout, "{}\n", json_text(to_json(system_, runner, answer, capacity, out)));
-    } else if (!runner.rows().empty()) {
+      say(stdout, "{}\n",
+          json_text(to_json(system_, outcome, folder.rows(), answer, capacity, out)));
+    } else if (!folder.rows().empty()) {
       say(stdout, "\n{}records     {}\n",
           answer_text(answer, report::Format::kText, report::detail_of(verbose_)), out);
     }

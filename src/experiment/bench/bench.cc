@@ -4,13 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <deque>
 #include <set>
 
 #include "analysis/capacity.h"
 #include "analysis/findings.h"
+#include "experiment/search/system_search.h"
 #include "experiment/search/tournament.h"
-#include "experiment/search_runner.h"
 #include "plan/plan_placement.h"
 #include "plan/plan_system.h"
 
@@ -81,22 +80,19 @@ conclude::Statements run_bench(const std::vector<SearchPlan>& plans, const Conte
     statements.push_back(conclude::statement(
         "no_cluster", fmt::format("{} could not be measured", problems.begin()->first)));
   }
-  std::deque<SearchRunner> runners;
-  std::vector<Contestant*> contestants;
-  contestants.reserve(plans.size());
-  for (const SearchPlan& plan : plans) {
-    contestants.push_back(&runners.emplace_back(plan, context, folder, runners.size()));
-  }
-  const auto seed = static_cast<std::uint64_t>(context.now().time_since_epoch().count());
-  Tournament(contestants, context, folder, seed).bench();
+  Series series(context, folder);
+  SearchStrategy strategy(plans, series,
+                          static_cast<std::uint64_t>(context.now().time_since_epoch().count()));
+  series.run(strategy.bench());
+  const auto& systems = strategy.concluded();
   for (std::size_t i = 0; i < plans.size(); ++i) {
-    const SearchRunner& runner = runners[i];
-    if (!runner.problem().empty()) {
-      problems[plans[i].system] = runner.problem();
-      statements.push_back(runner.statements().front());
-    } else if (const auto found = analysis::capacity_of(runner.rows(), plans[i].search.target);
-               plans[i].search.has_passes && runner.status() == kDone &&
-               !context.signals.stopping() && !found.within_target && is_lower_bound(found.bound)) {
+    const SystemSearch& system = systems[i];
+    if (!system.problem().empty()) {
+      problems[plans[i].system] = system.problem();
+      statements.push_back(system.ending().value());
+    } else if (const auto found = analysis::capacity_of(system.rows(), plans[i].search.target);
+               plans[i].search.has_passes && !system.has_ended() && !context.signals.stopping() &&
+               !found.within_target && is_lower_bound(found.bound)) {
       // The headline names the limit.
       problems[plans[i].system] = "no usable figure: the machine or the client was the limit";
       statements.push_back(conclude::statement("no_figure"));
@@ -106,7 +102,7 @@ conclude::Statements run_bench(const std::vector<SearchPlan>& plans, const Conte
     statements.push_back(conclude::statement(
         "command_interrupted", "The benchmark was interrupted, so its figures are incomplete"));
   }
-  return statements;
+  return series.completed(std::move(statements));
 }
 
 }  // namespace raftperf::experiment

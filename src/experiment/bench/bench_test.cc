@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "analysis/findings.h"
-#include "experiment/search_runner.h"
+#include "experiment/search/strategy.h"
 #include "experiment/simulation_for_test.h"
 
 namespace raftperf::experiment {
@@ -19,9 +19,7 @@ class Search : public ExperimentTest {
 
   ExitStatus search() {
     const SearchPlan plan = plan_search("libraft", options_, goal_, place_).value();
-    SearchRunner runner(plan, context_, results_);
-    runner.search();
-    return runner.status();
+    return conclusion_of(run_search(plan, context_, results_).statements).status;
   }
 
   ExitStatus bench(const std::vector<std::string>& systems) {
@@ -46,8 +44,8 @@ class Search : public ExperimentTest {
     };
   }
 
-  void expect_new_cluster_after_third_trial(const std::string& reason) {
-    ASSERT_EQ(search(), kDone) << notices_;
+  void expect_new_cluster_after_third_trial(const std::string& reason, ExitStatus status = kDone) {
+    ASSERT_EQ(search(), status) << notices_;
     EXPECT_EQ(notices_, "libraft: " + reason + "; continuing on a new cluster\n");
     EXPECT_EQ(measurer_.cluster_of_run.at(2), 1);
     EXPECT_EQ(measurer_.cluster_of_run.at(3), 2);
@@ -120,10 +118,9 @@ command = "java -version")");
   const auto spent = [this](const std::string& system) {
     SearchPlan plan = plan_search(system, options_, goal_, place_).value();
     plan.is_bench = true;
-    SearchRunner runner(plan, context_, results_);
     const auto start = measurer_.now;
-    runner.search();
-    return measurer_.now - start + runner.time_left();
+    const load::Duration left = run_search(plan, context_, results_).time_left;
+    return measurer_.now - start + left;
   };
   EXPECT_LE(spent("libraft"), goal_.within);
   EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 1);
@@ -142,11 +139,10 @@ TEST_F(Search, TheWarmupOfOneReplacedJvmTakesNoTimeFromItsTrials) {
   };
   SearchPlan plan = plan_search("libraft", options_, goal_, place_).value();
   plan.is_bench = true;
-  SearchRunner runner(plan, context_, results_);
   const auto start = measurer_.now;
-  runner.search();
+  const load::Duration left = run_search(plan, context_, results_).time_left;
   EXPECT_EQ(measurer_.clusters, 3);
-  const auto granted = measurer_.now - start + runner.time_left();
+  const auto granted = measurer_.now - start + left;
   EXPECT_GT(granted, goal_.within + 500s);
   EXPECT_LE(granted, goal_.within + 600s);
 }
@@ -159,7 +155,7 @@ TEST_F(Search, EveryShippedSystemInJavaCountsAsAJvm) {
 
 TEST_F(Search, ReplacesAClusterThatLostANode) {
   on_third_trial([](record::RunRecord& made) { made.findings.push_back({.code = "node_exited"}); });
-  expect_new_cluster_after_third_trial("a node is down");
+  expect_new_cluster_after_third_trial("a node is down", kOverloaded);
 }
 
 TEST_F(Search, ReplacesAClusterThatStaysSlow) {

@@ -23,7 +23,7 @@ class Ladder : public ExperimentTest {
   Capacity search(const Model& model) {
     now_s_ = 0;
     ModelContestant system("x", model, now_s_, 1);
-    Tournament({&system}, context_, results_, 0).search();
+    play(Tournament({&system}, Series(context_, results_), 0).search(), {&system});
     rows_ = system.rows();
     truth_ = system.true_edge();
     return analysis::capacity_of(rows_, analysis::kDefaultTarget);

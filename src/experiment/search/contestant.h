@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "experiment/search/capacity_search.h"
-#include "measure/measurer.h"
 #include "workload/time.h"
 
 namespace raftperf::experiment {
@@ -22,8 +21,6 @@ class Contestant {
   [[nodiscard]] virtual const SearchOptions& options() const = 0;
   [[nodiscard]] virtual const std::vector<analysis::SweepRow>& rows() const = 0;
 
-  /// Blocks for one more trial on the same cluster; nothing once it `has_ended`.
-  virtual void measure(const TrialRequest& trial) = 0;
   /// By a failure or an interruption.
   [[nodiscard]] virtual bool has_ended() const = 0;
   /// Ends it with a failure if it has no result.
@@ -38,17 +35,9 @@ class Contestant {
   [[nodiscard]] virtual bool can_stay() const = 0;
   /// Whether it can be frozen meanwhile, so that it does not disturb another's latency.
   [[nodiscard]] virtual bool can_wait() const = 0;
-  /// Takes the cluster off the CPUs until the next trial, if it `can_wait`.
-  virtual void wait() = 0;
 
   /// Whether its peaks can alternate with those of others in short turns.
   [[nodiscard]] virtual bool takes_short_turns() const = 0;
-  /// The first half of `measure` for such a peak. None if it has ended instead.
-  virtual std::optional<run::TurnPlan> begin_turns(const TrialRequest& peak) = 0;
-  /// The second half. `took` is its part of the round's time.
-  virtual void end_turns(const run::SessionResult& result, load::Duration took) = 0;
-
-  virtual void stop_cluster() = 0;
 };
 
 }  // namespace raftperf::experiment

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "analysis/findings.h"
-#include "experiment/search_runner.h"
+#include "experiment/search/strategy.h"
 #include "experiment/simulation_for_test.h"
 #include "report/answer.h"
 
@@ -57,9 +57,8 @@ body = "{value}"
     const SearchGoal goal{
         .target = {.p99_max_ns = p99_ms * 1'000'000}, .within = 3min, .precision = 0.1};
     const SearchPlan plan = plan_search(system, options_, goal, place_).value();
-    SearchRunner runner(plan, context_, results_);
-    runner.search();
-    EXPECT_EQ(runner.status(), kDone) << notices_;
+    EXPECT_EQ(conclusion_of(run_search(plan, context_, results_).statements).status, kDone)
+        << notices_;
     EXPECT_EQ(analysis::stored_target(results_.rows()), goal.target);
     analysis::Answer answer = analysis::answer(results_.rows(), goal.target);
     EXPECT_EQ(answer.systems.size(), 1U) << "trials with different limits are one series";

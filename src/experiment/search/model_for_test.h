@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/random.h"
-#include "experiment/search/contestant.h"
+#include "experiment/search/tournament.h"
 
 namespace raftperf::experiment {
 
@@ -51,13 +51,9 @@ class ModelContestant final : public Contestant {
   }
   [[nodiscard]] bool can_wait() const override { return true; }
   [[nodiscard]] bool can_stay() const override { return true; }
-  void wait() override {}
   [[nodiscard]] bool takes_short_turns() const override { return false; }
-  std::optional<run::TurnPlan> begin_turns(const TrialRequest& /*peak*/) override { return {}; }
-  void end_turns(const run::SessionResult& /*result*/, load::Duration /*took*/) override {}
-  void stop_cluster() override {}
 
-  void measure(const TrialRequest& trial) override {
+  void measure(const TrialRequest& trial) {
     if (rows_.empty() || rows_.back().pass != trial.pass || trial.round > 0) {
       const double radius = std::sqrt(-2 * std::log(uniform()));
       const double normal = radius * wave(uniform());
@@ -155,5 +151,13 @@ class ModelContestant final : public Contestant {
   std::vector<double> drifts_;
   std::vector<analysis::SweepRow> rows_;
 };
+
+inline void play(Bouts bouts, const std::vector<ModelContestant*>& contestants) {
+  while (const auto bout = bouts.next()) {
+    for (const auto& [position, trial] : bout->trials) {
+      contestants.at(position)->measure(trial);
+    }
+  }
+}
 
 }  // namespace raftperf::experiment

@@ -23,67 +23,67 @@ constexpr std::uint64_t kReferenceRounds = 5;
 
 }  // namespace
 
-Tournament::Tournament(const std::vector<Contestant*>& contestants, const Context& context,
-                       sweep::SweepFolder& folder, std::uint64_t seed)
-    : context_(context), folder_(folder), seed_(scramble(seed)) {
+Tournament::Tournament(const std::vector<Contestant*>& contestants, const Series& series,
+                       std::uint64_t seed)
+    : series_(series), seed_(scramble(seed)) {
   for (Contestant* contestant : contestants) {
     entries_.push_back({.contestant = contestant});
   }
 }
 
-void Tournament::bench() {
+Bouts Tournament::bench() {
   has_references_ = true;
-  search();
+  return search();
 }
 
-void Tournament::search() {
+Bouts Tournament::search() {
   Group waiting;
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     Entry& entry = entries_[i];
     if (has_references_ && can_go_on(entry)) {
-      context_.listener.system_started(entry.contestant->name(), i, entries_.size());
+      series_.listener().system_started(entry.contestant->name(), i, entries_.size());
     }
-    place_ladder(entry);
-    choose_clients(entry);
+    co_yield place_ladder(entry);
+    co_yield choose_clients(entry);
     if (can_stay(entry)) {
       waiting.push_back(&entry);
     } else {
-      measure_throughput({&entry});
-      finish_alone(entry, !waiting.empty() || i + 1 < entries_.size());
+      const Group alone{&entry};
+      co_yield measure_throughput(alone);
+      co_yield finish_alone(entry, !waiting.empty() || i + 1 < entries_.size());
     }
   }
-  measure_throughput(waiting);
+  co_yield measure_throughput(waiting);
   while (!waiting.empty()) {
     const auto leaving =
         std::ranges::find_if(waiting, [this](const Entry* each) { return !can_wait(*each); });
     if (leaving != waiting.end()) {
-      finish_alone(**leaving, waiting.size() > 1);
+      co_yield finish_alone(**leaving, waiting.size() > 1);
       waiting.erase(leaving);
-    } else if (!run_round(waiting)) {
+    } else if (const Passes passes = plan_round(waiting); !passes.empty()) {
+      co_yield run_round(waiting, passes);
+    } else {
       break;
     }
   }
-  measure_references(waiting, false);
-  // Only now: a virtual machine can pause while its host takes back the memory of a stopped
-  // cluster.
-  for (const Entry& entry : entries_) {
-    entry.contestant->stop_cluster();
-  }
+  // Their clusters stop only with the series: a virtual machine can pause while its host takes
+  // back the memory of a stopped cluster.
+  co_yield measure_references(waiting, false);
 }
 
-void Tournament::place_ladder(Entry& entry) {
+Bouts Tournament::place_ladder(Entry& entry) {
   const Contestant& contestant = *entry.contestant;
   while (can_go_on(entry)) {
     const auto trial = placing_trial(contestant.rows(), contestant.options());
     if (!trial || contestant.cost_of(*trial) > contestant.time_left()) {
       break;
     }
-    measure(entry, *trial);
+    co_yield single(entry, *trial);
   }
   entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
 }
 
-void Tournament::choose_clients(Entry& entry) {
+Bouts Tournament::choose_clients(Entry& entry) {
   const Contestant& contestant = *entry.contestant;
   while (can_go_on(entry)) {
     const auto trial = clients_trial(contestant.rows(), contestant.options());
@@ -92,13 +92,13 @@ void Tournament::choose_clients(Entry& entry) {
         kTrialsKeptForPeaks * contestant.cost_of(*trial) > share * contestant.time_left()) {
       break;
     }
-    measure(entry, *trial);
+    co_yield single(entry, *trial);
   }
 }
 
-void Tournament::measure_throughput(const Group& group) {
+Bouts Tournament::measure_throughput(Group group) {
   if (group.empty()) {
-    return;
+    co_return;
   }
   const bool has_passes = group.front()->contestant->options().has_passes;
   const auto kept_for_passes =
@@ -114,9 +114,11 @@ void Tournament::measure_throughput(const Group& group) {
   }
   while (round <= kPeakRounds && longest <= time_left(group) - kept_for_passes) {
     const load::Duration before = time_left(group);
-    if (!run_peaks(group, round)) {
+    const Group peaking = with_peak(group, round);
+    if (peaking.empty()) {
       break;
     }
+    co_yield run_peaks(peaking, round);
     longest = std::max(round > 1 ? longest : load::Duration{0}, before - time_left(group));
     ++round;
   }
@@ -124,70 +126,54 @@ void Tournament::measure_throughput(const Group& group) {
     entry->capacity =
         analysis::capacity_of(entry->contestant->rows(), entry->contestant->options().target);
   }
-  if (round > 1 && has_passes && has_references_ && !context_.signals.stopping()) {
-    context_.listener.throughput_measured(folder_.rows());
+  if (round > 1 && has_passes && has_references_ && !series_.is_over()) {
+    series_.listener().throughput_measured(series_.rows());
   }
 }
 
-bool Tournament::run_peaks(const Group& group, std::uint64_t round) {
+Tournament::Group Tournament::with_peak(Group group, std::uint64_t round) const {
+  std::erase_if(group, [&](const Entry* entry) {
+    return !can_go_on(*entry) ||
+           !peak_trial(round, entry->contestant->rows(), entry->contestant->options());
+  });
+  return group;
+}
+
+Bouts Tournament::run_peaks(Group group, std::uint64_t round) {
   Group together;
   Group alone;
   for (Entry* entry : group) {
-    const Contestant& contestant = *entry->contestant;
-    if (can_go_on(*entry) && peak_trial(round, contestant.rows(), contestant.options())) {
-      (contestant.takes_short_turns() ? together : alone).push_back(entry);
-    }
+    (entry->contestant->takes_short_turns() ? together : alone).push_back(entry);
   }
-  if (together.empty() && alone.empty()) {
-    return false;
-  }
-  context_.listener.round_started(round, kPeakRounds);
+  const auto peak_of = [round](const Entry* entry) {
+    return peak_trial(round, entry->contestant->rows(), entry->contestant->options()).value();
+  };
+  series_.listener().round_started(round, kPeakRounds);
   if (together.size() > 1) {
-    run_in_turns(together, round);
+    Bout bout;
+    for (const Entry* entry : together) {
+      TrialRequest& peak = bout.trials.emplace_back(position_of(*entry), peak_of(entry)).second;
+      peak.measure_s = std::max(peak.measure_s, kPeakInTurnsMinS);
+    }
+    co_yield std::move(bout);
   } else {
     alone.insert(alone.end(), together.begin(), together.end());
   }
   for (Entry* entry : shuffled(alone)) {
-    if (const Contestant& contestant = *entry->contestant; can_go_on(*entry)) {
-      measure(*entry, peak_trial(round, contestant.rows(), contestant.options()).value());
+    if (can_go_on(*entry)) {
+      co_yield single(*entry, peak_of(entry));
     }
-  }
-  return true;
-}
-
-void Tournament::run_in_turns(const Group& group, std::uint64_t round) {
-  std::vector<run::TurnPlan> plans;
-  std::vector<Contestant*> begun;
-  for (Entry& entry : entries_) {
-    if (std::ranges::count(group, &entry) == 0) {
-      entry.contestant->wait();
-    }
-  }
-  for (const Entry* entry : group) {
-    Contestant& contestant = *entry->contestant;
-    TrialRequest peak = peak_trial(round, contestant.rows(), contestant.options()).value();
-    peak.measure_s = std::max(peak.measure_s, kPeakInTurnsMinS);
-    if (auto plan = contestant.begin_turns(peak)) {
-      plans.push_back(*std::move(plan));
-      begun.push_back(&contestant);
-    }
-  }
-  const auto start = context_.now();
-  const std::vector<run::SessionResult> results = context_.measure_in_turns(std::move(plans));
-  const load::Duration took = context_.now() - start;
-  for (std::size_t i = 0; i < begun.size(); ++i) {
-    begun[i]->end_turns(results.at(i), took / std::ssize(begun));
   }
 }
 
-bool Tournament::run_round(const Group& group) {
-  std::map<const Entry*, std::vector<TrialRequest>> passes;
+Tournament::Passes Tournament::plan_round(const Group& group) const {
+  Passes passes;
   load::Duration cost{0};
   bool is_needed = false;
   for (const Entry* entry : group) {
     const Contestant& contestant = *entry->contestant;
     if (!can_go_on(*entry) || !contestant.options().has_passes) {
-      return false;
+      return {};
     }
     is_needed = is_needed || !is_precise(entry->capacity, contestant.options());
     passes[entry] =
@@ -196,77 +182,79 @@ bool Tournament::run_round(const Group& group) {
       cost += contestant.cost_of(trial);
     }
   }
-  if (!is_needed || cost > time_left(group)) {
-    return false;
-  }
-  for (Entry* entry : shuffled(group)) {
-    run_pass(*entry, passes[entry], group);
-  }
-  for (Entry* entry : group) {
-    add_missing_trials(*entry, group);
-  }
-  return true;
+  return is_needed && cost <= time_left(group) ? passes : Passes();
 }
 
-void Tournament::run_pass(Entry& entry, const std::vector<TrialRequest>& pass, const Group& group) {
+Bouts Tournament::run_round(Group group, Passes passes) {
+  for (Entry* entry : shuffled(group)) {
+    co_yield run_pass(*entry, passes[entry], group);
+  }
+  for (Entry* entry : group) {
+    co_yield add_missing_trials(*entry, group);
+  }
+}
+
+Bouts Tournament::run_pass(Entry& entry, std::vector<TrialRequest> pass, Group group) {
   const Contestant& contestant = *entry.contestant;
   const std::size_t before = contestant.rows().size();
   ++entry.passes;
   for (auto trial = pass.begin();
        trial != pass.end() && can_go_on(entry) && contestant.cost_of(*trial) <= time_left(group);) {
-    measure(entry, *trial);
+    co_yield single(entry, *trial);
     trial += contestant.rows().back().trial == to_string(analysis::Purpose::kLimited) ? 0 : 1;
   }
   if (contestant.rows().size() > before) {
     entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
-    context_.listener.pass_ended(contestant.name(), pass, entry.capacity, time_left(group));
+    series_.listener().pass_ended(contestant.name(), pass, entry.capacity, time_left(group));
   }
 }
 
-void Tournament::add_missing_trials(Entry& entry, const Group& group) {
+Bouts Tournament::add_missing_trials(Entry& entry, Group group) {
   const Contestant& contestant = *entry.contestant;
   while (can_go_on(entry)) {
     const auto trial = missing_trial(contestant.rows(), entry.capacity, contestant.options());
     if (!trial || contestant.cost_of(*trial) > time_left(group)) {
       break;
     }
-    measure(entry, *trial);
+    co_yield single(entry, *trial);
     entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
   }
 }
 
-void Tournament::finish_alone(Entry& entry, bool others_search) {
-  for (const Group alone{&entry}; run_round(alone);) {
+Bouts Tournament::finish_alone(Entry& entry, bool others_search) {
+  const Group alone{&entry};
+  for (Passes passes = plan_round(alone); !passes.empty(); passes = plan_round(alone)) {
+    co_yield run_round(alone, passes);
   }
-  measure_references({&entry}, others_search);
-  entry.contestant->stop_cluster();
+  co_yield measure_references(alone, others_search);
+  Bout end{.leaving = {position_of(entry)}};
+  co_yield std::move(end);
 }
 
-void Tournament::measure(Entry& entry, const TrialRequest& trial) {
-  for (const Entry& other : entries_) {
-    if (&other != &entry) {
-      other.contestant->wait();
-    }
-  }
-  entry.contestant->measure(trial);
+Bout Tournament::single(const Entry& entry, const TrialRequest& trial) const {
+  return {.trials = {{position_of(entry), trial}}};
+}
+
+std::size_t Tournament::position_of(const Entry& entry) const {
+  return static_cast<std::size_t>(&entry - entries_.data());
 }
 
 bool Tournament::can_go_on(const Entry& entry) const {
-  return !context_.signals.stopping() && !entry.contestant->has_ended() &&
+  return !series_.is_over() && !entry.contestant->has_ended() &&
          !is_hopeless(entry.contestant->rows(), entry.contestant->options());
 }
 
 /// Waiting clusters keep their memory and their logs.
 bool Tournament::can_stay(const Entry& entry) const {
   return entry.contestant->can_stay() && can_go_on(entry) &&
-         context_.headroom().depleted_since(headroom_).empty();
+         series_.headroom().depleted_since(headroom_).empty();
 }
 
 bool Tournament::can_wait(const Entry& entry) const {
   return can_stay(entry) && entry.contestant->can_wait();
 }
 
-void Tournament::measure_references(const Group& group, bool others_search) {
+Bouts Tournament::measure_references(Group group, bool others_search) {
   std::map<const Entry*, std::vector<TrialRequest>> trials;
   for (Entry* entry : group) {
     Contestant& contestant = *entry->contestant;
@@ -288,7 +276,7 @@ void Tournament::measure_references(const Group& group, bool others_search) {
     for (Entry* entry : shuffled(group)) {
       for (TrialRequest trial : trials[entry]) {
         trial.round = round;
-        measure(*entry, trial);
+        co_yield single(*entry, trial);
       }
     }
   }

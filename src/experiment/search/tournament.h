@@ -7,24 +7,33 @@
 
 #include <cmath>
 #include <cstdint>
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "experiment/search/contestant.h"
-#include "experiment/series/context.h"
-#include "experiment/sweep/folder.h"
+#include "experiment/series/series.h"
 
 namespace raftperf::experiment {
+
+/// What a tournament asks for next. Contestants are given by their position.
+struct Bout {
+  std::vector<std::pair<std::size_t, TrialRequest>> trials{};  ///< Several take short turns.
+  std::vector<std::size_t> leaving{};                          ///< Their clusters can stop.
+};
+
+/// The contestants must have the results of a bout before the next is asked for.
+using Bouts = Generator<Bout>;
 
 class Tournament {
  public:
   /// Everything is borrowed. `seed` shuffles the turns. REQUIRES: all have one target.
-  Tournament(const std::vector<Contestant*>& contestants, const Context& context,
-             sweep::SweepFolder& folder, std::uint64_t seed);
+  Tournament(const std::vector<Contestant*>& contestants, const Series& series, std::uint64_t seed);
 
-  /// Blocks until every range is narrow enough, or the time is used up. Then it stops the clusters.
-  void search();
+  /// Until every range is narrow enough, or the time is used up.
+  Bouts search();
   /// The same, with trials at rates common to all systems before their clusters stop.
-  void bench();
+  Bouts bench();
 
  private:
   struct Entry {
@@ -35,32 +44,34 @@ class Tournament {
   /// Systems that share their time and make the same number of passes.
   using Group = std::vector<Entry*>;
 
-  void place_ladder(Entry& entry);
-  void choose_clients(Entry& entry);
+  using Passes = std::map<const Entry*, std::vector<TrialRequest>>;
+
+  Bouts place_ladder(Entry& entry);
+  Bouts choose_clients(Entry& entry);
   /// Rounds of one peak for each.
-  void measure_throughput(const Group& group);
-  /// False if no system has a peak.
-  bool run_peaks(const Group& group, std::uint64_t round);
-  void run_in_turns(const Group& group, std::uint64_t round);
-  /// One pass for each. False if none is needed or there is no time for all.
-  bool run_round(const Group& group);
-  void run_pass(Entry& entry, const std::vector<TrialRequest>& pass, const Group& group);
-  void add_missing_trials(Entry& entry, const Group& group);
+  Bouts measure_throughput(Group group);
+  [[nodiscard]] Group with_peak(Group group, std::uint64_t round) const;
+  Bouts run_peaks(Group group, std::uint64_t round);
+  /// One pass for each. Empty if none is needed or there is no time for all.
+  [[nodiscard]] Passes plan_round(const Group& group) const;
+  Bouts run_round(Group group, Passes passes);
+  Bouts run_pass(Entry& entry, std::vector<TrialRequest> pass, Group group);
+  Bouts add_missing_trials(Entry& entry, Group group);
   /// Completes the search of a system that cannot wait, and stops its cluster.
-  void finish_alone(Entry& entry, bool others_search);
-  void measure(Entry& entry, const TrialRequest& trial);
+  Bouts finish_alone(Entry& entry, bool others_search);
+  [[nodiscard]] Bout single(const Entry& entry, const TrialRequest& trial) const;
+  [[nodiscard]] std::size_t position_of(const Entry& entry) const;
   [[nodiscard]] bool can_go_on(const Entry& entry) const;
   [[nodiscard]] bool can_wait(const Entry& entry) const;
   [[nodiscard]] bool can_stay(const Entry& entry) const;
   /// While others search on, the common rate may still fall, so it measures all lower reference
   /// rates too.
-  void measure_references(const Group& group, bool others_search);
+  Bouts measure_references(Group group, bool others_search);
   [[nodiscard]] Group shuffled(Group group);
   [[nodiscard]] static load::Duration time_left(const Group& group);
 
-  const Context& context_;
-  sweep::SweepFolder& folder_;
-  const Headroom headroom_ = context_.headroom();
+  const Series& series_;
+  const Headroom headroom_ = series_.headroom();
   std::vector<Entry> entries_;
   std::uint64_t seed_;
   bool has_references_ = false;

@@ -51,7 +51,7 @@ class Duels : public ExperimentTest {
       double now_s = 7.0 * duel;
       ModelContestant a("a", model(1), now_s, 2 * seed);
       ModelContestant b("b", model(factor), now_s, 2 * seed + 1);
-      Tournament({&a, &b}, context_, results_, seed).bench();
+      play(Tournament({&a, &b}, Series(context_, results_), seed).bench(), {&a, &b});
       const analysis::Answer answer = analysis::answer(rows);
       for (const analysis::SystemAnswer& system : answer.systems) {
         const double truth = (system.label == "a" ? a : b).true_edge();

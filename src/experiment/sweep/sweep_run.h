@@ -39,9 +39,6 @@ struct Omission {
   std::string reason;
 };
 
-/// After this many failures, a search or a comparison of builds starts no further cluster.
-inline constexpr int kFailedClustersMax = 3;
-
 /// Each repeat is two consecutive runs, one of each build. Where their clusters can coexist, these
 /// stay up for all repeats.
 struct BuildPairs {
@@ -68,12 +65,6 @@ struct SweepSchedule {
 };
 
 SweepRun at_point(const sweep::Point& point, run::Plan session);
-
-/// Adds a run's row to the table, with the columns of a search's trial. An error means that no
-/// result can be stored there.
-Result<analysis::SweepRow> store_row(const sweep::Point& point, const run::SessionResult& result,
-                                     sweep::SweepFolder& folder, std::string_view trial = "",
-                                     const analysis::Target& target = {}, std::uint64_t pass = 0);
 
 /// How long these points will take.
 sweep::Timetable::Duration expected_time(const std::vector<SweepRun>& runs,
