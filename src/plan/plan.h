@@ -75,6 +75,8 @@ struct Plan {
   bool reuses_nodes = false;  ///< The started nodes serve several runs in turn.
   /// An experiment may go on after this run, so every failure of the system must be in its record.
   bool is_in_experiment = false;
+  /// A node that has to be killed after SIGTERM is an event, `slow_stop`, instead of a failure.
+  bool may_stop_slowly = false;
   bool has_served = false;  ///< The started nodes have been through an earlier run.
   std::optional<std::filesystem::path> out;
   std::optional<std::filesystem::path> hdr_out;

@@ -5,18 +5,19 @@
 
 #include <algorithm>
 #include <fstream>
+#include <map>
+#include <span>
+#include <utility>
 
 #include "base/files.h"
 #include "conclude/conclusion.h"
 #include "config/log_pattern.h"
-#include "fault/failures.h"
 
 namespace raftperf::experiment {
 namespace {
 
 constexpr std::uint64_t kRepeats = 5;
 constexpr std::uint64_t kRepeatsOfRareFailure = 15;
-constexpr std::uint64_t kFailedStartsMax = 3;  // In a row.
 
 std::uint64_t confirmed_faults(const record::RunRecord& record) {
   return static_cast<std::uint64_t>(std::ranges::count_if(
@@ -50,9 +51,10 @@ std::string doubt_about(const run::SessionResult& result) {
   if (result.error) {
     return result.error->message.substr(0, result.error->message.find('\n'));
   }
-  if (const auto failure = std::ranges::find_if(result.record.failures, fault::impairs_cluster);
-      failure != result.record.failures.end()) {
-    return failure->detail;
+  for (const record::FindingRecord& reason : result.record.rig.reasons) {
+    if (reason.code == "port_taken") {
+      return fmt::format("{}; {}", result.record.verification.detail, reason.remedy);
+    }
   }
   if (result.record.safety.status != SafetyStatus::kOk) {
     return "safety is undecided: " + result.record.safety.detail;
@@ -63,204 +65,259 @@ std::string doubt_about(const run::SessionResult& result) {
 class RandomChaos {
  public:
   RandomChaos(RandomPlan plan, load::Duration within, std::filesystem::path out,
-              const Context& context, const cluster::Notice& step)
+              const Series& series, const cluster::Notice& step)
       : plan_(std::move(plan)),
-        end_(context.now() + within),
+        end_(series.now() + within),
         out_(std::move(out)),
-        context_(context),
+        series_(series),
         step_(step) {}
 
-  RandomOutcome run() {
+  Strategy search() {
     outcome_.left_out = plan_.left_out;
-    hunt();
-    if (!outcome_.failures.empty()) {
-      FailedRun first = outcome_.failures.front();
-      measure_hit_rate(first);
-      outcome_.failures.front() = first;
-      reduce(first);
+    co_yield hunt();
+    if (outcome_.failures.empty()) {
+      co_return;
     }
-    outcome_.is_interrupted = context_.signals.stopping();
+    const RandomRound round = outcome_.failures.front().round;
+    co_yield measure_hit_rate(round, first_rate_);
+    lead_with_violation();
+    co_yield reduce(outcome_.failures.front());
+    if (outcome_.reduced) {
+      co_yield measure_hit_rate(outcome_.reduced->round, reduced_rate_);
+    }
+  }
+
+  /// REQUIRES: the series has ended.
+  RandomOutcome outcome() {
+    lead_with_violation();
+    for (FailedRun& failed : outcome_.failures) {
+      if (failed.round == first_rate_.round) {
+        first_rate_.copy_to(failed);
+      }
+    }
+    if (outcome_.reduced) {
+      reduced_rate_.copy_to(*outcome_.reduced);
+    }
+    if (const Ending* ending = series_.ending_of(plan_.name)) {
+      outcome_.ending = *ending;
+    } else if (!outcome_.ending && !has_had_cluster_) {
+      outcome_.ending = last_miss_;
+    }
+    outcome_.trouble = series_.problem();
+    outcome_.is_interrupted = series_.is_interrupted();
+    outcome_.of_series = series_.completed({});
     return outcome_;
   }
 
  private:
-  struct Attempt {
-    run::Plan plan{};
-    run::SessionResult result{};
-    std::string code{};  ///< Of its failure.
+  struct HitRate {
+    RandomRound round{};
+    std::uint64_t tries = 0;
+    std::map<std::string, std::uint64_t> hits_by_code{};
+    std::uint64_t hits = 0;
+
+    void copy_to(FailedRun& failed) const {
+      failed.tries = tries;
+      failed.hits = hits;
+    }
   };
 
   [[nodiscard]] bool can_go_on() const {
-    return !context_.signals.stopping() && !outcome_.error && outcome_.trouble.empty() &&
-           (outcome_.rounds == 0 || context_.now() + plan_.repertoire.window <= end_);
+    return !series_.is_over() && !outcome_.ending && series_.ending_of(plan_.name) == nullptr &&
+           (outcome_.rounds == 0 || series_.now() + plan_.repertoire.window <= end_);
   }
 
-  Attempt attempt(const RandomRound& round, const std::string& name) {
-    auto planned = plan_.run_of(round, context_.place);
+  void lead_with_violation() {
+    std::ranges::stable_partition(outcome_.failures, [](const FailedRun& failed) {
+      return failed.record.safety.status == SafetyStatus::kViolated;
+    });
+  }
+
+  /// Sets `run_`, `report_` and `found_`.
+  Strategy measure(RandomRound round, std::string name) {
+    report_ = {};
+    found_.clear();
+    auto planned = plan_.run_of(round, series_.place());
     if (!planned) {
-      outcome_.error = {run::SessionFailure::kUsage, planned.error()};
-      return {.result = {.error = outcome_.error}};
+      outcome_.ending = {.reason = Ending::Reason::kUsage, .why = planned.error()};
+      co_return;
     }
-    planned->out = out_ / name;
-    Attempt made{.plan = *planned, .result = context_.measure(*planned)};
-    failed_starts_ = made.result.error ? failed_starts_ + 1 : 0;
-    if (failed_starts_ == kFailedStartsMax) {
-      outcome_.error = made.result.error;
+    run_ = *std::move(planned);
+    const std::size_t known = series_.failures().size();
+    RunRequest request{.plan = run_,
+                       .name = std::move(name),
+                       .need = Need::kOptional,
+                       .repeat_file = plan_.config_of(run_)};
+    co_yield to_measure(std::move(request));
+    report_ = series_.last().front();
+    for (const run::SessionResult& failed : std::span(series_.failures()).subspan(known)) {
+      found_.push_back({.round = round,
+                        .record = failed.record,
+                        .folder = failed.folder,
+                        .is_repetition = tries_ > 0});
     }
-    if (!made.result.error) {
-      made.code = failure_code(made.result.record);
-      outcome_.version = made.result.record.cluster.version;
-      outcome_.trouble = made.result.trouble;
+    if (report_.result.error) {
+      last_miss_ = {.reason = Ending::Reason::kNoCluster, .why = report_.result.error->message};
+    } else {
+      has_had_cluster_ = true;
+      outcome_.version = report_.result.record.cluster.version;
     }
-    return made;
   }
 
-  FailedRun keep(const RandomRound& round, const Attempt& made) {
-    if (const auto written =
-            write_file(made.result.folder / "repeat.toml", plan_.config_of(made.plan));
-        !written) {
-      outcome_.trouble = written.error();
+  /// Keeps the first failure of each kind. Returns the order that removes all else of the run.
+  Order keep_news() {
+    Order order;
+    for (const FailedRun& failed : found_) {
+      const std::string code = failure_code(failed.record);
+      if (std::ranges::none_of(outcome_.failures, [&code](const FailedRun& known) {
+            return failure_code(known.record) == code;
+          })) {
+        outcome_.failures.push_back(failed);
+      } else if (!outcome_.reduced || outcome_.reduced->folder != failed.folder) {
+        order.discard.push_back(failed.folder);
+      }
     }
-    return {.round = round, .record = made.result.record, .folder = made.result.folder};
+    if (report_.outcome == run::RunOutcome::kMeasured) {
+      order.discard.push_back(report_.result.folder);
+    }
+    return order;
   }
 
-  static void discard(const std::filesystem::path& folder) {
-    std::error_code ignored;
-    std::filesystem::remove_all(folder, ignored);
-  }
-
-  void hunt() {
+  Strategy hunt() {
     while (outcome_.failures.empty() && can_go_on()) {
       const RandomRound round = plan_.round(++outcome_.rounds);
-      step_(fmt::format("round {}: {}", outcome_.rounds, round.text()));
-      const Attempt made = attempt(round, std::to_string(outcome_.rounds));
-      if (!made.code.empty()) {
-        outcome_.failures.push_back(keep(round, made));
-      } else if (drops_write_check(made.result) || context_.signals.stopping()) {
+      const std::string name = std::to_string(outcome_.rounds);
+      step_(fmt::format("round {}: {}", name, round.text()));
+      co_yield measure(round, name);
+      Order tidy = keep_news();
+      if (found_.empty() &&
+          (drops_write_check() || report_.outcome == run::RunOutcome::kInterrupted)) {
         --outcome_.rounds;
-        discard(made.result.folder);
-      } else {
-        count(made);
-        discard(made.result.folder);
+        tidy.discard = {out_ / name};
+      } else if (found_.empty() && !count(out_ / name)) {
+        tidy.discard.clear();
       }
+      co_yield std::move(tidy);
     }
   }
 
   /// Only a running server shows whether it lists its writes.
-  bool drops_write_check(const run::SessionResult& result) {
-    if (!result.error || result.error->kind != run::SessionFailure::kNoLedger ||
-        plan_.flags.given("check")) {
+  bool drops_write_check() {
+    const auto& error = report_.result.error;
+    if (!error || error->kind != run::SessionFailure::kNoLedger || plan_.flags.given("check")) {
       return false;
     }
-    outcome_.left_out.push_back(result.error->message.substr(0, result.error->message.find(';')));
+    outcome_.left_out.push_back(error->message.substr(0, error->message.find(';')));
     std::vector<std::string>& checks = plan_.repertoire.checks;
     checks = {checks.size() > 1 ? checks.back() : "off"};
     return true;
   }
 
-  void count(const Attempt& made) {
-    outcome_.slow_stops += static_cast<std::uint64_t>(std::ranges::count(
-        made.result.record.failures, "stop_failed", &record::FailureRecord::code));
-    if (const std::string doubt = doubt_about(made.result); !doubt.empty()) {
+  /// Counts a round without a failure, and returns whether it passed.
+  bool count(const std::filesystem::path& planned_folder) {
+    const run::SessionResult& result = report_.result;
+    const record::RunRecord& record = result.record;
+    outcome_.slow_stops += static_cast<std::uint64_t>(
+        std::ranges::count(record.cluster.events, "slow_stop", &record::EventRecord::code));
+    if (const std::string doubt = doubt_about(result); !doubt.empty()) {
       step_(fmt::format("round {} proves nothing: {}", outcome_.rounds, doubt));
       if (++outcome_.undecided == 1) {
         outcome_.doubt = fmt::format("round {}: {}", outcome_.rounds, doubt);
+        outcome_.doubt_folder =
+            result.error && !result.error->logs.empty() ? planned_folder : result.folder;
       }
-      return;
+      return false;
     }
-    const record::RunRecord& record = made.result.record;
     RandomEvidence& evidence = outcome_.evidence;
     ++evidence.rounds;
     evidence.faults += confirmed_faults(record);
     evidence.writes += record.verification.acknowledged;
-    if (!made.plan.status_protocol.is_untold()) {
-      evidence.elections = evidence.elections.value_or(0) + record.cluster.leader_changes;
+    if (!run_.status_protocol.is_untold()) {
+      evidence.elections = evidence.elections.value_or(0) +
+                           std::max(record.cluster.leader_changes,
+                                    report_.row ? report_.row->elections.value_or(0) : 0);
     }
-    if (const auto snapshots = installed_snapshots(made.plan, made.result)) {
+    if (const auto snapshots = installed_snapshots(run_, result)) {
       evidence.snapshots = evidence.snapshots.value_or(0) + *snapshots;
     }
+    return true;
   }
 
-  /// Keeps the directory if the run shows a new kind of failure, or the first kind again.
-  Attempt repeat(const RandomRound& round) {
+  Strategy repeat(const RandomRound& round) {
     step_(fmt::format("round {} failed; try {}: {}", outcome_.rounds, ++tries_, round.text()));
-    Attempt made = attempt(round, fmt::format("{}-try-{}", outcome_.rounds, tries_));
-    const auto is_same = [&made](const FailedRun& known) {
-      return failure_code(known.record) == made.code;
-    };
-    if (!made.code.empty() && std::ranges::none_of(outcome_.failures, is_same)) {
-      outcome_.failures.push_back(keep(round, made));
-    } else if (!is_same(outcome_.failures.front())) {
-      discard(made.result.folder);
-    }
-    return made;
+    return measure(round, fmt::format("{}-try-{}", outcome_.rounds, tries_));
   }
 
-  void measure_hit_rate(FailedRun& failed) {
-    for (std::uint64_t wanted = kRepeats; failed.tries < wanted && can_go_on();) {
-      const Attempt made = repeat(failed.round);
-      if (made.code == failure_code(failed.record)) {
-        ++failed.hits;
-        discard(made.result.folder);
-      } else if (made.result.error || context_.signals.stopping()) {
-        continue;
+  Strategy measure_hit_rate(RandomRound round, HitRate& rate) {
+    rate.round = round;
+    for (std::uint64_t wanted = kRepeats; rate.tries < wanted && can_go_on();) {
+      co_yield repeat(round);
+      if (!found_.empty()) {
+        ++rate.hits;
+        ++rate.hits_by_code[failure_code(found_.back().record)];
       }
-      if (++failed.tries == kRepeats && failed.hits == 0) {
+      if ((!found_.empty() || report_.row) && ++rate.tries == kRepeats && rate.hits == 0) {
         wanted = kRepeatsOfRareFailure;
       }
+      co_yield keep_news();
     }
   }
 
   /// A kind is dropped only if the failure occurs without it. A kind that stays may be unneeded
   /// too.
-  void reduce(const FailedRun& first) {
+  Strategy reduce(FailedRun first) {
+    const std::string code = failure_code(first.record);
     // So many tries show a failure that is as frequent as before with a chance of at least 86 %.
-    const std::uint64_t tries =
-        first.hits == 0 ? 0 : (2 * first.tries + first.hits - 1) / first.hits;
-    std::optional<FailedRun> smallest;
+    const std::uint64_t hits = first_rate_.hits_by_code[code];
+    const std::uint64_t tries = hits == 0 ? 0 : (2 * first_rate_.tries + hits - 1) / hits;
     for (const std::string& kind : first.round.kinds()) {
-      const RandomRound fewer = smallest.value_or(first).round.without(kind);
-      for (std::uint64_t i = 0; i < tries && !fewer.faults.empty() && can_go_on(); ++i) {
-        if (const Attempt made = repeat(fewer); made.code == failure_code(first.record)) {
-          discard(smallest ? smallest->folder : "");
-          smallest = keep(fewer, made);
-          break;
+      const RandomRound fewer =
+          (outcome_.reduced ? outcome_.reduced->round : first.round).without(kind);
+      bool has_failed = false;
+      for (std::uint64_t i = 0; i < tries && !fewer.faults.empty() && !has_failed && can_go_on();
+           ++i) {
+        co_yield repeat(fewer);
+        has_failed = !found_.empty() && failure_code(found_.back().record) == code;
+        const std::optional<FailedRun> larger =
+            has_failed ? std::exchange(outcome_.reduced, found_.back()) : std::nullopt;
+        Order tidy = keep_news();
+        if (larger) {
+          tidy.discard.push_back(larger->folder);
         }
+        co_yield std::move(tidy);
       }
     }
-    if (smallest) {
-      measure_hit_rate(*smallest);
-    }
-    outcome_.reduced = std::move(smallest);
   }
 
   RandomPlan plan_;
   const std::chrono::steady_clock::time_point end_;
   const std::filesystem::path out_;
-  const Context& context_;
+  const Series& series_;
   const cluster::Notice& step_;
   RandomOutcome outcome_;
-  std::uint64_t failed_starts_ = 0;
-  std::uint64_t tries_ = 0;
+  std::uint64_t tries_ = 0;  ///< Repetitions of any round.
+  HitRate first_rate_;
+  HitRate reduced_rate_;
+  bool has_had_cluster_ = false;
+  std::optional<Ending> last_miss_;
+  run::Plan run_;  ///< The latest, with its result and the failures that the runner found for it.
+  RunReport report_;
+  std::vector<FailedRun> found_;
 };
 
 }  // namespace
 
 std::string failure_code(const record::RunRecord& record) {
-  if (record.safety.status == SafetyStatus::kViolated) {
-    return "safety_violated";
-  }
-  const auto found = std::ranges::find_if(record.failures, [](const record::FailureRecord& each) {
-    return fault::impairs_cluster(each) &&
-           conclude::definition_of(each.code).effect == conclude::Effect::kFailure;
-  });
-  return found == record.failures.end() ? "" : found->code;
+  return analysis::sweep_row(record).failure_code();
 }
 
 RandomOutcome run_random_chaos(RandomPlan plan, load::Duration within,
                                const std::filesystem::path& out, const Context& context,
                                const cluster::Notice& step) {
-  return RandomChaos(std::move(plan), within, out, context, step).run();
+  Series series(context, out);
+  RandomChaos strategy(std::move(plan), within, out, series, step);
+  series.run(strategy.search());
+  return strategy.outcome();
 }
 
 }  // namespace raftperf::experiment

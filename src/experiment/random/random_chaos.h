@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "experiment/random/random_plan.h"
-#include "experiment/series/context.h"
+#include "experiment/series/series.h"
 
 namespace raftperf::experiment {
 
@@ -29,23 +29,27 @@ struct FailedRun {
   record::RunRecord record;
   std::filesystem::path folder;
   std::uint64_t tries = 0;  ///< Repetitions, without this run itself.
-  std::uint64_t hits = 0;   ///< Those with the same kind of failure.
+  std::uint64_t hits = 0;   ///< Those that failed, in whatever way.
+  bool is_repetition = false;
 };
 
 struct RandomOutcome {
   std::string version{};
   std::uint64_t rounds = 0;  ///< Including the one that failed.
   RandomEvidence evidence{};
-  std::uint64_t undecided = 0;   ///< Rounds that neither passed nor failed.
-  std::string doubt{};           ///< The reason for the first of them.
-  std::uint64_t slow_stops = 0;  ///< Nodes that had to be killed after SIGTERM.
+  std::uint64_t undecided = 0;           ///< Rounds that neither passed nor failed.
+  std::string doubt{};                   ///< The reason for the first of them.
+  std::filesystem::path doubt_folder{};  ///< Of that round; empty if it has no logs.
+  std::uint64_t slow_stops = 0;          ///< Nodes that had to be killed after SIGTERM.
   std::vector<std::string> left_out{};
-  /// The failed round, then the first of each other kind of failure that its repetitions showed.
+  /// The first run with each kind of failure, of the failed round or its repetitions. A violation
+  /// of safety leads.
   std::vector<FailedRun> failures{};
-  std::optional<FailedRun> reduced{};        ///< The first failure with fewer kinds of fault.
-  std::optional<run::SessionError> error{};  ///< Why the rounds could not go on.
-  std::string trouble{};                     ///< A file that could not be written.
+  std::optional<FailedRun> reduced{};  ///< The leading failure with fewer kinds of fault.
+  std::optional<Ending> ending{};      ///< Why the rounds could not go on.
+  std::string trouble{};               ///< A file that could not be written.
   bool is_interrupted = false;
+  conclude::Statements of_series{};  ///< By `Series::completed`.
 };
 
 /// "safety_violated", the code of the system's first failure, or empty. The validity of the
@@ -53,7 +57,7 @@ struct RandomOutcome {
 std::string failure_code(const record::RunRecord& record);
 
 /// Starts no run whose load would end after `within`, except the first. `out` must be empty, and
-/// keeps only runs that failed. `step` gets a line before each run.
+/// keeps only runs that failed or were undecided. `step` gets a line before each run.
 RandomOutcome run_random_chaos(RandomPlan plan, load::Duration within,
                                const std::filesystem::path& out, const Context& context,
                                const cluster::Notice& step);

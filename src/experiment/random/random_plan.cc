@@ -171,8 +171,8 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
   }
   TRY(options.give("set", run::to_text(knobs)));
   TRY_ASSIGN(run::Plan plan, run::make_plan(options, system, place));
-  plan.stub_program.clear();  // Latency is not judged, so it needs no baseline.
-  plan.is_in_experiment = true;
+  plan.stub_program.clear();    // Latency is not judged, so it needs no baseline.
+  plan.may_stop_slowly = true;  // A node hands its leadership over less easily under such faults.
   return plan;
 }
 

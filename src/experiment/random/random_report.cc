@@ -72,8 +72,8 @@ conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutco
     const bool is_violation = statement.effect == conclude::Effect::kViolation;
     statement.text =
         fmt::format("{} {} in {}round {}: {}", title, is_violation ? "VIOLATED SAFETY" : "FAILED",
-                    statements.empty() ? "" : "a repetition of ", outcome.rounds, statement.text);
-    if (statements.empty() || is_violation) {
+                    failed.is_repetition ? "a repetition of " : "", outcome.rounds, statement.text);
+    if (statements.empty() || !failed.is_repetition) {
       statements.push_back(std::move(statement));
     }
   }
@@ -85,17 +85,17 @@ conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutco
   }
   if (outcome.is_interrupted) {
     statements.push_back(conclude::statement("command_interrupted", "The command was interrupted"));
-  } else if (outcome.error) {
-    const bool is_usage = outcome.error->kind == run::SessionFailure::kUsage;
-    statements.push_back(
-        conclude::statement(is_usage ? "bad_options" : "no_cluster",
-                            "The rounds could not go on: " + outcome.error->message));
+  } else if (outcome.ending) {
+    const bool is_usage = outcome.ending->reason == Ending::Reason::kUsage;
+    statements.push_back(conclude::statement(is_usage ? "bad_options" : "no_cluster",
+                                             "The rounds could not go on: " + outcome.ending->why));
   } else if (outcome.evidence.rounds <= outcome.undecided) {
     statements.push_back(conclude::statement(
         "check_unfinished",
         fmt::format("The check of {} did not finish: {} of {} decided nothing", title,
                     outcome.undecided, counted_noun(outcome.rounds, "round"))));
   }
+  statements.insert(statements.end(), outcome.of_series.begin(), outcome.of_series.end());
   return conclusion_of(statements,
                        outcome.evidence.rounds == 0
                            ? ""
@@ -152,6 +152,9 @@ report::Document random_document(const RandomPlan& plan, const RandomOutcome& ou
     blocks +=
         report::field("undecided", {fmt::format("{}; {}", counted_noun(outcome.undecided, "round"),
                                                 printable_text(outcome.doubt))});
+    if (!outcome.doubt_folder.empty()) {
+      blocks += report::field("logs", {(outcome.doubt_folder / "logs").string()});
+    }
   }
   if (outcome.slow_stops > 0 && outcome.failures.empty()) {
     blocks += report::field("note", {counted_noun(outcome.slow_stops, "time") +

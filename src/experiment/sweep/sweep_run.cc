@@ -6,7 +6,6 @@ namespace raftperf::experiment {
 using Duration = sweep::Timetable::Duration;
 
 SweepRun at_point(const sweep::Point& point, run::Plan session) {
-  session.is_in_experiment = true;
   sweep::PlannedPoint planned{.point = point, .options = session.options};
   return {.planned = std::move(planned), .session = std::move(session)};
 }

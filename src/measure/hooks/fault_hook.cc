@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "config/secrets.h"
+#include "fault/failures.h"
 #include "fault/impact.h"
 #include "fault/injector.h"
 #include "fault/outcome.h"
@@ -118,7 +119,14 @@ class FaultHook final : public SessionHook {
                                      });
     for (auto [time, failure] : outcome.failures) {
       failure.at_s = seconds(time - (result.start + result.summary.window.start));
-      state_.record.failures.push_back(std::move(failure));
+      if (state_.plan.may_stop_slowly && !fault::impairs_cluster(failure)) {
+        state_.record.cluster.events.push_back({.at_s = failure.at_s,
+                                                .node = failure.node,
+                                                .code = "slow_stop",
+                                                .detail = failure.detail});
+      } else {
+        state_.record.failures.push_back(std::move(failure));
+      }
     }
     state_.record.undisturbed = undisturbed_.response();
     if (const auto& apart = undisturbed_.seconds();
