@@ -148,10 +148,6 @@ Statements statements_of(const std::vector<SweepRow>& rows) {
   return statements;
 }
 
-bool is_alarming(const record::RunRecord& record) {
-  return record.safety.status == SafetyStatus::kViolated || !record.failures.empty();
-}
-
 std::vector<std::string> violation_lines(const std::vector<SweepRow>& rows) {
   std::vector<std::string> lines;
   for (const SweepRow& row : rows) {

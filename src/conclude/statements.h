@@ -18,9 +18,6 @@ Statements statements_of(const record::RunRecord& record);
 /// interruptions. An overloaded or INVALID run is one point among the others.
 Statements statements_of(const std::vector<analysis::SweepRow>& rows);
 
-/// Whether the system violated safety or failed: such a run is kept even if it was interrupted.
-bool is_alarming(const record::RunRecord& record);
-
 /// One line per run with a safety violation, as plain text; none if there is none.
 std::vector<std::string> violation_lines(const std::vector<analysis::SweepRow>& rows);
 

@@ -49,7 +49,7 @@ class Listener {
   virtual void point_ended(const record::RunRecord& /*record*/) {}
 };
 
-/// Everything that an experiment needs from its caller; all of it is borrowed.
+/// Everything that a series needs from its caller; all of it is borrowed.
 struct Context {
   const run::Place& place;
   run::Measurer& measurer;
@@ -59,24 +59,6 @@ struct Context {
     return std::chrono::steady_clock::now();
   };
   std::function<Headroom()> headroom = Headroom::read;
-
-  /// Blocks for one run, and reports its start and end to the listener.
-  [[nodiscard]] run::SessionResult measure(const run::Plan& plan) const {
-    run::SessionResult result = measurer.measure(plan, listener.run_started(plan));
-    listener.run_ended();
-    return result;
-  }
-
-  /// The same for runs that take short turns.
-  [[nodiscard]] std::vector<run::SessionResult> measure_in_turns(
-      std::vector<run::TurnPlan> plans) const {
-    for (run::TurnPlan& each : plans) {
-      each.callbacks = listener.run_started(each.plan);
-    }
-    std::vector<run::SessionResult> results = measurer.measure_in_turns(plans);
-    listener.run_ended();
-    return results;
-  }
 };
 
 }  // namespace raftperf::experiment

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "base/numbers.h"
 #include "base/units.h"
@@ -19,6 +20,7 @@ namespace raftperf::verify {
 namespace {
 
 using namespace std::chrono_literals;
+using experiment::Strategy;
 
 /// A run in which too little happened is made again at twice the length, up to this factor.
 constexpr int kStretchMax = 8;
@@ -75,31 +77,35 @@ class Examination {
   Examination(const Admission& admission, const CheckNames& wanted, run::Plan base)
       : admission_(admission), wanted_(wanted), base_(std::move(base)) {}
 
-  Result<void> run() {
+  Strategy run() {
     if (base_.starts_nodes) {
-      TRY(check_round_trip());
-      TRY(check_leader_kill());
-      release();
-      TRY(check_log());
-      TRY(check_snapshot_interval());
-      TRY(check_handover());
-      release();
-      TRY(check_overload());  // First, so that it warms a JVM up for the next.
-      TRY(has_fsync() ? check("shared-syncs", syncs_attempt, judge_shared_syncs) : Result<void>());
-      release();
-      TRY(has_fsync() ? check_power_loss() : Result<void>());
+      co_yield check_round_trip();
+      co_yield check_leader_kill();
+      co_yield release();
+      co_yield check_log();
+      co_yield check_snapshot_interval();
+      co_yield check_handover();
+      co_yield release();
+      co_yield check_overload();  // First, so that it warms a JVM up for the next.
+      if (has_fsync()) {
+        co_yield check_shared_syncs();
+        co_yield release();
+        co_yield check_power_loss();
+      }
+      co_yield release();
     }
-    return check_replicas();
+    co_yield check_replicas();
   }
 
+  /// Why `run` ended early; empty if it did not.
+  [[nodiscard]] const std::string& problem() const noexcept { return problem_; }
   [[nodiscard]] bool has_measured() const noexcept { return !runs_.empty(); }
 
-  /// `problem` is why `run` ended early; empty if it did not.
-  [[nodiscard]] Check result(std::string_view name, const std::string& problem) const {
+  [[nodiscard]] Check result(std::string_view name) const {
     const auto found = judged_.find(name);
     const Judged judged = found != judged_.end() ? found->second
                           : name == "replicas"   ? judge_replicas(runs_)
-                                                 : Judged{.remark = why_not_run(name, problem)};
+                                                 : Judged{.remark = why_not_run(name, problem_)};
     return {.name = std::string(name),
             .expected = expectation(name),
             .measured = judged.measured,
@@ -108,14 +114,13 @@ class Examination {
             .remark = with_limitation(name, judged)};
   }
 
-  void release() {
-    if (kept_) {
-      admission_.release();
-      kept_.reset();
+ private:
+  Strategy release() {
+    if (std::exchange(kept_, std::nullopt)) {
+      co_yield experiment::to_stop(0);
     }
   }
 
- private:
   [[nodiscard]] bool has_fsync() const { return base_.servers->durability.contains("fsync"); }
 
   [[nodiscard]] std::string why_not_run(std::string_view name, const std::string& problem) const {
@@ -176,8 +181,8 @@ class Examination {
       TRY(options.give(name, value));
     }
     attempt.request.warmup = 0s;
-    TRY_ASSIGN(run::Plan plan,
-               run::plan_request(attempt.request, options, admission_.system, admission_.place));
+    TRY_ASSIGN(run::Plan plan, run::plan_request(attempt.request, options, admission_.system,
+                                                 admission_.series.place()));
     plan.stub_program.clear();  // No check needs the no-op baseline.
     plan.reuses_nodes = attempt.keeps_cluster;
     if (kept_) {
@@ -187,9 +192,9 @@ class Examination {
   }
 
   /// Makes longer runs until one decides the check. A failure is never tried again.
-  Result<void> check(const std::string& name, const Attempts& attempts, const Judge& judge,
-                     int most = kStretchMax) {
-    for (int stretch = 1; stretch <= most && wanted_.contains(name); stretch *= 2) {
+  Strategy check(std::string name, Attempts attempts, Judge judge, int most = kStretchMax) {
+    for (int stretch = 1; stretch <= most && wanted_.contains(name) && problem_.empty();
+         stretch *= 2) {
       const Attempt attempt = attempts(stretch);
       auto planned = plan(attempt);
       if (!planned) {
@@ -197,29 +202,34 @@ class Examination {
         break;
       }
       planned->start.faults.sync_delay |= name == "overload" && will_delay_syncs();
-      TRY(measure({.name = stretch == 1 ? name : fmt::format("{}-x{}", name, stretch),
-                   .request = attempt.request},
-                  *std::move(planned)));
+      const Step step{.name = stretch == 1 ? name : fmt::format("{}-x{}", name, stretch),
+                      .request = attempt.request};
+      co_yield measure(step, *planned);
+      if (!problem_.empty()) {
+        break;
+      }
       if (judged_[name] = judge(runs_.back()); !judged_[name].needs_longer_run) {
         break;
       }
     }
-    return {};
   }
 
-  Result<void> measure(const Step& step, run::Plan plan) {
+  Strategy measure(Step step, run::Plan plan) {
     first_on_cluster_ = kept_ ? first_on_cluster_ : runs_.size();
-    kept_ = plan.reuses_nodes ? std::optional(plan.faults) : std::nullopt;
-    TRY_ASSIGN(Measured measured, admission_.measure(step, std::move(plan)));
-    // A write of unknown outcome could be applied during the next run, and count as a violation.
-    const record::RunRecord& record = measured.record;
-    if (!record.failures.empty() || record.verification.unknown > 0 ||
-        record.safety.status == SafetyStatus::kViolated) {
-      release();
+    co_yield admission_.measure(step, plan);
+    kept_ = admission_.series.cluster(0).is_up ? std::optional(plan.faults) : std::nullopt;
+    if (!admission_.last) {
+      problem_ = admission_.last.error();
+      co_return;
     }
-    runs_.push_back(std::move(measured));
-    return {};
+    runs_.push_back(*admission_.last);
+    // A write of unknown outcome could be applied during the next run, and count as a violation.
+    if (runs_.back().record.verification.unknown > 0) {
+      co_yield release();
+    }
   }
+
+  Strategy check_shared_syncs() { return check("shared-syncs", syncs_attempt, judge_shared_syncs); }
 
   [[nodiscard]] bool will_delay_syncs() const {
     return wanted_.contains("shared-syncs") && plan(syncs_attempt(1)).ok();
@@ -246,7 +256,7 @@ class Examination {
                : run::Settings{};
   }
 
-  Result<void> check_round_trip() {
+  Strategy check_round_trip() {
     // Several writes per round trip: a leader must commit while newer entries are on their way.
     const auto attempts = [this](int stretch) {
       return Attempt{.request = {.rate_per_s = 50,
@@ -255,10 +265,10 @@ class Examination {
                      .options = quickest_class(),
                      .keeps_cluster = true};
     };
-    return check("round-trip", attempts, judge_round_trip);
+    co_yield check("round-trip", attempts, judge_round_trip);
   }
 
-  Result<void> check_leader_kill() {
+  Strategy check_leader_kill() {
     run::Settings options = quickest_class();
     const std::string no_history = add_history(options);
     const auto attempts = [&options](int stretch) {
@@ -267,13 +277,14 @@ class Examination {
                                  .fault = "kill-leader@" + format_duration(stretch * 1s)},
                      .options = options};
     };
-    return check("linearizable", attempts, [&no_history](const Measured& measured) {
+    const auto judge = [&no_history](const Measured& measured) {
       return judge_leader_kill(measured, no_history);
-    });
+    };
+    co_yield check("linearizable", attempts, judge);
   }
 
   /// Too few writes for a snapshot, so only a log can bring them back.
-  Result<void> check_log() {
+  Strategy check_log() {
     run::Settings options = quickest_class();
     (void)add_history(options);  // The write count serves otherwise.
     const auto attempts = [&options](int stretch) {
@@ -283,7 +294,7 @@ class Examination {
                                  .in_flight = kPowerLossInFlight},
                      .options = options};
     };
-    return check("log", attempts, judge_log);
+    co_yield check("log", attempts, judge_log);
   }
 
   /// Those of the cluster of the last run. REQUIRES: there was one.
@@ -318,11 +329,11 @@ class Examination {
   }
 
   /// Uses the cluster that the check of the snapshots has warmed up.
-  Result<void> check_handover() {
+  Strategy check_handover() {
     if (base_.servers->leader_move == cluster::SystemDescriptor::LeaderControl::kNone ||
         base_.nodes() < 2) {
       judged_["handover"] = {.remark = "the leadership cannot be moved"};
-      return {};
+      co_return;
     }
     const auto attempts = [this](int stretch) {
       return Attempt{.request = {.rate_per_s = 200,
@@ -330,16 +341,16 @@ class Examination {
                                  .fault = "restart-leader@" + format_duration(stretch * 1s)},
                      .options = as_compared()};
     };
-    return check("handover", attempts, judge_handover);
+    co_yield check("handover", attempts, judge_handover);
   }
 
   /// Saturates one new cluster, in the profile of a comparison, until it has had enough writes.
-  Result<void> check_snapshot_interval() {
+  Strategy check_snapshot_interval() {
     const std::string name = "snapshot-interval";
     const auto pattern = base_.log_patterns.find("snapshot");
     if (pattern == base_.log_patterns.end()) {
       judged_[name] = {.remark = "snapshots cannot be counted; add `snapshot` to [log_patterns]"};
-      return {};
+      co_return;
     }
     const run::Settings options = as_compared();
     const auto uniform = plan({.request = {.rate_per_s = 1}, .options = options});
@@ -355,11 +366,11 @@ class Examination {
                                            logged_snapshots(runs_on_cluster(), pattern->second))
                  : Judged{.remark = measured.record.failures.front().detail};
     };
-    return check(name, attempts, judge, kSnapshotsStretchMax);
+    co_yield check(name, attempts, judge, kSnapshotsStretchMax);
   }
 
   /// A closed loop, which saturates a cluster of any speed.
-  Result<void> check_overload() {
+  Strategy check_overload() {
     const std::uint64_t clients = clients_for(base_, kOverloadClients);
     const auto attempts = [&](int stretch) {
       return Attempt{
@@ -367,11 +378,11 @@ class Examination {
           .options = has_fsync() ? run::Settings{{"durability", "fsync"}} : run::Settings{},
           .keeps_cluster = true};
     };
-    return check("overload", attempts, judge_overload);
+    co_yield check("overload", attempts, judge_overload);
   }
 
-  Result<void> check_power_loss() {
-    TRY_ASSIGN(run::Settings knobs, run::parse_settings(admission_.options.text("set")));
+  Strategy check_power_loss() {
+    run::Settings knobs = run::parse_settings(admission_.options.text("set")).value();
     knobs.insert(base_.servers->snapshots.frequent.begin(),
                  base_.servers->snapshots.frequent.end());
     run::Settings options{{"durability", "fsync"}};
@@ -386,25 +397,25 @@ class Examination {
                                  .in_flight = kPowerLossInFlight},
                      .options = options};
     };
-    return check("power-loss", attempts, judge_power_loss);
+    co_yield check("power-loss", attempts, judge_power_loss);
   }
 
   /// Needs a run of its own only if the others have not settled it.
-  Result<void> check_replicas() {
+  Strategy check_replicas() {
     const auto attempts = [](int stretch) {
       return Attempt{.request = {.rate_per_s = 100, .measure = stretch * 1s}};
     };
-    return judge_replicas(runs_).needs_longer_run
-               ? check(
-                     "replicas", attempts, [this](const auto&) { return judge_replicas(runs_); },
-                     kReplicasStretchMax)
-               : Result<void>();
+    const auto judge = [this](const Measured& /*last*/) { return judge_replicas(runs_); };
+    if (judge_replicas(runs_).needs_longer_run) {
+      co_yield check("replicas", attempts, judge, kReplicasStretchMax);
+    }
   }
 
   const Admission& admission_;
   const CheckNames& wanted_;
   const run::Plan base_;
   std::optional<fault::FaultPlan> kept_;  ///< Of the run whose cluster is still up.
+  std::string problem_;
   std::vector<Measured> runs_;
   std::size_t first_on_cluster_ = 0;  ///< Of `runs_`: the first on the cluster of the last.
   std::map<std::string, Judged, std::less<>> judged_;
@@ -418,9 +429,10 @@ void reserve_admission_namespaces(run::Options options) {
   }
 }
 
-Result<std::vector<Check>> check_admission(const Admission& admission, const CheckNames& wanted) {
-  TRY_ASSIGN(run::Plan base,
-             run::plan_request({}, admission.options, admission.system, admission.place));
+Strategy check_admission(Admission admission, CheckNames wanted,
+                         Result<std::vector<Check>>& checks) {
+  run::Plan base =
+      run::plan_request({}, admission.options, admission.system, admission.series.place()).value();
   CheckNames made = wanted;
   if (!(base.servers && base.servers->is_library) &&
       std::ranges::all_of(kAdmissionChecks, [&](auto name) { return wanted.contains(name); })) {
@@ -428,18 +440,17 @@ Result<std::vector<Check>> check_admission(const Admission& admission, const Che
     made.erase("handover");
   }
   Examination examination(admission, made, std::move(base));
-  const auto ran = examination.run();
-  examination.release();
-  if (!ran && !examination.has_measured()) {
-    return Error{ran.error()};
+  co_yield examination.run();
+  if (!examination.problem().empty() && !examination.has_measured()) {
+    checks = Error{examination.problem()};
+    co_return;
   }
-  std::vector<Check> checks;
+  checks = std::vector<Check>();
   for (const std::string_view name : kAdmissionChecks) {
     if (made.contains(name)) {
-      checks.push_back(examination.result(name, ran ? "" : ran.error()));
+      checks->push_back(examination.result(name));
     }
   }
-  return checks;
 }
 
 }  // namespace raftperf::verify

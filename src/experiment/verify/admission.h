@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "experiment/series/series.h"
 #include "experiment/verify/checks.h"
 
 namespace raftperf::verify {
@@ -25,11 +26,11 @@ using CheckNames = std::set<std::string, std::less<>>;
 struct Admission {
   std::string system;
   run::Options options;  ///< The user's. The checks replace those that shape the load.
-  run::Place place;
-  /// Does the run of this plan. An error ends the checks: no cluster, or an interrupt.
-  std::function<Result<Measured>(const Step&, run::Plan)> measure;
-  /// Stops the nodes that a plan with `reuses_nodes` left running.
-  std::function<void()> release;
+  const experiment::Series& series;
+  /// Orders the run of this plan, and then sets `last`.
+  std::function<experiment::Strategy(Step, run::Plan)> measure;
+  /// An error ends the checks: no cluster, or an interrupt.
+  const Result<Measured>& last;
 };
 
 /// Must precede the first thread of a process that checks `round-trip`, as `reserve_namespaces`.
@@ -38,6 +39,8 @@ void reserve_admission_namespaces(run::Options options);
 /// Those of `kAdmissionChecks` that are `wanted`, in that order. If a run cannot be done, the
 /// checks that are still open are undecided; an Error if it was the first. Where all are
 /// wanted, `snapshot-interval` and `handover` are made only for a library.
-Result<std::vector<Check>> check_admission(const Admission& admission, const CheckNames& wanted);
+/// REQUIRES: the options alone make a valid plan.
+experiment::Strategy check_admission(Admission admission, CheckNames wanted,
+                                     Result<std::vector<Check>>& checks);
 
 }  // namespace raftperf::verify

@@ -184,8 +184,8 @@ std::vector<Check> judge_closed_stall(const Measured& measured) {
 
 }  // namespace
 
-Result<std::vector<Check>> check_stall(const std::string& system, const Published& published,
-                                       const Runner& run) {
+Steps check_stall(std::string system, Published published, const Measured& last,
+                  std::vector<Check>& checks) {
   const std::string fault = fmt::format(
       "stop-leader@{}+{}", format_duration(kStalledSecond * 1s + 200ms), format_duration(kStop));
   const Step open{
@@ -194,12 +194,11 @@ Result<std::vector<Check>> check_stall(const std::string& system, const Publishe
           .rate_per_s = static_cast<double>(kRate), .warmup = 1s, .measure = 5s, .fault = fault}};
   const Step closed{.name = "stall-closed",
                     .request = {.clients = kChains, .warmup = 1s, .measure = 5s, .fault = fault}};
-  TRY_ASSIGN(const auto in_open_loop, run(open));
-  TRY_ASSIGN(const auto in_closed_loop, run(closed));
-  std::vector<Check> checks = judge_open_stall(system, published, in_open_loop);
-  const std::vector<Check> more = judge_closed_stall(in_closed_loop);
-  checks.insert(checks.end(), more.begin(), more.end());
-  return checks;
+  co_yield open;
+  std::vector<Check> both = judge_open_stall(system, published, last);
+  co_yield closed;
+  std::ranges::move(judge_closed_stall(last), std::back_inserter(both));
+  checks = std::move(both);
 }
 
 namespace {
@@ -216,16 +215,15 @@ Step closed_step(std::uint64_t chains, load::Duration warmup, load::Duration mea
 
 /// The largest number of chains up to 28 that carries less than half of `maximum`, by
 /// bisection over short runs; 0 if one chain carries more.
-Result<std::uint64_t> chains_below_half(double maximum, const Runner& run) {
-  std::uint64_t below = 0;
+Steps chains_below_half(double maximum, const Measured& last, std::uint64_t& below) {
+  below = 0;
   std::uint64_t above = kChainsMax + 1;
   for (std::uint64_t chains = kChainsMax; above - below > 1; chains = (below + above) / 2) {
     Step step = closed_step(chains, 500ms, 1s);
     step.name = "search-" + step.name;
-    TRY_ASSIGN(const auto measured, run(step));
-    (measured.record.window.achieved_per_s < maximum / 2 ? below : above) = chains;
+    co_yield step;
+    (last.record.window.achieved_per_s < maximum / 2 ? below : above) = chains;
   }
-  return below;
 }
 
 /// By how much the median of an open loop is above that of a closed one, as a share.
@@ -306,24 +304,27 @@ std::vector<Check> judge_floor(const Measured& maximum, const Measured& closed) 
 
 }  // namespace
 
-Result<ModesChecked> check_modes(const std::string& system, const Published& published,
-                                 const Runner& run) {
-  TRY_ASSIGN(const auto maximum, run(closed_step(kChainsOfMaximum, 1s, 2s)));
-  TRY_ASSIGN(const auto chains, chains_below_half(maximum.record.window.achieved_per_s, run));
+Steps check_modes(std::string system, Published published, const Measured& last,
+                  Result<ModesChecked>& checked) {
+  co_yield closed_step(kChainsOfMaximum, 1s, 2s);
+  const Measured maximum = last;
+  std::uint64_t chains = 0;
+  co_yield chains_below_half(maximum.record.window.achieved_per_s, last, chains);
   // Where one chain alone is above half, it is the lightest load that there is.
-  TRY_ASSIGN(const auto closed, run(closed_step(std::max<std::uint64_t>(1, chains), 1s, 5s)));
+  co_yield closed_step(std::max<std::uint64_t>(1, chains), 1s, 5s);
+  const Measured closed = last;
   if (closed.record.window.achieved_per_s <= 0) {
-    return Error{system + " completed no operation in a closed loop"};
+    checked = Error{system + " completed no operation in a closed loop"};
+    co_return;
   }
   const double rate = std::round(closed.record.window.achieved_per_s * 1000) / 1000;
-  TRY_ASSIGN(const auto open, run({.name = "open-at-the-same-rate",
-                                   .request = {.rate_per_s = rate, .warmup = 1s, .measure = 5s}}));
-  ModesChecked checked{.checks = {judge_agreement(system, published, closed, open),
-                                  judge_little(closed), judge_little(open)},
-                       .open = open};
-  const std::vector<Check> floor = judge_floor(maximum, closed);
-  checked.checks.insert(checked.checks.end(), floor.begin(), floor.end());
-  return checked;
+  const Step open{.name = "open-at-the-same-rate",
+                  .request = {.rate_per_s = rate, .warmup = 1s, .measure = 5s}};
+  co_yield open;
+  std::vector<Check> checks = judge_floor(maximum, closed);
+  checks.insert(checks.begin(), {judge_agreement(system, published, closed, last),
+                                 judge_little(closed), judge_little(last)});
+  checked = ModesChecked{.checks = std::move(checks), .open = last};
 }
 
 namespace {

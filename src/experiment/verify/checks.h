@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/generator.h"
 #include "base/result.h"
 #include "engine/run.h"
 #include "plan/load_request.h"
@@ -89,14 +90,15 @@ struct Measured {
   bool core_of_its_own = false;  ///< The client shared none with the servers.
 };
 
-/// Does a run. An error ends the verification: no cluster, or an interrupt.
-using Runner = std::function<Result<Measured>(const Step&)>;
+/// The runs of a group of checks. The caller puts the result of each into the group's `last` before
+/// it asks for the next, and abandons the group if there is none.
+using Steps = Generator<Step>;
 
 /// The leader is stopped for half a second. An open loop must go on sending and charge the
 /// wait to whoever was due in it; a closed loop must fall silent and show one slow answer for
 /// each client. A load generator that counts latency from the actual send fails both.
-Result<std::vector<Check>> check_stall(const std::string& system, const Published& published,
-                                       const Runner& run);
+Steps check_stall(std::string system, Published published, const Measured& last,
+                  std::vector<Check>& checks);
 
 struct ModesChecked {
   std::vector<Check> checks;
@@ -106,8 +108,8 @@ struct ModesChecked {
 /// A lightly loaded system answers alike however arrivals are spaced: the median of a closed
 /// loop and that of an open loop at the same rate must agree, far below the knee. The runs for
 /// it serve for Little's law and for the driver's floor too.
-Result<ModesChecked> check_modes(const std::string& system, const Published& published,
-                                 const Runner& run);
+Steps check_modes(std::string system, Published published, const Measured& last,
+                  Result<ModesChecked>& checked);
 
 /// Has the percentiles of a run in an open loop computed again from its run.hlog by
 /// HdrHistogram's own tool, in Java, and compares them with the record's. Fetches the

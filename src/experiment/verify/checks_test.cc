@@ -13,6 +13,15 @@
 namespace raftperf::verify {
 namespace {
 
+using Runner = std::function<Result<Measured>(const Step&)>;
+
+Result<void> follow(Steps steps, const Runner& run, Measured& last) {
+  while (const auto step = steps.next()) {
+    TRY_ASSIGN(last, run(*step));
+  }
+  return {};
+}
+
 using namespace std::chrono_literals;
 using Outcomes = std::vector<Check::Outcome>;
 constexpr auto kPassed = Check::Outcome::kPassed;
@@ -99,7 +108,10 @@ Measured honest(const Step& step) {
 }
 
 Result<std::vector<Check>> stall(const Runner& run) {
-  return check_stall("aeron", Published("sweep/published"), run);
+  Measured last;
+  std::vector<Check> checks;
+  TRY(follow(check_stall("aeron", Published("sweep/published"), last, checks), run, last));
+  return checks;
 }
 
 TEST(Stall, AnHonestRigPasses) {
@@ -214,7 +226,10 @@ struct System {
 };
 
 Result<ModesChecked> modes(const Runner& run) {
-  return check_modes("libraft", Published("sweep/published"), run);
+  Measured last;
+  Result<ModesChecked> checked = Error{};
+  TRY(follow(check_modes("libraft", Published("sweep/published"), last, checked), run, last));
+  return checked;
 }
 
 TEST(Modes, ASystemThatAnswersNothingCannotBeChecked) {

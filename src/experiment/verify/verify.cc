@@ -17,157 +17,194 @@ using verify::Check;
 using verify::Measured;
 using verify::Step;
 
-/// Does the runs of one verification.
-class Runs {
- public:
-  Runs(const VerifyPlan& common, const Context& context) : common_(common), context_(context) {}
-
-  [[nodiscard]] Result<run::Plan> plan(const run::LoadRequest& request) const {
-    return run::plan_request(request, common_.options, common_.system, context_.place);
-  }
-
-  Result<Measured> run(const Step& step) {
-    auto plan = this->plan(step.request);
-    if (!plan) {
-      add("bad_options");
-      return Error{plan.error()};
-    }
-    return measure(step, *std::move(plan));
-  }
-
-  Result<std::vector<Check>> check_admission(const verify::CheckNames& wanted) {
-    if (const auto plan = this->plan({}); !plan) {
-      add("bad_options");
-      return Error{plan.error()};
-    }
-    return verify::check_admission(
-        {.system = common_.system,
-         .options = common_.options,
-         .place = context_.place,
-         .measure = [this](const Step& step,
-                           run::Plan plan) { return measure(step, std::move(plan)); },
-         .release = [this] { context_.measurer.release(); }},
-        wanted);
-  }
-
-  Result<Measured> measure(const Step& step, run::Plan plan) {
-    plan.out = common_.out / step.name;
-    plan.idle_p50 = plan.reuses_nodes ? std::nullopt : std::optional(idle_p50_);
-    context_.listener.notice(fmt::format("{}: {}", step.name, to_text(step.request)));
-    run::SessionResult result = context_.measure(plan);
-    if (result.record.safety.status == SafetyStatus::kViolated) {
-      violations_.push_back({.name = "safety",
-                             .expected = "ok",
-                             .measured = "violated",
-                             .published = "",
-                             .outcome = Check::Outcome::kFailed,
-                             .remark = fmt::format("{}; see {}", result.record.safety.detail,
-                                                   result.folder.string())});
-    }
-    if (!result.record.failures.empty()) {
-      const auto failure = conclusion_of(conclude::statements_of(result.record));
-      context_.listener.notice(fmt::format("{} See {}", failure.headline, result.folder.string()));
-      add(result.record.failures.front().code);
-    }
-    if (context_.signals.stopping()) {
-      add("command_interrupted");
-      return Error{"interrupted"};
-    }
-    if (result.error) {
-      add(result.error->kind == run::SessionFailure::kUsage ? "bad_options" : "no_cluster");
-      return Error{result.error->message};
-    }
-    auto seconds = verify::read_seconds(result.folder);
-    if (!result.trouble.empty() || !seconds) {
-      add("not_written");
-      return Error{result.trouble.empty() ? seconds.error() : result.trouble};
-    }
-    if (idle_p50_.count() == 0) {
-      idle_p50_ = load::Duration{result.record.cluster.idle_p50_ns.value_or(0)};
-    }
-    return Measured{.record = std::move(result.record),
-                    .folder = std::move(result.folder),
-                    .seconds = *std::move(seconds),
-                    .core_of_its_own = plan.load.core_of_its_own};
-  }
-
-  /// A failed check for each run that violated safety.
-  [[nodiscard]] const std::vector<Check>& violations() const noexcept { return violations_; }
-
-  /// Why a run could not be done, and failures of the system.
-  [[nodiscard]] const conclude::Statements& statements() const noexcept { return statements_; }
-  [[nodiscard]] bool was_interrupted() const { return context_.signals.stopping(); }
-
- private:
-  void add(std::string_view code) { statements_.push_back(conclude::statement(code)); }
-
-  const VerifyPlan& common_;
-  const Context& context_;
-  load::Duration idle_p50_{0};  ///< Of a cluster that runs already, before the first run.
-  conclude::Statements statements_;
-  std::vector<Check> violations_;
-};
-
-/// The stopped leader; undecided where nobody can stop it.
-Result<std::vector<Check>> check_stall(const std::string& system,
-                                       const verify::Published& published, const Runs& runs,
-                                       const verify::Runner& runner) {
-  const auto plan = runs.plan({.fault = "stop-leader@1s+1s"});
-  return plan || !runs.plan({})
-             ? verify::check_stall(system, published, runner)
-             : std::vector{verify::decided(
-                   {.name = "stall", .expected = "a stopped leader", .measured = "-"}, false,
-                   "no leader could be stopped: " + plan.error())};
-}
-
-/// The checks of the load generator.
-Result<std::vector<Check>> check_measurement(const std::string& system,
-                                             const verify::CheckNames& wanted, const Place& place,
-                                             Runs& runs) {
-  const verify::Published published(place.root / "sweep" / "published");
-  const verify::Runner runner = [&runs](const Step& step) { return runs.run(step); };
-  std::vector<Check> checks;
-  if (wanted.contains("stall")) {
-    TRY_ASSIGN(checks, check_stall(system, published, runs, runner));
-  }
-  if (wanted.contains("modes")) {
-    const auto modes = verify::check_modes(system, published, runner);
-    if (!modes && (checks.empty() || runs.was_interrupted())) {
-      return Error{modes.error()};
-    }
-    if (!modes) {  // what the other group has found stands
-      checks.push_back(
-          verify::decided({.name = "all the other checks", .expected = "runs", .measured = "-"},
-                          false, modes.error()));
-      return checks;
-    }
-    checks.insert(checks.end(), modes->checks.begin(), modes->checks.end());
-    checks.push_back(verify::check_percentiles(modes->open, place.build / "java"));
-  }
-  return checks;
-}
-
 bool is_admission(std::string_view name) {
   return std::ranges::count(verify::kAdmissionChecks, name) > 0;
 }
 
-Result<std::vector<Check>> check(const std::string& system, const verify::CheckNames& wanted,
-                                 const Place& place, Runs& runs) {
-  TRY_ASSIGN(std::vector<Check> checks, check_measurement(system, wanted, place, runs));
-  if (std::ranges::none_of(wanted, is_admission)) {
-    return checks;
+class VerifyStrategy {
+ public:
+  VerifyStrategy(const VerifyPlan& common, const Series& series)
+      : common_(common), series_(series), system_(name_of(common.system, series.place())) {}
+
+  Strategy check(verify::CheckNames wanted) {
+    if (const auto base = plan({}); !base) {
+      statements_.push_back(conclude::statement("bad_options"));
+      problem_ = base.error();
+      co_return;
+    }
+    if (wanted.contains("stall")) {
+      co_yield check_stall();
+    }
+    if (wanted.contains("modes") && problem_.empty()) {
+      co_yield check_modes();
+    }
+    if (std::ranges::any_of(wanted, is_admission) && problem_.empty()) {
+      co_yield check_admission(wanted);
+    }
   }
-  const auto admission = runs.check_admission(wanted);
-  if (runs.was_interrupted() || (!admission && checks.empty())) {
-    return Error{admission ? "interrupted" : admission.error()};
+
+  /// The error says why the checks could not be completed. Runs Java for one of them.
+  /// REQUIRES: the series has ended.
+  [[nodiscard]] Result<std::vector<Check>> checks() const {
+    if (series_.is_over() || !problem_.empty()) {
+      return Error{series_.is_interrupted() ? "interrupted"
+                   : problem_.empty()       ? series_.problem()
+                                            : problem_};
+    }
+    std::vector<Check> all = of_measurement_;
+    if (modes_) {
+      all.push_back(verify::check_percentiles(modes_->open, series_.place().build / "java"));
+    }
+    all.insert(all.end(), of_admission_.begin(), of_admission_.end());
+    return all;
   }
-  if (admission) {
-    checks.insert(checks.end(), admission->begin(), admission->end());
-  } else {
-    checks.push_back(verify::decided({.name = "admission", .expected = "runs", .measured = "-"},
-                                     false, admission.error()));
+
+  /// Why a run could not be done.
+  [[nodiscard]] const conclude::Statements& statements() const noexcept { return statements_; }
+
+ private:
+  [[nodiscard]] Result<run::Plan> plan(const run::LoadRequest& request) const {
+    return run::plan_request(request, common_.options, common_.system, series_.place());
   }
-  return checks;
+
+  [[nodiscard]] verify::Published published() const {
+    return verify::Published(series_.place().root / "sweep" / "published");
+  }
+
+  /// Sets `last_`.
+  Strategy measure(Step step, run::Plan plan) {
+    plan.idle_p50 = plan.reuses_nodes ? std::nullopt : std::optional(idle_p50_);
+    const bool core_of_its_own = plan.load.core_of_its_own;
+    series_.listener().notice(fmt::format("{}: {}", step.name, to_text(step.request)));
+    RunRequest request{.plan = std::move(plan), .name = step.name, .need = Need::kOptional};
+    co_yield to_measure(std::move(request));
+    last_ = take(series_.last().front(), core_of_its_own);
+  }
+
+  Result<Measured> take(const RunReport& report, bool core_of_its_own) {
+    const run::SessionResult& result = report.result;
+    if (series_.is_over()) {
+      return Error{series_.is_interrupted() ? "interrupted" : series_.problem()};
+    }
+    if (result.error) {
+      statements_.push_back(conclude::statement(
+          report.outcome == run::RunOutcome::kWrongUsage ? "bad_options" : "no_cluster"));
+      return Error{result.error->message};
+    }
+    auto seconds = verify::read_seconds(result.folder);
+    if (!seconds) {
+      statements_.push_back(conclude::statement("not_written"));
+      return Error{seconds.error()};
+    }
+    if (idle_p50_.count() == 0) {
+      idle_p50_ = load::Duration{result.record.cluster.idle_p50_ns.value_or(0)};
+    }
+    return Measured{.record = result.record,
+                    .folder = result.folder,
+                    .seconds = *std::move(seconds),
+                    .core_of_its_own = core_of_its_own};
+  }
+
+  /// Ends at the first step without a result, whose error is then in `last_`.
+  Strategy follow(verify::Steps steps, Measured& last) {
+    while (const std::optional<Step> step = steps.next()) {
+      const auto planned = plan(step->request);
+      if (!planned) {
+        statements_.push_back(conclude::statement("bad_options"));
+        last_ = Error{planned.error()};
+        co_return;
+      }
+      co_yield measure(*step, *planned);
+      if (!last_) {
+        co_return;
+      }
+      last = *last_;
+    }
+  }
+
+  /// The stopped leader; undecided where nobody can stop it.
+  Strategy check_stall() {
+    if (const auto stop = plan({.fault = "stop-leader@1s+1s"}); !stop) {
+      of_measurement_.push_back(
+          verify::decided({.name = "stall", .expected = "a stopped leader", .measured = "-"}, false,
+                          "no leader could be stopped: " + stop.error()));
+      co_return;
+    }
+    Measured last;
+    co_yield follow(verify::check_stall(system_, published(), last, of_measurement_), last);
+    problem_ = last_ ? "" : last_.error();
+  }
+
+  Strategy check_modes() {
+    Measured last;
+    co_yield follow(verify::check_modes(system_, published(), last, modes_), last);
+    if (modes_) {
+      of_measurement_.insert(of_measurement_.end(), modes_->checks.begin(), modes_->checks.end());
+    } else {
+      leave_undecided("all the other checks", last_ ? modes_.error() : last_.error());
+    }
+  }
+
+  Strategy check_admission(verify::CheckNames wanted) {
+    const verify::Admission admission{
+        .system = common_.system,
+        .options = common_.options,
+        .series = series_,
+        .measure = [this](Step step,
+                          run::Plan plan) { return measure(std::move(step), std::move(plan)); },
+        .last = last_};
+    Result<std::vector<Check>> checks = Error{};
+    co_yield verify::check_admission(admission, wanted, checks);
+    if (checks) {
+      of_admission_.insert(of_admission_.end(), checks->begin(), checks->end());
+    } else {
+      leave_undecided("admission", checks.error());
+    }
+  }
+
+  /// What an earlier group of checks has found stands.
+  void leave_undecided(const std::string& name, const std::string& why) {
+    if (of_measurement_.empty()) {
+      problem_ = why;
+    } else {
+      of_admission_.push_back(
+          verify::decided({.name = name, .expected = "runs", .measured = "-"}, false, why));
+    }
+  }
+
+  const VerifyPlan& common_;
+  const Series& series_;
+  const std::string system_;
+  load::Duration idle_p50_{0};  ///< Of a cluster that runs already, before the first run.
+  Result<Measured> last_ = Error{};
+  Result<verify::ModesChecked> modes_ = Error{};
+  std::vector<Check> of_measurement_;
+  std::vector<Check> of_admission_;
+  std::string problem_;
+  conclude::Statements statements_;
+};
+
+/// Reports each failure of the system, and returns a failed check for each violation of safety.
+std::vector<Check> report_failures(const Series& series) {
+  std::vector<Check> violations;
+  for (const run::SessionResult& failed : series.failures()) {
+    const record::RunRecord& record = failed.record;
+    if (record.safety.status == SafetyStatus::kViolated) {
+      violations.push_back(
+          {.name = "safety",
+           .expected = "ok",
+           .measured = "violated",
+           .published = "",
+           .outcome = Check::Outcome::kFailed,
+           .remark = fmt::format("{}; see {}", record.safety.detail, failed.folder.string())});
+    }
+    if (!record.failures.empty()) {
+      series.listener().notice(fmt::format("{} See {}",
+                                           conclusion_of(conclude::statements_of(record)).headline,
+                                           failed.folder.string()));
+    }
+  }
+  return violations;
 }
 
 std::string all_checks(const std::vector<Check>& checks) {
@@ -221,13 +258,14 @@ Result<verify::CheckNames> parse_verify_checks(const std::string& text) {
 }
 
 VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context) {
-  Runs runs(plan, context);
+  Series series(context, plan.out);
+  VerifyStrategy strategy(plan, series);
+  series.run(strategy.check(plan.only.empty() ? *parse_verify_checks("stall,modes,admission")
+                                              : plan.only));
   const std::string system = name_of(plan.system, context.place);
-  const auto checked =
-      check(system, plan.only.empty() ? *parse_verify_checks("stall,modes,admission") : plan.only,
-            context.place, runs);
-  VerifyOutcome outcome{.checks = runs.violations()};
-  conclude::Statements statements = runs.statements();
+  const auto checked = strategy.checks();
+  VerifyOutcome outcome{.checks = report_failures(series)};
+  conclude::Statements statements = series.completed(strategy.statements());
   if (!outcome.checks.empty()) {
     statements.push_back(conclude::statement("safety_violated", "SAFETY VIOLATED by " + system));
   }

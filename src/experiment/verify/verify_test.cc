@@ -121,7 +121,7 @@ TEST_F(Verify, NeitherRepeatsAFailureNorReusesItsCluster) {
   measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
     write_empty_run(result);
     if (plan.faults.schedule.empty()) {
-      result.record.failures = {{.code = "node_exited", .detail = "node1 exited"}};
+      SimulatedMeasurer::fail(result.record, "node_exited");
     }
   };
   const VerifyOutcome outcome = check("overload,shared-syncs");
