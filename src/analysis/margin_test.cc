@@ -81,6 +81,24 @@ TEST(Gate, ABaselineThatFailsDoesNotExcuseASlowCandidate) {
   EXPECT_EQ(gate(runs_of({.failed = 0.002}, {}, false)).outcome, Gate::kWithin);
 }
 
+TEST(Gate, AFewRefusalsOfTheBaselineMakeNoSlowBuildBetter) {
+  for (const bool is_closed : {false, true}) {
+    const Build slow = is_closed ? Build{.per_s = 100} : Build{.p50_ns = 1e7};
+    const ValueComparison values =
+        compare_values(runs_of({.failed = 0.002}, slow, is_closed)).at(0);
+    EXPECT_EQ(values.pairs.at(0).standing(values.metrics), Standing::kUnresolved);
+  }
+}
+
+TEST(Gate, ACandidateIsWorseOnlyByAFailureThatTheBaselineDoesNotShare) {
+  auto rows = runs_of({}, {}, true);
+  rows[0].findings.add("stopped_serving");
+  rows[1].findings.add("stopped_serving");
+  EXPECT_EQ(gate(rows).outcome, Gate::kUndecided);
+  rows[3].findings.add("node_exited");
+  EXPECT_EQ(gate(rows).outcome, Gate::kWorse);
+}
+
 TEST(Gate, AClosedLoopNamesAWorseTailAndJudgesItOnRequest) {
   const auto rows = runs_of({}, {.p99_ns = 9e6}, true);
   EXPECT_EQ(gate(rows).outcome, Gate::kWithin);

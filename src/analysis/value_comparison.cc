@@ -343,9 +343,8 @@ bool ValuePair::a_wins_by_failures() const {
   };
   // Failures never raise a throughput, and only many of them can lower a median.
   constexpr double kShareThatMovesMedian = 0.1;
-  const bool is_median_fair = b_failed_more == 0 || std::ranges::all_of(failed.b, [](double share) {
-                                return share > 0 && share < kShareThatMovesMedian;
-                              });
+  const bool is_median_fair =
+      std::ranges::all_of(failed.b, [](double share) { return share < kShareThatMovesMedian; });
   return b_fails_more() && !is_worse(Metric::kAchieved) &&
          !(is_median_fair && is_worse(Metric::kP50));
 }

@@ -8,7 +8,8 @@
 
 namespace raftperf {
 
-inline constexpr const char* kNoMemoryText = "there is not enough memory for this run";
+inline constexpr const char* kNoMemoryText =
+    "there is not enough memory for this run; use fewer --workers or a lower --max-inflight";
 
 std::string no_thread_text(const std::system_error& error);
 

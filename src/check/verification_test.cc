@@ -32,6 +32,7 @@ TEST(Verification, NeedsEveryRunningReplicaAndAMajority) {
   EXPECT_EQ(doubt({at(9), at(9), at(8)}), "") << "progress is a separate answer";
   EXPECT_EQ(doubt({at(9), at(9), at(10)}), "node2 is running but has not converged");
   EXPECT_EQ(doubt({at(9), silent, at(9)}), "node1 did not report its state in time");
+  EXPECT_EQ(doubt({at(9), at(8), at(8)}), "no majority confirmed the writes");
   EXPECT_EQ(doubt({at(9), gone, gone}), "no majority confirmed the writes");
 }
 

@@ -11,7 +11,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -41,10 +40,11 @@ class SimulatedMeasurer final : public run::Measurer {
     now += plan.load.schedule.warmup + plan.load.schedule.measure + overhead;
     run::SessionResult result{.record = record_of(plan), .folder = plan.out.value()};
     if (is_impaired(plan)) {
-      fail(result.record, "node_exited");
+      fail(result.record, defects_.at(selected_));
     }
     change(plan, result);
-    states_[selected_] = plan.reuses_nodes && !result.error ? State::kRunning : State::kStopped;
+    states_[selected_] =
+        plan.starts_nodes && plan.reuses_nodes && !result.error ? State::kRunning : State::kStopped;
     return result;
   }
   std::vector<run::SessionResult> measure_in_turns(std::span<const run::TurnPlan> round) override {
@@ -60,19 +60,19 @@ class SimulatedMeasurer final : public run::Measurer {
   }
   void release() override {
     states_[selected_] = State::kStopped;
-    with_dead_node_.erase(selected_);
+    defects_.erase(selected_);
   }
   void select(std::size_t cluster) override { selected_ = cluster; }
   void freeze() override {
     states_[selected_] = State::kFrozen;
     ++freezes;
   }
-  bool is_impaired(const run::Plan& /*last*/) override {
-    return with_dead_node_.contains(selected_);
-  }
+  bool is_impaired(const run::Plan& /*last*/) override { return defects_.contains(selected_); }
 
-  /// For `change`: a node of this run's cluster exits once the run is over.
-  void lose_node_afterwards() { with_dead_node_.insert(selected_); }
+  /// For `change`: this run's cluster gets this failure once the run is over.
+  void fail_afterwards(const std::string& code) { defects_[selected_] = code; }
+  /// For `change`: whether this run began with the start of its cluster.
+  [[nodiscard]] bool starts() const { return states_.at(selected_) == State::kStopped; }
   [[nodiscard]] bool is_in_turns() const { return is_in_turns_; }
 
   /// Adds a failure of the system, as a session does.
@@ -137,7 +137,7 @@ class SimulatedMeasurer final : public run::Measurer {
 
   std::map<std::size_t, State> states_;
   std::size_t selected_ = 0;
-  std::set<std::size_t> with_dead_node_;
+  std::map<std::size_t, std::string> defects_;
   bool is_in_turns_ = false;
 };
 

@@ -273,7 +273,7 @@ class FailureInTurns : public InTurns, public ::testing::WithParamInterface<std:
         return;
       }
       if (GetParam() == "exit_while_waiting") {
-        return measurer_.lose_node_afterwards();
+        return measurer_.fail_afterwards("node_exited");
       }
       if (GetParam() == "safety_violated") {
         result.record.safety.status = SafetyStatus::kViolated;

@@ -170,6 +170,20 @@ TEST(Worker, SendsARedirectedOperationBeforeNewOnes) {
   EXPECT_EQ(bench.worker.facts().late_replies, 1U);
 }
 
+TEST(Worker, ATimeoutIsSilentOnlyIfNotEvenALateReplyArrives) {
+  const WorkerOptions options = closed(1);
+  Bench bench(options);
+  const auto first = bench.turn(kStart);
+  const TimePoint timed_out = kStart + options.timeout + 1ms;
+  bench.turn(timed_out);
+  EXPECT_EQ(bench.worker.facts().silent_timeouts, 1U);
+  bench.turn(timed_out + 1ms);
+  bench.answer(first.at(0), timed_out + options.timeout * 9 / 10);
+  bench.turn(timed_out + options.timeout + 2ms);
+  EXPECT_EQ(bench.worker.facts().late_replies, 1U);
+  EXPECT_EQ(bench.worker.facts().silent_timeouts, 1U);
+}
+
 TEST(Worker, KnowsTheValueOfAChainsKey) {
   WorkerOptions options = closed(1);
   options.workload.kind = OperationKind::kCompareAndSet;

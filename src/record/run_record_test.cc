@@ -126,7 +126,7 @@ void add_workload_and_faults(RunRecord& record) {
   record.flamegraphs = {{"leader", 1, "leader.folded", "perf", 1001, 80, true, "no symbols"}};
   record.findings = {{"changed", 2, 1, "us", "none", "result"}};
   record.change = {"p50_us", 1, 2, 3, 4};
-  record.failures = {{"node_exited", 1, 2.5, "node1 exited with status 1", {"no snapshot"}}};
+  record.failures = {{"node_exited", 1, 2.5, "node1 exited with status 1", {"no snapshot"}, 1, 6}};
   record.cost = {{"leader",
                   1.5,
                   2.5,
@@ -363,6 +363,7 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/rig/notes" || pointer == "/safety" || pointer == "/auto_warmup" ||
          pointer == "/counts/misses" || pointer == "/workload" || pointer == "/linearizability" ||
          pointer == "/faults" || pointer == "/network" || pointer == "/cost" ||
+         pointer == "/failures/0/exit_status" || pointer == "/failures/0/signal" ||
          pointer == "/failures" || pointer == "/stalls" || pointer == "/flamegraphs" ||
          pointer == "/findings" || pointer == "/findings/0/effect" || pointer == "/change" ||
          pointer == "/faults/0/outcome" || pointer == "/faults/0/returned" ||

@@ -191,7 +191,8 @@ TEST_F(Evidence, AFullShmIsNotTheSystemsFailure) {
                            "exec:./fill@0"}),
       {.shell =
            R"(exec unshare -rm sh -c 'mount -t tmpfs -o size=530m tmpfs /dev/shm && exec "$0" "$@"' "$0" "$@")"});
-  EXPECT_EQ(ended.status, 1) << ended.out << ended.err;
+  EXPECT_EQ(ended.status, 4) << ended.out << ended.err;
+  EXPECT_TRUE(read_record().failures.at(0).detail.ends_with("while /dev/shm was full"));
   const auto reasons = read_record().rig.reasons;
   EXPECT_EQ(std::ranges::count(reasons, "shm_full", &record::FindingRecord::code), 1);
 }

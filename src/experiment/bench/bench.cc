@@ -8,8 +8,7 @@
 
 #include "analysis/capacity.h"
 #include "analysis/findings.h"
-#include "experiment/search/system_search.h"
-#include "experiment/search/tournament.h"
+#include "experiment/search/strategy.h"
 #include "plan/plan_placement.h"
 #include "plan/plan_system.h"
 

@@ -3,6 +3,8 @@
 
 #include <fmt/ranges.h>
 
+#include <set>
+
 #include "experiment/random/random_report.h"
 #include "experiment/simulation_for_test.h"
 #include "fault/schedule.h"
@@ -134,6 +136,35 @@ TEST_F(RandomHunt, KeepsAViolationThatOnlyARepetitionShowed) {
             "libraft VIOLATED SAFETY in a repetition of round 1: lost. libraft FAILED in round 1: "
             "planted.");
   EXPECT_TRUE(std::filesystem::exists(out_ / "1-try-2" / "repeat.toml"));
+}
+
+TEST_F(RandomHunt, CountsEveryFailedTryAndLeadsToTheWorst) {
+  int runs = 0;
+  const RandomOutcome outcome = hunt(30s, [&](auto&, record::RunRecord& run) {
+    if (++runs == 2) {
+      run.safety = {SafetyStatus::kViolated, "lost"};
+    } else {
+      SimulatedMeasurer::fail(run, runs == 1 ? "replica_stuck" : "not_recovered");
+    }
+  });
+  const std::string text = printed(random_document(plan_, outcome));
+  EXPECT_NE(text.find("(failed in 2 of 2 tries)"), std::string::npos) << text;
+  EXPECT_EQ(outcome.failures.at(0).folder, out_ / "1-try-1");
+  EXPECT_EQ(outcome.failures.size(), 3U);
+}
+
+TEST_F(RandomHunt, AnUndecidedRoundKeepsItsLogs) {
+  measurer_.change = [this](const run::Plan& /*plan*/, run::SessionResult& result) {
+    std::filesystem::create_directories(result.folder);
+    result.record.safety = {};
+    if (measurer_.plans.size() == 1) {
+      result.error = {
+          .kind = run::SessionFailure::kCluster, .message = "no reply", .logs = {"too large"}};
+    }
+  };
+  const RandomOutcome outcome = run_random_chaos(plan_, 20s, out_, context_, cluster::kNobody);
+  EXPECT_EQ(read_file(outcome.doubt_folder / "logs/node0.log").value(), "too large");
+  EXPECT_EQ(entries_of(out_).size(), 2U);
 }
 
 TEST_F(RandomHunt, TheUsersSettingsWinAndScaleTheFaults) {
