@@ -14,6 +14,7 @@
 #include "analysis/trial.h"
 #include "base/escape.h"
 #include "conclude/statements.h"
+#include "config/deployments.h"
 #include "config/options.h"
 
 namespace raftperf::analysis {
@@ -159,6 +160,7 @@ std::vector<std::string> unlike_of(const std::vector<SystemAnswer>& systems) {
   std::set<std::string> machines;
   std::set<std::string> workloads;
   std::set<std::string> round_trips;
+  std::set<std::string> sync_times;
   for (const SystemAnswer& system : systems) {
     // Requests of one payload differ in length by their protocols' headers.
     if (system.row.payload_bytes) {
@@ -170,6 +172,7 @@ std::vector<std::string> unlike_of(const std::vector<SystemAnswer>& systems) {
     machines.insert(system.conditions.machine);
     workloads.insert(workload_of(system.conditions));
     round_trips.insert(rtt_of(system.conditions));
+    sync_times.insert(sync_time_of(system.conditions));
   }
   classes.erase("");
   machines.erase("");
@@ -177,12 +180,21 @@ std::vector<std::string> unlike_of(const std::vector<SystemAnswer>& systems) {
   for (const auto& [what, values] :
        {std::pair("payload", &payloads), std::pair("durability", &classes),
         std::pair("machine", &machines), std::pair("workload", &workloads),
-        std::pair("rtt", &round_trips)}) {
+        std::pair("rtt", &round_trips), std::pair("sync_time", &sync_times)}) {
     if (values->size() > 1) {
       unlike.emplace_back(what);
     }
   }
   return unlike;
+}
+
+/// The value of that option, or else of the deployment; "none" without either.
+std::string emulated(const Conditions& conditions, const std::string& key,
+                     std::string_view record::Deployment::*member) {
+  const Asked asked = asked_of(SweepRow{conditions});
+  const std::string own = value_of(asked, key);
+  const std::string_view named = record::deployment_named(value_of(asked, "deployment")).*member;
+  return !own.empty() ? own : std::string(named.empty() ? "none" : named);
 }
 
 }  // namespace
@@ -199,8 +211,11 @@ std::string workload_of(const Conditions& conditions) {
 }
 
 std::string rtt_of(const Conditions& conditions) {
-  const std::string rtt = value_of(asked_of(SweepRow{conditions}), "rtt");
-  return rtt.empty() ? "none" : rtt;
+  return emulated(conditions, "rtt", &record::Deployment::rtt);
+}
+
+std::string sync_time_of(const Conditions& conditions) {
+  return emulated(conditions, "sync_time", &record::Deployment::sync_time);
 }
 
 std::vector<std::string> violations_in(const std::vector<SweepRow>& rows) {

@@ -237,6 +237,8 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target = kDefault
 std::string workload_of(const Conditions& conditions);
 /// The value of --rtt, or "none".
 std::string rtt_of(const Conditions& conditions);
+/// The same for the emulated time of a sync.
+std::string sync_time_of(const Conditions& conditions);
 
 /// As `Answer::violations`.
 std::vector<std::string> violations_in(const std::vector<SweepRow>& rows);

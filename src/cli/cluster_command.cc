@@ -32,13 +32,14 @@ class ClusterCommand final : public Command {
  public:
   explicit ClusterCommand(const Arguments& root)
       : Command(root, "cluster", "Start, inspect, measure and stop a persistent cluster") {
-    const Arguments start = add("start", "start a cluster that runs until `stop`",
-                                &ClusterCommand::start, [](const OptionSpec& spec) {
-                                  return spec.scope == Scope::kServers ||
-                                         (spec.scope == Scope::kLocalCluster &&
-                                          spec.name != "rtt" && spec.name != "flamegraph") ||
-                                         is_on(spec);
-                                });
+    const Arguments start =
+        add("start", "start a cluster that runs until `stop`", &ClusterCommand::start,
+            [](const OptionSpec& spec) {
+              return (spec.scope == Scope::kServers && spec.name != "sync-time") ||
+                     (spec.scope == Scope::kLocalCluster && spec.name != "rtt" &&
+                      spec.name != "deployment" && spec.name != "flamegraph") ||
+                     is_on(spec);
+            });
     start.alias("up");
     start.add_option("--node", node_, "restart only this stopped node, with its data")
         .type_name("NODE");

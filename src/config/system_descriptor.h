@@ -34,6 +34,8 @@ struct SystemDescriptor {
     DataMedium medium = DataMedium::kTmpfs;
     std::vector<std::string> arguments;  ///< Added to the start command; may use placeholders.
     bool forgets_log = false;  ///< A restarted node has lost its log, so it must not rejoin.
+
+    friend bool operator==(const Durability&, const Durability&) = default;
   };
 
   /// A setting of the server that is part of what a run records. Always passed, with

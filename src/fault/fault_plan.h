@@ -15,6 +15,9 @@ struct FaultPlan {
   /// Of every pair of nodes; none: the nodes need no emulated network.
   std::optional<RoundTrips> round_trips;
   std::chrono::nanoseconds p99_target{0};  ///< What counts as recovered.
+  std::chrono::nanoseconds sync_time{0};   ///< Added to each sync of every node, throughout.
+  /// A server that acknowledges a write before its sync is measured all the same.
+  bool allows_unawaited_syncs = false;
 };
 
 }  // namespace raftperf::fault

@@ -102,6 +102,10 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
       return syncs_->delayed_calls() - before;
     });
   }
+  if ((verb == "count-syncs" || verb == "time-syncs") && syncs_) {
+    const auto total = verb == "count-syncs" ? &SyncDelay::delayed_calls : &SyncDelay::held_ns;
+    return Undo([this, total, before = (*syncs_.*total)()] { return (*syncs_.*total)() - before; });
+  }
   if (verb == "resume-later" || verb == "restart-later") {
     return Undo([action = verb == "resume-later" ? node_.resume : node_.restart] {
       action();

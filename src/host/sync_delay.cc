@@ -118,7 +118,11 @@ void SyncDelay::stop() {
 }
 
 void SyncDelay::serve(int listener) {
-  std::multimap<Clock::time_point, std::uint64_t> held;
+  struct Held {
+    std::uint64_t id = 0;
+    Clock::time_point since;
+  };
+  std::multimap<Clock::time_point, Held> held;
   std::array<pollfd, 2> waiting{{{listener, POLLIN, 0}, {stopping_.get(), POLLIN, 0}}};
   while (waiting[1].revents == 0) {
     (void)poll_until(waiting, held.empty() ? Clock::time_point::max() : held.begin()->first);
@@ -132,11 +136,15 @@ void SyncDelay::serve(int listener) {
         respond(listener, call.id, EAGAIN);
       } else {
         ++delayed_;
-        held.emplace(Clock::now() + delay, call.id);
+        const auto now = Clock::now();
+        held.emplace(now + delay, Held{call.id, now});
       }
     }
     for (; !held.empty() && held.begin()->first <= Clock::now(); held.erase(held.begin())) {
-      respond(listener, held.begin()->second, 0);
+      const Held& due = held.begin()->second;
+      held_ns_ +=
+          static_cast<std::uint64_t>(std::chrono::nanoseconds(Clock::now() - due.since).count());
+      respond(listener, due.id, 0);
     }
   }
 }

@@ -28,6 +28,8 @@ class SyncDelay {
   /// Changes the delay of each later call; it is 0 at first.
   void add(std::chrono::nanoseconds delay) { delay_ns_ += delay.count(); }
   [[nodiscard]] std::uint64_t delayed_calls() const { return delayed_; }
+  /// For how long those calls were really held, added up.
+  [[nodiscard]] std::uint64_t held_ns() const { return held_ns_; }
 
  private:
   void serve(int listener);
@@ -35,6 +37,7 @@ class SyncDelay {
 
   std::atomic<std::int64_t> delay_ns_ = 0;
   std::atomic<std::uint64_t> delayed_ = 0;
+  std::atomic<std::uint64_t> held_ns_ = 0;
   FileDescriptor stopping_;
   std::thread thread_;
 };

@@ -48,6 +48,7 @@ std::chrono::seconds limit_of(const Plan& plan) {
 Result<void> ClusterLease::open(const Plan& plan) {
   if (!cluster_ || cluster_->system().name != plan.system ||
       cluster_->system().executable != plan.servers->executable ||
+      cluster_->system().durability != plan.servers->durability ||
       cluster_->system().server_flags != plan.servers->server_flags) {
     release();
     cluster_.reset();  // First: both would have the same names for their connections.

@@ -23,6 +23,7 @@
 #include "measure/hooks/progress_hook.h"
 #include "measure/hooks/refusal_hook.h"
 #include "measure/hooks/state_hook.h"
+#include "measure/hooks/sync_time_hook.h"
 #include "measure/hooks/usage_hook.h"
 
 namespace raftperf::run {
@@ -43,6 +44,7 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_follower_lag_hook(state));
   hooks.push_back(make_log_hook(state));
   hooks.push_back(make_network_hook(state));
+  hooks.push_back(make_sync_time_hook(state));
   hooks.push_back(make_discovery_hook(state));
   hooks.push_back(make_preflight_hook(state));
   hooks.push_back(make_refusal_hook(state));

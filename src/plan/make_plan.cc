@@ -5,6 +5,7 @@
 #include "config/server_choice.h"
 #include "kubernetes/plan/plan_objects.h"
 #include "plan/admission_limit.h"
+#include "plan/plan_conditions.h"
 #include "plan/plan_faults.h"
 #include "plan/plan_flamegraph.h"
 #include "plan/plan_load.h"
@@ -24,6 +25,7 @@ Result<Plan> make_plan(Options& options, const std::string& system, const Place&
   plan.profile = options.text("profile");
   TRY_ASSIGN(plan.target, target_of(options));
   TRY(plan_preset(options));
+  plan_deployment(options);
   plan.check_perf = check_perf_size(options);
   TRY(plan_load(options, plan.load));
   TRY(plan_system(options, place, plan));

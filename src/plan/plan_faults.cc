@@ -12,8 +12,8 @@
 #include "fault/kind.h"
 #include "fault/repeat.h"
 #include "host/process.h"
-#include "host/sync_delay.h"
 #include "host/volatile_disk.h"
+#include "plan/plan_conditions.h"
 
 namespace raftperf::run {
 namespace {
@@ -81,19 +81,6 @@ Result<void> check_restart(const Fault& entry, const Plan& plan) {
       "{} forgets its log in durability class {} and cannot restart safely; use {}", plan.system,
       chosen->first,
       other == classes.end() ? "a fault without a restart" : "--durability " + other->first)};
-}
-
-Result<void> check_sync_delay(const Plan& plan) {
-  if (!plan.starts_nodes) {
-    return Error{"needs a cluster started for this run; omit --nodes"};
-  }
-  if (plan.durability == "page-cache") {
-    return Error{fmt::format("durability class page-cache does not sync; {}",
-                             plan.servers->durability.contains("fsync")
-                                 ? "use --durability fsync"
-                                 : plan.system + " has no class fsync, so choose another fault")};
-  }
-  return plan.fleet ? Result<void>() : cluster::SyncDelay::check();
 }
 
 /// Makes the path absolute, because a node has its own working directory. On a fleet, the machine
@@ -211,7 +198,8 @@ void plan_cluster_size(Options& options, Plan& plan) {
 
 void reserve_namespaces(const Options& options) {
   if (options.text("on") != "fleet" && !options.has_value("nodes") &&
-      (options.has_value("rtt") || has_network_fault(options.text("fault")))) {
+      (options.has_value("rtt") || options.has_value("deployment") ||
+       has_network_fault(options.text("fault")))) {
     (void)cluster::acquire_namespace_privilege();
   }
 }
@@ -222,11 +210,12 @@ Result<void> plan_faults(Options& options, const Place& /*place*/, Plan& plan) {
   plan.faults = {.p99_target = options.duration("p99")};
   plan_cluster_size(options, plan);
   if (const std::string& rtt = options.text("rtt"); !rtt.empty()) {
-    const std::string prefix = fmt::format("--rtt {}: ", in_quotes(rtt));
+    const std::string prefix = prefix_of_condition(options, "rtt");
     TRY_ASSIGN(plan.faults.round_trips,
                prefixed(prefix, fault::parse_round_trips(rtt, plan.nodes())));
     TRY(prefixed(prefix, check_emulation(options, plan)));
   }
+  TRY(plan_sync_time(options, plan));
   return options.text("fault").empty() ? Result<void>() : plan_schedule(options, plan);
 }
 

@@ -16,6 +16,7 @@
 #include "drivers/sim/sim_driver.h"
 #include "fault/schedule.h"
 #include "plan/plan_access.h"
+#include "plan/plan_conditions.h"
 #include "plan/plan_nodes.h"
 #include "plan/plan_placement.h"
 #include "plan/plan_server.h"
@@ -88,7 +89,8 @@ Result<void> plan_described(Options& options, const Descriptor& system, const Pl
   // Where the leader cannot be moved, any will do among nodes that are equally near.
   if (system.leader_find == Descriptor::LeaderControl::kNone ||
       (system.leader_move == Descriptor::LeaderControl::kNone &&
-       (system.is_floor || !(is_on_fleet || options.has_value("nodes"))))) {
+       (system.is_floor ||
+        !(is_on_fleet || options.has_value("nodes") || options.has_value("deployment"))))) {
     options.set_default("leader", "any", "system");
   }
   options.set_default("durability", system.default_durability, "system");
@@ -211,6 +213,7 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
     if (!runs_already && !options.has_value("nodes")) {
       cluster::use_started_protocol(*descriptor, plan.profile, upgrades_nodes(options));
     }
+    select_synced_path(options, *descriptor);
     descriptor->version = cluster::built_version(*descriptor, place.build);
     TRY(plan_described(options, *descriptor, place, plan));
     if (runs_already) {

@@ -92,6 +92,13 @@ struct RelayRecord {
   double lateness_p99_us = 0;
 };
 
+/// The emulated time of a disk sync, during the load and its warm-up.
+struct SyncTimeRecord {
+  double requested_us = 0;
+  std::optional<double> measured_us;  ///< The mean delay; none without a sync.
+  std::uint64_t syncs = 0;            ///< Of all nodes.
+};
+
 /// The emulated network between the nodes.
 struct NetworkRecord {
   std::string mechanism;  ///< relay, netem, or direct (no delay).

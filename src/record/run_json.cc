@@ -453,6 +453,12 @@ void list(const Fields& fields, LinkRecord& link) {
   fields("measured_rtt_us", link.measured_rtt_us);
 }
 
+void list(const Fields& fields, SyncTimeRecord& sync_time) {
+  fields("requested_us", sync_time.requested_us);
+  fields("measured_us", sync_time.measured_us);
+  fields("syncs", sync_time.syncs);
+}
+
 void list(const Fields& fields, RelayRecord& relay) {
   fields("cpu_s", relay.cpu_s);
   fields("cpu_share", relay.cpu_share);
@@ -636,6 +642,7 @@ void list(const Fields& fields, RunRecord& record) {
   fields.later("fault_is_condition", record.fault_is_condition);
   fields.later("flamegraphs", record.flamegraphs);
   fields.later("network", record.network);
+  fields.later("sync_time", record.sync_time);
   list_cost(fields, record);
   Json environment = record.environment ? *record.environment : Json();
   fields("environment", environment);

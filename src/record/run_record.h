@@ -347,6 +347,7 @@ struct RunRecord {
   bool fault_is_condition = false;
   std::vector<FlamegraphRecord> flamegraphs;
   std::optional<NetworkRecord> network;
+  std::optional<SyncTimeRecord> sync_time{};
   std::vector<NodeCostRecord> cost;         ///< By node.
   std::shared_ptr<const Json> environment;  ///< An object, for people; null: not captured.
 

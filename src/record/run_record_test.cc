@@ -140,6 +140,7 @@ void add_workload_and_faults(RunRecord& record) {
                   10,
                   MemberLatencyRecord{11, 12, 13, 14},
                   {{"sync", "the server does not count"}}}};
+  record.sync_time = {1000, 1062.5, 77};
   record.network = {"relay", {{1, 2, 70.5, 71.5}}, RelayRecord{72.5, 0.5, 73, 74, 75.5, 76.5}};
 }
 
@@ -362,26 +363,26 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/bottleneck" || pointer == "/steps" || pointer == "/steps/0/rig" ||
          pointer == "/rig/notes" || pointer == "/safety" || pointer == "/auto_warmup" ||
          pointer == "/counts/misses" || pointer == "/workload" || pointer == "/linearizability" ||
-         pointer == "/faults" || pointer == "/network" || pointer == "/cost" ||
-         pointer == "/failures/0/exit_status" || pointer == "/failures/0/signal" ||
-         pointer == "/failures" || pointer == "/stalls" || pointer == "/flamegraphs" ||
-         pointer == "/findings" || pointer == "/findings/0/effect" || pointer == "/change" ||
-         pointer == "/faults/0/outcome" || pointer == "/faults/0/returned" ||
-         pointer == "/faults/0/action" || pointer == "/faults/0/exit_status" ||
-         pointer == "/faults/0/output" || pointer.ends_with("ended_by_timeout") ||
-         pointer == "/faults/0/catch_up_unknown" || pointer == "/faults/0/affected" ||
-         pointer == "/faults/0/nodes_with_snapshot" || pointer == "/verification/equal_checksums" ||
-         pointer == "/verification/replicas_differ" || pointer == "/window/busiest_per_s" ||
-         pointer == "/window/turns" || pointer.starts_with("/counts/resent") ||
-         pointer == "/counts/waited_ns" || pointer == "/verification/differing_nodes" ||
-         pointer == "/verification/lagging_nodes" || pointer == "/verification/checked_writes" ||
-         pointer == "/verification/violations" || pointer == "/undisturbed_response_ns" ||
-         pointer == "/cost/0/slowest_syncs" || pointer == "/leases" ||
-         pointer == "/watch/unchecked" || pointer == "/cost/0/sync_p99_us" ||
-         pointer == "/cost/0/commit_p99_us" || pointer == "/cost/0/resident_peak_bytes" ||
-         pointer == "/cost/0/database_bytes" || pointer == "/cost/0/quota_bytes" ||
-         pointer == "/operations" || pointer == "/watch" || pointer == "/watch_lag_ns" ||
-         pointer == "/check_perf" || pointer.ends_with("/joined") ||
+         pointer == "/faults" || pointer == "/network" || pointer == "/sync_time" ||
+         pointer == "/cost" || pointer == "/failures/0/exit_status" ||
+         pointer == "/failures/0/signal" || pointer == "/failures" || pointer == "/stalls" ||
+         pointer == "/flamegraphs" || pointer == "/findings" || pointer == "/findings/0/effect" ||
+         pointer == "/change" || pointer == "/faults/0/outcome" ||
+         pointer == "/faults/0/returned" || pointer == "/faults/0/action" ||
+         pointer == "/faults/0/exit_status" || pointer == "/faults/0/output" ||
+         pointer.ends_with("ended_by_timeout") || pointer == "/faults/0/catch_up_unknown" ||
+         pointer == "/faults/0/affected" || pointer == "/faults/0/nodes_with_snapshot" ||
+         pointer == "/verification/equal_checksums" || pointer == "/verification/replicas_differ" ||
+         pointer == "/window/busiest_per_s" || pointer == "/window/turns" ||
+         pointer.starts_with("/counts/resent") || pointer == "/counts/waited_ns" ||
+         pointer == "/verification/differing_nodes" || pointer == "/verification/lagging_nodes" ||
+         pointer == "/verification/checked_writes" || pointer == "/verification/violations" ||
+         pointer == "/undisturbed_response_ns" || pointer == "/cost/0/slowest_syncs" ||
+         pointer == "/leases" || pointer == "/watch/unchecked" ||
+         pointer == "/cost/0/sync_p99_us" || pointer == "/cost/0/commit_p99_us" ||
+         pointer == "/cost/0/resident_peak_bytes" || pointer == "/cost/0/database_bytes" ||
+         pointer == "/cost/0/quota_bytes" || pointer == "/operations" || pointer == "/watch" ||
+         pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
          pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
          pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
          pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses" ||

@@ -249,6 +249,8 @@ Blocks set_up_line(const Answer& answer) {
                  [](const SystemAnswer& system) { return workload_of(system.conditions); }),
       alike_note(answer, "rtt", "emulated round trip",
                  [](const SystemAnswer& system) { return rtt_of(system.conditions); }),
+      alike_note(answer, "sync_time", "emulated sync time",
+                 [](const SystemAnswer& system) { return sync_time_of(system.conditions); }),
       clients_note(answer),
       protocol_note(answer),
       version_note(answer)};

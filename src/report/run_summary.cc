@@ -374,6 +374,18 @@ Blocks workload(const RunRecord& record) {
   return field("workload", parts);
 }
 
+Blocks sync_time(const RunRecord& record) {
+  if (!record.sync_time) {
+    return {};
+  }
+  const auto& [requested_us, measured_us, syncs] = *record.sync_time;
+  const auto text = [](double us) { return latency_text(std::llround(1e3 * us)); };
+  return field("sync time", {text(requested_us) + " requested",
+                             measured_us ? fmt::format("{} measured in {} syncs",
+                                                       text(*measured_us), count_text(syncs))
+                                         : "no sync was seen"});
+}
+
 Blocks network(const RunRecord& record) {
   return record.network ? field("round trip", network_parts(record)) : Blocks();
 }
@@ -477,7 +489,7 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
            details_unless(!is_model(record), run_cost_text(record, row.client_cpu_us)) +
            flamegraph_lines(record)},
       {"Set-up", "workload",
-       cluster(record) + deciding_settings(record) + network(record) +
+       cluster(record) + deciding_settings(record) + network(record) + sync_time(record) +
            details(workload(record) + model_blocks(record))},
       {"Safety", "safety", safety(record) + history(record)},
       {"Measurement", "measured",

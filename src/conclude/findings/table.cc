@@ -96,6 +96,8 @@ constexpr Definition kDefinitions[] = {
      {{{kAlways, "see cluster.events in run.json"}}}},
     {"port_taken", kEnvironment, kInvalid, kReplacesCluster, "another program took a node's port",
      {{{kAlways, "choose another --port-base"}}}},
+    {"syncs_escaped", kSetUp, kInvalid, kEndsSystem, "writes were faster than the sync time",
+     {{{kAlways, "make the server wait for an fsync, fdatasync, msync or io_submit of each write"}}}},
     {"fault_missed", kSetUp, kInvalid, kSpoils, "the planned fault did not happen",
      {{{kAlways, "remove what held it back, or give it more time with --measure"}}}},
     {"few_scheduled", kSetUp, kInvalid, kSpoils, "there were too few operations",

@@ -168,8 +168,8 @@ class Examination {
 
   [[nodiscard]] Result<run::Plan> plan(Attempt attempt) const {
     run::Options options = admission_.options;
-    for (const char* name :
-         {"workload", "keys", "key-distribution", "key-size", "check", "rtt", "flamegraph"}) {
+    for (const char* name : {"workload", "keys", "key-distribution", "key-size", "check", "rtt",
+                             "deployment", "sync-time", "flamegraph"}) {
       options.reset(name);
     }
     // Operations wait for an election or a restart, however long the machine needs for it.

@@ -11,6 +11,7 @@
 #include "drivers/protocol.h"
 #include "fault/failures.h"
 #include "measure/connection_limit.h"
+#include "measure/hooks/sync_time_hook.h"
 #include "measure/single_requests.h"
 
 namespace raftperf::run {
@@ -53,8 +54,11 @@ class Preflight final : public SessionHook {
     if (done && config_.reads) {
       done = insist(OperationKind::kGet);
     }
-    requests_.reset();
     state_.is_unserving = !done;
+    if (done) {
+      done = confirm_sync_time(state_, [this] { return insist(config_.operation); });
+    }
+    requests_.reset();
     TRY(done);
     state_.has_served = true;
     return fit_connections(state_, operation_.node);

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plan/plan_conditions.h"
+
+#include <fmt/format.h>
+
+#include "base/prefixed.h"
+#include "base/units.h"
+#include "config/deployments.h"
+#include "host/sync_delay.h"
+
+namespace raftperf::run {
+
+void plan_deployment(Options& options) {
+  if (const record::Deployment deployment = record::deployment_named(options.text("deployment"));
+      !deployment.name.empty()) {
+    options.set_default("rtt", std::string(deployment.rtt), "system");
+    options.set_default("sync-time", std::string(deployment.sync_time), "system");
+  }
+}
+
+void select_synced_path(const Options& options, cluster::SystemDescriptor& system) {
+  auto& classes = system.durability;
+  const auto synced = classes.find(classes.contains("fsync") ? "fsync" : system.default_durability);
+  if (options.has_value("sync-time") && synced != classes.end()) {
+    cluster::SystemDescriptor::Durability in_memory = synced->second;
+    in_memory.medium = cluster::DataMedium::kTmpfs;
+    classes["memory"] = std::move(in_memory);
+    system.default_durability = "memory";
+  }
+}
+
+Result<void> check_sync_delay(const Plan& plan) {
+  if (!plan.starts_nodes) {
+    return Error{"needs a cluster started for this run; omit --nodes"};
+  }
+  if (plan.durability == "page-cache") {
+    return Error{
+        fmt::format("durability class page-cache does not sync; {}",
+                    plan.servers->durability.contains("fsync")
+                        ? "use --durability fsync"
+                        : plan.system + " has no class fsync, so there is no sync to delay")};
+  }
+  return plan.fleet ? Result<void>() : cluster::SyncDelay::check();
+}
+
+Result<void> plan_sync_time(const Options& options, Plan& plan) {
+  using namespace std::chrono_literals;
+  if (!options.has_value("sync-time")) {
+    return {};
+  }
+  const std::string prefix = prefix_of_condition(options, "sync-time");
+  const auto time = parse_duration(options.text("sync-time"));
+  if (!time || (*time != 0s && *time < 100us) || *time > 2s) {
+    return Error{prefix + "expected 0, or a time from 100us to 2s (example: 1ms)"};
+  }
+  TRY(prefixed(prefix, check_sync_delay(plan)));
+  plan.faults.sync_time = *time;
+  plan.start.faults.sync_delay = *time > 0s;
+  return {};
+}
+
+std::string prefix_of_condition(const Options& options, std::string_view name) {
+  const std::string_view asked =
+      options.given(name) || !options.has_value("deployment") ? name : "deployment";
+  return fmt::format("--{} {}: ", asked, in_quotes(options.text(asked)));
+}
+
+}  // namespace raftperf::run
