@@ -8,7 +8,6 @@
 #include <tuple>
 
 #include "cluster/cluster_probe.h"
-#include "plan/plan_faults.h"
 
 namespace raftperf::run {
 namespace {
@@ -53,17 +52,15 @@ RaftStates settled_states(const std::vector<cluster::NodeView>& views) {
 
 }  // namespace
 
-bool is_own_here(const Plan& plan) { return plan.starts_here() && !needs_emulated_network(plan); }
-
 bool survives_freeze(const Plan& plan) {
   // A thaw may start an election. The new leader of a JVM would run code that is not compiled yet,
   // and without a status nobody could wait for it.
-  return is_own_here(plan) && !plan.status_protocol.is_untold() &&
+  return plan.starts_here() && !plan.status_protocol.is_untold() &&
          (!runs_on_jvm(plan.servers.value()) || ignores_freeze(plan));
 }
 
 bool ignores_freeze(const Plan& plan) {
-  return is_own_here(plan) && plan.servers && plan.servers->knobs.contains(kMaxPause);
+  return plan.starts_here() && plan.servers && plan.servers->knobs.contains(kMaxPause);
 }
 
 void prepare_for_freeze(Plan& plan) {

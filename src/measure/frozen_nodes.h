@@ -8,11 +8,8 @@
 
 namespace raftperf::run {
 
-/// Whether raftperf starts the plan's nodes on this machine and in its network, so that they can
-/// stay up beside another cluster. No other cluster is ever frozen.
-bool is_own_here(const Plan& plan);
-
-/// Whether such a cluster goes on as it was after a freeze of seconds.
+/// Whether raftperf starts the nodes on this machine, and they go on as they were after a freeze of
+/// seconds.
 bool survives_freeze(const Plan& plan);
 
 /// Whether its description has the knob with which the nodes do not even notice a freeze.

@@ -7,12 +7,14 @@
 #include <map>
 #include <utility>
 
+#include "fault/emulated_network.h"
 #include "measure/cluster_lease.h"
 #include "measure/failed_start.h"
 #include "measure/frozen_nodes.h"
 #include "measure/measure_here.h"
 #include "measure/measure_on_fleet.h"
 #include "measure/turn_order.h"
+#include "plan/plan_faults.h"
 
 namespace raftperf::run {
 namespace {
@@ -46,14 +48,17 @@ class ClusterMeasurer final : public Measurer {
 
   bool is_impaired(const Plan& last) override {
     constexpr std::chrono::seconds kCommitTimeout{5};
-    const cluster::RunningNodes nodes = selected().lease.nodes();
-    const cluster::NodeUsages usages = cluster::read_usage(nodes.keepers).get();
-    if (std::ranges::any_of(usages, [](const auto& usage) { return !usage; })) {
-      return true;
-    }
-    auto probe = cluster::ClusterProbe::create(
-        last.status_protocol, cluster::status_endpoints(nodes.clients, last.status_port_offset));
-    return !selected().is_frozen && probe && !probe->write(kCommitTimeout);
+    Held& held = selected();
+    const cluster::RunningNodes nodes = held.lease.nodes();
+    bool is_sound = false;
+    held.as_client([&] {
+      const cluster::NodeUsages usages = cluster::read_usage(nodes.keepers).get();
+      auto probe = cluster::ClusterProbe::create(
+          last.status_protocol, cluster::status_endpoints(nodes.clients, last.status_port_offset));
+      is_sound = std::ranges::all_of(usages, [](const auto& usage) { return usage.has_value(); }) &&
+                 (held.is_frozen || !probe || probe->write(kCommitTimeout));
+    });
+    return !is_sound;
   }
 
   std::vector<SessionResult> measure_in_turns(std::span<const TurnPlan> plans) override {
@@ -62,6 +67,13 @@ class ClusterMeasurer final : public Measurer {
     for (const TurnPlan& each : plans) {
       Held& held = held_at(each.cluster);
       Rival& rival = rivals.emplace_back(held, adapt(each.plan, held), signals_);
+      if (const auto network = needs_emulated_network(rival.plan)
+                                   ? held.lease.emulate_network(rival.plan)
+                                   : Result(std::shared_ptr<fault::EmulatedNetwork>());
+          !network) {
+        rival.error = {SessionFailure::kCluster, "cannot emulate the network: " + network.error()};
+        continue;
+      }
       while_awake(rival, [&] {
         rival.session =
             begin_session_in_turns(rival.plan, held.lease, rival.signals, each.callbacks);
@@ -70,16 +82,20 @@ class ClusterMeasurer final : public Measurer {
     std::vector<TurnTaker> takers;
     takers.reserve(rivals.size());
     for (Rival& rival : rivals) {
-      takers.push_back({.loaded = [&rival] { return rival.session->loaded(); },
-                        .take_turn =
-                            [this, &rival, others = supervisors_beside(rival.held)] {
-                              while_awake(rival, [&] { rival.session->take_turn(others); });
-                            }});
+      takers.push_back(
+          {.loaded = [&rival] { return rival.session ? rival.session->loaded() : std::nullopt; },
+           .take_turn =
+               [this, &rival, others = supervisors_beside(rival.held)] {
+                 while_awake(rival, [&] { rival.session->take_turn(others); });
+               }});
     }
     give_turns(std::move(takers), ++rounds_);
     std::vector<SessionResult> results;
     for (Rival& rival : rivals) {
-      while_awake(rival, [&] { results.push_back(rival.session->finish()); });
+      while_awake(rival, [&] {
+        results.push_back(rival.session ? rival.session->finish()
+                                        : SessionResult{.error = rival.error});
+      });
       if (results.back().error) {
         rival.held.release();
       }
@@ -92,9 +108,18 @@ class ClusterMeasurer final : public Measurer {
   struct Held {
     Held(const Place& place, const Signals& signals) : lease(place, signals) {}
 
+    /// Runs `work` where the nodes and their supervisors can be reached.
+    void as_client(const std::function<void()>& work) const {
+      if (fault::EmulatedNetwork* network = lease.network()) {
+        CHECK(network->run_as_client(work).ok());  // It has been entered when it was set up.
+      } else {
+        work();
+      }
+    }
+
     void freeze() {
       is_frozen = lease.has_nodes();
-      freeze_nodes(lease.nodes());
+      as_client([this] { freeze_nodes(lease.nodes()); });
     }
 
     void release() {
@@ -115,6 +140,7 @@ class ClusterMeasurer final : public Measurer {
     const Plan plan;
     Signals signals;  ///< They carry the leader of this cluster.
     std::unique_ptr<SessionInTurns> session;
+    std::optional<SessionError> error;  ///< In place of a session.
   };
 
   static SessionResult with_failed_start(SessionResult result, const Plan& plan, Held& held) {
@@ -130,7 +156,7 @@ class ClusterMeasurer final : public Measurer {
 
   void thaw(Held& held, const Plan& plan) const {
     if (std::exchange(held.is_frozen, false)) {
-      thaw_nodes(held.lease.nodes(), plan, signals_);
+      held.as_client([&] { thaw_nodes(held.lease.nodes(), plan, signals_); });
     }
   }
 
@@ -147,7 +173,7 @@ class ClusterMeasurer final : public Measurer {
 
   void while_awake(Rival& rival, const std::function<void()>& step) const {
     thaw(rival.held, rival.plan);
-    step();
+    rival.held.as_client(step);
     if (ignores_freeze(rival.plan)) {
       rival.held.freeze();
     }
@@ -156,7 +182,8 @@ class ClusterMeasurer final : public Measurer {
   [[nodiscard]] cluster::Keepers supervisors_beside(const Held& held) const {
     cluster::Keepers others;
     for (const auto& [number, other] : clusters_) {
-      if (&other != &held) {
+      // Each emulated network is closed, and has the same addresses.
+      if (&other != &held && other.lease.network() == held.lease.network()) {
         std::ranges::copy(other.lease.nodes().keepers.nodes, std::back_inserter(others.nodes));
       }
     }
@@ -193,7 +220,7 @@ class ClusterMeasurer final : public Measurer {
 }  // namespace
 
 bool can_take_short_turns(const Plan& plan) {
-  return is_own_here(plan) && plan.load.mode == load::LoadMode::kClosed && !plan.client_hosts &&
+  return plan.starts_here() && plan.load.mode == load::LoadMode::kClosed && !plan.client_hosts &&
          plan.faults.schedule.empty() && !plan.flamegraph && plan.load.workload.mix.empty() &&
          plan.objects.watchers == 0 && plan.objects.compact_every.count() == 0;
 }

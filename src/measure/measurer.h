@@ -42,7 +42,7 @@ class Measurer {
   virtual void select(std::size_t cluster) = 0;
 
   /// Freezes those nodes, so that they take no CPU time. The next measurement thaws them, and waits
-  /// for a stable leader. REQUIRES: they run on this machine, in its own network.
+  /// for a stable leader. REQUIRES: they run on this machine.
   virtual void freeze() = 0;
 
   /// Whether one of those nodes has exited, or they commit no write although they are not frozen.

@@ -20,7 +20,7 @@ class AbStrategy {
 
   Strategy measure() {
     std::size_t next = 0;
-    while (next < to_do_.size() && is_own_here(runs_.front().session) && apart_.empty() &&
+    while (next < to_do_.size() && runs_.front().session.starts_here() && apart_.empty() &&
            can_go_on()) {
       sweep_.announce(to_do_, next);
       std::vector<std::size_t> repeat{to_do_[next++]};

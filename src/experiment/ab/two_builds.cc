@@ -55,7 +55,7 @@ Result<SweepSchedule> plan_two_builds(const TwoBuilds& builds, const Options& fl
   schedule.pairs = {.baseline = builds.baseline,
                     .load_min = has_own_length ? load::Duration{0} : kLoadMin};
   for (SweepRun& each : schedule.runs) {
-    schedule.pairs->lengthen(each.session, is_own_here(each.session) ? builds.repeats : 1);
+    schedule.pairs->lengthen(each.session, each.session.starts_here() ? builds.repeats : 1);
     each.session.stub_program.clear();  // The no-op baseline would be the same for both builds.
   }
   return schedule;

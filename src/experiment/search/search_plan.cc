@@ -154,8 +154,8 @@ std::string fit_into(run::FreeBytes free, SearchPlan& plan, const Place& place) 
 Result<void> plan_turns(SearchPlan& plan, const Place& place) {
   TRY_ASSIGN(const auto first,
              plan.run_of({.measure_s = plan.search.short_s}, ClusterState::kCold, {}, place));
-  // A fleet has room for one cluster, and an emulated network too.
-  plan.stays = !first.session.starts_nodes || is_own_here(first.session);
+  // A fleet has room for one cluster.
+  plan.stays = !first.session.starts_nodes || first.session.starts_here();
   plan.takes_turns = !first.session.starts_nodes || survives_freeze(first.session);
   plan.takes_short_turns = can_take_short_turns(first.session);
   return {};

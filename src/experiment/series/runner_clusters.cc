@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "experiment/series/runner.h"
-#include "measure/frozen_nodes.h"
 
 namespace raftperf::experiment {
 
@@ -68,7 +67,7 @@ void Runner::stop(const std::vector<std::size_t>& clusters) {
 void Runner::inspect(std::size_t cluster) {
   const auto last = last_on_cluster_.find(cluster);
   // The supervisors of other clusters may be out of reach from here, and those never rest.
-  if (last == last_on_cluster_.end() || !is_own_here(last->second.plan) ||
+  if (last == last_on_cluster_.end() || !last->second.plan.starts_here() ||
       series_.is_interrupted()) {
     return;
   }
