@@ -12,6 +12,7 @@
 
 #include "analysis/value_labels.h"
 #include "base/json_text.h"
+#include "base/units.h"
 #include "load/judgement.h"
 
 namespace raftperf::analysis {
@@ -35,6 +36,11 @@ std::vector<Contender> contenders_of(const std::vector<const SweepRow*>& rows) {
     asked.erase("rate");
     asked.erase("threads");
     Contender& contender = by_value[asked];
+    const auto size = number_of(ValueType::Kind::kSize, value_of(asked, "value_size"));
+    if (const auto bytes = size ? std::optional<std::uint64_t>(*size) : row->payload_bytes) {
+      contender.value.payload_bytes = static_cast<double>(*bytes);
+    }
+    contender.value.nodes = row->nodes;
     contender.value.asked = std::move(asked);
     contender.rows[row->offered_per_s.value_or(static_cast<double>(row->outstanding.value_or(0)))]
         .push_back(row);
@@ -99,7 +105,13 @@ void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& 
     }
     std::map<Metric, std::vector<double>> figures;
     std::map<std::uint64_t, TimedRate> rates;
+    std::vector<double> leader_cpu_us;
     for (const auto& [round, runs] : contender.rounds) {
+      for (const SweepRow* run : runs) {
+        if (run->leader_cpu_us) {
+          leader_cpu_us.push_back(*run->leader_cpu_us);
+        }
+      }
       rates.emplace(rates.size(), timed_rate(runs));
       contender.value.overloaded_runs += overloaded_runs(runs);
       for (const Metric metric : kValueMetrics) {
@@ -111,6 +123,9 @@ void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& 
     for (const auto& [metric, each] : figures) {
       contender.value.figures[metric] =
           metric == Metric::kAchieved ? pooled(rates).estimate : median(each);
+    }
+    if (!leader_cpu_us.empty()) {
+      contender.value.leader_cpu_us = median(leader_cpu_us);
     }
     contender.value.repeats = contender.rounds.size();
   }
@@ -263,6 +278,11 @@ std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>&
   take_rounds(contenders, comparison.loads);
   order_contenders(contenders, comparison);
   rank_contenders(contenders, comparison);
+  if (comparison.varies_payload()) {
+    for (ValueResult& value : comparison.values) {
+      value.rank.reset();
+    }
+  }
   label_values(comparison.values);
   comparison.conditions = usable.front()->conditions();
   for (std::size_t i = 0; i < 2 && contenders.size() == 2 && !rows.front()->baseline.empty(); ++i) {
@@ -285,15 +305,19 @@ record::Json value_json(const ValueResult& value) {
     return value.figures.contains(metric) ? record::Json(value.figures.at(metric) / unit)
                                           : record::Json(nullptr);
   };
-  return {{"label", value.label},
-          {"rank", optional_json(value.rank)},
-          {"repeats", value.repeats},
-          {"achieved_per_s", figure(Metric::kAchieved, 1)},
-          {"p50_us", figure(Metric::kP50, 1000)},
-          {"p99_us", figure(Metric::kP99, 1000)},
-          {"failed_share", figure(Metric::kFailed, 1)},
-          {"overloaded_runs", value.overloaded_runs},
-          {"failed_runs", value.failed_runs}};
+  return {
+      {"label", value.label},
+      {"rank", optional_json(value.rank)},
+      {"repeats", value.repeats},
+      {"achieved_per_s", figure(Metric::kAchieved, 1)},
+      {"p50_us", figure(Metric::kP50, 1000)},
+      {"p99_us", figure(Metric::kP99, 1000)},
+      {"failed_share", figure(Metric::kFailed, 1)},
+      {"overloaded_runs", value.overloaded_runs},
+      {"failed_runs", value.failed_runs},
+      {"payload_bytes_per_s",
+       value.payload_bytes ? figure(Metric::kAchieved, 1 / *value.payload_bytes) : record::Json()},
+      {"leader_cpu_us", optional_json(value.leader_cpu_us)}};
 }
 
 /// The baseline's label, and the other build's ratios to it; null without a baseline.
@@ -379,6 +403,19 @@ Standing ValuePair::standing(const std::vector<Metric>& metrics) const {
   });
   return is_equal && !a_is_flattered() && !other.a_is_flattered() ? Standing::kEqual
                                                                   : Standing::kUnresolved;
+}
+
+bool ValueComparison::varies_payload() const {
+  return std::ranges::any_of(values, [this](const ValueResult& each) {
+    return each.payload_bytes != values.front().payload_bytes;
+  });
+}
+
+bool ValueComparison::varies_nodes_on_shared_cores() const {
+  return conditions.placement == record::kAllBesideClient &&
+         std::ranges::any_of(values, [this](const ValueResult& each) {
+           return each.nodes != values.front().nodes;
+         });
 }
 
 std::optional<ValuePair> ValueComparison::pair(std::size_t a, std::size_t b) const {

@@ -25,6 +25,9 @@ struct ValueResult {
   std::optional<std::size_t> rank{};  ///< One more than the number of values that beat it.
   /// The runs with a failure or a violation, whether their figures count or not.
   std::size_t failed_runs = 0;
+  std::optional<double> payload_bytes{};
+  std::optional<std::uint64_t> nodes{};
+  std::optional<double> leader_cpu_us{};  ///< Per operation.
 };
 
 /// Value `a` against value `b`, over the repeats that both have.
@@ -66,6 +69,10 @@ struct ValueComparison {
   Conditions conditions{};                ///< Of one of its runs.
 
   [[nodiscard]] bool is_closed() const { return metrics.front() == Metric::kAchieved; }
+  /// Then the values did different work, and none of them is better.
+  [[nodiscard]] bool varies_payload() const;
+  /// Then more nodes have fewer cores each, which they would not have on machines of their own.
+  [[nodiscard]] bool varies_nodes_on_shared_cores() const;
   [[nodiscard]] std::optional<ValuePair> pair(std::size_t a, std::size_t b) const;
   /// The first value and those that it does not beat. One alone is the winner.
   [[nodiscard]] std::vector<std::size_t> leaders() const;

@@ -213,6 +213,20 @@ Bottleneck of_stalls(const record::StallsRecord& stalls,
   return {"stalls", fmt::format("it stalls {} ({})", rhythm_words(stalls), main.detail)};
 }
 
+/// A runtime such as Go's spreads one operation over its threads, so that none of them looks busy.
+std::optional<Bottleneck> spread_computing(double p50_s, const NodeActivity& node,
+                                           std::optional<double> cpu_us_per_operation,
+                                           const std::string& name) {
+  constexpr double kWorkingShare = 0.25;  // Below it, the timers of an idle node can be most of it.
+  const double cpu_s = cpu_us_per_operation.value_or(0) / 1e6;
+  if (node.cpu_share < kWorkingShare || p50_s <= 0 || cpu_s < p50_s / 2) {
+    return std::nullopt;
+  }
+  return Bottleneck{"none", fmt::format("no resource was saturated, but {} computed for {} per "
+                                        "operation, in all its threads together, and p50 was {}",
+                                        name, time_text(cpu_s), time_text(p50_s))};
+}
+
 Bottleneck nothing_saturated(const NodeActivity& node, const std::string& name) {
   const double disk_share = node.disk_wait_share.value_or(0);
   const std::string disk =
@@ -265,7 +279,12 @@ std::optional<Bottleneck> find_bottleneck(const Summary& summary, const Surround
       return found;
     }
   }
-  return index ? std::optional(nothing_saturated(node, name)) : std::nullopt;
+  if (!index) {
+    return std::nullopt;
+  }
+  const auto cpu_us =
+      *index < record.cost.size() ? record.cost[*index].cpu_us_per_operation : std::nullopt;
+  return spread_computing(p50_s, node, cpu_us, name).value_or(nothing_saturated(node, name));
 }
 
 }  // namespace raftperf::diagnose

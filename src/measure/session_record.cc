@@ -27,7 +27,7 @@ std::string placement(const SessionState& state) {
     return "on other machines than the client";
   }
   if (here >= state.first_nodes()) {
-    return "sharing this machine with the client";
+    return std::string(record::kAllBesideClient);
   }
   return fmt::format("{} of them sharing this machine with the client", here);
 }

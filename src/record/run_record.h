@@ -28,7 +28,10 @@ using Json = nlohmann::ordered_json;  // Who does more than pass it on includes 
 /// Raised when a field changes its name, place or meaning.
 inline constexpr int kRecordVersion = 3;
 /// Raised by any change of the program that can move a number.
-inline constexpr int kMeasurementVersion = 11;
+inline constexpr int kMeasurementVersion = 12;
+
+/// The `placement` of a cluster whose nodes all run on the client's machine.
+inline constexpr std::string_view kAllBesideClient = "sharing this machine with the client";
 
 /// The durability class of a server that writes no log.
 inline constexpr const char* kNoLog = "no-log";

@@ -151,9 +151,10 @@ Blocks memory_line(const Nodes& nodes, double seconds) {
             ? static_cast<double>(nodes[i].resident_peak_bytes.value_or(0)) - start
             : nodes[i].resident_growth_bytes().value_or(0);
     if (growth >= kNotableGrowthBytes && growth >= kNotableGrowthShare * start) {
-      parts.push_back(fmt::format("node{} {}from {} to {} MiB", i, parts.empty() ? "grew " : "",
-                                  quantity_text(Quantity::kMemory, start),
-                                  quantity_text(Quantity::kMemory, start + growth)));
+      parts.push_back(fmt::format(
+          "node{}{} {}from {} to {} MiB", i, nodes[i].role == "leader" ? " (leader)" : "",
+          parts.empty() ? "grew " : "", quantity_text(Quantity::kMemory, start),
+          quantity_text(Quantity::kMemory, start + growth)));
     }
   }
   if (parts.empty()) {
@@ -218,10 +219,16 @@ Blocks member_lines(const Nodes& nodes) {
 
 }  // namespace
 
+Blocks memory_during_faults(const record::RunRecord& record) {
+  return record.faults.empty() ? Blocks() : memory_line(record.cost, record.window.measure_s);
+}
+
 Blocks run_cost_text(const record::RunRecord& record, std::optional<double> client_cpu_us) {
   const Nodes& nodes = record.cost;
-  Blocks text = member_lines(nodes) + slow_disk_line(nodes) + slow_syncs_line(nodes) +
-                maintenance_lines(record) + details(memory_line(nodes, record.window.measure_s));
+  Blocks text =
+      member_lines(nodes) + slow_disk_line(nodes) + slow_syncs_line(nodes) +
+      maintenance_lines(record) +
+      (record.faults.empty() ? details(memory_line(nodes, record.window.measure_s)) : Blocks());
   if (std::ranges::any_of(nodes, has_figure)) {
     return text + details(cost_table(nodes, client_cpu_us) + unknown_lines(nodes));
   }

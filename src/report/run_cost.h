@@ -13,4 +13,7 @@ namespace raftperf::report {
 /// unknown, notable memory growth, compactions and defragmentations, and latency by member.
 Blocks run_cost_text(const record::RunRecord& record, std::optional<double> client_cpu_us);
 
+/// Of a run with faults, the notable memory growth, which can be a fault's main cost.
+Blocks memory_during_faults(const record::RunRecord& record);
+
 }  // namespace raftperf::report

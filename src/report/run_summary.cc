@@ -485,7 +485,7 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
       {"Stalls", "stalls",
        details_unless(!has_many_faults(record), bottleneck(record, row, target))},
       {"Cost", "node-cost",
-       sizing_blocks(row) +
+       sizing_blocks(row) + memory_during_faults(record) +
            details_unless(!is_model(record), run_cost_text(record, row.client_cpu_us)) +
            flamegraph_lines(record)},
       {"Set-up", "workload",

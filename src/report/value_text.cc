@@ -27,12 +27,30 @@ std::string multiple_text(Metric metric, const analysis::Contrast& ratio, const 
                      factor_text(ratio.interval->low), factor_text(ratio.interval->high));
 }
 
+std::optional<double> megabytes_per_s(const ValueResult& value) {
+  return value.payload_bytes && value.figures.contains(Metric::kAchieved)
+             ? std::optional(*value.payload_bytes * value.figures.at(Metric::kAchieved) / 1e6)
+             : std::nullopt;
+}
+
+std::string payloads_text(const ValueComparison& comparison) {
+  const ValueResult& most = *std::ranges::max_element(comparison.values, {}, megabytes_per_s);
+  const auto rate = megabytes_per_s(most);
+  return "different payloads are not ranked" +
+         (rate && comparison.is_closed()
+              ? fmt::format("; it stored up to {} MB/s, with {}", number_text(*rate), most.label)
+              : "");
+}
+
 std::string winner_text(const ValueComparison& comparison) {
   constexpr std::size_t kTiedNamedMax = 3;
   const auto& values = comparison.values;
   if (values[1].failed_runs > 0) {  // Those that failed come last.
     return values[0].failed_runs > 0 ? "every value failed"
                                      : fmt::format("only {} did not fail", values[0].label);
+  }
+  if (comparison.varies_payload()) {
+    return payloads_text(comparison);
   }
   if (comparison.repeats < 2) {
     return "one repeat cannot tell which value is best; measure more repeats";
@@ -46,7 +64,9 @@ std::string winner_text(const ValueComparison& comparison) {
   }
   if (tied.size() > 1) {
     return (tied.size() > kTiedNamedMax ? fmt::format("{} values", tied.size()) : listed(tied)) +
-           (are_equal ? " are equal " + margin_text() : " cannot be told apart by these runs");
+           (are_equal                 ? " are equal " + margin_text()
+            : comparison.repeats == 2 ? " cannot be told apart by two repeats; measure more"
+                                      : " cannot be told apart by these runs");
   }
   const analysis::ValuePair& next = comparison.pairs.front();
   const auto metric = next.a_wins_by_failures() ? std::nullopt : next.a_wins_by(comparison.metrics);
@@ -81,6 +101,24 @@ Cell relative_cell(const std::optional<analysis::ValuePair>& pair, Metric metric
                                                   : Cell("-", Tone::kQuiet);
 }
 
+/// What the figures per operation leave out where the payload or the size of the cluster varies.
+void add_context_columns(const ValueComparison& comparison, Table& table) {
+  const auto add = [&](const char* title, std::optional<double> (*figure)(const ValueResult&)) {
+    table.columns.push_back({title});
+    for (std::size_t line = 0; line < comparison.values.size(); ++line) {
+      const auto number = figure(
+          comparison.values[(comparison.baseline.value_or(0) + line) % comparison.values.size()]);
+      table.rows[line].emplace_back(number ? number_text(*number) : "-");
+    }
+  };
+  if (comparison.varies_payload()) {
+    add("MB/s", megabytes_per_s);
+  }
+  if (comparison.varies_nodes_on_shared_cores()) {
+    add("leader µs/op", [](const ValueResult& value) { return value.leader_cpu_us; });
+  }
+}
+
 Table values_table(const ValueComparison& comparison) {
   // The rows are in the order of their ranks, but a baseline comes first.
   Table table{.columns = {{comparison.system, Align::kText}, {"verdict", Align::kText}}};
@@ -109,9 +147,10 @@ Table values_table(const ValueComparison& comparison) {
     const std::size_t i = (first + line) % comparison.values.size();
     const ValueResult& value = comparison.values[i];
     const auto pair = comparison.pair(i, first);
+    const bool is_ranked = pair && !comparison.varies_payload();
     std::vector<Cell> row{{value.label, Tone::kStrong},
                           value.failed_runs > 0 ? Cell("FAILED", Tone::kBad)
-                          : pair                ? standing_cell(pair->standing(comparison.metrics))
+                          : is_ranked           ? standing_cell(pair->standing(comparison.metrics))
                                                 : Cell(comparison.baseline ? "baseline" : "-")};
     for (const Metric metric : shown) {
       row.push_back(figure_cell(value, metric));
@@ -121,6 +160,7 @@ Table values_table(const ValueComparison& comparison) {
     }
     table.rows.push_back(std::move(row));
   }
+  add_context_columns(comparison, table);
   return table;
 }
 
@@ -232,6 +272,11 @@ std::string values_sentence(const ValueComparisons& comparisons) {
   for (const ValueComparison& comparison : comparisons) {
     text += fmt::format("{}For {}, {}.", text.empty() ? "" : " ", comparison.system,
                         winner_text(comparison));
+    if (comparison.varies_nodes_on_shared_cores()) {
+      text +=
+          " All nodes shared this machine's cores, so on machines of their own, compare the "
+          "leader's CPU time per operation instead.";
+    }
   }
   return text;
 }
