@@ -37,7 +37,8 @@ std::vector<Contender> contenders_of(const std::vector<const SweepRow*>& rows) {
     asked.erase("threads");
     Contender& contender = by_value[asked];
     const auto size = number_of(ValueType::Kind::kSize, value_of(asked, "value_size"));
-    if (const auto bytes = size ? std::optional<std::uint64_t>(*size) : row->payload_bytes) {
+    if (const auto bytes =
+            size ? std::optional(static_cast<std::uint64_t>(*size)) : row->payload_bytes) {
       contender.value.payload_bytes = static_cast<double>(*bytes);
     }
     contender.value.nodes = row->nodes;
@@ -363,7 +364,9 @@ bool ValuePair::b_fails_more() const {
 
 bool ValuePair::a_wins_by_failures() const {
   const auto is_worse = [this](Metric metric) {
-    return contrasts.contains(metric) && contrasts.at(metric).standing() == Standing::kWorse;
+    const auto found = contrasts.find(metric);
+    return found != contrasts.end() && found->second.standing() == Standing::kWorse &&
+           std::abs(found->second.change.value() - 1) > kEqualMargin;
   };
   // Failures never raise a throughput, and only many of them can lower a median.
   constexpr double kShareThatMovesMedian = 0.1;
@@ -485,7 +488,7 @@ void add_to_answer(const std::vector<ValueComparison>& comparisons, record::Json
     }
     record::Json table = record::Json::array();
     std::ranges::transform(values, std::back_inserter(table), value_json);
-    const bool has_winner = comparison.leaders().size() == 1;
+    const bool has_winner = comparison.leaders().size() == 1 && !comparison.varies_payload();
     settings.push_back(
         {{"system", comparison.system},
          {"mode", comparison.is_closed() ? "closed" : "open"},

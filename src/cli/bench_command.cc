@@ -22,7 +22,7 @@ constexpr std::chrono::seconds kQuickWithin{32};  // Five systems stay under thr
 class BenchCommand final : public Command {
  public:
   explicit BenchCommand(const Arguments& root)
-      : Command(root, "bench", "Compare throughput, latency and capacity, 2 to 5 minutes each"),
+      : Command(root, "bench", "Compare throughput, latency and capacity, from 3 minutes each"),
         options_([](const OptionSpec& spec) { return spec.suits_many_loads(); }) {
     arguments().add_option("systems", systems_, "system names or description files [libraft]");
     arguments().add_flag("--markdown", markdown_, "print the comparison for a pull request");

@@ -113,6 +113,7 @@ std::unique_ptr<Command> make_bench_command(const Arguments& root);
 std::unique_ptr<Command> make_chaos_command(const Arguments& root);
 std::unique_ptr<Command> make_cluster_command(const Arguments& root);
 std::unique_ptr<Command> make_compare_command(const Arguments& root);
+std::unique_ptr<Command> make_explain_command(const Arguments& root);
 std::unique_ptr<Command> make_fleet_command(const Arguments& root);
 std::unique_ptr<Command> make_machine_command(const Arguments& root);
 std::unique_ptr<Command> make_report_command(const Arguments& root);

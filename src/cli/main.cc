@@ -27,11 +27,11 @@ namespace raftperf::cli {
 namespace {
 
 /// In the order of the help.
-constexpr std::array kCommands{make_run_command,     make_sweep_command,   make_search_command,
-                               make_systems_command, make_cluster_command, make_selftest_command,
-                               make_bench_command,   make_fleet_command,   make_report_command,
-                               make_analyze_command, make_compare_command, make_verify_command,
-                               make_chaos_command,   make_ab_command,      make_machine_command};
+constexpr std::array kCommands{
+    make_run_command,     make_sweep_command,    make_search_command,  make_systems_command,
+    make_cluster_command, make_selftest_command, make_bench_command,   make_fleet_command,
+    make_report_command,  make_analyze_command,  make_compare_command, make_verify_command,
+    make_chaos_command,   make_ab_command,       make_machine_command, make_explain_command};
 
 /// "--rate needs a value; example: --rate 5000".
 std::string missing_value(const std::string& option) {

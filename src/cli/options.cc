@@ -6,6 +6,7 @@
 
 #include <ctime>
 
+#include "base/files.h"
 #include "base/say.h"
 #include "base/units.h"
 
@@ -51,6 +52,16 @@ analysis::Target target_for(const analysis::Target& given,
   }
   say(stderr, "raftperf: warning: the runs had different targets, so the strictest limits apply\n");
   return analysis::strictest_target(rows, given);
+}
+
+Result<void> make_empty_directory(const std::filesystem::path& path) {
+  std::error_code error;
+  std::filesystem::create_directories(path, error);
+  if (error || !entries_of(path).empty()) {
+    return Error{fmt::format("--out {}: {}; use a new directory", path.string(),
+                             error ? error.message() : "not empty")};
+  }
+  return {};
 }
 
 }  // namespace raftperf::cli

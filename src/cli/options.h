@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <filesystem>
 #include <span>
 #include <string>
 
@@ -27,6 +28,9 @@ bool is_target(const OptionSpec& spec);
 
 /// Where results go: what --out names, or results/UTC-`what`.
 std::string out_of(const Options& options, const std::string& what);
+
+/// For `--out`. An error if it cannot be made, or holds anything.
+Result<void> make_empty_directory(const std::filesystem::path& path);
 
 /// Resolves the options, and returns the limits among them that the user gave.
 Result<analysis::Target> read_given_target(Options& options);

@@ -39,16 +39,6 @@ std::string unused_directory() {
   return path;
 }
 
-Result<void> make_empty_directory(const std::filesystem::path& path) {
-  std::error_code error;
-  std::filesystem::create_directories(path, error);
-  if (error || !entries_of(path).empty()) {
-    return Error{fmt::format("--out {}: {}; use a new directory", path.string(),
-                             error ? error.message() : "not empty")};
-  }
-  return {};
-}
-
 Result<void> store_outcome(const experiment::RandomPlan& plan,
                            const experiment::RandomOutcome& outcome,
                            const std::filesystem::path& out, const Place& place) {

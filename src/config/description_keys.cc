@@ -36,6 +36,9 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
      "a list of Debian packages that a machine of a fleet needs to run it; `\"a \\| b\"` installs "
      "the first that the distribution has"},
     {"files", "", "a list of other required files or directories, below `{build}/` or `{system}/`"},
+    {"distant", "",
+     "a table of knobs that may suit long round trips better than their defaults, which "
+     "[`explain`](DEPLOYMENTS.md#what-an-operation-waits-for) tries: `{ pipeline = 64 }`"},
     {"in_flight_max", "0",
      "the default of `--max-inflight` in an open loop, up to 10,000,000; 0 means max(1000, "
      "rate/10)"},

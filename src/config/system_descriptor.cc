@@ -464,6 +464,7 @@ Result<void> read_description(const toml::table& table, const fs::path& file,
   system.log_patterns = read_log_patterns(top);
   read_snapshots(top, mistakes, system);
   read_elections(top, mistakes, system);
+  system.distant = read_knob_values(top, "distant", mistakes, system);
   read_join(top, system);
   read_limitations(top, system);
   top.text("extends", "");

@@ -89,6 +89,9 @@ struct SystemDescriptor {
     std::string interval{};  ///< The knob that counts the entries between two; empty: none.
   };
 
+  /// Knobs that may suit long round trips better than their defaults. `explain` tries them.
+  std::map<std::string, std::string> distant{};
+
   /// How `chaos --random` speeds up elections.
   struct Elections {
     std::map<std::string, std::string> fast;                     ///< Knobs.

@@ -24,6 +24,14 @@ double microseconds(nanoseconds time) {
   return std::chrono::duration<double, std::micro>(time).count();
 }
 
+/// The client has the number after the last node's.
+RoundTrips with_client(RoundTrips links, int nodes) {
+  for (int node = 0; node < nodes; ++node) {
+    links[{node, nodes}] = node == 0 ? 0ns : links.at({0, node});
+  }
+  return links;
+}
+
 }  // namespace
 
 Result<void> EmulatedNetwork::check() {
@@ -40,10 +48,7 @@ Result<std::unique_ptr<EmulatedNetwork>> EmulatedNetwork::create(const Options& 
     TRY_ASSIGN(auto made, NetworkNamespace::create());
     network->spaces_.push_back(std::move(made));
   }
-  RoundTrips links = options.round_trips;
-  for (int node = 0; node < options.nodes; ++node) {
-    links[{node, client}] = node == 0 ? 0ns : options.round_trips.at({0, node});
-  }
+  const RoundTrips links = with_client(options.round_trips, options.nodes);
   for (const auto& [link, round_trip] : links) {
     if (round_trip > 0ns || (options.adjustable && link.second != client)) {
       network->delayed_.try_emplace(link);
@@ -112,6 +117,18 @@ std::string EmulatedNetwork::address(int node) { return fmt::format("10.232.0.{}
 
 const NetworkNamespace& EmulatedNetwork::space(int node) const {
   return spaces_.at(static_cast<std::size_t>(node));
+}
+
+Result<void> EmulatedNetwork::set_round_trips(const RoundTrips& round_trips) {
+  const RoundTrips before = with_client(options_.round_trips, options_.nodes);
+  for (const auto& [link, round_trip] : with_client(round_trips, options_.nodes)) {
+    if (const nanoseconds change = round_trip - before.at(link); change != 0ns) {
+      TRY(delayed_.contains(link) ? add_delay(link, change)
+                                  : Error{"a direct link cannot be delayed"});
+    }
+  }
+  options_.round_trips = round_trips;
+  return {};
 }
 
 Result<void> EmulatedNetwork::add_delay(Link link, nanoseconds delay) {

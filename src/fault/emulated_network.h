@@ -40,6 +40,9 @@ class EmulatedNetwork {
   static std::string address(int node);
   [[nodiscard]] const cluster::NetworkNamespace& space(int node) const;
 
+  /// Changes the round trips of all pairs, and the client's with them. An Error if a link that was
+  /// created without a delay would get one.
+  Result<void> set_round_trips(const RoundTrips& round_trips);
   /// Lengthens a round trip, or shortens it again.
   Result<void> add_delay(Link link, std::chrono::nanoseconds delay);
 

@@ -72,6 +72,8 @@ Result<std::shared_ptr<fault::EmulatedNetwork>> ClusterLease::emulate_network(co
                    {.nodes = plan.nodes(),
                     .round_trips = plan.faults.round_trips.value_or(fault::RoundTrips()),
                     .adjustable = needs(plan.faults.schedule, &fault::Needs::link_delay)}));
+  } else if (plan.faults.round_trips) {
+    TRY(network_->set_round_trips(*plan.faults.round_trips));
   }
   return network_;
 }

@@ -30,8 +30,8 @@ class ClusterLease {
 
   /// Connects to the machines. The connections stay open as long as the system stays the same.
   Result<void> open(const Plan& plan);
-  /// Opens, and creates the network that the plan's nodes will start in, unless it exists. It lasts
-  /// until `release`.
+  /// Opens, and creates the network that the plan's nodes will start in, or gives the existing one
+  /// the plan's round trips. It lasts until `release`.
   Result<std::shared_ptr<fault::EmulatedNetwork>> emulate_network(const Plan& plan);
   /// Opens, and starts the plan's nodes unless this object holds some. `events` may be null.
   Result<cluster::RunningNodes> start_nodes(const Plan& plan, const SessionCallbacks& callbacks,

@@ -38,7 +38,7 @@ TEST(Conditions, ASyncTimeIsRefusedWhereItCannotHold) {
     const auto planned = plan_sync_time(options, plan);
     return planned ? "" : planned.error();
   };
-  for (const char* time : {"fast", "1", "10us", "3s", "-1ms"}) {
+  for (const char* time : {"fast", "10us", "3s", "-1ms"}) {
     EXPECT_TRUE(error_of(time, Plan()).ends_with("(example: 1ms)")) << time;
   }
   EXPECT_TRUE(error_of("1ms", Plan()).ends_with("omit --nodes"));

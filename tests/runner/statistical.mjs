@@ -14,6 +14,7 @@ const CLOCK_DEPENDENT = [
   /^e2e\.Conclusion\.ADeclineIs/,
   /^e2e\.HowTo\.ChecksABranch/,
   /^e2e\.Search\.LeavesARecordOfEveryRun/,
+  /\/ExplainedWaits\./,
   // Resuming keeps only valid points, and other load makes short ones INVALID.
   /^e2e\.Sweep\.KilledInTheMiddle/,
   // Two observers must agree within a tolerance.

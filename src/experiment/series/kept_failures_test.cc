@@ -10,6 +10,7 @@
 #include "experiment/ab/two_builds.h"
 #include "experiment/bench/bench.h"
 #include "experiment/chaos/chaos.h"
+#include "experiment/explain/explain.h"
 #include "experiment/random/random_report.h"
 #include "experiment/search/strategy.h"
 #include "experiment/simulation_for_test.h"
@@ -55,6 +56,13 @@ class EveryCommand : public ExperimentTest, public ::testing::WithParamInterface
          [](EveryCommand& test, const std::filesystem::path& out) {
            return test.sweep(
                plan_two_builds(test.builds_, test.with("rate", "1000"), test.place_).value(), out);
+         }},
+        {"explain",
+         [](EveryCommand& test, const std::filesystem::path& out) {
+           return conclusion_of(run_explain({{"libraft"}, test.with("rate", "1000"), "no network"},
+                                            out, test.context_, cluster::kNobody)
+                                    .statements)
+               .status;
          }},
         {"search",
          [](EveryCommand& test, const std::filesystem::path& out) { return test.search(out); }},

@@ -3,7 +3,7 @@
 // One specification for each figure: {kind, data}, drawn `width` px wide altogether.
 const figures = (() => {
   "use strict";
-  const drawers = { ...rateCharts, ...runCharts };
+  const drawers = { ...rateCharts, ...runCharts, ...waitCharts.drawers };
 
   const kNamed = new Set(["latency", "achieved", "failed", "share", "sensitivity"]);
   const isMultiple = ({ kind, data }) => kind === "latency" && data.panels;
@@ -29,6 +29,10 @@ const figures = (() => {
         const names = Math.max(150, ...data.rows.map((row) => 8 + 9 * row.label.length));
         return { ...base, left: wide ? Math.min(260, names) : 110, right: 38, top: 8, height: 40 * data.rows.length };
       }
+      case "waits":
+        return { ...base, left: wide ? 150 : 110, right: 64, top: 8, height: 32 * data.rows.length };
+      case "deployments":
+        return { ...base, bottom: 28, height: wide ? 380 : 280 };
       case "ranges":
         return { ...base, left: wide ? 230 : 8, right: 24, top: 24, bottom: 28,
                  height: (wide ? 34 : 50) * data.rows.length };
@@ -56,6 +60,7 @@ const figures = (() => {
   // What a click can hide: {label, colour}; none where a chart has one line.
   function keys({ kind, data }) {
     if (kind === "timeline") return runCharts.nodesOf(data);
+    if (kind === "waits") return waitCharts.keys;
     if (isMultiple({ kind, data }) || !Array.isArray(data.series)) return [];
     if (kind === "percentiles") {
       return data.series.map(({ label }, i) => {

@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/explain/explain.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "base/escape.h"
+#include "base/units.h"
+#include "conclude/statements.h"
+#include "config/deployments.h"
+#include "fault/emulated_network.h"
+#include "host/namespaces.h"
+#include "plan/load_request.h"
+#include "plan/settings.h"
+
+namespace raftperf::experiment {
+namespace {
+
+using analysis::DelayedMedian;
+using namespace std::chrono_literals;
+
+// Both lines begin at the deployment `zones`, and that of the round trips ends at `regions`. The
+// steps are long enough to stand out from a busy machine, and short of any election timeout.
+using DelaySteps = std::array<std::string_view, 3>;
+constexpr DelaySteps kIdleSyncSteps{record::kDeployments[0].sync_time, "10ms", "20ms"};
+// Under load, batches and timers make the count depend on the delay, so it stays that of real
+// disks.
+constexpr DelaySteps kLoadedSyncSteps{kIdleSyncSteps.front(), "5ms", "10ms"};
+constexpr DelaySteps kRoundTripSteps{record::kDeployments[0].rtt, "15ms",
+                                     record::kDeployments[1].rtt};
+constexpr std::uint64_t kSamplesMin = 5;
+
+/// The conditions of one run.
+struct Delays {
+  bool is_loaded = false;
+  std::string_view rtt = kRoundTripSteps.front();
+  std::string_view sync_time = kIdleSyncSteps.front();
+  run::Settings knobs{};
+};
+
+double milliseconds_of(std::string_view time) {
+  return std::chrono::duration<double, std::milli>(parse_duration(std::string(time)).value())
+      .count();
+}
+
+/// `is_first`: it starts its cluster, and so needs a full warm-up.
+Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& system,
+                               const Delays& delays, bool is_first, const Place& place) {
+  Options options = explain.options;
+  const auto found = cluster::find_system(place.root, system);
+  if (found && found->profiles.contains("uniform") &&
+      (!options.given("reads") || found->profiles.at("uniform").has_reads)) {
+    options.set_default("profile", "uniform", "system");
+  }
+  if (explain.why_no_network.empty()) {
+    options.set_default("deployment", "zones", "system");
+    TRY(options.give("rtt", std::string(delays.rtt)));
+  }
+  TRY(options.give("sync-time", std::string(delays.sync_time)));
+  if (!delays.knobs.empty()) {
+    TRY_ASSIGN(run::Settings knobs, run::parse_settings(options.text("set")));
+    knobs.insert(delays.knobs.begin(), delays.knobs.end());
+    TRY(options.give("set", run::to_text(knobs)));
+  }
+  run::LoadRequest request;
+  if (delays.is_loaded) {
+    TRY_ASSIGN(const auto rate, parse_rate(options.text("rate")));
+    request.rate_per_s = static_cast<double>(rate) / 1e6;  // From micro-hertz.
+  } else {
+    request.clients = 1;
+  }
+  if (!is_first) {
+    request.warmup = run::kLeadIn;
+  } else if (!options.given("warmup") && found && runs_on_jvm(*found)) {
+    TRY(options.give("warmup", "auto"));
+  }
+  TRY_ASSIGN(run::Plan plan, run::plan_request(request, options, system, place));
+  plan.stub_program.clear();  // A constant cost of the client does not change a slope.
+  plan.reuses_nodes = true;
+  plan.faults.allows_unawaited_syncs = true;
+  return plan;
+}
+
+/// A doubt about the measurement is left to the check of the fit, since it concerns microseconds.
+DelayedMedian median_of(const RunReport& report) {
+  if (report.outcome != run::RunOutcome::kMeasured || !report.row) {
+    return {.problem = report.outcome == run::RunOutcome::kSystemFailed ? "the system failed"
+                                                                        : "nothing was measured"};
+  }
+  const record::RunRecord& record = report.result.record;
+  if (record.load.status == LoadStatus::kOverloaded) {
+    return {.problem = "it did not keep up with the rate; lower --rate"};
+  }
+  if (record.cluster.leader_changes > 0 ||
+      (record.network && record.cluster.leader_at_start.value_or(0) != 0)) {
+    return {.problem = "the leader was not beside the client throughout"};
+  }
+  if (record.books.ok < kSamplesMin || !report.row->p50_ns) {
+    return {.problem = "too few operations completed; raise --measure"};
+  }
+  return {.median_ms = static_cast<double>(*report.row->p50_ns) / 1e6};
+}
+
+class ExplainStrategy {
+ public:
+  ExplainStrategy(const ExplainPlan& plan, const Series& series, const cluster::Notice& step)
+      : plan_(plan), series_(series), step_(step) {}
+
+  Strategy explain_all() {
+    for (const std::string& system : plan_.systems) {
+      argument_ = system;
+      explanations_.push_back({.system = name_of(system, series_.place())});
+      co_yield explain(explanations_.back());
+      co_yield to_stop(0);
+    }
+  }
+
+  [[nodiscard]] ExplainOutcome outcome() const {
+    ExplainOutcome outcome;
+    std::vector<analysis::SweepRow> failed;
+    for (const run::SessionResult& each : series_.failures()) {
+      failed.emplace_back(analysis::sweep_row(each.record)).folder = each.folder;
+    }
+    conclude::Statements statements = conclude::statements_of(failed);
+    for (const analysis::Explanation& each : explanations_) {
+      if (const Ending* ending = series_.ending_of(each.system);
+          ending != nullptr && ending->reason != Ending::Reason::kKeepsFailing) {
+        statements.push_back(conclude::statement(
+            "no_cluster",
+            printable_text(fmt::format("{} could not be measured: {}", each.system, ending->why))));
+      } else if (!series_.is_over() && !each.idle.syncs.count && !each.idle.round_trips.count) {
+        statements.push_back(conclude::statement("check_unfinished"));
+      }
+      if (!each.title.empty()) {
+        outcome.systems.push_back(each);
+      }
+    }
+    if (series_.is_over()) {
+      statements.push_back(
+          series_.is_interrupted()
+              ? conclude::statement("command_interrupted", "The command was interrupted")
+              : conclude::statement("not_written", series_.problem()));
+    }
+    outcome.statements = series_.completed(std::move(statements));
+    return outcome;
+  }
+
+ private:
+  Strategy explain(analysis::Explanation& explanation) {
+    co_yield measure_lines(true, explanation.loaded);  // First, so that it warms the servers up.
+    co_yield measure_lines(false, explanation.idle);
+    const Delays none{.is_loaded = true, .rtt = "0", .sync_time = "0"};
+    if (series_.cluster(0).is_up) {  // A network that is created without delays cannot get any.
+      co_yield measure(none);
+      explanation.undelayed_ms = last_.median_ms;
+    }
+    Delays distant{.is_loaded = true, .rtt = kRoundTripSteps.back()};
+    distant.knobs = untried_knobs();
+    if (explanation.queues_for_network() && !distant.knobs.empty()) {
+      co_yield to_stop(0);
+      co_yield measure(distant);
+      if (last_.median_ms) {
+        explanation.knobs = {.settings = run::to_text(distant.knobs),
+                             .median_ms = *last_.median_ms};
+      }
+    }
+  }
+
+  Strategy measure_lines(bool is_loaded, analysis::Waits& waits) {
+    std::vector<DelayedMedian> by_sync;
+    for (const std::string_view sync_time : is_loaded ? kLoadedSyncSteps : kIdleSyncSteps) {
+      const Delays delays{.is_loaded = is_loaded, .sync_time = sync_time};
+      co_yield measure(delays);
+      by_sync.emplace_back(last_).delay_ms = milliseconds_of(sync_time);
+    }
+    waits.syncs = analysis::count_waits(by_sync);
+    if (!plan_.why_no_network.empty()) {
+      co_return;
+    }
+    std::vector<DelayedMedian> by_round_trip;
+    last_ = by_sync.front();
+    for (const std::string_view rtt : kRoundTripSteps) {
+      const Delays delays{.is_loaded = is_loaded, .rtt = rtt};
+      if (!by_round_trip.empty()) {
+        co_yield measure(delays);
+      }
+      by_round_trip.emplace_back(last_).delay_ms = milliseconds_of(rtt);
+    }
+    waits.round_trips = analysis::count_waits(by_round_trip);
+  }
+
+  /// Sets `last_`.
+  Strategy measure(Delays delays) {
+    analysis::Explanation& explanation = explanations_.back();
+    const auto planned =
+        plan_delayed(plan_, argument_, delays, !series_.cluster(0).is_up, series_.place());
+    const auto on_new = plan_delayed(plan_, argument_, delays, true, series_.place());
+    if (!planned || !on_new) {  // Its description or its program has changed meanwhile.
+      last_ = {.problem = planned ? on_new.error() : planned.error()};
+      co_return;
+    }
+    const bool has_network = plan_.why_no_network.empty();
+    RunRequest request{
+        .plan = *planned,
+        .name = fmt::format("{}-{}{}-sync-{}{}", explanation.system,
+                            delays.is_loaded ? "loaded" : "idle",
+                            has_network ? fmt::format("-rtt-{}", delays.rtt) : "", delays.sync_time,
+                            delays.knobs.empty() ? "" : "-distant"),
+        .on_new_cluster = [plan = *on_new] { return plan; }};
+    if (series_.ending_of(request.plan.system) == nullptr) {
+      step_(request.name);
+    }
+    co_yield to_measure(std::move(request));
+    const RunReport& report = series_.last().front();
+    last_ = median_of(report);
+    if (report.row && explanation.title.empty()) {
+      explanation.title =
+          printable_text(analysis::with_version(explanation.system, report.row->conditions()));
+      explanation.deciding_settings = report.result.record.cluster.deciding_settings;
+    }
+  }
+
+  /// Those of the description's `distant` that the user has not set.
+  [[nodiscard]] run::Settings untried_knobs() const {
+    const auto described = cluster::find_system(series_.place().root, argument_);
+    run::Settings knobs = described ? described->distant : run::Settings();
+    const run::Settings given = run::parse_settings(plan_.options.text("set")).value();
+    for (const auto& [name, value] : given) {
+      knobs.erase(name);
+    }
+    return knobs;
+  }
+
+  const ExplainPlan& plan_;
+  const Series& series_;
+  const cluster::Notice& step_;
+  std::string argument_;  ///< Of the system that is being measured, the last of `explanations_`.
+  std::vector<analysis::Explanation> explanations_;
+  DelayedMedian last_;
+};
+
+}  // namespace
+
+Result<ExplainPlan> plan_explain(const std::vector<std::string>& systems, const Options& options,
+                                 const Place& place) {
+  (void)cluster::acquire_namespace_privilege();
+  ExplainPlan plan{.options = options};
+  TRY_ASSIGN(plan.systems, distinct_systems(systems, place));
+  if (const auto able = fault::EmulatedNetwork::check(); !able) {
+    plan.why_no_network = able.error();
+  }
+  for (const std::string& system : plan.systems) {
+    TRY_ASSIGN(const auto described, cluster::find_system(place.root, system));
+    if (is_service(described)) {
+      return Error{fmt::format(
+          "{} describes a running service; to delay its syncs it needs [start] and no `nodes`",
+          system)};
+    }
+    TRY(plan_delayed(plan, system, {}, false, place));
+    TRY(plan_delayed(plan, system, {.is_loaded = true, .knobs = described.distant}, true, place));
+  }
+  return plan;
+}
+
+ExplainOutcome run_explain(const ExplainPlan& plan, const std::filesystem::path& out,
+                           const Context& context, const cluster::Notice& step) {
+  Series series(context, out);
+  ExplainStrategy strategy(plan, series, step);
+  series.run(strategy.explain_all());
+  return strategy.outcome();
+}
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/explain/explain.h"
+
+#include <nlohmann/json.hpp>
+
+#include "experiment/simulation_for_test.h"
+#include "fault/emulated_network.h"
+#include "report/explanation.h"
+#include "report/printed.h"
+
+namespace raftperf::experiment {
+namespace {
+
+class Explain : public ExperimentTest {
+ protected:
+  /// Of the round trip, the sync time and the plan; all times are in ms.
+  using Latency = std::function<double(double, double, const run::Plan&)>;
+
+  void SetUp() override {
+    options_.replace("rate", "1000");
+    if (const auto able = fault::EmulatedNetwork::check(); !able) {
+      GTEST_SKIP() << able.error();
+    }
+  }
+
+  report::Explained explain(const Latency& latency, const std::string& system = "libraft",
+                            const std::string& why_no_network = "") {
+    measurer_.change = [&latency](const run::Plan& plan, run::SessionResult& result) {
+      using Milliseconds = std::chrono::duration<double, std::milli>;
+      const double rtt =
+          plan.faults.round_trips ? Milliseconds(plan.faults.round_trips->at({0, 1})).count() : 0;
+      result.record.response.quantiles.fill(
+          std::llround(1e6 * latency(rtt, Milliseconds(plan.faults.sync_time).count(), plan)));
+    };
+    auto [systems, statements] = run_explain({{system}, options_, why_no_network}, folder() / "out",
+                                             context_, cluster::kNobody);
+    return {.systems = systems,
+            .statements = statements,
+            .rate_per_s = 1000,
+            .why_no_network = why_no_network};
+  }
+
+  static bool is_loaded(const run::Plan& plan) { return plan.load.mode == load::LoadMode::kOpen; }
+};
+
+TEST_F(Explain, CountsWhatAWriteWaitsForOnOneClusterWithItsLeaderBesideTheClient) {
+  const report::Explained explained = explain([](double rtt, double sync, const run::Plan& plan) {
+    return 0.5 + (is_loaded(plan) ? 1.5 * rtt + 5.3 * sync : rtt + 2 * sync);
+  });
+  const report::Document document = explanation_document(explained);
+  EXPECT_EQ(document.standfirst, "A write waits for 1 round trip and 2 syncs in libraft.");
+  EXPECT_EQ(document.status, kDone);
+  const auto json = explanation_json(explained)["systems"][0];
+  EXPECT_NEAR(json["loaded"]["syncs"]["count"].get<double>(), 5.3, 1e-6);
+  EXPECT_NEAR(json["parts_ms"]["network"].get<double>(), 0.6, 1e-6);
+  EXPECT_NEAR(json["parts_ms"]["rest"].get<double>(), 0.5, 1e-6);
+  EXPECT_NEAR(json["p50_ms"]["regions"].get<double>(), 50.8, 1e-6);
+  EXPECT_EQ(measurer_.clusters, 1);
+  EXPECT_EQ(measurer_.plans.front().leader_wanted, 0);
+}
+
+TEST_F(Explain, AFitThatDoesNotHoldSaysSoAndGivesNoNumber) {
+  const report::Explained explained =
+      explain([](double rtt, double sync, auto&) { return std::max(12.0, rtt + sync); });
+  const report::Document document = explanation_document(explained);
+  EXPECT_EQ(document.standfirst, "What a write waits for could not be counted.");
+  EXPECT_EQ(document.status, kInvalid);
+  EXPECT_NE(printed(document).find("does not grow"), std::string::npos);
+  EXPECT_TRUE(explanation_json(explained)["systems"][0]["idle"]["syncs"]["count"].is_null());
+}
+
+TEST_F(Explain, NamesAKnobOnlyIfItsOtherValueLoweredTheMedian) {
+  const std::string mine = write("mine.toml", "extends = 'libraft'\ndistant = { batch_max = 7 }\n");
+  for (const double trips_with_knob : {1.0, 1.5}) {
+    const std::string text = printed(explanation_document(explain(
+        [=](double rtt, double sync, const run::Plan& plan) {
+          return sync + rtt * (!is_loaded(plan)                         ? 1
+                               : plan.start.knobs.contains("batch_max") ? trips_with_knob
+                                                                        : 1.5);
+        },
+        mine)));
+    EXPECT_EQ(text.find("--set batch_max=7 lowers p50 across regions from 46.0 to 31.0 ms") !=
+                  std::string::npos,
+              trips_with_knob == 1.0)
+        << text;
+  }
+}
+
+TEST_F(Explain, WithoutNamespacesCountsTheSyncsAndSaysWhatRoundTripsNeed) {
+  const report::Document document = explanation_document(explain(
+      [](double, double sync, auto&) { return 1 + sync; }, "libraft", "it needs namespaces"));
+  EXPECT_EQ(document.standfirst, "A write waits for 1 sync in libraft.");
+  EXPECT_EQ(document.status, kDone);
+  EXPECT_NE(printed(document).find("round trips were not counted: it needs namespaces"),
+            std::string::npos);
+}
+
+}  // namespace
+}  // namespace raftperf::experiment

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/explanation.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+#include "base/json_text.h"
+#include "base/numbers.h"
+#include "report/answer.h"
+#include "report/printed.h"
+
+namespace raftperf::report {
+namespace {
+
+using analysis::Explanation;
+using analysis::WaitCount;
+
+/// One client waits for a whole number of each, unless its operations overlap in the servers.
+std::string idle_count_text(const WaitCount& waits) {
+  return waits.whole() ? std::to_string(*waits.whole())
+         : waits.count ? fmt::format("{:.1f}", *waits.count)
+                       : "-";
+}
+
+std::string loaded_count_text(const WaitCount& waits) {
+  return waits.count ? fmt::format("{:.1f}", *waits.count) : "-";
+}
+
+std::string milliseconds_text(std::optional<double> ms) {
+  return ms ? fmt::format("{:.1f}", *ms) : "-";
+}
+
+/// "2 syncs", "no round trip"; empty without a count.
+std::string counted_waits(const WaitCount& waits, std::string_view noun) {
+  return !waits.count ? ""
+         : waits.whole() == 0
+             ? fmt::format("no {}", noun)
+             : fmt::format("{} {}{}", idle_count_text(waits), noun, waits.whole() == 1 ? "" : "s");
+}
+
+std::string waits_sentence(const Explained& explained) {
+  constexpr std::size_t kNamedMax = 3;
+  std::vector<std::pair<std::string, std::vector<std::string>>> groups;
+  for (const Explanation& each : explained.systems) {
+    std::vector<std::string> waits{counted_waits(each.idle.round_trips, "round trip"),
+                                   counted_waits(each.idle.syncs, "sync")};
+    std::erase(waits, "");
+    const std::string text = listed(waits);
+    const auto same =
+        std::ranges::find(groups, text, [](const auto& group) { return group.first; });
+    if (!waits.empty()) {
+      (same == groups.end() ? groups.emplace_back(text, std::vector<std::string>()) : *same)
+          .second.push_back(each.title);
+    }
+  }
+  std::string text;
+  for (const auto& [waits, titles] : groups) {
+    text += fmt::format(
+        "{}{} in {}",
+        text.empty()                     ? ""
+        : &waits == &groups.back().first ? ", and for "
+                                         : ", for ",
+        waits,
+        titles.size() > kNamedMax ? fmt::format("{} systems", titles.size()) : listed(titles));
+  }
+  return !text.empty() ? fmt::format("A {} waits for {}.", explained.operation, text)
+         : explained.systems.empty()
+             ? ""
+             : fmt::format("What a {} waits for could not be counted.", explained.operation);
+}
+
+Table waits_table(const Explained& explained) {
+  Table table{.columns = {{"system", Align::kText},
+                          {"idle: trips"},
+                          {"syncs"},
+                          {"loaded: trips"},
+                          {"syncs"},
+                          {"rest ms"},
+                          {"p50 ms"}}};
+  for (const Explanation& each : explained.systems) {
+    const auto parts = each.parts();
+    const auto& line = each.loaded.syncs.medians;
+    table.rows.push_back({{each.system, Tone::kStrong},
+                          idle_count_text(each.idle.round_trips),
+                          idle_count_text(each.idle.syncs),
+                          loaded_count_text(each.loaded.round_trips),
+                          loaded_count_text(each.loaded.syncs),
+                          milliseconds_text(parts ? std::optional(parts->rest_ms) : std::nullopt),
+                          milliseconds_text(line.empty() ? std::nullopt : line.front().median_ms)});
+  }
+  return table;
+}
+
+std::vector<std::string> notes_on(const Explanation& each, const Explained& explained) {
+  std::vector<std::string> notes;
+  for (const auto& [name, waits] : {std::pair("round trips when idle", &each.idle.round_trips),
+                                    {"syncs when idle", &each.idle.syncs},
+                                    {"round trips under load", &each.loaded.round_trips},
+                                    {"syncs under load", &each.loaded.syncs}}) {
+    if (!waits->why_not.empty()) {
+      notes.push_back(fmt::format("{} has no count of {}: {}", each.system, name, waits->why_not));
+    }
+  }
+  if (each.knobs_decide()) {
+    notes.push_back(fmt::format("{}: --set {} lowers p50 across regions from {} to {} ms",
+                                each.system, each.knobs->settings,
+                                milliseconds_text(each.regions_ms()),
+                                milliseconds_text(each.knobs->median_ms)));
+  }
+  if (explained.operation == "write" && each.idle.syncs.whole() == 0) {
+    notes.push_back(each.system +
+                    " acknowledges a write before it is synced, or syncs its log in a way that "
+                    "escapes the delay");
+  }
+  for (const std::string& setting : each.deciding_settings) {
+    notes.push_back(fmt::format("{}: {}", each.system, setting));
+  }
+  return notes;
+}
+
+Blocks waits_blocks(const Explained& explained) {
+  const bool has_network = explained.why_no_network.empty();
+  Notes notes{
+      {fmt::format("idle: one client; loaded: {}; trips: round trips",
+                   offered_text(explained.rate_per_s)),
+       fmt::format(
+           "p50: under that load, {}syncs of 1 ms; rest: the part of it that those waits leave",
+           has_network ? "in zones, with round trips of 0.4 ms and " : "with ")}};
+  if (!has_network) {
+    notes.lines.push_back("round trips were not counted: " + explained.why_no_network);
+  }
+  for (const Explanation& each : explained.systems) {
+    std::ranges::move(notes_on(each, explained), std::back_inserter(notes.lines));
+  }
+  return {{waits_table(explained)}, {std::move(notes)}};
+}
+
+Figures waits_figures(const Explained& explained) {
+  constexpr std::size_t kSeriesColours = 12;  // Of page.css.
+  record::Json bars = record::Json::array();
+  record::Json lines = record::Json::array();
+  for (const Explanation& each : explained.systems) {
+    if (const auto parts = each.parts()) {
+      bars.push_back({{"label", each.system},
+                      {"network", 1e3 * parts->network_ms},
+                      {"disk", 1e3 * parts->disk_ms},
+                      {"rest", 1e3 * parts->rest_ms}});
+    }
+    record::Json points = record::Json::array();
+    for (const auto& [name, ms] : {std::pair("no delays", each.undelayed_ms),
+                                   {"zones", each.zones_ms()},
+                                   {"regions", each.regions_ms()}}) {
+      if (ms) {
+        points.push_back({{"deployment", name}, {"p50", 1e3 * *ms}});
+      }
+    }
+    if (points.size() > 1) {
+      lines.push_back(
+          {{"label", each.system},
+           {"colour", fmt::format("var(--series-{})", 1 + lines.size() % kSeriesColours)},
+           {"points", points}});
+    }
+  }
+  const std::string load = fmt::format("Median latency at {}", offered_text(explained.rate_per_s));
+  Figures figures;
+  if (!bars.empty()) {
+    figures.push_back(
+        {.title = fmt::format("What a {} waits for", explained.operation),
+         .caption =
+             load +
+             (explained.why_no_network.empty() ? ", with round trips of 0.4 ms and" : ", with") +
+             " syncs of 1 ms.",
+         .kind = "waits",
+         .data = {{"rows", bars}}});
+  }
+  if (!lines.empty()) {
+    figures.push_back(
+        {.title = "Latency by deployment",
+         .caption = load + ". Zones are 0.4 ms apart and regions 30 ms, with syncs of 1 ms in "
+                           "both. Where two lines cross, the order of their systems changes.",
+         .kind = "deployments",
+         .data = {{"series", lines}}});
+  }
+  return figures;
+}
+
+record::Json wait_count_json(const WaitCount& waits) {
+  record::Json medians = record::Json::array();
+  for (const analysis::DelayedMedian& each : waits.medians) {
+    medians.push_back({{"delay_ms", each.delay_ms}, {"p50_ms", optional_json(each.median_ms)}});
+  }
+  return {{"count", optional_json(waits.count)}, {"why_not", waits.why_not}, {"medians", medians}};
+}
+
+record::Json waits_json(const analysis::Waits& waits) {
+  return {{"round_trips", wait_count_json(waits.round_trips)},
+          {"syncs", wait_count_json(waits.syncs)}};
+}
+
+}  // namespace
+
+Document explanation_document(const Explained& explained) {
+  const conclude::Conclusion conclusion =
+      conclusion_of(explained.statements, waits_sentence(explained));
+  std::vector<Section> sections;
+  if (!explained.systems.empty()) {
+    sections.push_back({.id = "waits", .blocks = waits_blocks(explained)});
+    for (Figure& figure : waits_figures(explained)) {
+      sections.back().add(Figures{std::move(figure)});
+    }
+  }
+  Document document = concluding(conclusion, std::move(sections));
+  document.status = conclusion.status;
+  return document;
+}
+
+record::Json explanation_json(const Explained& explained) {
+  using record::Json;
+  const conclude::Conclusion conclusion =
+      conclusion_of(explained.statements, waits_sentence(explained));
+  Json systems = Json::array();
+  for (const Explanation& each : explained.systems) {
+    const auto parts = each.parts();
+    systems.push_back({{"system", each.system},
+                       {"title", each.title},
+                       {"idle", waits_json(each.idle)},
+                       {"loaded", waits_json(each.loaded)},
+                       {"p50_ms",
+                        {{"no_delays", optional_json(each.undelayed_ms)},
+                         {"zones", optional_json(each.zones_ms())},
+                         {"regions", optional_json(each.regions_ms())}}},
+                       {"parts_ms", parts ? Json{{"network", parts->network_ms},
+                                                 {"disk", parts->disk_ms},
+                                                 {"rest", parts->rest_ms}}
+                                          : Json()},
+                       {"distant", each.knobs ? Json{{"set", each.knobs->settings},
+                                                     {"p50_ms", each.knobs->median_ms},
+                                                     {"decides", each.knobs_decide()}}
+                                              : Json()}});
+  }
+  return {
+      {"conclusion",
+       {{"headline", conclusion.headline}, {"exit_status", static_cast<int>(conclusion.status)}}},
+      {"operation", explained.operation},
+      {"rate_per_s", explained.rate_per_s},
+      {"why_no_network", explained.why_no_network},
+      {"systems", systems}};
+}
+
+}  // namespace raftperf::report
