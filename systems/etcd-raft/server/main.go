@@ -50,9 +50,11 @@ type node struct {
 	reads     uint64
 	reading   []byte     // the last one's name
 	confirmed chan error // of the open Confirm, or nil
+	readAt    uint64     // what must be applied before that Confirm returns; 0 while unknown
 
 	memory     *raft.MemoryStorage // the log's end, as the library reads it
 	log        *wal.WAL
+	writes     writeQueue
 	snapshots  *snap.Snapshotter
 	snapshotAt uint64     // index of the last one
 	saving     sync.Mutex // held while one is written beside all else
@@ -79,6 +81,8 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 		MaxSizePerMsg: *messageSize, MaxInflightMsgs: *inflightMessages, CheckQuorum: true, PreVote: true,
 		// A follower refuses what a client asks for.
 		DisableProposalForwarding: true,
+		// The library goes on sending, receiving and committing while the log is synced.
+		AsyncStorageWrites: true,
 		// All that is committed is applied at once, so that reads need not wait for the rest.
 		MaxCommittedSizePerReady: math.MaxUint64,
 	})
@@ -106,6 +110,8 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 		}
 	}
 	go http.Serve(listener, n.peers.Handler())
+	n.writes.wake = make(chan struct{}, 1)
+	go n.writeLog()
 	go n.run()
 	return n, nil
 }
@@ -147,53 +153,49 @@ func (n *node) propose() {
 	n.proposed = nil
 }
 
-// handle does what the library wants done, in etcd's order.
+// handle passes each message on: to the goroutine that writes the log, to the state, or to a peer.
 func (n *node) handle(ready raft.Ready) error {
-	isLeader := n.BasicStatus().RaftState == raft.StateLeader
-	if isLeader { // it writes while the others do
-		n.peers.Send(ready.Messages)
-	}
-	// What is committed is on the disks of a majority, so its clients need not wait for this write.
-	appliesFirst := raft.IsEmptySnap(ready.Snapshot)
-	if appliesFirst {
-		n.apply(ready)
-	}
-	if err := n.persist(ready); err != nil {
-		return err
-	}
-	if err := n.memory.Append(ready.Entries); err != nil {
-		return err
-	}
-	if !isLeader {
-		n.peers.Send(ready.Messages)
-	}
-	if !appliesFirst {
-		n.apply(ready)
-	}
-	if err := n.snapshotIfDue(ready.CommittedEntries); err != nil {
-		return err
-	}
-	n.Advance(ready)
-	return nil
-}
-
-// apply replies to committed writes, then to confirmed reads.
-func (n *node) apply(ready raft.Ready) {
-	if len(ready.CommittedEntries) > 0 {
-		entries := make([]wire.Entry, len(ready.CommittedEntries))
-		for i, entry := range ready.CommittedEntries {
-			entries[i] = wire.Entry{Index: entry.GetIndex(), Data: entry.Data}
+	for _, message := range ready.Messages {
+		switch message.GetTo() {
+		case raft.LocalAppendThread:
+			n.writes.push(write{message: message})
+		case raft.LocalApplyThread:
+			if err := n.apply(message); err != nil {
+				return err
+			}
+		default:
+			n.peers.Send([]*raftpb.Message{message})
 		}
-		n.server.Apply(entries)
 	}
 	for _, read := range ready.ReadStates {
 		if bytes.Equal(read.RequestCtx, n.reading) {
-			n.confirm(nil)
+			n.readAt = read.Index
 		}
 	}
+	// The library hands a committed entry over only once it is in this node's own log.
+	if n.readAt != 0 && n.readAt <= n.BasicStatus().Applied {
+		n.confirm(nil)
+	}
+	return nil
 }
 
-// snapshotIfDue must follow Save: a restart ignores a snapshot beyond the saved commit index.
+// apply replies to committed writes, and tells the library so.
+func (n *node) apply(message *raftpb.Message) error {
+	entries := make([]wire.Entry, len(message.Entries))
+	for i, entry := range message.Entries {
+		entries[i] = wire.Entry{Index: entry.GetIndex(), Data: entry.Data}
+	}
+	n.server.Apply(entries)
+	for _, response := range message.Responses {
+		if err := n.Step(response); err != nil {
+			return err
+		}
+	}
+	return n.snapshotIfDue(message.Entries)
+}
+
+// snapshotIfDue saves a snapshot after the queued writes, since a restart ignores a snapshot
+// beyond the saved commit index.
 func (n *node) snapshotIfDue(committed []*raftpb.Entry) error {
 	if len(committed) == 0 {
 		return nil
@@ -207,7 +209,7 @@ func (n *node) snapshotIfDue(committed []*raftpb.Entry) error {
 	if err != nil {
 		return err
 	}
-	go func() {
+	n.writes.push(write{then: func() {
 		defer n.saving.Unlock()
 		if err := n.save(snapshot); err != nil {
 			log.Fatal(err)
@@ -218,7 +220,7 @@ func (n *node) snapshotIfDue(committed []*raftpb.Entry) error {
 		if last > *snapshotTrailing {
 			_ = n.memory.Compact(last - *snapshotTrailing) // fails where so much is gone already
 		}
-	}()
+	}})
 	return nil
 }
 
@@ -236,7 +238,7 @@ func (n *node) publish() {
 func (n *node) confirm(err error) {
 	if n.confirmed != nil {
 		n.confirmed <- err
-		n.confirmed = nil
+		n.confirmed, n.readAt = nil, 0
 	}
 }
 

@@ -3,11 +3,9 @@
 package main
 
 import (
-	"bytes"
 	"path/filepath"
 	"testing"
 
-	"go.etcd.io/etcd/server/v3/etcdserver/api/snap"
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -26,21 +24,6 @@ func newRawNode(t *testing.T, storage raft.Storage) *raft.RawNode {
 	return n
 }
 
-// appliedBeforeSave handles ready with a closed log, so only what precedes the write happens.
-func appliedBeforeSave(t *testing.T, ready raft.Ready) bool {
-	n := &node{server: &wire.Server{}, members: members(), memory: raft.NewMemoryStorage()}
-	n.snapshots = snap.New(nil, t.TempDir())
-	if err := n.createLog(filepath.Join(t.TempDir(), "wal"), zap.NewNop()); err != nil {
-		t.Fatal(err)
-	}
-	n.RawNode = newRawNode(t, n.memory)
-	before := n.server.Snapshot()
-	if n.handle(ready) == nil {
-		t.Fatal("a closed log was written")
-	}
-	return !bytes.Equal(before, n.server.Snapshot())
-}
-
 func entry(index uint64) *raftpb.Entry { return &raftpb.Entry{Term: new(uint64(1)), Index: &index} }
 
 func snapshotAt(index uint64) *raftpb.Snapshot {
@@ -50,18 +33,30 @@ func snapshotAt(index uint64) *raftpb.Snapshot {
 
 func members() *raftpb.ConfState { return &raftpb.ConfState{Voters: []uint64{1}} }
 
-func TestCommittedEntriesDoNotWaitForTheSyncOfNewerOnes(t *testing.T) {
-	ready := raft.Ready{CommittedEntries: []*raftpb.Entry{entry(5), entry(6)}, Entries: []*raftpb.Entry{entry(7)}}
-	if !appliedBeforeSave(t, ready) {
-		t.Error("saved entries waited for the sync of a newer one")
+func TestQueuedWritesAreStoredInOrderBeforeTheirResponses(t *testing.T) {
+	n := &node{server: &wire.Server{}, members: members(), memory: raft.NewMemoryStorage()}
+	if err := n.openLog(t.TempDir(), zap.NewNop()); err != nil {
+		t.Fatal(err)
 	}
-	ready.Snapshot = snapshotAt(4)
-	if appliedBeforeSave(t, ready) {
-		t.Error("entries were applied before the snapshot that precedes them")
+	replaced := entry(3)
+	replaced.Term = new(uint64(2))
+	writes := []write{
+		{message: &raftpb.Message{Entries: []*raftpb.Entry{entry(2), entry(3), entry(4)}, Responses: []*raftpb.Message{{}}}},
+		{message: &raftpb.Message{Entries: []*raftpb.Entry{replaced}, Responses: []*raftpb.Message{{}}}},
+	}
+	if responses, err := n.store(writes); err != nil || len(responses) != 2 {
+		t.Fatalf("%v, %v", responses, err)
+	}
+	last, _ := n.memory.LastIndex()
+	if term, _ := n.memory.Term(last); last != 3 || term != 2 {
+		t.Errorf("the log ends at index %d in term %d", last, term)
+	}
+	n.log.Close()
+	if responses, err := n.store(writes); err == nil || len(responses) != 0 {
+		t.Error("a write that failed was acknowledged")
 	}
 }
 
-// handle relies on this. Before 3.6 the library committed them at once.
 func TestASingleNodeCommitsOnlySavedEntries(t *testing.T) {
 	memory := raft.NewMemoryStorage()
 	if err := memory.ApplySnapshot(snapshotAt(1)); err != nil {
