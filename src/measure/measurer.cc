@@ -14,10 +14,20 @@
 #include "measure/measure_here.h"
 #include "measure/measure_on_fleet.h"
 #include "measure/turn_order.h"
+#include "observe/neighbours.h"
 #include "plan/plan_faults.h"
 
 namespace raftperf::run {
 namespace {
+
+/// Runs `work` where a cluster's nodes and supervisors can be reached. `network` may be null.
+void as_client_of(fault::EmulatedNetwork* network, const std::function<void()>& work) {
+  if (network == nullptr) {
+    work();
+  } else {
+    CHECK(network->run_as_client(work).ok());  // It was entered when it was set up.
+  }
+}
 
 class ClusterMeasurer final : public Measurer {
  public:
@@ -85,7 +95,7 @@ class ClusterMeasurer final : public Measurer {
       takers.push_back(
           {.loaded = [&rival] { return rival.session ? rival.session->loaded() : std::nullopt; },
            .take_turn =
-               [this, &rival, others = supervisors_beside(rival.held)] {
+               [this, &rival, others = cpu_beside(rival.held)] {
                  while_awake(rival, [&] { rival.session->take_turn(others); });
                }});
     }
@@ -108,14 +118,7 @@ class ClusterMeasurer final : public Measurer {
   struct Held {
     Held(const Place& place, const Signals& signals) : lease(place, signals) {}
 
-    /// Runs `work` where the nodes and their supervisors can be reached.
-    void as_client(const std::function<void()>& work) const {
-      if (fault::EmulatedNetwork* network = lease.network()) {
-        CHECK(network->run_as_client(work).ok());  // It has been entered when it was set up.
-      } else {
-        work();
-      }
-    }
+    void as_client(const std::function<void()>& work) const { as_client_of(lease.network(), work); }
 
     void freeze() {
       is_frozen = lease.has_nodes();
@@ -179,15 +182,23 @@ class ClusterMeasurer final : public Measurer {
     }
   }
 
-  [[nodiscard]] cluster::Keepers supervisors_beside(const Held& held) const {
-    cluster::Keepers others;
+  [[nodiscard]] CpuSeconds cpu_beside(const Held& held) const {
+    std::vector<std::pair<std::shared_ptr<fault::EmulatedNetwork>, cluster::Keepers>> others;
     for (const auto& [number, other] : clusters_) {
-      // Each emulated network is closed, and has the same addresses.
-      if (&other != &held && other.lease.network() == held.lease.network()) {
-        std::ranges::copy(other.lease.nodes().keepers.nodes, std::back_inserter(others.nodes));
+      if (&other != &held && other.lease.has_nodes()) {
+        others.emplace_back(other.lease.shared_network(), other.lease.nodes().keepers);
       }
     }
-    return others;
+    return [others = std::move(others)] {
+      std::optional<double> sum = 0;
+      for (const auto& other : others) {
+        as_client_of(other.first.get(), [&] {
+          const auto own = observe::local_nodes_cpu_s(other.second);
+          sum = sum && own ? std::optional(*sum + *own) : std::nullopt;
+        });
+      }
+      return sum;
+    };
   }
 
   /// A waiting cluster may have the ports of --port-base. Without it, any start avoids taken ports.

@@ -61,7 +61,7 @@ class Session final : public SessionInTurns {
                              : std::optional(turns_ ? turns_->loaded() : load::Duration{0});
   }
 
-  void take_turn(const cluster::Keepers& others) override {
+  void take_turn(const CpuSeconds& others) override {
     tell_monitor(&cluster::Monitor::resume);
     attempt([&] { return load_for_one_turn(others); });
     tell_monitor(&cluster::Monitor::pause);
@@ -349,7 +349,7 @@ class Session final : public SessionInTurns {
     return {};
   }
 
-  Result<void> load_for_one_turn(const cluster::Keepers& others) {
+  Result<void> load_for_one_turn(const CpuSeconds& others) {
     if (!turns_) {
       state_.resting = others;
       turns_.emplace(writes_.numbered(state_.load), footprint_.signals(), state_.clock);

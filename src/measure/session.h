@@ -30,6 +30,9 @@ class ClusterLease;
 SessionResult run_session(const Plan& plan, ClusterLease& lease, Signals& signals,
                           const SessionCallbacks& callbacks);
 
+/// Reads the CPU seconds that some nodes have used so far; none if that is unknown. Thread-safe.
+using CpuSeconds = std::function<std::optional<double>()>;
+
 /// A session whose closed loop runs in turns, between which the caller loads other clusters.
 class SessionInTurns {
  public:
@@ -40,8 +43,8 @@ class SessionInTurns {
 
   /// The loaded time so far; none once the load is over or has failed to start.
   [[nodiscard]] virtual std::optional<load::Duration> loaded() const = 0;
-  /// Blocks until the turn's last reply. `others` supervise the clusters that rest meanwhile.
-  virtual void take_turn(const cluster::Keepers& others) = 0;
+  /// Blocks until the turn's last reply. `others` is of the clusters that rest meanwhile.
+  virtual void take_turn(const CpuSeconds& others) = 0;
   /// The steps of `run_session` after the load. REQUIRES: the load is over.
   virtual SessionResult finish() = 0;
 };

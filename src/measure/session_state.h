@@ -56,8 +56,8 @@ struct SessionState {
   bool has_served = plan.has_served;
   bool is_unserving = false;  ///< The session's error is that the cluster serves no request.
   bool takes_turns = false;
-  cluster::Keepers resting{};  ///< The supervisors of the other clusters that take turns.
-  LoadedClock clock{};         ///< All times of the record are by this clock.
+  CpuSeconds resting = [] { return 0.0; };  ///< Of the other clusters that take turns.
+  LoadedClock clock{};                      ///< All times of the record are by this clock.
 
   /// The events so far, dated by `clock`.
   [[nodiscard]] std::vector<cluster::Event> dated_events() const {

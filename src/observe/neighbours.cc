@@ -26,6 +26,8 @@ double children_cpu_s() {
          static_cast<double>(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
+}  // namespace
+
 std::optional<double> local_nodes_cpu_s(const cluster::Keepers& keepers) {
   const std::string kernel = cluster::machine_identity().kernel;
   std::optional<double> sum;
@@ -42,8 +44,6 @@ std::optional<double> local_nodes_cpu_s(const cluster::Keepers& keepers) {
   }
   return sum;
 }
-
-}  // namespace
 
 double processes_cpu_s(const std::filesystem::path& root) {
   std::int64_t user = 0;

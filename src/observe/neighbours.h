@@ -31,4 +31,7 @@ CpuUse read_cpu_use(const cluster::Keepers& keepers);
 /// these are too close for the kernel's ticks of 10 ms.
 std::optional<double> neighbour_share(const CpuUse& from, const CpuUse& to);
 
+/// Of those nodes and their supervisors on this machine; none if one does not respond.
+std::optional<double> local_nodes_cpu_s(const cluster::Keepers& keepers);
+
 }  // namespace raftperf::observe

@@ -95,11 +95,15 @@ class MachineHook final : public SessionHook {
   }
 
   [[nodiscard]] Reading read_now() const {
-    cluster::Keepers ours = state_.running.keepers;
-    ours.nodes.insert(ours.nodes.end(), state_.resting.nodes.begin(), state_.resting.nodes.end());
+    const auto read_use = [keepers = state_.running.keepers, resting = state_.resting] {
+      const std::optional<double> others_s = resting();
+      observe::CpuUse use = observe::read_cpu_use(keepers);
+      use.ours_s = use.ours_s && others_s ? std::optional(*use.ours_s + *others_s) : std::nullopt;
+      return use;
+    };
     return {.machine = machine_cpu(),
             .quota = cpu_quota(),
-            .use = std::async(std::launch::async, observe::read_cpu_use, ours)};
+            .use = std::async(std::launch::async, read_use)};
   }
 
   SessionState& state_;
