@@ -116,6 +116,17 @@ TEST(Bottleneck, IsNothingWhereTheClusterWaits) {
   EXPECT_EQ(bottleneck(surroundings), "unknown") << "it waited for a leader";
 }
 
+TEST(Bottleneck, IsNotWaitingWhereComputingIsSpreadOverThreads) {
+  record::RunRecord record;
+  record.cost.resize(3);
+  record.cost[1].cpu_us_per_operation = 700;
+  EXPECT_EQ(bottleneck(three_nodes(), good(), record),
+            "none: no resource was saturated, but node1 (leader) computed for 0.7 ms per "
+            "operation, in all its threads together, and p50 was 1 ms");
+  record.cost[1].cpu_us_per_operation = 100;
+  EXPECT_EQ(bottleneck(three_nodes(), good(), record), bottleneck(three_nodes()));
+}
+
 TEST(Bottleneck, IsUnknownWhereNobodyLooked) {
   EXPECT_EQ(bottleneck({}), "unknown");
   Surroundings surroundings = three_nodes();

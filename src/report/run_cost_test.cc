@@ -57,7 +57,7 @@ TEST(RunCost, NamesMemoryGrowthMaintenanceAndEachMembersLatency) {
             R"(by member   node0: p50 1 ms, p99 21 ms, max 35 ms, 1,000 ok
             node1: no successful response
 maintenance node1: 2 compactions, the longest 2.01 s at about 13.5 s
-memory      node0 grew from 30 to 290 MiB in 20 s
+memory      node0 (leader) grew from 30 to 290 MiB in 20 s
 
 )");
 }
@@ -68,6 +68,18 @@ TEST(RunCost, ALargeClustersFollowersShareARow) {
   const std::string text = printed(run_cost_text(record, std::nullopt));
   EXPECT_NE(text.find("\nfollowers      4.25"), std::string::npos) << text;
   EXPECT_EQ(text.find("follower 1"), std::string::npos);
+}
+
+TEST(RunCost, MemoryThatGrewDuringAFaultIsInTheSummary) {
+  record::RunRecord record;
+  record.window.measure_s = 12;
+  record.cost = {
+      {.role = "leader", .resident_start_bytes = 32 << 20, .resident_end_bytes = 147 << 20},
+      {.role = "follower", .resident_start_bytes = 32 << 20, .resident_end_bytes = 33 << 20}};
+  EXPECT_TRUE(memory_during_faults(record).empty());
+  record.faults.emplace_back();
+  EXPECT_EQ(printed(memory_during_faults(record), Format::kText, Detail::kSummary),
+            "memory      node0 (leader) grew from 32 to 147 MiB in 12 s\n");
 }
 
 }  // namespace

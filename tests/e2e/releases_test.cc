@@ -105,7 +105,8 @@ TEST_F(Releases, RecordsOfEveryFormatOpenWhole) {
       }
     }
     const Ended report = run({"report", folder});
-    EXPECT_EQ(report.status, 0) << name << report.err;
+    EXPECT_EQ(report.status, opened->safety.status == SafetyStatus::kViolated ? 1 : 0)
+        << name << report.err;
   }
 }
 

@@ -91,7 +91,9 @@ DelayedMedian median_of(const RunReport& report) {
                                                                         : "nothing was measured"};
   }
   const record::RunRecord& record = report.result.record;
-  if (record.load.status == LoadStatus::kOverloaded) {
+  // So short a run can be OVERLOADED merely because its last batch is answered after the window.
+  constexpr double kAchievedShareMin = 0.9;
+  if (record.window.achieved_per_s < kAchievedShareMin * record.window.offered_per_s.value_or(0)) {
     return {.problem = "it did not keep up with the rate; lower --rate"};
   }
   if (record.cluster.leader_changes > 0 ||
