@@ -76,12 +76,12 @@ bench-ratios:
 bench-gate:
 	node bench/gate.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)
 
-## make bench-knobs  whether one knob makes a library of SYSTEMS over 25 % faster; resumes; QUICK=1
+## make bench-knobs  whether one knob makes a library of SYSTEMS over 25 % faster; resumes; QUICK=1; DEPLOYMENT=zones
 ## make bench-shares whose CPU time a saturated leader of SYSTEMS spends; resumes; QUICK=1
 ## make bench-handover whether a rolling restart of SYSTEMS interrupts them for under 0.2 s
 bench-knobs bench-shares bench-handover: build
 	$(if $(findstring shares,$@),@$(install) perf)
-	node bench/$(@:bench-%=%).mjs $(BUILD)/raftperf $(systems)$(if $(filter-out 0,$(QUICK)), --quick)
+	node bench/$(@:bench-%=%).mjs $(BUILD)/raftperf $(systems)$(DEPLOYMENT:%= --deployment %)$(if $(filter-out 0,$(QUICK)), --quick)
 
 ## make bench-branch whether a library with a delay of 1 ms is reported as worse, and a copy is not; resumes; QUICK=1
 bench-branch:

@@ -4,7 +4,7 @@
 // latency. Each value gets one saturated run between runs of the defaults. One that seems to gain is then judged by new
 // pairs of runs alone, since it was chosen for a high reading. Prints Markdown, and exits 1 if a default should change.
 // It takes about 2 minutes for a library, 5 to 15 for one in Java, and measures only what BUILD/bench-knobs lacks.
-//   node bench/knobs.mjs BUILD/raftperf SYSTEM... [--durability CLASS] [--quick]
+//   node bench/knobs.mjs BUILD/raftperf SYSTEM... [--durability CLASS] [--deployment NAME] [--quick]
 import path from "node:path";
 import { costsLatency, GAIN_MAX, median, variations } from "./knob_values.mjs";
 import { commandLine, directoryOf, run, SATURATED } from "./libraries.mjs";
@@ -85,6 +85,6 @@ for (const library of settings.libraries) {
     const before = Math.floor(i / BETWEEN_DEFAULTS);
     rows.push(await judge(measure, set, readings[i], median(standards.slice(before, before + 2))));
   }
-  printTable([`${library.name}, ${settings.durability}: ${text(median(standards))}/s`, "one run", `${PAIRS} pairs`,
+  printTable([`${library.name}, ${settings.deployment ?? settings.durability}: ${text(median(standards))}/s`, "one run", `${PAIRS} pairs`,
     `p50; p99 at ${REFERENCE[1]}/s`, ""], rows);
 }
