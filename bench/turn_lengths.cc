@@ -14,6 +14,7 @@
 #include "analysis/contrast.h"
 #include "base/units.h"
 #include "experiment/bench/bench.h"
+#include "experiment/series/stored_row.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -102,23 +103,30 @@ class TurnLengths {
     return measurer_->measure(run.session, {});
   }
 
+  Result<void> store(const SweepRun& run, const run::SessionResult& result, const char* kind) {
+    TRY(check(result));
+    if (!result.trouble.empty()) {
+      return Error{result.trouble};
+    }
+    RunRequest request = run.request();
+    request.trial = [kind](const analysis::SweepRow& /*row*/) { return kind; };
+    return folder_.add(row_of(request, result));
+  }
+
   Result<void> measure_round(std::uint64_t round) {
-    std::vector<sweep::Point> points;
+    std::vector<SweepRun> short_runs;
     std::vector<run::TurnPlan> turns;
     for (std::size_t i = 0; i < plans_.size(); ++i) {
       TRY_ASSIGN(const SweepRun run, run_of(i, "short", round));
-      points.push_back(run.planned.point);
+      short_runs.push_back(run);
       turns.push_back({i, run.session});
     }
     const std::vector<run::SessionResult> results = measurer_->measure_in_turns(turns);
     for (std::size_t step = 0; step < plans_.size(); ++step) {
       const std::size_t i = round % 2 == 0 ? step : plans_.size() - 1 - step;
-      TRY(check(results[i]));
-      TRY(store_row(points[i], results[i], folder_, "short"));
+      TRY(store(short_runs[i], results[i], "short"));
       TRY_ASSIGN(const SweepRun run, run_of(i, "long", round));
-      const run::SessionResult alone = measure_alone(i, run);
-      TRY(check(alone));
-      TRY(store_row(run.planned.point, alone, folder_, "long"));
+      TRY(store(run, measure_alone(i, run), "long"));
     }
     return {};
   }

@@ -57,6 +57,7 @@ struct Explanation {
   std::optional<double> undelayed_ms{};  ///< The median under load without any delay.
   std::optional<KnobTrial> knobs{};
   std::vector<std::string> deciding_settings{};  ///< As in the record.
+  bool is_disturbed = false;  ///< A median is from a run in which the hypervisor took CPU time.
 
   // The medians under load in the deployments, which are the ends of the line of round trips.
   [[nodiscard]] std::optional<double> zones_ms() const;

@@ -18,7 +18,7 @@ namespace {
 using analysis::Explanation;
 using analysis::WaitCount;
 
-/// One client waits for a whole number of each, unless its operations overlap in the servers.
+/// A lone operation waits for a whole number of each, unless timers in the servers interfere.
 std::string idle_count_text(const WaitCount& waits) {
   return waits.whole() ? std::to_string(*waits.whole())
          : waits.count ? fmt::format("{:.1f}", *waits.count)
@@ -104,6 +104,11 @@ std::vector<std::string> notes_on(const Explanation& each, const Explained& expl
       notes.push_back(fmt::format("{} has no count of {}: {}", each.system, name, waits->why_not));
     }
   }
+  if (each.is_disturbed) {
+    notes.push_back(each.system +
+                    ": the hypervisor kept taking CPU time, so these figures are rough; repeat "
+                    "the command");
+  }
   if (each.knobs_decide()) {
     notes.push_back(fmt::format("{}: --set {} lowers p50 across regions from {} to {} ms",
                                 each.system, each.knobs->settings,
@@ -124,7 +129,7 @@ std::vector<std::string> notes_on(const Explanation& each, const Explained& expl
 Blocks waits_blocks(const Explained& explained) {
   const bool has_network = explained.why_no_network.empty();
   Notes notes{
-      {fmt::format("idle: one client; loaded: {}; trips: round trips",
+      {fmt::format("idle: lone requests; loaded: {}; trips: round trips",
                    offered_text(explained.rate_per_s)),
        fmt::format(
            "p50: under that load, {}syncs of 1 ms; rest: the part of it that those waits leave",
@@ -226,6 +231,7 @@ record::Json explanation_json(const Explained& explained) {
     const auto parts = each.parts();
     systems.push_back({{"system", each.system},
                        {"title", each.title},
+                       {"disturbed", each.is_disturbed},
                        {"idle", waits_json(each.idle)},
                        {"loaded", waits_json(each.loaded)},
                        {"p50_ms",

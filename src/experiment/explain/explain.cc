@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 
 #include "base/escape.h"
@@ -32,6 +33,9 @@ constexpr DelaySteps kLoadedSyncSteps{kIdleSyncSteps.front(), "5ms", "10ms"};
 constexpr DelaySteps kRoundTripSteps{record::kDeployments[0].rtt, "15ms",
                                      record::kDeployments[1].rtt};
 constexpr std::uint64_t kSamplesMin = 5;
+constexpr int kIdleSamples = 9;
+// Of one system. A hypervisor takes CPU time in spells of several seconds, and each run lasts two.
+constexpr int kRepeatsMax = 10;
 
 /// The conditions of one run.
 struct Delays {
@@ -46,17 +50,23 @@ double milliseconds_of(std::string_view time) {
       .count();
 }
 
+/// The time between two requests of the idle load. A single client that sent them back to back
+/// would also wait for what its previous request left to do, such as the sync of a commit index.
+double idle_gap_ms(const Delays& delays) {
+  return 20 + 8 * milliseconds_of(delays.sync_time) + 4 * milliseconds_of(delays.rtt);
+}
+
 /// `is_first`: it starts its cluster, and so needs a full warm-up.
 Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& system,
                                const Delays& delays, bool is_first, const Place& place) {
   Options options = explain.options;
   const auto found = cluster::find_system(place.root, system);
-  if (found && found->profiles.contains("uniform") &&
+  if (!options.given("profile") && found && found->profiles.contains("uniform") &&
       (!options.given("reads") || found->profiles.at("uniform").has_reads)) {
-    options.set_default("profile", "uniform", "system");
+    TRY(options.give("profile", "uniform"));
   }
   if (explain.why_no_network.empty()) {
-    options.set_default("deployment", "zones", "system");
+    TRY(options.give("deployment", "zones"));
     TRY(options.give("rtt", std::string(delays.rtt)));
   }
   TRY(options.give("sync-time", std::string(delays.sync_time)));
@@ -70,7 +80,10 @@ Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& sy
     TRY_ASSIGN(const auto rate, parse_rate(options.text("rate")));
     request.rate_per_s = static_cast<double>(rate) / 1e6;  // From micro-hertz.
   } else {
-    request.clients = 1;
+    const std::chrono::milliseconds gap(std::llround(idle_gap_ms(delays)));
+    TRY_ASSIGN(const load::Duration measure, parse_duration(options.text("measure")));
+    request.rate_per_s = std::round(1e5 / static_cast<double>(gap.count())) / 100;
+    request.measure = std::max<load::Duration>(measure, kIdleSamples * gap);
   }
   if (!is_first) {
     request.warmup = run::kLeadIn;
@@ -85,7 +98,7 @@ Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& sy
 }
 
 /// A doubt about the measurement is left to the check of the fit, since it concerns microseconds.
-DelayedMedian median_of(const RunReport& report) {
+DelayedMedian median_of(const RunReport& report, const Delays& delays) {
   if (report.outcome != run::RunOutcome::kMeasured || !report.row) {
     return {.problem = report.outcome == run::RunOutcome::kSystemFailed ? "the system failed"
                                                                         : "nothing was measured"};
@@ -93,7 +106,8 @@ DelayedMedian median_of(const RunReport& report) {
   const record::RunRecord& record = report.result.record;
   // So short a run can be OVERLOADED merely because its last batch is answered after the window.
   constexpr double kAchievedShareMin = 0.9;
-  if (record.window.achieved_per_s < kAchievedShareMin * record.window.offered_per_s.value_or(0)) {
+  if (delays.is_loaded &&
+      record.window.achieved_per_s < kAchievedShareMin * record.window.offered_per_s.value_or(0)) {
     return {.problem = "it did not keep up with the rate; lower --rate"};
   }
   if (record.cluster.leader_changes > 0 ||
@@ -103,7 +117,17 @@ DelayedMedian median_of(const RunReport& report) {
   if (record.books.ok < kSamplesMin || !report.row->p50_ns) {
     return {.problem = "too few operations completed; raise --measure"};
   }
-  return {.median_ms = static_cast<double>(*report.row->p50_ns) / 1e6};
+  const double median_ms = static_cast<double>(*report.row->p50_ns) / 1e6;
+  if (!delays.is_loaded && median_ms > idle_gap_ms(delays)) {
+    return {.problem = "an operation took so long that the next one overlapped it"};
+  }
+  return {.median_ms = median_ms};
+}
+
+/// Such a run can double a short median, and still lie near the line of the others.
+bool is_disturbed(const RunReport& report) {
+  return report.outcome == run::RunOutcome::kMeasured && report.row &&
+         report.row->rig_reasons.has("steal");
 }
 
 class ExplainStrategy {
@@ -114,6 +138,7 @@ class ExplainStrategy {
   Strategy explain_all() {
     for (const std::string& system : plan_.systems) {
       argument_ = system;
+      repeats_ = 0;
       explanations_.push_back({.system = name_of(system, series_.place())});
       co_yield explain(explanations_.back());
       co_yield to_stop(0);
@@ -194,8 +219,21 @@ class ExplainStrategy {
     waits.round_trips = analysis::count_waits(by_round_trip);
   }
 
-  /// Sets `last_`.
+  /// Sets `last_`. Whether a run is repeated never depends on its median.
   Strategy measure(Delays delays) {
+    std::string suffix;
+    co_yield measure_once(delays, suffix);
+    while (last_.median_ms && is_disturbed(series_.last().front())) {
+      if (repeats_ == kRepeatsMax) {
+        explanations_.back().is_disturbed = true;
+        break;
+      }
+      suffix = fmt::format("-repeat-{}", ++repeats_);
+      co_yield measure_once(delays, suffix);
+    }
+  }
+
+  Strategy measure_once(Delays delays, std::string suffix) {
     analysis::Explanation& explanation = explanations_.back();
     const auto planned =
         plan_delayed(plan_, argument_, delays, !series_.cluster(0).is_up, series_.place());
@@ -207,17 +245,17 @@ class ExplainStrategy {
     const bool has_network = plan_.why_no_network.empty();
     RunRequest request{
         .plan = *planned,
-        .name = fmt::format("{}-{}{}-sync-{}{}", explanation.system,
+        .name = fmt::format("{}-{}{}-sync-{}{}{}", explanation.system,
                             delays.is_loaded ? "loaded" : "idle",
                             has_network ? fmt::format("-rtt-{}", delays.rtt) : "", delays.sync_time,
-                            delays.knobs.empty() ? "" : "-distant"),
+                            delays.knobs.empty() ? "" : "-distant", suffix),
         .on_new_cluster = [plan = *on_new] { return plan; }};
     if (series_.ending_of(request.plan.system) == nullptr) {
       step_(request.name);
     }
     co_yield to_measure(std::move(request));
     const RunReport& report = series_.last().front();
-    last_ = median_of(report);
+    last_ = median_of(report, delays);
     if (report.row && explanation.title.empty()) {
       explanation.title =
           printable_text(analysis::with_version(explanation.system, report.row->conditions()));
@@ -241,6 +279,7 @@ class ExplainStrategy {
   const cluster::Notice& step_;
   std::string argument_;  ///< Of the system that is being measured, the last of `explanations_`.
   std::vector<analysis::Explanation> explanations_;
+  int repeats_ = 0;
   DelayedMedian last_;
 };
 

@@ -25,12 +25,16 @@ class Explain : public ExperimentTest {
 
   report::Explained explain(const Latency& latency, const std::string& system = "libraft",
                             const std::string& why_no_network = "") {
-    measurer_.change = [&latency](const run::Plan& plan, run::SessionResult& result) {
+    measurer_.change = [&](const run::Plan& plan, run::SessionResult& result) {
       using Milliseconds = std::chrono::duration<double, std::milli>;
       const double rtt =
           plan.faults.round_trips ? Milliseconds(plan.faults.round_trips->at({0, 1})).count() : 0;
       result.record.response.quantiles.fill(
           std::llround(1e6 * latency(rtt, Milliseconds(plan.faults.sync_time).count(), plan)));
+      if (runs_with_steal_-- > 0) {
+        result.record.rig.reasons.push_back({.code = "steal"});
+        *result.record.response.quantiles[0] += 5'000'000;
+      }
     };
     auto [systems, statements] = run_explain({{system}, options_, why_no_network}, folder() / "out",
                                              context_, cluster::kNobody);
@@ -40,7 +44,11 @@ class Explain : public ExperimentTest {
             .why_no_network = why_no_network};
   }
 
-  static bool is_loaded(const run::Plan& plan) { return plan.load.mode == load::LoadMode::kOpen; }
+  static bool is_loaded(const run::Plan& plan) {
+    return plan.load.schedule.rate.per_second() == 1000;
+  }
+
+  int runs_with_steal_ = 0;  ///< The first ones.
 };
 
 TEST_F(Explain, CountsWhatAWriteWaitsForOnOneClusterWithItsLeaderBesideTheClient) {
@@ -57,6 +65,43 @@ TEST_F(Explain, CountsWhatAWriteWaitsForOnOneClusterWithItsLeaderBesideTheClient
   EXPECT_NEAR(json["p50_ms"]["regions"].get<double>(), 50.8, 1e-6);
   EXPECT_EQ(measurer_.clusters, 1);
   EXPECT_EQ(measurer_.plans.front().leader_wanted, 0);
+}
+
+TEST_F(Explain, AsksForNode0AndTheUniformProfileEvenIfTheLeaderCannotBeMoved) {
+  explain([](double rtt, double sync, auto&) { return rtt + sync; },
+          write("mine.toml", "extends = 'libraft'\nleader.move = 'none'\n"));
+  EXPECT_EQ(measurer_.plans.front().leader_wanted, 0);
+  EXPECT_EQ(measurer_.plans.front().profile, "uniform");
+}
+
+TEST_F(Explain, AnIdleWriteDoesNotWaitForWhatThePreviousOneLeftToDo) {
+  // After its response, each write keeps the log busy with one more sync.
+  const report::Explained explained = explain([](double rtt, double sync, const run::Plan& plan) {
+    const bool finds_log_busy = plan.load.mode == load::LoadMode::kClosed ||
+                                1000 / plan.load.schedule.rate.per_second() < rtt + 2 * sync;
+    return rtt + (finds_log_busy ? 2 : 1) * sync;
+  });
+  EXPECT_EQ(explained.systems.at(0).idle.syncs.whole(), 1);
+  EXPECT_NEAR(explained.systems.at(0).loaded.syncs.count.value(), 2, 1e-6);
+}
+
+TEST_F(Explain, OperationsThatOverlapGiveNoIdleCount) {
+  const report::Explained explained =
+      explain([](double rtt, double sync, auto&) { return rtt + 12 * sync; });
+  EXPECT_FALSE(explained.systems.at(0).idle.syncs.count);
+  EXPECT_NE(printed(explanation_document(explained)).find("overlapped"), std::string::npos);
+}
+
+TEST_F(Explain, RepeatsRunsInWhichTheHypervisorTookTimeOrSaysThatItCouldNot) {
+  const Latency latency = [](double rtt, double sync, auto&) { return rtt + 2 * sync; };
+  runs_with_steal_ = 3;
+  const analysis::Explanation repeated = explain(latency).systems.at(0);
+  EXPECT_NEAR(repeated.zones_ms().value(), 2.4, 1e-6);
+  EXPECT_FALSE(repeated.is_disturbed);
+
+  runs_with_steal_ = 1000;
+  EXPECT_NE(printed(explanation_document(explain(latency))).find("the hypervisor kept taking"),
+            std::string::npos);
 }
 
 TEST_F(Explain, AFitThatDoesNotHoldSaysSoAndGivesNoNumber) {

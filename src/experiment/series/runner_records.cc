@@ -42,7 +42,7 @@ bool Runner::make_room(RunRequest& request) {
 std::optional<analysis::SweepRow> Runner::store(const RunRequest& request,
                                                 const run::SessionResult& result) {
   CHECK(!result.error);
-  const analysis::SweepRow row = row_of(request, result);
+  analysis::SweepRow row = row_of(request, result);
   const auto write = [&]() -> Result<void> {
     if (!result.trouble.empty()) {
       return Error{fmt::format("{}: {}", request.name, result.trouble)};

@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The charts of `explain`. Latencies are in µs.
+/// <reference path="chart_parts.js" />
 /* global parts */
 /* exported waitCharts */
 const waitCharts = (() => {
   "use strict";
   const { text, colour } = parts;
 
+  /** @type {{label: "network" | "disk" | "rest", colour: string}[]} */
   const kParts = [{ label: "network", colour: colour("series-1") }, { label: "disk", colour: colour("series-2") },
                   { label: "rest", colour: colour("rule") }];
   const kDeployments = ["no delays", "zones", "regions"];
 
-  // A bar for each row {label, network, disk, rest}, the shortest first.
+  /**
+   * A bar for each row, the shortest first.
+   * @param {{rows: {label: string, network: number, disk: number, rest: number}[]}} data
+   * @param {{width: number, left: number}} size
+   */
   function waits(data, size) {
     const rows = data.rows.map((row) => ({ ...row, total: row.network + row.disk + row.rest }))
       .sort((a, b) => a.total - b.total).map((row, id) => ({ ...row, id, figure: `${(row.total / 1e3).toFixed(1)} ms` }));
@@ -19,7 +25,7 @@ const waitCharts = (() => {
       const from = kParts.slice(0, i).reduce((sum, earlier) => sum + row[earlier.label], 0);
       return { id: row.id, series: label, from, to: from + row[label], tip: [[row.label, label], ["time", text.micros(row[label])]] };
     }));
-    const x = { field: "from", type: "quantitative", scale: { domain: [0, rows.at(-1).total], nice: false },
+    const x = { field: "from", type: "quantitative", scale: { domain: [0, rows[rows.length - 1].total], nice: false },
                 axis: { title: "median latency", labelExpr: parts.microsLabel, tickCount: Math.max(2, size.width / 90) } };
     const y = { field: "id", type: "ordinal", axis: null };
     return {
@@ -34,7 +40,10 @@ const waitCharts = (() => {
     };
   }
 
-  // A line for each of the series {label, colour, points: [{deployment, p50}]}.
+  /**
+   * A line for each of the series.
+   * @param {{series: {label: string, colour: string, points: {deployment: string, p50: number}[]}[]}} data
+   */
   function deployments(data) {
     const values = data.series.flatMap(({ label, points }) => points.map((point) => ({
       ...point, series: label, tip: [[label, point.deployment], ["p50", text.micros(point.p50)]] })));
