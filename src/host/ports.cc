@@ -18,11 +18,16 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view kListening = "0A";  // TCP_LISTEN, linux/include/net/tcp_states.h
 
+struct Socket {
+  std::string inode{};  ///< Empty if there is none.
+  std::string uid{};
+};
+
 /// The inode of the socket that has a TCP port, of a listener before any other; "" if there is
 /// none.
-std::string find_socket(std::uint16_t port) {
+Socket find_socket(std::uint16_t port) {
   const std::string suffix = fmt::format(":{:04X}", port);
-  std::string found;
+  Socket found;
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
     std::ifstream file(table);
     for (std::string line; std::getline(file, line);) {
@@ -35,9 +40,9 @@ std::string find_socket(std::uint16_t port) {
         continue;
       }
       if (state == kListening) {
-        return inode;
+        return {inode, uid};
       }
-      found = found.empty() ? inode : found;
+      found = found.inode.empty() ? Socket{inode, uid} : found;
     }
   }
   return found;
@@ -55,7 +60,7 @@ bool holds_socket(pid_t pid, const std::string& link_text) {
 }  // namespace
 
 std::optional<PortOwner> find_port_owner(std::uint16_t port) {
-  const std::string inode = find_socket(port);
+  const std::string inode = find_socket(port).inode;
   if (inode.empty()) {
     return std::nullopt;
   }
@@ -79,8 +84,11 @@ bool is_held_by_stranger(const std::string& host, std::uint16_t port, std::uint6
       (owner->pid > 0 && ::getpgid(owner->pid) == group)) {
     return false;
   }
-  // A process of the run that was exiting during the search looks like a stranger.
-  return !find_socket(port).empty();
+  // A process of the run that is exiting has lost its command line and its descriptors before the
+  // kernel closes its socket. Only the socket of another user can have a hidden, living owner.
+  const Socket socket = find_socket(port);
+  return !socket.inode.empty() &&
+         (!owner->command.empty() || socket.uid != std::to_string(::geteuid()));
 }
 
 }  // namespace raftperf::cluster
