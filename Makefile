@@ -66,13 +66,16 @@ bench-comparison:
 	@$(MAKE) --no-print-directory build SYSTEMS=libraft,openraft,aeron,etcd
 	node bench/comparison.mjs $(BUILD)/raftperf
 
-## make bench-ratios  whether the short turns of bench give the ratios of long ones; resumes; QUICK=1
-## make bench-gate    whether ab --margin 5% passes a copy, and no build with a tenth less throughput; resumes; QUICK=1
+## make bench-ratios  whether the ranking of bench holds in plain runs of 15 s; resumes; QUICK=1
+## make bench-gate    whether ab --margin 5% passes a copy, and no slower build, also if resting helps it; resumes; QUICK=1
 bench-ratios: libraries := libraft etcd-raft openraft raft-rs hashicorp-raft dragonboat $(if $(BRAFT_ROOT),braft) aeron sofajraft ratis
+bench-ratios: folder := $(abspath $(BUILD))/bench-ratios$(if $(filter-out 0,$(QUICK)),-quick)
 bench-ratios:
 	@$(MAKE) --no-print-directory build SYSTEMS='$(libraries)'
 	cmake --build $(BUILD) -j $(JOBS) --target raftperf-turn-lengths
-	$(BUILD)/raftperf-turn-lengths $(BUILD)/bench-ratios$(if $(filter-out 0,$(QUICK)),-quick 2 3s, 16 auto) $(libraries)
+	test -e $(folder)/bench/figures.json || { rm -rf $(folder) && $(RAFTPERF) bench $(libraries) --quick \
+	  $(if $(filter-out 0,$(QUICK)),,--warmup auto --measure 1s --within 3m) --out $(folder)/bench; }
+	$(BUILD)/raftperf-turn-lengths $(folder)/bench $(folder)/plain $(if $(filter-out 0,$(QUICK)),1 3s,4 auto) $(libraries)
 bench-gate:
 	node bench/gate.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)
 

@@ -36,8 +36,9 @@ function checkOut(library, cwd, addition) {
   execFileSync("cp", ["-R", "--no-preserve=mode", `${library}/.`, cwd]); // The cache is read-only.
   const code = fs.readFileSync(`${cwd}/raft.go`, "utf8");
   if (!code.includes(COMMIT_PATH)) throw new Error(`${library}/raft.go has no dispatchLogs; choose another place for the addition`);
-  const variables = addition && "\nvar (\n\taddedTime time.Time\n\taddedSum  uint64\n)\n";
-  fs.writeFileSync(`${cwd}/raft.go`, code.replace(COMMIT_PATH, COMMIT_PATH + addition) + variables);
+  const variables = addition && "\nvar (\n\taddedTime time.Time\n\taddedSum uint64\n\taddedOnce sync.Once\n\taddedWork atomic.Int64\n\taddedGarbage []*Log\n)\n";
+  const imported = addition ? code.replace("import (\n", 'import (\n\t"sync"\n') : code;
+  fs.writeFileSync(`${cwd}/raft.go`, imported.replace(COMMIT_PATH, COMMIT_PATH + addition) + variables);
   /** @type {(...args: string[]) => string} */
   const git = (...args) => execFileSync("git", args, { cwd, env: GIT_ENV, encoding: "utf8" }).trim();
   git("init", "--quiet");
@@ -50,7 +51,7 @@ function checkOut(library, cwd, addition) {
  * Leaves the released library built.
  * @param {string} build @param {string} home For the checkouts.
  * @param {Record<string, string>} additions By name, Go statements that the leader runs before it appends `applyLogs`.
- *   They may use the variables `addedTime` and `addedSum`.
+ *   They may use the variables that `checkOut` declares.
  * @returns {Build[]}
  */
 export function buildCheckouts(build, home, additions) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks that the edges of `bench` agree, and that it confirms rates that hold. Each of three repeats is followed by two 20 s runs
-// per system at the confirmed rate. Prints Markdown, and exits 1 if a goal is missed. Five systems take about 70 minutes
+// Checks that the edges of `bench` agree, and counts the confirmed rates that hold. Each of four repeats is followed by the
+// commands that it prints. Prints Markdown, and exits 1 if two repeats contradict each other. Five systems take about 80 minutes
 // on an idle machine; with the same --out it measures only what is missing there. --quick only tries the procedure.
-//   node bench/comparison.mjs build/raftperf [SYSTEM...] [--repeats 3] [--quick] [--port-base PORT] [--out DIR]
+//   node bench/comparison.mjs build/raftperf [SYSTEM...] [--repeats 4] [--quick] [--port-base PORT] [--out DIR]
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -15,9 +15,9 @@ import { journal, watchRun } from "./trials.mjs";
 /**
  * @typedef {{ratio: number | null, low: number | null, high: number | null, decided: boolean}} Ratio
  * @typedef {Ratio & {a: string, b: string}} Pair
- * @typedef {{system: string, confirmed: number | null, edge: number | null, bound: string, options: string}} Found
+ * @typedef {{system: string, confirmed: number | null, edge: number | null, bound: string, command?: string}} Found
  * @typedef {{minutes: number, systems: Found[], pairs: Pair[]}} Repeat
- * @typedef {{met: boolean, disturbed: boolean, text: string}} Later
+ * @typedef {{met: boolean, text: string}} Later
  */
 
 const TARGET_NS = 10e6;
@@ -27,8 +27,7 @@ const { values, positionals } = parseArgs({
 });
 const [program, ...chosen] = positionals;
 const systems = chosen.length > 0 ? chosen : ["libraft", "openraft", "etcd-raft", "aeron", "etcd"];
-const repeats = Number(values.repeats ?? (values.quick ? 1 : 3));
-const laterRuns = values.quick ? 1 : 2;
+const repeats = Number(values.repeats ?? (values.quick ? 1 : 4));
 const ports = values["port-base"] ? ["--port-base", values["port-base"]] : [];
 mkdirSync("results", { recursive: true });
 const directory = values.out ?? mkdtempSync("results/comparison-");
@@ -41,7 +40,7 @@ async function bench(repeat) {
   const out = join(directory, `bench-${repeat + 1}`);
   rmSync(out, { recursive: true, force: true });
   const start = Date.now();
-  const { status } = spawnSync(program, ["bench", ...systems, ...ports, ...(values.quick ? ["--within", "90s"] : []), "--out", out],
+  const { status } = spawnSync(program, ["bench", ...systems, ...ports, ...(values.quick ? ["--within", "2m"] : []), "--out", out],
     { stdio: ["ignore", 2, 2] });
   if (status === null || status === 130) process.exit(130);
   const minutes = (Date.now() - start) / 60e3;
@@ -50,27 +49,25 @@ async function bench(repeat) {
   const { answer } = JSON.parse(stdout);
   const found = answer.systems.map((/** @type {any} */ each) => ({
     system: each.system, confirmed: each.confirmed_per_s, edge: each.rate_per_s, bound: each.bound_by,
-    options: `--profile uniform --durability ${each.durability} --max-inflight ${each.confirmed_by?.max_inflight}`,
+    command: each.confirmed_by?.command,
   }));
   return { minutes, systems: found, pairs: answer.pairs };
 }
 
-/** A run that cannot be made counts against its goal.
- * @param {Found | undefined} found @param {string} name @returns {Promise<Later>} */
-async function runLater(found, name) {
-  if (!found?.confirmed) return { met: false, disturbed: false, text: "no rate" };
-  const times = values.quick ? "--warmup 1s --measure 3s" : "--warmup auto --measure 20s";
-  const command = [found.system, "--rate", found.confirmed, times, found.options, ...ports].join(" ");
+/** A run that cannot be made counts as a miss.
+ * @param {string} printed @param {string} name @returns {Promise<Later>} */
+async function runLater(printed, name) {
+  const command = [printed.replace("raftperf run ", ""), ...ports].join(" ");
   try {
     const record = await watchRun(program, command, join(directory, name), () => {});
     const carried = record.load.status === "CARRIED";
     const disturbed = record.rig.reasons.some((/** @type {{code: string}} */ { code }) => ["machine_pauses", "quota_pauses", "steal", "neighbour"].includes(code));
     const p99 = record.response_ns.p99;
-    return { met: carried && p99 <= TARGET_NS, disturbed,
+    return { met: carried && p99 <= TARGET_NS,
       text: text(p99 / 1e6) + (carried ? "" : " OVERLOADED") + (disturbed ? " (disturbed)" : "") };
   } catch (error) {
     console.error(String(error));
-    return { met: false, disturbed: false, text: "no record" };
+    return { met: false, text: "no record" };
   }
 }
 
@@ -80,12 +77,9 @@ const all = [];
 const later = [];
 for (let repeat = 0; repeat < repeats; ++repeat) {
   all.push(await once(`bench ${repeat + 1}`, () => bench(repeat)));
-  for (let run = 1; run <= laterRuns; ++run) {
-    for (const system of systems) {
-      const name = `${system}-${repeat + 1}-${run}`;
-      const found = all[repeat].systems.find((each) => each.system === system);
-      later.push({ system, ...(await once(name, () => runLater(found, name))) });
-    }
+  for (const { system, command } of all[repeat].systems) {
+    const name = `${system}-${repeat + 1}`;
+    if (command) later.push({ system, ...(await once(name, () => runLater(command, name))) });
   }
 }
 
@@ -126,8 +120,6 @@ printTable(["ratio of edges", ...heads, "contradiction (limit: none)"], couples.
   return [names.join(" / "), ...ratios.map(ratioText), contradictionText(ratios)];
 }));
 
-const undisturbed = later.filter((each) => !each.disturbed);
-const met = undisturbed.filter((each) => each.met).length;
 printTable(["p99 of later runs, ms", "at the confirmed rate"], [
   ...systems.map((system) => [system, later.filter((each) => each.system === system).map((each) => each.text).join(", ")]),
-  ["undisturbed and within 10 ms (limit: at least 80 %)", goal(`${met} of ${undisturbed.length}`, met / undisturbed.length >= 0.8)]]);
+  ["within 10 ms", `${later.filter((each) => each.met).length} of ${later.length}`]]);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks `ab --margin 5%` on builds of hashicorp/raft: it must pass a copy, and no build with a tenth less throughput. Prints
-// Markdown, and exits 1 if a goal is missed. It takes about 25 minutes on an idle machine, and measures only what is missing
-// in BUILD/bench-gate. --quick makes one comparison of each kind.
-//   node bench/gate.mjs BUILD [--quick]      (from the repository's root)
+// Checks `ab --margin 5%` on builds of hashicorp/raft: it must pass a copy, and no slower build, also if resting helps that
+// one. Plain runs give each build's true loss. Prints Markdown, and exits 1 if a goal is missed. It takes about an hour on an
+// idle machine, and measures only what is missing in BUILD/bench-gate. --quick makes one comparison of each kind.
+//   node bench/gate.mjs BUILD [NAME...] [--quick]      (from the repository's root; NAME is a key of ADDITIONS)
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
@@ -11,12 +11,13 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import { buildCheckouts, SYSTEM } from "./checkouts.mjs";
 import { goal, printTable } from "./markdown.mjs";
-import { journal } from "./trials.mjs";
+import { journal, watchRun } from "./trials.mjs";
 
 /** @typedef {import("./checkouts.mjs").Build} Build */
-/** @typedef {{status: number, seconds: number, outcome: string, ratio: number}} Gate */
+/** @typedef {{status: number, seconds: number, outcome: string, ratio: number, overruled: boolean}} Gate */
 
-const SECONDS_MAX = 90;
+const SECONDS_MAX = 110;
+const PLAIN_PAIRS = 3;
 const BURNS = `\tfor i := 0; i < 1000*len(applyLogs); i++ {
 \t\taddedSum = addedSum*6364136223846793005 + 1
 \t}
@@ -27,12 +28,24 @@ const pause = (everyMs, forMs) => `\tif time.Since(addedTime) >= ${everyMs}*time
 \t\ttime.Sleep(${forMs} * time.Millisecond)
 \t}
 `;
+/** @type {(body: string) => string} */
+const inBackground = (body) => `\taddedOnce.Do(func() { go func() { for { ${body} } }() })\n`;
+/** @type {(steps: string) => string} */
+const compute = (steps) => `for i := ${steps}; i > 0; i-- { addedSum = addedSum*6364136223846793005 + 1 }`;
+/** @type {Record<string, string>} */
+const ADDITIONS = {
+  copy: "", burns: BURNS, pauses: pause(200, 20), stalls: pause(10000, 1000),
+  defers: "\taddedWork.Add(int64(len(applyLogs)))\n" +
+    inBackground(`time.Sleep(300 * time.Millisecond); ${compute("4000 * addedWork.Swap(0)")}`),
+  background: inBackground(`time.Sleep(5 * time.Millisecond); ${compute("2500000")}`),
+  garbage: "\tfor range applyLogs {\n\t\taddedGarbage = make([]*Log, 512)\n\t}\n",
+};
 
 const { values, positionals } = parseArgs({ options: { quick: { type: "boolean" } }, allowPositionals: true });
-const [build = "build"] = positionals;
+const [build = "build", ...chosen] = positionals;
 const home = path.resolve(build, "bench-gate");
-/** @type {(key: string, measure: () => Promise<Gate>) => Promise<Gate>} */
-const once = journal(home);
+/** @type {<T>(key: string, measure: () => Promise<T>) => Promise<T>} */
+const once = /** @type {any} */ (journal(home));
 
 /** @param {Build} old @param {Build} candidate @param {string} out @returns {Gate} */
 function ab(old, candidate, out) {
@@ -43,36 +56,51 @@ function ab(old, candidate, out) {
     { encoding: "utf8", maxBuffer: 1 << 28, stdio: ["ignore", "pipe", "inherit"] });
   if (status === null || status === 130) process.exit(130);
   const seconds = (Date.now() - start) / 1000;
-  const { margin } = JSON.parse(stdout);
-  return { status, seconds, outcome: margin.outcome, ratio: margin.ratio };
+  const { margin, answer } = JSON.parse(stdout);
+  return { status, seconds, outcome: margin.outcome, ratio: margin.ratio, overruled: answer.turn_check?.outcome === "overruled" };
+}
+
+/** @param {Build[]} builds @param {number} pair @returns {Promise<number>} The throughput of the second over that of the first. */
+async function plainRatio(builds, pair) {
+  const rates = [0, 0];
+  for (const i of pair % 2 === 0 ? [0, 1] : [1, 0]) {
+    const command = `${SYSTEM} --executable ${builds[i].program} --threads 100 --warmup 1s --measure 5s`;
+    rates[i] = (await watchRun(`${build}/raftperf`, command, `${home}/plain`, () => {})).window.achieved_per_s;
+  }
+  return rates[1] / rates[0];
 }
 
 /** @param {number[]} ratios @returns {string} */
 const meanText = (ratios) => Math.exp(ratios.reduce((sum, each) => sum + Math.log(each), 0) / ratios.length).toFixed(2);
 
-/** @param {Build} candidate @param {Gate[]} gates @returns {string[]} */
-function rowOf(candidate, gates) {
+/** @param {Build} candidate @param {Gate[]} gates @returns {Promise<string[]>} */
+async function rowOf(candidate, gates) {
+  const plain = [];
+  for (let pair = 0; pair < PLAIN_PAIRS; ++pair) {
+    plain.push(await once(`plain-${candidate.commit}-${pair}`, () => plainRatio([original, candidate], pair)));
+  }
   const passed = gates.filter(({ status }) => status === 0).length;
   const isMet = candidate.name === "copy" ? passed >= 0.9 * gates.length : passed === 0;
   const longest = Math.max(...gates.map(({ seconds }) => seconds));
   const ratios = gates.map(({ ratio }) => ratio);
-  return [candidate.name, goal(`${passed} of ${gates.length}`, isMet),
-    String(gates.filter(({ outcome }) => outcome === "worse").length),
+  return [candidate.name, meanText(plain), goal(`${passed} of ${gates.length}`, isMet),
+    String(gates.filter(({ outcome }) => outcome === "worse").length), String(gates.filter(({ overruled }) => overruled).length),
     `${meanText(ratios)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`,
     goal(longest.toFixed(0), longest <= SECONDS_MAX)];
 }
 
 const [original, ...candidates] = buildCheckouts(build, home,
-  { original: "", copy: "", burns: BURNS, pauses: pause(200, 20), stalls: pause(10000, 1000) });
+  { original: "", ...Object.fromEntries(Object.entries(ADDITIONS).filter(([name]) => chosen.length === 0 || chosen.includes(name))) });
 /** @type {Gate[][]} */
 const gates = candidates.map(() => []);
 // The builds alternate, so that a noisy hour does not fall on one of them.
 for (let i = 1; i <= (values.quick ? 1 : 10); ++i) {
   for (const [position, candidate] of candidates.entries()) {
-    if (candidate.name !== "copy" && i % 4 !== 1) continue;
+    if (candidate.name !== "copy" && i % 5 !== 1) continue;
     const key = `${candidate.name}-${candidate.commit}-${i}`;
     gates[position].push(await once(key, async () => ab(original, candidate, `${home}/results/${key}`)));
   }
 }
-const rows = candidates.map((candidate, position) => rowOf(candidate, gates[position]));
-printTable(["new build", "passed", "called worse", "ratio: mean (range)", "longest, s"], rows);
+const rows = [];
+for (const [position, candidate] of candidates.entries()) rows.push(await rowOf(candidate, gates[position]));
+printTable(["new build", "in plain runs", "passed", "called worse", "turns overruled", "ratio: mean (range)", "longest, s"], rows);

@@ -9,6 +9,7 @@
 
 #include "analysis/comparison.h"
 #include "analysis/findings.h"
+#include "analysis/rising_rounds.h"
 #include "analysis/searched_answer.h"
 #include "analysis/system_pairs.h"
 #include "analysis/trial.h"
@@ -241,8 +242,11 @@ void Answer::add_unmeasured(const std::string& system, const std::string& why) {
   }
 }
 
-Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
-  Answer answer{.target = target};
+Answer answer(const std::vector<SweepRow>& all_rows, const Target& target) {
+  const RisingRounds rising = rising_rounds(all_rows);
+  Answer answer{.target = target, .turn_check = check_turns(all_rows)};
+  answer.rising_rounds = answer.turn_check.overrules ? 0 : rising.last;
+  const std::vector<SweepRow> rows = deciding_rows(all_rows);
   std::map<Conditions, std::vector<const SweepRow*>> by_conditions;
   std::vector<const SweepRow*> peaks;
   std::set<std::string> unsettled;
@@ -265,6 +269,10 @@ Answer answer(const std::vector<SweepRow>& rows, const Target& target) {
     std::ranges::copy_if(peaks, std::back_inserter(own),
                          [&](const SweepRow* row) { return belongs_to(*row, series.conditions); });
     take_search(own, answer, system);
+    if (rising.still_rising.contains(series.conditions.system) && !answer.turn_check.overrules) {
+      system.is_compiling = true;
+      system.throughput_doubt = "SUSPECT: it was still rising in the last rounds";
+    }
     system.failed_runs =
         static_cast<std::size_t>(std::ranges::count_if(rows, [&](const SweepRow& row) {
           return !row.trial.empty() && row.system == series.conditions.system && row.is_alarming();

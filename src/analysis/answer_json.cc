@@ -89,6 +89,15 @@ Json other_targets_json(const SystemAnswer& system) {
   return others;
 }
 
+Json confirmation_json(const HeldRate& held) {
+  return {{"runs", 1},
+          {"measure_s", held.measure_s},
+          {"max_inflight", optional_json(held.max_inflight)},
+          {"spans_snapshot", optional_json(held.spans_snapshot)},
+          {"folder", text_json(held.folder)},
+          {"command", text_json(held.command)}};
+}
+
 Json system_json(const SystemAnswer& system) {
   const Capacity capacity = system.capacity.value_or(Capacity{});
   const auto& held = capacity.held;
@@ -96,10 +105,8 @@ Json system_json(const SystemAnswer& system) {
           {"label", system.label},
           {"rate_per_s", optional_json(system.rate_per_s)},
           {"confirmed_per_s", held ? Json(held->rate_per_s) : Json(nullptr)},
-          {"confirmed_by", held ? Json{{"runs", held->passes},
-                                       {"measure_s", held->measure_s},
-                                       {"max_inflight", optional_json(held->max_inflight)}}
-                                : Json(nullptr)},
+          {"confirmed_by", held ? confirmation_json(*held) : Json(nullptr)},
+          {"refuted_per_s", capacity.refuted_per_s},
           {"range_per_s", range_json(capacity.within_target)},
           {"varies_by", text_json(system.varies_by)},
           {"rank", optional_json(system.rank)},
@@ -197,7 +204,9 @@ Json to_json(const Answer& answer) {
           {"target", to_json(answer.target)},
           {"unlike", answer.unlike},
           {"systems", systems},
-          {"pairs", pairs_json(answer)}};
+          {"pairs", pairs_json(answer)},
+          {"turn_check", to_json(answer.turn_check)},
+          {"rising_rounds", answer.rising_rounds}};
 }
 
 }  // namespace raftperf::analysis

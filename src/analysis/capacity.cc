@@ -259,14 +259,12 @@ Capacity capacity_of(std::span<const SweepRow> rows, const Target& target) {
   std::ranges::stable_sort(trials, {}, &Trial::rate_per_s);
   const std::vector<Rung> rungs = rungs_of(trials);
   if (const auto crossing = edge_of(rungs); crossing && capacity.throughput) {
-    double edge = std::min(*crossing, capacity.throughput->estimate_per_s);
-    capacity.held = capacity.recomputed ? held_rate(decided_trials(rows, target))
-                                        : confirmed_rate(rungs, rounded_rate(edge));
-    if (!capacity.held && !capacity.recomputed) {
-      capacity.promising_per_s = promising_rate(rungs, rounded_rate(edge));
-    }
-    edge = std::max(edge, capacity.held ? capacity.held->rate_per_s : 0);
-    find_range(trials, rungs, edge, capacity);
+    find_range(trials, rungs, std::min(*crossing, capacity.throughput->estimate_per_s), capacity);
+  }
+  const Trials long_runs = confirmation_runs(rows, target);
+  capacity.held = capacity.within_target ? held_rate(long_runs) : std::nullopt;
+  for (const Trial& missed : only(long_runs, [](const Trial& each) { return !each.passed(); })) {
+    capacity.refuted_per_s.push_back(missed.rate_per_s);
   }
   capacity.lacks_hold = has_target && !capacity.held && std::ranges::any_of(trials, &Trial::passed);
   find_bound(trials, target, demand, counted.is_disturbed, capacity);

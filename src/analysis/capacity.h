@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <vector>
 
 #include "analysis/confirmation.h"
 #include "analysis/pass_scatter.h"
@@ -37,8 +38,7 @@ constexpr bool is_lower_bound(Bound bound) { return bound >= Bound::kClient; }
 struct Capacity {
   std::optional<RateRange> within_target;  ///< The edge. None: no rate met the target.
   std::optional<HeldRate> held;            ///< The confirmed rate.
-  /// Without one: the rate that will be confirmed if further trials go as well as those so far.
-  std::optional<double> promising_per_s;
+  std::vector<double> refuted_per_s;       ///< The rates of the long runs that missed the target.
   Bound bound = Bound::kUntried;
   std::optional<RateRange> throughput;  ///< At any latency. None: nothing succeeded.
   Bound throughput_bound = Bound::kUntried;
@@ -57,7 +57,7 @@ struct Capacity {
   /// The passes do not show where between those two rates the edge is, so the range spans them.
   bool is_between = false;
   bool confirmed = false;   ///< The search ran long enough for its figures.
-  bool lacks_hold = false;  ///< Trials met the target, but confirm no rate.
+  bool lacks_hold = false;  ///< Trials met the target, but no run confirms a rate.
   bool rough = false;       ///< Its trials were under a second.
   bool degrades = false;    ///< Throughput fell steadily during the search.
   bool recomputed = false;  ///< From the trials of a release that searched without passes.

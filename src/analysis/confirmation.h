@@ -1,31 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The confirmed rate: one that was measured, and that a later run is expected to sustain.
+// The confirmed rate: one at which a long, uninterrupted run met the target.
 #pragma once
 
 #include <optional>
 #include <span>
+#include <string>
+#include <vector>
 
-#include "analysis/ladder.h"
+#include "analysis/trial.h"
 
 namespace raftperf::analysis {
 
+inline constexpr double kConfirmationMinS = 20;
+
+/// The run that confirms a rate.
 struct HeldRate {
   double rate_per_s = 0;
-  int passes = 0;                               ///< The trials that confirm it.
-  double measure_s = 0;                         ///< Of the shortest of them.
-  std::optional<std::uint64_t> max_inflight{};  ///< The highest limit among them.
+  double measure_s = 0;
+  std::optional<std::uint64_t> max_inflight{};
+  std::string folder{};
+  std::string command{};  ///< Empty for a search of release 0.3.
+  /// Whether it wrote as much as lies between two snapshots. None if that interval is unknown.
+  std::optional<bool> spans_snapshot{};
 };
 
-/// The highest rung up to `edge_per_s` at which a later run, as long as the rung's trials together,
-/// is predicted to meet the target 8 times in 10.
-std::optional<HeldRate> confirmed_rate(std::span<const Rung> rungs, double edge_per_s);
+/// The runs that can confirm or refute a rate, disturbed ones included. `rows` must outlive the
+/// result.
+std::vector<Trial> confirmation_runs(std::span<const SweepRow> rows, const Target& target);
 
-/// The same from as few as `kPassesMin` trials, which are not yet enough to confirm it.
-std::optional<double> promising_rate(std::span<const Rung> rungs, double edge_per_s);
+/// The highest of those runs that met the target, at a lower rate than any that missed it.
+std::optional<HeldRate> held_rate(std::span<const Trial> runs);
 
-/// For a search that release 0.3 stored, whose long trials were called holds: the highest rate
-/// that is below every undisturbed hold that failed, and at or above which two holds passed.
-std::optional<HeldRate> held_rate(std::span<const Trial> trials);
+/// How long the load of this row takes at `rate_per_s` to write as much as lies between two
+/// snapshots. None if that interval is unknown, or if the load writes nothing.
+std::optional<double> snapshot_cycle_s(const SweepRow& row, double rate_per_s);
 
 }  // namespace raftperf::analysis

@@ -15,6 +15,7 @@
 #include "analysis/comfort_zone.h"
 #include "analysis/contrast.h"
 #include "analysis/latency_tail.h"
+#include "analysis/turn_check.h"
 #include "conclude/conclusion.h"
 #include "record/sweep_row.h"
 
@@ -215,6 +216,8 @@ struct Answer {
   std::vector<SystemPair> pairs{};    ///< In the order of `a`, then `b`.
   std::set<double> compared_per_s{};  ///< The rates behind `Question::kLatency`.
   bool has_reads = false;
+  TurnCheck turn_check{};
+  std::uint64_t rising_rounds = 0;  ///< The first ones, which do not count.
 
   /// Whether a headline may give the system's figures. Beside others, one that failed is left out.
   [[nodiscard]] bool names_figures_of(const SystemAnswer& system) const {
@@ -231,7 +234,7 @@ struct Answer {
 /// Rows of any runs, in any order. Those of closed loops, with a planned fault or with an INVALID
 /// measurement do not count; a system that has only INVALID ones is in the answer and says so.
 /// Repeats count by their median.
-Answer answer(const std::vector<SweepRow>& rows, const Target& target = kDefaultTarget);
+Answer answer(const std::vector<SweepRow>& all_rows, const Target& target = kDefaultTarget);
 
 /// The chosen options that define the workload, as "keys=100 reads=50%", or "default".
 std::string workload_of(const Conditions& conditions);

@@ -43,42 +43,10 @@ TEST(MergedRungs, ARateThatDidWorseThanAHigherOneIsMergedWithIt) {
   EXPECT_EQ(found.within_target.value().estimate_per_s, 4000);
 }
 
-TEST(MergedRungs, TheConfirmedRateNeedsRoomForItsScatter) {
-  // 0.6 + 0.978 * 0.3 * sqrt(2 / 4) is 0.81, and with a deviation of 0.69 it is 1.08.
-  const auto confirmed = [](const std::vector<double>& upper) {
-    return of_passes({{1000, {0.1, 0.1, 0.1, 0.1}}, {2000, upper}, {4000, {9, 9, 9, 9}}})
-        .held.value()
-        .rate_per_s;
-  };
-  EXPECT_EQ(confirmed({0.45, 0.45, 0.45, 1.05}), 2000);
-  EXPECT_EQ(confirmed({0, 0, 1.2, 1.2}), 1000);
-}
-
-TEST(MergedRungs, ARateBorrowsTheTrialsOfHigherRatesFromThePassesThatLackIt) {
-  const auto confirmed = [](std::uint64_t passes, double excess_above) {
-    std::vector<SweepRow> rows;
-    for (std::uint64_t pass = 1; pass <= passes; ++pass) {
-      const bool lacks_lowest = pass > 4;
-      for (const auto& [rate, excess] :
-           {std::pair(1000.0, 0.0), {2000, lacks_lowest ? excess_above : 9}, {4000, 20}}) {
-        SweepRow row = comfortable(rate);
-        row.measure_s = 1;
-        row.trial = "ladder";
-        row.pass = pass;
-        row.tail_excess = excess;
-        row.p99_ns = excess > 1 ? 50'000'000 : 1'000'000;
-        store_target(kDefaultTarget, row);
-        if (rate > 1000 || !lacks_lowest) {
-          rows.push_back(row);
-        }
-      }
-    }
-    return capacity_of(rows, kDefaultTarget).held;
-  };
-  EXPECT_EQ(confirmed(8, 0.5).value().rate_per_s, 1000);
-  EXPECT_EQ(confirmed(8, 0.5).value().passes, 8);
-  EXPECT_FALSE(confirmed(7, 0.5));
-  EXPECT_FALSE(confirmed(8, 3));
+TEST(MergedRungs, ConfirmNoRateHoweverCleanTheyAre) {
+  const Capacity found = of_passes({{1000, std::vector(20, 0.0)}, {2000, std::vector(20, 9.0)}});
+  EXPECT_TRUE(found.within_target && found.lacks_hold);
+  EXPECT_FALSE(found.held);
 }
 
 TEST(PassScatter, ASharedDriftWidensEachIntervalButNotThatOfTheRatio) {
@@ -105,15 +73,16 @@ TEST(StoredSearch, KeepsItsTrialsAndItsHoldsAndGetsAnInterpolatedEdge) {
   const auto rows =
       read_sweep_csv(read_file("tests/releases/67e7a605/bench/sweep.csv").value()).value().rows;
   const Answer stored = answer(rows);
-  // The confirmed rate, and the range of the edge in that release.
+  // The highest hold below every miss, and the range of the edge in that release. etcd missed its
+  // lowest rate once.
   const std::map<std::string, std::array<double, 3>> expected{
       {"etcd-raft", {12'100, 12'400, 27'600}},
-      {"openraft", {8320, 8510, 21'700}},
-      {"etcd", {447, 483, 1010}}};
+      {"openraft", {9590, 8510, 21'700}},
+      {"etcd", {0, 483, 1010}}};
   ASSERT_EQ(stored.systems.size(), 3U);
   for (const SystemAnswer& system : stored.systems) {
     const auto [confirmed, low, high] = expected.at(system.label);
-    EXPECT_EQ(system.capacity->held.value().rate_per_s, confirmed);
+    EXPECT_EQ(system.capacity->held.value_or(HeldRate()).rate_per_s, confirmed);
     EXPECT_GE(system.rate_per_s, low) << system.label;
     EXPECT_LE(system.rate_per_s, high) << system.label;
     EXPECT_TRUE(system.capacity->recomputed && system.common);

@@ -117,6 +117,11 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
       break;
     }
   }
+  result.turn_check = check_turns(rows);
+  if (!result.turn_check.is_settled() &&
+      (result.outcome == MarginOutcome::kWithin || !result.turn_check.contradictions.empty())) {
+    result.outcome = MarginOutcome::kUndecided;
+  }
   std::set<std::string> of_candidate;
   std::set<std::string> of_baseline;
   for (const SweepRow& row : rows) {

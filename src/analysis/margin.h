@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "analysis/turn_check.h"
 #include "analysis/value_comparison.h"
 
 namespace raftperf::analysis {
@@ -33,11 +34,13 @@ struct MarginResult {
   bool fails_more = false;      ///< Likewise.
   std::size_t failed_runs = 0;  ///< In which the candidate failed or violated safety.
   std::size_t failed_runs_baseline = 0;
+  TurnCheck turn_check{};
 };
 
 /// Worse if the whole interval of one judged figure is beyond its margin. Within only if the
 /// intervals of all of them, the failed share included, are inside. A candidate that has failed
-/// in a way that the baseline has not is worse. Any other failure decides nothing.
+/// in a way that the baseline has not is worse. Any other failure decides nothing. Neither do turns
+/// that something contradicts, and turns that were not checked pass no build.
 MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& check);
 
 record::Json to_json(const MarginCheck& check, const MarginResult& result);

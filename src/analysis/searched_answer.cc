@@ -18,16 +18,18 @@ namespace {
 using Limit = SystemAnswer::Limit;
 
 /// The finding that explains why the search confirmed no rate; empty if none is needed.
-std::string finding_of(const std::vector<Trial>& trials, const Capacity& capacity) {
+std::string finding_of(std::vector<Trial> trials, const std::vector<Trial>& long_runs,
+                       const Capacity& capacity) {
   if (!capacity.confirmed) {
     return "search_unconfirmed";
   }
-  if (!capacity.lacks_hold && !capacity.promising_per_s) {
+  if (!capacity.lacks_hold) {
     return "";
   }
+  trials.insert(trials.end(), long_runs.begin(), long_runs.end());
   const ScatterCause cause = scatter_cause(trials, capacity);
   return cause.source == ScatterCause::Source::kOwnStalls     ? cause.finding
-         : capacity.promising_per_s                           ? "search_unconfirmed"
+         : capacity.within_target && long_runs.empty()        ? ""
          : cause.source == ScatterCause::Source::kUnexplained ? "search_scatter"
                                                               : "search_no_hold";
 }
@@ -114,13 +116,11 @@ void take_rungs(const std::vector<Rung>& rungs, SystemAnswer& system) {
     if (rung.trials.front()->is(Purpose::kLadder)) {
       system.curve.push_back(merged(rung));
     }
-    if (rung.rate_per_s == (capacity.held ? capacity.held->rate_per_s : capacity.passing_per_s)) {
+    if (rung.rate_per_s == capacity.passing_per_s) {
       system.sized = *rung.trials.front()->row;
       for (const Trial* trial : rung.trials) {
         raise_sizing(*system.sized, *trial->row);
       }
-    }
-    if (rung.rate_per_s == capacity.passing_per_s) {
       std::vector<const SweepRow*> rows(rung.trials.size());
       std::ranges::transform(rung.trials, rows.begin(), &Trial::row);
       system.at = points_of(rows).front();
@@ -200,7 +200,8 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
       2 * std::ranges::count_if(
               peaks, [](const Trial& each) { return each.row->rig_reasons.has("jit"); }) >
       std::ssize(peaks);
-  take_doubts(finding_of(trials, capacity), nearest, system);
+  const std::vector<Trial> long_runs = confirmation_runs(searched, answer.target);
+  take_doubts(finding_of(trials, long_runs, capacity), nearest, system);
   std::vector<const SweepRow*> common;
   // Saturated trials too: they have the largest batches, and so the lowest cost.
   for (const std::vector<Trial>* some : {&trials, &peaks}) {
@@ -211,6 +212,10 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
     }
   }
   take_rungs(rungs_of(trials), system);
+  if (capacity.held) {
+    system.sized =
+        *std::ranges::find(long_runs, capacity.held->rate_per_s, &Trial::rate_per_s)->row;
+  }
   if (capacity.passes > 0) {
     system.other_targets = other_targets(searched, answer.target);
   }

@@ -103,6 +103,22 @@ bool share_passes(const SystemAnswer& first, const SystemAnswer& second, const T
   return turns.interleaved && first.capacity->left_out == 0 && second.capacity->left_out == 0;
 }
 
+/// Whether `own` missed the target in a long run at a rate that is confirmed for `other`.
+bool is_outrun(const Capacity& own, const Capacity& other) {
+  return other.held && std::ranges::any_of(own.refuted_per_s, [&other](double rate) {
+           return rate <= other.held->rate_per_s;
+         });
+}
+
+/// Long runs can withhold a win that the short trials give, but they never give one.
+Contrast checked(Contrast contrast, const Capacity& a, const Capacity& b) {
+  if (auto& interval = contrast.interval) {
+    interval->low = is_outrun(a, b) ? std::min(interval->low, 1.0) : interval->low;
+    interval->high = is_outrun(b, a) ? std::max(interval->high, 1.0) : interval->high;
+  }
+  return contrast;
+}
+
 Contrast edge_contrast(const SystemAnswer& first, const SystemAnswer& second, const Turns& turns) {
   const Capacity& a = *first.capacity;
   const Capacity& b = *second.capacity;
@@ -113,8 +129,9 @@ Contrast edge_contrast(const SystemAnswer& first, const SystemAnswer& second, co
   const RateRange none{.high_per_s = !b.lacks_hold  ? b.failing_per_s.value_or(HUGE_VAL)
                                      : b.throughput ? b.throughput->high_per_s
                                                     : HUGE_VAL};
-  return opened(by_passes(*a.within_target, a.edge_scatter, b.within_target.value_or(none),
-                          b.edge_scatter, turns.interleaved),
+  return opened(checked(by_passes(*a.within_target, a.edge_scatter, b.within_target.value_or(none),
+                                  b.edge_scatter, turns.interleaved),
+                        a, b),
                 first, second, &Capacity::bound, share_passes(first, second, turns));
 }
 

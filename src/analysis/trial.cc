@@ -129,8 +129,8 @@ bool belongs_to(const SweepRow& row, const Conditions& conditions) {
 }
 
 std::string_view to_string(Purpose purpose) noexcept {
-  return enum_name(purpose,
-                   {"start", "bracket", "ladder", "peak", "reference", "limited", "clients"});
+  return enum_name(purpose, {"start", "bracket", "ladder", "peak", "reference", "limited",
+                             "clients", "confirmation", "plain"});
 }
 
 bool Trial::saturated() const {
@@ -178,8 +178,9 @@ Counted counted_trials(std::span<const SweepRow> rows, const Target& target) {
   Counted counted{.trials = decided};
   const bool has_passes =
       std::ranges::any_of(decided, [](const Trial& each) { return each.pass() > 0; });
-  std::erase_if(counted.trials,
-                [has_passes](const Trial& each) { return has_passes && each.pass() == 0; });
+  std::erase_if(counted.trials, [has_passes](const Trial& each) {
+    return (has_passes && each.pass() == 0) || each.is(Purpose::kConfirmation);
+  });
   for (Trial& trial : counted.trials) {
     trial.group = has_passes ? trial.pass() : static_cast<std::uint64_t>(trial.row - rows.data());
   }

@@ -21,6 +21,9 @@ enum class Purpose : std::uint8_t {
   kReference,  ///< At a round rate that other systems get too.
   kLimited,  ///< Any of these that the in-flight limit held back. It is repeated with a higher one.
   kClients,  ///< A closed loop that tries a number of clients for the peaks.
+  kConfirmation,  ///< A long run at a rate that the ladder proposes.
+  kPlain,  ///< An uninterrupted run that checks the rounds in turns, or replaces them; also in
+           ///< `ab`.
 };
 std::string_view to_string(Purpose purpose) noexcept;
 

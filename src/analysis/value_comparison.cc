@@ -10,6 +10,7 @@
 #include <set>
 #include <tuple>
 
+#include "analysis/turn_check.h"
 #include "analysis/value_labels.h"
 #include "base/json_text.h"
 #include "base/units.h"
@@ -444,7 +445,8 @@ std::vector<std::size_t> ValueComparison::leaders() const {
 std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
   // What no sweep varies makes another comparison, and so does running without a log.
   std::map<std::pair<Conditions, bool>, std::vector<const SweepRow*>> groups;
-  for (const SweepRow& row : rows) {
+  const std::vector<SweepRow> deciding = deciding_rows(rows);
+  for (const SweepRow& row : deciding) {
     if (row.repeat && row.trial.empty() && !row.has_fault_event() && row.rates.empty()) {
       const Conditions fixed{.system = row.system,
                              .durability = row.durability == record::kNoLog ? row.durability : "",
@@ -459,6 +461,9 @@ std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
   std::vector<ValueComparison> comparisons;
   for (const auto& [fixed, group] : groups) {
     if (auto comparison = compare_group(group, rows)) {
+      if (comparison->baseline) {
+        std::ranges::copy(to_lines(check_turns(rows)), std::back_inserter(comparison->notes));
+      }
       comparisons.push_back(*std::move(comparison));
     }
   }

@@ -8,6 +8,7 @@
 #include "cli/search_budget.h"
 #include "cli/selftest_command.h"
 #include "experiment/bench/bench.h"
+#include "experiment/command_line.h"
 #include "kubernetes/plan/plan_model.h"
 
 namespace raftperf::cli {
@@ -61,7 +62,7 @@ class BenchCommand final : public Command {
     for (const experiment::SearchPlan& plan : plans) {
       TRY_ASSIGN(const auto first, plan.run_of({.measure_s = plan.search.short_s},
                                                experiment::ClusterState::kCold, {}, place));
-      words[plan.system] = system_words(first.session, options_);
+      words[plan.system] = experiment::system_words(first.session, options_);
     }
     const Output output = markdown_ ? Output::kMarkdown : Output::kText;
     Console console(place, output, Console::Shows::kLongSteps, verbose_);

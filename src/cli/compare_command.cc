@@ -38,7 +38,8 @@ Result<StoredSide> read_side(const fs::path& path, const std::string& only) {
     return run.record.flamegraphs.empty() ||
            analysis::chosen_of({.rows = {run.row}, .only = only}).empty();
   });
-  return StoredSide{{.rows = std::move(inputs.rows), .only = only}, std::move(inputs.runs)};
+  return StoredSide{{.rows = analysis::deciding_rows(inputs.rows), .only = only},
+                    std::move(inputs.runs)};
 }
 
 /// Refuses words that choose nothing, or not two values of one thing.

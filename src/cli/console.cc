@@ -85,6 +85,18 @@ void Console::round_started(std::uint64_t round, std::uint64_t count) {
   step("throughput", fmt::format("throughput: round {} of at most {}", round, count));
 }
 
+void Console::plain_round_started(std::uint64_t round) {
+  step("plain", round <= analysis::kCheckRounds
+                    ? "throughput: checking the turns with plain runs"
+                    : "throughput: plain runs replace the turns, which they contradict");
+}
+
+void Console::confirmation_started(const std::string& system, const experiment::TrialRequest& run) {
+  step("confirmation", fmt::format("confirming {} at {}{}, for {:g} s", system,
+                                   report::bare_rate(run.rate_per_s, per_node_per_s_),
+                                   per_node_per_s_ ? " nodes" : "/s", run.measure_s));
+}
+
 void Console::throughput_measured(const std::vector<analysis::SweepRow>& rows) {
   progress_.print(stream_,
                   report::wrapped(report::throughput_sentence(analysis::answer(rows)), 0) + "\n");

@@ -12,8 +12,6 @@
 #include "base/superseded.h"
 #include "base/text_input.h"
 #include "cli/report_page.h"
-#include "config/options.h"
-#include "config/secrets.h"
 #include "host/shell_text.h"
 #include "report/answer.h"
 #include "report/printed.h"
@@ -48,32 +46,6 @@ Result<void> write_page(const Place& place, const fs::path& folder, const fs::pa
 }
 
 }  // namespace
-
-std::string system_words(const run::Plan& plan, const Options& options) {
-  std::string system = cluster::shell_word(plan.servers ? plan.servers->argument : plan.system);
-  if (plan.starts_nodes && !plan.servers->choice.executable.empty()) {
-    system += " --executable " + cluster::shell_word(plan.servers->choice.executable);
-  }
-  // These come from the plan or the rows, or are for the next command to choose.
-  constexpr std::array kApart{"executable", "on",  "cluster-size", "profile", "durability",
-                              "nodes",      "out", "warmup",       "measure"};
-  for (const OptionSpec& spec : record::all_options()) {
-    if (options.source(spec.name) == "flag" && spec.suits_many_loads() &&
-        std::ranges::count(kApart, spec.name) == 0) {
-      const std::string value = record::redact_option(spec.name, options.text(spec.name));
-      system += fmt::format(" --{}{}{}", spec.name,
-                            spec.value.empty() || value.starts_with('-') ? "=" : " ",
-                            cluster::shell_word(value));
-    }
-  }
-  if (plan.fleet) {
-    return system + " --on fleet";
-  }
-  const std::string size = std::to_string(plan.nodes());
-  const bool is_usual =
-      !plan.starts_here() || size == record::find_option("cluster-size")->standard;
-  return is_usual ? system : system + " --cluster-size " + size;
-}
 
 void store_figures(const sweep::SweepFolder& folder, analysis::Answer& answer) {
   if (std::ranges::none_of(answer.systems,

@@ -14,9 +14,6 @@
 
 namespace raftperf::cli {
 
-/// The words that select the same system and cluster for another command, quoted for a shell.
-std::string system_words(const run::Plan& plan, const Options& options);
-
 /// Ends a command that has measured several rates: prints how much load each system of the folder
 /// carries, writes the page on it there, and says what to type next. `problems` has the systems
 /// that could not be measured, and why. The exit status, by the findings of the

@@ -19,6 +19,7 @@
 #include "cli/print_answer.h"
 #include "conclude/statements.h"
 #include "experiment/ab/strategy.h"
+#include "experiment/command_line.h"
 #include "experiment/sweep/drift.h"
 #include "experiment/sweep/fleet_estimate.h"
 #include "load/steady_state.h"
@@ -93,7 +94,7 @@ std::map<std::string, std::string> arguments_of(const std::vector<SweepRun>& run
                                                 const Options& options) {
   std::map<std::string, std::string> arguments;
   for (const SweepRun& run : runs) {
-    arguments.emplace(run.session.system, system_words(run.session, options));
+    arguments.emplace(run.session.system, experiment::system_words(run.session, options));
   }
   return arguments;
 }
@@ -248,7 +249,8 @@ void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
                                    const Place& place) const {
   const std::vector<SweepRun>& runs = plan.runs;
   const sweep::Timetable timetable;
-  const auto total = expected_time(runs, progress.to_do, timetable);
+  const auto total = expected_time(runs, progress.to_do, timetable) +
+                     (plan.pairs && !progress.to_do.empty() ? check_time(plan) : load::Duration{0});
   Json points = Json::array();
   Table table{.columns = {{"", Align::kText}, {""}}, .rows = {}};
   std::chrono::seconds warmups{0};
@@ -307,6 +309,7 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
   TRY(plan.pairs ? folder.set_baseline(plan.pairs->baseline) : Result<void>());
   const SweepOutcome outcome = plan.pairs ? run_ab(plan, progress.to_do, context, folder)
                                           : run_sweep(plan, progress.to_do, context, folder);
+  const std::size_t to_do = progress.to_do.size() + outcome.added;
   if (!outcome.cannot_go_on.empty()) {
     say(stderr, "raftperf: {}; run the same command to resume\n", outcome.cannot_go_on);
   }
@@ -331,12 +334,12 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
     all.insert(all.end(), own.begin(), own.end());
     const conclude::Conclusion conclusion = conclusion_of(all);
     say(stream, "{}", printed(report::concluding(conclusion)));
-    print_json(outcome, progress.to_do.size(), folder.path(), drift, folder.rows(), plan.left_out,
+    print_json(outcome, to_do, folder.path(), drift, folder.rows(), plan.left_out,
                answer_and_margin(folder.rows(), answer, margin_), in_lines ? -1 : 2);
     return conclusion.status;
   }
-  print_end(stream, outcome, progress.to_do.size(), folder.path(), drift);
-  if (outcome.measured < progress.to_do.size() ||
+  print_end(stream, outcome, to_do, folder.path(), drift);
+  if (outcome.measured < to_do ||
       (outcome.invalid > 0 && std::ranges::any_of(folder.rows(), is_repeated))) {
     say(stream, "the same command measures what is missing\n");
   }

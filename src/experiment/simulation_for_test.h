@@ -121,6 +121,7 @@ class SimulatedMeasurer final : public run::Measurer {
     made.durability = plan.durability;
     made.options = plan.options;
     made.window.measure_s = std::chrono::duration<double>(plan.load.schedule.measure).count();
+    made.window.turns = is_in_turns_ ? std::optional(10U) : std::nullopt;
     made.window.offered_per_s = is_open ? std::optional(offered) : std::nullopt;
     made.window.achieved_per_s = std::min(offered, capacity);
     made.books.scheduled = static_cast<std::uint64_t>(offered * made.window.measure_s);

@@ -13,6 +13,7 @@
 #include "measure/frozen_nodes.h"
 #include "measure/measure_here.h"
 #include "measure/measure_on_fleet.h"
+#include "measure/rest_watch.h"
 #include "measure/turn_order.h"
 #include "observe/neighbours.h"
 #include "plan/plan_faults.h"
@@ -35,12 +36,16 @@ class ClusterMeasurer final : public Measurer {
 
   SessionResult measure(const Plan& plan, const SessionCallbacks& callbacks) override {
     Held& held = selected();
+    held.end_rest();
     thaw(held, plan);
     const Plan adapted = adapt(plan, held);
     SessionResult result = plan.fleet ? measure_on_fleet(adapted, held.lease, signals_, callbacks)
                                       : measure_here(adapted, held.lease, signals_, callbacks);
+    result.resting_cores = held.rest.take_cores();
     if (!plan.reuses_nodes || result.error) {
       release();
+    } else if (plan.starts_here()) {
+      held.begin_rest();
     }
     return with_failed_start(std::move(result), adapted, held);
   }
@@ -76,6 +81,7 @@ class ClusterMeasurer final : public Measurer {
     std::deque<Rival> rivals;
     for (const TurnPlan& each : plans) {
       Held& held = held_at(each.cluster);
+      held.rest = {};  // Only the rests between these turns count.
       Rival& rival = rivals.emplace_back(held, adapt(each.plan, held), signals_);
       if (const auto network = needs_emulated_network(rival.plan)
                                    ? held.lease.emulate_network(rival.plan)
@@ -96,7 +102,9 @@ class ClusterMeasurer final : public Measurer {
           {.loaded = [&rival] { return rival.session ? rival.session->loaded() : std::nullopt; },
            .take_turn =
                [this, &rival, others = cpu_beside(rival.held)] {
+                 rival.held.end_rest();
                  while_awake(rival, [&] { rival.session->take_turn(others); });
+                 rival.held.begin_rest();
                }});
     }
     give_turns(std::move(takers), ++rounds_);
@@ -106,6 +114,7 @@ class ClusterMeasurer final : public Measurer {
         results.push_back(rival.session ? rival.session->finish()
                                         : SessionResult{.error = rival.error});
       });
+      results.back().resting_cores = rival.held.rest.take_cores();
       if (results.back().error) {
         rival.held.release();
       }
@@ -128,9 +137,27 @@ class ClusterMeasurer final : public Measurer {
     void release() {
       lease.release();
       is_frozen = false;
+      rest = {};
+    }
+
+    void begin_rest() { rest.begin(cpu_s(), RestWatch::Clock::now()); }
+
+    void end_rest() {
+      if (rest.is_resting()) {
+        rest.end(cpu_s(), RestWatch::Clock::now());
+      }
+    }
+
+    [[nodiscard]] std::optional<double> cpu_s() const {
+      std::optional<double> used;
+      if (lease.has_nodes()) {
+        as_client([&] { used = observe::local_nodes_cpu_s(lease.nodes().keepers); });
+      }
+      return used;
     }
 
     ClusterLease lease;
+    RestWatch rest;
     bool is_frozen = false;
   };
 

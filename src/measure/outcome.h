@@ -44,6 +44,7 @@ struct SessionResult {
   record::RunRecord record;
   std::filesystem::path folder;
   std::string trouble;  ///< Why a file in `folder` is missing or cut short; empty: all are whole.
+  std::optional<double> resting_cores{};  ///< As in a row of a table; set by the measurer.
 };
 
 /// An interruption never hides a failure that the run has recorded.

@@ -210,6 +210,9 @@ inline constexpr std::array kColumns{
     Column{"baseline", &SweepRow::baseline},
     Column{"deciding_settings", &SweepRow::deciding_settings},
     Column{"follower_lag_us", &SweepRow::follower_lag_us},
+    Column{"resting_cores", &SweepRow::resting_cores},
+    Column{"runtime", &SweepRow::runtime},
+    Column{"command", &SweepRow::command},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

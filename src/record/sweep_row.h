@@ -226,6 +226,13 @@ struct SweepRow : Conditions {
   std::string deciding_settings;          ///< `kLogSeparator` between them.
   std::optional<double> follower_lag_us;  ///< The mean of the slowest follower.
 
+  // Only a series knows these, so they are in no record.
+  /// The CPU time that the nodes used while they had no load, between the run's turns or since
+  /// their previous run, divided by that time.
+  std::optional<double> resting_cores;
+  std::string runtime;  ///< Of a trial: `kJvmRuntime`, or empty.
+  std::string command;  ///< Of a trial that is to confirm a rate: the `run` that repeats it.
+
   /// Makes the fault part of `variant`, so that the run joins only runs with the same fault.
   void make_fault_a_condition();
   /// Whether it has a fault that is an event in the run, rather than one of its conditions.
@@ -250,6 +257,7 @@ inline constexpr const char* kInvalidRig = "measurement INVALID";
 inline constexpr const char* kSlicesTrial = "slices";
 /// The `trial` of the run that records the exit of a node after its cluster's last load.
 inline constexpr const char* kInspectionTrial = "inspection";
+inline constexpr const char* kJvmRuntime = "jvm";
 
 /// Why a run says nothing about its cluster: `kInvalidRig`, "a safety violation", "frozen in
 /// slices" or "a planned fault"; empty: it does.

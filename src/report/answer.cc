@@ -53,7 +53,7 @@ std::string rate_sentence(const Answer& answer, const std::vector<const SystemAn
     }
   }
   std::string text = listed(parts);
-  if (first.capacity && first.capacity->rough) {
+  if (first.capacity && first.capacity->rough && !first.capacity->held) {
     text = text.ends_with(')') ? text.substr(0, text.size() - 1) + "; a rough result)"
                                : text + " (a rough result)";
   }
@@ -82,7 +82,7 @@ std::string search_options(const analysis::Conditions& conditions) {
 
 std::string carried_text(const SystemAnswer& system) {
   if (const std::string range = headline_range(system); !range.empty()) {
-    return range + "/s";
+    return range + (system.limit == Limit::kSystem ? "/s" : "/s or more") + " (not confirmed)";
   }
   const auto rate = headline_rate(system);
   const bool lacks_hold = system.capacity && system.capacity->lacks_hold;

@@ -23,7 +23,7 @@ Cell carried_cell(const SystemAnswer& system) {
             Tone::kStrong};
   }
   if (const std::string range = headline_range(system, system.per_node_per_s); !range.empty()) {
-    return {range + (system.per_node_per_s ? " nodes" : "/s"), Tone::kStrong};
+    return {range + (system.per_node_per_s ? " nodes" : "/s"), Tone::kDoubt};
   }
   if (system.capacity && system.capacity->lacks_hold) {
     return {load_text(system, *headline_rate(system)) + " (not confirmed)", Tone::kDoubt};

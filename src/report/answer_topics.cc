@@ -177,7 +177,7 @@ std::string common_rate_note(const Answer& answer) {
                         : fmt::format(
                               "p99 of {} at {} exceeds the target, but is from a few short "
                               "trials, in which single pauses can set it; a confirmed rate "
-                              "is from many trials",
+                              "is from a long run",
                               listed(labels), offered_text(answer.common_per_s.value_or(0)));
 }
 
@@ -263,6 +263,19 @@ Blocks set_up_line(const Answer& answer) {
   return parts.empty() ? Blocks() : field("set-up", parts);
 }
 
+/// A check that agrees with the turns is a detail. That of two builds is among their notes.
+Blocks turn_check_blocks(const Answer& answer) {
+  const analysis::TurnCheck& check = answer.turn_check;
+  std::vector<std::string> lines = to_lines(check);
+  if (answer.rising_rounds > 0) {
+    lines.push_back(fmt::format("rounds count from number {}, since a JVM was still speeding up",
+                                answer.rising_rounds + 1));
+  }
+  return is_searched(answer) ? details_unless(check.overrules || !check.contradictions.empty(),
+                                              fields("turns", lines))
+                             : Blocks();
+}
+
 }  // namespace
 
 Blocks answer_blocks(const Answer& answer) {
@@ -281,14 +294,15 @@ Blocks answer_blocks(const Answer& answer) {
   const Blocks ranges =
       answer.systems.size() > 1 ? fields("range", by_system(answer, variation_of)) : Blocks();
 
-  const Blocks summary = table_block(summary_table(answer)) +
-                         (is_searched(answer) ? Blocks() : cpu_legend) +
-                         (compares ? Blocks() : limits) + ranges + sizing_blocks(answer) +
-                         fields("failed", by_system(answer, failed_operations_of)) +
-                         fields("caveat", by_system(answer, doubts_about)) +
-                         (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
-                         fields("estimate", {is_quick ? "" : core_note(answer)}) +
-                         set_up_line(answer) + fields("setting", by_system(answer, settings_of));
+  const Blocks summary =
+      table_block(summary_table(answer)) + (is_searched(answer) ? Blocks() : cpu_legend) +
+      (compares ? Blocks() : limits) + ranges + sizing_blocks(answer) +
+      fields("confirming", by_system(answer, confirmation_remarks)) + turn_check_blocks(answer) +
+      fields("failed", by_system(answer, failed_operations_of)) +
+      fields("caveat", by_system(answer, doubts_about)) +
+      (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
+      fields("estimate", {is_quick ? "" : core_note(answer)}) + set_up_line(answer) +
+      fields("setting", by_system(answer, settings_of)) + repeat_commands(answer);
   const Blocks ratios = table_block(pair_table(answer));
   const Blocks capacity =
       table_block(capacity_table(answer)) + (compares ? limits : Blocks()) +

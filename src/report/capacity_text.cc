@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "base/enum_name.h"
+#include "base/escape.h"
 #include "base/numbers.h"
 #include "kubernetes/report/kubernetes_text.h"
 #include "report/answer.h"
@@ -91,12 +92,46 @@ std::optional<double> headline_rate(const SystemAnswer& system) {
 }
 
 std::string headline_range(const SystemAnswer& system, PerNode per_node_per_s) {
-  const auto range = system.varies_by.empty() ? std::nullopt : system.capacity->within_target;
+  const auto range = system.capacity && system.capacity->lacks_hold ? system.capacity->within_target
+                                                                    : std::nullopt;
   return range && range->low_per_s < range->high_per_s ? range_text(*range, per_node_per_s) : "";
 }
 
 std::string variation_text(const SystemAnswer& system) {
   return fmt::format("rate varies because {}", conclude::definition_of(system.varies_by).words);
+}
+
+std::vector<std::string> confirmation_remarks(const SystemAnswer& system) {
+  const analysis::Capacity capacity = system.capacity.value_or(analysis::Capacity{});
+  std::vector<std::string> rates;
+  rates.reserve(capacity.refuted_per_s.size());
+  for (const double rate : capacity.refuted_per_s) {
+    rates.push_back(load_text(system, rate));
+  }
+  if (!rates.empty()) {
+    return {fmt::format("{} missed the target at {}{}",
+                        rates.size() == 1 ? "a long run" : "long runs", listed(rates),
+                        capacity.held ? "" : ", so no rate is confirmed")};
+  }
+  if (capacity.lacks_hold && capacity.within_target && !capacity.is_throughput_only()) {
+    return {fmt::format("no run of {:g} s confirms a rate", analysis::kConfirmationMinS)};
+  }
+  return {};
+}
+
+Blocks repeat_commands(const analysis::Answer& answer) {
+  Excerpt commands{.title = "Confirmed rates"};
+  for (const SystemAnswer& system : answer.systems) {
+    if (const auto held = system.capacity ? system.capacity->held : std::nullopt;
+        held && !held->command.empty() && answer.names_figures_of(system)) {
+      commands.lines.push_back(printable_text(held->command));
+    }
+  }
+  if (commands.lines.empty()) {
+    return {};
+  }
+  commands.lines.insert(commands.lines.begin(), "# To check a confirmed rate:");
+  return {{std::move(commands)}};
 }
 
 std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
@@ -188,10 +223,11 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
   std::vector<std::string> remarks;
   const analysis::Capacity capacity = system.capacity.value_or(analysis::Capacity{});
   if (const auto& held = capacity.held) {
-    remarks.push_back(
-        fmt::format("{} is confirmed by {} runs of {:g} s, and the capacity is near {}",
-                    load_text(system, held->rate_per_s), held->passes, held->measure_s,
-                    load_text(system, system.rate_per_s.value_or(0))));
+    remarks.push_back(fmt::format(
+        "{} is confirmed by a run of {:g} s{}, and the capacity is near {}",
+        load_text(system, held->rate_per_s), held->measure_s,
+        held->spans_snapshot.value_or(true) ? "" : ", which was shorter than a snapshot cycle",
+        load_text(system, system.rate_per_s.value_or(0))));
   }
   if (capacity.bound == Bound::kInFlight || capacity.throughput_bound == Bound::kInFlight) {
     remarks.push_back(fmt::format(

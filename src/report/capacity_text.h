@@ -9,6 +9,7 @@
 
 #include "analysis/findings.h"
 #include "base/table.h"
+#include "report/document.h"
 
 namespace raftperf::report {
 
@@ -25,11 +26,17 @@ std::string edge_title(PerNode per_node_per_s);
 /// The confirmed rate if there is one, otherwise `rate_per_s`.
 std::optional<double> headline_rate(const analysis::SystemAnswer& system);
 
-/// "5,000 to 21,500" where the system's own variation makes a range the answer; otherwise empty.
+/// "5,000 to 21,500" for a search without a confirmed rate; otherwise empty.
 std::string headline_range(const analysis::SystemAnswer& system, PerNode per_node_per_s = {});
 
 /// "rate varies because the cluster stalls at snapshots". REQUIRES: `varies_by` is not empty.
 std::string variation_text(const analysis::SystemAnswer& system);
+
+/// The long runs that missed the target, or that there was none.
+std::vector<std::string> confirmation_remarks(const analysis::SystemAnswer& system);
+
+/// The command of each run that confirmed a rate, on a line of its own.
+Blocks repeat_commands(const analysis::Answer& answer);
 
 /// Sentences on where the machine or the client was the limit, and on how the systems were
 /// compared.

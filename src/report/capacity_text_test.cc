@@ -16,7 +16,8 @@ namespace {
 using analysis::Question;
 using analysis::SweepRow;
 
-/// Three passes, as release 0.4 made them, of systems with sharp edges at these capacities.
+/// Three passes, as release 0.4 made them, of systems with sharp edges at these capacities, and a
+/// long run of each.
 std::vector<SweepRow> searched(const std::map<std::string, double>& systems) {
   std::vector<SweepRow> rows;
   const auto add = [&](const auto& system, const char* purpose, double rate, std::uint64_t pass) {
@@ -38,6 +39,10 @@ std::vector<SweepRow> searched(const std::map<std::string, double>& systems) {
     }
   }
   for (const auto& system : systems) {
+    add(system, "confirmation", std::round(0.97 * system.second), 0);
+    rows.back().command = "raftperf run " + system.first;
+  }
+  for (const auto& system : systems) {
     add(system, "reference", 1000, 0);
   }
   return rows;
@@ -48,10 +53,11 @@ std::string rank_text(const analysis::SystemAnswer& system) {
   return best == worst ? std::to_string(best) : fmt::format("{}-{}", best, worst);
 }
 
-/// Gives each trial of `system` below its capacity this excess in the first pass.
+/// Gives each trial of `system` below its capacity this excess in the first pass and the long run.
 void add_stalls(std::vector<SweepRow>& rows, const std::string& system, double excess) {
   for (SweepRow& row : rows) {
-    if (row.system == system && row.pass == 1U && row.achieved_per_s == row.offered_per_s) {
+    if (row.system == system && (row.pass == 1U || row.trial == "confirmation") &&
+        row.achieved_per_s == row.offered_per_s) {
       row.tail_excess = excess;
       row.p99_ns = 50'000'000;
       row.bottleneck_code = "stalls";
@@ -66,7 +72,10 @@ TEST(CapacityText, TheConfirmedRateLeads) {
             "a completes up to 10,000 writes/s. With p99 up to 10 ms a sustains 9,700/s.");
   const auto json = to_json(answer)["systems"][0];
   EXPECT_EQ(json["confirmed_per_s"], 9700);
-  EXPECT_EQ(json["confirmed_by"]["runs"], 3);
+  EXPECT_EQ(json["confirmed_by"]["runs"], 1);
+  EXPECT_EQ(json["confirmed_by"]["command"], "raftperf run a");
+  EXPECT_NE(answer_text(answer, Format::kText, Detail::kSummary).find("\nraftperf run a\n"),
+            std::string::npos);
   EXPECT_EQ(json["passes"]["counted"], 3);
   EXPECT_NEAR(json["rate_per_s"].get<double>(), 10'000, 200);
   EXPECT_TRUE(json["doubt"].is_null());
@@ -129,8 +138,7 @@ TEST(CapacityText, AWideIntervalDoesNotMoveASystemUpTheTable) {
 TEST(CapacityText, NamesAHighestRateThatWasMeasuredAndNotConfirmed) {
   auto rows = searched({{"a", 10'000}});
   std::erase_if(rows, [](const SweepRow& row) { return row.offered_per_s > 9700; });
-  rows.front().tail_excess = 2;
-  rows.front().p99_ns = 50'000'000;
+  *std::ranges::find(rows, "confirmation", &SweepRow::trial)->offered_per_s = 9000;
   const std::string text = answer_text(analysis::answer(rows));
   EXPECT_NE(text.find("9,700/s, the highest load measured"), std::string::npos) << text;
 }
@@ -179,9 +187,13 @@ TEST(CapacityText, ScatterLeavesNoConfirmedRateButTheThroughputAndTheRatios) {
   const auto answer = analysis::answer(rows);
   EXPECT_TRUE(to_json(answer)["systems"][0]["confirmed_per_s"].is_null());
   EXPECT_TRUE(answer.systems[0].doubt.starts_with("SUSPECT: the machine or the client"));
-  EXPECT_NE(answer_sentence(answer).find("a sustains the most: about "), std::string::npos)
-      << answer_sentence(answer);
-  EXPECT_NE(answer_text(answer, Format::kMarkdown).find("/s (not confirmed) |"), std::string::npos);
+  const std::string range = range_text(answer.systems[0].capacity->within_target.value());
+  const std::string text = answer_text(answer, Format::kMarkdown, Detail::kSummary);
+  for (const std::string& part :
+       {"a sustains the most: " + range + "/s (not confirmed)", range + "/s |",
+        std::string("a long run missed the target at 48,500/s")}) {
+    EXPECT_NE(text.find(part), std::string::npos) << part << " not in:\n" << text;
+  }
   EXPECT_NEAR(answer.contrast(0, 1, Question::kThroughput).change.value(), 5, 0.01);
 }
 
@@ -193,16 +205,17 @@ TEST(CapacityText, OnePassThatMissesAtEveryRateDoesNotDecideAnOrder) {
   EXPECT_NE(answer.systems[1].doubt, "");
 }
 
-TEST(CapacityText, TwoPassesConfirmNothing) {
+TEST(CapacityText, TwoPassesRankNothing) {
   auto rows = searched({{"a", 10'000}});
   std::erase_if(rows, [](const SweepRow& row) { return row.pass == 3U; });
   const auto system = analysis::answer(rows).systems.at(0);
   EXPECT_NE(system.doubt, "");
-  EXPECT_FALSE(system.rank || system.capacity->held);
+  EXPECT_FALSE(system.rank);
 }
 
 TEST(CapacityText, ASearchOfAnEarlierReleaseSaysThatItsEdgeWasRecomputed) {
   auto rows = searched({{"a", 10'000}});
+  std::erase_if(rows, [](const SweepRow& row) { return row.trial == "confirmation"; });
   for (SweepRow& row : rows) {
     row.trial = row.trial == "ladder" ? "confirm" : row.trial;
     row.pass.reset();
@@ -295,14 +308,25 @@ TEST(CapacityText, AnswersThatDisagreeComeWithTheirCause) {
   EXPECT_EQ(std::get<Table>(answer_blocks(answer).front().content).rows.at(0).at(0).text, "a");
 }
 
-TEST(CapacityText, ThreeCleanSecondsConfirmNoRate) {
+TEST(CapacityText, WithoutALongRunTheRangeStandsAlone) {
   auto rows = searched({{"a", 10'000}});
-  for (SweepRow& row : rows) {
-    row.measure_s = 1;
-  }
-  const auto system = analysis::answer(rows).systems.at(0);
-  EXPECT_FALSE(system.capacity->held);
-  EXPECT_TRUE(system.doubts.has("search_unconfirmed"));
+  std::erase_if(rows, [](const SweepRow& row) { return row.trial == "confirmation"; });
+  const auto answer = analysis::answer(rows);
+  EXPECT_TRUE(answer_sentence(answer).ends_with("a sustains 9,700 to 10,000/s (not confirmed)."));
+  EXPECT_EQ(answer.systems.at(0).doubt, "");
+  EXPECT_EQ(answer_text(answer).find("raftperf run"), std::string::npos);
+}
+
+TEST(CapacityText, ASystemDoesNotSustainTheMostIfAnotherHasAHigherConfirmedRate) {
+  auto rows = searched({{"a", 20'000}, {"b", 10'000}});
+  ASSERT_TRUE(analysis::answer(rows).contrast(0, 1, Question::kEdge).decided());
+  *std::ranges::find(rows, "confirmation", &SweepRow::trial)->offered_per_s = 9000;
+  EXPECT_TRUE(
+      answer_sentence(analysis::answer(rows))
+          .ends_with("a has the highest estimated capacity, but only 9,000/s is confirmed."));
+  std::ranges::find(rows, "confirmation", &SweepRow::trial)->p99_ns = 50'000'000;
+  EXPECT_EQ(analysis::answer(rows).contrast(0, 1, Question::kEdge).standing(),
+            analysis::Standing::kUnresolved);
 }
 
 TEST(CapacityText, ASystemThatHadToKeepItsDisturbedPassesCannotLoseToOneThatDidNot) {
@@ -343,7 +367,7 @@ TEST(CapacityText, AnOrderOnSharedCoresIsOneOfCpuCost) {
 TEST(CapacityText, TrialsUnderASecondGiveARoughResult) {
   auto rows = searched({{"a", 10'000}});
   rows.front().measure_s = 0.4;
-  EXPECT_TRUE(answer_sentence(analysis::answer(rows)).ends_with(" 9,700/s (a rough result)."));
+  EXPECT_TRUE(answer_sentence(analysis::answer(rows)).ends_with(" 9,700/s."));
   add_stalls(rows, "a", 2);
   EXPECT_TRUE(
       answer_sentence(analysis::answer(rows)).ends_with("/s (not confirmed; a rough result)."));

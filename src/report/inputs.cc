@@ -155,6 +155,9 @@ class Reader {
     row.excess = known->excess;
     row.slower_than = known->slower_than;
     row.baseline = known->baseline;
+    row.resting_cores = known->resting_cores;
+    row.runtime = known->runtime;
+    row.command = known->command;
     row.busy_cores = known->busy_cores;
     row.sliced_per_s = known->sliced_per_s;
     row.sliced_busy_cores = known->sliced_busy_cores;

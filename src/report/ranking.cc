@@ -106,10 +106,18 @@ std::string latency_sentence(const Lead& lead, const Answer& answer) {
 
 std::string edge_sentence(const Lead& lead, const Answer& answer) {
   const SystemAnswer& first = answer.systems[lead.first];
-  return fmt::format("With {}, {}.", target_text(answer.target),
-                     lead.level.size() == 1 ? fmt::format("{} sustains the most: {}", first.title(),
-                                                          carried_text(first))
-                                            : undecided_text(lead, answer));
+  // A confirmed rate lies a step or more below the capacity, so another's can be higher.
+  const bool has_highest_rate = std::ranges::none_of(lead.beaten, [&](std::size_t other) {
+    const auto& held = answer.systems[other].capacity->held;
+    return held && first.capacity->held && held->rate_per_s > first.capacity->held->rate_per_s;
+  });
+  return fmt::format(
+      "With {}, {}.", target_text(answer.target),
+      lead.level.size() > 1 ? undecided_text(lead, answer)
+      : has_highest_rate
+          ? fmt::format("{} sustains the most: {}", first.title(), carried_text(first))
+          : fmt::format("{} has the highest estimated capacity, but only {} is confirmed",
+                        first.title(), carried_text(first)));
 }
 
 /// Names the systems that are ranked by throughput, but not in this question.

@@ -11,7 +11,7 @@ namespace raftperf::report {
 namespace {
 
 /// Eight passes, as a table of release 0.5 stores them. A stall with this evidence hits two trials
-/// at 5,000/s, three at 10,000/s and all at 20,000/s.
+/// at 5,000/s, three at 10,000/s and all at 20,000/s, and then a long run at 5,000/s.
 std::vector<analysis::SweepRow> stalling_search(const std::string& evidence) {
   std::string table = analysis::sweep_csv_header();
   for (std::uint64_t pass = 1; pass <= 8; ++pass) {
@@ -32,7 +32,12 @@ std::vector<analysis::SweepRow> stalling_search(const std::string& evidence) {
       table += analysis::sweep_csv_line(row);
     }
   }
-  return analysis::read_sweep_csv(table).value().rows;
+  auto rows = analysis::read_sweep_csv(table).value().rows;
+  analysis::SweepRow long_run = rows.front();
+  long_run.trial = "confirmation";
+  long_run.pass = 0;
+  rows.push_back(long_run);
+  return rows;
 }
 
 TEST(RateAsRange, OwnStallsAreAResultWithTheirCauseAndItsAdvice) {
@@ -43,12 +48,12 @@ TEST(RateAsRange, OwnStallsAreAResultWithTheirCauseAndItsAdvice) {
   const conclude::Conclusion conclusion = answer_conclusion(answer);
   EXPECT_EQ(conclusion.headline,
             "With p99 up to 10 ms a sustains " + range_text(range) +
-                "/s. The rate varies because the cluster stalls at snapshots.");
+                "/s (not confirmed). The rate varies because the cluster stalls at snapshots.");
   EXPECT_TRUE(conclusion.advice.starts_with("take snapshots less often")) << conclusion.advice;
   EXPECT_EQ(conclusion.status, kDone);
   const std::string text = answer_text(answer, Format::kMarkdown);
   EXPECT_NE(text.find(range_text(range) + "/s |"), std::string::npos) << text;
-  for (const char* apology : {"SUSPECT", "not confirmed", "quieter"}) {
+  for (const char* apology : {"SUSPECT", "quieter"}) {
     EXPECT_EQ(text.find(apology), std::string::npos) << text;
   }
   EXPECT_TRUE(to_json(answer)["systems"][0]["confirmed_per_s"].is_null());

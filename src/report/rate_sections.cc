@@ -403,7 +403,8 @@ namespace {
 /// answer.
 std::vector<SweepRow> closed_points(const std::vector<SweepRow>& all) {
   std::map<std::pair<analysis::Conditions, std::optional<std::uint64_t>>, Rows> by_point;
-  for (const SweepRow& row : all) {
+  const std::vector<SweepRow> deciding = analysis::deciding_rows(all);
+  for (const SweepRow& row : deciding) {
     if (row.mode == "closed" && row.p50_ns && row.rig != RigStatus::kInvalid &&
         row.trial != to_string(analysis::Purpose::kClients)) {
       by_point[{row.conditions(), row.outstanding}].push_back(&row);

@@ -255,6 +255,17 @@ std::string also_worse(const analysis::MarginCheck& check, const analysis::Margi
   return parts.empty() ? "" : fmt::format(". Also, {}", fmt::join(parts, "; "));
 }
 
+/// Empty unless the turns gave no verdict, or not the only one.
+std::string turn_check_reason(const analysis::MarginResult& result) {
+  const analysis::TurnCheck& check = result.turn_check;
+  const std::string cause = check.contradictions.empty()
+                                ? "they contradicted the turns"
+                                : check.contradictions.front().side + " gains from resting";
+  return check.overrules      ? ". That is from plain runs alone, because " + cause
+         : check.is_settled() ? ""
+                              : ". That is from turns, which too few plain runs have checked";
+}
+
 }  // namespace
 
 bool values_lead(const ValueComparisons& comparisons, const analysis::Answer& answer) {
@@ -298,7 +309,8 @@ conclude::Statement margin_statement(const analysis::MarginCheck& check,
   const std::string claim =
       fmt::format("more than {:g} % worse than {}", 100 * margin, check.baseline);
   const std::string reason =
-      margin_reason(result) + (result.failed_runs > 0 ? "" : also_worse(check, result));
+      margin_reason(result) +
+      (result.failed_runs > 0 ? "" : also_worse(check, result) + turn_check_reason(result));
   if (result.outcome == Outcome::kWorse) {
     return conclude::statement("worse_than_margin", fmt::format("REGRESSION: {} is {}: {}",
                                                                 check.candidate, claim, reason));

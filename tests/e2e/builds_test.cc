@@ -28,8 +28,11 @@ class Builds : public ToolTest {
     return {"--threads", "100", "--warmup", "0", "--measure", "1300ms", "--out", out()};
   }
 
+  /// Without the plain runs that check those of `ab`.
   std::vector<analysis::SweepRow> rows() {
-    return analysis::read_sweep_csv(read_file(out() / "sweep.csv")).value().rows;
+    auto all = analysis::read_sweep_csv(read_file(out() / "sweep.csv")).value().rows;
+    std::erase_if(all, [](const analysis::SweepRow& row) { return row.trial == "plain"; });
+    return all;
   }
 
   /// Whether every run counts, and the machine has left the ratios of the repeats alike and large.
@@ -101,6 +104,7 @@ TEST_F(Builds, TheSameBuildIsNotReportedWorse) {
     GTEST_SKIP() << "the machine made a run INVALID, so the verdict is not certain";
   }
   EXPECT_EQ(result["margin"]["outcome"], "within");
+  EXPECT_GE(result["answer"]["turn_check"]["rounds"], 4);
   EXPECT_EQ(ended.status, 0);
 }
 

@@ -75,7 +75,8 @@ TEST_F(Deployments, TwoBuildsTakeTurnsInNetworksOfTheirOwn) {
                            "500ms", "--out", out()});
   std::size_t runs = 0;
   for (const std::filesystem::path& entry : entries_of(out())) {
-    if (const auto record = record::read_record(entry / "run.json")) {
+    if (const auto record = record::read_record(entry / "run.json");
+        record && !has(entry.filename(), "-plain-")) {
       ++runs;
       EXPECT_TRUE(record->window.turns > 1U && record->network && record->sync_time) << entry;
       EXPECT_GE(record->response.quantiles[0], kMillisecond);

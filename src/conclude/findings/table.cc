@@ -197,7 +197,7 @@ constexpr Definition kDefinitions[] = {
      {{{kAlways, "ignore those marked INVALID; the others are usable"}}}},
     {"search_unconfirmed", kSetUp, kSuspect, kCounts, "the search ended before it had repeated its rates",
      {{{kAlways, "search again with a longer --within"}}}},
-    {"search_no_hold", kEnvironment, kSuspect, kCounts, "the machine or the client disturbed too many trials to confirm a rate",
+    {"search_no_hold", kEnvironment, kSuspect, kCounts, "the machine or the client disturbed too many runs to confirm a rate",
      {{{kAlways, "search again on a quieter machine, or with a longer --within or a higher --p99"}}}},
     {"warmup_unsettled", kSetUp, kSuspect, kCounts, "the warm-up never settled, so the figures may be too low",
      {{{kAlways, "use a long fixed warm-up, such as --warmup 60s"}}}},

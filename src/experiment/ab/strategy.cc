@@ -6,12 +6,23 @@
 #include <algorithm>
 #include <utility>
 
+#include "analysis/trial.h"
+#include "analysis/turn_check.h"
 #include "measure/frozen_nodes.h"
 
 namespace raftperf::experiment {
 namespace {
 
 constexpr std::size_t kBuilds = 2;
+constexpr const char* kPlainSuffix = "-plain";
+constexpr auto kCheckLeadIn =
+    std::chrono::round<load::Duration>(std::chrono::duration<double>(analysis::kCheckLeadInS));
+constexpr auto kCheckMeasure =
+    std::chrono::round<load::Duration>(std::chrono::duration<double>(analysis::kCheckMeasureS));
+
+const std::string& executable_of(const SweepRun& run) {
+  return run.planned.point.values.front().text;
+}
 
 class AbStrategy {
  public:
@@ -29,13 +40,20 @@ class AbStrategy {
       }
       co_yield measure_repeat(repeat);
     }
+    if (apart_.empty() && runs_.front().session.starts_here()) {
+      co_yield check_turns();
+    }
     Order stop_both{.stop = {0, 1}};
     co_yield std::move(stop_both);
     apart_.insert(apart_.end(), to_do_.begin() + static_cast<std::ptrdiff_t>(next), to_do_.end());
     co_yield sweep_.measure(apart_, Need::kEssential);
   }
 
-  [[nodiscard]] SweepOutcome outcome() const { return sweep_.outcome(); }
+  [[nodiscard]] SweepOutcome outcome() const {
+    SweepOutcome outcome = sweep_.outcome();
+    outcome.added = plain_runs_;
+    return outcome;
+  }
 
  private:
   [[nodiscard]] std::uint64_t repeat_of(std::size_t run) const {
@@ -62,11 +80,92 @@ class AbStrategy {
     }
   }
 
+  /// Makes the plain runs that the rows so far call for, and that earlier sessions did not make.
+  Strategy check_turns() {
+    const std::uint64_t repeats = runs_.size() / kBuilds;
+    const analysis::TurnCheck at_rest = analysis::check_turns(series_.rows());
+    if (at_rest.had_turns && !is_contradicted(at_rest)) {
+      co_yield measure_plain(1, std::min(repeats, analysis::kCheckRounds));
+    }
+    if (const auto check = analysis::check_turns(series_.rows()); is_contradicted(check)) {
+      co_yield measure_plain(analysis::kCheckRounds + 1, repeats);
+    }
+  }
+
+  static bool is_contradicted(const analysis::TurnCheck& check) {
+    return check.overrules || !check.contradictions.empty();
+  }
+
+  /// Rounds of one plain run for each build. They take turns at going first.
+  Strategy measure_plain(std::uint64_t first, std::uint64_t rounds) {
+    std::vector<SweepRun> missing;
+    for (std::uint64_t round = first; round < first + rounds; ++round) {
+      for (std::size_t i = 0; i < kBuilds; ++i) {
+        SweepRun run = runs_[(round + i + 1) % kBuilds];
+        run.planned.point.conditions += kPlainSuffix;
+        run.planned.point.repeat = round;
+        const auto row = std::ranges::find(series_.rows(), run.planned.point.name(),
+                                           &analysis::SweepRow::folder);
+        if (row == series_.rows().end() || row->rig == RigStatus::kInvalid) {
+          missing.push_back(std::move(run));
+        }
+      }
+    }
+    // After a failure, no figure can change the verdict.
+    for (std::size_t i = 0; i < missing.size() && can_go_on() &&
+                            std::ranges::none_of(series_.rows(), &analysis::SweepRow::is_alarming);
+         ++i) {
+      Order order = plain_order(missing[i]);
+      const load::ScheduleOptions& schedule = order.runs.front().plan.load.schedule;
+      series_.listener().point_started(
+          missing[i].planned.point.name(), i, missing.size(),
+          (schedule.warmup + schedule.measure) * static_cast<std::int64_t>(missing.size() - i));
+      ++plain_runs_;
+      co_yield std::move(order);
+      sweep_.take(missing[i], series_.last().front());
+    }
+  }
+
+  /// The other build is frozen. If it cannot be, it idles during the check, which follows only if
+  /// neither is busier at rest, and each run that replaces the turns gets the machine alone.
+  [[nodiscard]] Order plain_order(const SweepRun& run) const {
+    const bool is_check = run.planned.point.repeat <= analysis::kCheckRounds;
+    const run::Plan& planned = run.session;
+    // A thaw can move the leader.
+    const bool can_freeze =
+        survives_freeze(planned) && (!planned.leader_wanted || planned.can_move_leader);
+    Order order;
+    RunRequest request;
+    if (is_check || can_freeze) {
+      request = request_of(run);
+      request.may_freeze = request.may_freeze || can_freeze;
+      order.may_freeze.assign(can_freeze ? 1 : 0, 1 - request.cluster);
+      load::ScheduleOptions& schedule = request.plan.load.schedule;
+      const bool is_brief = is_check && series_.cluster(request.cluster).is_up;
+      schedule.warmup = std::max(is_brief ? load::Duration{0} : planned.load.schedule.warmup,
+                                 has_own_times(planned) ? load::Duration{0} : kCheckLeadIn);
+      schedule.measure = is_check ? kCheckMeasure : schedule.measure;
+    } else {
+      request = sweep_.request_of(run, 1);
+      order.stop = {0, 1};
+    }
+    request.trial = [](const analysis::SweepRow& /*row*/) {
+      return std::string(to_string(analysis::Purpose::kPlain));
+    };
+    order.runs.push_back(std::move(request));
+    return order;
+  }
+
+  /// A recorded or mixed load counts its times from the start of the warm-up, so it keeps that.
+  static bool has_own_times(const run::Plan& plan) {
+    return plan.load.schedule.is_changing() || !plan.load.workload.mix.empty();
+  }
+
   [[nodiscard]] RunRequest request_of(const SweepRun& run) const {
-    RunRequest request = sweep_.request_of(run, (to_do_.size() + 1) / kBuilds);
+    RunRequest request =
+        sweep_.request_of(run, ((to_do_.empty() ? runs_.size() : to_do_.size()) + 1) / kBuilds);
     request.need = Need::kBesideOthers;
-    request.cluster =
-        run.planned.point.conditions == runs_.front().planned.point.conditions ? 0 : 1;
+    request.cluster = executable_of(run) == executable_of(runs_.front()) ? 0 : 1;
     run::Plan& plan = request.plan;
     request.may_freeze = ignores_freeze(plan);
     plan.reuses_nodes = true;
@@ -75,10 +174,8 @@ class AbStrategy {
     if (series_.cluster(request.cluster).is_up) {
       request.on_new_cluster = [plan] { return plan; };
       plan.auto_warmup = false;
-      // A recorded or mixed load counts its times from the start of the warm-up, so it keeps that.
-      load::ScheduleOptions& schedule = plan.load.schedule;
-      const bool keeps_warmup = schedule.is_changing() || !plan.load.workload.mix.empty();
-      schedule.warmup = keeps_warmup ? schedule.warmup : std::min(schedule.warmup, run::kLeadIn);
+      load::Duration& warmup = plan.load.schedule.warmup;
+      warmup = has_own_times(plan) ? warmup : std::min(warmup, run::kLeadIn);
     }
     return request;
   }
@@ -101,9 +198,17 @@ class AbStrategy {
   const std::vector<std::size_t> to_do_;
   SweepStrategy sweep_;
   std::vector<std::size_t> apart_;  ///< The runs that need the machine for their cluster alone.
+  std::size_t plain_runs_ = 0;
 };
 
 }  // namespace
+
+load::Duration check_time(const SweepSchedule& schedule) {
+  const auto runs = std::min<std::size_t>(schedule.runs.size(), kBuilds * analysis::kCheckRounds);
+  return can_take_short_turns(schedule.runs.front().session)
+             ? (kCheckLeadIn + kCheckMeasure) * static_cast<std::int64_t>(runs)
+             : load::Duration{0};
+}
 
 SweepOutcome run_ab(const SweepSchedule& schedule, const std::vector<std::size_t>& to_do,
                     const Context& context, sweep::SweepFolder& folder) {

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The strategy of `ab`: both builds run on clusters that stay up for all repeats, in short turns
-// where that is possible.
+// where that is possible. Plain runs then check the turns, and replace them if they disagree.
 #pragma once
 
 #include "experiment/sweep/strategy.h"
 
 namespace raftperf::experiment {
+
+/// The load of the plain runs that check the turns. REQUIRES: the schedule has `pairs`.
+load::Duration check_time(const SweepSchedule& schedule);
 
 /// Blocks. REQUIRES: the schedule has `pairs`.
 SweepOutcome run_ab(const SweepSchedule& schedule, const std::vector<std::size_t>& to_do,

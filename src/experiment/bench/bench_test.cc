@@ -54,7 +54,7 @@ class Search : public ExperimentTest {
     expect_capacity_of("libraft");
   }
 
-  const SearchGoal goal_{.target = {.p99_max_ns = 10'000'000}, .within = 2min, .precision = 0.1};
+  SearchGoal goal_{.target = {.p99_max_ns = 10'000'000}, .within = 2min, .precision = 0.1};
   Problems problems_;
 };
 
@@ -73,6 +73,23 @@ TEST_F(Search, FindsTheCapacityOnOneClusterAndStopsIt) {
   EXPECT_EQ(measurer_.clusters, 1);
   EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 1);
   EXPECT_FALSE(measurer_.is_running());
+}
+
+TEST_F(Search, ConfirmsARateByARunWhoseCommandItStores) {
+  options_.replace("profile", "uniform");
+  ASSERT_TRUE(options_.give("threads", "50").ok() && options_.give("set", "batch_max=8").ok());
+  ASSERT_EQ(search(), kDone) << notices_;
+  const auto rows = sweep::read_rows_of(results_.path()).value();
+  const analysis::HeldRate held = analysis::capacity_of(rows, goal_.target).held.value();
+  const run::Plan& last =
+      *std::ranges::find(measurer_.plans, load::Duration(20s),
+                         [](const auto& plan) { return plan.load.schedule.measure; });
+  EXPECT_EQ(last.load.schedule.rate.per_second(), held.rate_per_s);
+  EXPECT_EQ(
+      held.command,
+      fmt::format("raftperf run libraft --set batch_max=8 --p99 10ms --profile uniform --rate "
+                  "{} --max-inflight {} --warmup auto --measure 20s",
+                  held.rate_per_s, last.load.outstanding));
 }
 
 TEST_F(Search, WarmsAJvmAgainAfterItsFirstSaturationAndNotAfterAPause) {
@@ -246,6 +263,7 @@ TEST_F(Bench, ComparesADescriptionFileWithAShippedSystemAtACommonRate) {
 }
 
 TEST_F(Bench, TakesTurnsWithOneClusterRunningAndEndsOnceAllArePrecise) {
+  goal_.within = 3min;
   ASSERT_EQ(bench({"libraft", describe("mine")}), kDone) << notices_;
   EXPECT_GE(measurer_.freezes, 8);
   EXPECT_EQ(measurer_.crowded_runs, 0);
@@ -386,8 +404,9 @@ body = "{value}"
   ASSERT_EQ(bench({service, "libraft"}), kDone) << notices_;
   EXPECT_TRUE(measurer_.plans.front().is_external);
   EXPECT_EQ(measurer_.plans.front().durability, "unknown");
-  EXPECT_TRUE(measurer_.plans.back().starts_nodes);
-  EXPECT_EQ(measurer_.plans.back().nodes(), 5);
+  const run::Plan& started = *std::ranges::find(measurer_.plans, "libraft", &run::Plan::system);
+  EXPECT_TRUE(started.starts_nodes);
+  EXPECT_EQ(started.nodes(), 5);
 }
 
 TEST_F(Bench, RefusesToSendTwoProtocolsToOneCluster) {

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <numbers>
 
 #include "experiment/search/client_choice.h"
 
@@ -23,7 +22,6 @@ constexpr double kGuessShareMin = 0.05;
 constexpr double kPeakMinS = 1;
 constexpr std::size_t kUndecidedMax = 3;
 
-constexpr double kLadderStep = std::numbers::sqrt2;
 constexpr double kLadderTop = 0.95;  // Of the most that was achieved while it was placed.
 constexpr std::ptrdiff_t kRungsEachSide = 2;
 // With trials of a second, fewer passes could miss stalls that are 10 s apart.
@@ -207,19 +205,8 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const Swee
   const std::ptrdiff_t end =
       std::min(std::max(position(centre_of(trials, capacity)), kRungsEachSide) + kRungsEachSide,
                std::ssize(rates));
-  std::ptrdiff_t begin = end - 2 * kRungsEachSide;
-  // It reaches down to the confirmed rate, or one rung further while none of its rates qualifies.
-  const auto candidate = capacity.held ? capacity.held->rate_per_s : capacity.promising_per_s;
-  if (candidate) {
-    begin = std::min(begin, position(*candidate) - 1);
-  } else if (capacity.within_target && capacity.passes >= analysis::kPassesMin) {
-    --begin;
-  }
-  const bool needs_lower_rates = !capacity.held &&
-                                 capacity.promising_per_s < options.highest_per_s &&
-                                 capacity.passes >= analysis::kPassesMin;
-  if (meets_ceiling(trials, options) && !needs_lower_rates &&
-      std::ranges::all_of(trials, &Trial::passed)) {
+  const std::ptrdiff_t begin = end - 2 * kRungsEachSide;
+  if (meets_ceiling(trials, options) && std::ranges::all_of(trials, &Trial::passed)) {
     return {{.purpose = Purpose::kLadder,
              .rate_per_s = options.highest_per_s,
              .measure_s = options.short_s,
@@ -237,31 +224,11 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const Swee
   return pass;
 }
 
-std::optional<TrialRequest> missing_trial(std::span<const SweepRow> rows,
-                                          const analysis::Capacity& capacity,
-                                          const SearchOptions& options) {
-  if (!capacity.promising_per_s || capacity.passes < kPassesEnough) {
-    return std::nullopt;
-  }
-  TrialRequest missing = request(Purpose::kLadder, *capacity.promising_per_s, options);
-  const analysis::Counted counted = analysis::counted_trials(rows, options.target);
-  for (const Trial& trial : counted.trials) {
-    missing.pass = trial.pass();
-    if (missing.pass > 0 && std::ranges::none_of(rows, [&missing](const SweepRow& row) {
-          return row.pass == missing.pass && row.offered_per_s == missing.rate_per_s;
-        })) {
-      return missing;
-    }
-  }
-  return std::nullopt;
-}
-
 bool is_precise(const analysis::Capacity& capacity, const SearchOptions& options) {
   const auto& range = capacity.within_target;
   return capacity.passes >= kPassesEnough &&
-         (!capacity.lacks_hold || (capacity.rough && capacity.promising_per_s)) &&
          (range ? range->high_per_s <= range->low_per_s * (1 + options.precision)
-                : capacity.failing_per_s <= lowest_rate(options));
+                : !capacity.lacks_hold && capacity.failing_per_s <= lowest_rate(options));
 }
 
 std::vector<TrialRequest> reference_trials(std::span<const SweepRow> rows,

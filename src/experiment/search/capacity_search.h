@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <numbers>
 #include <optional>
 #include <span>
 #include <vector>
@@ -12,6 +13,9 @@
 #include "analysis/capacity.h"
 
 namespace raftperf::experiment {
+
+/// The ratio of two neighbouring rates of the ladder.
+inline constexpr double kLadderStep = std::numbers::sqrt2;
 
 struct SearchOptions {
   analysis::Target target;
@@ -34,8 +38,9 @@ struct TrialRequest {
   double measure_s = 0;
   bool with_baseline = false;  ///< Offer the same load to the no-op server first.
   std::uint64_t pass = 0;
-  std::uint64_t round = 0;    ///< Counts peaks, references and trials of clients, from 1.
+  std::uint64_t round = 0;    ///< Counts the trials of a purpose that has no passes, from 1.
   std::uint64_t clients = 0;  ///< Of a closed loop; 0: as the options say.
+  double lead_in_s = 0;       ///< Its least warm-up, where the usual one is too short.
 };
 
 /// The lowest rate at which a short trial has enough operations to be judged.
@@ -68,12 +73,6 @@ std::vector<TrialRequest> pass_trials(std::uint64_t number,
                                       std::span<const analysis::SweepRow> rows,
                                       const analysis::Capacity& capacity,
                                       const SearchOptions& options);
-
-/// The ladder moves, so after enough passes the rate that promises to be confirmed can still lack
-/// trials. This is one at that rate, for a pass that has none.
-std::optional<TrialRequest> missing_trial(std::span<const analysis::SweepRow> rows,
-                                          const analysis::Capacity& capacity,
-                                          const SearchOptions& options);
 
 /// Whether no further pass is needed.
 bool is_precise(const analysis::Capacity& capacity, const SearchOptions& options);

@@ -76,13 +76,32 @@ TEST_F(Ladder, ACeilingThatIsMetIsTheOnlyRate) {
   }
 }
 
-TEST_F(Ladder, ACeilingThatIsBarelyMetIsNotTheOnlyRate) {
-  const Capacity found = search({.ceiling_per_s = 5000, .change = [](SweepRow& row) {
-                                   if (row.offered_per_s == 5000 && row.pass != 1U) {
-                                     row.tail_excess = 1;
-                                   }
-                                 }});
+TEST_F(Ladder, ALongRunThatMissesIsKeptAndTheNextIsOneStepLower) {
+  const auto with_slow_backlog = [](SweepRow& row) {
+    set_slow(row, row.measure_s >= 20 && row.offered_per_s > 4000);
+  };
+  const Capacity found = search({.ceiling_per_s = 5000, .change = with_slow_backlog});
+  EXPECT_EQ(found.refuted_per_s, std::vector{5000.0});
   EXPECT_EQ(found.held.value().rate_per_s, 3540);
+  EXPECT_EQ(found.within_target.value().estimate_per_s, 5000) << "it moves no estimate";
+}
+
+TEST_F(Ladder, LongRunsThatAllMissLeaveTheRangeAloneWithinTheTime) {
+  const Capacity found =
+      search({.change = [](SweepRow& row) { set_slow(row, row.measure_s >= 20); }});
+  EXPECT_FALSE(found.held);
+  EXPECT_GE(found.refuted_per_s.size(), 3U);
+  EXPECT_NEAR(found.within_target.value().estimate_per_s / truth_, 1, 0.05);
+  EXPECT_LE(now_s_, 171);
+}
+
+TEST_F(Ladder, ALongRunSpansASnapshotCycleWhereTheTimeAllows) {
+  for (const auto& [entries, seconds] : {std::pair(1000U, 20), {200'000U, 40}, {9'000'000U, 20}}) {
+    const auto change = [entries = entries](SweepRow& row) { row.snapshot_entries = entries; };
+    const auto held = search({.ceiling_per_s = 5000, .change = change}).held.value();
+    EXPECT_EQ(held.measure_s, seconds);
+    EXPECT_EQ(held.spans_snapshot, entries < 1'000'000);
+  }
 }
 
 TEST_F(Ladder, FindsACliffBetweenTwoRungs) {
@@ -119,7 +138,7 @@ TEST_F(Ladder, FollowsAnEdgeThatTheDescentMissed) {
     expect_truth(search({.queueing_per_s = 3000,
                          .change =
                              [is_too_low](SweepRow& row) {
-                               if (row.pass == 0U) {
+                               if (row.pass == 0U && row.trial != "confirmation") {
                                  row.p99_ns = 1'000'000;
                                  row.tail_excess = 0;
                                  set_slow(row, is_too_low);
@@ -127,24 +146,6 @@ TEST_F(Ladder, FollowsAnEdgeThatTheDescentMissed) {
                              }}),
                  0.1);
   }
-}
-
-TEST_F(Ladder, ARateThatItReachesLateGetsTheTrialsThatEarlierPassesLack) {
-  const Capacity found = search({.change = [](SweepRow& row) {
-    if (row.pass == 7U && row.offered_per_s > 5000) {
-      row.tail_excess = *row.tail_excess + 5;
-      row.p99_ns = 50'000'000;
-    }
-  }});
-  const auto added = std::ranges::is_sorted_until(rows_, {}, &SweepRow::pass);
-  ASSERT_NE(added, rows_.end());
-  EXPECT_LT(added->offered_per_s, 5000);
-  EXPECT_FALSE(analysis::capacity_of({rows_.begin(), added}, analysis::kDefaultTarget).held);
-  const auto next_pass = std::find_if(
-      added, rows_.end(), [added](const SweepRow& row) { return row.pass > (added - 1)->pass; });
-  const Capacity then = analysis::capacity_of({rows_.begin(), next_pass}, analysis::kDefaultTarget);
-  EXPECT_EQ(then.held.value().rate_per_s, added->offered_per_s);
-  EXPECT_TRUE(found.held);
 }
 
 TEST_F(Ladder, MissesAtLowRatesDoNotHideAPassingRange) {
@@ -191,8 +192,8 @@ TEST_F(Ladder, MostlyDisturbedPassesGiveALowerBound) {
 }
 
 TEST_F(Ladder, RareLongPausesAtEveryRateConfirmNothingButLeaveTheThroughput) {
-  const Capacity found =
-      search({.change = [](SweepRow& row) { set_slow(row, *row.pass % 3 == 2); }});
+  const Capacity found = search(
+      {.change = [](SweepRow& row) { set_slow(row, *row.pass % 3 == 2 || row.measure_s >= 20); }});
   EXPECT_FALSE(found.held);
   EXPECT_TRUE(found.lacks_hold);
   EXPECT_EQ(found.throughput.value().estimate_per_s, 40'000);

@@ -25,6 +25,7 @@ struct Model {
   double bursts = 0;  ///< The share of passes in which the hypervisor takes over half of the CPU.
   double drift = 0;   ///< The amplitude of a slow change of speed that all systems share.
   double stall_period_s = 0;
+  double within_s = 170;  ///< What `bench` leaves after a warm-up.
   double ceiling_per_s = SearchOptions().highest_per_s;
   double stalled_share = 0.003;  ///< Of the operations at a low rate; the backlog adds to it.
   std::function<void(analysis::SweepRow&)> change = [](analysis::SweepRow& /*row*/) {};
@@ -144,8 +145,8 @@ class ModelContestant final : public Contestant {
   double& now_s_;
   const std::uint64_t seed_;
   std::uint64_t draws_ = 0;
-  double left_s_ = 170;  ///< What `bench` leaves after a warm-up.
-  double own_s_;         ///< The time for which it has run.
+  double left_s_ = model_.within_s;
+  double own_s_;  ///< The time for which it has run.
   double speed_ = 1;
   bool is_burst_ = false;
   std::vector<double> drifts_;

@@ -9,6 +9,7 @@
 #include "analysis/in_flight_demand.h"
 #include "base/prefixed.h"
 #include "base/units.h"
+#include "experiment/command_line.h"
 #include "experiment/search/in_flight_limit.h"
 #include "experiment/systems.h"
 #include "kubernetes/plan/plan_model.h"
@@ -64,6 +65,10 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
   if (state == ClusterState::kWarm && options.text("warmup") == "auto") {
     request.warmup = run::kLeadIn;
   }
+  if (trial.lead_in_s > 0 && (request.warmup || options.text("warmup") != "auto")) {
+    request.warmup = std::max(request.warmup ? *request.warmup : options.duration("warmup"),
+                              std::chrono::round<load::Duration>(Seconds(trial.lead_in_s)));
+  }
   std::string name = is_bench ? "-closed" : fmt::format("-closed-{}", options.count("threads"));
   if (is_open) {
     request.rate_per_s = trial.rate_per_s;
@@ -112,11 +117,35 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
   return run;
 }
 
+std::string SearchPlan::command_of(const run::Plan& session) const {
+  // Selecting turns the defaults in which this command differs from `run` into flags.
+  Options own = options.select([](const OptionSpec& spec) {
+    return spec.scope != OptionSpec::Scope::kOutput && spec.loop != OptionSpec::Loop::kClosed &&
+           spec.name != "max-inflight" && spec.name != "port-base";
+  });
+  if (const auto p99 = search.target.p99_max_ns; p99 && !own.given("p99")) {
+    CHECK(own.give("p99", format_duration(load::Duration{*p99})).ok());
+  }
+  std::string command = "raftperf run " + system_words(session, own);
+  for (const char* name : {"nodes", "profile", "durability", "fault"}) {
+    if (own.given(name)) {
+      command += flag_text(name, own.text(name));
+    }
+  }
+  const load::ScheduleOptions& schedule = session.load.schedule;
+  return fmt::format("{} --rate {:.10g} --max-inflight {} --warmup {} --measure {}", command,
+                     schedule.rate.per_second(), session.load.outstanding,
+                     options.text("warmup") == "auto" ? "auto" : format_duration(schedule.warmup),
+                     format_duration(schedule.measure));
+}
+
 bool SearchPlan::can_lift_limit(const TrialRequest& trial, const SweepRun& run,
                                 std::vector<analysis::SweepRow> rows, const Place& place) const {
   const std::uint32_t limit = run.session.load.outstanding;
-  // No reference trial is repeated. If the row has another limit, the server accepted no more.
-  if (trial.purpose == analysis::Purpose::kReference || rows.back().max_inflight != limit ||
+  // No reference trial or long run is repeated. If the row has another limit, the server accepted
+  // no more.
+  if (trial.purpose == analysis::Purpose::kReference ||
+      trial.purpose == analysis::Purpose::kConfirmation || rows.back().max_inflight != limit ||
       !analysis::InFlightDemand(rows, search.target)
            .held_back(analysis::judge_trial(rows.back(), search.target))) {
     return false;

@@ -47,6 +47,9 @@ struct SearchPlan {
                                         std::span<const analysis::SweepRow> earlier,
                                         const Place& place) const;
 
+  /// The `raftperf run` that makes the same open-loop run on a cluster of its own, without secrets.
+  [[nodiscard]] std::string command_of(const run::Plan& session) const;
+
   /// Whether the in-flight limit held `run` back, and a repeat would get a higher one. `rows` end
   /// with that of `run`.
   [[nodiscard]] bool can_lift_limit(const TrialRequest& trial, const SweepRun& run,

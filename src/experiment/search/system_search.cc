@@ -51,7 +51,7 @@ SystemSearch::SystemSearch(const SearchPlan& plan, const Series& series, std::si
           plan.within * (plan.is_bench && plan.search.has_passes ? 1 - kReferenceShare : 1))) {}
 
 load::Duration SystemSearch::cost_of(const TrialRequest& trial) const {
-  return seconds(trial.measure_s) + overhead_ / std::max(1, warm_trials_);
+  return seconds(trial.lead_in_s + trial.measure_s) + overhead_ / std::max(1, warm_trials_);
 }
 
 void SystemSearch::start_afresh() {
@@ -110,6 +110,10 @@ bool SystemSearch::request(const TrialRequest& trial, Order& order) {
   request.cluster = cluster_;
   request.may_freeze = plan_.takes_turns;
   request.pass = trial.pass;
+  if (trial.purpose == analysis::Purpose::kConfirmation) {
+    request.is_final = true;
+    request.command = plan_.command_of(run_.session);
+  }
   request.on_new_cluster = [this] {
     start_afresh();
     if (auto cold = plan_.run_of(trial_, state_, rows_, series_.place())) {
@@ -133,7 +137,7 @@ bool SystemSearch::take(const RunReport& report) {
       run_.session.fleet && report.row ? loaded_time(report.result.record) : report.took;
   left_ -= took + report.wasted;
   if (state_ == ClusterState::kWarm && series_.last().size() == 1) {
-    overhead_ += took - seconds(trial_.measure_s);
+    overhead_ += took - seconds(trial_.lead_in_s + trial_.measure_s);
     ++warm_trials_;
   }
   if (report.row) {

@@ -6,17 +6,16 @@
 #include <utility>
 
 #include "base/random.h"
+#include "experiment/search/confirmation_run.h"
 
 namespace raftperf::experiment {
 
 namespace {
 
-constexpr std::uint64_t kPeakRounds = 10;
-constexpr double kPeakShare = 0.3;  // Of the time, where passes follow.
-// A peak in turns is longer than one alone, so that it has about ten of them.
-constexpr double kPeakInTurnsMinS = 2;
-// The choice of clients leaves the peaks at least the time of so many trials.
-constexpr int kTrialsKeptForPeaks = 12;
+// Where passes and long runs compete for time, the long runs get up to this share, for so many
+// tries.
+constexpr double kConfirmationShare = 0.5;
+constexpr int kConfirmationTries = 3;
 // Of two rates that are ten times apart, the lower shows what a single operation costs.
 constexpr std::size_t kComparedRates = 2;
 constexpr std::uint64_t kReferenceRounds = 5;
@@ -66,6 +65,7 @@ Bouts Tournament::search() {
       break;
     }
   }
+  co_yield finish_ladders(waiting);
   // Their clusters stop only with the series: a virtual machine can pause while its host takes
   // back the memory of a stopped cluster.
   co_yield measure_references(waiting, false);
@@ -83,89 +83,6 @@ Bouts Tournament::place_ladder(Entry& entry) {
   entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
 }
 
-Bouts Tournament::choose_clients(Entry& entry) {
-  const Contestant& contestant = *entry.contestant;
-  while (can_go_on(entry)) {
-    const auto trial = clients_trial(contestant.rows(), contestant.options());
-    const double share = contestant.options().has_passes ? kPeakShare : 1;
-    if (!trial ||
-        kTrialsKeptForPeaks * contestant.cost_of(*trial) > share * contestant.time_left()) {
-      break;
-    }
-    co_yield single(entry, *trial);
-  }
-}
-
-Bouts Tournament::measure_throughput(Group group) {
-  if (group.empty()) {
-    co_return;
-  }
-  const bool has_passes = group.front()->contestant->options().has_passes;
-  const auto kept_for_passes =
-      std::chrono::round<load::Duration>(time_left(group) * (has_passes ? 1 - kPeakShare : 0));
-  std::uint64_t round = 1;
-  load::Duration longest{0};
-  for (const Entry* entry : group) {
-    const Contestant& contestant = *entry->contestant;
-    // A guess until a round is over. Peaks in turns take up to twice as long.
-    if (const auto peak = peak_trial(round, contestant.rows(), contestant.options())) {
-      longest += contestant.cost_of(*peak) * (group.size() > 1 ? 2 : 1);
-    }
-  }
-  while (round <= kPeakRounds && longest <= time_left(group) - kept_for_passes) {
-    const load::Duration before = time_left(group);
-    const Group peaking = with_peak(group, round);
-    if (peaking.empty()) {
-      break;
-    }
-    co_yield run_peaks(peaking, round);
-    longest = std::max(round > 1 ? longest : load::Duration{0}, before - time_left(group));
-    ++round;
-  }
-  for (Entry* entry : group) {
-    entry->capacity =
-        analysis::capacity_of(entry->contestant->rows(), entry->contestant->options().target);
-  }
-  if (round > 1 && has_passes && has_references_ && !series_.is_over()) {
-    series_.listener().throughput_measured(series_.rows());
-  }
-}
-
-Tournament::Group Tournament::with_peak(Group group, std::uint64_t round) const {
-  std::erase_if(group, [&](const Entry* entry) {
-    return !can_go_on(*entry) ||
-           !peak_trial(round, entry->contestant->rows(), entry->contestant->options());
-  });
-  return group;
-}
-
-Bouts Tournament::run_peaks(Group group, std::uint64_t round) {
-  Group together;
-  Group alone;
-  for (Entry* entry : group) {
-    (entry->contestant->takes_short_turns() ? together : alone).push_back(entry);
-  }
-  const auto peak_of = [round](const Entry* entry) {
-    return peak_trial(round, entry->contestant->rows(), entry->contestant->options()).value();
-  };
-  series_.listener().round_started(round, kPeakRounds);
-  if (together.size() > 1) {
-    Bout bout;
-    for (const Entry* entry : together) {
-      TrialRequest& peak = bout.trials.emplace_back(position_of(*entry), peak_of(entry)).second;
-      peak.measure_s = std::max(peak.measure_s, kPeakInTurnsMinS);
-    }
-    co_yield std::move(bout);
-  } else {
-    alone.insert(alone.end(), together.begin(), together.end());
-  }
-  for (Entry* entry : shuffled(alone)) {
-    if (can_go_on(*entry)) {
-      co_yield single(*entry, peak_of(entry));
-    }
-  }
-}
-
 Tournament::Passes Tournament::plan_round(const Group& group) const {
   Passes passes;
   load::Duration cost{0};
@@ -176,6 +93,7 @@ Tournament::Passes Tournament::plan_round(const Group& group) const {
       return {};
     }
     is_needed = is_needed || !is_precise(entry->capacity, contestant.options());
+    cost += kept_for_confirmation(*entry);
     passes[entry] =
         pass_trials(entry->passes + 1, contestant.rows(), entry->capacity, contestant.options());
     for (const TrialRequest& trial : passes[entry]) {
@@ -188,9 +106,6 @@ Tournament::Passes Tournament::plan_round(const Group& group) const {
 Bouts Tournament::run_round(Group group, Passes passes) {
   for (Entry* entry : shuffled(group)) {
     co_yield run_pass(*entry, passes[entry], group);
-  }
-  for (Entry* entry : group) {
-    co_yield add_missing_trials(*entry, group);
   }
 }
 
@@ -209,15 +124,63 @@ Bouts Tournament::run_pass(Entry& entry, std::vector<TrialRequest> pass, Group g
   }
 }
 
-Bouts Tournament::add_missing_trials(Entry& entry, Group group) {
+void Tournament::plan_confirmation(Entry& entry) {
   const Contestant& contestant = *entry.contestant;
-  while (can_go_on(entry)) {
-    const auto trial = missing_trial(contestant.rows(), entry.capacity, contestant.options());
-    if (!trial || contestant.cost_of(*trial) > time_left(group)) {
-      break;
+  const auto share =
+      std::chrono::round<load::Duration>(kConfirmationShare * contestant.time_left());
+  const bool fits = contestant.cost_of(shortest_confirmation(contestant.options())) <= share;
+  entry.confirmation_max = fits ? share : load::Duration{0};
+}
+
+load::Duration Tournament::kept_for_confirmation(const Entry& entry) {
+  if (entry.passes < analysis::kPassesMin) {
+    return {};  // There is no range yet from which to propose a rate.
+  }
+  const Contestant& contestant = *entry.contestant;
+  TrialRequest trial = shortest_confirmation(contestant.options());
+  if (const auto& range = entry.capacity.within_target) {
+    trial.rate_per_s = range->low_per_s;
+    trial = with_snapshot(trial, contestant.rows());
+  }
+  return std::min(entry.confirmation_max, kConfirmationTries * contestant.cost_of(trial));
+}
+
+Bouts Tournament::finish_ladders(Group group) {
+  co_yield confirm_rates(group);
+  for (Entry* entry : group) {
+    entry->confirmation_max = {};
+  }
+  for (Passes passes = plan_round(group); !passes.empty(); passes = plan_round(group)) {
+    co_yield run_round(group, passes);
+  }
+}
+
+Bouts Tournament::confirm_rates(Group group) {
+  const auto next_of = [this](const Entry* entry) {
+    const Contestant& contestant = *entry->contestant;
+    return can_go_on(*entry)
+               ? confirmation_trial(contestant.rows(), entry->capacity, contestant.options())
+               : std::nullopt;
+  };
+  // Each system has its first try before any has a second.
+  for (bool has_tried = true; has_tried;) {
+    has_tried = false;
+    Group open = shuffled(group);
+    std::erase_if(open, [&next_of](const Entry* entry) { return !next_of(entry); });
+    for (std::size_t i = 0; i < open.size(); ++i) {
+      const Contestant& contestant = *open[i]->contestant;
+      const auto brief = next_of(open[i]);
+      if (!brief || contestant.cost_of(*brief) > time_left(group)) {
+        continue;
+      }
+      const TrialRequest longer = with_snapshot(*brief, contestant.rows());
+      const load::Duration share = time_left(group) / static_cast<std::int64_t>(open.size() - i);
+      const TrialRequest trial = contestant.cost_of(longer) <= share ? longer : *brief;
+      series_.listener().confirmation_started(contestant.name(), trial);
+      co_yield single(*open[i], trial);
+      open[i]->capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
+      has_tried = true;
     }
-    co_yield single(entry, *trial);
-    entry.capacity = analysis::capacity_of(contestant.rows(), contestant.options().target);
   }
 }
 
@@ -226,6 +189,7 @@ Bouts Tournament::finish_alone(Entry& entry, bool others_search) {
   for (Passes passes = plan_round(alone); !passes.empty(); passes = plan_round(alone)) {
     co_yield run_round(alone, passes);
   }
+  co_yield finish_ladders(alone);
   co_yield measure_references(alone, others_search);
   Bout end{.leaving = {position_of(entry)}};
   co_yield std::move(end);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The searches of one or more systems. They take turns, so that a drifting machine affects all
-// alike: first in rounds for the throughput, then in passes over the ladder, and last at common
-// rates. docs/COMPARING.md has the method.
+// alike: first in rounds for the throughput, which plain runs check, then in passes over the
+// ladder, in long runs that confirm a rate, and last at common rates. docs/COMPARING.md has the
+// method.
 #pragma once
 
 #include <cmath>
@@ -39,24 +40,41 @@ class Tournament {
   struct Entry {
     Contestant* contestant = nullptr;
     std::uint64_t passes = 0;
-    analysis::Capacity capacity{};  ///< As of its last pass.
+    analysis::Capacity capacity{};       ///< As of its last pass or long run.
+    load::Duration confirmation_max{0};  ///< The most time that passes leave to its long runs.
   };
   /// Systems that share their time and make the same number of passes.
   using Group = std::vector<Entry*>;
 
   using Passes = std::map<const Entry*, std::vector<TrialRequest>>;
 
-  Bouts place_ladder(Entry& entry);
+  // tournament_throughput.cc
   Bouts choose_clients(Entry& entry);
-  /// Rounds of one peak for each.
   Bouts measure_throughput(Group group);
+  /// Rounds of one peak for each, which leave this much time.
+  Bouts run_peak_rounds(Group group, load::Duration kept);
   [[nodiscard]] Group with_peak(Group group, std::uint64_t round) const;
   Bouts run_peaks(Group group, std::uint64_t round);
+  /// What a round of plain runs is expected to take.
+  [[nodiscard]] load::Duration plain_cost(const Group& group) const;
+  /// Up to `count` such rounds, numbered from `first`, which leave this much time.
+  Bouts run_plain_rounds(Group group, std::uint64_t first, std::uint64_t count,
+                         load::Duration kept);
+  [[nodiscard]] static std::vector<analysis::SweepRow> rows_of(const Group& group);
+
+  // tournament.cc
+  Bouts place_ladder(Entry& entry);
   /// One pass for each. Empty if none is needed or there is no time for all.
   [[nodiscard]] Passes plan_round(const Group& group) const;
   Bouts run_round(Group group, Passes passes);
   Bouts run_pass(Entry& entry, std::vector<TrialRequest> pass, Group group);
-  Bouts add_missing_trials(Entry& entry, Group group);
+  /// Before its first pass.
+  static void plan_confirmation(Entry& entry);
+  [[nodiscard]] static load::Duration kept_for_confirmation(const Entry& entry);
+  /// Confirms the rates, and then narrows the ranges in the time that the long runs did not need.
+  Bouts finish_ladders(Group group);
+  /// Until each has a confirmed rate, or the time is used up.
+  Bouts confirm_rates(Group group);
   /// Completes the search of a system that cannot wait, and stops its cluster.
   Bouts finish_alone(Entry& entry, bool others_search);
   [[nodiscard]] Bout single(const Entry& entry, const TrialRequest& trial) const;

@@ -46,6 +46,7 @@ class Duels : public ExperimentTest {
                      .bursts = 0.1,
                      .drift = 0.1,
                      .stall_period_s = stall_period_s,
+                     .within_s = within_s_,
                      .change = [&rows](analysis::SweepRow& row) { rows.push_back(row); }};
       };
       double now_s = 7.0 * duel;
@@ -72,6 +73,7 @@ class Duels : public ExperimentTest {
   }
 
   std::string turns_;
+  double within_s_ = Model().within_s;
 };
 
 TEST_F(Duels, EveryRoundHasOnePassOfEachInShuffledOrder) {
@@ -103,6 +105,11 @@ TEST_P(NoisyDuels, OfEqualSystems) {
 }
 
 TEST_P(NoisyDuels, OfSystemsThirtyPercentApart) {
+  const Outcomes by_default = duels(1.3, GetParam());
+  EXPECT_GE(by_default.covered, 0.85);
+  EXPECT_LE(by_default.ordered_wrongly, (1 - analysis::kConfidence) / 2);
+  // Nine in ten need `--within 4m`, since plain and long runs take time from the passes.
+  within_s_ = 224;
   // The share that is ordered has a standard error of 2 points in 200 duels, and of 0.5 in 4,000.
   const Outcomes found = duels(1.3, GetParam(), GetParam() <= 1 ? 20 * kDuels : kDuels);
   EXPECT_GE(found.covered, 0.85);

@@ -36,6 +36,9 @@ class Listener {
   virtual void warmed_up(const record::AutoWarmupRecord& /*warmup*/) {}
   /// Of the rounds for the throughput, from 1. There may be time for fewer than `count`.
   virtual void round_started(std::uint64_t /*round*/, std::uint64_t /*count*/) {}
+  /// Of the plain runs that check those rounds, or replace them.
+  virtual void plain_round_started(std::uint64_t /*round*/) {}
+  virtual void confirmation_started(const std::string& /*system*/, const TrialRequest& /*run*/) {}
   /// `rows` are those of all systems so far; passes follow.
   virtual void throughput_measured(const std::vector<analysis::SweepRow>& /*rows*/) {}
   /// `capacity` is what all its passes so far give; `left` is the most that all systems in turns

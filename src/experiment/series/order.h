@@ -32,6 +32,8 @@ struct RunRequest {
   /// Clusters that are up together need different numbers. One stays up if the plan `reuses_nodes`.
   std::size_t cluster = 0;
   bool may_freeze = false;  ///< That cluster, while others are measured.
+  /// It counts even if an election follows a thaw, for which another run would be repeated.
+  bool is_final = false;
   /// Replaces `plan` if the runner has to start that cluster again, as to restore a full warm-up.
   std::function<run::Plan()> on_new_cluster{};
   std::string repeat_file{};  ///< Stored as repeat.toml beside a failure.
@@ -40,7 +42,9 @@ struct RunRequest {
   std::uint64_t repeat = 1;
   std::string direction{};
   std::uint64_t pass = 0;
-  /// Of a search only. It is given the run's row, since the purpose can depend on the result.
+  std::string command{};
+  /// Of a search, and of the plain runs of `ab`. It is given the run's row, since the purpose can
+  /// depend on the result.
   std::function<std::string(const analysis::SweepRow&)> trial{};
 };
 
@@ -50,6 +54,8 @@ struct Order {
   /// only evidence of a failure.
   std::vector<std::filesystem::path> discard{};
   std::vector<std::size_t> stop{};  ///< Clusters.
+  /// Clusters that may be frozen for these runs, although their last request did not allow it.
+  std::vector<std::size_t> may_freeze{};
   /// Several take short turns. REQUIRES: then each `can_take_short_turns` and `reuses_nodes`.
   std::vector<RunRequest> runs{};
 };

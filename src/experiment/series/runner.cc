@@ -32,6 +32,11 @@ void Runner::carry_out(Order order) {
     discard(folder);
   }
   stop(order.stop);
+  for (const std::size_t cluster : order.may_freeze) {
+    if (const auto last = last_on_cluster_.find(cluster); last != last_on_cluster_.end()) {
+      last->second.may_freeze = true;
+    }
+  }
   if (!order.runs.empty()) {
     measure(std::move(order.runs));
   }
@@ -122,7 +127,8 @@ std::vector<run::SessionResult> Runner::call_measurer(std::span<const Pending> p
 std::string Runner::reason_to_repeat(const Pending& run, int attempt, bool is_alone) {
   const run::SessionResult& result = run.report->result;
   if (run.report->outcome == RunOutcome::kMeasured) {
-    return is_alone && run.follows_freeze && result.record.cluster.leader_changes > 0
+    return is_alone && run.follows_freeze && !run.request.is_final &&
+                   result.record.cluster.leader_changes > 0
                ? "an election followed the freeze; repeating the trial"
                : "";
   }

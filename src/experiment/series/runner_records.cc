@@ -66,6 +66,7 @@ RunRequest Runner::beside(RunRequest request, std::string_view suffix) {
   request.name.append("-").append(suffix);
   request.plan.hdr_out.reset();
   request.pass = 0;
+  request.command.clear();
   request.trial = [](const analysis::SweepRow& /*row*/) {
     return std::string(analysis::kInspectionTrial);
   };

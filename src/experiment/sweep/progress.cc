@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "analysis/turn_check.h"
 #include "config/options.h"
 #include "record/sweep_row.h"
 
@@ -73,7 +74,7 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
   }
   for (const analysis::SweepRow& row : rows) {
     if (!has_system(points, row.system) || row.trial == analysis::kSlicesTrial ||
-        row.trial == analysis::kInspectionTrial) {
+        row.trial == analysis::kInspectionTrial || is_plain(row)) {
       progress.done.push_back(row);
       continue;
     }

@@ -17,6 +17,7 @@ namespace raftperf::experiment {
 /// What a session of a sweep came to.
 struct SweepOutcome {
   std::size_t measured = 0;  ///< With a row, INVALID ones included.
+  std::size_t added = 0;  ///< Runs beyond the schedule that it began; they count like the others.
   std::size_t invalid = 0;
   std::size_t failed = 0;    ///< Their cluster did not come up, or was given up.
   bool interrupted = false;  ///< By a signal.

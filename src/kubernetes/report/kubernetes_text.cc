@@ -44,7 +44,7 @@ std::string node_sentences(const analysis::SystemAnswer& system) {
            : fmt::format("{} does not sustain the load of {} Kubernetes nodes", system.label,
                          nodes(system.missed_per_s.value_or(0), Rounding::kUp));
   if (system.capacity && system.capacity->lacks_hold) {
-    text += range.empty() ? " (not confirmed)" : "";
+    text += " (not confirmed)";
   } else if (system.capacity && system.capacity->within_target && is_limit) {
     const analysis::RateRange& edge = *system.capacity->within_target;
     text += fmt::format(" (the capacity is {} to {})", nodes(edge.low_per_s),

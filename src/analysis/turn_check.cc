@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "analysis/turn_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "analysis/comparison.h"
+#include "analysis/rising_rounds.h"
+#include "analysis/trial.h"
+#include "base/enum_name.h"
+
+namespace raftperf::analysis {
+namespace {
+
+/// The largest differences that do not contradict the turns.
+struct RestTolerance {
+  double ratio = 1;
+  double cores = 0;
+};
+
+// `ab` must not pass a loss of 15 %, and must pass a copy; the ratio lies halfway. A limit that CPU
+// time sets is at least one core, so work of 0.04 cores is at most 4 % of it.
+constexpr RestTolerance kOfBuilds{.ratio = 1.08, .cores = 0.04};
+// Different systems idle differently, and each of many is a chance of a false alarm.
+constexpr RestTolerance kOfSystems{.ratio = 1.15, .cores = 0.15};
+
+/// The valid runs of a build or a system.
+struct TurnSide {
+  std::string name;
+  bool is_baseline = false;
+  std::vector<const SweepRow*> rested;
+  std::vector<const SweepRow*> plain;
+};
+
+using FigureByRound = std::map<std::uint64_t, double>;
+
+/// Whether the row is one of those between which a cluster may have rested.
+bool is_rested(const SweepRow& row) {
+  return is_closed_peak(row) || (row.trial.empty() && !row.baseline.empty());
+}
+
+bool is_in_rising_round(const SweepRow& row, std::uint64_t last) {
+  return last > 0 && is_closed_peak(row) && row.repeat <= last;
+}
+
+std::map<Conditions, TurnSide> turn_sides(std::span<const SweepRow> rows) {
+  const std::uint64_t last_rising = rising_rounds(rows).last;
+  std::map<Conditions, TurnSide> sides;
+  for (const SweepRow& row : rows) {
+    if ((is_rested(row) || is_plain(row)) && disturbance(row).empty() && row.achieved_per_s > 0 &&
+        !is_in_rising_round(row, last_rising)) {
+      TurnSide& side = sides[row.conditions()];
+      side.name = row.baseline.empty() ? row.system : value_of(asked_of(row), "executable");
+      side.is_baseline = side.name == row.baseline;
+      (is_plain(row) ? side.plain : side.rested).push_back(&row);
+    }
+  }
+  // A system that was measured on its own had no rests.
+  std::erase_if(sides, [](const auto& each) {
+    const TurnSide& side = each.second;
+    return side.plain.empty() && std::ranges::none_of(side.rested, [](const SweepRow* row) {
+             return row->turns > 0U || (!row->baseline.empty() && row->resting_cores);
+           });
+  });
+  return sides;
+}
+
+double throughput_of(const std::vector<const SweepRow*>& rows) {
+  std::map<std::uint64_t, TimedRate> rates;
+  for (const SweepRow* row : rows) {
+    rates.emplace(rates.size(), timed_rate({&row, 1}));
+  }
+  return rates.empty() ? 0 : pooled(rates).estimate;
+}
+
+FigureByRound resting_cores_of(const TurnSide& side) {
+  FigureByRound cores;
+  for (const SweepRow* row : side.rested) {
+    if (row->resting_cores) {
+      cores[row->repeat.value_or(0)] = *row->resting_cores;
+    }
+  }
+  return cores;
+}
+
+/// The logarithm of its throughput in turns over that in each plain run of the check.
+FigureByRound log_gains_of(const TurnSide& side) {
+  const double in_turns = throughput_of(side.rested);
+  FigureByRound gains;
+  for (const SweepRow* row : side.plain) {
+    if (row->repeat <= kCheckRounds && in_turns > 0) {
+      gains[row->repeat.value_or(0)] = std::log(in_turns / row->achieved_per_s.value_or(0));
+    }
+  }
+  return gains;
+}
+
+/// By how much the figure of `own` exceeds the median of the others, in the median round; 0 with
+/// fewer than two rounds. Medians keep one disturbed run or one odd system from deciding.
+double excess_over_others(const TurnSide& own, const std::map<Conditions, TurnSide>& sides,
+                          FigureByRound (*figures_of)(const TurnSide&)) {
+  std::map<std::uint64_t, std::vector<double>> others;
+  for (const auto& [conditions, side] : sides) {
+    for (const auto& [round, figure] : &side == &own ? FigureByRound() : figures_of(side)) {
+      others[round].push_back(figure);
+    }
+  }
+  std::vector<double> excesses;
+  for (const auto& [round, figure] : figures_of(own)) {
+    if (others.contains(round)) {
+      excesses.push_back(figure - median(others.at(round)));
+    }
+  }
+  return excesses.size() < 2 ? 0 : median(excesses);
+}
+
+/// Rests that help the baseline matter only if the turns make the other build look slower.
+bool can_mislead(const TurnSide& gainer, const std::map<Conditions, TurnSide>& sides) {
+  return !gainer.is_baseline || std::ranges::any_of(sides, [&gainer](const auto& each) {
+    return throughput_of(each.second.rested) < (1 - kEqualMargin) * throughput_of(gainer.rested);
+  });
+}
+
+std::vector<RestEffect> contradictions_in(const std::map<Conditions, TurnSide>& sides) {
+  const bool has_builds =
+      std::ranges::any_of(sides, [](const auto& each) { return each.second.is_baseline; });
+  const RestTolerance tolerance = has_builds ? kOfBuilds : kOfSystems;
+  std::vector<RestEffect> found;
+  for (const auto& [conditions, side] : sides) {
+    const double cores = excess_over_others(side, sides, resting_cores_of);
+    const double gain = std::exp(excess_over_others(side, sides, log_gains_of));
+    // Of two sides, one loses what the other gains.
+    const bool loses = sides.size() > 2 && gain < 1 / tolerance.ratio;
+    if (cores > tolerance.cores) {
+      found.push_back({side.name, RestEffect::Evidence::kRestingCores, cores});
+    } else if (loses || (gain > tolerance.ratio && can_mislead(side, sides))) {
+      found.push_back({side.name, RestEffect::Evidence::kPlainRuns, gain});
+    }
+  }
+  return found;
+}
+
+TurnCheck check_of(const std::map<Conditions, TurnSide>& sides) {
+  if (sides.size() < 2) {
+    return {};
+  }
+  TurnCheck check{.rounds = SIZE_MAX, .contradictions = contradictions_in(sides)};
+  std::size_t in_turns = 0;
+  bool was_contradicted = !check.contradictions.empty();
+  for (const auto& [conditions, side] : sides) {
+    in_turns +=
+        std::ranges::any_of(side.rested, [](const auto* row) { return row->turns > 0U; }) ? 1U : 0U;
+    check.rounds = std::min(check.rounds, side.plain.size());
+    // Further turns must not bring back a verdict that plain runs have replaced.
+    was_contradicted = was_contradicted || std::ranges::any_of(side.plain, [](const auto* row) {
+                         return row->repeat > kCheckRounds;
+                       });
+  }
+  check.had_turns = in_turns > 1;
+  check.overrules = was_contradicted && check.rounds >= 2;
+  return check;
+}
+
+/// A system that has failed has no part in a ranking, nor in its check.
+std::map<Conditions, TurnSide> checked_sides(std::span<const SweepRow> rows) {
+  std::map<Conditions, TurnSide> sides = turn_sides(rows);
+  for (const SweepRow& row : rows) {
+    if (row.baseline.empty() && !sides.empty() && row.is_alarming()) {
+      std::erase_if(sides, [&row](const auto& each) { return each.first.system == row.system; });
+    }
+  }
+  return sides;
+}
+
+}  // namespace
+
+bool is_plain(const SweepRow& row) { return row.trial == to_string(Purpose::kPlain); }
+
+TurnCheck check_turns(std::span<const SweepRow> rows) { return check_of(checked_sides(rows)); }
+
+std::vector<SweepRow> deciding_rows(std::span<const SweepRow> rows) {
+  const std::map<Conditions, TurnSide> sides = checked_sides(rows);
+  const bool overrules = check_of(sides).overrules;
+  const std::uint64_t last_rising = rising_rounds(rows).last;
+  std::vector<SweepRow> deciding;
+  for (const SweepRow& row : rows) {
+    const bool is_replaced = overrules && sides.contains(row.conditions());
+    if (is_plain(row) && is_replaced) {
+      deciding.push_back(row);
+      deciding.back().trial = row.baseline.empty() ? to_string(Purpose::kPeak) : "";
+    } else if (!(is_plain(row) || (is_replaced && is_rested(row)) ||
+                 is_in_rising_round(row, last_rising)) ||
+               row.is_alarming()) {
+      deciding.push_back(row);
+    }
+  }
+  return deciding;
+}
+
+std::string to_text(const RestEffect& effect) {
+  if (effect.evidence == RestEffect::Evidence::kRestingCores) {
+    return fmt::format("{} gains from resting: between its turns it keeps {:.2f} more cores busy",
+                       effect.side, effect.figure);
+  }
+  return fmt::format("{} {} from resting: its ratio is {:.0f} % {} in turns than in plain runs",
+                     effect.side, effect.figure > 1 ? "gains" : "loses",
+                     100 * std::abs(effect.figure - 1), effect.figure > 1 ? "higher" : "lower");
+}
+
+std::vector<std::string> to_lines(const TurnCheck& check) {
+  std::vector<std::string> lines;
+  lines.reserve(check.contradictions.size() + 1);
+  for (const RestEffect& effect : check.contradictions) {
+    lines.push_back(to_text(effect));
+  }
+  if (check.overrules) {
+    lines.push_back(fmt::format(
+        "the check contradicted the turns, so {} rounds of plain runs alone give these figures",
+        check.rounds));
+  } else if (!check.is_settled()) {
+    lines.emplace_back("too few plain runs were made to check these figures");
+  } else if (check.rounds > 0) {
+    lines.push_back(fmt::format("{} rounds of plain runs agree with the turns", check.rounds));
+  }
+  return lines;
+}
+
+record::Json to_json(const TurnCheck& check) {
+  if (check.is_settled() && check.rounds == 0) {
+    return nullptr;
+  }
+  record::Json contradictions = record::Json::array();
+  for (const auto& [side, evidence, figure] : check.contradictions) {
+    contradictions.push_back({{"side", side},
+                              {"evidence", enum_name(evidence, {"resting_cores", "plain_runs"})},
+                              {"figure", figure}});
+  }
+  return {{"outcome", check.overrules      ? "overruled"
+                      : check.is_settled() ? "agreed"
+                                           : "unfinished"},
+          {"rounds", check.rounds},
+          {"contradictions", contradictions}};
+}
+
+}  // namespace raftperf::analysis

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The plain runs that check the turns of `ab` and `bench`, on simulated clusters.
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+
+#include "experiment/turns_for_test.h"
+
+namespace raftperf::experiment {
+namespace {
+
+class PlainRuns : public InTurns {
+ protected:
+  /// How the rival differs from the other side.
+  struct Rival {
+    double in_turns = 1;
+    double in_plain_runs = 1;
+    double resting_cores = 0;
+  };
+
+  void let_rival(Rival rival) {
+    measurer_.capacity_per_s["mine"] = measurer_.capacity_per_s["libraft"];
+    measurer_.change = [rival, this](const run::Plan& plan, run::SessionResult& result) {
+      const double speed = measurer_.is_in_turns() ? rival.in_turns : rival.in_plain_runs;
+      const bool is_closed = plan.load.mode == load::LoadMode::kClosed;
+      result.record.window.achieved_per_s *= is_rival(plan) && is_closed ? speed : 1;
+      result.resting_cores = 0.1 + (is_rival(plan) ? rival.resting_cores : 0);
+    };
+  }
+
+  [[nodiscard]] auto plain_runs() const { return std::ranges::count_if(rows_, analysis::is_plain); }
+
+  void expect_in_summary(const analysis::Answer& answer, const std::string& part) const {
+    EXPECT_NE(summary(answer).find(part), std::string::npos) << summary(answer);
+  }
+};
+
+TEST_F(PlainRuns, ThatAgreeChangeNoFigureOfAb) {
+  let_rival({.in_turns = 0.99, .in_plain_runs = 0.94});
+  const analysis::Answer answer = ab();
+  EXPECT_EQ(conclusion_of(answer.statements).status, kDone);
+  EXPECT_NEAR(gate().ratio.value().change.value(), 0.99, 1e-6);
+  EXPECT_EQ(plain_runs(), 2 * 4);
+  EXPECT_EQ(measurer_.crowded_runs, 0);
+  EXPECT_EQ(to_json(answer)["turn_check"]["outcome"], "agreed");
+}
+
+TEST_F(PlainRuns, FailABuildThatWorksOffABacklogWhileItRests) {
+  let_rival({.in_plain_runs = 0.85});
+  const analysis::Answer answer = ab();
+  EXPECT_EQ(conclusion_of(answer.statements).status, kSlow);
+  EXPECT_NEAR(gate().ratio.value().change.value(), 0.85, 1e-6);
+  EXPECT_EQ(measurer_.crowded_runs, 0);
+  expect_in_summary(answer, "from plain runs alone, because");
+  expect_in_summary(answer, "new gains from resting: its ratio is 18 % higher in turns");
+}
+
+TEST_F(PlainRuns, DecideIfOneBuildIsBusierAtRestAndMayPassIt) {
+  for (const auto& [speed, status] : {std::pair(0.5, kSlow), {0.99, kDone}}) {
+    let_rival({.in_turns = 0.98, .in_plain_runs = speed, .resting_cores = 0.3});
+    const analysis::Answer answer = ab();
+    EXPECT_EQ(conclusion_of(answer.statements).status, status);
+    EXPECT_NEAR(gate().ratio.value().change.value(), speed, 1e-6);
+    expect_in_summary(answer, "keeps 0.30 more cores busy");
+  }
+}
+
+TEST_F(PlainRuns, DecideAtAFixedRateTooIfOneBuildIsBusierAtRest) {
+  ASSERT_TRUE(options_.give("rate", "1000").ok());
+  let_rival({});
+  ab();
+  EXPECT_EQ(plain_runs(), 0);
+  let_rival({.resting_cores = 1});
+  const int crowded_before = measurer_.crowded_runs;
+  EXPECT_TRUE(ab().turn_check.overrules);
+  EXPECT_EQ(plain_runs(), 2 * 6);
+  EXPECT_EQ(measurer_.crowded_runs, 2 * crowded_before) << "only those that they replace";
+}
+
+TEST_F(PlainRuns, AcquitABuildThatOnlyTheTurnsCallWorse) {
+  let_rival({.in_turns = 0.8});
+  EXPECT_EQ(conclusion_of(ab().statements).status, kDone);
+}
+
+TEST_F(PlainRuns, ThatScatterLeaveAbUndecided) {
+  let_rival({});
+  int plain = 0;
+  measurer_.change = [&, usual = measurer_.change](const auto& plan, run::SessionResult& result) {
+    usual(plan, result);
+    if (is_rival(plan) && !measurer_.is_in_turns()) {
+      ++plain;
+      result.record.window.achieved_per_s *= plain <= 4 ? 0.85 : plain % 2 == 0 ? 0.8 : 1.2;
+    }
+  };
+  EXPECT_EQ(conclusion_of(ab().statements).status, kInvalid);
+  EXPECT_EQ(gate().outcome, analysis::MarginResult::Outcome::kUndecided);
+}
+
+TEST_F(PlainRuns, AreNeededForAPass) {
+  let_rival({});
+  ab();
+  std::erase_if(rows_, analysis::is_plain);
+  EXPECT_EQ(gate().outcome, analysis::MarginResult::Outcome::kUndecided);
+}
+
+TEST_F(PlainRuns, KeepAFailureOfTheirOwn) {
+  measurer_.change = [this](const run::Plan& plan, run::SessionResult& result) {
+    if (is_rival(plan) && !measurer_.is_in_turns()) {
+      SimulatedMeasurer::fail(result.record, "stopped_serving");
+    }
+  };
+  EXPECT_NE(conclusion_of(ab().statements).status, kDone);
+  EXPECT_EQ(gate().outcome, analysis::MarginResult::Outcome::kWorse);
+}
+
+TEST_F(PlainRuns, RankABenchInWhichASystemGainsFromResting) {
+  for (const bool has_passes : {false, true}) {
+    let_rival({.in_turns = 1.2, .in_plain_runs = 0.8});
+    const auto start = measurer_.now;
+    const analysis::Answer answer = bench(has_passes);
+    EXPECT_LE(measurer_.now - start, has_passes ? 4min + 10s : 2min);
+    expect_in_summary(answer, "libraft completes the most writes: 1.25 times mine");
+    expect_in_summary(answer, "mine gains from resting: its ratio is 50 % higher in turns");
+  }
+}
+
+TEST_F(PlainRuns, ThatAgreeChangeNoFigureOfABench) {
+  let_rival({.in_turns = 1.2, .in_plain_runs = 1.1});
+  const analysis::Answer answer = bench();
+  expect_in_summary(answer, "mine completes the most writes: 1.20 times libraft");
+  EXPECT_EQ(answer.turn_check.rounds, 4U);
+}
+
+/// The rival is a JVM whose speed in turns doubles over so many rounds.
+class RisingJvm : public PlainRuns {
+ protected:
+  analysis::Answer bench_rising_for(double rounds) {
+    quick_within_ = 2min;
+    measurer_.capacity_per_s["mine"] = measurer_.capacity_per_s["libraft"];
+    measurer_.change = [rounds, this](const run::Plan& plan, run::SessionResult& result) {
+      if (is_rival(plan)) {
+        result.record.auto_warmup = {.status = "settled", .compiler_share = {0.5}};
+        result.record.window.achieved_per_s *=
+            std::exp2(std::min(0.0, measurer_.rounds_in_turns / rounds - 1));
+      }
+    };
+    return bench();
+  }
+};
+
+TEST_F(RisingJvm, CountsOnlyOnceItHasStopped) {
+  const analysis::Answer answer = bench_rising_for(3);
+  EXPECT_EQ(answer.rising_rounds, 2U);
+  for (const analysis::SystemAnswer& system : answer.systems) {
+    EXPECT_EQ(system.capacity.value().rounds, 10U);
+    EXPECT_NEAR(system.capacity->throughput.value().estimate_per_s, 20'000, 500);
+  }
+}
+
+TEST_F(RisingJvm, CannotLoseWhileItStillRises) {
+  bench_rising_for(12);
+  std::erase_if(rows_, [](const auto& row) { return is_plain(row) || row.repeat > 8U; });
+  const analysis::Answer answer = analysis::answer(rows_);
+  EXPECT_FALSE(answer.contrast(0, 1, analysis::Question::kThroughput).decided());
+  expect_in_summary(answer, "still rising");
+}
+
+}  // namespace
+}  // namespace raftperf::experiment

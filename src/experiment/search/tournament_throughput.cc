@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The part of a tournament that measures the throughputs, and checks them with plain runs.
+#include <algorithm>
+#include <utility>
+
+#include "analysis/rising_rounds.h"
+#include "analysis/turn_check.h"
+#include "experiment/search/tournament.h"
+
+namespace raftperf::experiment {
+namespace {
+
+constexpr std::uint64_t kPeakRounds = 10;  // That count.
+constexpr double kPeakShare = 0.3;         // Of the time, where passes follow.
+// A peak in turns is longer than one alone, so that it has about ten of them.
+constexpr double kPeakInTurnsMinS = 2;
+// The choice of clients leaves the peaks at least the time of so many trials.
+constexpr int kTrialsKeptForPeaks = 12;
+// Of the time, for each of the check and the plain runs that a contradiction adds: where passes
+// follow, and where none do.
+constexpr double kPlainShare = 0.2;
+constexpr double kPlainShareWithoutPasses = 0.4;
+
+std::optional<TrialRequest> plain_trial(std::uint64_t round, const Contestant& contestant) {
+  auto trial = peak_trial(round, contestant.rows(), contestant.options());
+  if (trial) {
+    trial->purpose = analysis::Purpose::kPlain;
+    trial->measure_s = std::max(trial->measure_s, analysis::kCheckMeasureS);
+    trial->lead_in_s = analysis::kCheckLeadInS;
+  }
+  return trial;
+}
+
+load::Duration share_of(load::Duration time, double share) {
+  return std::chrono::round<load::Duration>(time * share);
+}
+
+}  // namespace
+
+Bouts Tournament::choose_clients(Entry& entry) {
+  const Contestant& contestant = *entry.contestant;
+  while (can_go_on(entry)) {
+    const auto trial = clients_trial(contestant.rows(), contestant.options());
+    const double share = contestant.options().has_passes ? kPeakShare : 1;
+    if (!trial ||
+        kTrialsKeptForPeaks * contestant.cost_of(*trial) > share * contestant.time_left()) {
+      break;
+    }
+    co_yield single(entry, *trial);
+  }
+}
+
+Bouts Tournament::measure_throughput(Group group) {
+  if (group.empty()) {
+    co_return;
+  }
+  const bool has_passes = group.front()->contestant->options().has_passes;
+  const load::Duration for_check =
+      std::min(plain_cost(group) * std::int64_t{analysis::kCheckRounds},
+               share_of(time_left(group), has_passes ? kPlainShare : kPlainShareWithoutPasses));
+  const bool can_check = with_peak(group, 1).size() > 1 && for_check >= 2 * plain_cost(group);
+  const load::Duration before = time_left(group);
+  co_yield run_peak_rounds(group, has_passes  ? share_of(before, 1 - kPeakShare)
+                                  : can_check ? for_check
+                                              : load::Duration{0});
+  const bool has_rounds = time_left(group) < before;
+  if (can_check && has_rounds) {
+    co_yield run_plain_rounds(
+        group, 1, analysis::kCheckRounds,
+        has_passes ? share_of(time_left(group), 1 - kPlainShare) : load::Duration{0});
+    if (!analysis::check_turns(rows_of(group)).contradictions.empty()) {
+      co_yield run_plain_rounds(group, analysis::kCheckRounds + 1,
+                                kPeakRounds - analysis::kCheckRounds,
+                                share_of(time_left(group), has_passes ? 1 - kPlainShare : 0));
+    }
+  }
+  for (Entry* entry : group) {
+    entry->capacity =
+        analysis::capacity_of(entry->contestant->rows(), entry->contestant->options().target);
+    plan_confirmation(*entry);
+  }
+  if (has_rounds && has_passes && has_references_ && !series_.is_over()) {
+    series_.listener().throughput_measured(series_.rows());
+  }
+}
+
+Bouts Tournament::run_peak_rounds(Group group, load::Duration kept) {
+  load::Duration longest{0};
+  for (const Entry* entry : group) {
+    const Contestant& contestant = *entry->contestant;
+    // A guess until a round is over. Peaks in turns take up to twice as long.
+    if (const auto peak = peak_trial(1, contestant.rows(), contestant.options())) {
+      longest += contestant.cost_of(*peak) * (group.size() > 1 ? 2 : 1);
+    }
+  }
+  std::uint64_t last = kPeakRounds;
+  for (std::uint64_t round = 1; round <= last && longest <= time_left(group) - kept; ++round) {
+    const load::Duration before = time_left(group);
+    const Group peaking = with_peak(group, round);
+    if (peaking.empty()) {
+      break;
+    }
+    series_.listener().round_started(round, last);
+    co_yield run_peaks(peaking, round);
+    longest = std::max(round > 1 ? longest : load::Duration{0}, before - time_left(group));
+    if (round == last) {
+      last = kPeakRounds + analysis::rising_rounds(rows_of(group)).last;
+    }
+  }
+}
+
+Tournament::Group Tournament::with_peak(Group group, std::uint64_t round) const {
+  std::erase_if(group, [&](const Entry* entry) {
+    return !can_go_on(*entry) ||
+           !peak_trial(round, entry->contestant->rows(), entry->contestant->options());
+  });
+  return group;
+}
+
+Bouts Tournament::run_peaks(Group group, std::uint64_t round) {
+  Group together;
+  Group alone;
+  for (Entry* entry : group) {
+    (entry->contestant->takes_short_turns() ? together : alone).push_back(entry);
+  }
+  const auto peak_of = [round](const Entry* entry) {
+    return peak_trial(round, entry->contestant->rows(), entry->contestant->options()).value();
+  };
+  if (together.size() > 1) {
+    Bout bout;
+    for (const Entry* entry : together) {
+      TrialRequest& peak = bout.trials.emplace_back(position_of(*entry), peak_of(entry)).second;
+      peak.measure_s = std::max(peak.measure_s, kPeakInTurnsMinS);
+    }
+    co_yield std::move(bout);
+  } else {
+    alone.insert(alone.end(), together.begin(), together.end());
+  }
+  for (Entry* entry : shuffled(alone)) {
+    if (can_go_on(*entry)) {
+      co_yield single(*entry, peak_of(entry));
+    }
+  }
+}
+
+load::Duration Tournament::plain_cost(const Group& group) const {
+  load::Duration cost{0};
+  for (const Entry* entry : with_peak(group, 1)) {
+    cost += entry->contestant->cost_of(plain_trial(1, *entry->contestant).value());
+  }
+  return cost;
+}
+
+Bouts Tournament::run_plain_rounds(Group group, std::uint64_t first, std::uint64_t count,
+                                   load::Duration kept) {
+  Group order = shuffled(group);
+  for (std::uint64_t round = first; round < first + count && with_peak(group, round).size() > 1 &&
+                                    plain_cost(group) <= time_left(group) - kept;
+       ++round) {
+    series_.listener().plain_round_started(round);
+    for (Entry* entry : order) {
+      if (const auto trial = plain_trial(round, *entry->contestant); trial && can_go_on(*entry)) {
+        co_yield single(*entry, *trial);
+      }
+    }
+    std::ranges::reverse(order);  // A steady drift of the machine cancels over two rounds.
+  }
+}
+
+std::vector<analysis::SweepRow> Tournament::rows_of(const Group& group) {
+  std::vector<analysis::SweepRow> rows;
+  for (const Entry* entry : group) {
+    rows.insert(rows.end(), entry->contestant->rows().begin(), entry->contestant->rows().end());
+  }
+  return rows;
+}
+
+}  // namespace raftperf::experiment
