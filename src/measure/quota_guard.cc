@@ -65,9 +65,7 @@ double planned_operations(const load::ScheduleOptions& schedule) {
   }
   double all = schedule.rate.per_second() * warmup_s + mean_per_s * measure_s;
   if (schedule.recorded) {
-    const auto end =
-        std::ranges::lower_bound(*schedule.recorded, schedule.warmup + schedule.measure);
-    all = static_cast<double>(end - schedule.recorded->begin());
+    all = static_cast<double>(schedule.recorded->count_before(schedule.warmup + schedule.measure));
   }
   return all * kPlannedMaxS / std::max(kPlannedMaxS, warmup_s + measure_s);
 }

@@ -45,8 +45,7 @@ load::MicroHertz own_rate(const load::ScheduleOptions& schedule) {
     return schedule.rate;
   }
   const load::Duration length = schedule.warmup + schedule.measure;
-  const auto due =
-      std::ranges::lower_bound(*schedule.recorded, length) - schedule.recorded->begin();
+  const std::uint64_t due = schedule.recorded->count_before(length);
   const double per_s = static_cast<double>(due) / std::chrono::duration<double>(length).count();
   return {.count = static_cast<std::uint64_t>(std::ceil(per_s * load::MicroHertz::kPerHertz))};
 }

@@ -59,7 +59,7 @@ TEST(WarmUp, SaturatesOnlyAClusterThatRaftperfStarted) {
 
   plan.schedule.measure = 8s;
   plan.schedule.recorded =
-      std::make_shared<const std::vector<load::Duration>>(std::vector<load::Duration>{1s, 1s, 20s});
+      std::make_shared<const load::Recording>(std::vector<load::Duration>{1s, 1s, 20s});
   const RunPlan replayed = warm_up_step(plan, ClusterOwner::kUser);
   EXPECT_EQ(replayed.schedule.highest_rate().per_second(), 0.25);
   EXPECT_TRUE(check(replayed).ok());

@@ -4,8 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <cctype>
 #include <cmath>
 #include <optional>
 #include <string>
@@ -14,6 +12,7 @@
 #include "base/prefixed.h"
 #include "base/text_input.h"
 #include "base/units.h"
+#include "plan/rate_series.h"
 #include "plan/timestamp.h"
 #include "plan/trace_table.h"
 
@@ -23,33 +22,9 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr double kRunSecondsMax = 86'400;
-constexpr std::size_t kSampleRows = 200;
 constexpr std::string_view kDigits = "0123456789";
 
 double seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
-
-/// Whether a spreadsheet has put the row there. In a column of words, "sum" may be an operation.
-bool is_total(const Cells& row, const Cells& first_row) {
-  constexpr std::array<std::string_view, 4> kTotals{"total", "totals", "subtotal", "grand total"};
-  constexpr std::array<std::string_view, 4> kOthers{"sum", "average", "mean", "count"};
-  if (row.front().empty() || std::isalpha(static_cast<unsigned char>(row.front()[0])) == 0) {
-    return false;
-  }
-  std::string label = row.front().substr(0, row.front().find(':'));
-  std::ranges::transform(label, label.begin(), [](unsigned char c) { return std::tolower(c); });
-  return std::ranges::count(kTotals, label) > 0 ||
-         (std::ranges::count(kOthers, label) > 0 && first_row.front().find_first_of(kDigits) == 0);
-}
-
-std::vector<Cells> sample_of(TraceTable table) {
-  std::vector<Cells> rows;
-  for (auto row = table.next(); row && rows.size() < kSampleRows; row = table.next()) {
-    if (rows.empty() || !is_total(*row, rows.front())) {
-      rows.push_back(*std::move(row));
-    }
-  }
-  return rows;
-}
 
 /// "18:17:03,250" has a decimal comma, or a second column.
 bool may_have_decimal_comma(const Cells& row, const TimeColumn& column) {
@@ -66,10 +41,11 @@ bool may_have_decimal_comma(const Cells& row, const TimeColumn& column) {
 bool is_rounded(const std::string& cell) { return cell.find_first_of("eE") <= 10; }
 
 struct Times {
-  std::vector<load::Duration> due;  ///< As in the file.
+  std::vector<load::Duration> due{};  ///< As in the file.
   Timestamp first{};
   bool are_rounded = true;
   std::size_t totals = 0;
+  bool are_gaps = false;  ///< In the file; `due` has their sums.
 };
 
 /// Whether the last offset is the sum of the others, which identifies a total whatever its label.
@@ -110,7 +86,8 @@ Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cell
       return mistake("is not of the first line's kind; use either offsets or absolute times");
     }
     if (!time->is_absolute && !times.due.empty() && time->value < times.due.back()) {
-      return mistake("is earlier than the line before; `sort -g` puts them in order");
+      return mistake(
+          "is earlier than the line before; sort the file, or add --arrival-as gaps or rates");
     }
     times.are_rounded = times.are_rounded && is_rounded(cell);
     times.due.push_back(time->value);
@@ -122,9 +99,8 @@ Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cell
   }
   if (column.has_unknown_unit) {
     return Error{
-        fmt::format("{}: the unit of column {} is not known; name it with h, min, s, ms, us or ns "
-                    "(example: time_ms)",
-                    file, column.name)};
+        fmt::format("{}: the unit of column {} is not known; add it, as in --arrival-unit ms", file,
+                    column.name)};
   }
   if (ends_with_sum(times.due)) {
     times.due.pop_back();
@@ -138,12 +114,68 @@ Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cell
   return times;
 }
 
+/// Each row has the time since the row before, so the first is that long after the start.
+Result<Times> read_gaps(TraceTable& table, const TimeColumn& column, const Cells& first_row,
+                        const std::string& file) {
+  if (column.has_unknown_unit) {
+    return Error{
+        fmt::format("{}: the unit of column {} is not known; add it, as in --arrival-unit ms", file,
+                    column.name)};
+  }
+  Times times{.first = {.unit = column.unit.value_or(1s)}, .are_gaps = true};
+  for (auto row = table.next(); row; row = table.next()) {
+    const auto gap = parse_timestamp(column.cell_of(*row), times.first.unit);
+    const load::Duration last = times.due.empty() ? 0s : times.due.back();
+    if (!times.due.empty() && is_total(*row, first_row)) {
+      ++times.totals;
+    } else if (!gap || gap->is_absolute || gap->value > load::Duration::max() - last) {
+      return Error{fmt::format("{}:{}: {} is not a gap; example: 0.25", file, table.line_number(),
+                               in_quotes(column.cell_of(*row)))};
+    } else {
+      times.due.push_back(last + gap->value);
+    }
+  }
+  return times;
+}
+
+/// Whether the time is a date to which a zone could be appended.
+bool lacks_its_zone(const TimeColumn& column, const Cells& row) {
+  return parse_timestamp(column.cell_of(row) + "+01:00").has_value();
+}
+
+/// Whether a column has several offsets from UTC.
+bool has_zone_column(TraceTable table) {
+  const auto is_zone = [](const std::string& cell) {
+    return cell.size() == 6 && (cell[0] == '+' || cell[0] == '-') && cell[3] == ':';
+  };
+  const auto first = table.next();
+  if (!first || std::ranges::none_of(*first, is_zone)) {
+    return false;
+  }
+  const TimeColumn zones{
+      .index = static_cast<std::size_t>(std::ranges::find_if(*first, is_zone) - first->begin())};
+  for (auto row = table.next(); row; row = table.next()) {
+    if (is_zone(zones.cell_of(*row)) && zones.cell_of(*row) != zones.cell_of(*first)) {
+      return true;
+    }
+  }
+  return false;
+}
+
 /// Refuses times that can be read, but hardly mean what they say. REQUIRES: they are in order.
-Result<void> check_plausible(const Times& times) {
+Result<void> check_plausible(const Times& times, const TimeColumn& column, const TraceForm& form) {
   const load::Duration first = times.due.front();
   const load::Duration span = times.due.back() - first;
-  if (times.due.size() == 1) {
+  if (times.due.size() == 1 || times.are_gaps) {
     return {};
+  }
+  // Clocks with another unit or origin give such numbers too: .NET's ticks of 2026 are ns of 1990.
+  constexpr std::chrono::seconds kYear2000{946'684'800};
+  if (!column.unit && times.first.unit == 1ns && first < kYear2000) {
+    return Error{"its times may be ns or ticks of 100 ns; add --arrival-unit ns or ticks"};
+  }
+  if (!form.meaning && !times.first.is_absolute && span == 0s && first > 0s) {
+    return Error{"its equal values may be gaps or one instant; add --arrival-as gaps or times"};
   }
   if (times.first.is_absolute && times.are_rounded) {
     return Error{"its times have lost their last digits; save the column as whole numbers"};
@@ -160,26 +192,58 @@ Result<void> check_plausible(const Times& times) {
   return {};
 }
 
-std::string reading_of(const Times& times, const TimeColumn& column) {
-  const std::string unit = times.first.unit == 1min ? "minutes"
-                           : times.first.unit == 1h ? "hours"
-                                                    : format_duration(times.first.unit).substr(1);
-  return fmt::format(
-      "{} arrival{} in {} s: {}{}{}", report::count_text(times.due.size()),
-      times.due.size() == 1 ? "" : "s", report::number_text(seconds(times.due.back())),
-      times.first.unit == 0s ? "dates"
-                             : (times.first.is_absolute ? "Unix times in " : "offsets in ") + unit,
-      column.name.empty() ? "" : ", from column " + column.name,
-      times.totals == 0 ? "" : ", without the totals");
+std::string unit_text(load::Duration unit) {
+  return unit == 1min    ? "minutes"
+         : unit == 1h    ? "hours"
+         : unit == kTick ? "ticks"
+                         : format_duration(unit).substr(1);
 }
 
-Result<Times> read_table(TraceTable table, TimeColumn& column, const std::string& file) {
-  const std::vector<Cells> sample = sample_of(table);
-  if (sample.empty()) {
-    return Error{fmt::format(
-        "{}: empty file; expected one timestamp per line, in seconds; example: 0.25", file)};
+std::string reading_of(const Times& times, const TimeColumn& column) {
+  const char* kind = times.are_gaps            ? "gaps in "
+                     : times.first.is_absolute ? "Unix times in "
+                                               : "offsets in ";
+  return fmt::format("{} arrival{} in {} s: {}{}{}", report::count_text(times.due.size()),
+                     times.due.size() == 1 ? "" : "s",
+                     report::number_text(seconds(times.due.back())),
+                     times.first.unit == 0s ? "dates" : kind + unit_text(times.first.unit),
+                     column.name.empty() ? "" : ", from column " + column.name,
+                     times.totals == 0 ? "" : ", without the totals");
+}
+
+Result<TimeColumn> column_of(const Cells& header, const std::vector<Cells>& sample,
+                             const TraceForm& form) {
+  const bool has_several = std::max(header.size(), sample.front().size()) > 1;
+  if (form.meaning == TraceForm::Meaning::kGaps && form.column.empty() && has_several) {
+    return Error{"cannot tell which column has the gaps; name it with --arrival-column"};
   }
-  TRY_ASSIGN(column, prefixed(file + ": ", find_time_column(table.header(), sample)));
+  TRY_ASSIGN(TimeColumn column, form.column.empty() ? find_time_column(header, sample)
+                                                    : column_named(form.column, header, sample));
+  if (form.unit) {
+    column.unit = form.unit;
+    column.has_unknown_unit = false;
+  }
+  return column;
+}
+
+/// `times` begin at 0.
+Result<void> speed_up(std::vector<load::Duration>& times, double speed, const std::string& file) {
+  if (const double length_s = seconds(times.back()) / speed; length_s > kRunSecondsMax) {
+    return Error{
+        fmt::format("{}: it lasts {:.0f} s, and a run at most {}; shorten it or raise --speed",
+                    file, length_s, kRunSecondsMax)};
+  }
+  for (load::Duration& each : times) {
+    each = load::Duration{std::llround(static_cast<double>(each.count()) / speed)};
+  }
+  return {};
+}
+
+/// A table in which each row is one operation.
+Result<Arrivals> read_operations(TraceTable table, const std::vector<Cells>& sample,
+                                 const TraceForm& form, double speed, const std::string& file) {
+  TRY_ASSIGN(const TimeColumn column,
+             prefixed(file + ": ", column_of(table.header(), sample, form)));
   if (table.separator() == ',' && table.header().size() < sample.front().size() &&
       std::ranges::all_of(sample,
                           [&](const Cells& row) { return may_have_decimal_comma(row, column); })) {
@@ -188,35 +252,68 @@ Result<Times> read_table(TraceTable table, TimeColumn& column, const std::string
         "that names each column, or use a point",
         file)};
   }
-  TRY_ASSIGN(Times times, read_times(table, column, sample.front(), file));
+  const auto read = form.meaning == TraceForm::Meaning::kGaps ? read_gaps : read_times;
+  TRY_ASSIGN(Times times, read(table, column, sample.front(), file));
   if (table.ends_in_quotes()) {
     return Error{fmt::format("{}: a quote after line {} is not closed", file, table.line_number())};
   }
-  return times;
+  std::vector<load::Duration>& due = times.due;
+  std::ranges::sort(due);  // A server logs a request when it ends.
+  TRY(prefixed(file + ": ", check_plausible(times, column, form)));
+  const load::Duration start = times.first.is_absolute ? due.front() : 0s;
+  std::ranges::for_each(due, [start](load::Duration& each) { each -= start; });
+  std::string reading = reading_of(times, column);
+  TRY(speed_up(due, speed, file));
+  return Arrivals{.due = load::Recording(std::move(due)), .reading = std::move(reading)};
+}
+
+Result<Arrivals> read_rates(const TraceTable& table, const RateColumns& columns,
+                            const TraceForm& form, double speed, const std::string& file) {
+  const load::Duration per = form.unit.value_or(columns.rates.unit.value_or(1s));
+  TRY_ASSIGN(RateSeries series, read_rate_series(table, columns, per, file));
+  const auto per_s = [](double rate) {
+    return report::count_text(static_cast<std::uint64_t>(std::ceil(rate))) + "/s";
+  };
+  std::string reading = fmt::format(
+      "{} arrivals in {} s, up to {}: {} rates per {}, from column {}{}",
+      report::count_text(series.before.back()), report::number_text(seconds(series.edges.back())),
+      per_s(series.highest_per_s), report::count_text(series.edges.size() - 1),
+      per == 1s     ? "second"
+      : per == 1min ? "minute"
+      : per == 1h   ? "hour"
+                    : unit_text(per),
+      columns.rates.name,
+      speed == 1 ? "" : "; --speed makes that up to " + per_s(speed * series.highest_per_s));
+  TRY(speed_up(series.edges, speed, file));
+  return Arrivals{.due = load::Recording(std::move(series.edges), std::move(series.before)),
+                  .reading = std::move(reading)};
 }
 
 }  // namespace
 
-Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed) {
+Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed,
+                               const TraceForm& form) {
   TRY_ASSIGN(std::string text, read_text_file(file, kArrivalLimits));
   text += '\n';
-  TimeColumn column;
-  TRY_ASSIGN(Times times, read_table(TraceTable(text), column, file.string()));
-  std::vector<load::Duration>& due = times.due;
-  std::ranges::sort(due);  // A server logs a request when it ends.
-  TRY(prefixed(file.string() + ": ", check_plausible(times)));
-  const load::Duration start = times.first.is_absolute ? due.front() : 0s;
-  std::ranges::for_each(due, [start](load::Duration& each) { each -= start; });
-  if (const double length_s = seconds(due.back()) / speed; length_s > kRunSecondsMax) {
+  const std::string name = file.string();
+  const TraceTable table(text);
+  const std::vector<Cells> sample = sample_of(table);
+  if (sample.empty()) {
+    return Error{fmt::format(
+        "{}: empty file; expected one timestamp per line, in seconds; example: 0.25", name)};
+  }
+  TRY_ASSIGN(const auto rates,
+             prefixed(name + ": ", find_rate_columns(table.header(), sample, form)));
+  const auto times =
+      rates ? Result(rates->times.value_or(TimeColumn())) : column_of(table.header(), sample, form);
+  if (times && lacks_its_zone(*times, sample.front()) && has_zone_column(table)) {
     return Error{
-        fmt::format("{}: it lasts {:.0f} s, and a run at most {}; shorten it or raise --speed",
-                    file.string(), length_s, kRunSecondsMax)};
+        name +
+        ": its offsets from UTC change, but have a column of their own; append them to the "
+        "times, as in 2026-01-31 18:17:03+01:00"};
   }
-  std::string reading = reading_of(times, column);
-  for (load::Duration& each : due) {
-    each = load::Duration{std::llround(static_cast<double>(each.count()) / speed)};
-  }
-  return Arrivals{.due = std::move(due), .reading = std::move(reading)};
+  return rates ? read_rates(table, *rates, form, speed, name)
+               : read_operations(table, sample, form, speed, name);
 }
 
 }  // namespace raftperf::run

@@ -16,6 +16,7 @@
 #include "base/units.h"
 #include "plan/arrival_file.h"
 #include "plan/plan.h"
+#include "plan/timestamp.h"
 
 namespace raftperf::run {
 namespace {
@@ -62,6 +63,20 @@ Result<void> plan_mode(Options& options, RunPlan& plan) {
                                   stray->name)};
 }
 
+TraceForm trace_form_of(const Options& options) {
+  using enum TraceForm::Meaning;
+  TraceForm form{.column = options.text("arrival-column")};
+  if (const std::string& meaning = options.text("arrival-as"); !meaning.empty()) {
+    form.meaning = meaning == "times" ? kTimes : meaning == "gaps" ? kGaps : kRates;
+  }
+  if (const std::string& unit = options.text("arrival-unit"); !unit.empty()) {
+    form.unit = unit == "ticks" ? kTick
+                : unit == "min" ? std::chrono::minutes{1}
+                                : parse_duration("1" + unit).value();
+  }
+  return form;
+}
+
 /// Recorded instants take the place of a rate. Unless it is asked for there is no warm-up, and the
 /// measurement lasts until the last of them, in whole seconds. Returns how the file was read.
 Result<std::string> plan_recording(Options& options, const std::string& file,
@@ -72,7 +87,7 @@ Result<std::string> plan_recording(Options& options, const std::string& file,
     return Error{
         fmt::format("--speed {}: must be a number above 0; example: 100", options.text("speed"))};
   }
-  auto arrivals = read_arrivals(file, speed);
+  auto arrivals = read_arrivals(file, speed, trace_form_of(options));
   if (!arrivals) {
     return Error{fmt::format("--arrival {}{}", arrivals.error(), did_you_mean(file, kPatterns))};
   }
@@ -85,10 +100,11 @@ Result<std::string> plan_recording(Options& options, const std::string& file,
   options.set_default("warmup", "0s", "default");
   const load::Duration warmup = warmup_of(options);
   const load::Duration end =
-      (arrivals->due.back() / load::kIntervalLength + 1) * load::kIntervalLength;
+      ((arrivals->due.end() - load::Duration{1}) / load::kIntervalLength + 1) *
+      load::kIntervalLength;
   options.set_default("measure", format_duration(std::max(end - warmup, load::kIntervalLength)),
                       "default");
-  schedule.recorded = std::make_shared<const std::vector<load::Duration>>(std::move(arrivals->due));
+  schedule.recorded = std::make_shared<const load::Recording>(std::move(arrivals->due));
   return arrivals->reading;
 }
 
@@ -110,8 +126,12 @@ void warn_of_other_reading(const std::string& rate) {
 /// When operations are due, in an open loop.
 Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
   const std::string file = recording_of(options);
-  if (file.empty() && options.given("speed")) {
-    return Error{"--speed needs a file of arrivals; example: --arrival trace.csv --speed 100"};
+  for (const char* name : {"speed", "arrival-as", "arrival-column", "arrival-unit"}) {
+    if (file.empty() && options.given(name)) {
+      return Error{
+          fmt::format("--{0} needs a file of arrivals; example: --arrival trace.csv --{0} {1}",
+                      name, record::find_option(name)->type.example)};
+    }
   }
   std::string reading;
   if (file.empty()) {

@@ -23,7 +23,7 @@ class ArrivalFile : public testing::Test {
   [[nodiscard]] Result<std::vector<load::Duration>> read(const std::string& text) const {
     EXPECT_TRUE(write_file(folder_ / "trace.txt", text).ok());
     TRY_ASSIGN(Arrivals arrivals, read_arrivals(folder_ / "trace.txt"));
-    return std::move(arrivals.due);
+    return arrivals.due.edges();
   }
   /// Without the folder.
   [[nodiscard]] std::string error_of(const std::string& text) const {
@@ -54,7 +54,7 @@ TEST_F(ArrivalFile, MayBeATableWithAbsoluteTimes) {
     ASSERT_TRUE(due.ok()) << due.error();
     EXPECT_EQ(*due, expected) << text;
   }
-  EXPECT_EQ(read_arrivals(folder_ / "trace.txt", 10)->due,
+  EXPECT_EQ(read_arrivals(folder_ / "trace.txt", 10)->due.edges(),
             (std::vector<load::Duration>{0s, 25ms, 200ms}));
 }
 

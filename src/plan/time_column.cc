@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <sstream>
 #include <string_view>
 
+#include "base/nearest.h"
 #include "base/units.h"
 #include "plan/timestamp.h"
 
@@ -104,6 +106,7 @@ std::size_t rank_of(const std::string& name) {
 struct Candidate {
   TimeColumn column;
   std::size_t rank = kOtherName;
+  bool states_time = false;  ///< Its name has a unit or a word for time, which "offset" is not.
   bool holds_times = false;
   bool is_absolute = false;
   bool is_date = false;
@@ -150,11 +153,6 @@ Candidate examine(TimeColumn column, std::size_t rank, const std::vector<Cells>&
   return found;
 }
 
-std::string name_of(const Cells& header, std::size_t index) {
-  return index < header.size() && !header[index].empty() ? in_quotes(header[index])
-                                                         : std::to_string(index + 1);
-}
-
 std::vector<Candidate> candidates_of(const Cells& header, const std::vector<Cells>& rows) {
   const Cells& first = rows.front();
   const auto clock = std::ranges::find_if(first, [](const std::string& cell) {
@@ -165,25 +163,28 @@ std::vector<Candidate> candidates_of(const Cells& header, const std::vector<Cell
     const std::string name = i < header.size() ? header[i] : "";
     TimeColumn column{.index = i,
                       .unit = unit_in(words_of(name)),
-                      .name = name_of(header, i),
+                      .name = column_name(header, i),
                       .has_unknown_unit = has_unknown_unit(name)};
     if (clock != first.end() && parse_timestamp(column.cell_of(first) + " " + *clock)) {
       column.clock = static_cast<std::size_t>(clock - first.begin());
-      column.name += " and " + name_of(header, *column.clock);
+      column.name += " and " + column_name(header, *column.clock);
     }
     all.push_back(examine(std::move(column), rank_of(name), rows));
+    all.back().states_time = unit_in(words_of(name)) ||
+                             has_word(words_of(name), {"time", "datetime", "date", "ts", "t", "s",
+                                                       "sec", "secs", "second", "seconds"});
   }
   std::ranges::stable_sort(all, {}, &Candidate::rank);
   return all;
 }
 
 Error either(const Candidate& one, const Candidate& other) {
-  return Error{fmt::format("the times may be in column {} or {}; name the right one `timestamp`",
+  return Error{fmt::format("the times may be in column {} or {}; choose one with --arrival-column",
                            one.column.name, other.column.name)};
 }
 
 /// The surest of `all` that `fits`; null if there is none. Of two with vague names, only the first
-/// column of the table is sure enough.
+/// column of the table is sure enough, and only if the other does not say more.
 template <typename Fits>
 Result<const Candidate*> surest(const std::vector<Candidate>& all, const Fits& fits) {
   const auto best = std::ranges::find_if(all, fits);
@@ -192,7 +193,7 @@ Result<const Candidate*> surest(const std::vector<Candidate>& all, const Fits& f
   }
   const auto next = std::find_if(best + 1, all.end(), fits);
   if (next != all.end() && next->rank == best->rank && best->rank >= kPossibleName &&
-      best->column.index > 0) {
+      (best->column.index > 0 || (next->states_time && !best->states_time))) {
     return either(*best, *next);
   }
   return &*best;
@@ -215,6 +216,44 @@ bool holds_offsets(const Candidate& each, const std::vector<Candidate>& all, boo
 std::string TimeColumn::cell_of(const Cells& row) const {
   const auto at = [&row](std::size_t i) { return i < row.size() ? row[i] : ""; };
   return clock ? at(index) + " " + at(*clock) : at(index);
+}
+
+std::string column_name(const Cells& header, std::size_t index) {
+  return index < header.size() && !header[index].empty() ? in_quotes(header[index])
+                                                         : std::to_string(index + 1);
+}
+
+bool names_rate(const std::string& name) {
+  const std::string words = words_of(name);
+  std::istringstream each(words);
+  for (std::string word; each >> word;) {
+    if (!has_word(" " + word + " ",
+                  {"request",    "requests",     "req",  "reqs", "operations", "op",     "ops",
+                   "queries",    "transactions", "puts", "gets", "reads",      "writes", "avg",
+                   "mean",       "total",        "per",  "s",    "sec",        "second", "rate",
+                   "throughput", "qps",          "rps",  "tps"})) {
+      return false;
+    }
+  }
+  const bool is_per_second = has_word(words, {"s", "sec", "second"}) &&
+                             (has_word(words, {"per"}) || name.find('/') != std::string::npos);
+  return is_per_second || has_word(words, {"rate", "throughput", "qps", "rps", "tps"});
+}
+
+Result<TimeColumn> column_named(const std::string& name, const Cells& header,
+                                const std::vector<Cells>& rows) {
+  const auto named = std::ranges::find(header, name);
+  const std::size_t index = named != header.end() ? static_cast<std::size_t>(named - header.begin())
+                                                  : parse_digits<std::size_t>(name).value_or(0) - 1;
+  const std::vector<Candidate> all = candidates_of(header, rows);
+  const auto found =
+      std::ranges::find(all, index, [](const Candidate& each) { return each.column.index; });
+  if (found == all.end() || std::ranges::count(header, name) > 1) {
+    return Error{fmt::format("--arrival-column {}: give a number from 1 to {}{}{}", in_quotes(name),
+                             all.size(), header.empty() ? "" : ", or a unique name in the header",
+                             found == all.end() ? did_you_mean(name, header) : "")};
+  }
+  return found->column;
 }
 
 bool names_time(const std::string& name) { return rank_of(name) != kOtherName; }
@@ -258,8 +297,8 @@ Result<TimeColumn> find_time_column(const Cells& header, const std::vector<Cells
   if (named.rank != kOtherName || !has_times || is_first_plain) {
     return named.column;
   }
-  return Error{fmt::format("cannot tell which column has the times; {} `timestamp`",
-                           header.empty() ? "add a header that calls it" : "call it")};
+  return Error{
+      "cannot tell which column has the times; give its name or number with --arrival-column"};
 }
 
 }  // namespace raftperf::run

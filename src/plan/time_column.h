@@ -29,6 +29,16 @@ struct TimeColumn {
 /// Whether a column of this name is likely to hold times.
 bool names_time(const std::string& name);
 
+/// Whether this name says, and says only, that a column holds operations per second.
+bool names_rate(const std::string& name);
+
+/// "'time_ms'", or the column's number if it has no name.
+std::string column_name(const Cells& header, std::size_t index);
+
+/// The column with this name, or this number from 1.
+Result<TimeColumn> column_named(const std::string& name, const Cells& header,
+                                const std::vector<Cells>& rows);
+
 /// By the header, which may be empty, and the first rows. Where no column holds times, it is the
 /// one that should, so that reading it names the mistake. An Error if there is more than one
 /// reading. REQUIRES: a row.

@@ -21,6 +21,10 @@ std::optional<Timestamp> from_number(double number, std::optional<std::chrono::n
   if (!std::isfinite(number) || number < 0) {
     return std::nullopt;
   }
+  constexpr double kTicksAt1970 = 621'355'968e9;  // .NET counts them from the year 1.
+  if (unit == kTick && number >= kTicksAt1970) {
+    number -= kTicksAt1970;
+  }
   double unit_ns = unit ? static_cast<double>(unit->count()) : kNanosPerSecond;
   while (!unit && unit_ns > 1 && number * unit_ns > kUnixSecondsMax * kNanosPerSecond) {
     unit_ns /= 1000;

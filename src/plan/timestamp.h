@@ -7,6 +7,8 @@
 
 namespace raftperf::run {
 
+inline constexpr std::chrono::nanoseconds kTick{100};  ///< Of .NET.
+
 struct Timestamp {
   std::chrono::nanoseconds value{0};
   bool is_absolute = false;          ///< Since 1970; otherwise an offset.

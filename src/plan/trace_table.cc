@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <string>
 #include <vector>
 
@@ -134,5 +135,29 @@ std::optional<Cells> TraceTable::next() {
 }
 
 bool TraceTable::ends_in_quotes() const { return !strip_blanks(lines_.rest()).empty(); }
+
+bool is_total(const Cells& row, const Cells& first_row) {
+  constexpr std::array<std::string_view, 4> kTotals{"total", "totals", "subtotal", "grand total"};
+  constexpr std::array<std::string_view, 4> kOthers{"sum", "average", "mean", "count"};
+  if (row.front().empty() || std::isalpha(static_cast<unsigned char>(row.front()[0])) == 0) {
+    return false;
+  }
+  std::string label = row.front().substr(0, row.front().find(':'));
+  std::ranges::transform(label, label.begin(), [](unsigned char c) { return std::tolower(c); });
+  return std::ranges::count(kTotals, label) > 0 ||
+         (std::ranges::count(kOthers, label) > 0 &&
+          first_row.front().find_first_of("0123456789") == 0);
+}
+
+std::vector<Cells> sample_of(TraceTable table) {
+  constexpr std::size_t kSampleRows = 200;
+  std::vector<Cells> rows;
+  for (auto row = table.next(); row && rows.size() < kSampleRows; row = table.next()) {
+    if (rows.empty() || !is_total(*row, rows.front())) {
+      rows.push_back(*std::move(row));
+    }
+  }
+  return rows;
+}
 
 }  // namespace raftperf::run

@@ -33,4 +33,10 @@ class TraceTable {
   std::size_t number_ = 0;
 };
 
+/// Whether a spreadsheet has put the row there. In a column of words, "sum" may be an operation.
+bool is_total(const Cells& row, const Cells& first_row);
+
+/// The first rows, without totals.
+std::vector<Cells> sample_of(TraceTable table);
+
 }  // namespace raftperf::run

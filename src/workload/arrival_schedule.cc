@@ -61,18 +61,9 @@ void ScheduleOptions::offer(const Rates& rates) {
 }
 
 MicroHertz ScheduleOptions::highest_rate() const noexcept {
-  MicroHertz highest = recorded ? MicroHertz{} : rate;
+  MicroHertz highest = recorded ? MicroHertz{recorded->busiest() * MicroHertz::kPerHertz} : rate;
   for (const RateChange& change : changes) {
     highest.count = std::max({highest.count, change.from.count, change.to.count});
-  }
-  if (recorded) {
-    std::int64_t second = 0;
-    std::uint64_t count = 0;
-    for (const Duration due : *recorded) {
-      count = due / kIntervalLength == second ? count + 1 : 1;
-      second = due / kIntervalLength;
-      highest.count = std::max(highest.count, count * MicroHertz::kPerHertz);
-    }
   }
   return highest;
 }
@@ -101,11 +92,8 @@ ArrivalSchedule::ArrivalSchedule(const ScheduleOptions& options)
 
 void ArrivalSchedule::take_recorded() {
   window_ = Window{.start = options_.warmup, .end = options_.warmup + options_.measure};
-  const auto& all = *options_.recorded;
-  const auto first = std::lower_bound(all.begin(), all.end(), window_.start);
-  const auto end = std::lower_bound(first, all.end(), window_.end);
-  first_measured_ = static_cast<std::uint64_t>(first - all.begin());
-  measured_ = static_cast<std::uint64_t>(end - first);
+  first_measured_ = options_.recorded->count_before(window_.start);
+  measured_ = options_.recorded->count_before(window_.end) - first_measured_;
 }
 
 void ArrivalSchedule::add_stretches() {
@@ -197,7 +185,7 @@ Duration ArrivalSchedule::offset(std::uint64_t k) const noexcept {
 
 Duration ArrivalSchedule::changing_offset(std::uint64_t k) const noexcept {
   if (options_.recorded) {
-    return k < options_.recorded->size() ? (*options_.recorded)[k] : window_.end;
+    return k < options_.recorded->size() ? options_.recorded->at(k) : window_.end;
   }
   return instant(static_cast<Uint128>(k) * kNanosPerMicroHertzSecond);
 }
@@ -258,9 +246,8 @@ std::uint64_t ArrivalSchedule::Stretch::time_of(Uint128 due) const noexcept {
 }
 
 MicroHertz ArrivalSchedule::recorded_rate(Duration from, Duration to) const noexcept {
-  const auto& all = *options_.recorded;
-  const auto first = std::lower_bound(all.begin(), all.end(), window_.start + from);
-  const auto end = std::lower_bound(first, all.end(), window_.start + to);
+  const std::uint64_t first = options_.recorded->count_before(window_.start + from);
+  const std::uint64_t end = options_.recorded->count_before(window_.start + to);
   return {static_cast<std::uint64_t>(static_cast<Uint128>(end - first) * kNanosPerMicroHertzSecond /
                                      static_cast<std::uint64_t>((to - from).count()))};
 }

@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "base/units.h"
+#include "workload/recording.h"
 #include "workload/time.h"
 
 namespace raftperf::load {
@@ -43,8 +44,8 @@ struct ScheduleOptions {
   Duration measure{0};
   /// The rates of the measurement, one after the other for equally long; none: it has one rate.
   std::vector<RateChange> changes{};
-  /// Instants in rising order that take the place of every rate; null: there are none.
-  std::shared_ptr<const std::vector<Duration>> recorded{};
+  /// A trace that takes the place of every rate; null: there is none.
+  std::shared_ptr<const Recording> recorded{};
 
   /// Offers these rates: the first of them in the warm-up, all of them in the measurement.
   void offer(const Rates& rates);

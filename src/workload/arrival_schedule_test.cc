@@ -322,7 +322,7 @@ TEST(ChangingRate, RefusesStepsThatDoNotFit) {
 
 TEST(RecordedArrivals, AreDueWhenTheyWereRecorded) {
   ScheduleOptions options{.warmup = 1s, .measure = 3s};
-  options.recorded = std::make_shared<const std::vector<Duration>>(
+  options.recorded = std::make_shared<const Recording>(
       std::vector<Duration>{0s, 500ms, 1s, 1s, 1200ms, 3999ms, 4s});
   const ArrivalSchedule schedule = *ArrivalSchedule::create(options);
   EXPECT_EQ(schedule.first_measured(), 2U);

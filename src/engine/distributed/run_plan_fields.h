@@ -25,12 +25,17 @@ RAFTPERF_FIELDS(raftperf::drivers::DriverConfig, nodes, connections, in_flight_m
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::load::ScheduleOptions& schedule) {
-  using Instants = std::vector<raftperf::load::Duration>;
   auto& [rate, burst, arrival, seed, warmup, measure, changes, recorded] = schedule;
-  std::optional<Instants> instants = recorded ? std::optional(*recorded) : std::nullopt;
-  archive(rate, burst, arrival, seed, warmup, measure, changes, instants);
-  if (Archive::is_loading::value && instants) {
-    recorded = std::make_shared<const Instants>(*std::move(instants));
+  std::vector<raftperf::load::Duration> edges;
+  std::vector<std::uint64_t> before;
+  if (recorded) {
+    edges = recorded->edges();
+    before = recorded->before();
+  }
+  archive(rate, burst, arrival, seed, warmup, measure, changes, edges, before);
+  if (Archive::is_loading::value && !edges.empty()) {
+    recorded =
+        std::make_shared<const raftperf::load::Recording>(std::move(edges), std::move(before));
   }
 }
 
