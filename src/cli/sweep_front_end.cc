@@ -262,6 +262,9 @@ void SweepFrontEnd::print_schedule(const experiment::SweepSchedule& plan,
     table.rows.push_back({name, sweep::rough_text(time)});
   }
   const auto fleet = experiment::estimate_fleet(runs, total, place);
+  for (const std::string& line : experiment::client_limits(runs)) {
+    say(stderr, "{}\n", report::wrapped("raftperf: warning: " + line, 2));
+  }
   if (json_) {
     Json json{{"folder", folder.string()},
               {"done", runs.size() - progress.to_do.size()},

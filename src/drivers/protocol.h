@@ -56,6 +56,8 @@ struct Protocol {
   bool (*denies_access)(std::string_view words) = nullptr;
   /// The smallest value that carries a write's identity to a server's ledger; 0: none does.
   std::uint32_t identity_size = 0;
+  /// The CPU time of a saturated worker for one operation (docs/VALIDATION.md); 0: unknown.
+  double client_cpu_us = 0;
 
   // The remaining members apply where this protocol is the status source.
 

@@ -146,7 +146,7 @@ Result<Inventory> read_or_plan_inventory(const fs::path& env_file, const fs::pat
   return Inventory{
       .topology = kPlannedTopology,
       .nodes = {{.inside = "127.0.0.1"}, {.inside = "127.0.0.2"}, {.inside = "127.0.0.3"}},
-      .client = {.inside = "127.0.0.4"}};
+      .client = {.inside = "127.0.0.4", .instance = "c6i.2xlarge"}};
 }
 
 std::string to_text(const Inventory& inventory) {

@@ -11,6 +11,7 @@
 #include "host/fleet.h"
 #include "host/job.h"
 #include "measure/plan_codec.h"
+#include "plan/plan_workers.h"
 #include "record/results_folder.h"
 
 namespace raftperf::run {
@@ -96,6 +97,7 @@ Plan plan_for_client(Plan plan, const cluster::RunningNodes& running, Json fleet
   plan.running.started["server_settings"] = record::server_settings(
       *plan.servers, plan.running.started["knobs"].get<std::map<std::string, std::string>>());
   plan.version = plan.servers->version;
+  fit_workers(fleet["machines"].back().value("processors", 1U), plan);
   plan.fleet_facts = std::move(fleet);
   if (plan.starts_nodes && !plan.reuses_nodes) {
     plan.idle_p50.reset();  // New nodes have no earlier load to drain.

@@ -13,6 +13,7 @@
 #include "plan/plan_preset.h"
 #include "plan/plan_system.h"
 #include "plan/plan_target.h"
+#include "plan/plan_workers.h"
 #include "plan/plan_workload.h"
 
 namespace raftperf::run {
@@ -34,6 +35,7 @@ Result<Plan> make_plan(Options& options, const std::string& system, const Place&
   TRY(plan_faults(options, place, plan));
   TRY(plan_clients(options, place, plan));
   TRY(plan_flamegraph(options, plan));
+  plan_workers(options, plan);
   plan_cores(plan);
   admit_all_clients(plan);
   plan.auto_warmup = options.text("warmup") == "auto";

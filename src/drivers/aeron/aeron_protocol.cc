@@ -34,6 +34,7 @@ extern constexpr Protocol kAeronProtocol{.name = "aeron",
                                          .baseline = echo_baseline,
                                          .parse_addresses = parse_ingress_endpoints,
                                          // The correlation id precedes the payload.
-                                         .identity_size = 8 + wire::kIdentitySize};
+                                         .identity_size = 8 + wire::kIdentitySize,
+                                         .client_cpu_us = 2.2};
 
 }  // namespace raftperf::drivers

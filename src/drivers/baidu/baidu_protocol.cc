@@ -28,6 +28,7 @@ extern constexpr Protocol kBaiduProtocol{.name = "baidu",
                                          .driver = &kBaiduDriver,
                                          .make_probes = cluster::make_braft_probes,
                                          .baseline = stub_baseline,
-                                         .parse_addresses = parse_configuration};
+                                         .parse_addresses = parse_configuration,
+                                         .client_cpu_us = 0.81};
 
 }  // namespace raftperf::drivers

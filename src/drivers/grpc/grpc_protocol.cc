@@ -39,6 +39,7 @@ extern constexpr Protocol kGrpcProtocol{.name = "grpc",
                                         .parse_addresses = parse_urls,
                                         .access = kAccess,
                                         .requests = &kRequests,
-                                        .denies_access = is_denial};
+                                        .denies_access = is_denial,
+                                        .client_cpu_us = 5.2};
 
 }  // namespace raftperf::drivers

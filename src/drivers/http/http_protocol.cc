@@ -61,6 +61,7 @@ extern constexpr Protocol kHttpProtocol{.name = "http",
                                         .access = kHttpAccess,
                                         .requests = &kHttpRequests,
                                         .denies_access = is_http_denial,
+                                        .client_cpu_us = 15,
                                         .confine_keys = set_prefix,
                                         .leader_keys = cluster::kLeaderPageKeys,
                                         .check_leader_key = cluster::check_leader_page_key};

@@ -10,6 +10,7 @@ extern constexpr Protocol kWireProtocol{.name = "wire",
                                         .driver = &kWireDriver,
                                         .make_probes = cluster::make_wire_probes,
                                         .baseline = stub_baseline,
-                                        .identity_size = wire::kIdentitySize};
+                                        .identity_size = wire::kIdentitySize,
+                                        .client_cpu_us = 0.44};
 
 }  // namespace raftperf::drivers

@@ -36,6 +36,7 @@ extern constexpr Protocol kZookeeperProtocol{.name = "zookeeper",
                                              .make_probes = cluster::make_zookeeper_probes,
                                              .parse_addresses = parse_connect_string,
                                              .denies_access = is_zookeeper_denial,
+                                             .client_cpu_us = 23,
                                              .confine_keys = set_parent,
                                              .counts_by_prefix = true,
                                              .always_reports_state = true};

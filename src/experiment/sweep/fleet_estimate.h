@@ -24,4 +24,7 @@ std::optional<FleetEstimate> estimate_fleet(const std::vector<SweepRun>& runs,
                                             sweep::Timetable::Duration duration,
                                             const run::Place& place);
 
+/// A line for each system to which the client cannot offer one of the planned rates.
+std::vector<std::string> client_limits(const std::vector<SweepRun>& runs);
+
 }  // namespace raftperf::experiment

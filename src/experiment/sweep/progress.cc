@@ -31,8 +31,9 @@ std::string difference(const record::RunRecord& record, const PlannedPoint& plan
       continue;
     }
     for (const record::OptionRecord& then : record.options) {
-      // A run lowers the default to fit a server's connection limit.
-      const bool was_fitted = now.name == "max_inflight" && then.source == "system" &&
+      // A run lowers the default to fit a server's connection limit, or a client's cores.
+      const bool was_fitted = (now.name == "max_inflight" || now.name == "workers") &&
+                              then.source == "system" &&
                               (now.source == "default" || now.source == "system");
       if (then.name == now.name && then.value != now.value && !was_fitted) {
         return fmt::format("{} was '{}' and is '{}' in the plan", now.name, then.value, now.value);
