@@ -24,7 +24,7 @@ endif
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench bench-knobs bench-shares bench-handover bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-ratios bench-gate bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures tidy-all format clean
+.PHONY: help bench bench-knobs bench-shares bench-handover bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-ratios bench-gate bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures aws-charts tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -191,7 +191,7 @@ deps-package:
 deps-test:
 	@$(install) build test
 
-## make deploy       a fleet on AWS; plan shows it, destroy ends it (docs/FLEET.md)
+## make deploy       a fleet on AWS; plan shows it, destroy ends it (docs/AWS.md)
 terraform = $(or $(TERRAFORM),$(error neither terraform nor tofu is in PATH; install one, or set TERRAFORM=FILE)) -chdir=deploy
 # A failed init leaves deploy/.terraform behind, and the two programs install providers separately.
 initialized := deploy/.terraform/initialized-$(notdir $(TERRAFORM))
@@ -218,7 +218,7 @@ destroy:
 	@$(terraform) apply -refresh-only -auto-approve -var-file=$(TOPOLOGY).tfvars $(place) \
 	  -var=look_for_leftovers=true >/dev/null && \
 	  echo "Machines of any fleet that AWS still has there: $$($(terraform) output -raw machines_left)"
-## make env          write the fleet's addresses to .env; node-rtt measures its round trips (docs/FLEET.md)
+## make env          write the fleet's addresses to .env; node-rtt measures its round trips (docs/AWS.md)
 env:
 	@fleet=$$($(terraform) output -raw env); case $$fleet in FLEET=*) ;; \
 	  *) echo "Terraform knows of no fleet; make deploy makes one" >&2; exit 1 ;; esac; \
@@ -236,6 +236,10 @@ microbench: build
 	cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench && $(BUILD)/raftperf-microbench
 
 ## make pictures     the picture of README.md, from the report of its example run: make pictures OUT=results/NAME
+## make aws-charts   the charts of docs/AWS.md
+aws-charts: build
+	$(RAFTPERF) report sweep/published --charts $(BUILD)/aws-charts -o $(BUILD)/picture.html >/dev/null
+	n=0; for system in aeron braft openraft; do n=$$((n + 1)); cp $(BUILD)/aws-charts/system-$$n.svg docs/charts/aws-$$system.svg; done
 pictures: build deps-test
 	$(RAFTPERF) report $(or $(OUT),results) -o $(BUILD)/picture.html
 	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,790 \

@@ -2,6 +2,7 @@
 ROOT := $(dir $(lastword $(MAKEFILE_LIST)))
 comma := ,
 quote := '
+open := (
 shell_word = '$(subst $(quote),$(quote)\$(quote)$(quote),$1)'
 override RAFTPERF_ENV := $(shell realpath -ms -- $(call shell_word,$(or $(RAFTPERF_ENV),$(ROOT).env)))
 export RAFTPERF_ENV
@@ -34,9 +35,22 @@ $(eval $(subst <end>,$(newline),$(shell $(ROOT)tools/dotenv $(call shell_word,$(
 # options a command has; RATE?=5000, from .env, is for those that have it.
 in_env := $(filter-out $(own),$(call set_by,file))
 option = $(call shell_word,$1$2=$($1))
-given := $(foreach v,$(filter-out $(own),$(call set_by,command)),$(call option,$v)) \
+# Make exports these, and compilers, package managers, Terraform and raftperf read them there.
+exported := CC CXX CFLAGS CXXFLAGS CPPFLAGS LDFLAGS CMAKE_% CCACHE_% PKG_CONFIG% CARGO% RUST% GO% JAVA_% MAVEN_% \
+  BRAFT_ROOT CONDA_% MAMBA_% DPKG_ROOT AWS_% TF_% CI_DIR GTEST_% RAFTPERF_% PATH LD_% HOME TMPDIR XDG_% LANG LC_% TZ NO_COLOR \
+  %_PROXY %_proxy
+typed := $(filter-out $(own) $(exported),$(call set_by,command))
+given := $(foreach v,$(typed),$(call option,$v)) \
   $(foreach v,$(in_env),$(call option,$v,?))
 OPTIONS := $(if $(strip $(given)),--make$(if $(word 2,$(MAKECMDGOALS)),-chain) $(strip $(given)))
+
+# raftperf warns of what it cannot use. The other targets use only the variables that their Makefile names.
+measuring := bench run provision push start init-cluster status logs client transfer-leader stop
+ifeq ($(MAKELEVEL)$(filter $(measuring),$(MAKECMDGOALS)),0)
+named := $(if $(filter results bench-% test-rehearsal pictures,$(MAKECMDGOALS)),$(file <$(ROOT)Makefile))
+$(foreach v,$(typed),$(if $(findstring $$($v),$(named))$(findstring $$$(open)$v:,$(named)),,\
+  $(warning $v has no effect on make $(or $(MAKECMDGOALS),without a target))))
+endif
 
 # Any other target would silently use the released library, or whatever was built last.
 ifeq ($(origin SOURCE)$(if $(SOURCE),, empty),command line)
@@ -63,6 +77,7 @@ help:
 run:
 	@$(RAFTPERF) run $(SYSTEM) $(OPTIONS)
 ## start, stop       a cluster on this machine, or on the fleet that .env describes
+##                   a knob of the system is a variable too: make start PIPELINE=8
 ## status, logs      node states and the leader; the end of each node's log
 ## transfer-leader   move the leader: make transfer-leader LEADER=node1
 start init-cluster status logs transfer-leader stop:

@@ -198,7 +198,7 @@ class ClusterCommand final : public Command {
     TRY(measure_started(*options_, system_, *started));
     cluster_.reset();  // Its connections end before the run makes its own.
     return run_once(*options_, system_name_, place_, json_ ? Output::kJson : Output::kText,
-                    report::detail_of(verbose_));
+                    report::detail_of(verbose_), !verbose_);
   }
 
   Result<int> transfer_leader() {

@@ -14,6 +14,8 @@
 #include "base/files.h"
 #include "base/nearest.h"
 #include "cli/aliases.h"
+#include "cli/hint.h"
+#include "cli/make_variables.h"
 #include "cli/manual.h"
 #include "cli/measure_plan_command.h"
 #include "cli/options.h"
@@ -39,83 +41,6 @@ std::string missing_value(const std::string& option) {
   return spec == nullptr
              ? option + " needs a value"
              : fmt::format("{0} needs a value; example: {0} {1}", option, spec->type.example);
-}
-
-/// What may have been meant by a word that `command` does not know: another tool may have taught
-/// it, or another command has it. Empty where nothing is near.
-std::string hint(const std::string& word, const Arguments& command, const Arguments& all) {
-  // Some tools write long names with one dash: -duration.
-  const bool is_long = word.size() > 2 && word[0] == '-' && word[1] != '-';
-  const std::string typed = is_long ? "-" + word : word;
-  for (const OptionSpec& spec : record::all_options()) {
-    const std::string flag = fmt::format("--{}", spec.name);
-    const std::string names = fmt::format(" {} {} ", spec.elsewhere, is_long ? flag : "");
-    if (names.find(" " + typed + " ") != std::string::npos && command.has_option(flag)) {
-      return fmt::format("; here it is {}: {}", flag, spec.help);
-    }
-  }
-  if (all.has_option_below(word)) {
-    return "; only other commands have it";
-  }
-  if (const std::string other = all.command_below(word); !other.empty()) {
-    return fmt::format("; there is `{}`", other);
-  }
-  return did_you_mean(word, command.known_words());
-}
-
-/// Make hands on what stands on its command line (RATE=5000) or in .env (RATE?=5000), after the
-/// word --make. The second kind is for the commands that have such an option. After --make-chain
-/// so is the first, as in `make start client RATE=5000`. What is no option at all is for others
-/// (CXX=clang++), but a slip of the pen is not.
-Result<void> take_make_variables(const Arguments& app, std::vector<std::string>& words) {
-  const auto marker = std::find_if(words.begin(), words.end(), [](const std::string& word) {
-    return word == "--make" || word == "--make-chain";
-  });
-  if (marker == words.end()) {
-    return {};
-  }
-  const bool is_chain = *marker == "--make-chain";
-  const std::vector<std::string> variables(marker + 1, words.end());
-  words.erase(marker, words.end());
-  const Arguments command = app.named_by(words);
-  // Scripts pass one set of variables to every target of a system's Makefile.
-  const bool manages_cluster = !words.empty() && (words[0] == "cluster" || words[0] == "fleet");
-  for (const std::string& variable : variables) {
-    const std::size_t equals = variable.find('=');
-    const bool is_optional = equals > 0 && variable[equals - 1] == '?';
-    const std::string name = variable.substr(0, equals - (is_optional ? 1 : 0));
-    std::string flag = "--" + name;
-    std::transform(flag.begin(), flag.end(), flag.begin(), [](unsigned char c) {
-      return c == '_' ? '-' : static_cast<char>(std::tolower(c));
-    });
-    if (const OptionSpec* spec = record::find_option(record::option_key(flag.substr(2)))) {
-      flag = fmt::format("--{}", spec->name);  // P99_9 is --p99.9.
-    }
-    if (is_optional && is_meant_for_another_program(name, variable.substr(equals + 1))) {
-      if (command.has_option(flag)) {
-        say(stderr,
-            "raftperf: warning: {0} in .env is ignored, since other programs use that name; for "
-            "{1} "
-            "write RAFTPERF_{0}\n",
-            name, flag);
-      }
-    } else if (command.has_option(flag)) {
-      words.push_back(flag + variable.substr(equals));
-    } else if (is_optional && !app.has_option_below(flag)) {
-      TRY(check_dotenv_name(name, command));
-    } else if (!is_optional && !(is_chain && app.has_option_below(flag))) {
-      if (manages_cluster && app.named_by({"run"}).has_option(flag)) {
-        say(stderr, "raftperf: note: {} is ignored: it does not apply to `{}`\n", name,
-            command.name());
-        continue;
-      }
-      if (const std::string meant = hint(flag, command, app); !meant.empty()) {
-        return Error{
-            fmt::format("{} on make's command line: unknown option '{}'{}", name, flag, meant)};
-      }
-    }
-  }
-  return {};
 }
 
 int explain(const EarlyEnd& end, const Arguments& app) {

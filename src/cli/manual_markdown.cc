@@ -34,7 +34,7 @@ The first source in this table that sets an option wins. If a flag is repeated, 
 | environment | `RAFTPERF_MAX_INFLIGHT=200` |
 | TOML file named by `--config` | `max_inflight = 200` |
 
-A variable that a run cannot use, such as `RAFTPERF_THREADS` in an open loop, is ignored with a warning.
+Make also takes a system's knobs, as in `PIPELINE=8`. A variable that a run cannot use, such as `RAFTPERF_THREADS` in an open loop, is ignored with a warning.
 
 Three more variables name locations. An unknown `RAFTPERF_*` variable gets a warning.
 

@@ -16,6 +16,7 @@
 #include "kubernetes/plan/plan_model.h"
 #include "measure/measurer.h"
 #include "plan/make_plan.h"
+#include "report/client_line.h"
 #include "report/run_conclusion.h"
 
 namespace raftperf::cli {
@@ -36,7 +37,8 @@ conclude::Statements statements_of(const run::SessionResult& result) {
 /// Prints; a full or closed output must not pass for success.
 /// After `--progress json` nothing but JSON stands on standard output, an object a line.
 bool print_result(const run::SessionResult& result, const Options& options,
-                  const analysis::Target& target, Output output, report::Detail detail) {
+                  const analysis::Target& target, Output output, report::Detail detail,
+                  bool with_client_line) {
   const bool after_lines = options.text("progress") == "json";
   if (output == Output::kJson) {
     record::Json json = record::to_json(result.record);
@@ -44,8 +46,9 @@ bool print_result(const run::SessionResult& result, const Options& options,
     report::add_conclusion(result.record, target, statements_of(result), json);
     say(stdout, "{}\n", json_text(json, after_lines ? -1 : 2));
   } else {
-    say(after_lines ? stderr : stdout, "\n{}{:<12}{}{}\n",
-        report::run_summary(result.record, target, detail, statements_of(result)), "record",
+    say(after_lines ? stderr : stdout, "\n{}{}{:<12}{}{}\n",
+        report::run_summary(result.record, target, detail, statements_of(result)),
+        with_client_line ? report::client_line(result.record) : "", "record",
         result.folder.string(), result.trouble.empty() ? "" : ": " + result.trouble);
   }
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
@@ -100,7 +103,7 @@ class RunCommand final : public Command {
 }  // namespace
 
 Result<int> run_once(Options& options, const std::string& system, const Place& place, Output output,
-                     report::Detail detail) {
+                     report::Detail detail, bool with_client_line) {
   TRY_ASSIGN(const auto session, make_plan(options, system, place));
   ProgressLine progress(output);
   TRY(progress.set_up(options));
@@ -118,7 +121,7 @@ Result<int> run_once(Options& options, const std::string& system, const Place& p
     return conclude::conclusion_of({conclude::statement(code)}).status;
   }
   conclude::Statements statements = statements_of(result);
-  if (!print_result(result, options, session.target, output, detail)) {
+  if (!print_result(result, options, session.target, output, detail, with_client_line)) {
     statements.push_back(conclude::statement("not_written"));
   }
   return report::run_conclusion(result.record, session.target, statements).status;

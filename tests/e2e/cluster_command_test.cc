@@ -289,6 +289,17 @@ TEST_F(Make, HandsOnOptionsOfItsCommandLineAndOfEnvOnly) {
                                                         {"warmup", "0"}}));
 }
 
+TEST_F(Make, TakesKnobsAsVariablesAndWarnsOfAnyOtherThatHasNoEffect) {
+  const Ended ended =
+      make({"run", "PORT_BASE=" + port(), "WARMUP=0", "MEASURE=200ms", "BATCH_MAX=8",
+            "SET=snapshot_threshold=5000", "PIPELINE=8", "CXX=clang++"},
+           {});
+  EXPECT_EQ(read_record().option("set"), "snapshot_threshold=5000,batch_max=8") << ended.err;
+  EXPECT_TRUE(has(ended.err, "warning: PIPELINE has no effect")) << ended.err;
+  EXPECT_FALSE(has(ended.err, "CXX")) << ended.err;
+  EXPECT_TRUE(has(make({"help", "RATE=5000"}, {}).err, "RATE has no effect on make help"));
+}
+
 TEST_F(Make, IgnoresLoadOptionsWithANoteWhereATargetSendsNoLoad) {
   // Both fail later, for want of a cluster and of a fleet.
   const Ended stopped = make({"stop", "MODE=open", "RATE=5000"}, {});

@@ -211,7 +211,7 @@ TEST_F(HowTo, PreviewsZones) {
   if (!has_namespaces()) {
     GTEST_SKIP() << "needs user namespaces and nft";
   }
-  open("FLEET", "Run on AWS");
+  open("FLEET", "Without a fleet");
   ASSERT_EQ(blocks_.size(), 1U);
   expect_in(follow(0), {"0.4 ms requested"});
   EXPECT_GE(record_in("zones")["response_ns"]["p50"], 200'000);

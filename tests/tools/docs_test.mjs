@@ -37,6 +37,16 @@ test("every link in the installed documentation leads to a file", () => {
   assert.deepEqual(broken, []);
 });
 
+test("the AWS page has the charts and the comfort zones of the published data (update the charts with: make aws-charts)", () => {
+  const { output } = box.run([RAFTPERF, "report", `${ROOT}sweep/published`, "--charts", "charts", "-o", "published.html"]);
+  const page = fs.readFileSync(`${ROOT}docs/AWS.md`, "utf8");
+  for (const [i, system] of ["aeron", "braft", "openraft"].entries()) {
+    assert.equal(fs.readFileSync(`${ROOT}docs/charts/aws-${system}.svg`, "utf8"), fs.readFileSync(`${box.path}/charts/system-${i + 1}.svg`, "utf8"));
+    const cells = new RegExp(`^${system} +(\\S+) +(\\S+) +(\\S+)`, "m").exec(output.slice(output.indexOf("Comfort zones"))).slice(1);
+    assert.ok(page.includes(`| ${system} | ${cells.join(" | ")} |`), system);
+  }
+});
+
 test("every link to a heading finds it", () => {
   /** @param {string} page */
   const anchors = (page) =>
