@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "analysis/cost_effect.h"
+#include "analysis/similar_names.h"
 #include "config/options.h"
 #include "config/server_choice.h"
 
@@ -62,6 +63,15 @@ Asked asked_of(const SweepRow& row) {
     add("burst", count(row.burst));
   }
   return asked;
+}
+
+std::string ab_side(const Asked& asked, std::string_view baseline) {
+  for (const std::string key : {"set", "server_flags"}) {
+    if (baseline.starts_with(key + "=")) {
+      return key + "=" + value_of(asked, key);
+    }
+  }
+  return value_of(asked, "executable");
 }
 
 std::string value_of(const Asked& asked, std::string_view key) {
@@ -399,6 +409,9 @@ std::vector<SweepRow> chosen_of(const Side& side) {
 
 Result<Comparison> compare(const Side& a, const Side& b) {
   Comparison comparison;
+  std::vector<SweepRow> both = a.rows;
+  both.insert(both.end(), b.rows.begin(), b.rows.end());
+  comparison.notes = similar_name_notes(both);
   TRY_ASSIGN(Runs runs_a, runs_of(a, "A", comparison.notes));
   TRY_ASSIGN(Runs runs_b, runs_of(b, "B", comparison.notes));
   if (const std::string why = refusal(runs_a, runs_b); !why.empty()) {

@@ -80,6 +80,10 @@ Asked asked_of(const SweepRow& row);
 /// Empty: not asked.
 std::string value_of(const Asked& asked, std::string_view key);
 
+/// Which side of `ab` a run with these options is: its executable, or "set=batch_max=1" where the
+/// `baseline` has that form and so names a setting.
+std::string ab_side(const Asked& asked, std::string_view baseline);
+
 /// What has more than one value in these rows, the load aside, each with its values:
 /// "set=pipeline=1", "set=pipeline=4". For whoever has to choose.
 std::vector<std::string> choices_in(const std::vector<SweepRow>& rows);

@@ -11,8 +11,8 @@
 #include <map>
 #include <set>
 
+#include "analysis/similar_names.h"
 #include "base/check.h"
-#include "base/text_encoding.h"
 #include "load/judgement.h"
 
 namespace raftperf::analysis {
@@ -179,23 +179,6 @@ void label_all(std::vector<SeriesRows>& all, const std::set<std::uint64_t>& vers
   }
 }
 
-/// Spreadsheets capitalise a retyped name, which splits its series.
-void note_similar_names(const std::vector<SweepRow>& rows, Selection& selection) {
-  std::map<std::string, std::set<std::string>> spellings;
-  for (const SweepRow& row : rows) {
-    std::string key = look_alike_key(row.system);
-    key.erase(key.find_last_not_of('.') + 1);
-    spellings[key].insert(row.system);
-  }
-  for (const auto& [key, names] : spellings) {
-    if (names.size() > 1) {
-      selection.notes.push_back(
-          fmt::format("{} count as different systems; use one spelling to merge them",
-                      fmt::join(names, " and ")));
-    }
-  }
-}
-
 /// Parts rows into series, and leaves out, with a note, those that say nothing about a
 /// comfort zone. The result points into `rows`.
 Selection select(const std::vector<SweepRow>& rows) {
@@ -248,7 +231,7 @@ Selection select(const std::vector<SweepRow>& rows) {
         "{} {} left out: {}{}", same.rows, same.rows == 1 ? "row" : "rows", why,
         same.reasons.empty() ? "" : fmt::format(" ({})", fmt::join(same.reasons, ", "))));
   }
-  note_similar_names(rows, selection);
+  std::ranges::copy(similar_name_notes(rows), std::back_inserter(selection.notes));
   note_versions(versions, selection.notes);
   return selection;
 }

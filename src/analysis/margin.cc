@@ -15,9 +15,9 @@ namespace {
 
 using MarginOutcome = MarginResult::Outcome;
 
-std::size_t index_of_build(const ValueComparison& comparison, const std::string& executable) {
-  const auto found = std::ranges::find(comparison.values, executable, [](const ValueResult& each) {
-    return value_of(each.asked, "executable");
+std::size_t index_of_build(const ValueComparison& comparison, const std::string& side) {
+  const auto found = std::ranges::find(comparison.values, side, [&side](const ValueResult& each) {
+    return ab_side(each.asked, side);
   });
   return static_cast<std::size_t>(found - comparison.values.begin());
 }
@@ -126,7 +126,7 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
   std::set<std::string> of_baseline;
   for (const SweepRow& row : rows) {
     if (row.is_alarming()) {
-      const bool is_candidate = value_of(asked_of(row), "executable") == check.candidate;
+      const bool is_candidate = ab_side(asked_of(row), check.baseline) == check.candidate;
       ++(is_candidate ? result.failed_runs : result.failed_runs_baseline);
       (is_candidate ? of_candidate : of_baseline).insert(row.failure_code());
     }

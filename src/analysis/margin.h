@@ -14,7 +14,7 @@
 namespace raftperf::analysis {
 
 struct MarginCheck {
-  std::string baseline;  ///< The value of `executable`, as is the next.
+  std::string baseline;  ///< As `ab_side` names it, and so is the next.
   std::string candidate;
   double margin = 0;  ///< 0.1 allows 10 % less throughput, or 10 % more latency or failures.
   std::optional<double> p99_margin{};  ///< Makes a closed loop judge p99 too.

@@ -54,7 +54,7 @@ std::map<Conditions, TurnSide> turn_sides(std::span<const SweepRow> rows) {
     if ((is_rested(row) || is_plain(row)) && disturbance(row).empty() && row.achieved_per_s > 0 &&
         !is_in_rising_round(row, last_rising)) {
       TurnSide& side = sides[row.conditions()];
-      side.name = row.baseline.empty() ? row.system : value_of(asked_of(row), "executable");
+      side.name = row.baseline.empty() ? row.system : ab_side(asked_of(row), row.baseline);
       side.is_baseline = side.name == row.baseline;
       (is_plain(row) ? side.plain : side.rested).push_back(&row);
     }

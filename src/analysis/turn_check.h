@@ -27,7 +27,7 @@ struct RestEffect {
     kPlainRuns,  ///< `figure` is its ratio to the others in turns, divided by that in plain runs.
   };
 
-  std::string side;  ///< A system, or the executable of a build.
+  std::string side;  ///< A system, or as `ab_side` names it.
   Evidence evidence = Evidence::kPlainRuns;
   double figure = 0;
 };

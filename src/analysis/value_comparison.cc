@@ -10,6 +10,7 @@
 #include <set>
 #include <tuple>
 
+#include "analysis/similar_names.h"
 #include "analysis/turn_check.h"
 #include "analysis/value_labels.h"
 #include "base/json_text.h"
@@ -288,7 +289,7 @@ std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>&
   label_values(comparison.values);
   comparison.conditions = usable.front()->conditions();
   for (std::size_t i = 0; i < 2 && contenders.size() == 2 && !rows.front()->baseline.empty(); ++i) {
-    if (value_of(comparison.values[i].asked, "executable") == rows.front()->baseline) {
+    if (ab_side(comparison.values[i].asked, rows.front()->baseline) == rows.front()->baseline) {
       comparison.baseline = i;
     }
   }
@@ -466,6 +467,9 @@ std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
       }
       comparisons.push_back(*std::move(comparison));
     }
+  }
+  if (!comparisons.empty()) {
+    std::ranges::copy(similar_name_notes(rows), std::back_inserter(comparisons.front().notes));
   }
   return comparisons;
 }

@@ -204,5 +204,20 @@ TEST(ValueComparison, BuildsAndFlagsAreNeverPooled) {
   EXPECT_TRUE(compare_values(noisy_sweep({{"set=n=1", 1000}}, 1)).empty());
 }
 
+TEST(ValueComparison, NamesACellThatDiffersOnlyInCase) {
+  for (const auto member : {&Conditions::system, &Conditions::profile, &Conditions::variant}) {
+    std::vector<SweepRow> rows;
+    for (std::uint64_t run = 0; run < 6; ++run) {
+      SweepRow& row = rows.emplace_back(comfortable(1000));
+      row.profile = "native";
+      row.variant = run % 2 == 0 ? "set=a=1" : "set=a=2";
+      row.repeat = 1 + run / 2;
+    }
+    (rows.back().*member).front() -= 'a' - 'A';
+    const std::string note = compare_values(rows).at(0).notes.back();
+    EXPECT_TRUE(note.ends_with("use one spelling to merge them")) << note;
+  }
+}
+
 }  // namespace
 }  // namespace raftperf::analysis

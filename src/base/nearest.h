@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cctype>
 #include <cstddef>
 #include <numeric>
 #include <string>
@@ -60,11 +61,51 @@ std::vector<std::string> keys_of(const Map& map) {
   return keys;
 }
 
+/// Whether `typed` differs from `known` as a slip of the keys does, and not as another name does:
+/// in a number ("p98"), a single letter ("ycsb-d"), or a whole word ("min-inflight", "no-verify").
+inline bool is_slip_for(std::string_view typed, std::string_view known) {
+  const auto parts_of = [](std::string_view word) {
+    std::vector<std::string> parts(1);
+    for (const char c : word) {
+      if (c != '-' && c != '_') {
+        parts.back() += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+      } else if (!parts.back().empty()) {
+        parts.emplace_back();
+      }
+    }
+    return parts;
+  };
+  const auto digits_of = [](std::string_view word) {
+    std::string digits(word);
+    std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
+    return digits;
+  };
+  const std::vector<std::string> own = parts_of(typed);
+  const std::vector<std::string> other = parts_of(known);
+  if (!digits_of(known).empty() && digits_of(typed) != digits_of(known)) {
+    return false;
+  }
+  if (own.size() != other.size()) {
+    return edit_distance(std::accumulate(own.begin(), own.end(), std::string()),
+                         std::accumulate(other.begin(), other.end(), std::string())) <= 1;
+  }
+  return own.size() == 1 ||
+         std::ranges::equal(own, other, [](const std::string& a, const std::string& b) {
+           return 2 * edit_distance(a, b) <= std::max(a.size(), b.size());
+         });
+}
+
 /// "; did you mean 'libraft'?", or "" where no known word is close. For the end of an
-/// error line.
+/// error line. It suggests nothing that would change the meaning.
 template <typename Words>
 std::string did_you_mean(std::string_view word, const Words& known) {
-  const std::string best = nearest(word, known);
+  std::vector<std::string> slips;
+  for (const auto& candidate : known) {
+    if (is_slip_for(word, candidate)) {
+      slips.emplace_back(candidate);
+    }
+  }
+  const std::string best = nearest(word, slips);
   return best.empty() ? std::string() : "; did you mean '" + best + "'?";
 }
 

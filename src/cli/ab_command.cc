@@ -10,8 +10,7 @@ namespace {
 
 /// Not what selects other servers, and no fault: a run with one is not compared.
 bool suits_two_builds(const OptionSpec& spec) {
-  return (spec.is_of_many_runs() || spec.name == "progress") && spec.name != "executable" &&
-         spec.name != "fault" &&
+  return (spec.is_of_many_runs() || spec.name == "progress") && spec.name != "fault" &&
          (spec.scope != OptionSpec::Scope::kRunningCluster || spec.name == "on") &&
          !is_target(spec);
 }
@@ -20,10 +19,14 @@ bool suits_two_builds(const OptionSpec& spec) {
 class AbCommand final : public Command {
  public:
   explicit AbCommand(const Arguments& root)
-      : Command(root, "ab", "Compare two builds of a server, in interleaved runs") {
+      : Command(root, "ab", "Compare two builds or two settings, in interleaved runs") {
     arguments().add_option("system", builds_.system, "system name or description file").required();
-    arguments().add_option("old", builds_.baseline, "executable of the baseline").required();
-    arguments().add_option("new", builds_.candidate, "executable of the candidate").required();
+    arguments().add_option("old", builds_.baseline, "executable of the baseline");
+    arguments().add_option("new", builds_.candidate, "executable of the candidate");
+    arguments()
+        .add_option("--between", between_, "two settings in place of old and new")
+        .type_name("KEY=VALUE")
+        .expected(2);
     arguments()
         .add_option("--margin", margin_, "exit 5 if new is worse by more, as 10%; 1 if undecided")
         .type_name("SHARE");
@@ -41,7 +44,8 @@ class AbCommand final : public Command {
     arguments().add_examples(
         {"raftperf ab etcd main/etcd branch/etcd                # by throughput",
          "raftperf ab etcd main/etcd branch/etcd --rate 2000    # by latency",
-         "raftperf ab etcd main/etcd branch/etcd --margin 10%   # as a gate in CI"});
+         "raftperf ab etcd main/etcd branch/etcd --margin 10%   # as a gate in CI",
+         "raftperf ab libraft --between set=batch_max=64 set=batch_max=8"});
   }
 
   Result<int> execute(const Place& place) override {
@@ -54,23 +58,36 @@ class AbCommand final : public Command {
     }
     TRY_ASSIGN(const auto margin, prefixed("--margin ", read_share(margin_)));
     TRY_ASSIGN(const auto p99_margin, prefixed("--p99-margin ", read_share(p99_margin_)));
-    if (margin) {
-      front_.require({.baseline = builds_.baseline,
-                      .candidate = builds_.candidate,
-                      .margin = *margin,
-                      .p99_margin = p99_margin});
-    } else if (p99_margin) {
+    if (p99_margin && !margin) {
       return Error{"--p99-margin needs --margin; example: --margin 10% --p99-margin 50%"};
     }
+    TRY(take_sides(options));
     builds_.repeats = static_cast<std::uint64_t>(repeats_);
     const Place planning = front_.for_planning(place);
     TRY_ASSIGN(const auto plan, experiment::plan_two_builds(builds_, options, planning));
+    if (margin) {
+      front_.require({.baseline = plan.pairs->baseline,
+                      .candidate = plan.pairs->candidate,
+                      .margin = *margin,
+                      .p99_margin = p99_margin});
+    }
     return front_.execute(plan, std::filesystem::path(out_of(options, "ab")).filename(), place);
   }
 
  private:
+  Result<void> take_sides(const Options& options) {
+    if (between_.empty() ? builds_.candidate.empty() : !builds_.baseline.empty()) {
+      return Error{"give either two executables, or two settings with --between"};
+    }
+    if (between_.empty() && options.source("executable") == "flag") {
+      return Error{"--executable goes with --between; without it, old and new are the executables"};
+    }
+    return between_.empty() ? Result<void>() : take_settings(between_, builds_);
+  }
+
   SweepFrontEnd front_{suits_two_builds};
   experiment::TwoBuilds builds_;
+  std::vector<std::string> between_;
   int repeats_ = 6;
   std::string margin_;
   std::string p99_margin_;

@@ -70,6 +70,16 @@ TEST(Conclusion, AFailureLeadsWithItsLogAlsoFromATable) {
   }
 }
 
+TEST(Conclusion, AFailedRestartWithAnotherProgramNamesTheLedger) {
+  analysis::SweepRow row{{.system = "x"}};
+  row.findings.add("restart_failed");
+  for (const std::string program : {"", ":./older"}) {
+    row.fault = "rolling-restart" + program + "@1s";
+    const std::string advice = conclusion_of(statements_of(std::vector{row})).advice;
+    EXPECT_EQ(advice.find("ledger") == std::string::npos, program.empty()) << advice;
+  }
+}
+
 TEST(Conclusion, AnExitThatAnEarlierReleaseCalledSuspectIsAFailure) {
   record::RunRecord record = run();
   record.rig = {RigStatus::kSuspect, {{"node_exited", 1, 0, "", "repeat the run"}}};

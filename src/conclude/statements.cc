@@ -87,7 +87,9 @@ void add_leading(const SweepRow& row, Statements& statements) {
                               row.failure.empty() ? definition.words : row.failure));
     failure.evidence = log_lines(row);
     const bool has_logs = row.cluster.empty() || !row.failure_log.empty();
-    failure.advice = advice_for(definition, has_logs ? kAlways : kExternal);
+    const bool has_other_program = row.fault.find("rolling-restart:") != std::string::npos;
+    failure.advice = advice_for(definition, (has_logs ? kAlways : kExternal) |
+                                                (has_other_program ? kOtherProgram : kAlways));
   }
   if (row.findings.has("heal_failed")) {
     add("heal_failed", fmt::format("{} WAS NOT RESTORED: {}", with_folder(row), row.failure));

@@ -48,7 +48,7 @@ class InTurns : public ExperimentTest {
   /// This and the next return the answer as the command has it, and keep the stored rows.
   analysis::Answer bench(bool has_passes = false) {
     const SearchGoal goal{.target = analysis::kDefaultTarget,
-                          .within = has_passes ? 2min : 1min,
+                          .within = has_passes ? 2min : quick_within_,
                           .precision = 0.1,
                           .has_passes = has_passes};
     Problems problems;
@@ -60,7 +60,8 @@ class InTurns : public ExperimentTest {
   analysis::Answer ab() {
     const auto plan = plan_two_builds(builds_, options_, place_).value();
     auto results = new_folder();
-    EXPECT_TRUE(results.set_baseline(builds_.baseline).ok());
+    check_ = {plan.pairs->baseline, plan.pairs->candidate, 0.05};
+    EXPECT_TRUE(results.set_baseline(check_.baseline).ok());
     std::vector<std::size_t> all(plan.runs.size());
     std::iota(all.begin(), all.end(), 0);
     conclude::Statements own = run_ab(plan, all, context_, results).statements;
@@ -82,6 +83,7 @@ class InTurns : public ExperimentTest {
   }
 
   TwoBuilds builds_{.system = "libraft", .baseline = program("old"), .candidate = program("new")};
+  std::chrono::minutes quick_within_{1};
   std::vector<analysis::SweepRow> rows_;
 
  private:
@@ -103,7 +105,7 @@ class InTurns : public ExperimentTest {
     return answer;
   }
 
-  const analysis::MarginCheck check_{builds_.baseline, builds_.candidate, 0.05};
+  analysis::MarginCheck check_;
   int folders_ = 0;
 };
 

@@ -39,7 +39,8 @@ TEST_F(InTurns, AQuickBenchSpendsMostOfItsTimeOnThroughput) {
     result.record.response.quantiles.fill(25'000'000);  // No rate meets the target.
   };
   bench();
-  EXPECT_EQ(std::ranges::count(rows_, "peak", &analysis::SweepRow::trial), 2 * 10);
+  EXPECT_EQ(std::ranges::count(rows_, "peak", &analysis::SweepRow::trial), 2 * 9);
+  EXPECT_EQ(std::ranges::count(rows_, "plain", &analysis::SweepRow::trial), 2 * 4);
   EXPECT_EQ(std::ranges::count(rows_, "bracket", &analysis::SweepRow::trial), 2 * 4);
 }
 
@@ -124,6 +125,19 @@ TEST_F(InTurns, AbPassesACopyAndNoBuildWithATenthLess) {
   EXPECT_EQ(conclusion_of(ab().statements).status, kDone);
   simulate(0.9);
   EXPECT_EQ(conclusion_of(ab().statements).status, kSlow);
+}
+
+TEST_F(InTurns, AbComparesTwoSettingsOfOneProgram) {
+  ASSERT_TRUE(options_.give("set", "election_timeout=1s").ok());
+  ASSERT_TRUE(take_settings({"set=", "set=batch_max=8"}, builds_).ok());
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    EXPECT_TRUE(plan.start.knobs.contains("election_timeout"));
+    result.record.window.achieved_per_s *= plan.start.knobs.contains("batch_max") ? 0.8 : 1;
+  };
+  const analysis::Answer answer = ab();
+  EXPECT_EQ(conclusion_of(answer.statements).status, kSlow) << summary(answer);
+  EXPECT_EQ(answer.turn_check.rounds, 4U);
+  EXPECT_FALSE(take_settings({"set=a=1", "server_flags=-a"}, builds_).ok());
 }
 
 TEST_F(InTurns, AbStatesOneRatioAgainstTheBaseline) {

@@ -78,9 +78,12 @@ Result<void> plan_preset(Options& options) {
   }
   if (options.has_value("workload") &&
       std::ranges::count(kWorkloads, options.text("workload")) == 0) {
-    return Error{
-        fmt::format("{}one of ycsb-a, ycsb-b, ycsb-c, kubernetes[:NODES], check-perf[:SIZE]{}",
-                    prefix, did_you_mean(name, kWorkloads))};
+    const std::string meant = did_you_mean(name, kWorkloads);
+    return Error{fmt::format(
+        "{}one of ycsb-a, ycsb-b, ycsb-c, kubernetes[:NODES], check-perf[:SIZE]{}", prefix,
+        meant.empty() ? "; describe another load with --reads, --key-distribution and "
+                        "--value-size, or on etcd with --mix get=95,create=5"
+                      : meant)};
   }
   return {};
 }

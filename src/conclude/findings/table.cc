@@ -40,6 +40,7 @@ constexpr Definition kDefinitions[] = {
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
     {"restart_failed", kSystem, kFailure, kReplacesCluster, "a node did not restart",
      {{{kExternal, "read the servers' own logs around that time"},
+       {kOtherProgram, "read the nodes' logs under logs/; a server from before 0.6.0 cannot read the ledger that any run without --verify off leaves in snapshots"},
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
     {"node_exited", kSystem, kFailure, kReplacesCluster, "a node exited",
      {{{kExternal, "read the servers' own logs around that time"},

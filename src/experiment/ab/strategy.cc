@@ -20,9 +20,7 @@ constexpr auto kCheckLeadIn =
 constexpr auto kCheckMeasure =
     std::chrono::round<load::Duration>(std::chrono::duration<double>(analysis::kCheckMeasureS));
 
-const std::string& executable_of(const SweepRun& run) {
-  return run.planned.point.values.front().text;
-}
+const std::string& side_value(const SweepRun& run) { return run.planned.point.values.front().text; }
 
 class AbStrategy {
  public:
@@ -165,7 +163,7 @@ class AbStrategy {
     RunRequest request =
         sweep_.request_of(run, ((to_do_.empty() ? runs_.size() : to_do_.size()) + 1) / kBuilds);
     request.need = Need::kBesideOthers;
-    request.cluster = executable_of(run) == executable_of(runs_.front()) ? 0 : 1;
+    request.cluster = side_value(run) == side_value(runs_.front()) ? 0 : 1;
     run::Plan& plan = request.plan;
     request.may_freeze = ignores_freeze(plan);
     plan.reuses_nodes = true;

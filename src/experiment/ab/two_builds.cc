@@ -12,8 +12,52 @@
 
 namespace raftperf::experiment {
 
-Result<SweepSchedule> plan_two_builds(const TwoBuilds& builds, const Options& flags,
+namespace {
+
+/// Adds what the user gave for both sides to the value of each.
+TwoBuilds with_common_settings(TwoBuilds builds, const Options& flags) {
+  const std::string common = builds.option == "executable" ? "" : flags.text(builds.option);
+  for (std::string* own : {&builds.baseline, &builds.candidate}) {
+    const char* separator = common.empty() || own->empty() ? ""
+                            : builds.option == "set"       ? ","
+                                                           : " ";
+    *own = common + separator + *own;
+  }
+  return builds;
+}
+
+/// As `analysis::ab_side` names the rows of this run.
+std::string side_of(const SweepRun& run, const std::string& option) {
+  const std::string key = record::option_key(option);
+  const std::string& value =
+      std::ranges::find(run.session.options, key, &record::OptionRecord::name)->value;
+  return option == "executable" ? run.planned.point.values.front().text : key + "=" + value;
+}
+
+}  // namespace
+
+Result<void> take_settings(const std::vector<std::string>& between, TwoBuilds& builds) {
+  for (const std::string option : {"set", "server-flags"}) {
+    const auto is_of_option = [&option](const std::string& side) {
+      return side.starts_with(option + "=") || side.starts_with(record::option_key(option) + "=");
+    };
+    if (between.size() == 2 && std::ranges::all_of(between, is_of_option)) {
+      builds.option = option;
+      builds.baseline = between.front().substr(option.size() + 1);
+      builds.candidate = between.back().substr(option.size() + 1);
+      return {};
+    }
+  }
+  return Error{
+      "--between takes two values of set, or two of server_flags; example: --between "
+      "server_flags= server_flags=--max-txn-ops=256"};
+}
+
+Result<SweepSchedule> plan_two_builds(const TwoBuilds& given, const Options& given_flags,
                                       const Place& place) {
+  const TwoBuilds builds = with_common_settings(given, given_flags);
+  Options flags = given_flags;
+  flags.reset(builds.option);
   TRY_ASSIGN(const auto system, cluster::find_system(place.root, builds.system));
   if (is_service(system)) {
     return Error{fmt::format(
@@ -24,13 +68,15 @@ Result<SweepSchedule> plan_two_builds(const TwoBuilds& builds, const Options& fl
     return Error{fmt::format("both builds are {}; to see the noise, compare it with a copy",
                              builds.baseline)};
   }
-  TRY(cluster::find_own_build(builds.baseline));
-  TRY(cluster::find_own_build(builds.candidate));
+  if (builds.option == "executable") {
+    TRY(cluster::find_own_build(builds.baseline));
+    TRY(cluster::find_own_build(builds.candidate));
+  }
   Options first = flags;  // So that a mistake is reported as `run` would, without a point's name.
-  TRY(first.give("executable", builds.baseline));
+  TRY(first.give(builds.option, builds.baseline));
   TRY(run::make_plan(first, builds.system, place));
   sweep::Plan plan{.systems = {{.system = system.name,
-                                .settings = {{.option = "executable",
+                                .settings = {{.option = builds.option,
                                               .values = {builds.baseline, builds.candidate},
                                               .varies = true}},
                                 .description = sweep::is_path(builds.system) ? builds.system : ""}},
@@ -52,7 +98,8 @@ Result<SweepSchedule> plan_two_builds(const TwoBuilds& builds, const Options& fl
   const bool has_own_length = flags.given("measure") || session.load.schedule.is_changing() ||
                               session.load.schedule.measure != flags.duration("measure") ||
                               !session.load.workload.mix.empty();
-  schedule.pairs = {.baseline = builds.baseline,
+  schedule.pairs = {.baseline = side_of(schedule.runs.at(0), builds.option),
+                    .candidate = side_of(schedule.runs.at(1), builds.option),
                     .load_min = has_own_length ? load::Duration{0} : kLoadMin};
   for (SweepRun& each : schedule.runs) {
     schedule.pairs->lengthen(each.session, each.session.starts_here() ? builds.repeats : 1);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "experiment/sweep/sweep_run.h"
 #include "experiment/systems.h"
@@ -11,13 +12,18 @@ namespace raftperf::experiment {
 
 struct TwoBuilds {
   std::string system;    ///< A name, or the path of a description.
-  std::string baseline;  ///< An executable, as is the next.
+  std::string baseline;  ///< A value of `option`, as is the next.
   std::string candidate;
   std::uint64_t repeats = 6;
+  std::string option =
+      "executable";  ///< Or "set" or "server-flags", for two settings of one build.
 };
 
-/// A sweep over `executable`: each repeat runs both builds, and they take turns at going first.
-Result<SweepSchedule> plan_two_builds(const TwoBuilds& builds, const Options& flags,
+/// Takes the two sides from "set=batch_max=1" or "server_flags=--fast", as `compare` names them.
+Result<void> take_settings(const std::vector<std::string>& between, TwoBuilds& builds);
+
+/// A sweep over `option`: each repeat runs both builds, and they take turns at going first.
+Result<SweepSchedule> plan_two_builds(const TwoBuilds& given, const Options& given_flags,
                                       const Place& place);
 
 }  // namespace raftperf::experiment

@@ -167,6 +167,12 @@ TEST_F(RandomHunt, AnUndecidedRoundKeepsItsLogs) {
   EXPECT_EQ(entries_of(out_).size(), 2U);
 }
 
+TEST_F(RandomHunt, NamesAnElectionTimeoutThatNoRoundCanHold) {
+  ASSERT_TRUE(options_.give("set", "election_timeout=24h"));
+  EXPECT_NE(plan_random("libraft", options_, 1, place_).error().find("election timeout of"),
+            std::string::npos);
+}
+
 TEST_F(RandomHunt, TheUsersSettingsWinAndScaleTheFaults) {
   ASSERT_TRUE(options_.give("set", "election_timeout=400ms,snapshot_threshold=777"));
   ASSERT_TRUE(options_.give("threads", "7"));

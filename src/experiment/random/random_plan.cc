@@ -99,6 +99,13 @@ void plan_checks(const std::string& consistency, const Place& place, RandomPlan&
 
 Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& place,
                                   RandomPlan& plan) {
+  // A request of a round may take ten election timeouts, and no option takes more than a day.
+  if (const auto timeout = plan.repertoire.election_timeout;
+      std::max<load::Duration>(10 * timeout, plan.repertoire.window) > std::chrono::hours{24}) {
+    return Error{fmt::format(
+        "--random: an election timeout of {} is too long for a round; lower it with --set",
+        format_duration(timeout))};
+  }
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const std::string& entry : candidate_faults(plan.repertoire.election_timeout)) {
     std::vector<std::string> errors;

@@ -42,7 +42,8 @@ struct Omission {
 /// Each repeat is two consecutive runs, one of each build. Where their clusters can coexist, these
 /// stay up for all repeats.
 struct BuildPairs {
-  std::string baseline;        ///< Its executable.
+  std::string baseline;  ///< As `analysis::ab_side` names it, and so is the next.
+  std::string candidate;
   load::Duration load_min{0};  ///< Each cluster is measured for at least this long.
 
   /// For one of the `runs` that its cluster serves.
