@@ -39,7 +39,7 @@ class AbCommand final : public Command {
         .type_name("N")
         .in_range(2, 1000);
     front_.options().replace("warmup", "3s");
-    front_.options().replace("measure", "5s");
+    front_.options().replace("measure", "4s");
     front_.add_to(arguments());
     arguments().add_examples(
         {"raftperf ab etcd main/etcd branch/etcd                # by throughput",

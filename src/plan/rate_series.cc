@@ -40,14 +40,16 @@ struct RowSpacing {
   bool is_sparse = false;  ///< That is about a second or more.
 };
 
-RowSpacing spacing_of(const std::vector<Cells>& sample, const TimeColumn& column) {
+/// With `merges_equal`, rows of one time count once, as in an export of several series.
+RowSpacing spacing_of(const std::vector<Cells>& sample, const TimeColumn& column, bool merges_equal) {
   std::vector<load::Duration> times;
   for (const Cells& row : sample) {
     if (const auto time = parse_timestamp(column.cell_of(row), column.unit)) {
       times.push_back(time->value);
     }
   }
-  const std::vector<load::Duration> gaps = sorted_gaps(times);
+  std::vector<load::Duration> gaps = sorted_gaps(times);
+  std::erase_if(gaps, [merges_equal](load::Duration gap) { return merges_equal && gap == 0s; });
   if (gaps.empty() || gaps[gaps.size() / 2] == 0s) {
     return {};
   }
@@ -68,7 +70,8 @@ bool holds_quantities(const std::vector<Cells>& sample, std::size_t index) {
       numbers.push_back(*number);
     }
   }
-  const bool counts_rows = index == 0 && std::ranges::is_sorted(numbers);
+  const bool counts_rows =
+      std::ranges::adjacent_find(numbers, [](double a, double b) { return b != a + 1; }) == numbers.end();
   return 2 * numbers.size() > sample.size() && !counts_rows;
 }
 
@@ -100,6 +103,10 @@ Result<std::optional<RateColumns>> with_rates_in(const std::string& name, const 
                                                  const std::vector<Cells>& sample) {
   TRY_ASSIGN(TimeColumn rates, column_named(name, header, sample));
   rates.clock.reset();
+  // "requests/min" states a unit, and "rate over 5 min" does not.
+  if (rates.name.find('/') == std::string::npos && rates.name.find("per") == std::string::npos) {
+    rates.unit.reset();
+  }
   TRY_ASSIGN(auto times, times_beside(rates.index, header, sample));
   return std::optional(RateColumns{.rates = std::move(rates), .times = std::move(times)});
 }
@@ -182,7 +189,7 @@ Result<std::optional<RateColumns>> find_rate_columns(const Cells& header,
     }
   }
   const std::vector<std::size_t>& likely = named.empty() ? numeric : named;
-  const RowSpacing spacing = times ? spacing_of(sample, *times) : RowSpacing();
+  const RowSpacing spacing = times ? spacing_of(sample, *times, !named.empty()) : RowSpacing();
   const bool is_series = spacing.is_even && spacing.is_sparse;
   if (are_rates && (width == 1 || likely.size() == 1)) {
     return with_rates_in(std::to_string(width == 1 ? 1 : likely.front() + 1), header, sample);
@@ -193,7 +200,7 @@ Result<std::optional<RateColumns>> find_rate_columns(const Cells& header,
   if (named.size() == 1 && is_series && times->index != named.front() && form.column.empty()) {
     return with_rates_in(std::to_string(named.front() + 1), header, sample);
   }
-  const bool may_be_series = is_series || spacing.is_even || spacing.is_sparse || width == 1;
+  const bool may_be_series = spacing.is_even || spacing.is_sparse || width == 1;
   if (named.empty() ? is_series && !numeric.empty() : may_be_series) {
     return Error{fmt::format(
         "each row may be a rate or one operation; add --arrival-as rates --arrival-column {}, or "
@@ -213,7 +220,7 @@ Result<RateSeries> read_rate_series(TraceTable table, const RateColumns& columns
   }
   const std::vector<load::Duration> gaps = sorted_gaps(series.edges);
   if (!gaps.empty() && gaps.front() == 0s) {
-    return Error{file + ": two rows have the same time; keep one series, with a row for each time"};
+    return Error{file + ": two rows have the same time; keep one series of rates, or add --arrival-as times"};
   }
   series.edges.push_back(series.edges.back() + (gaps.empty() ? 1s : gaps[(gaps.size() - 1) / 2]));
   double due = 0;

@@ -139,6 +139,8 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
         {start + "5,1,200\n", "too many cells"},
         {start + "soon,10\n", "'soon' is not a time"},
         {start + "4,10\n", "two rows have the same time"},
+        {"time,node,rps\n0,a,5\n0,b,5\n0,c,5\n1,a,5\n1,b,5\n1,c,5\n", "have the same time"},
+        {"value,time\n5,0\n7,1\n9,2\n", "may be a rate"},
         {"time;rps\n0;1.200\n1;1.500\n", "group thousands"},
         {"time,rps\n0,0\n1,0\n", "add up to no operation"},
         {"timestamp,tz\n2026-03-04 23:59:59.0,+00:00\n2026-03-05 00:59:59.1,+01:00\n",

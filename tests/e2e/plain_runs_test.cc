@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Builds that short turns flatter, on a server whose speed its timers set.
+// Builds that short turns flatter, on a server whose speed is known.
 #include <fmt/format.h>
+#include <sched.h>
 
 #include <fstream>
 
@@ -14,10 +15,10 @@ namespace {
 class FlatteredBuild : public ToolTest {
  protected:
   /// `first` is a line of shell that precedes the server.
-  void write_build(const std::string& name, double work_ms, const std::string& first = "") const {
+  void write_build(const std::string& name, int work_ms, int cpu_ms, const std::string& first = "") const {
     std::ofstream(here() / name) << fmt::format(
-        "#!/bin/sh\n{}\nexec '{}' '{}' {} \"$@\"\n", first, cluster::find_program("node").value(),
-        std::filesystem::absolute("tests/e2e/backlog_server.mjs").string(), work_ms);
+        "#!/bin/sh\n{}\nexec '{}' '{}' {} {} \"$@\"\n", first, cluster::find_program("node").value(),
+        std::filesystem::absolute("tests/e2e/backlog_server.mjs").string(), work_ms, cpu_ms);
     std::filesystem::permissions(here() / name, std::filesystem::perms::owner_all);
   }
 
@@ -59,19 +60,22 @@ leader = { find = "none", move = "none" }
 
 TEST_F(FlatteredBuild, WithABacklogDoesNotPass) {
   // Ten clients send up to 500/s, and the new build sustains 250/s, which is all that turns ask.
-  write_build("old", 0);
-  write_build("new", 4);
+  write_build("old", 0, 0);
+  write_build("new", 4, 0);
   const Ended ended = compare_builds();
   SCOPED_TRACE(ended.out + ended.err);
   EXPECT_TRUE(ended.status == 1 || ended.status == 5);
   EXPECT_NE(nlohmann::json::parse(ended.out)["margin"]["outcome"], "within");
 }
 
-TEST_F(FlatteredBuild, WithABusyThreadIsJudgedByPlainRunsAlone) {
-  write_build("old", 0);
-  write_build("new", 0, "server=$$; (while kill -0 $server 2>/dev/null; do :; done) &");
+TEST_F(FlatteredBuild, WithABusyThreadDoesNotPass) {
+  // Both builds run on one core, so in turns the busy loop halves the speed of both.
+  const std::string pinned = fmt::format("taskset -pc {} $$ >/dev/null; ", ::sched_getcpu());
+  write_build("old", 0, 5, pinned);
+  write_build("new", 0, 5, pinned + "(while kill -0 $$ 2>/dev/null; do :; done) &");
   const Ended ended = compare_builds();
   SCOPED_TRACE(ended.out + ended.err);
+  EXPECT_TRUE(ended.status == 1 || ended.status == 5);
   const auto check = nlohmann::json::parse(ended.out)["answer"]["turn_check"];
   EXPECT_NE(check["outcome"], "agreed");
   EXPECT_EQ(check["contradictions"][0]["side"], "./new");
