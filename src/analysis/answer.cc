@@ -198,6 +198,22 @@ std::string emulated(const Conditions& conditions, const std::string& key,
   return !own.empty() ? own : std::string(named.empty() ? "none" : named);
 }
 
+/// Chooses the row that describes the system, and notes whether it changed at its sustained rate.
+void take_set_up(const std::vector<const SweepRow*>& own, SystemAnswer& system) {
+  const auto held = system.capacity ? system.capacity->held : std::nullopt;
+  const auto sustained = held ? held->rate_per_s : system.rate_per_s;
+  // The last of those that say most: a row from another table may lack the set-up.
+  system.row = **std::ranges::max_element(own.rbegin(), own.rend(), {}, [](const SweepRow* row) {
+    return std::pair(row->request_bytes.has_value(), !row->protocol.empty());
+  });
+  for (const SweepRow* row : own) {
+    const bool is_at_rate =
+        row->offered_per_s && row->offered_per_s == sustained && row->load == LoadStatus::kCarried;
+    system.changed = system.changed || (is_at_rate && row->findings.has("changed"));
+  }
+  system.row.deciding_settings = deciding_settings(own, system);
+}
+
 }  // namespace
 
 std::string workload_of(const Conditions& conditions) {
@@ -284,18 +300,7 @@ Answer answer(const std::vector<SweepRow>& all_rows, const Target& target) {
     for (const std::string& code : system.doubts.all()) {
       answer.statements.push_back(conclude::statement(code));
     }
-    const auto held = system.capacity ? system.capacity->held : std::nullopt;
-    const auto sustained = held ? held->rate_per_s : system.rate_per_s;
-    // The last of those that say most: a row from another table may lack the set-up.
-    system.row = **std::ranges::max_element(own.rbegin(), own.rend(), {}, [](const SweepRow* row) {
-      return std::pair(row->request_bytes.has_value(), !row->protocol.empty());
-    });
-    for (const SweepRow* row : own) {
-      const bool is_at_rate = row->offered_per_s && row->offered_per_s == sustained &&
-                              row->load == LoadStatus::kCarried;
-      system.changed = system.changed || (is_at_rate && row->findings.has("changed"));
-    }
-    system.row.deciding_settings = deciding_settings(own, system);
+    take_set_up(own, system);
     take_bottleneck(own, target, system);
     answer.systems.push_back(std::move(system));
   }

@@ -13,6 +13,7 @@
 #include "analysis/findings.h"
 #include "base/json_text.h"
 #include "load/outage_bound.h"
+#include "record/fault_record.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -125,6 +126,8 @@ void take_timings(const Rows& faulted, FaultScore& score) {
     score.not_caught_up += row->catch_up == "not_reached" ? 1U : 0U;
     score.catch_up_unknown += row->catch_up == "unknown" ? 1U : 0U;
     score.with_snapshot += row->snapshots.value_or(0) > 0 ? 1U : 0U;
+    score.stopped_on_disk += row->disk_reaction == record::kStoppedOnDisk ? 1U : 0U;
+    score.kept_running += row->disk_reaction == record::kKeptRunning ? 1U : 0U;
     if (!row->fault_outcome.empty()) {
       ++score.outcomes[row->fault_outcome];
     }
@@ -255,6 +258,8 @@ Json to_json(const Scorecard& card) {
          {"catch_up_unknown", score.catch_up_unknown},
          {"deciding_settings", score.deciding_settings},
          {"with_snapshot", score.with_snapshot},
+         {"stopped_on_disk", score.stopped_on_disk},
+         {"kept_running", score.kept_running},
          {"outcomes", score.outcomes},
          {"ended_by_timeout", score.ended_by_timeout},
          {"elections", optional_json(score.elections)},

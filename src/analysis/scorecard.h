@@ -52,6 +52,8 @@ struct FaultScore {
   std::string deciding_settings;  ///< Those of the runs that served again but missed the target.
   std::map<std::string, std::size_t> outcomes;  ///< Runs by `SweepRow::fault_outcome`.
   std::size_t with_snapshot = 0;                ///< Runs in which a returning node installed one.
+  std::size_t stopped_on_disk = 0;  ///< Runs in which a node stopped on its failing disk.
+  std::size_t kept_running = 0;     ///< Runs in which it did not.
 
   // Totals of the runs with the fault; none if one of them lacks the count.
   std::optional<std::uint64_t> elections;

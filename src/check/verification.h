@@ -100,6 +100,9 @@ class Verification {
   record::SafetyEvidence judge_lists(const FinalState& state, const Lists& lists,
                                      const SentStream& sent, record::RunRecord& run,
                                      std::size_t members) const;
+  /// After the lists have passed: compares the leader's contents with what was sent.
+  void judge_contents(const FinalState& state, const Lists& lists, const SentStream& sent,
+                      record::VerificationRecord& record);
   /// Whether no node of `state` that was caught up has applied a write since.
   bool is_at_rest(const FinalState& state);
 
@@ -109,6 +112,7 @@ class Verification {
   std::optional<std::uint64_t> applied_before_;
   cluster::LeaderView leader_before_;
   std::vector<cluster::NodeView> views_before_;
+  std::uint64_t probe_writes_ = 0;  ///< That `audit` has committed.
   std::string problem_;
   Patience patience_;
 };

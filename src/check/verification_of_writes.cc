@@ -8,6 +8,7 @@
 
 #include "base/printable.h"
 #include "check/verification.h"
+#include "check/write_contents.h"
 #include "fault/failures.h"
 #include "wire/cpp/ledger.h"
 
@@ -121,6 +122,7 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
         continue;
       }
       committing = leader;
+      ++probe_writes_;
       state.is_converged = false;
     }
     if (!state.is_converged) {
@@ -141,6 +143,8 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
         // The lists are younger than the count, so a late write would look like a loss.
         if (*state.applied < expected && is_at_rest(state)) {
           note_earlier_loss(expected - *state.applied, record);
+        } else {
+          judge_contents(state, lists, sent, record);
         }
       }
       return evidence;
@@ -149,6 +153,36 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
   } while ((attempts < kLeastAttempts || std::chrono::steady_clock::now() < deadline) &&
            !patience_.is_interrupted());
   return not_audited(record, problem);
+}
+
+void Verification::judge_contents(const FinalState& state, const Lists& lists,
+                                  const SentStream& sent, record::VerificationRecord& record) {
+  const int leader = cluster::decide_leader(state.views).leader;
+  const auto replica = std::ranges::find(lists.replicas, leader, &ReplicaWrites::node);
+  const bool knows_probe = probe_writes_ == 0 || source_.protocol == "wire";
+  if (sent.payload_size == 0 || replica == lists.replicas.end() || leader_before_.leader < 0 ||
+      !knows_probe || !is_at_rest(state)) {
+    return;
+  }
+  const auto& before = views_before_[static_cast<std::size_t>(leader_before_.leader)].last;
+  const auto& after = state.views[static_cast<std::size_t>(leader)].last;
+  const auto is_intact =
+      before && after ? has_sent_contents(sent, {*before, *after, replica->applied, probe_writes_})
+                      : std::nullopt;
+  if (is_intact == true) {
+    const std::size_t end = std::min(record.detail.find(';'), record.detail.size());
+    record.detail.insert(end, ", as they were sent");
+  } else if (is_intact == false) {
+    record::WriteViolationRecord& violation = record.violations.emplace_back();
+    violation.kind = "corrupted";
+    for (const ReplicaWrites& each : lists.replicas) {
+      if (each.is_caught_up) {
+        violation.nodes.push_back(each.node);
+      }
+    }
+    record.status = VerificationStatus::kFailed;
+    record.detail = "the nodes agree with each other, but applied other contents than were sent";
+  }
 }
 
 record::SafetyEvidence Verification::judge_lists(const FinalState& state, const Lists& lists,

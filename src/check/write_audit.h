@@ -20,6 +20,8 @@ struct SentStream {
   std::vector<load::SentWrites> warm_up{};  ///< Of the loads before that of the run.
   std::vector<load::SentWrites> run{};
   load::Duration window_start{0};  ///< Since the start of the run's load.
+  /// Of each payload, if the replicas' checksum covers exactly these bytes; otherwise 0.
+  std::uint32_t payload_size = 0;
 };
 
 struct ReplicaWrites {

@@ -63,7 +63,12 @@ Result<int> execute_random_chaos(const RandomRequest& request, const Options& op
   TRY_ASSIGN(const load::Duration within, prefixed("--within ", parse_duration(request.within)));
   const std::uint64_t seed =
       options.given("seed") ? options.count("seed") : std::random_device()() % kSeeds;
-  TRY_ASSIGN(const auto plan, experiment::plan_random(request.system, options, seed, place));
+  if (!request.rounds_of.empty() && request.rounds_of != "0.6") {
+    return Error{"--rounds-of: only release 0.6 drew other rounds; use 0.6, or omit the option"};
+  }
+  const auto draw =
+      request.rounds_of.empty() ? experiment::Draw::kCurrent : experiment::Draw::kOfRelease06;
+  TRY_ASSIGN(const auto plan, experiment::plan_random(request.system, options, seed, place, draw));
   if (place.is_dry_run) {
     list_rounds(plan, within, request.output);
     return kDone;

@@ -16,7 +16,6 @@
 #include "config/secrets.h"
 #include "host/directories.h"
 #include "host/system_argument.h"
-#include "host/volatile_disk.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -206,10 +205,7 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
       context.build = folder + "/bin";
     }
     TRY_ASSIGN(const fs::path data, data_of(node, medium, run_token, options));
-    TRY_ASSIGN(
-        auto command,
-        start_command(context, node,
-                      options.faults.volatile_disk ? VolatileDisk::mount_point(data) : data));
+    TRY_ASSIGN(auto command, start_command(context, node, options.faults.server_directory(data)));
     const net::Endpoint& client = layout.clients()[static_cast<std::size_t>(node)];
     const JobSpec spec{.name = job_of(node),
                        .run_token = run_token,

@@ -153,6 +153,8 @@ constexpr auto kLeaderKeys = std::to_array<DescriptionKey>({
     {"term", "", "the text before the term on that page"},
     {"applied_index", "",
      "the text before the applied index; without it, catch-up after a fault is unknown"},
+    {"unapplied", "",
+     "the text before a count of what that index includes but the state machine has yet to apply"},
     {"version", "", "the text before the server's version"},
 });
 

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cluster/monitor.h"
@@ -81,8 +82,8 @@ class Effect {
   [[nodiscard]] const record::FaultRecord& healing() const { return healing_; }
   /// Of a procedure that `inject` has carried out; they replace `injection`.
   [[nodiscard]] const std::vector<Step>& steps() const { return steps_; }
-  /// What the system did wrong during the injection.
-  [[nodiscard]] const std::optional<record::FailureRecord>& failure() const { return failure_; }
+  /// What the system did wrong during the last step.
+  std::optional<record::FailureRecord> take_failure() { return std::exchange(failure_, {}); }
 
  protected:
   /// The link, or all links of the single target.

@@ -106,7 +106,8 @@ std::vector<record::FailureRecord> find_exits(std::span<const cluster::Event> ev
   std::set<int> restarting;
   for (const cluster::Event& event : events) {
     const int node = event.node.value_or(-1);
-    if (ends_node(event)) {
+    if (ends_node(event) ||
+        (event.code == EventCode::kNodeExited && event.origin == cluster::EventOrigin::kPlanned)) {
       killed.insert(node);
     } else if (event.code == EventCode::kNodeStarted && killed.erase(node) > 0) {
       restarting.insert(node);

@@ -45,7 +45,7 @@ std::unique_ptr<SnapshotWatch> watch_snapshots(const Fault& fault, const Effect&
   using Process = SnapshotWatch::Process;
   return std::make_unique<SnapshotWatch>(
       controls.snapshots, effect.injection().nodes,
-      kind.needs.durable_log ? Process::kRestarts : Process::kStays);
+      kind.needs.durable_log && !kind.may_stop_node ? Process::kRestarts : Process::kStays);
 }
 
 record::ReturnRecord return_of(const SnapshotWatch& watch, const record::FaultRecord& healing) {
@@ -228,7 +228,7 @@ bool Injector::take_turn(Entry& entry, Clock::time_point due) {
     entry.steps.push_back(step);
   }
   entry.visited.insert(entry.visited.end(), step.record.nodes.begin(), step.record.nodes.end());
-  if (const auto& failure = entry.effect->failure()) {
+  if (const auto failure = entry.effect->take_failure()) {
     entry.failures.push_back({.time = step.time, .record = *failure});
   }
   if (!fault.kind().heals) {
@@ -329,6 +329,9 @@ bool Injector::heal(Entry& entry) {
   const auto healed = entry.effect->heal();
   const record::FaultRecord& injection = entry.effect->injection();
   entry.steps.back().record = injection;
+  if (const auto failure = entry.effect->take_failure()) {
+    entry.failures.push_back({.time = step.time, .record = *failure});
+  }
   step.record = entry.effect->healing();
   step.record.confirmed = healed.ok();
   if (healed) {

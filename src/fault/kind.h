@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A kind of fault is a `Kind` and an `Effect` in a file of kinds/, and rows in kinds/table.cc.
+// `chaos --random` draws from the same rows.
 #pragma once
 
 #include <functional>
@@ -23,9 +24,11 @@ struct Needs {
   bool supervisors = true;       ///< raftperf has started the nodes.
   bool durable_log = false;      ///< A node restarts on its data.
   bool volatile_disk = false;    ///< Unsynced data can be discarded.
+  bool own_disk = false;         ///< A node's file system can be filled.
+  bool synced_path = false;      ///< Class `memory` syncs as class `fsync` does.
   bool packet_filter = false;    ///< Packets between nodes can be dropped.
   bool link_delay = false;       ///< The delay of a link can be changed.
-  bool sync_delay = false;       ///< Disk syncs can be delayed.
+  bool sync_delay = false;       ///< Disk syncs can be delayed, failed or held.
   bool leader_transfer = false;  ///< The system can be asked for another leader.
   bool program = false;          ///< The argument, if there is one, names a program.
   bool membership = false;  ///< Members can be removed and added. One such fault runs at a time.
@@ -58,6 +61,10 @@ struct Kind {
   bool heals = true;   ///< False: it is over once it is injected, and takes no length.
   /// Whether service returns under it is the result, so staying down misses no target.
   bool is_scenario = false;
+  bool may_stop_node = false;  ///< Its target decides whether to stop.
+  bool awaits_sync = false;    ///< It strikes at its targets' next sync.
+  /// The class of bugs that a search misses without it, as "full disks"; may be empty.
+  std::string_view tests{};
   /// Checks the argument and the length, and fills in a default length.
   Result<void> (*parse)(Fault& fault) = nullptr;
   /// Whether it fits a cluster of this size.
@@ -72,12 +79,24 @@ struct Kind {
                                   const Controls& controls) = nullptr;
 };
 
+/// The rounds of `chaos --random` that may have a fault.
+enum class Rounds : std::uint8_t {
+  kNone,
+  kGeneral,
+  kStorage,
+  kStorageOrGeneralIn06,  ///< Release 0.6 had only general rounds.
+};
+
 /// A row of the table.
 struct Name {
   std::string_view name;
   const Kind* kind;
   Target target;
   std::string_view example{};  ///< Of the argument; empty if it takes none.
+  Rounds rounds = Rounds::kNone;
+  /// Its argument in those rounds. `{delay}` suits the election timeout, and `{node}` is a node's
+  /// number. Rows with `{node}` are for systems that do not report their leader.
+  std::string_view drawn{};
 };
 
 std::span<const Name> names();

@@ -51,6 +51,18 @@ Result<SupervisedFault> SupervisedFault::apply_to_all(const cluster::Keepers& ke
   return apply(keepers, commands);
 }
 
+Result<std::vector<int>> SupervisedFault::nodes_that_synced() const {
+  std::vector<int> nodes;
+  for (const Part& part : parts_) {
+    TRY_ASSIGN(const auto count,
+               cluster::ask_keeper(part.keeper, part.connection, "count", kTimeout));
+    if (parse_digits<std::uint64_t>(count).value_or(0) > 0) {
+      nodes.push_back(part.node);
+    }
+  }
+  return nodes;
+}
+
 Result<std::uint64_t> SupervisedFault::undo() {
   const std::vector<Part> parts = std::exchange(parts_, {});
   const auto responses = cluster::at_once(parts.size(), [&](std::size_t i) {

@@ -21,6 +21,9 @@ class SupervisedFault {
   static Result<SupervisedFault> apply_to_all(const cluster::Keepers& keepers,
                                               const std::string& command);
 
+  /// Of a command that traps syncs: the nodes that have made one since.
+  [[nodiscard]] Result<std::vector<int>> nodes_that_synced() const;
+
   /// Waits until it is undone, and returns the number of packets or calls affected.
   Result<std::uint64_t> undo();
 

@@ -19,6 +19,7 @@
 #include "host/log_text.h"
 #include "host/ports.h"
 #include "host/system_argument.h"
+#include "host/volatile_disk.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -86,6 +87,10 @@ Result<std::string> end_processes(const JobFolder& job, milliseconds grace) {
 
 }  // namespace
 
+fs::path FaultSupport::server_directory(const fs::path& data) const {
+  return volatile_disk || own_disk ? VolatileDisk::mount_point(data) : data;
+}
+
 Json to_json(const ProcessIdentity& identity) {
   return {{"pid", identity.pid},
           {"start_time", identity.start_time},
@@ -111,6 +116,7 @@ Json to_json(const JobSpec& spec) {
           {"packet_filter", spec.faults.packet_filter},
           {"sync_delay", spec.faults.sync_delay},
           {"volatile_disk", spec.faults.volatile_disk},
+          {"own_disk", spec.faults.own_disk},
           {"executable", spec.executable},
           {"join_command", spec.join_command}};
 }
@@ -134,7 +140,8 @@ std::optional<JobSpec> job_from_json(const Json& json) {
                    .network = json.value("network", ""),
                    .faults = {.packet_filter = json.value("packet_filter", false),
                               .sync_delay = json.value("sync_delay", false),
-                              .volatile_disk = json.value("volatile_disk", false)},
+                              .volatile_disk = json.value("volatile_disk", false),
+                              .own_disk = json.value("own_disk", false)},
                    .executable = json.value("executable", ""),
                    .join_command = json.value("join_command", std::vector<std::string>())};
   } catch (const Json::exception&) {

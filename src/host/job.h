@@ -24,6 +24,11 @@ struct FaultSupport {
   bool packet_filter = false;
   bool sync_delay = false;
   bool volatile_disk = false;
+  /// The data have a file system of their own, which is a tmpfs unless the disk is volatile.
+  bool own_disk = false;
+
+  /// Where the server keeps its data, given the job's directory for them.
+  [[nodiscard]] std::filesystem::path server_directory(const std::filesystem::path& data) const;
 };
 
 /// A program that a machine is to run apart from whoever asked for it: a node, or a measurement.

@@ -28,7 +28,6 @@
 #include "host/thread_states.h"
 #include "host/traffic.h"
 #include "host/usage.h"
-#include "host/volatile_disk.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -146,8 +145,7 @@ class Keeper {
         word.replace(at, kPlaceholder.size(), members);
       }
     }
-    for (const fs::path& entry : entries_of(
-             spec_.faults.volatile_disk ? VolatileDisk::mount_point(spec_.data) : spec_.data)) {
+    for (const fs::path& entry : entries_of(spec_.faults.server_directory(spec_.data))) {
       TRY(remove_tree(entry));
     }
     TRY(change_job(changed));

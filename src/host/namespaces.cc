@@ -143,4 +143,12 @@ bool own_mounts() {
          ::chroot(kRoot) == 0 && ::chdir("/") == 0;
 }
 
+Result<void> enter_mount_namespace() {
+  if (::unshare(CLONE_NEWNS) != 0 || !own_mounts() ||
+      (::access("/proc/self", F_OK) != 0 && ::mount("proc", "/proc", "proc", 0, nullptr) != 0)) {
+    return system_error("cannot create a mount namespace");
+  }
+  return {};
+}
+
 }  // namespace raftperf::cluster

@@ -50,4 +50,7 @@ class NetworkNamespace {
 /// to be mounted again. REQUIRES: a mount namespace of its own.
 bool own_mounts();
 
+/// Moves the process into a mount namespace of its own. REQUIRES: it has a single thread.
+Result<void> enter_mount_namespace();
+
 }  // namespace raftperf::cluster

@@ -3,11 +3,13 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/mount.h>
 
 #include <algorithm>
 #include <iterator>
 #include <sstream>
 
+#include "host/full_disk.h"
 #include "host/keeper_client.h"
 #include "host/namespaces.h"
 #include "host/packet_filter.h"
@@ -65,7 +67,9 @@ Result<void> NodeFaults::prepare(const JobSpec& spec) {
   if (spec.faults.sync_delay) {
     syncs_.emplace();
   }
-  return spec.faults.volatile_disk ? disk_.emplace(spec.data).create() : Result<void>();
+  return spec.faults.volatile_disk ? disk_.emplace(spec.data).create()
+         : spec.faults.own_disk    ? mount_own_tmpfs(spec.faults.server_directory(spec.data))
+                                   : Result<void>();
 }
 
 Result<void> NodeFaults::launch(const std::function<Result<void>()>& start) {
@@ -80,6 +84,24 @@ Result<void> NodeFaults::find_nft() {
     TRY_ASSIGN(nft_, PacketFilter::find_command());
   }
   return {};
+}
+
+Result<NodeFaults::Undo> NodeFaults::trap_syncs(SyncTrap::Fate fate, std::int64_t spared) {
+  if (!syncs_->trap().set(fate, static_cast<std::uint64_t>(spared))) {
+    return Error{"another fault has the node's syncs"};
+  }
+  return Undo([this] {
+    syncs_->trap().clear();
+    return syncs_->trap().met();
+  });
+}
+
+Result<NodeFaults::Undo> NodeFaults::fill_disk() {
+  TRY_ASSIGN(const FullDisk full, FullDisk::fill(spec_->faults.server_directory(spec_->data)));
+  return Undo([full]() -> Result<std::uint64_t> {
+    TRY_ASSIGN(const bool was_needed, full.free());
+    return std::uint64_t{was_needed};
+  });
 }
 
 Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
@@ -105,6 +127,12 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
   if ((verb == "count-syncs" || verb == "time-syncs") && syncs_) {
     const auto total = verb == "count-syncs" ? &SyncDelay::delayed_calls : &SyncDelay::held_ns;
     return Undo([this, total, before = (*syncs_.*total)()] { return (*syncs_.*total)() - before; });
+  }
+  if ((verb == "fail-syncs" || verb == "hold-syncs") && amount >= 0 && syncs_) {
+    return trap_syncs(verb == "fail-syncs" ? SyncTrap::Fate::kFail : SyncTrap::Fate::kHold, amount);
+  }
+  if (verb == "fill-disk" && spec_->faults.own_disk) {
+    return fill_disk();
   }
   if (verb == "resume-later" || verb == "restart-later") {
     return Undo([action = verb == "resume-later" ? node_.resume : node_.restart] {
@@ -148,9 +176,14 @@ void NodeFaults::watch(std::vector<pollfd>& waiting) const {
 }
 
 void NodeFaults::undo_released() {
-  std::erase_if(active_, [](const Active& fault) {
+  std::erase_if(active_, [this](const Active& fault) {
     char line[64];
-    if (::recv(fault.connection.get(), line, sizeof line, MSG_DONTWAIT) < 0 && errno == EAGAIN) {
+    const ssize_t got = ::recv(fault.connection.get(), line, sizeof line, MSG_DONTWAIT);
+    if (got < 0 && errno == EAGAIN) {
+      return false;
+    }
+    if (got > 0 && syncs_ && std::string_view(line, static_cast<std::size_t>(got)) == "count\n") {
+      tell(fault.connection, std::to_string(syncs_->trap().met()));
       return false;
     }
     const auto affected = fault.undo();
@@ -162,6 +195,9 @@ void NodeFaults::undo_released() {
 void NodeFaults::close() {
   active_.clear();
   disk_.reset();
+  if (spec_ != nullptr && spec_->faults.own_disk) {
+    (void)::umount2(spec_->faults.server_directory(spec_->data).c_str(), MNT_DETACH);
+  }
 }
 
 }  // namespace raftperf::cluster

@@ -19,6 +19,9 @@ namespace raftperf::cluster {
 ///
 ///   drop PER_MILLE HOST...   drop that share of the packets from these hosts
 ///   delay-syncs NS           delay each disk sync
+///   fail-syncs               fail each disk sync with EIO
+///   hold-syncs N             let N syncs pass, and hold the later ones
+///   fill-disk                fill the node's own file system; it counts 1 if the node needed space
 ///   resume-later             nothing now; undone by SIGCONT
 ///   restart-later            nothing now; undone by starting the node if it is down
 ///   check-filter             fails if `drop` would
@@ -29,7 +32,8 @@ namespace raftperf::cluster {
 ///
 /// The response is "done" or an error. A fault lasts as long as its connection, so a client that is
 /// killed leaves none behind. A client that sends another line gets the number of packets or calls
-/// affected.
+/// affected. The line "count" only asks how many syncs the node has made under `fail-syncs` or
+/// `hold-syncs`.
 class NodeFaults {
  public:
   struct Node {
@@ -64,6 +68,8 @@ class NodeFaults {
 
   /// An empty Undo if the command leaves nothing to undo.
   Result<Undo> apply(const std::string& command);
+  Result<Undo> trap_syncs(SyncTrap::Fate fate, std::int64_t spared);
+  Result<Undo> fill_disk();
   Result<void> find_nft();
 
   Node node_;

@@ -10,12 +10,14 @@
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cerrno>
 #include <cstddef>
 #include <future>
 #include <map>
+#include <vector>
 
 #include "host/poll_until.h"
 #include "host/seccomp_notification.h"
@@ -27,6 +29,8 @@ using Clock = std::chrono::steady_clock;
 
 // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, since Linux 5.19: signals do not restart a delayed call.
 constexpr unsigned long kWaitKillable = 1UL << 5U;
+// How often the thread checks whether the trap that holds a call was cleared.
+constexpr std::chrono::milliseconds kTrapLook{10};
 
 /// Responds to a call that nobody made. Before Linux 5.5 the flag is rejected first, with EINVAL.
 bool can_continue_calls(int listener) {
@@ -124,16 +128,25 @@ void SyncDelay::serve(int listener) {
   };
   std::multimap<Clock::time_point, Held> held;
   std::array<pollfd, 2> waiting{{{listener, POLLIN, 0}, {stopping_.get(), POLLIN, 0}}};
+  std::vector<std::uint64_t> trapped;
   while (waiting[1].revents == 0) {
-    (void)poll_until(waiting, held.empty() ? Clock::time_point::max() : held.begin()->first);
+    const auto release = trapped.empty() ? Clock::time_point::max() : Clock::now() + kTrapLook;
+    (void)poll_until(waiting, held.empty() ? release : std::min(release, held.begin()->first));
+    for (; !trapped.empty() && !trap_.is_set(); trapped.pop_back()) {
+      respond(listener, trapped.back(), 0);
+    }
     seccomp::Notification call{};
     if ((waiting[0].revents & POLLIN) != 0 && ::ioctl(listener, seccomp::kReceive, &call) == 0) {
       const std::chrono::nanoseconds delay(delay_ns_.load());
-      if (delay.count() == 0) {
+      if (delay.count() == 0 && !trap_.is_set()) {
         respond(listener, call.id, 0);
       } else if (must_not_block(call)) {
         // As from a congested disk: the program retries off its event loop, and waits there.
         respond(listener, call.id, EAGAIN);
+      } else if (const SyncTrap::Fate fate = trap_.meet(); fate == SyncTrap::Fate::kHold) {
+        trapped.push_back(call.id);
+      } else if (fate == SyncTrap::Fate::kFail || delay.count() == 0) {
+        respond(listener, call.id, fate == SyncTrap::Fate::kFail ? EIO : 0);
       } else {
         ++delayed_;
         const auto now = Clock::now();

@@ -9,6 +9,7 @@
 
 #include "base/files.h"
 #include "base/result.h"
+#include "host/sync_trap.h"
 
 namespace raftperf::cluster {
 
@@ -30,6 +31,8 @@ class SyncDelay {
   [[nodiscard]] std::uint64_t delayed_calls() const { return delayed_; }
   /// For how long those calls were really held, added up.
   [[nodiscard]] std::uint64_t held_ns() const { return held_ns_; }
+  /// Decides about each call before it is delayed.
+  [[nodiscard]] SyncTrap& trap() { return trap_; }
 
  private:
   void serve(int listener);
@@ -38,6 +41,7 @@ class SyncDelay {
   std::atomic<std::int64_t> delay_ns_ = 0;
   std::atomic<std::uint64_t> delayed_ = 0;
   std::atomic<std::uint64_t> held_ns_ = 0;
+  SyncTrap trap_;
   FileDescriptor stopping_;
   std::thread thread_;
 };

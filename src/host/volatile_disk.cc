@@ -3,7 +3,6 @@
 
 #include <fcntl.h>
 #include <regex.h>
-#include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -39,10 +38,7 @@ Result<void> VolatileDisk::check() {
 VolatileDisk::~VolatileDisk() { (void)::umount2(mount_point(directory_).c_str(), MNT_DETACH); }
 
 Result<void> VolatileDisk::create() const {
-  if (::unshare(CLONE_NEWNS) != 0 || !own_mounts() ||
-      (::access("/proc/self", F_OK) != 0 && ::mount("proc", "/proc", "proc", 0, nullptr) != 0)) {
-    return system_error("cannot create a mount namespace");
-  }
+  TRY(enter_mount_namespace());
   const std::filesystem::path root = mount_point(directory_);
   if (::mkdir(root.c_str(), 0700) != 0) {
     return system_error(root);

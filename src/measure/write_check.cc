@@ -6,11 +6,14 @@
 #include <algorithm>
 #include <random>
 
+#include "check/leaderless_audit.h"
 #include "config/secrets.h"
+#include "drivers/protocol.h"
 #include "engine/key_pass.h"
 #include "fault/failures.h"
 #include "fault/kind.h"
 #include "plan/plan_write_check.h"
+#include "plan/run_keys.h"
 #include "wire/cpp/ledger.h"
 
 namespace raftperf::run {
@@ -52,7 +55,8 @@ Result<void> WriteCheck::prepare() {
       [](const fault::Fault& each) { return each.kind().needs.program && !each.argument.empty(); });
   std::optional<std::uint64_t> streams_before;
   if (state_.load.has_key_per_write()) {
-    streams_before = state_.monitor ? std::optional(0) : std::nullopt;
+    streams_before =
+        state_.monitor || state_.plan.status_protocol.is_untold() ? std::optional(0) : std::nullopt;
   } else if (why_not_verified().empty() && carries_identity(state_.plan) &&
              (is_demanded || !may_change_servers)) {
     streams_before = begin_verification().streams_begun();
@@ -60,6 +64,11 @@ Result<void> WriteCheck::prepare() {
   if (streams_before) {
     stream_ = {.id = wire::kStreamTag << 32U | std::random_device()(),
                .streams_before = *streams_before};
+    // Aeron's checksum also covers a request's id, which the client does not keep.
+    if (!state_.load.has_key_per_write() &&
+        drivers::protocol_named(state_.plan.protocol).identity_size == wire::kIdentitySize) {
+      stream_->payload_size = state_.load.workload.value_size;
+    }
   } else if (is_demanded) {
     state_.error_kind = SessionFailure::kNoLedger;
     return Error{
@@ -147,6 +156,22 @@ Result<void> WriteCheck::commit_key() const {
               : Error{record::without_credentials(done.error(), plan.driver.settings)};
 }
 
+record::SafetyEvidence WriteCheck::verify_without_leader(const SentStream& sent) {
+  const RunPlan plan = numbered(state_.load);
+  const auto probes = cluster::make_probes(
+      key_source(footprint_.status_protocol(), state_.plan.protocol), plan.driver.nodes);
+  CHECK(probes.ok());  // The footprint has made the same.
+  const auto list = [&](std::size_t node) {
+    return (*probes)[node]->applied_writes(sent.id, std::chrono::seconds{10});
+  };
+  const auto write = [&](std::uint64_t number) -> Result<void> {
+    TRY(visit_keys(plan, *state_.factory, state_.signals, {.first = number, .count = 1}));
+    return {};
+  };
+  return audit_without_leader({list, write, probes->size(), plan.numbering.first}, sent, patience(),
+                              state_.record);
+}
+
 record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
   verification_->set_patience(patience());
   const std::size_t members = follow_members();
@@ -161,6 +186,9 @@ record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
   // The workers count each acknowledgement, whereas the audit infers them from the failures.
   CHECK(count_acknowledged(stream_->run) == result.summary.acknowledged);
   stream_->window_start = result.summary.window.start;
+  if (state_.plan.status_protocol.is_untold()) {
+    return verify_without_leader(*stream_);
+  }
   std::function<Result<void>()> commit;
   if (state_.load.has_key_per_write()) {
     commit = [this] { return commit_key(); };

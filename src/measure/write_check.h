@@ -44,6 +44,7 @@ class WriteCheck {
   std::size_t follow_members();
   [[nodiscard]] Patience patience() const;
   record::SafetyEvidence verify(const RunResult& result);
+  record::SafetyEvidence verify_without_leader(const SentStream& sent);
   [[nodiscard]] Result<void> commit_key() const;
   void report_stuck_replicas(const RunResult& result);
 

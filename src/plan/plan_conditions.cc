@@ -6,6 +6,7 @@
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "config/deployments.h"
+#include "fault/kind.h"
 #include "host/sync_delay.h"
 
 namespace raftperf::run {
@@ -21,11 +22,18 @@ void plan_deployment(Options& options) {
 void select_synced_path(const Options& options, cluster::SystemDescriptor& system) {
   auto& classes = system.durability;
   const auto synced = classes.find(classes.contains("fsync") ? "fsync" : system.default_durability);
-  if (options.has_value("sync-time") && synced != classes.end()) {
+  const auto schedule = fault::parse_schedule(options.text("fault"));
+  const auto is_needed = [&](bool fault::Needs::*need) {
+    return options.has_value("sync-time") ||
+           (schedule && !options.has_value("nodes") && fault::needs(*schedule, need));
+  };
+  if (is_needed(&fault::Needs::synced_path) && synced != classes.end()) {
     cluster::SystemDescriptor::Durability in_memory = synced->second;
     in_memory.medium = cluster::DataMedium::kTmpfs;
     classes["memory"] = std::move(in_memory);
-    system.default_durability = "memory";
+    if (is_needed(&fault::Needs::own_disk)) {  // On a disk, that would need root.
+      system.default_durability = "memory";
+    }
   }
 }
 

@@ -11,6 +11,7 @@
 #include "fault/emulated_network.h"
 #include "fault/kind.h"
 #include "fault/repeat.h"
+#include "host/namespaces.h"
 #include "host/process.h"
 #include "host/volatile_disk.h"
 #include "plan/plan_conditions.h"
@@ -23,9 +24,10 @@ using fault::Fault;
 
 bool is_network(const Fault& entry) { return entry.kind().needs.network(); }
 
-bool has_network_fault(const std::string& text) {
+bool needs_namespaces(const std::string& text) {
   const auto schedule = fault::parse_schedule(text);
-  return schedule && std::ranges::any_of(*schedule, is_network);
+  return schedule &&
+         (std::ranges::any_of(*schedule, is_network) || needs(*schedule, &fault::Needs::own_disk));
 }
 
 Result<void> check_started_here(const Plan& plan) {
@@ -65,22 +67,30 @@ Result<void> check_restart(const Fault& entry, const Plan& plan) {
   if (chosen == classes.end() || (!entry.length && plan.starts_nodes)) {
     return {};
   }
-  const auto forgets = [&](const auto& each) {
-    return each.second.forgets_log ||
-           (entry.kind().needs.volatile_disk && each.second.medium == cluster::DataMedium::kTmpfs);
-  };
+  const auto forgets = [](const auto& each) { return each.second.forgets_log; };
   if (!forgets(*chosen)) {
     return {};
   }
   const auto other = std::ranges::find_if_not(classes, forgets);
-  if (!chosen->second.forgets_log && other != classes.end()) {
-    return Error{fmt::format("durability class {} keeps no data on disk; use --durability {}",
-                             chosen->first, other->first)};
-  }
   return Error{fmt::format(
       "{} forgets its log in durability class {} and cannot restart safely; use {}", plan.system,
       chosen->first,
       other == classes.end() ? "a fault without a restart" : "--durability " + other->first)};
+}
+
+/// A class on disk gets an image there, and any other a tmpfs.
+Result<void> plan_own_disk(Plan& plan) {
+  cluster::FaultSupport& support = plan.start.faults;
+  support.own_disk = true;
+  if (plan.servers->durability.at(plan.durability).medium == cluster::DataMedium::kTmpfs) {
+    return cluster::acquire_namespace_privilege()
+               ? Result<void>()
+               : Error{
+                     "needs a mount namespace; run as root, or allow unprivileged user namespaces"};
+  }
+  support.volatile_disk = true;
+  const auto possible = cluster::VolatileDisk::check();
+  return possible ? possible : Error{possible.error() + ", or use --durability memory"};
 }
 
 /// Makes the path absolute, because a node has its own working directory. On a fleet, the machine
@@ -142,12 +152,13 @@ Result<void> plan_fault(const Options& options, Fault& entry, Plan& plan) {
   TRY(needs.membership ? check_membership(entry, plan) : Result<void>());
   TRY(needs.program ? resolve_program(entry, plan) : Result<void>());
   TRY(needs.leader_transfer ? check_transfer(plan) : Result<void>());
-  TRY(needs.volatile_disk ? check_started_here(plan) : Result<void>());
+  TRY(needs.volatile_disk || needs.own_disk ? check_started_here(plan) : Result<void>());
+  TRY(needs.sync_delay ? check_sync_delay(plan) : Result<void>());
   TRY(needs.durable_log ? check_restart(entry, plan) : Result<void>());
   TRY(needs.volatile_disk ? cluster::VolatileDisk::check() : Result<void>());
   TRY(needs.packet_filter ? check_packet_filter(options, plan) : Result<void>());
   TRY(needs.link_delay ? check_emulation(options, plan) : Result<void>());
-  return needs.sync_delay ? check_sync_delay(plan) : Result<void>();
+  return needs.own_disk ? plan_own_disk(plan) : Result<void>();
 }
 
 Result<void> plan_schedule(const Options& options, Plan& plan) {
@@ -165,8 +176,9 @@ Result<void> plan_schedule(const Options& options, Plan& plan) {
   }
   if (needs(schedule, &fault::Needs::leader) && plan.status_protocol.is_untold()) {
     return Error{
-        fmt::format("--fault: {} does not report its leader ([leader] find = \"none\"); name a "
-                    "node instead (example: kill-node:1@5s+1s)",
+        fmt::format("--fault: {} does not report its leader; give its description a "
+                    "leader.status_path, or name a "
+                    "node (example: kill-node:1@5s+1s)",
                     plan.system)};
   }
   TRY(prefixed(fmt::format("--fault {}: ", text),
@@ -199,7 +211,7 @@ void plan_cluster_size(Options& options, Plan& plan) {
 void reserve_namespaces(const Options& options) {
   if (options.text("on") != "fleet" && !options.has_value("nodes") &&
       (options.has_value("rtt") || options.has_value("deployment") ||
-       has_network_fault(options.text("fault")))) {
+       needs_namespaces(options.text("fault")))) {
     (void)cluster::acquire_namespace_privilege();
   }
 }

@@ -11,11 +11,27 @@ namespace {
 
 bool can_list_keys(const Plan& plan) {
   drivers::DriverConfig driver = plan.load.driver;
-  const std::string& protocol = plan.status_protocol.protocol;
+  const std::string protocol = key_source(plan.status_protocol, plan.protocol).protocol;
   return plan.load.workload.kind == OperationKind::kSet &&
-         (drivers::protocol_named(protocol).counts_by_prefix ||
+         (drivers::protocol_named(plan.status_protocol.protocol).counts_by_prefix ||
           driver.settings.contains("list_path")) &&
          !assign_key_prefix(protocol, plan.key_root, driver).empty();
+}
+
+/// What the description lacks for the check.
+std::string missing_for_lists(const Plan& plan) {
+  if (plan.profile != "uniform" && plan.servers && plan.servers->profiles.contains("uniform")) {
+    return "use --profile uniform";
+  }
+  if (plan.protocol != "http") {
+    return plan.status_protocol.is_untold()
+               ? "its description needs another leader.find than \"none\""
+               : "see \"Every write\" in docs/SAFETY.md";
+  }
+  return !plan.load.driver.settings.contains("list_path") ? "its description has no http.list_path"
+         : plan.load.workload.kind != OperationKind::kSet
+             ? "the profile needs operation = \"set\""
+             : "its http.path or http.body needs {prefix}";
 }
 
 }  // namespace
@@ -43,12 +59,9 @@ Result<void> plan_write_check(const Options& options, Plan& plan) {
   if (!plan.load.workload.has_keys() && plan.load.workload.value_size < needed) {
     return Error{fmt::format("a write's identity needs a --value-size of at least {}", needed)};
   }
-  if (plan.status_protocol.is_untold() || (!carries_identity(plan) && !can_list_keys(plan))) {
-    const bool has_other =
-        plan.profile != "uniform" && plan.servers && plan.servers->profiles.contains("uniform");
-    return Error{fmt::format(
-        "the nodes of {} cannot list their writes in profile {}; {}", plan.system, plan.profile,
-        has_other ? "use --profile uniform" : "see \"Every write\" in docs/SAFETY.md")};
+  if (!can_list_keys(plan) && (plan.status_protocol.is_untold() || !carries_identity(plan))) {
+    return Error{fmt::format("the nodes of {} cannot list their writes in profile {}; {}",
+                             plan.system, plan.profile, missing_for_lists(plan))};
   }
   plan.load.check = HistoryCheck::kWrites;
   return {};

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace raftperf::record {
@@ -24,6 +25,10 @@ struct JoinRecord {
 
 /// The first measurement version that has `FaultRecord::backlog_s`.
 inline constexpr int kBacklogRecordedSince = 9;
+
+/// The values of `FaultRecord::reaction`.
+inline constexpr std::string_view kStoppedOnDisk = "stopped";
+inline constexpr std::string_view kKeptRunning = "kept_running";
 
 /// One injection or healing of a fault, and its effect on the clients.
 struct FaultRecord {
@@ -59,6 +64,7 @@ struct FaultRecord {
   std::optional<double> backlog_s{};
   /// After its outages, the time in which the cluster committed writes but answered none in time.
   double overloaded_s = 0;
+  std::string reaction{};  ///< Injection only: what a node did about its failing disk.
 
   /// Whether it came after a window of this length, so that no load measured its effect.
   [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }

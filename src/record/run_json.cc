@@ -444,6 +444,7 @@ void list(const Fields& fields, FaultRecord& fault) {
   fields.later("joined", fault.joined);
   fields.later("backlog_s", fault.backlog_s);
   fields.later("overloaded_s", fault.overloaded_s);
+  fields.later("reaction", fault.reaction);
 }
 
 void list(const Fields& fields, LinkRecord& link) {

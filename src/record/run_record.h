@@ -200,9 +200,9 @@ struct BottleneckRecord {
 /// After the run: does the cluster hold what it acknowledged?
 /// Writes that some nodes did not apply as their replies promised.
 struct WriteViolationRecord {
-  std::string kind;  ///< lost, duplicated, refused, unsent, diverged or reordered.
+  std::string kind;  ///< lost, duplicated, refused, unsent, diverged, reordered or corrupted.
   std::vector<int> nodes{};
-  std::uint64_t count = 0;  ///< 0 for reordered, since a hash cannot name the writes.
+  std::uint64_t count = 0;  ///< 0 for the last two, since a hash cannot name the writes.
   std::string numbers{};    ///< The first runs of them: "7, 12 to 15".
   /// Of the first write, since the start of the window. None if the load of the run did not send
   /// it.

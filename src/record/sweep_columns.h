@@ -213,6 +213,7 @@ inline constexpr std::array kColumns{
     Column{"resting_cores", &SweepRow::resting_cores},
     Column{"runtime", &SweepRow::runtime},
     Column{"command", &SweepRow::command},
+    Column{"disk_reaction", &SweepRow::disk_reaction},
 };
 
 /// Recognises a violation in a row that predates the `safety` column.

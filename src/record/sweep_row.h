@@ -226,6 +226,8 @@ struct SweepRow : Conditions {
   std::string deciding_settings;          ///< `kLogSeparator` between them.
   std::optional<double> follower_lag_us;  ///< The mean of the slowest follower.
 
+  std::string disk_reaction;  ///< The last `record::FaultRecord::reaction`.
+
   // Only a series knows these, so they are in no record.
   /// The CPU time that the nodes used while they had no load, between the run's turns or since
   /// their previous run, divided by that time.

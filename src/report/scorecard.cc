@@ -110,6 +110,8 @@ std::string caveats(const FaultScore& score) {
   if (!score.deciding_settings.empty()) {
     parts.push_back(score.deciding_settings);
   }
+  add(score.stopped_on_disk, "the node stopped on its failing disk and was restarted");
+  add(score.kept_running, "the node kept running on its failing disk");
   add(score.without_fault, "the fault did not take effect");
   add(score.invalid, "INVALID");
   add(score.suspect, "SUSPECT");

@@ -3,10 +3,13 @@
 
 #include <cstring>
 
+#include "base/random.h"
+
 namespace raftperf::load {
 
 void write_payload(const Operation& operation, std::span<std::byte> out) noexcept {
-  std::uint64_t word = operation.value;
+  // The check of every write computes an identified payload again from its number.
+  std::uint64_t word = operation.stream != 0 ? scramble(operation.key) : operation.value;
   std::size_t at = 0;
   for (; at + sizeof word <= out.size(); at += sizeof word) {
     std::memcpy(out.data() + at, &word, sizeof word);

@@ -255,6 +255,7 @@ class Make : public ClusterCommand {
   Ended make(const Words& words, std::map<std::string, std::string> environment) {
     environment["RAFTPERF_STATE_DIR"] = state();
     environment["RAFTPERF_ENV"] = here() / ".env";
+    environment["MAKELEVEL"] = "0";  // As from a shell, although `make test` may have started us.
     const fs::path build = fs::path(RAFTPERF_PROGRAM).parent_path();
     Process process({.command = Words{"/usr/bin/make", "-C", "systems/libraft",
                                       "BUILD=" + build.string(), "OUT=" + out().string()} +

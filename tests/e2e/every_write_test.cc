@@ -69,8 +69,9 @@ class EveryWrite : public ToolTest {
 
 TEST_F(EveryWrite, OfSeveralWorkersIsOnAllNodes) {
   load({}, {"--workers", "3"});
-  expect_safety(SafetyStatus::kOk,
-                "all 200 acknowledged writes are on 3 nodes, once and in the same order");
+  expect_safety(
+      SafetyStatus::kOk,
+      "all 200 acknowledged writes are on 3 nodes, once and in the same order, as they were sent");
   EXPECT_EQ(read_record().verification.applied, 200U);
 }
 
@@ -112,6 +113,15 @@ TEST_F(EveryWrite, NamesAFollowerThatSwappedTwoEntries) {
   };
   expect_violation(load(on_node2(swap)),
                    "node2 applied the same writes as node0, but in another order");
+}
+
+TEST_F(EveryWrite, FindsContentsThatAllReplicasGotDamaged) {
+  const auto append = [](std::uint64_t n, Bytes payload, Replicas& replicas) {
+    payload.back() ^= std::byte{n == 11};
+    return ReplicaSet::apply_to_all(payload, replicas);
+  };
+  expect_violation(load({.append = append}), "applied other contents than were sent");
+  EXPECT_EQ(read_record().verification.violations.at(0).kind, "corrupted");
 }
 
 TEST_F(EveryWrite, NamesAnEntryThatASnapshotForgot) {

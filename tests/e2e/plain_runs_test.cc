@@ -15,14 +15,16 @@ namespace {
 class FlatteredBuild : public ToolTest {
  protected:
   /// `first` is a line of shell that precedes the server.
-  void write_build(const std::string& name, int work_ms, int cpu_ms, const std::string& first = "") const {
+  void write_build(const std::string& name, int work_ms, int cpu_ms,
+                   const std::string& first = "") const {
     std::ofstream(here() / name) << fmt::format(
-        "#!/bin/sh\n{}\nexec '{}' '{}' {} {} \"$@\"\n", first, cluster::find_program("node").value(),
+        "#!/bin/sh\n{}\nexec '{}' '{}' {} {} \"$@\"\n", first,
+        cluster::find_program("node").value(),
         std::filesystem::absolute("tests/e2e/backlog_server.mjs").string(), work_ms, cpu_ms);
     std::filesystem::permissions(here() / name, std::filesystem::perms::owner_all);
   }
 
-  Ended compare_builds() {
+  Ended compare_builds(const std::string& clients, const std::string& measure) {
     std::ofstream(here() / "backlog.toml") << R"(name = "backlog"
 protocol = "http"
 executable = "./old"
@@ -42,13 +44,13 @@ leader = { find = "none", move = "none" }
                   "--cluster-size",
                   "1",
                   "--threads",
-                  "10",
+                  clients,
                   "--repeats",
                   "2",
                   "--warmup",
                   "1s",
                   "--measure",
-                  "1s",
+                  measure,
                   "--json",
                   "--port-base",
                   port(),
@@ -62,7 +64,7 @@ TEST_F(FlatteredBuild, WithABacklogDoesNotPass) {
   // Ten clients send up to 500/s, and the new build sustains 250/s, which is all that turns ask.
   write_build("old", 0, 0);
   write_build("new", 4, 0);
-  const Ended ended = compare_builds();
+  const Ended ended = compare_builds("10", "1s");
   SCOPED_TRACE(ended.out + ended.err);
   EXPECT_TRUE(ended.status == 1 || ended.status == 5);
   EXPECT_NE(nlohmann::json::parse(ended.out)["margin"]["outcome"], "within");
@@ -71,9 +73,9 @@ TEST_F(FlatteredBuild, WithABacklogDoesNotPass) {
 TEST_F(FlatteredBuild, WithABusyThreadDoesNotPass) {
   // Both builds run on one core, so in turns the busy loop halves the speed of both.
   const std::string pinned = fmt::format("taskset -pc {} $$ >/dev/null; ", ::sched_getcpu());
-  write_build("old", 0, 5, pinned);
-  write_build("new", 0, 5, pinned + "(while kill -0 $$ 2>/dev/null; do :; done) &");
-  const Ended ended = compare_builds();
+  write_build("old", 0, 1, pinned);
+  write_build("new", 0, 1, pinned + "(while kill -0 $$ 2>/dev/null; do :; done) &");
+  const Ended ended = compare_builds("50", "2s");
   SCOPED_TRACE(ended.out + ended.err);
   EXPECT_TRUE(ended.status == 1 || ended.status == 5);
   const auto check = nlohmann::json::parse(ended.out)["answer"]["turn_check"];

@@ -44,9 +44,10 @@ StatusPage leader_page(const StatusSource& source) {
     const auto number = [&](const char* key) {
       return parse_digits<std::uint64_t>(word_after(body, source.setting(key))).value_or(0);
     };
+    const std::uint64_t queued = number("applied_index");
     return NodeStatus{.role = leads ? NodeStatus::Role::kLeader : NodeStatus::Role::kFollower,
                       .term = number("term"),
-                      .applied_index = number("applied_index"),
+                      .applied_index = queued - std::min(queued, number("unapplied")),
                       .version = beginning_of(word_after(body, source.setting("version")))};
   };
   return {.path = source.setting("status_path"), .parse = parse};

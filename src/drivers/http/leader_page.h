@@ -8,8 +8,8 @@
 namespace raftperf::cluster {
 
 /// The keys of `[leader]` that describe a service's own status page (systems/README.md).
-inline constexpr std::array<std::string_view, 5> kLeaderPageKeys{"status_path", "is_leader", "term",
-                                                                 "applied_index", "version"};
+inline constexpr std::array<std::string_view, 6> kLeaderPageKeys{
+    "status_path", "is_leader", "term", "unapplied", "applied_index", "version"};
 
 Result<void> check_leader_page_key(const StatusSource& source, std::string_view key);
 

@@ -40,9 +40,8 @@ class WireProbe final : public StatusProbe {
   }
 
   Result<void> write(Timeout timeout) override {
-    constexpr std::array<std::byte, 8> kPayload{};
     TRY(ensure_connected(timeout));
-    TRY_ASSIGN(const wire::Reply reply, client_->append(kPayload, timeout));
+    TRY_ASSIGN(const wire::Reply reply, client_->append(kWireProbePayload, timeout));
     return check_ok("append", reply);
   }
 

@@ -232,6 +232,14 @@ class RandomChaos {
     ++evidence.rounds;
     evidence.faults += confirmed_faults(record);
     evidence.writes += record.verification.acknowledged;
+    evidence.has_history = evidence.has_history || run_.load.records_history();
+    for (const fault::Fault& planned : run_.faults.schedule) {
+      if (std::ranges::any_of(record.faults, [&planned](const record::FaultRecord& step) {
+            return step.fault == planned.text && step.confirmed && !step.healing;
+          })) {
+        evidence.tested.insert(planned.kind().tests);
+      }
+    }
     if (!run_.status_protocol.is_untold()) {
       evidence.elections = evidence.elections.value_or(0) +
                            std::max(record.cluster.leader_changes,

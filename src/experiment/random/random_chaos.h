@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ struct RandomEvidence {
   std::optional<std::uint64_t> elections{};  ///< None if they cannot be observed.
   std::optional<std::uint64_t> snapshots{};  ///< At least so many were installed. Likewise.
   std::uint64_t writes = 0;                  ///< Acknowledged.
+  std::set<std::string_view> tested{};       ///< `fault::Kind::tests` of the confirmed faults.
+  bool has_history = false;                  ///< Reads were checked too.
 };
 
 /// A run in which the system failed. Its directory is kept, and has a repeat.toml.

@@ -3,6 +3,7 @@
 
 #include <fmt/ranges.h>
 
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "experiment/random/random_report.h"
@@ -14,12 +15,15 @@ namespace raftperf::experiment {
 namespace {
 
 Repertoire repertoire_with(std::chrono::milliseconds timeout, std::chrono::milliseconds window) {
-  Repertoire repertoire{.faults = {{3, candidate_faults(timeout)}, {5, candidate_faults(timeout)}},
+  const auto general = candidate_faults(timeout, {fault::Rounds::kGeneral});
+  Repertoire repertoire{.faults = {{3, general}, {5, general}},
                         .checks = {"writes", "linearizable"},
                         .election_timeout = timeout,
                         .window = window};
   std::erase(repertoire.faults[3], "quorum-loss");
   std::erase(repertoire.faults[5], "chained");
+  repertoire.storage_faults[3] = repertoire.storage_faults[5] =
+      candidate_faults(timeout, {fault::Rounds::kStorage, fault::Rounds::kStorageOrGeneralIn06});
   return repertoire;
 }
 
@@ -27,7 +31,7 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWithoutAKind) {
   for (const Repertoire& repertoire :
        {repertoire_with(100ms, 10s), repertoire_with(10ms, 1h), repertoire_with(1s, 10s)}) {
     for (std::uint64_t seed = 0; seed < 300; ++seed) {
-      const RandomRound drawn = draw_round(repertoire, seed, 1);
+      const RandomRound drawn = draw_round(repertoire, seed, 1 + seed % 8);
       for (const RandomRound& round : {drawn, drawn.without(drawn.kinds().at(0))}) {
         const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults, ",")));
         ASSERT_TRUE(schedule) << schedule.error();
@@ -42,17 +46,36 @@ TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheRepertoire) {
   const Repertoire repertoire = repertoire_with(100ms, 10s);
   std::set<std::string> alone;
   std::set<std::tuple<int, std::string, std::uint32_t>> conditions;
-  for (std::uint64_t number = 1; number <= 2000; ++number) {
+  for (std::uint64_t number = 1; number <= 6000; ++number) {
     const RandomRound round = draw_round(repertoire, 7, number);
     ASSERT_EQ(round, draw_round(repertoire, 7, number));
     ASSERT_NE(round, draw_round(repertoire, 8, number));
     conditions.emplace(round.nodes, round.check, round.rate);
-    if (round.kinds().size() == 1) {
+    if (number % 2 == 1 && round.kinds().size() == 1) {
       alone.insert(round.kinds().front());
     }
   }
-  EXPECT_EQ(alone.size(), candidate_faults(100ms).size());
+  EXPECT_EQ(alone.size(), candidate_faults(100ms, {fault::Rounds::kGeneral}).size());
   EXPECT_EQ(conditions.size(), 2U * 2 * 4);
+}
+
+TEST(RandomRounds, CutThePowerInRoundTwoAndTryEveryStorageFaultByRoundEight) {
+  const Repertoire repertoire = repertoire_with(100ms, 10s);
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    std::set<std::string_view> tested;
+    for (std::uint64_t number = 2; number <= 8; number += 2) {
+      const RandomRound round = draw_round(repertoire, seed, number);
+      EXPECT_EQ(round.check, "writes");
+      for (const std::string& entry : round.faults) {
+        tested.insert(fault::parse_schedule(entry).value().at(0).kind().tests);
+      }
+      EXPECT_TRUE(tested.contains("missing syncs")) << seed;
+    }
+    for (const char* name :
+         {"ignored sync errors", "full disks", "failed syncs", "crashes at a sync"}) {
+      EXPECT_TRUE(tested.contains(name)) << seed << name;
+    }
+  }
 }
 
 class RandomHunt : public ExperimentTest {
@@ -91,6 +114,16 @@ TEST_F(RandomHunt, AnHourOfPassedRoundsLeavesOnlyItsEvidence) {
             "libraft passed 360 rounds with 360 confirmed faults, 720 elections, 0 installed "
             "snapshots and 36,000 checked writes.");
   EXPECT_TRUE(entries_of(out_).empty());
+}
+
+TEST_F(RandomHunt, APassNamesWhatItDidNotTest) {
+  plan_.repertoire.faults = {{3, {"kill-leader"}}};
+  const RandomOutcome outcome = hunt(10s, [](const std::string& schedule, record::RunRecord& run) {
+    run.faults.back().fault = schedule.substr(0, schedule.find(','));
+  });
+  const auto untested = random_json(plan_, outcome)["not_tested"].get<std::set<std::string>>();
+  EXPECT_FALSE(untested.contains("crashes"));
+  EXPECT_TRUE(untested.contains("missing syncs") && untested.contains("stale reads"));
 }
 
 TEST_F(RandomHunt, DoesNotPassWithoutEvidence) {

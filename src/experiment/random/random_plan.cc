@@ -97,25 +97,23 @@ void plan_checks(const std::string& consistency, const Place& place, RandomPlan&
   }
 }
 
-Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& place,
-                                  RandomPlan& plan) {
-  // A request of a round may take ten election timeouts, and no option takes more than a day.
-  if (const auto timeout = plan.repertoire.election_timeout;
-      std::max<load::Duration>(10 * timeout, plan.repertoire.window) > std::chrono::hours{24}) {
-    return Error{fmt::format(
-        "--random: an election timeout of {} is too long for a round; lower it with --set",
-        format_duration(timeout))};
-  }
-  std::map<std::string, std::vector<std::string>> by_reason;
-  for (const std::string& entry : candidate_faults(plan.repertoire.election_timeout)) {
+using FaultsBySize = std::map<int, std::vector<std::string>>;
+
+/// The names of the faults that no size allows are added to their reason.
+FaultsBySize possible_of(const std::vector<std::string>& candidates, const std::vector<int>& sizes,
+                         const Place& place, const RandomPlan& plan,
+                         std::map<std::string, std::vector<std::string>>& by_reason) {
+  FaultsBySize possible;
+  for (const std::string& entry : candidates) {
     std::vector<std::string> errors;
     for (const int nodes : sizes) {
       Repertoire single = plan.repertoire;
       single.faults = {{nodes, {entry}}};
       RandomRound round = draw_round(single, 0, 0);
-      round.faults.resize(1);
+      // The last entry is of this fault, even after one that starts an election.
+      round.faults = {round.faults.back()};
       if (const auto tried = plan.run_of(round, place)) {
-        plan.repertoire.faults[nodes].push_back(entry);
+        possible[nodes].push_back(entry);
       } else {
         errors.push_back(tried.error());
       }
@@ -124,11 +122,73 @@ Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& pl
       by_reason[without_option(errors.back())].push_back(entry.substr(0, entry.find(':')));
     }
   }
+  return possible;
+}
+
+/// "disk-full-leader" and "disk-full-follower" as "disk-full-*".
+std::vector<std::string> by_family(const std::vector<std::string>& names) {
+  std::vector<std::string> families;
+  for (const std::string& name : names) {
+    const std::size_t dash = name.rfind('-');
+    const std::string stem = name.substr(0, dash + 1);
+    const bool is_whole =
+        std::ranges::count(names, stem + "leader") + std::ranges::count(names, stem + "follower") ==
+        2;
+    const std::string shown = is_whole ? stem + "*" : name;
+    if (std::ranges::count(families, shown) == 0) {
+      families.push_back(shown);
+    }
+  }
+  return families;
+}
+
+/// `plain` is a run without faults, in the durability class of the rounds.
+std::vector<std::string> candidates_for(const run::Plan& plain, const RandomPlan& plan, Draw draw,
+                                        std::initializer_list<fault::Rounds> rounds) {
+  std::vector<std::string> entries = candidate_faults(plan.repertoire.election_timeout, rounds);
+  const bool is_on_disk =
+      plain.servers->durability.at(plain.durability).medium == cluster::DataMedium::kDisk;
+  std::erase_if(entries, [&](const std::string& entry) {
+    if (entry.find("{node}") != std::string::npos) {
+      return draw == Draw::kOfRelease06 || !plain.status_protocol.is_untold();
+    }
+    // Release 0.6 cut the power only on a disk, and class page-cache promises nothing about it.
+    return entry.starts_with("power-loss") &&
+           (draw == Draw::kOfRelease06 ? !is_on_disk : plain.durability == "page-cache");
+  });
+  return entries;
+}
+
+Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& place, Draw draw,
+                                  RandomPlan& plan) {
+  // A request of a round may take ten election timeouts, and no option takes more than a day.
+  if (const auto timeout = plan.repertoire.election_timeout;
+      std::max<load::Duration>(10 * timeout, plan.repertoire.window) > std::chrono::hours{24}) {
+    return Error{fmt::format(
+        "--random: an election timeout of {} is too long for a round; lower it with --set",
+        format_duration(timeout))};
+  }
+  using enum fault::Rounds;
+  Options options = plan.flags;
+  TRY_ASSIGN(const run::Plan plain, run::make_plan(options, plan.system, place));
+  std::map<std::string, std::vector<std::string>> by_reason;
+  const auto possible = [&](std::initializer_list<fault::Rounds> rounds) {
+    return possible_of(candidates_for(plain, plan, draw, rounds), sizes, place, plan, by_reason);
+  };
+  if (draw == Draw::kOfRelease06) {
+    plan.repertoire.faults = possible({kGeneral, kStorageOrGeneralIn06});
+  } else {
+    plan.repertoire.faults = possible({kGeneral});
+    plan.repertoire.storage_faults = possible({kStorage, kStorageOrGeneralIn06});
+    std::erase_if(plan.repertoire.storage_faults, [&plan](const auto& size) {
+      return !plan.repertoire.faults.contains(size.first);
+    });
+  }
   if (plan.repertoire.faults.empty()) {
     return Error{"--random: no fault is possible: " + by_reason.begin()->first};
   }
   for (const auto& [reason, names] : by_reason) {
-    plan.left_out.push_back(fmt::format("{}: {}", fmt::join(names, ", "), reason));
+    plan.left_out.push_back(fmt::format("{}: {}", fmt::join(by_family(names), ", "), reason));
   }
   return {};
 }
@@ -199,7 +259,7 @@ std::string RandomPlan::config_of(const run::Plan& run) const {
 }
 
 Result<RandomPlan> plan_random(const std::string& system, const Options& flags, std::uint64_t seed,
-                               const Place& place) {
+                               const Place& place, Draw draw) {
   if (flags.given("fault")) {
     return Error{"--random: it draws its own faults; omit --fault"};
   }
@@ -224,7 +284,8 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags, 
   TRY(plan_pace(servers, plan));
   plan_checks(servers.profiles.at(plain.profile).consistency, place, plan);
   TRY(plan_possible_faults(
-      flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5}, place, plan));
+      flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5}, place, draw,
+      plan));
   return plan;
 }
 

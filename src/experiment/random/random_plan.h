@@ -30,9 +30,12 @@ struct RandomPlan {
   [[nodiscard]] std::string config_of(const run::Plan& run) const;
 };
 
+/// Whose rounds a seed gives.
+enum class Draw : std::uint8_t { kCurrent, kOfRelease06 };
+
 /// Finds out which faults and checks are possible. It is an error if no fault is.
 /// REQUIRES: the process has one thread, so that it can get namespaces.
 Result<RandomPlan> plan_random(const std::string& system, const Options& flags, std::uint64_t seed,
-                               const Place& place);
+                               const Place& place, Draw draw = Draw::kCurrent);
 
 }  // namespace raftperf::experiment

@@ -59,6 +59,26 @@ std::string evidence_text(const RandomEvidence& evidence) {
                      counted_noun(evidence.writes, "checked write"));
 }
 
+/// The classes of bug about which the passed rounds say nothing.
+std::vector<std::string_view> not_tested(const RandomEvidence& evidence) {
+  std::vector<std::string_view> classes;
+  for (const fault::Name& row : fault::names()) {
+    if (const std::string_view tests = row.kind->tests; !tests.empty() &&
+                                                        !evidence.tested.contains(tests) &&
+                                                        std::ranges::count(classes, tests) == 0) {
+      classes.push_back(tests);
+    }
+  }
+  if (!evidence.has_history) {
+    classes.emplace_back("stale reads");
+  }
+  if (evidence.snapshots == 0U) {
+    classes.emplace_back("snapshot transfers");
+  }
+  classes.insert(classes.end(), {"torn or corrupt files", "clock jumps", "membership changes"});
+  return classes;
+}
+
 std::string title_of(const RandomPlan& plan, const RandomOutcome& outcome) {
   return printable_text(
       analysis::with_version(plan.name, {.system = plan.name, .version = outcome.version}));
@@ -148,6 +168,10 @@ report::Blocks random_set_up(const RandomPlan& plan, const std::vector<std::stri
 report::Document random_document(const RandomPlan& plan, const RandomOutcome& outcome) {
   report::Blocks blocks = outcome.failures.empty() ? random_set_up(plan, outcome.left_out)
                                                    : failure_blocks(plan, outcome);
+  if (outcome.evidence.rounds > 0 && outcome.failures.empty()) {
+    blocks += report::field("not tested",
+                            {fmt::to_string(fmt::join(not_tested(outcome.evidence), ", "))});
+  }
   if (outcome.undecided > 0 && outcome.failures.empty()) {
     blocks +=
         report::field("undecided", {fmt::format("{}; {}", counted_noun(outcome.undecided, "round"),
@@ -194,6 +218,7 @@ record::Json random_json(const RandomPlan& plan, const RandomOutcome& outcome) {
         {"snapshots_installed", or_null(evidence.snapshots)},
         {"writes", evidence.writes}}},
       {"left_out", outcome.left_out},
+      {"not_tested", not_tested(evidence)},
       {"failures", failures},
       {"reduced", outcome.reduced ? failed_run_json(*outcome.reduced) : Json()}};
 }

@@ -5,26 +5,32 @@
 
 #include <chrono>
 #include <cstdint>
+#include <initializer_list>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "fault/kind.h"
+
 namespace raftperf::experiment {
 
-/// What rounds may consist of, for one system on this machine. Nothing in it is empty.
+/// What rounds may consist of, for one system on this machine. It has faults and checks.
 struct Repertoire {
   /// By the size of the cluster: entries of --fault without their times.
   std::map<int, std::vector<std::string>> faults{};
-  std::vector<std::string> checks{};  ///< Values of --check.
+  std::vector<std::string> checks{};  ///< Values of --check; "writes" is the first.
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds start_up{0};  ///< Added to the pause after a restart.
   std::chrono::milliseconds window{10'000};
   std::uint32_t clients_max = 1000;
+  /// Like `faults`, for every second round. It may be empty.
+  std::map<int, std::vector<std::string>> storage_faults{};
 };
 
-/// The faults that a repertoire may have, with arguments that suit the election timeout. Changes of
-/// the members and rolling restarts take longer than a round.
-std::vector<std::string> candidate_faults(std::chrono::milliseconds election_timeout);
+/// The rows of the table of faults for these rounds, with arguments that suit the election timeout.
+/// `{node}` in an entry is drawn each time.
+std::vector<std::string> candidate_faults(std::chrono::milliseconds election_timeout,
+                                          std::initializer_list<fault::Rounds> rounds);
 
 struct RandomRound {
   int nodes = 3;
@@ -44,7 +50,8 @@ struct RandomRound {
 };
 
 /// A round has few kinds of fault, because one kind can suppress the conditions that a bug needs
-/// (Groce et al., "Swarm testing", 2012). REQUIRES: a window of at least ten election timeouts.
+/// (Groce et al., "Swarm testing", 2012). Even rounds are of storage faults, if there are
+/// any. REQUIRES: a window of at least ten election timeouts.
 RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::uint64_t number);
 
 }  // namespace raftperf::experiment

@@ -36,9 +36,7 @@ class PowerLoss final : public Kill {
       injection_.nodes_with_snapshot =
           std::ranges::count_if(targets_, [this](int node) { return has_new_snapshot(node); });
     }
-    TRY(SupervisedFault::apply(controls_.nodes.keepers(), for_targets("discard")));
-    injection_.evidence += ", unsynced data discarded";
-    return {};
+    return discard_unsynced();
   }
 
  private:
@@ -60,21 +58,26 @@ Result<void> parse_kill(Fault& fault) {
   return {};
 }
 
-/// A power loss must not take the newly formed cluster's first files.
+}  // namespace
+
 Result<void> sync_disks(const Fault& /*fault*/, const Controls& controls) {
   TRY(SupervisedFault::apply_to_all(controls.nodes.keepers(), "sync"));
   return {};
 }
 
-}  // namespace
-
-extern const Kind kPause{.halts = true, .parse = parse_pause, .make = make_effect<Pause>};
-extern const Kind kKill{
-    .needs = {.durable_log = true}, .halts = true, .parse = parse_kill, .make = make_effect<Kill>};
-extern const Kind kPowerLoss{.needs = {.durable_log = true, .volatile_disk = true},
-                             .halts = true,
-                             .parse = parse_kill,
-                             .prepare = sync_disks,
-                             .make = make_effect<PowerLoss>};
+extern const Kind kPause{
+    .halts = true, .tests = "pauses", .parse = parse_pause, .make = make_effect<Pause>};
+extern const Kind kKill{.needs = {.durable_log = true},
+                        .halts = true,
+                        .tests = "crashes",
+                        .parse = parse_kill,
+                        .make = make_effect<Kill>};
+extern const Kind kPowerLoss{
+    .needs = {.durable_log = true, .volatile_disk = true, .synced_path = true},
+    .halts = true,
+    .tests = "missing syncs",
+    .parse = parse_kill,
+    .prepare = sync_disks,
+    .make = make_effect<PowerLoss>};
 
 }  // namespace raftperf::fault

@@ -27,11 +27,21 @@ class Halt : public Effect {
     return {};
   }
 
+  /// REQUIRES: the targets have ended, and their disks are volatile.
+  Result<void> discard_unsynced() {
+    TRY(SupervisedFault::apply(controls_.nodes.keepers(), for_targets("discard")));
+    injection_.evidence += ", unsynced data discarded";
+    return {};
+  }
+
   Result<void> revive(Action action) {
     auto revived = act(action);
     (void)undo_supervised();  // Awaited, so that it cannot undo a later fault.
     return revived;
   }
 };
+
+/// For `Kind::prepare`: a power loss must not take the newly formed cluster's first files.
+Result<void> sync_disks(const Fault& fault, const Controls& controls);
 
 }  // namespace raftperf::fault

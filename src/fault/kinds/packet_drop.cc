@@ -62,6 +62,7 @@ Result<void> check_filters(const Fault& /*fault*/, const Controls& controls) {
 }  // namespace
 
 extern const Kind kPacketDrop{.needs = {.packet_filter = true},
+                              .tests = "partitions",
                               .parse = parse_loss,
                               .prepare = check_filters,
                               .make = make_effect<PacketDrop>};

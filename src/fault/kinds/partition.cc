@@ -205,6 +205,7 @@ Targets choose_leader(const Fault& fault, const Candidates& candidates) {
 }  // namespace
 
 extern const Kind kCut{.needs = {.packet_filter = true},
+                       .tests = "partitions",
                        .parse = parse_links,
                        .check = check_links,
                        .prepare = prepare_filters,
@@ -213,18 +214,21 @@ extern const Kind kCut{.needs = {.packet_filter = true},
                        .make = make_effect<Cut>};
 extern const Kind kChained{.needs = {.packet_filter = true},
                            .is_scenario = true,
+                           .tests = "partitions",
                            .check = check_chain,
                            .prepare = prepare_filters,
                            .choose = choose_leader,
                            .make = make_effect<Chained>};
 extern const Kind kQuorumLoss{.needs = {.packet_filter = true, .cluster_size = kStarNodes},
                               .is_scenario = true,
+                              .tests = "partitions",
                               .check = check_star,
                               .prepare = prepare_filters,
                               .choose = choose_leader,
                               .make = make_effect<QuorumLoss>};
 extern const Kind kConstrainedElection{.needs = {.packet_filter = true, .cluster_size = kStarNodes},
                                        .is_scenario = true,
+                                       .tests = "partitions",
                                        .check = check_star,
                                        .prepare = prepare_filters,
                                        .choose = choose_leader,

@@ -7,6 +7,7 @@
 
 #include "config/secrets.h"
 #include "fault/failures.h"
+#include "fault/held_down.h"
 #include "fault/impact.h"
 #include "fault/injector.h"
 #include "fault/outcome.h"
@@ -167,6 +168,8 @@ class FaultHook final : public SessionHook {
     }
     fault::attribute_impact(service, records);
     fault::judge_outcomes(service, records);
+    std::ranges::move(fault::find_held_down(service, records, state_.plan.nodes()),
+                      std::back_inserter(state_.record.failures));
     if (!state_.plan.reuses_nodes && !is_condition_) {  // A search asks for no recovery time.
       judge_recovery(service, surroundings);
     }

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "check/write_contents.h"
+
+#include <vector>
+
+#include "drivers/wire/wire_probe.h"
+#include "wire/cpp/frame.h"
+#include "workload/operation.h"
+
+namespace raftperf::run {
+
+std::optional<bool> has_sent_contents(const SentStream& sent, const ContentEvidence& evidence) {
+  const auto& [before, after, applied, probe_writes] = evidence;
+  if (sent.payload_size == 0 || !before.operation_count || !before.checksum ||
+      !after.operation_count || !after.checksum) {
+    return std::nullopt;
+  }
+  const NumberSet numbers = applied.numbers.distinct();
+  NumberSet of_run;
+  for (const load::SentWrites& worker : sent.run) {
+    if (worker.numbers.first < worker.numbers.end) {
+      const NumberSet own = intersection(numbers, {worker.numbers});
+      of_run.insert(of_run.end(), own.begin(), own.end());
+    }
+  }
+  if (*after.operation_count != *before.operation_count + size_of(of_run) + probe_writes) {
+    return std::nullopt;
+  }
+  std::uint64_t expected =
+      *before.checksum + probe_writes * wire::mix_append(cluster::kWireProbePayload);
+  std::vector<std::byte> payload(sent.payload_size);
+  load::Operation write;
+  write.stream = sent.id;
+  for (const NumberRun& run : of_run) {
+    for (write.key = run.first; write.key < run.end; ++write.key) {
+      load::write_payload(write, payload);
+      expected += wire::mix_append(payload);
+    }
+  }
+  return expected == *after.checksum;
+}
+
+}  // namespace raftperf::run

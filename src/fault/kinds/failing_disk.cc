@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Faults under which a node's disk returns errors. The node may stop, and is then restarted at the
+// healing.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+
+#include "fault/failures.h"
+#include "fault/kinds/halt.h"
+
+namespace raftperf::fault {
+namespace {
+
+using namespace std::chrono_literals;
+using Clock = std::chrono::steady_clock;
+
+// A node may act on its last error only after the healing. It gets this long to stop, unless it
+// goes on applying writes for `kSignOfLife`.
+constexpr auto kLateExit = 2s;
+constexpr auto kSignOfLife = 100ms;
+constexpr auto kExitLook = 5ms;
+
+class FailingDisk : public Halt {
+ public:
+  using Halt::Halt;
+
+ protected:
+  Result<void> begin(const std::string& command) {
+    log(cluster::EventCode::kFaultInjected);
+    begun_ = Clock::now();
+    expect_exits(true);
+    auto applied = SupervisedFault::apply(controls_.nodes.keepers(), for_targets(command));
+    if (!applied) {
+      expect_exits(false);
+      return Error{applied.error()};
+    }
+    errors_ = *std::move(applied);
+    injection_.action = "injected";
+    return {};
+  }
+
+  /// Ends the errors, and returns their number.
+  Result<std::uint64_t> end() {
+    log(cluster::EventCode::kFaultHealed);
+    auto count = errors_.undo();
+    if (count && *count > 0) {
+      await_reaction();
+    }
+    expect_exits(false);
+    return count;
+  }
+
+  /// Adds the single target's reaction to the evidence, and restarts it if it has stopped.
+  Result<void> restore_node() {
+    const int node = targets_.front();
+    const auto exit = exit_of(node);
+    injection_.confirmed = true;
+    injection_.reaction = exit ? record::kStoppedOnDisk : record::kKeptRunning;
+    injection_.evidence +=
+        exit ? fmt::format("; node{} {} after {:.2f} s, which is allowed", node,
+                           manner_of_exit(exit->detail),
+                           std::chrono::duration<double>(exit->time - begun_).count())
+             : fmt::format("; node{} kept running", node);
+    healing_.action = exit ? "restarted" : "";
+    return exit ? act(Action::kStart) : Result<void>();
+  }
+
+  /// Since the injection.
+  [[nodiscard]] std::optional<cluster::Event> exit_of(int node) const {
+    for (cluster::Event& event : controls_.log.events()) {
+      if (event.code == cluster::EventCode::kNodeExited && event.node == node &&
+          event.time >= begun_ && event.origin == cluster::EventOrigin::kPlanned) {
+        return std::move(event);
+      }
+    }
+    return std::nullopt;
+  }
+
+  /// An exit before any error is no reaction to the disk.
+  void blame_exit(int node) {
+    if (const auto exit = exit_of(node)) {
+      failure_ = {.code = "node_exited",
+                  .node = node,
+                  .detail = fmt::format("node{} {} before any of its syncs had failed", node,
+                                        manner_of_exit(exit->detail)),
+                  .exit_status = exit->exit.status,
+                  .signal = exit->exit.signal};
+    }
+  }
+
+  void expect_exits(bool are_expected) const {
+    for (const int node : targets_) {
+      controls_.nodes.expect_exit(node, are_expected);
+    }
+  }
+
+  SupervisedFault errors_;
+
+ private:
+  /// 0 if it is unknown.
+  [[nodiscard]] std::uint64_t applied_index(int node) const {
+    const auto status = controls_.monitor == nullptr
+                            ? std::nullopt
+                            : controls_.monitor->nodes().at(static_cast<std::size_t>(node)).last;
+    return status ? status->applied_index : 0;
+  }
+
+  void await_reaction() const {
+    const int node = targets_.front();
+    const auto healed = Clock::now();
+    std::uint64_t applied = applied_index(node);
+    while (!exit_of(node) && Clock::now() < healed + kLateExit && !controls_.is_interrupted()) {
+      if (Clock::now() < healed + kSignOfLife) {
+        applied = applied_index(node);
+      } else if (applied_index(node) > applied) {
+        return;
+      }
+      std::this_thread::sleep_for(kExitLook);
+    }
+  }
+
+  Clock::time_point begun_;
+};
+
+std::string failed_syncs_text(std::uint64_t count) {
+  return fmt::format("{} sync{} failed", count, count == 1 ? "" : "s");
+}
+
+class DiskFull final : public FailingDisk {
+ public:
+  using FailingDisk::FailingDisk;
+
+  Result<void> inject() override { return begin("fill-disk"); }
+
+  Result<void> heal() override {
+    TRY_ASSIGN(const std::uint64_t needed, end());
+    // An allocation that fails as a whole leaves no trace on the disk.
+    if (needed == 0 && !exit_of(targets_.front())) {
+      injection_.evidence =
+          "the node needed no new space, as with a preallocated log; write more, or for longer";
+      return {};
+    }
+    injection_.evidence = "the disk was full";
+    return restore_node();
+  }
+};
+
+class FailingSync final : public FailingDisk {
+ public:
+  using FailingDisk::FailingDisk;
+
+  Result<void> inject() override { return begin("fail-syncs"); }
+
+  Result<void> heal() override {
+    TRY_ASSIGN(injection_.affected, end());
+    injection_.evidence = failed_syncs_text(injection_.affected.value_or(0));
+    if (injection_.affected == 0U) {
+      blame_exit(targets_.front());
+      return {};
+    }
+    return restore_node();
+  }
+};
+
+/// Linux may drop the data of a failed sync. A power loss before the next good one has that effect.
+class LostSync final : public FailingDisk {
+ public:
+  using FailingDisk::FailingDisk;
+
+  Result<void> inject() override { return begin("fail-syncs"); }
+
+  Result<void> heal() override {
+    TRY_ASSIGN(const std::vector<int> with_errors, errors_.nodes_that_synced());
+    for (const int node : targets_) {
+      if (std::ranges::count(with_errors, node) == 0) {
+        blame_exit(node);
+      }
+    }
+    (void)act(Action::kKill);  // It fails for the nodes that have stopped.
+    TRY_ASSIGN(const std::uint64_t failed, errors_.undo());
+    await_exits();
+    expect_exits(false);
+    injection_.confirmed = failed > 0;
+    injection_.affected = failed;
+    injection_.evidence = failed_syncs_text(failed);
+    healing_.action = "restarted";
+    TRY(discard_unsynced());
+    return act(Action::kStart);
+  }
+
+ private:
+  /// The supervisors' notices travel on other connections than their responses.
+  void await_exits() const {
+    const auto deadline = Clock::now() + kLateExit;
+    while (Clock::now() < deadline &&
+           !std::ranges::all_of(targets_, [this](int node) { return exit_of(node).has_value(); })) {
+      std::this_thread::sleep_for(kExitLook);
+    }
+  }
+};
+
+Result<void> last_a_second(Fault& fault) {
+  fault.length = fault.length.value_or(1s);
+  return {};
+}
+
+/// A node that has stopped is restarted even if the fault has no length.
+Result<void> last_until_the_end(Fault& fault) {
+  constexpr std::chrono::hours kLongerThanAnyRun{8760};
+  fault.length = fault.length.value_or(kLongerThanAnyRun);
+  return {};
+}
+
+}  // namespace
+
+extern const Kind kDiskFull{.needs = {.durable_log = true, .own_disk = true, .synced_path = true},
+                            .halts = true,
+                            .may_stop_node = true,
+                            .tests = "full disks",
+                            .parse = last_until_the_end,
+                            .make = make_effect<DiskFull>};
+extern const Kind kFailingSync{
+    .needs = {.durable_log = true, .synced_path = true, .sync_delay = true},
+    .halts = true,
+    .may_stop_node = true,
+    .tests = "failed syncs",
+    .parse = last_until_the_end,
+    .make = make_effect<FailingSync>};
+extern const Kind kLostSync{
+    .needs = {.durable_log = true, .volatile_disk = true, .synced_path = true, .sync_delay = true},
+    .halts = true,
+    .tests = "ignored sync errors",
+    .parse = last_a_second,
+    .prepare = sync_disks,
+    .make = make_effect<LostSync>};
+
+}  // namespace raftperf::fault

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <mutex>
+
+namespace raftperf::cluster {
+
+/// What is to happen to a node's next syncs, apart from a delay. Thread-safe.
+class SyncTrap {
+ public:
+  enum class Fate : std::uint8_t {
+    kPass,
+    kFail,  ///< With EIO, and without being executed.
+    kHold,  ///< It is not executed while the trap is set.
+  };
+
+  /// Lets `spared` syncs pass, and gives all later ones this fate. False if it is already set.
+  bool set(Fate fate, std::uint64_t spared) {
+    const std::scoped_lock lock(mutex_);
+    if (fate_ != Fate::kPass) {
+      return false;
+    }
+    fate_ = fate;
+    spared_ = spared;
+    met_ = 0;
+    return true;
+  }
+
+  void clear() {
+    const std::scoped_lock lock(mutex_);
+    fate_ = Fate::kPass;
+  }
+
+  [[nodiscard]] bool is_set() const {
+    const std::scoped_lock lock(mutex_);
+    return fate_ != Fate::kPass;
+  }
+
+  /// Counts a sync, and decides about it.
+  Fate meet() {
+    const std::scoped_lock lock(mutex_);
+    return fate_ != Fate::kPass && ++met_ > spared_ ? fate_ : Fate::kPass;
+  }
+
+  /// The syncs since it was last set, including those that were spared.
+  [[nodiscard]] std::uint64_t met() const {
+    const std::scoped_lock lock(mutex_);
+    return met_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  Fate fate_ = Fate::kPass;   // GUARDED_BY mutex_
+  std::uint64_t spared_ = 0;  // GUARDED_BY mutex_
+  std::uint64_t met_ = 0;     // GUARDED_BY mutex_
+};
+
+}  // namespace raftperf::cluster

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// An HTTP store of one node that appends each key to a file, and has no status page.
+//   node disk_server.mjs BEHAVIOUR ADDRESS DIRECTORY RUN_TOKEN
+// correct: replies after the sync, and exits on an error. fragile: the same, but it cannot start twice.
+// careless: ignores errors. early: replies before it writes. diskless: uses no file.
+import fs from "node:fs";
+import http from "node:http";
+
+const [behaviour, address, directory, token] = process.argv.slice(2);
+const [host, port] = address.split(":");
+const path = `${directory}/log`;
+if (behaviour === "fragile" && fs.existsSync(path)) process.exit(7);
+const log = fs.openSync(path, "a");
+const keys = new Set(fs.readFileSync(path, "utf8").split("\n").filter((line) => line.endsWith(";")).map((line) => line.split(" ")[0]));
+
+/** @param {string} key */
+function store(key) {
+  try {
+    if (behaviour === "early") fs.fdatasyncSync(log);
+    fs.appendFileSync(log, `\n${key} ${"x".repeat(1000)};`);
+    if (behaviour !== "early") fs.fdatasyncSync(log);
+  } catch (error) {
+    if (behaviour !== "careless") throw error;
+  }
+}
+
+http.createServer((request, response) => request.resume().on("end", () => {
+  if (request.method === "GET") {
+    response.end(JSON.stringify([...keys]));
+    return;
+  }
+  const key = request.url ?? "";
+  keys.add(key);
+  if (behaviour === "early") {
+    response.end("ok", () => store(key));
+    return;
+  }
+  if (behaviour !== "diskless") store(key);
+  response.end("ok");
+})).listen({ host, port: Number(port) }, () => console.log(`{"event":"ready","run_token":${token}}`));
