@@ -17,8 +17,9 @@ using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
 // A node may act on its last error only after the healing. It gets this long to stop, unless it
-// goes on applying writes for `kSignOfLife`.
+// goes on applying writes for `kSignOfLife`. One that no longer responds may be shutting down.
 constexpr auto kLateExit = 2s;
+constexpr auto kSlowShutdown = 10s;
 constexpr auto kSignOfLife = 100ms;
 constexpr auto kExitLook = 5ms;
 
@@ -99,25 +100,23 @@ class FailingDisk : public Halt {
   SupervisedFault errors_;
 
  private:
-  /// 0 if it is unknown.
-  [[nodiscard]] std::uint64_t applied_index(int node) const {
-    const auto status = controls_.monitor == nullptr
-                            ? std::nullopt
-                            : controls_.monitor->nodes().at(static_cast<std::size_t>(node)).last;
-    return status ? status->applied_index : 0;
-  }
-
   void await_reaction() const {
     const int node = targets_.front();
     const auto healed = Clock::now();
-    std::uint64_t applied = applied_index(node);
-    while (!exit_of(node) && Clock::now() < healed + kLateExit && !controls_.is_interrupted()) {
-      if (Clock::now() < healed + kSignOfLife) {
-        applied = applied_index(node);
-      } else if (applied_index(node) > applied) {
+    std::uint64_t earlier = 0;
+    for (; !exit_of(node) && !controls_.is_interrupted(); std::this_thread::sleep_for(kExitLook)) {
+      const cluster::NodeView view =
+          controls_.monitor == nullptr
+              ? cluster::NodeView{.contact = cluster::NodeView::Contact::kAnswers, .last = {}}
+              : controls_.monitor->nodes().at(static_cast<std::size_t>(node));
+      const std::uint64_t applied = view.last ? view.last->applied_index : 0;
+      const auto waited = Clock::now() - healed;
+      earlier = waited < kSignOfLife ? applied : earlier;
+      if (applied > earlier ||
+          waited >=
+              (view.contact == cluster::NodeView::Contact::kAnswers ? kLateExit : kSlowShutdown)) {
         return;
       }
-      std::this_thread::sleep_for(kExitLook);
     }
   }
 

@@ -4,6 +4,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -38,6 +39,9 @@ func (n *node) openLog(dir string, logger *zap.Logger) error {
 	}
 	snapshot, err := n.snapshots.LoadNewestAvailable(known)
 	if err != nil {
+		return err
+	}
+	if err := removeNewerSnapshots(snapshotDir, snapshot.Metadata.GetIndex()); err != nil {
 		return err
 	}
 	if err := n.restore(snapshot); err != nil {
@@ -83,9 +87,25 @@ func (n *node) readLog(dir string, from *walpb.Snapshot, logger *zap.Logger) (
 		if isRepaired || !errors.Is(err, io.ErrUnexpectedEOF) {
 			return state, entries, err
 		}
-		n.log.Close()
+		// A log that failed to close keeps its lock, for which the repair would wait for ever.
+		if err := n.log.Close(); err != nil {
+			return state, nil, err
+		}
 		wal.Repair(logger, dir)
 	}
+}
+
+// removeNewerSnapshots removes the files that a crash left without a record in the log. The purge
+// keeps only the newest files, so two of them would displace the snapshot that the node needs.
+func removeNewerSnapshots(dir string, used uint64) error {
+	files, err := os.ReadDir(dir)
+	for _, file := range files {
+		var term, index uint64
+		if _, scanned := fmt.Sscanf(file.Name(), "%x-%x.snap", &term, &index); scanned == nil && index > used {
+			err = errors.Join(err, os.Remove(filepath.Join(dir, file.Name())))
+		}
+	}
+	return err
 }
 
 func mark(snapshot *raftpb.Snapshot) *walpb.Snapshot {

@@ -148,8 +148,7 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
     } while (!proposals_.batch_is_empty());
     if (node_.failure() && stage_ != Stage::kClosing && stage_ != Stage::kClosed) {
       events_.emit("failed", {{"reason", *node_.failure()}});
-      exit_status_ = 1;
-      begin_close();
+      ::_exit(1);  // The library can crash while it closes after a failed write.
     }
   }
 

@@ -25,6 +25,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import raftperf.wire.Durable;
+import raftperf.wire.Events;
 import raftperf.wire.Server;
 
 /** The library's state machine. Entries are applied and snapshots taken on one thread. */
@@ -79,6 +80,13 @@ final class Machine extends BaseStateMachine {
     if (index >= batchEnd) {
       server.flush();
     }
+  }
+
+  /** The library rejects every later write to a log that has failed, until it is opened again. */
+  @Override
+  public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
+    Events.log("failed", "reason", cause);
+    Runtime.getRuntime().halt(1);
   }
 
   @Override

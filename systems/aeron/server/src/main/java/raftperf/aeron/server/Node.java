@@ -5,6 +5,7 @@ import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -57,10 +58,14 @@ final class Node implements AutoCloseable {
 
   /**
    * The media driver's buffers are always in memory, whatever the durability class: with the data
-   * where that is on tmpfs, and is removed with it.
+   * where that is on tmpfs, and is removed with it. A file system of the data's own stands for a
+   * disk, which a test may fill.
    */
   private Path mediaDirectory(Options options, Path directory) throws IOException {
-    if (DirectoryStore.of(directory).type().equals("tmpfs")) {
+    final boolean isMountPoint =
+        !Files.getAttribute(directory, "unix:dev")
+            .equals(Files.getAttribute(directory.resolve(".."), "unix:dev"));
+    if (!isMountPoint && DirectoryStore.of(directory).type().equals("tmpfs")) {
       return directory.resolve("media");
     }
     final MediaDirectory media =
