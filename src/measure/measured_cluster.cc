@@ -94,7 +94,10 @@ class Search {
     if (found_.nodes_down == nodes_.size()) {
       return Error{fmt::format("no node responds: {}", probe_->problem(0))};
     }
-    notice_("leader detection and write verification are disabled: " + reason);
+    const bool lists_writes =
+        options_.status_protocol.is_untold() && options_.load.has_key_per_write();
+    notice_(fmt::format("leader detection {} disabled: {}",
+                        lists_writes ? "is" : "and write verification are", reason));
     TRY(admit(nullptr));
     return std::move(found_);
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// An HTTP server that computes for CPU_MS and answers 20 ms later.
+// An HTTP server that computes for CPU_MS before it answers, or else waits 20 ms.
 // Each write leaves work behind, and writes wait once half a second of it is queued.
 //   node backlog_server.mjs WORK_MS CPU_MS ADDRESS RUN_TOKEN
 import http from "node:http";
@@ -18,5 +18,5 @@ http.createServer((request, response) => {
   const now = performance.now();
   doneAt = Math.max(doneAt, now) + Number(workMs);
   request.resume();
-  setTimeout(() => response.end("ok"), Math.max(20, doneAt - now - 500));
+  setTimeout(() => response.end("ok"), Math.max(Number(cpuMs) > 0 ? 0 : 20, doneAt - now - 500));
 }).listen({ host, port: Number(port) }, () => console.log(`{"event":"ready","run_token":${token}}`));

@@ -54,8 +54,9 @@ path = "/{{prefix}}{{key}}"
   }
 
   /// Runs it, and returns the injection.
-  record::FaultRecord inject(const std::string& behaviour, const std::string& fault) {
-    ended_ = run(run_of(behaviour, fault));
+  record::FaultRecord inject(const std::string& behaviour, const std::string& fault,
+                             const std::string& length = "3s") {
+    ended_ = run(run_of(behaviour, fault) + Words{"--measure", length});
     record_ = read_record();
     return record_.faults.empty() ? record::FaultRecord() : record_.faults.front();
   }
@@ -105,7 +106,7 @@ TEST_F(DiskFaults, ANodeMayStopOnAFullDiskButMustNotAcknowledge) {
     GTEST_SKIP() << kNeedsMounts;
   }
   expect_stop_and_return("disk-full-node:0@500ms+1s");
-  inject("careless", "disk-full-node:0@200ms+1s,kill-node:0@2s+0s");
+  inject("careless", "disk-full-node:0@200ms+1s,kill-node:0@4s+0s", "5s");
   expect_loss();
   expect_no_effect("disk-full-node:0@500ms+1s");
 }

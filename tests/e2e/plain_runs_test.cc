@@ -75,7 +75,7 @@ TEST_F(FlatteredBuild, WithABusyThreadDoesNotPass) {
   const std::string pinned = fmt::format("taskset -pc {} $$ >/dev/null; ", ::sched_getcpu());
   write_build("old", 0, 1, pinned);
   write_build("new", 0, 1, pinned + "(while kill -0 $$ 2>/dev/null; do :; done) &");
-  const Ended ended = compare_builds("50", "2s");
+  const Ended ended = compare_builds("4", "2s");
   SCOPED_TRACE(ended.out + ended.err);
   EXPECT_TRUE(ended.status == 1 || ended.status == 5);
   const auto check = nlohmann::json::parse(ended.out)["answer"]["turn_check"];

@@ -45,6 +45,7 @@ class FailingDisk : public Halt {
   /// Ends the errors, and returns their number.
   Result<std::uint64_t> end() {
     log(cluster::EventCode::kFaultHealed);
+    healed_ = Clock::now();
     auto count = errors_.undo();
     if (count && *count > 0) {
       await_reaction();
@@ -58,7 +59,8 @@ class FailingDisk : public Halt {
     const int node = targets_.front();
     const auto exit = exit_of(node);
     injection_.confirmed = true;
-    injection_.reaction = exit ? record::kStoppedOnDisk : record::kKeptRunning;
+    injection_.reaction =
+        exit && exit->time < healed_ ? record::kStoppedOnDisk : record::kKeptRunning;
     injection_.evidence +=
         exit ? fmt::format("; node{} {} after {:.2f} s, which is allowed", node,
                            manner_of_exit(exit->detail),
@@ -102,7 +104,6 @@ class FailingDisk : public Halt {
  private:
   void await_reaction() const {
     const int node = targets_.front();
-    const auto healed = Clock::now();
     std::uint64_t earlier = 0;
     for (; !exit_of(node) && !controls_.is_interrupted(); std::this_thread::sleep_for(kExitLook)) {
       const cluster::NodeView view =
@@ -110,7 +111,7 @@ class FailingDisk : public Halt {
               ? cluster::NodeView{.contact = cluster::NodeView::Contact::kAnswers, .last = {}}
               : controls_.monitor->nodes().at(static_cast<std::size_t>(node));
       const std::uint64_t applied = view.last ? view.last->applied_index : 0;
-      const auto waited = Clock::now() - healed;
+      const auto waited = Clock::now() - healed_;
       earlier = waited < kSignOfLife ? applied : earlier;
       if (applied > earlier ||
           waited >=
@@ -121,6 +122,7 @@ class FailingDisk : public Halt {
   }
 
   Clock::time_point begun_;
+  Clock::time_point healed_;
 };
 
 std::string failed_syncs_text(std::uint64_t count) {

@@ -32,6 +32,12 @@ public final class ServerMain {
     // Before anything is launched: a JVM that fails half-way must still end on a signal. The
     // hook ends the process itself, since a JVM would report the signal as its status.
     Runtime.getRuntime().addShutdownHook(new Thread(this::end, "end"));
+    // An Error, as from a mapped file on a full disk, ends only the thread of one of Aeron's parts.
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, error) -> {
+          System.err.println("raftperf-aeron-server: " + thread.getName() + " died of " + error);
+          Runtime.getRuntime().halt(FAILED);
+        });
     try {
       final Options options = new Options(arguments);
       start(new Node(options, this::partFailed));
