@@ -353,8 +353,9 @@ probe.
      .keys = kLeaderKeys,
      .remarks = R"md(
 With `find = "none"` a node only has to accept connections. The load goes to the first node and
-follows redirects; write verification, `--leader` and faults on the leader are unavailable. This
-is the default for an HTTP or gRPC description with neither `[leader]` nor `[start]`.
+follows redirects. `--leader` and faults on the leader are unavailable, and writes are checked only
+by `--check writes` with an `http.list_path`. This is the default for an HTTP or gRPC description with
+neither `[leader]` nor `[start]`.
 )md"},
     {.path = "log_patterns",
      .introduction = R"md(
