@@ -120,8 +120,9 @@ Result<bool> FullDisk::free() const {
   }
   // ext4 reuses freed blocks only after the next commit of its journal.
   const FileDescriptor root(::open(root_.c_str(), O_DIRECTORY | O_CLOEXEC));
-  return ::unlink(filler().c_str()) == 0 && ::fsync(root.get()) == 0 ? Result<bool>(was_needed)
-                                                                     : system_error(filler());
+  return ::unlink(filler().c_str()) == 0 && root.valid() && ::fsync(root.get()) == 0
+             ? Result<bool>(was_needed)
+             : system_error(filler());
 }
 
 }  // namespace raftperf::cluster

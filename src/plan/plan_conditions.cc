@@ -23,9 +23,11 @@ void select_synced_path(const Options& options, cluster::SystemDescriptor& syste
   auto& classes = system.durability;
   const auto synced = classes.find(classes.contains("fsync") ? "fsync" : system.default_durability);
   const auto schedule = fault::parse_schedule(options.text("fault"));
+  // A fault that would restart a node without its log is refused instead.
+  const bool keeps_log = !classes.contains("memory") || !classes.at("memory").forgets_log;
   const auto is_needed = [&](bool fault::Needs::*need) {
     return options.has_value("sync-time") ||
-           (schedule && !options.has_value("nodes") && fault::needs(*schedule, need));
+           (schedule && keeps_log && !options.has_value("nodes") && fault::needs(*schedule, need));
   };
   if (is_needed(&fault::Needs::synced_path) && synced != classes.end()) {
     cluster::SystemDescriptor::Durability in_memory = synced->second;

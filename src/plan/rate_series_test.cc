@@ -20,7 +20,7 @@ class TraceForms : public testing::Test {
     std::string name = std::filesystem::temp_directory_path() / "raftperf-forms-XXXXXX";
     file_ = std::filesystem::path(::mkdtemp(name.data())) / "trace.csv";
   }
-  ~TraceForms() override { std::filesystem::remove_all(file_.parent_path()); }
+  void TearDown() override { std::filesystem::remove_all(file_.parent_path()); }
 
   [[nodiscard]] Result<Arrivals> read(const std::string& text, const TraceForm& form = {},
                                       double speed = 1) const {

@@ -178,6 +178,7 @@ void add_objects_and_members(RunRecord& record) {
   record.faults.front().joined = {2.5, 3.5};
   record.faults.front().backlog_s = 4.5;
   record.faults.front().overloaded_s = 5.5;
+  record.faults.front().reaction = kStoppedOnDisk;
   record.fault_is_condition = true;
   record.cluster.deciding_settings = {"threads sleep (idle=backoff)"};
   record.cluster.follower_lag = {{1, 73'000, 1000, 90'000}};
@@ -388,8 +389,9 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses" ||
          pointer == "/auto_warmup/compiler_share" || pointer == "/auto_warmup/unmet" ||
          pointer == "/faults/0/backlog_s" || pointer == "/cost/0/disk_read_bytes" ||
-         pointer == "/faults/0/overloaded_s" || pointer == "/fault_is_condition" ||
-         pointer == "/cluster/deciding_settings" || pointer == "/cluster/follower_lag";
+         pointer == "/faults/0/overloaded_s" || pointer == "/faults/0/reaction" ||
+         pointer == "/fault_is_condition" || pointer == "/cluster/deciding_settings" ||
+         pointer == "/cluster/follower_lag";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

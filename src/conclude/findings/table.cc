@@ -58,7 +58,7 @@ constexpr Definition kDefinitions[] = {
      {{{kExternal, "read the servers' own logs around that time"},
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
     {"stayed_down", kSystem, kFailure, kReplacesCluster, "one failing disk kept the cluster down",
-     {{{kAlways, "make a node stop or step down when its disk fails; its log is in the run's directory under logs/"}}}},
+     {{{kAlways, "make a node stop or step down when its disk fails"}}}},
     {"stopped_serving", kSystem, kFailure, kReplacesCluster, "the cluster stopped serving",
      {{{kExternal, "read the servers' own logs around that time"},
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},

@@ -59,6 +59,22 @@ TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheRepertoire) {
   EXPECT_EQ(conditions.size(), 2U * 2 * 4);
 }
 
+TEST(RandomRounds, OfRelease06AreTheGeneralRoundsOfTheSameSeed) {
+  Repertoire current = repertoire_with(100ms, 10s);
+  for (auto& [nodes, entries] : current.faults) {
+    std::erase_if(entries, [](const auto& entry) { return entry.find('{') != std::string::npos; });
+  }
+  Repertoire released = current;
+  released.storage_faults.clear();
+  // As that release printed it.
+  EXPECT_EQ(draw_round(released, 1, 1).text(),
+            "5 nodes, 20/s, check writes, 23 faults (kill-leader, restart-leader, "
+            "slow-disk-leader, stop-follower, stop-leader)");
+  for (std::uint64_t number = 1; number <= 10; ++number) {
+    EXPECT_EQ(draw_round(released, 3, number), draw_round(current, 3, 2 * number - 1));
+  }
+}
+
 TEST(RandomRounds, CutThePowerInRoundTwoAndTryEveryStorageFaultByRoundEight) {
   const Repertoire repertoire = repertoire_with(100ms, 10s);
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
