@@ -163,7 +163,8 @@ TEST_F(DiskFaults, ANewcomerGetsFaultsByNumberAndTheNameOfAMissingKey) {
   const Ended listed =
       run(Words{"chaos"} + store("correct") +
           Words{"--random", "--seed", "1", "--dry-run", "--json", "--cluster-size", "3"});
-  for (const char* fault : {"kill-node:", "stop-node:", "fail-sync-node:", "check writes"}) {
+  for (const char* fault :
+       {"kill-node:", "stop-node:", "fail-sync-node:", "check writes", "no leader.status_path"}) {
     EXPECT_TRUE(has(listed.out, fault)) << fault << listed.out << listed.err;
   }
   const Ended refused = run(Words{"run"} + store("correct", "") + Words{"--check", "writes"});

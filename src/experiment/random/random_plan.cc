@@ -152,6 +152,10 @@ std::vector<std::string> candidates_for(const run::Plan& plain, const RandomPlan
     if (entry.find("{node}") != std::string::npos) {
       return draw == Draw::kOfRelease06 || !plain.status_protocol.is_untold();
     }
+    const fault::Schedule alone{{.name = entry.substr(0, entry.find(':'))}};
+    if (plain.status_protocol.is_untold() && needs(alone, &fault::Needs::leader)) {
+      return true;
+    }
     // Release 0.6 cut the power only on a disk, and class page-cache promises nothing about it.
     return entry.starts_with("power-loss") &&
            (draw == Draw::kOfRelease06 ? !is_on_disk : plain.durability == "page-cache");
@@ -175,6 +179,11 @@ Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& pl
   const auto possible = [&](std::initializer_list<fault::Rounds> rounds) {
     return possible_of(candidates_for(plain, plan, draw, rounds), sizes, place, plan, by_reason);
   };
+  if (plain.status_protocol.is_untold()) {
+    plan.left_out.emplace_back(
+        "faults that name a role: the description has no leader.status_path, or another way to "
+        "find the leader");
+  }
   if (draw == Draw::kOfRelease06) {
     plan.repertoire.faults = possible({kGeneral, kStorageOrGeneralIn06});
   } else {
