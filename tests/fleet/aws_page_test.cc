@@ -57,10 +57,10 @@ TEST_F(AwsPage, WorksOnALocalFleet) {
     const Ended ended =
         start_program(
             {"/bin/sh", "-c",
-             fmt::format("export RAFTPERF_ENV='{}' RAFTPERF_WARMUP=0 RAFTPERF_MEASURE=1s; {}",
+             fmt::format("export RAFTPERF_ENV='{}' RAFTPERF_WARMUP=0 RAFTPERF_MEASURE=3s; {}",
                          env().string(), command)})
             .wait(2 * kLong);
-    printed += ended.out;
+    printed += ended.out + ended.err;  // A fleet's progress goes to standard error.
     // A busy machine can make a run INVALID.
     const bool is_excused = ended.status == 1 && has(ended.out + ended.err, "INVALID");
     ASSERT_TRUE(ended.status == 0 || is_excused) << command << ended.out << ended.err;
