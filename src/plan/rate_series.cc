@@ -41,7 +41,8 @@ struct RowSpacing {
 };
 
 /// With `merges_equal`, rows of one time count once, as in an export of several series.
-RowSpacing spacing_of(const std::vector<Cells>& sample, const TimeColumn& column, bool merges_equal) {
+RowSpacing spacing_of(const std::vector<Cells>& sample, const TimeColumn& column,
+                      bool merges_equal) {
   std::vector<load::Duration> times;
   for (const Cells& row : sample) {
     if (const auto time = parse_timestamp(column.cell_of(row), column.unit)) {
@@ -70,8 +71,9 @@ bool holds_quantities(const std::vector<Cells>& sample, std::size_t index) {
       numbers.push_back(*number);
     }
   }
-  const bool counts_rows =
-      std::ranges::adjacent_find(numbers, [](double a, double b) { return b != a + 1; }) == numbers.end();
+  const bool counts_rows = std::ranges::adjacent_find(numbers, [](double a, double b) {
+                             return b != a + 1;
+                           }) == numbers.end();
   return 2 * numbers.size() > sample.size() && !counts_rows;
 }
 
@@ -220,7 +222,9 @@ Result<RateSeries> read_rate_series(TraceTable table, const RateColumns& columns
   }
   const std::vector<load::Duration> gaps = sorted_gaps(series.edges);
   if (!gaps.empty() && gaps.front() == 0s) {
-    return Error{file + ": two rows have the same time; keep one series of rates, or add --arrival-as times"};
+    return Error{
+        file +
+        ": two rows have the same time; keep one series of rates, or add --arrival-as times"};
   }
   series.edges.push_back(series.edges.back() + (gaps.empty() ? 1s : gaps[(gaps.size() - 1) / 2]));
   double due = 0;
