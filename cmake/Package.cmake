@@ -60,7 +60,7 @@ install(DIRECTORY ${CMAKE_BINARY_DIR}/report-page DESTINATION ${home})
 install(DIRECTORY sweep DESTINATION ${home} FILES_MATCHING PATTERN *.toml PATTERN *.csv)
 # The documentation keeps the source tree's layout, so that its relative links work.
 file(GLOB pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS *.md LICENSE .env.example
-  wire/*.md wire/*/*.md systems/*.md systems/*/*.md systems/*/system.toml)
+  wire/*.md wire/*/*.md systems/*.md systems/*/*.md systems/*/*.toml)
 foreach(file IN LISTS pages)
   cmake_path(GET file PARENT_PATH folder)
   install(FILES ${file} DESTINATION ${home}/${folder})

@@ -1,9 +1,11 @@
-# The servers are Debian's; what is built is the client's driver.
-find_program(RAFTPERF_JAVA java)
-find_file(RAFTPERF_ZOOKEEPER_JAR zookeeper.jar PATHS /usr/share/java)
-if(RAFTPERF_JAVA AND RAFTPERF_ZOOKEEPER_JAR AND TARGET raftperf-driver-zookeeper)
-  raftperf_system(zookeeper TARGETS raftperf-driver-zookeeper async-profiler)
-else()
-  raftperf_system(zookeeper NEEDS
-    "ZooKeeper and its C client: apt-get install default-jre-headless libzookeeper-java libzookeeper-st-dev")
+# Maven, which wire/java finds, gathers the released server into one jar.
+if(NOT RAFTPERF_MAVEN OR NOT TARGET raftperf-driver-zookeeper)
+  raftperf_system(zookeeper NEEDS "a JDK, Maven and ZooKeeper's C client: make deps SYSTEMS=zookeeper")
+  return()
 endif()
+
+add_custom_target(raftperf-zookeeper-server
+  COMMAND ${CMAKE_SOURCE_DIR}/wire/java/build ${CMAKE_CURRENT_SOURCE_DIR}/server
+    ${CMAKE_BINARY_DIR}/raftperf-zookeeper-server ${CMAKE_BINARY_DIR}/java
+  USES_TERMINAL VERBATIM)
+raftperf_system(zookeeper TARGETS raftperf-zookeeper-server raftperf-driver-zookeeper async-profiler)

@@ -25,7 +25,7 @@ if(TARGET raftperf-braft-server)
   target_sources(e2e_test PRIVATE braft_test.cc)
   add_dependencies(e2e_test system-braft)
 endif()
-if(TARGET raftperf-driver-zookeeper AND RAFTPERF_JAVA AND RAFTPERF_ZOOKEEPER_JAR)
+if(TARGET raftperf-zookeeper-server)
   target_sources(e2e_test PRIVATE zookeeper_test.cc)
   # It joins when `make test-all` follows `make test`, and its batch would be compiled again.
   set_source_files_properties(zookeeper_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

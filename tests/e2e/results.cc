@@ -139,7 +139,7 @@ void expect_writes(const record::RunRecord& record) {
   const record::VerificationRecord& verification = record.verification;
   EXPECT_EQ(verification.status, VerificationStatus::kPassed) << verification.detail;
   // ZooKeeper 3.8.0 may keep its last answers back until another write comes (ZOOKEEPER-4537).
-  const std::uint64_t kept_back = record.system == "zookeeper" ? verification.unknown : 0;
+  const std::uint64_t kept_back = record.system == "zookeeper-debian" ? verification.unknown : 0;
   EXPECT_EQ(verification.applied, verification.acknowledged + kept_back);
 }
 

@@ -296,8 +296,7 @@ class ZookeeperStall : public CausedStalls {
 
 TEST_F(ZookeeperStall, IsACollectionInASmallHeap) {
   if (!std::filesystem::exists(std::filesystem::path(RAFTPERF_PROGRAM).parent_path() /
-                               "raftperf-driver-zookeeper.so") ||
-      !succeeds("command -v java && test -e /usr/share/java/zookeeper.jar")) {
+                               "raftperf-zookeeper-server")) {
     GTEST_SKIP() << "zookeeper is not built; make build SYSTEMS=zookeeper";
   }
   // The heap fills every few hundred operations. Verifying it makes each collection longer than the

@@ -42,6 +42,18 @@ class Zookeeper : public ToolTest {
   }
 };
 
+TEST_F(Zookeeper, DebiansServerRemainsAChoice) {
+  const auto description = std::filesystem::absolute("systems/zookeeper/zookeeper-debian.toml");
+  const Ended ended = run(Words{"run", description.string(), "--rate", "200", "--warmup", "0s",
+                                "--measure", "1s", "--port-base", port(), "--out", out()} +
+                          kPatient);
+  SCOPED_TRACE(ended.out + ended.err);
+  const auto record = read_record();
+  expect_applied(record);
+  EXPECT_TRUE(record.cluster.version.starts_with("zookeeper 3.")) << record.cluster.version;
+  EXPECT_NE(record.cluster.version, "zookeeper 3.9.6");
+}
+
 TEST_F(Zookeeper, ARunningClusterIsLeftAsItWas) {
   const Ended started =
       run(Words{"cluster", "start", "zookeeper", "--port-base", port()} + kPatient);
@@ -58,7 +70,7 @@ TEST_F(Zookeeper, ARunningClusterIsLeftAsItWas) {
     expect_books_close(record);
     expect_applied(record);
     EXPECT_GE(record.cluster.leader_at_start.value_or(-1), 0);
-    EXPECT_EQ(record.cluster.version.rfind("zookeeper 3.", 0), 0U) << record.cluster.version;
+    EXPECT_EQ(record.cluster.version, "zookeeper 3.9.6");
     std::filesystem::remove_all(out());
     // The root, /raftperf of the start, and /zookeeper with what a server keeps there.
     EXPECT_EQ(state("Node count"), "Node count: 6");
