@@ -47,6 +47,14 @@ test("the AWS page has the charts and the comfort zones of the published data (u
   }
 });
 
+test("the help of chaos shows the times of its plan", () => {
+  const help = box.run([RAFTPERF, "chaos", "--help"]).output;
+  for (const option of ["warmup", "measure"]) {
+    const [, time] = new RegExp(`^${option} = "(.*?)"`, "m").exec(fs.readFileSync(`${ROOT}sweep/chaos.toml`, "utf8"));
+    assert.match(help, new RegExp(`--${option} TIME .*\\[${time}\\]`));
+  }
+});
+
 test("every link to a heading finds it", () => {
   /** @param {string} page */
   const anchors = (page) =>
