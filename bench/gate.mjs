@@ -32,11 +32,13 @@ const pause = (everyMs, forMs) => `\tif time.Since(addedTime) >= ${everyMs}*time
 const inBackground = (body) => `\taddedOnce.Do(func() { go func() { for { ${body} } }() })\n`;
 /** @type {(steps: string) => string} */
 const compute = (steps) => `for i := ${steps}; i > 0; i-- { addedSum = addedSum*6364136223846793005 + 1 }`;
+const WORK_OFF = compute("4000 * addedWork.Swap(0)");
 /** @type {Record<string, string>} */
 const ADDITIONS = {
   copy: "", burns: BURNS, pauses: pause(200, 20), stalls: pause(10000, 1000),
-  defers: "\taddedWork.Add(int64(len(applyLogs)))\n" +
-    inBackground(`time.Sleep(300 * time.Millisecond); ${compute("4000 * addedWork.Swap(0)")}`),
+  // The work waits for an idle moment, or until there is more of it than a turn can cause.
+  defers: `\taddedTime = time.Now()\n\tif addedWork.Add(int64(len(applyLogs))) > 30000 { ${WORK_OFF} }\n` +
+    inBackground(`time.Sleep(20 * time.Millisecond); if time.Since(addedTime) > 20*time.Millisecond { ${WORK_OFF} }`),
   background: inBackground(`time.Sleep(5 * time.Millisecond); ${compute("2500000")}`),
   garbage: "\tfor range applyLogs {\n\t\taddedGarbage = make([]*Log, 512)\n\t}\n",
 };
