@@ -6,7 +6,9 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { table, withPart } from "../markdown.mjs";
+import { diskTable } from "./disk_table.mjs";
 import { earlierParagraphs } from "./earlier.mjs";
+import { latencyTable, waitsParagraphs } from "./latency_tables.mjs";
 import { comparisonTable, crashTable, randomTable } from "./tables.mjs";
 
 /** @typedef {import("./store.mjs").Machine} Machine */
@@ -14,6 +16,9 @@ import { comparisonTable, crashTable, randomTable } from "./tables.mjs";
 
 /** @type {Record<string, RegExp>} The charts of a part, by the names that `report --charts` gives them. */
 const CHARTS = { libraries: /^ranking/, original: /^latency/ };
+
+const LATENCY_PARTS = ["deployments", "original"];
+const DISK_PARTS = ["full_disk", "failed_sync"];
 
 /** A stored failure or safety violation is a result too. @param {string} program @param {string[]} args @returns {string} */
 function outputOf(program, args) {
@@ -26,6 +31,8 @@ function outputOf(program, args) {
 
 /** @param {string} program @param {Measurement} measurement @returns {[string, string][]} The path and content of each. */
 function chartsOf(program, { part, folder }) {
+  const stored = path.join(folder, "waits.svg");
+  if (part === "waits" && fs.existsSync(stored)) return [[stored, fs.readFileSync(stored, "utf8")]];
   if (!CHARTS[part]) return [];
   const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "raftperf-charts-"));
   try {
@@ -38,23 +45,29 @@ function chartsOf(program, { part, folder }) {
 }
 
 /** @param {import("./store.mjs").Origin} origin @param {string} machine @returns {string} */
-const originText = ({ raftperf, commit, date, method }, machine) =>
-  `Measured on \`${machine}\` by raftperf ${raftperf}${commit ? ` (${commit})` : ""} on ${date}: \`${method}\`.`;
+const originText = ({ raftperf, commit, date, method, env = {} }, machine) =>
+  `Measured on \`${machine}\` by raftperf ${raftperf}${commit ? ` (${commit})` : ""} on ${date}: \`${method}\`${
+    Object.entries(env).map(([name, value]) => `, with \`${name}=${value}\``).join("")}.`;
 
 /** @param {(string | undefined)[]} texts @returns {string[]} */
 const distinct = (texts) => [...new Set(texts.flatMap((each) => each ?? []))];
 
 /**
- * Systems are ranked only within one measurement, but the rows of crashes and of random faults stand alone, so they share a table.
- * @param {string} program @param {Measurement[]} measurements Of one part. @returns {string[]}
+ * Systems are ranked only within one measurement, but the rows of waits and of faults stand alone, so they share a table.
+ * @param {string} program @param {string} part @param {Measurement[]} measurements Of that part. @returns {string[]}
  */
-function tablesOf(program, measurements) {
+function tablesOf(program, part, measurements) {
+  const explained = measurements.flatMap((each) => each.explained ?? []);
+  if (explained.length > 0) {
+    return [...explained.filter((each) => each.conclusion.exit_status !== 0).map((each) => each.conclusion.headline), ...waitsParagraphs(explained)];
+  }
   const searches = measurements.flatMap((each) => each.searches ?? []);
   /** @type {string[]} */
   const tables = searches.length > 0 ? [randomTable(searches)] : [];
   const scores = [];
   for (const { folder } of measurements.filter((each) => !each.searches)) {
-    const { answer, scorecard, safety_violations: violations } = JSON.parse(outputOf(program, ["analyze", folder, "--json"]));
+    const analysis = JSON.parse(outputOf(program, ["analyze", folder, "--json"]));
+    const { answer, scorecard, safety_violations: violations } = analysis;
     const printed = outputOf(program, ["analyze", folder, "--markdown"]);
     const partitions = /^Partial partitions\n\n((?:\|.*\n)+)/m.exec(printed)?.[1];
     const [headline] = printed.split("\n");
@@ -62,9 +75,10 @@ function tablesOf(program, measurements) {
     if (violations.length > 0 || (headline.includes(" FAILED: ") && !tableNamesFailure)) tables.push(headline);
     if (partitions) tables.push(partitions);
     else if (scorecard.length > 0) scores.push(...scorecard);
+    else if (LATENCY_PARTS.includes(part) && analysis.series.length > 0) tables.push(latencyTable(analysis));
     else tables.push(answer.systems.length > 0 ? comparisonTable(answer) : printed);
   }
-  return scores.length > 0 ? [...tables, crashTable(scores)] : tables;
+  return scores.length > 0 ? [...tables, (DISK_PARTS.includes(part) ? diskTable : crashTable)(scores)] : tables;
 }
 
 /** @param {Machine[]} machines @returns {string} */
@@ -85,16 +99,16 @@ export function generate(program, file, page, machines) {
 
   /** @param {Measurement} measurement @param {string} machine @returns {string[]} */
   function paragraphs(measurement, machine) {
-    const { folder, searches, notes = [] } = measurement;
+    const { folder, searches, explained, notes = [] } = measurement;
     const charts = chartsOf(program, measurement);
     for (const [name, svg] of charts) files.set(name, svg);
     return [...charts.map(([name, svg]) => `![${/Title text '(.*?)'"/.exec(svg)?.[1] ?? "A chart"}](${link(name)})`), ...notes,
-      `${originText(measurement, machine)} [Data](${link(folder)}/${searches ? "origin.json" : "sweep.csv"}).`];
+      `${originText(measurement, machine)} [Data](${link(folder)}/${searches ? "origin.json" : explained ? "explain.json" : "sweep.csv"}).`];
   }
 
   /** @type {(part: string) => string} */
   const content = (part) => machines.flatMap(({ name, measurements, earlier }) => [
-    ...tablesOf(program, measurements.filter((each) => each.part === part)),
+    ...tablesOf(program, part, measurements.filter((each) => each.part === part)),
     ...measurements.filter((each) => each.part === part).flatMap((each) => paragraphs(each, name)),
     ...earlierParagraphs(earlier, part),
     ...distinct(earlier.map(({ sections }) => sections[part] && originText(sections[part], name))),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What each section of `make results` runs.
-import { isLibrary, runsOnJvm } from "../descriptions.mjs";
+import { isLibrary, runsOnJvm, shippedName } from "../descriptions.mjs";
 
 /**
  * @typedef {object} Command One command of raftperf, whose table of runs is stored.
@@ -10,6 +10,7 @@ import { isLibrary, runsOnJvm } from "../descriptions.mjs";
  * @property {string} quick The options that only try it.
  * @property {(system: string) => boolean} [covers] Otherwise it covers all.
  * @property {string} [warmup]
+ * @property {Record<string, string>} [env] Variables for raftperf and its servers.
  * @property {boolean} [alone] It takes one system at a time, and its JSON is stored in place of a table.
  */
 /**
@@ -34,9 +35,20 @@ const CRASH = {
   words: "chaos --rate 30% --fault kill-leader@1s+3s --durability memory --profile uniform --check writes --p99 100ms --measure 30s",
 };
 
+// On a small machine, a JVM's optimising compiler occupies the cores for minutes, and would set every latency of a short run.
+const QUICK_COMPILER = { JAVA_TOOL_OPTIONS: "-XX:TieredStopAtLevel=1" };
+
+/** At this rate no system fills two cores, so its waits set its latency.
+ * @param {string} part @param {string} words @returns {Command} */
+const waits = (part, words) => ({ part, words: `${words} --rate 200`, quick: "--warmup 1s --measure 300ms", env: QUICK_COMPILER });
+
 /** @type {Record<string, Section>} In the order of measuring. */
 export const SECTIONS = {
   memory: { log: "memory", commands: comparisons("", "bench --durability memory") },
+  waits: { log: "fsync", commands: [waits("waits", "explain --measure 2s")] },
+  // Aeron's service is an echo, and has nothing to read.
+  reads: { log: "fsync", commands: [{ ...waits("reads", "explain --reads 100%"), covers: (system) => shippedName(system) !== "aeron" }] },
+  deployments: { log: "fsync", commands: [{ part: "deployments", words: "sweep sweep/deployments.toml --systems", quick: BRIEF, env: QUICK_COMPILER }] },
   original: { log: "memory", commands: [{ part: "original", words: "sweep sweep/original-local.toml --systems", quick: BRIEF,
     covers: (system) => ["aeron", "braft", "openraft"].includes(system) }] },
   chaos: { log: "memory", commands: [
@@ -46,6 +58,8 @@ export const SECTIONS = {
   fsync: { log: "fsync", commands: comparisons("fsync_", "bench --durability fsync --p99 50ms") },
   rtt: { log: "memory", commands: [{ part: "rtt", words: "sweep sweep/rtt.toml --durability memory --p99 1s --systems", quick: BRIEF }] },
   partitions: { log: "memory", commands: [{ part: "partitions", words: "chaos --partitions --durability memory", quick: "--warmup 200ms" }] },
+  disks: { log: "memory", commands: ["full-disk", "failed-sync"].map((plan) =>
+    ({ part: plan.replace("-", "_"), words: `sweep sweep/${plan}.toml --systems`, quick: "--rate 100", env: QUICK_COMPILER })) },
   random: { log: "memory", commands: [{ part: "random", words: "chaos --random --seed 1 --within 2m", quick: "--within 15s", alone: true }] },
   accuracy: { check: ({ program, quick }) => ["node", "bench/known_capacity.mjs", program, ...(quick ? ["plain"] : [])] },
   verdicts: { check: ({ program, quick }) => ["node", "bench/verdicts.mjs", program, ...(quick ? ["growing-queue", "--runs", "1"] : [])] },

@@ -11,6 +11,7 @@ import { journal } from "../trials.mjs";
 import { argumentsOf, SECTIONS } from "./sections.mjs";
 import { replaceFile, save } from "./store.mjs";
 
+/** @typedef {import("./sections.mjs").Command} Command */
 /**
  * @typedef {object} Settings
  * @property {string} program
@@ -48,18 +49,20 @@ function buildsIn(out) {
 }
 
 /** Ends this process if the command was interrupted. @param {string[]} command @param {boolean} [capture]
- * @returns {{status: number, stdout: string}} */
-function execute([program, ...args], capture = false) {
-  const { status, signal, stdout, error } = spawnSync(program, args.map(located), { encoding: "utf8", stdio: ["ignore", capture ? "pipe" : 1, 2] });
+ * @param {Record<string, string>} [env] @returns {{status: number, stdout: string}} */
+function execute([program, ...args], capture = false, env = {}) {
+  const { status, signal, stdout, error } = spawnSync(program, args.map(located),
+    { encoding: "utf8", env: { ...process.env, ...env }, stdio: ["ignore", capture ? "pipe" : 1, 2] });
   if (signal === "SIGINT" || signal === "SIGTERM" || status === 130) process.exit(130);
   if (error) console.error(error.message);
   return { status: status ?? 1, stdout };
 }
 
-/** @param {string} program @param {string[]} args @returns {Omit<import("./store.mjs").OriginFile, "commit" | "versions">} */
-const originOf = (program, args) => ({
+/** @param {string} program @param {string[]} args @param {Record<string, string>} [env]
+ * @returns {Omit<import("./store.mjs").OriginFile, "commit" | "versions">} */
+const originOf = (program, args, env) => ({
   raftperf: execFileSync(program, ["--version"], { encoding: "utf8" }).trim(), date: new Date().toISOString().slice(0, 10),
-  method: args.join(" "), machine: thisMachine(), os: operatingSystem(),
+  method: args.join(" "), env, machine: thisMachine(), os: operatingSystem(),
 });
 
 /** Leaves the command's JSON in `out`.json. @param {Settings} settings @param {string[]} args @param {string} out @returns {number} */
@@ -79,14 +82,28 @@ function saveSearches({ program, folder, directory }, part, args, keys) {
     versions: Object.fromEntries(searches.map((each) => [each.system, each.version])), searches });
 }
 
-/** @param {Settings} settings @param {string} part @param {string[]} args @param {string} out @returns {number} The exit status. */
-function measureTable({ program, folder, options }, part, args, out) {
+/** The chart and the printed text are stored too, since only `explain` itself can make them.
+ * @param {Settings} settings @param {Command} command @param {string[]} args @param {string} out @returns {number} The exit status. */
+function measureWaits({ program, folder, options }, { part, env }, args, out) {
+  fs.rmSync(out, { recursive: true, force: true });
+  const { status, stdout } = execute([program, ...args, ...options, "--out", out], true, env);
+  process.stdout.write(stdout ?? "");
+  const { commit, versions } = buildsIn(out);
+  if (!contentOf(path.join(out, "explain.json")) || Object.keys(versions).length === 0) return status || 1;
+  replaceFile(path.join(out, "explain.txt"), stdout.replaceAll(out, "results/explain"));
+  const drawn = execute([process.execPath, path.join(path.dirname(program), "report-page/write_charts.mjs"), path.join(out, "report.html"), out]);
+  save(folder, part, out, { ...originOf(program, args, env), commit, versions });
+  return status || drawn.status;
+}
+
+/** @param {Settings} settings @param {Command} command @param {string[]} args @param {string} out @returns {number} The exit status. */
+function measureTable({ program, folder, options }, { part, env }, args, out) {
   if (args[0] === "bench") fs.rmSync(out, { recursive: true, force: true }); // The others resume.
-  const { status } = execute([program, ...args, ...options, "--out", out]);
+  const { status } = execute([program, ...args, ...options, "--out", out], false, env);
   const { commit, versions } = buildsIn(out);
   const hasAnswer = spawnSync(program, ["analyze", path.join(out, "sweep.csv")], { stdio: "ignore" }).status !== 2;
   if (!hasAnswer || Object.keys(versions).length === 0) return status || 1;
-  save(folder, part, out, { ...originOf(program, args), commit, versions });
+  save(folder, part, out, { ...originOf(program, args, env), commit, versions });
   return status;
 }
 
@@ -111,7 +128,8 @@ export async function measureSection(settings, name, systems) {
       saveSearches(settings, command.part, argumentsOf(command, ["SYSTEM"], settings.quick), keys);
       continue;
     }
-    await step(`${name}-${i + 1}`, (out) => measureTable(settings, command.part, argumentsOf(command, covered, settings.quick), out));
+    const args = argumentsOf(command, covered, settings.quick);
+    await step(`${name}-${i + 1}`, (out) => (args[0] === "explain" ? measureWaits : measureTable)(settings, command, args, out));
   }
   if (check) {
     await step(name, (out) => {

@@ -6,10 +6,10 @@ import path from "node:path";
 
 /**
  * @typedef {{cpu: string, cores: number, virtual: boolean, note?: string}} Hardware
- * @typedef {{raftperf: string, commit: string | null, date: string, os: string, method: string, notes?: string[]}} Origin
+ * @typedef {{raftperf: string, commit: string | null, date: string, os: string, method: string, env?: Record<string, string>, notes?: string[]}} Origin
  * @typedef {Origin & {machine: Hardware, versions: Record<string, string>, searches?: any[]}} OriginFile
  *   `searches` are the JSON results of `chaos --random`, which has no table of runs.
- * @typedef {OriginFile & {part: string, folder: string}} Measurement
+ * @typedef {OriginFile & {part: string, folder: string, explained?: any}} Measurement `explained` is the JSON result of `explain`.
  * @typedef {Origin & {version?: string | null, withheld?: string, shown_because?: string, figures: object}} EarlierSection
  * @typedef {{system: string, machine: Hardware, not_measured?: string, sections: Record<string, EarlierSection>}} EarlierFile
  *   MACHINE/SYSTEM.json, which releases 0.3 and 0.4 wrote.
@@ -31,7 +31,6 @@ function expectFields(value, types, prefix = "") {
 function readJson(file, check) {
   try {
     const data = JSON.parse(fs.readFileSync(file, "utf8").replace(/^\ufeff/, ""));
-    expectFields(data?.machine, { cpu: String, cores: Number }, "machine.");
     check(data);
     return data;
   } catch (error) {
@@ -41,8 +40,24 @@ function readJson(file, check) {
   }
 }
 
+/** @param {any} data @returns {void} */
+const checkMachine = (data) => expectFields(data?.machine, { cpu: String, cores: Number }, "machine.");
+
+/** @param {any} data @returns {void} */
+function checkOrigin(data) {
+  checkMachine(data);
+  expectFields(data, { ...ORIGIN, versions: Object });
+}
+
+/** @param {any} data @returns {void} */
+function checkExplained(data) {
+  expectFields(data, { systems: Array, rate_per_s: Number, conclusion: Object });
+  for (const [i, each] of data.systems.entries()) expectFields(each, { title: String, idle: Object, loaded: Object, p50_ms: Object }, `systems[${i}].`);
+}
+
 /** @param {EarlierFile} data @returns {void} */
 function checkEarlier(data) {
+  checkMachine(data);
   expectFields(data, { system: String, sections: Object });
   for (const [name, section] of Object.entries(data.sections)) {
     expectFields(section, { ...ORIGIN, figures: Array.isArray(section?.figures) ? Array : Object }, `sections.${name}.`);
@@ -61,7 +76,8 @@ const isMeasurement = (folder) => ["sweep.csv", "origin.json"].some((name) => fs
 
 /** @param {string} machine Its directory. @returns {Measurement[]} */
 const measurementsIn = (machine) => entriesOf(machine).filter(isMeasurement).map((folder) => ({
-  ...readJson(path.join(folder, "origin.json"), (data) => expectFields(data, { ...ORIGIN, versions: Object })),
+  ...readJson(path.join(folder, "origin.json"), checkOrigin),
+  explained: fs.existsSync(path.join(folder, "explain.json")) ? readJson(path.join(folder, "explain.json"), checkExplained) : undefined,
   part: path.basename(folder).replace(/-\d+$/, ""), folder,
 }));
 
@@ -96,7 +112,7 @@ export function save(machine, part, out, origin) {
   const staged = path.join(machine, ".new");
   fs.rmSync(staged, { recursive: true, force: true });
   replaceFile(path.join(staged, "origin.json"), `${JSON.stringify(origin, null, 2)}\n`);
-  for (const name of ["sweep.csv", "figures.json"].filter((each) => fs.existsSync(path.join(out, each)))) {
+  for (const name of ["sweep.csv", "figures.json", "explain.json", "explain.txt", "waits.svg"].filter((each) => fs.existsSync(path.join(out, each)))) {
     fs.copyFileSync(path.join(out, name), path.join(staged, name));
   }
   for (const old of measurementsIn(machine)) {

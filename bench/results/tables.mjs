@@ -9,16 +9,16 @@ const LOWER_BOUNDS = ["client", "baseline", "interference", "in_flight", "untrie
 const atLeast = (bound) => (LOWER_BOUNDS.includes(bound ?? "") ? "≥ " : "");
 
 /** @param {number | null | undefined} micros @returns {string} */
-const millis = (micros) => (micros ? (micros / 1000).toLocaleString("en-US", { maximumSignificantDigits: 2 }) : "-");
+export const millis = (micros) => (micros ? (micros / 1000).toLocaleString("en-US", { maximumSignificantDigits: 2 }) : "-");
 
 /** @param {string} low @param {string} high @returns {string} */
 const range = (low, high) => (low === high ? low : `${low} to ${high}`);
 
 /** @param {unknown[]} parts @returns {string} Those that are not empty, as one cell. */
-const joined = (parts) => [...new Set(parts.filter(Boolean))].join("; ").replaceAll(" | ", "; ").replaceAll("|", "\\|");
+export const joined = (parts) => [...new Set(parts.filter(Boolean))].join("; ").replaceAll(" | ", "; ").replaceAll("|", "\\|");
 
 /** Leaves out a last column that has no text. @param {string[]} head @param {string[][]} rows @param {number} [left] @returns {string} */
-const withRemarks = (head, rows, left) => (rows.some((row) => row[head.length])
+export const withRemarks = (head, rows, left) => (rows.some((row) => row[head.length])
   ? table([...head, "remarks"], rows, left).replace(/: \|\n/, " |\n") : table(head, rows, left));
 
 /** @param {any} system @returns {string} */
@@ -27,37 +27,34 @@ const remarksOn = (system) => joined([system.failed_runs > 0 && "FAILED", system
 /** @param {any} system @returns {number} */
 const throughputOf = (system) => system.max_throughput?.rate_per_s ?? 0;
 
-/** @param {any} system @returns {string} The rate within the target. That of a search does not repeat, so it is a range. */
-function capacityCell({ range_per_s: between, rate_per_s: rate, missed_per_s: missed, bound_by: bound, limited_by: limit }) {
-  if (between) return atLeast(bound) ? `≥ ${text(between.low)}` : range(text(between.low), text(between.high));
+/** @param {any} system @returns {string} The highest of a sweep's rates that was sustained. */
+function sustainedCell({ rate_per_s: rate, missed_per_s: missed, limited_by: limit }) {
   if (rate) return (limit === "system" ? "" : "≥ ") + text(rate);
   return missed && limit === "system" ? `< ${text(missed)}` : "-";
 }
 
 /** @param {any} answer @returns {string} */
-export function comparisonTable({ systems, target }) {
+export function comparisonTable({ systems }) {
   /** @type {any[]} */
   const ranked = [...systems].sort((a, b) => throughputOf(b) - throughputOf(a));
-  const within = `writes/s within p99 ${millis(target.p99_us)} ms`;
   if (!ranked.some(throughputOf)) {
-    return withRemarks(["system", within, "at writes/s", "p50, ms", "p99, ms"],
-      ranked.map((each) => [each.title, capacityCell(each), text(each.at_per_s), millis(each.p50_us), millis(each.p99_us), remarksOn(each)]));
+    return withRemarks(["system", "sustained writes/s"], ranked.map((each) => [each.title, sustainedCell(each), remarksOn(each)]));
   }
   const common = ranked.find((each) => each.at_common_rate)?.at_common_rate.rate_per_s;
-  return withRemarks(["system", "maximum writes/s", `median ms${common ? ` at ${text(common)}/s` : ""}`, within], ranked.map((each) =>
-    [each.title, atLeast(each.max_throughput?.bound_by) + text(throughputOf(each)), millis(each.at_common_rate?.p50_us), capacityCell(each), remarksOn(each)]));
+  return withRemarks(["system", "maximum writes/s", `median ms${common ? ` at ${text(common)}/s` : ""}`], ranked.map((each) =>
+    [each.title, atLeast(each.max_throughput?.bound_by) + text(throughputOf(each)), millis(each.at_common_rate?.p50_us), remarksOn(each)]));
 }
 
 /** @param {{min: number, max: number} | null} spread @param {number} digits @returns {string} */
 const spreadCell = (spread, digits) => (spread ? range(spread.min.toFixed(digits), spread.max.toFixed(digits)) : "-");
 
 /** @param {any[]} scores @returns {string} */
-export const crashTable = (scores) => withRemarks(["system", "load", "outage, s", "runs", "recovery, s", "safety"],
+export const crashTable = (scores) => withRemarks(["system", "load", "outage, s", "runs", "recovery, s", "checked"],
   [...scores].sort((a, b) => a.title.localeCompare(b.title)).map((each) => [
     each.title, `${text(parseFloat(each.conditions))}/s`, (each.outage_open ? "≥ " : "") + spreadCell(each.outage_s, 1),
     Object.entries({ ...each.endings, INVALID: each.invalid + each.without_fault }).filter(([, runs]) => runs > 0)
       .map(([ending, runs]) => `${runs} ${ending}`).join(", "),
-    spreadCell(each.recovery_s, 0), each.safety ?? "-",
+    spreadCell(each.recovery_s, 0), each.safety === "ok" ? "no write lost" : each.safety ?? "-",
     joined([each.failure && `FAILED: ${each.failure}`, each.deciding_settings,
       each.not_caught_up > 0 && `a node was still behind 10 s after ${each.not_caught_up} of the runs`])]), Infinity);
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import test from "node:test";
 
+import { diskTable } from "../../bench/results/disk_table.mjs";
 import { argumentsOf, SECTIONS } from "../../bench/results/sections.mjs";
 import { RAFTPERF, ROOT, Sandbox } from "./sandbox.mjs";
 
@@ -54,7 +55,7 @@ class Bench extends Sandbox {
   }
 
   generateFrom(source, target) {
-    fs.cpSync(ROOT + source, `${this.path}/${target}`, { recursive: true, filter: (file) => !file.endsWith(".svg") });
+    fs.cpSync(ROOT + source, `${this.path}/${target}`, { recursive: true, filter: (file) => !/(?<!waits)\.svg$/.test(file) });
     assert.deepEqual(this.run(MAIN, { RAFTPERF }), { status: 0, output: "" });
     return this.read();
   }
@@ -76,6 +77,47 @@ test("the results page and its charts are what raftperf makes of the stored runs
 test("the README's ranking is the first columns of the results page, with every row", () => {
   const ranking = (page) => /^\| system \| maximum.*\n(\|.*\n)+/m.exec(fileOfProject(page))[0].trim().split("\n");
   assert.deepEqual(ranking("README.md"), ranking("docs/RESULTS.md").map((row) => `${row.split("|").slice(0, 3).join("|")}|`));
+});
+
+test("the waits are stored with their chart and the JVM's options, and a missing count has its reason", () => {
+  const box = new Bench();
+  const counts = (syncs) => ({ round_trips: { count: 1.02, why_not: "" }, syncs: { count: syncs, why_not: syncs ? "" : "no line" } });
+  const explained = { conclusion: { exit_status: 0 }, rate_per_s: 200, systems: [
+    { title: "slow", idle: counts(1.96), loaded: counts(null), p50_ms: { zones: 6.04 } },
+    { title: "fast", idle: counts(1), loaded: counts(1.5), p50_ms: { zones: 2 } }] };
+  box.write("raftperf", FAKE.replace(/\[ "\$SAFETY" = ok \]$/, () =>
+    `rm "$out/sweep.csv"; echo '${JSON.stringify(explained)}' >"$out/explain.json"; echo "$JAVA_TOOL_OPTIONS in $out"`));
+  box.write("report-page/write_charts.mjs", 'import fs from "node:fs"; fs.writeFileSync(`${process.argv[3]}/waits.svg`, "<svg/>");');
+  const { status, output } = box.measure("etcd --sections waits");
+  assert.equal(status, 0, output);
+  assert.match(box.read(), /^\| fast \| 1\.0 \| 1\.0 \| 1\.0 \| 1\.5 \| 2\.0 \|\n\| slow \| 1\.0 \| 2\.0 \| 1\.0 \| - \| 6\.0 \|\n\n- slow: no line\.$/m);
+  assert.match(box.read(), /\(results\/mine\/waits\/waits\.svg\)[^]*with `JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1`/);
+  assert.equal(box.read("docs/results/mine/waits/explain.txt"), "-XX:TieredStopAtLevel=1 in results/explain\n");
+
+  box.write("docs/results/mine/waits/explain.json", JSON.stringify({ ...explained, systems: [{ title: "slow" }] }));
+  assert.deepEqual(box.run(MAIN, { RAFTPERF }),
+    { status: 2, output: "docs/results/mine/waits/explain.json: systems[0].idle is missing; expected type object\n" });
+});
+
+test("a deployment's table has no latency for an overloaded or INVALID run", () => {
+  const box = new Bench();
+  box.measure("etcd --sections deployments");
+  box.write("docs/results/mine/deployments/sweep.csv", "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,rig,variant\n" +
+    "etcd,500,500,2000,4000,0,8,1,VALID,deployment=zones\netcd,5000,3000,900000,990000,0,8,1,VALID,deployment=zones\n" +
+    "etcd,500,500,32000,35000,0,8,1,VALID,deployment=regions\netcd,5000,5000,33000,36000,0,8,1,INVALID,deployment=regions\n");
+  box.run(MAIN, { RAFTPERF });
+  assert.match(box.read(), /zones 500\/s \| zones 5,000\/s \| regions 500\/s .*\n.*\n\| etcd \| 2 \/ 4 \| only 3,000\/s \| 32 \/ 35 \| - \|/);
+});
+
+test("the table of disk faults says that no write is lost only after a check that passed", () => {
+  const score = { fault: "f", runs: 1, without_fault: 0, invalid: 0, failure: "", stopped_on_disk: 1, kept_running: 0, safety: "ok" };
+  for (const [change, cell] of [
+    [{}, "the node stops; no write is lost"],
+    [{ safety: "undecided" }, "the node stops; safety is undecided"],
+    [{ without_fault: 1 }, "the fault was not met"],
+    [{ failure: "node0 is stuck" }, "**failed**: node0 is stuck"],
+    [{ failure: "node0 is stuck", safety: "violated", safety_detail: "3 writes are lost; more" }, "**safety violated**: 3 writes are lost"],
+  ]) assert.ok(diskTable([{ ...score, title: "a", ...change }]).endsWith(`| a | ${cell} |\n`), cell);
 });
 
 test("each search for bugs is stored and shown, also one that finds a violation", () => {
@@ -105,9 +147,9 @@ test("a chart has the same range as the table, and shades only the rates below i
   for (const part of ["libraft 0.15.0: 3,120 to 24,900/s within the target", '"within":3120']) assert.ok(page.includes(part), part);
 });
 
-test("raftperf accepts the plans for faults and synced writes", () => {
+test("raftperf accepts the plans for faults, deployments and synced writes", () => {
   const system = `${ROOT}systems/etcd-raft/system.toml`; // Given by its path, it need not be built.
-  for (const command of ["synced", "chaos"].flatMap((name) => SECTIONS[name].commands)) {
+  for (const command of ["synced", "chaos", "deployments", "disks"].flatMap((name) => SECTIONS[name].commands)) {
     const args = argumentsOf(command, [system], false).map((word) => word.replace(/^sweep\//, `${ROOT}sweep/`));
     const { status, output } = new Sandbox().run([RAFTPERF, ...args, "--executable", `${RAFTPERF}-stub`, "--dry-run"]);
     assert.equal(status, 0, output);
