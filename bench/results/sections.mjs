@@ -38,9 +38,9 @@ const CRASH = {
 // On a small machine, a JVM's optimising compiler occupies the cores for minutes, and would set every latency of a short run.
 const QUICK_COMPILER = { JAVA_TOOL_OPTIONS: "-XX:TieredStopAtLevel=1" };
 
-/** At this rate no system fills two cores, so its waits set its latency.
+/** The default rate of `explain` stays: at a lower one, requests overlap with the longer syncs but not with those of `zones`, so no count fits both.
  * @param {string} part @param {string} words @returns {Command} */
-const waits = (part, words) => ({ part, words: `${words} --rate 200`, quick: "--warmup 1s --measure 300ms", env: QUICK_COMPILER });
+const waits = (part, words) => ({ part, words, quick: "--warmup 1s --measure 300ms", env: QUICK_COMPILER });
 
 /** @type {Record<string, Section>} In the order of measuring. */
 export const SECTIONS = {

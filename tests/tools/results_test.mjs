@@ -103,8 +103,8 @@ test("a deployment's table has no latency for an overloaded or INVALID run", () 
   const box = new Bench();
   box.measure("etcd --sections deployments");
   box.write("docs/results/mine/deployments/sweep.csv", "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,rig,variant\n" +
-    "etcd,500,500,2000,4000,0,8,1,VALID,deployment=zones\netcd,5000,3000,900000,990000,0,8,1,VALID,deployment=zones\n" +
-    "etcd,500,500,32000,35000,0,8,1,VALID,deployment=regions\netcd,5000,5000,33000,36000,0,8,1,INVALID,deployment=regions\n");
+    "etcd,500,500,2000,4000,0,8,1,VALID,deployment=zones executable_checksum=0a6c\netcd,5000,3000,900000,990000,0,8,1,VALID,deployment=zones executable_checksum=0a6c\n" +
+    "etcd,500,500,32000,35000,0,8,1,VALID,deployment=regions executable_checksum=0a6c\netcd,5000,5000,33000,36000,0,8,1,INVALID,deployment=regions executable_checksum=0a6c\n");
   box.run(MAIN, { RAFTPERF });
   assert.match(box.read(), /zones 500\/s \| zones 5,000\/s \| regions 500\/s .*\n.*\n\| etcd \| 2 \/ 4 \| only 3,000\/s \| 32 \/ 35 \| - \|/);
 });
