@@ -242,7 +242,7 @@ aws-charts: build
 	n=0; for system in aeron braft openraft; do n=$$((n + 1)); cp $(BUILD)/aws-charts/system-$$n.svg docs/charts/aws-$$system.svg; done
 pictures: build deps-test
 	$(RAFTPERF) report $(or $(OUT),results) -o $(BUILD)/picture.html
-	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,790 \
+	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,826 \
 	  --timeout=5000 --force-device-scale-factor=1.5 --screenshot=docs/charts/report.png $(BUILD)/picture.html
 
 ## make reference    generate docs/COMMANDS.md, FINDINGS.md, DESCRIPTIONS.md and the lists of systems

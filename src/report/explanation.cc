@@ -33,10 +33,12 @@ std::string milliseconds_text(std::optional<double> ms) {
   return ms ? fmt::format("{:.1f}", *ms) : "-";
 }
 
-/// "2 syncs", "no round trip"; empty without a count.
+/// "2 syncs", "no round trip" or "an unknown number of syncs"; empty if no count was tried.
 std::string counted_waits(const WaitCount& waits, std::string_view noun) {
-  return !waits.count ? ""
-         : waits.whole() == 0
+  if (!waits.count) {
+    return waits.why_not.empty() ? "" : fmt::format("an unknown number of {}s", noun);
+  }
+  return waits.whole() == 0
              ? fmt::format("no {}", noun)
              : fmt::format("{} {}{}", idle_count_text(waits), noun, waits.whole() == 1 ? "" : "s");
 }
@@ -51,7 +53,7 @@ std::string waits_sentence(const Explained& explained) {
     const std::string text = listed(waits);
     const auto same =
         std::ranges::find(groups, text, [](const auto& group) { return group.first; });
-    if (!waits.empty()) {
+    if (each.idle.round_trips.count || each.idle.syncs.count) {
       (same == groups.end() ? groups.emplace_back(text, std::vector<std::string>()) : *same)
           .second.push_back(each.title);
     }
@@ -147,12 +149,15 @@ Figures waits_figures(const Explained& explained) {
   constexpr std::size_t kSeriesColours = 12;  // Of page.css.
   record::Json bars = record::Json::array();
   record::Json lines = record::Json::array();
+  std::vector<std::string> without_bar;
   for (const Explanation& each : explained.systems) {
     if (const auto parts = each.parts()) {
       bars.push_back({{"label", each.system},
                       {"network", 1e3 * parts->network_ms},
                       {"disk", 1e3 * parts->disk_ms},
                       {"rest", 1e3 * parts->rest_ms}});
+    } else {
+      without_bar.push_back(each.system);
     }
     record::Json points = record::Json::array();
     for (const auto& [name, ms] : {std::pair("no delays", each.undelayed_ms),
@@ -177,7 +182,10 @@ Figures waits_figures(const Explained& explained) {
          .caption =
              load +
              (explained.why_no_network.empty() ? ", with round trips of 0.4 ms and" : ", with") +
-             " syncs of 1 ms.",
+             " syncs of 1 ms." +
+             (without_bar.empty()
+                  ? ""
+                  : " The waits of " + listed(without_bar) + " could not be counted."),
          .kind = "waits",
          .data = {{"rows", bars}}});
   }

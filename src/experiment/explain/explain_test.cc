@@ -114,6 +114,29 @@ TEST_F(Explain, AFitThatDoesNotHoldSaysSoAndGivesNoNumber) {
   EXPECT_TRUE(explanation_json(explained)["systems"][0]["idle"]["syncs"]["count"].is_null());
 }
 
+TEST_F(Explain, TheHeadlineDoesNotPassOverAMissingCount) {
+  const report::Document document = explanation_document(
+      explain([](double rtt, double sync, auto&) { return rtt + std::max(12.0, sync); }));
+  EXPECT_EQ(document.standfirst,
+            "A write waits for 1 round trip and an unknown number of syncs in libraft.");
+}
+
+TEST_F(Explain, TheChartNamesASystemForWhichItHasNoBar) {
+  report::Explained explained = explain([](double rtt, double sync, auto&) { return rtt + sync; });
+  explained.systems.push_back(explained.systems.at(0));
+  explained.systems.back().system = "other";
+  explained.systems.back().loaded.syncs.count.reset();
+  std::string captions;
+  for (const report::Section& section : explanation_document(explained).sections) {
+    for (const report::Block& block : section.blocks) {
+      if (const auto* figures = std::get_if<report::Figures>(&block.content)) {
+        captions += figures->front().caption;
+      }
+    }
+  }
+  EXPECT_TRUE(captions.ends_with("The waits of other could not be counted.")) << captions;
+}
+
 TEST_F(Explain, NamesAKnobOnlyIfItsOtherValueLoweredTheMedian) {
   const std::string mine = write("mine.toml", "extends = 'libraft'\ndistant = { batch_max = 7 }\n");
   for (const double trips_with_knob : {1.0, 1.5}) {

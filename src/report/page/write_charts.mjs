@@ -52,6 +52,20 @@ function still(spec) {
 const wrapped = (caption) =>
   (caption.match(/.{1,125}(\s|$)/g) ?? []).map((line) => line.trim());
 
+// The page has a chart's key beside it, so a file must carry its own.
+function withKey(compiled, keys) {
+  if (keys.length < 2) return compiled;
+  const columns = 5;
+  if (compiled.autosize === "none") {
+    compiled.padding.bottom += kLine * (1 + Math.ceil(keys.length / columns));
+  }
+  const scale = { name: "key", type: "ordinal", domain: keys.map(({ label }) => label),
+                  range: keys.map(({ colour }) => colour) };
+  const legend = { fill: "key", orient: "bottom", direction: "horizontal", columns, offset: 12,
+                   symbolType: "square", labelFontSize: 13, labelColor: "var(--ink)" };
+  return { ...compiled, scales: [...compiled.scales ?? [], scale], legends: [legend] };
+}
+
 async function draw(figure) {
   const spec = still(figures.spec(figure, kWidth));
   spec.background = "var(--paper)";
@@ -64,7 +78,9 @@ async function draw(figure) {
     dx: 10 - figures.left(figure, kWidth),
     limit: 2 * kWidth, // widths are estimates here, and too large
   };
-  const view = new vega.View(vega.parse(figures.compile(spec)), { renderer: "none" });
+  const namesItsLines = figures.isNamed(figure) || figure.kind === "percentiles";
+  const keys = namesItsLines ? [] : figures.keys(figure);
+  const view = new vega.View(vega.parse(withKey(figures.compile(spec), keys)), { renderer: "none" });
   return painted(await view.toSVG());
 }
 
