@@ -74,9 +74,28 @@ test("the results page and its charts are what raftperf makes of the stored runs
   for (const chart of charts) assert.ok(!box.read(chart).includes("…"), `${chart} cuts a name short`);
 });
 
-test("the README's ranking is the first columns of the results page, with every row", () => {
-  const ranking = (page) => /^\| system \| maximum.*\n(\|.*\n)+/m.exec(fileOfProject(page))[0].trim().split("\n");
-  assert.deepEqual(ranking("README.md"), ranking("docs/RESULTS.md").map((row) => `${row.split("|").slice(0, 3).join("|")}|`));
+/** The rows of the first table that follows `start`, by their first cell and without links. */
+function rowsAfter(page, start) {
+  const content = fileOfProject(page);
+  const lines = /(^\|.*\n)+/m.exec(content.slice(content.indexOf(start)))[0].trim().split("\n").slice(2);
+  return new Map(lines.map((line) => line.replace(/\[(.*?)\]\(.*?\)/g, "$1").slice(2, -2).split(" | ")).map(([name, ...cells]) => [name, cells]));
+}
+
+test("the README's table has every library of the results page, with its figures and in the order of latency", () => {
+  const waits = rowsAfter("docs/RESULTS.md", "<!-- generated: waits -->");
+  const maxima = rowsAfter("docs/RESULTS.md", "<!-- generated: libraries -->");
+  const expected = [...waits].filter(([name]) => maxima.has(name))
+    .map(([name, [, syncs, , , median]]) => [name, median, String(Math.round(syncs)), maxima.get(name)[0]]);
+  assert.equal(expected.length, maxima.size);
+  assert.deepEqual([...rowsAfter("README.md", "| library |")].map(([name, cells]) => [name, ...cells.slice(1, 4)]), expected);
+});
+
+test("the README's output of explain is from the stored one", () => {
+  const [, stored] = /\((docs\/results\/.*)\/waits\.svg\)/.exec(fileOfProject("README.md"));
+  const printed = fileOfProject(`${stored}/explain.txt`).split("\n");
+  const lines = /^\$ build\/raftperf explain.*\n([^]*?)```/m.exec(fileOfProject("README.md"))[1].trim().split("\n");
+  assert.ok(lines.length > 3);
+  assert.deepEqual(lines.filter((line) => !printed.includes(line)), []);
 });
 
 test("the waits are stored with their chart and the JVM's options, and a missing count has its reason", () => {
