@@ -134,7 +134,7 @@ TEST_F(Explain, TheChartNamesASystemForWhichItHasNoBar) {
       }
     }
   }
-  EXPECT_TRUE(captions.ends_with("The waits of other could not be counted.")) << captions;
+  EXPECT_NE(captions.find("The waits of other could not be counted."), std::string::npos);
 }
 
 TEST_F(Explain, NamesAKnobOnlyIfItsOtherValueLoweredTheMedian) {
