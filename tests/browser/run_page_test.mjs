@@ -47,7 +47,7 @@ const boxes = (page, selector) => page.$$eval(selector, (all) => all.map((each) 
 test("it opens with the heat map, and stalls, events and resources share its time axis", async () => {
   const output = pageOf("all", "b0910d5/fault", addDiagnosis);
   assert.doesNotMatch(readFileSync(join(folder, "flamegraph.svg"), "utf8"), /var\(|color-mix|undefined|NaN/);
-  assert.match(readFileSync(join(folder, "timeline.svg"), "utf8"), />node2<\/text>/, "a chart's file has its key");
+  assert.match(readFileSync(join(folder, "timeline.svg"), "utf8"), /role-legend-label.*>node1/, "a chart's file has its key");
   const { page, said, close } = await open(output);
   const cells = await boxes(page, "#seconds g.heat_marks path");
   assert.ok(cells.length > 20, `${cells.length} cells`);
