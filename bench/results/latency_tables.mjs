@@ -10,8 +10,8 @@ const ACHIEVED_SHARE_MIN = 0.99;
 /** @param {any} point @returns {string} A run that is missing was INVALID or failed. */
 function latencyCell(point) {
   if (!point) return "-";
-  const isOverloaded = point.achieved_per_s < ACHIEVED_SHARE_MIN * point.offered_per_s;
-  return isOverloaded ? `only ${text(point.achieved_per_s)}/s` : `${millis(point.p50_us)} / ${millis(point.p99_us)}`;
+  if (point.achieved_per_s < ACHIEVED_SHARE_MIN * point.offered_per_s) return `only ${text(point.achieved_per_s)}/s`;
+  return [`${millis(point.p50_us)} / ${millis(point.p99_us)}`, point.overloaded && "OVERLOADED", point.suspect && "SUSPECT"].filter(Boolean).join(", ");
 }
 
 /** @param {any} series @returns {string} Empty without one. */

@@ -75,10 +75,9 @@ function searchForBugs({ program, options }, args, out) {
 
 /** @param {Settings} settings @param {string} part @param {string[]} args @param {string[]} keys Of its steps. @returns {void} */
 function saveSearches({ program, folder, directory }, part, args, keys) {
-  const outs = keys.map((key) => path.join(directory, key));
-  const searches = outs.map((out) => contentOf(`${out}.json`)).filter(Boolean).map((json) => JSON.parse(json));
+  const searches = keys.map((key) => contentOf(path.join(directory, `${key}.json`))).filter(Boolean).map((json) => JSON.parse(json));
   if (searches.length === 0) return;
-  save(folder, part, directory, { ...originOf(program, args), commit: outs.map((out) => buildsIn(out).commit).find(Boolean) ?? null,
+  save(folder, part, directory, { ...originOf(program, args), commit: searches[0].commit ?? null,
     versions: Object.fromEntries(searches.map((each) => [each.system, each.version])), searches });
 }
 

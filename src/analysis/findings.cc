@@ -223,6 +223,12 @@ Selection select(const std::vector<SweepRow>& rows) {
     if (row.idle_p50_ns && !record::is_idle(*row.idle_p50_ns, idle.at({row.system, row.cluster}))) {
       found->series.began_busy_per_s.insert(*row.offered_per_s);
     }
+    if (row.load == LoadStatus::kOverloaded) {
+      found->series.overloaded_per_s.insert(*row.offered_per_s);
+    }
+    if (row.rig == RigStatus::kSuspect) {
+      found->series.suspect_per_s.insert(*row.offered_per_s);
+    }
   }
   const std::set<std::uint64_t> versions = versions_of(rows);
   label_all(selection.series, versions);

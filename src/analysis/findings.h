@@ -84,6 +84,8 @@ struct Series {
   /// Rates at which the cluster was still busy with earlier load when a run began: its first
   /// seconds may belong to the run before.
   std::set<double> began_busy_per_s;
+  std::set<double> overloaded_per_s;  ///< Rates at which a run was OVERLOADED.
+  std::set<double> suspect_per_s;     ///< Rates at which a run was SUSPECT.
 
   /// REQUIRES: the offered rate of one of the points.
   [[nodiscard]] const Point& at(double offered_per_s) const;

@@ -87,6 +87,8 @@ Json points_json(const Series& series) {
                       {"failed_share", point.failed_share},
                       {"runs", point.runs},
                       {"began_busy", series.began_busy_per_s.contains(point.offered_per_s)},
+                      {"overloaded", series.overloaded_per_s.contains(point.offered_per_s)},
+                      {"suspect", series.suspect_per_s.contains(point.offered_per_s)},
                       {"comfortable", point.failures(series.zone.p99_over_p50_max).empty()}});
   }
   return points;

@@ -74,10 +74,12 @@ Json build_json() {
   return {{"compiler", RAFTPERF_COMPILER},
           {"type", RAFTPERF_BUILD_TYPE},
           {"sanitizers", RAFTPERF_SANITIZERS},
-          {"commit", RAFTPERF_COMMIT}};
+          {"commit", build_commit()}};
 }
 
 }  // namespace
+
+std::string build_commit() { return RAFTPERF_COMMIT; }
 
 Json capture_environment() {
   utsname kernel{};

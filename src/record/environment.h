@@ -11,6 +11,9 @@ namespace raftperf::record {
 /// The machine and the build that a run took place on. What cannot be read is null.
 Json capture_environment();
 
+/// The commit from which this program was built, with "-dirty" if it had local changes.
+std::string build_commit();
+
 /// "2026-12-01T14:36:57.123Z"
 std::string utc_text(std::chrono::system_clock::time_point time);
 

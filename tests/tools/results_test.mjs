@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import fs from "node:fs";
+import process from "node:process";
 import test from "node:test";
 
 import { diskTable } from "../../bench/results/disk_table.mjs";
@@ -118,14 +119,16 @@ test("the waits are stored with their chart and the JVM's options, and a missing
     { status: 2, output: "docs/results/mine/waits/explain.json: systems[0].idle is missing; expected type object\n" });
 });
 
-test("a deployment's table has no latency for an overloaded or INVALID run", () => {
+test("a deployment's table shows each run's verdict, and has no latency for a backlog or an INVALID run", () => {
   const box = new Bench();
   box.measure("etcd --sections deployments");
-  box.write("docs/results/mine/deployments/sweep.csv", "system,offered_per_s,achieved_per_s,p50_us,p99_us,dropped,measure_s,burst,rig,variant\n" +
-    "etcd,500,500,2000,4000,0,8,1,VALID,deployment=zones executable_checksum=0a6c\netcd,5000,3000,900000,990000,0,8,1,VALID,deployment=zones executable_checksum=0a6c\n" +
-    "etcd,500,500,32000,35000,0,8,1,VALID,deployment=regions executable_checksum=0a6c\netcd,5000,5000,33000,36000,0,8,1,INVALID,deployment=regions executable_checksum=0a6c\n");
+  const runs = ["500,500,2000,4000,VALID,CARRIED,zones", "5000,3000,900000,990000,VALID,OVERLOADED,zones", "9000,9000,16000,190000,VALID,OVERLOADED,zones",
+    "500,500,32000,35000,SUSPECT,CARRIED,regions", "5000,5000,33000,36000,INVALID,CARRIED,regions"];
+  box.write("docs/results/mine/deployments/sweep.csv", "system,dropped,measure_s,burst,offered_per_s,achieved_per_s,p50_us,p99_us,rig,load,variant\n" +
+    runs.map((run) => `etcd,0,8,1,${run.replace(/\w+$/, "deployment=$& executable_checksum=0a6c")}\n`).join(""));
   box.run(MAIN, { RAFTPERF });
-  assert.match(box.read(), /zones 500\/s \| zones 5,000\/s \| regions 500\/s .*\n.*\n\| etcd \| 2 \/ 4 \| only 3,000\/s \| 32 \/ 35 \| - \|/);
+  assert.match(box.read(), /zones 500\/s \| zones 5,000\/s \| zones 9,000\/s \| regions 500\/s /);
+  assert.ok(box.read().includes("| etcd | 2 / 4 | only 3,000/s | 16 / 190, OVERLOADED | 32 / 35, SUSPECT | - | - |"), box.read());
 });
 
 test("the table of disk faults says that no write is lost only after a check that passed", () => {
@@ -141,12 +144,13 @@ test("the table of disk faults says that no write is lost only after a check tha
 
 test("each search for bugs is stored and shown, also one that finds a violation", () => {
   const box = new Bench();
-  const search = { system: "NAME", version: "1.2", title: "NAME 1.2", rounds: 3, conclusion: { exit_status: 1 }, passed: { rounds: 2, faults: 50, writes: 9000 },
+  const search = { system: "NAME", commit: "abc1234", version: "1.2", title: "NAME 1.2", rounds: 3, conclusion: { exit_status: 1 }, passed: { rounds: 2, faults: 50, writes: 9000 },
     failures: [{ code: "node_exited", detail: "a crash" }, { code: "safety_violated", detail: "a lost write" }] };
   box.write("raftperf", FAKE.replace("esac", () => `chaos) echo '${JSON.stringify(search)}' | sed "s/NAME/$7/g"; exit 1 ;; esac`));
   box.write("mine.toml", 'extends = "libraft"');
   assert.deepEqual([box.measure("etcd mine.toml --sections random").status, box.stored()], [1, ["random"]]);
   for (const name of ["etcd", "mine.toml"]) assert.ok(box.read().includes(`| ${name} 1.2 | **safety violated**: a lost write | 2 of 3 | 50 | 9,000 |`));
+  assert.match(box.read(), /by raftperf 9\.9\.9 \(abc1234\)/);
 });
 
 test("a failure after a crash stands once, in its row", () => {
@@ -168,9 +172,13 @@ test("a chart has the same range as the table, and shades only the rates below i
 
 test("raftperf accepts the plans for faults, deployments and synced writes", () => {
   const system = `${ROOT}systems/etcd-raft/system.toml`; // Given by its path, it need not be built.
+  const canCutPower = process.geteuid() === 0 && fs.existsSync("/dev/loop-control");
   for (const command of ["synced", "chaos", "deployments", "disks"].flatMap((name) => SECTIONS[name].commands)) {
     const args = argumentsOf(command, [system], false).map((word) => word.replace(/^sweep\//, `${ROOT}sweep/`));
-    const { status, output } = new Sandbox().run([RAFTPERF, ...args, "--executable", `${RAFTPERF}-stub`, "--dry-run"]);
+    const dryRun = (...more) => new Sandbox().run([RAFTPERF, ...args, ...more, "--executable", `${RAFTPERF}-stub`, "--dry-run"]);
+    const isRefused = command.part === "failed_sync" && !canCutPower;
+    if (isRefused) assert.match(dryRun().output, /fail-sync-power-loss@1s: needs root/);
+    const { status, output } = isRefused ? dryRun("--fault", "fail-sync-leader@1s+8s") : dryRun();
     assert.equal(status, 0, output);
   }
 });

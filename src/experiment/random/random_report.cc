@@ -9,6 +9,7 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "host/shell_text.h"
+#include "record/environment.h"
 #include "record/sweep_row.h"
 #include "report/printed.h"
 
@@ -206,6 +207,7 @@ record::Json random_json(const RandomPlan& plan, const RandomOutcome& outcome) {
       {"version", outcome.version},
       {"title", title_of(plan, outcome)},
       {"seed", plan.seed},
+      {"commit", record::build_commit()},
       {"conclusion",
        {{"headline", conclusion.headline}, {"exit_status", static_cast<int>(conclusion.status)}}},
       {"rounds", outcome.rounds},
