@@ -83,7 +83,7 @@ constexpr auto kDurabilityKeys = std::to_array<DescriptionKey>({
 });
 
 constexpr auto kClassKeys = std::to_array<DescriptionKey>({
-    {"data_dir", "required", "`\"tmpfs\"` or `\"disk\"`"},
+    {"data_dir", "required", "`\"tmpfs\"`, or `\"disk\"` for a directory in `RAFTPERF_STATE_DIR`"},
     {"args", "", "a list of arguments that are added to the command"},
     {"forgets_log", "`false`",
      "`true` if no log is written. Restart faults are then refused, and the results have the class "
@@ -225,7 +225,7 @@ constexpr auto kHttpKeys = std::to_array<DescriptionKey>({
     {"delete_path", "", "a DELETE request that removes the run's keys; must contain `{prefix}`"},
     {"list_path", "",
      "for `--check writes`: a GET request that returns the keys below `{prefix}` in the node's own "
-     "copy, as a JSON array of strings"},
+     "copy, with or without that prefix, as a JSON array of strings"},
     {"content_type", "`\"application/json\"`", "of the body, if there is one"},
     {"headers", "",
      "additional headers, one per line: `\"Authorization: Bearer x\"`. Records keep header names, "
@@ -355,7 +355,8 @@ probe.
 With `find = "none"` a node only has to accept connections. The load goes to the first node and
 follows redirects. `--leader` and faults on the leader are unavailable, and writes are checked only
 by `--check writes` with an `http.list_path`. This is the default for an HTTP or gRPC description with
-neither `[leader]` nor `[start]`.
+neither `[leader]` nor `[start]`. With `[start]`, the HTTP probe expects the
+[status document](ADDING_A_SYSTEM.md#the-status-document), unless there is a `status_path`.
 )md"},
     {.path = "log_patterns",
      .introduction = R"md(
