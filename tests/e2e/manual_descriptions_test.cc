@@ -10,9 +10,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Words toml_blocks(const fs::path& page) {
+Words code_blocks(const fs::path& page, const std::string& language) {
   const std::string text = read_file(page);
-  const std::string fence = "```toml\n";
+  const std::string fence = "```" + language + "\n";
   Words blocks;
   for (std::size_t at = text.find(fence); at != std::string::npos; at = text.find(fence, at)) {
     at += fence.size();
@@ -20,6 +20,8 @@ Words toml_blocks(const fs::path& page) {
   }
   return blocks;
 }
+
+Words toml_blocks(const fs::path& page) { return code_blocks(page, "toml"); }
 
 class ManualDescriptions : public ServerTest {
  protected:
@@ -63,11 +65,21 @@ TEST_F(ManualDescriptions, ExtendsConsul) {
   expect_runs("systems/consul/README.md", 0, {"--durability", "memory"});
 }
 
-TEST_F(ManualDescriptions, StartsALibrary) {
-  if (!fs::exists(RAFTPERF_PROGRAM "-raft-rs-server")) {
-    GTEST_SKIP() << "needs the system raft-rs";
-  }
-  expect_applied(expect_runs("docs/ADDING_A_SYSTEM.md", 1));
+TEST_F(ManualDescriptions, StartsAServerThroughItsWrapper) {
+  const std::string page = "docs/ADDING_A_SYSTEM.md";
+  std::string wrapper = code_blocks(page, "sh").at(0);
+  const std::string server = "/opt/mine/server";
+  wrapper.replace(wrapper.find(server), server.size(), (here() / "server").string());
+  std::ofstream(here() / "start") << wrapper;
+  // The stub stands in for the server: each reply names its role and counts as a success.
+  std::ofstream(here() / "server")
+      << "#!/bin/sh\n[ \"$1 $3 $5 $7\" = '--id --listen --peers --dir' ] || exit 1\n"
+      << "role=follower; [ $2 = 0 ] && role=leader\n"
+      << "exec " RAFTPERF_PROGRAM "-stub --protocol http --listen $4 "
+      << R"(--reply "{\"role\":\"$role\"}" >/dev/null)" << '\n';
+  ASSERT_TRUE(succeeds("chmod +x start server"));
+  const record::RunRecord record = expect_runs(page, 1);
+  EXPECT_EQ(record.durability, "fsync");
 }
 
 TEST_F(ManualDescriptions, HasAProfileAndLogPatterns) {

@@ -33,8 +33,9 @@ public final class EmbeddedDriver implements AutoCloseable {
             .asyncTaskExecutorThreads(0)
             .termBufferSparseFile(true)
             .publicationConnectionTimeoutNs(connectionTimeoutNs(heartbeatTimeoutNs))
-            .imageLivenessTimeoutNs(
-                Math.max(Configuration.imageLivenessTimeoutNs(), heartbeatTimeoutNs))
+            // A cluster that restarts closes its sessions without telling their clients, and can
+            // accept ingress again at once. Only the silence of the egress then ends the session.
+            .imageLivenessTimeoutNs(connectionTimeoutNs(heartbeatTimeoutNs))
             .errorHandler(error -> {});
     transport.observe(context);
     driver = MediaDriver.launch(window.configure(context));
