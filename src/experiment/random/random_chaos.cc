@@ -128,8 +128,8 @@ class RandomChaos {
   }
 
   void lead_with_violation() {
-    std::ranges::stable_partition(outcome_.failures, [](const FailedRun& failed) {
-      return failed.record.safety.status == SafetyStatus::kViolated;
+    std::ranges::stable_sort(outcome_.failures, {}, [](const FailedRun& failed) {
+      return failed.record.safety.status != SafetyStatus::kViolated;
     });
   }
 
