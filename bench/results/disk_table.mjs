@@ -2,12 +2,12 @@
 //
 // The outcomes of disk faults on the results page, from the scorecard of `raftperf analyze`.
 import { table } from "../markdown.mjs";
-import { joined } from "./tables.mjs";
+import { joined, violationCell } from "./tables.mjs";
 
 /** @param {any} score @returns {string} */
 function outcomeCell(score) {
   if (!score) return "-";
-  if (score.safety === "violated") return joined([`**safety violated**: ${score.safety_detail.split(";")[0]}`]);
+  if (score.safety === "violated") return violationCell(score.safety_detail);
   if (score.failure) return joined([`**failed**: ${score.failure}`]);
   if (score.without_fault + score.invalid === score.runs) return score.without_fault > 0 ? "the fault was not met" : "INVALID";
   return joined([score.stopped_on_disk > 0 && "the node stops", score.kept_running > 0 && "the node keeps running",

@@ -4,14 +4,12 @@
 import { table, text } from "../markdown.mjs";
 import { joined, millis, withRemarks } from "./tables.mjs";
 
-// As for a comfort zone: below this share of the offered rate, latency describes the backlog.
-const ACHIEVED_SHARE_MIN = 0.99;
-
-/** @param {any} point @returns {string} A run that is missing was INVALID or failed. */
+/** An overloaded run shows the rate that it achieved, because its latency describes a backlog and leaves out what failed.
+ * @param {any} point @returns {string} A run that is missing was INVALID or failed. */
 function latencyCell(point) {
   if (!point) return "-";
-  if (point.achieved_per_s < ACHIEVED_SHARE_MIN * point.offered_per_s) return `only ${text(point.achieved_per_s)}/s`;
-  return [`${millis(point.p50_us)} / ${millis(point.p99_us)}`, point.overloaded && "OVERLOADED", point.suspect && "SUSPECT"].filter(Boolean).join(", ");
+  const figure = point.overloaded ? `OVERLOADED: ${text(point.achieved_per_s)}/s` : `${millis(point.p50_us)} / ${millis(point.p99_us)}`;
+  return point.suspect ? `${figure}, SUSPECT` : figure;
 }
 
 /** @param {any} series @returns {string} Empty without one. */

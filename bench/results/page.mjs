@@ -73,7 +73,7 @@ function tablesOf(program, part, measurements) {
     const [headline] = printed.split("\n");
     const tableNamesFailure = !partitions && scorecard.some((/** @type {any} */ each) => each.failure);
     const tableNamesViolation = !partitions && scorecard.some((/** @type {any} */ each) => each.safety === "violated");
-    if ((violations.length > 0 && !(DISK_PARTS.includes(part) && tableNamesViolation)) || (headline.includes(" FAILED: ") && !tableNamesFailure)) tables.push(headline);
+    if ((violations.length > 0 && !tableNamesViolation) || (headline.includes(" FAILED: ") && !tableNamesFailure)) tables.push(headline);
     if (partitions) tables.push(partitions);
     else if (scorecard.length > 0) scores.push(...scorecard);
     else if (LATENCY_PARTS.includes(part) && analysis.series.length > 0) tables.push(latencyTable(analysis));

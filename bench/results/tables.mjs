@@ -48,21 +48,30 @@ export function comparisonTable({ systems }) {
 /** @param {{min: number, max: number} | null} spread @param {number} digits @returns {string} */
 const spreadCell = (spread, digits) => (spread ? range(spread.min.toFixed(digits), spread.max.toFixed(digits)) : "-");
 
+/** @param {string} detail Of a safety violation. @returns {string} */
+export const violationCell = (detail) => joined([`**safety violated**: ${detail.split(";")[0]}`]);
+
+/** @param {any} score @returns {string} */
+function checkedCell({ safety, safety_detail: detail }) {
+  if (safety === "violated") return violationCell(detail);
+  return safety === "ok" ? "no write lost" : safety ?? "-";
+}
+
 /** @param {any[]} scores @returns {string} */
 export const crashTable = (scores) => withRemarks(["system", "load", "outage, s", "runs", "recovery, s", "checked"],
   [...scores].sort((a, b) => a.title.localeCompare(b.title)).map((each) => [
     each.title, `${text(parseFloat(each.conditions))}/s`, (each.outage_open ? "≥ " : "") + spreadCell(each.outage_s, 1),
     Object.entries({ ...each.endings, INVALID: each.invalid + each.without_fault }).filter(([, runs]) => runs > 0)
       .map(([ending, runs]) => `${runs} ${ending}`).join(", "),
-    spreadCell(each.recovery_s, 0), each.safety === "ok" ? "no write lost" : each.safety ?? "-",
+    spreadCell(each.recovery_s, 0), checkedCell(each),
     joined([each.failure && `FAILED: ${each.failure}`, each.deciding_settings,
       each.not_caught_up > 0 && `a node was still behind 10 s after ${each.not_caught_up} of the runs`])]), Infinity);
 
 /** @param {any} search @returns {string} */
 function outcomeOf({ failures, conclusion }) {
   if (failures.length === 0) return conclusion.exit_status === 0 ? "nothing found" : "undecided";
-  const worst = failures.find((/** @type {any} */ each) => each.code === "safety_violated") ?? failures[0];
-  return joined([`**${worst.code === "safety_violated" ? "safety violated" : "failed"}**: ${worst.detail.split(";")[0]}`]);
+  const violation = failures.find((/** @type {any} */ each) => each.code === "safety_violated");
+  return violation ? violationCell(violation.detail) : joined([`**failed**: ${failures[0].detail.split(";")[0]}`]);
 }
 
 /** @param {any[]} searches @returns {string} */

@@ -6,6 +6,7 @@ import test from "node:test";
 
 import { diskTable } from "../../bench/results/disk_table.mjs";
 import { argumentsOf, SECTIONS } from "../../bench/results/sections.mjs";
+import { crashTable } from "../../bench/results/tables.mjs";
 import { RAFTPERF, ROOT, Sandbox } from "./sandbox.mjs";
 
 const MAIN = ["node", `${ROOT}bench/results/main.mjs`, "--docs", "docs"];
@@ -119,7 +120,7 @@ test("the waits are stored with their chart and the JVM's options, and a missing
     { status: 2, output: "docs/results/mine/waits/explain.json: systems[0].idle is missing; expected type object\n" });
 });
 
-test("a deployment's table shows each run's verdict, and has no latency for a backlog or an INVALID run", () => {
+test("a deployment's table shows each run's verdict, and has no latency for an OVERLOADED or INVALID run", () => {
   const box = new Bench();
   box.measure("etcd --sections deployments");
   const runs = ["500,500,2000,4000,VALID,CARRIED,zones", "5000,3000,900000,990000,VALID,OVERLOADED,zones", "9000,9000,16000,190000,VALID,OVERLOADED,zones",
@@ -128,7 +129,7 @@ test("a deployment's table shows each run's verdict, and has no latency for a ba
     runs.map((run) => `etcd,0,8,1,${run.replace(/\w+$/, "deployment=$& executable_checksum=0a6c")}\n`).join(""));
   box.run(MAIN, { RAFTPERF });
   assert.match(box.read(), /zones 500\/s \| zones 5,000\/s \| zones 9,000\/s \| regions 500\/s /);
-  assert.ok(box.read().includes("| etcd | 2 / 4 | only 3,000/s | 16 / 190, OVERLOADED | 32 / 35, SUSPECT | - | - |"), box.read());
+  assert.ok(box.read().includes("| etcd | 2 / 4 | OVERLOADED: 3,000/s | OVERLOADED: 9,000/s | 32 / 35, SUSPECT | - | - |"), box.read());
 });
 
 test("the table of disk faults says that no write is lost only after a check that passed", () => {
@@ -140,6 +141,12 @@ test("the table of disk faults says that no write is lost only after a check tha
     [{ failure: "node0 is stuck" }, "**failed**: node0 is stuck"],
     [{ failure: "node0 is stuck", safety: "violated", safety_detail: "3 writes are lost; more" }, "**safety violated**: 3 writes are lost"],
   ]) assert.ok(diskTable([{ ...score, title: "a", ...change }]).endsWith(`| a | ${cell} |\n`), cell);
+});
+
+test("the table of crashes says what a violation was", () => {
+  const score = { title: "a", conditions: "100/s", outage_s: null, recovery_s: null, endings: { recovered: 1 }, invalid: 0, without_fault: 0 };
+  assert.ok(crashTable([{ ...score, safety: "violated", safety_detail: "3 writes are lost; more" }])
+    .endsWith("| a | 100/s | - | 1 recovered | - | **safety violated**: 3 writes are lost |\n"));
 });
 
 test("each search for bugs is stored and shown, also one that finds a violation", () => {
