@@ -4,11 +4,12 @@
 import { table, text } from "../markdown.mjs";
 import { joined, millis, withRemarks } from "./tables.mjs";
 
-/** An overloaded run shows the rate that it achieved, because its latency describes a backlog and leaves out what failed.
+/** An overloaded run shows no latency, because that describes a backlog and leaves out what failed.
  * @param {any} point @returns {string} A run that is missing was INVALID or failed. */
 function latencyCell(point) {
   if (!point) return "-";
-  const figure = point.overloaded ? `OVERLOADED: ${text(point.achieved_per_s)}/s` : `${millis(point.p50_us)} / ${millis(point.p99_us)}`;
+  const shortfall = point.achieved_per_s < point.offered_per_s ? `: ${text(point.achieved_per_s)}/s` : "";
+  const figure = point.overloaded ? `OVERLOADED${shortfall}` : `${millis(point.p50_us)} / ${millis(point.p99_us)}`;
   return point.suspect ? `${figure}, SUSPECT` : figure;
 }
 

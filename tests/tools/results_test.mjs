@@ -129,7 +129,7 @@ test("a deployment's table shows each run's verdict, and has no latency for an O
     runs.map((run) => `etcd,0,8,1,${run.replace(/\w+$/, "deployment=$& executable_checksum=0a6c")}\n`).join(""));
   box.run(MAIN, { RAFTPERF });
   assert.match(box.read(), /zones 500\/s \| zones 5,000\/s \| zones 9,000\/s \| regions 500\/s /);
-  assert.ok(box.read().includes("| etcd | 2 / 4 | OVERLOADED: 3,000/s | OVERLOADED: 9,000/s | 32 / 35, SUSPECT | - | - |"), box.read());
+  assert.ok(box.read().includes("| etcd | 2 / 4 | OVERLOADED: 3,000/s | OVERLOADED | 32 / 35, SUSPECT | - | - |"), box.read());
 });
 
 test("the table of disk faults says that no write is lost only after a check that passed", () => {
