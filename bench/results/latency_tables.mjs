@@ -30,7 +30,7 @@ export function latencyTable({ series, answer }) {
     /** @type {any[]} */
     const answers = answer.systems.filter((/** @type {any} */ each) => each.system === system);
     const remarks = joined(answers.flatMap((each) => [each.failed_runs > 0 && "FAILED", each.doubt, each.deciding_settings]));
-    return { first: points[0]?.p50_us ?? Infinity, cells: [answers[0]?.title.replace(/, deployment=.*/, "") ?? system, ...points.map(latencyCell), remarks] };
+    return { first: points[0]?.p50_us ?? Infinity, cells: [answers[0]?.title.replace(/,? deployment=.*/, "") ?? system, ...points.map(latencyCell), remarks] };
   });
   return withRemarks(["p50 / p99, ms", ...columns.map(({ deployment, rate }) => `${deployment} ${text(rate)}/s`.trim())],
     rows.sort((a, b) => a.first - b.first).map((row) => row.cells));
