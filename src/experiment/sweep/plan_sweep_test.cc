@@ -9,14 +9,17 @@
 #include <fstream>
 #include <iterator>
 
+#include "config/system_descriptor.h"
+
 namespace raftperf::experiment {
 namespace {
 
 namespace fs = std::filesystem;
 
 TEST(CommittedPlans, AreWithoutMistakes) {
-  const std::vector<std::string> systems{"aeron",    "braft", "etcd",      "libraft",
-                                         "openraft", "ratis", "sofajraft", "zookeeper"};
+  const auto catalogue = cluster::SystemCatalogue::scan(".");
+  ASSERT_TRUE(catalogue.ok()) << catalogue.error();
+  const std::vector<std::string>& systems = catalogue->names;
   int plans = 0;
   for (const auto& entry : fs::directory_iterator("sweep")) {
     if (entry.path().extension() != ".toml") {
