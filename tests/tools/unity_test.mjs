@@ -63,3 +63,16 @@ test("a batch with a collision is compiled file by file, and a real error still 
   box.write("a.cc", "wrong\n");
   assert.equal(box.run(compile).status, 1);
 });
+
+test("a precompiled header survives one crash of the compiler, and a real error still fails", () => {
+  const box = new Sandbox();
+  box.mock("crashing", '[ -e crashed ] || { touch crashed; exit 1; }\nexec c++ "$@"');
+  box.write("a.h", "int a();\n");
+  const compile = [`${ROOT}tools/unity/compile`, ..."crashing -x c++-header -o a.h.gch -c a.h".split(" ")];
+  assert.equal(box.run(compile).status, 0);
+  assert.equal(box.run(["test", "-s", "a.h.gch"]).status, 0);
+  box.write("a.h", "wrong\n");
+  const { status, output } = box.run(compile);
+  assert.equal(status, 1);
+  assert.equal(output.match(/a\.h:1:1: error/g).length, 1);
+});
