@@ -16,8 +16,10 @@
 
 #include "base/result.h"
 #include "load/completion_sink.h"
-#include "load/operation.h"
+#include "load/counters.h"
 #include "net/socket.h"
+#include "workload/operation.h"
+#include "workload/workload.h"
 
 namespace raftperf::drivers {
 

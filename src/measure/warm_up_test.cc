@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "drivers/registry.h"
+#include "drivers/driver.h"
 #include "load/steady_state.h"
 
 namespace raftperf::run {

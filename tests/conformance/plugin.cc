@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Plug-ins for registry_test.cc; which one is said when it is compiled.
-#include "drivers/registry.h"
+#include "drivers/driver.h"
 #include "drivers/sim/sim_driver.h"
 
 namespace {

@@ -11,7 +11,8 @@
 
 #include "base/result.h"
 #include "drivers/http/http_message.h"
-#include "load/operation.h"
+#include "load/completion.h"
+#include "workload/operation.h"
 
 namespace raftperf::drivers {
 

@@ -12,8 +12,10 @@
 
 #include "base/result.h"
 #include "drivers/key_value.h"
-#include "load/operation.h"
+#include "load/completion.h"
 #include "net/socket.h"
+#include "workload/operation.h"
+#include "workload/workload.h"
 
 namespace raftperf::drivers {
 

@@ -9,7 +9,7 @@
 
 #include "base/periodic_pause.h"
 #include "drivers/driver.h"
-#include "load/time.h"
+#include "workload/time.h"
 
 namespace raftperf::drivers {
 

@@ -120,15 +120,6 @@ Result<void> MultiplexedDriver::check(const DriverConfig& config, std::string_vi
   return {};
 }
 
-Result<void> MultiplexedDriver::check(const DriverConfig& config, std::string_view protocol) {
-  if (config.reads) {
-    return Error{fmt::format("the {} driver has no reads; omit --reads", protocol)};
-  }
-  // The driver checks the operation, value size and settings itself.
-  const DriverConfig addresses{.nodes = config.nodes, .connections = config.connections};
-  return check(addresses, protocol, addresses.value_size);
-}
-
 /// The first request since the last flush; or the buffer is full of those before it.
 std::byte* MultiplexedDriver::reserve_first(std::size_t index, std::size_t size) noexcept {
   FrameStream& stream = streams_[index];

@@ -94,13 +94,6 @@ class MultiplexedDriver : public TcpDriver {
   static Result<void> check(const DriverConfig& config, std::string_view protocol,
                             std::uint32_t value_size_max);
 
-  // For plug-ins written for the first release.
-
-  /// Refuses no node or no connection, and reads, which such a driver would send as writes.
-  static Result<void> check(const DriverConfig& config, std::string_view protocol);
-  [[nodiscard]] const DriverConfig& config() const noexcept { return config_; }
-  [[nodiscard]] TcpLinks& links() noexcept { return links_; }
-
   // What a protocol brings. Connections are named by their index.
 
   /// The TCP connection stands: sends a greeting, or calls `links_.mark_ready` at once.

@@ -75,9 +75,6 @@ class TcpLinks {
   void locate(std::uint32_t node);
 
   [[nodiscard]] std::size_t size() const noexcept { return links_.size(); }
-  /// For plug-ins written for the first release. I/O on `fd` bypasses TLS.
-  [[nodiscard]] bool valid() const noexcept { return epoll_.valid(); }
-  [[nodiscard]] int fd(std::size_t link) const noexcept { return links_[link].fd.get(); }
   /// As the system calls of these names, without blocking, and through TLS if there is any.
   ssize_t send(std::size_t link, const void* data, std::size_t size) noexcept;
   net::Received receive(std::size_t link, void* data, std::size_t size) noexcept;

@@ -1,5 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-#pragma once
-
-// Plug-ins written for the first release include this header.
-#include "net/socket.h"
