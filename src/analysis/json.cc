@@ -207,9 +207,6 @@ Json effects_json(const Effects& effects) {
       json[name_of(kMetrics[i])] = effect_json(effects[i], is_latency(kMetrics[i]) ? 1000 : 1);
     }
   }
-  if (json.contains("failed_share")) {
-    json.emplace("lost_share", Json(json["failed_share"]));  // Its name in release 050dc33.
-  }
   return json;
 }
 

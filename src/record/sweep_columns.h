@@ -191,9 +191,6 @@ inline constexpr std::array kColumns{
     Column{"per_node_per_s", &SweepRow::per_node_per_s, "/workload/kubernetes/per_node_per_s"},
     Column{"assumptions", &SweepRow::assumptions, "/workload/kubernetes/assumptions"},
     Column{"stalled_share", &SweepRow::stalled_share, "/stalls/time_share"},
-    Column{"busy_cores", &SweepRow::busy_cores},
-    Column{"sliced_per_s", &SweepRow::sliced_per_s},
-    Column{"sliced_busy_cores", &SweepRow::sliced_busy_cores},
     Column{"member_cores", &SweepRow::member_cores},
     Column{"member_peak_bytes", &SweepRow::member_peak_bytes},
     Column{"member_disk_bytes_per_s", &SweepRow::member_disk_bytes_per_s},
@@ -214,7 +211,13 @@ inline constexpr std::array kColumns{
     Column{"runtime", &SweepRow::runtime},
     Column{"command", &SweepRow::command},
     Column{"disk_reaction", &SweepRow::disk_reaction},
+    // New columns go here.
+    Column{"busy_cores", &SweepRow::busy_cores},
+    Column{"sliced_per_s", &SweepRow::sliced_per_s},
+    Column{"sliced_busy_cores", &SweepRow::sliced_busy_cores},
 };
+/// Only stored tables of release 0.5 have values in the last three.
+inline constexpr std::size_t kWritten = kColumns.size() - 3;
 
 /// Recognises a violation in a row that predates the `safety` column.
 void derive_safety(SweepRow& row);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
+#include <span>
 
 #include "base/escape.h"
 #include "record/sweep_columns.h"
@@ -41,22 +43,42 @@ std::string cell_of(const SweepRow& row, const Member& member) {
       member);
 }
 
-}  // namespace
-
-std::string sweep_csv_header() {
+std::string header_line(std::span<const Column> columns) {
   std::string line;
-  for (const Column& column : kColumns) {
+  for (const Column& column : columns) {
     line += fmt::format("{}{}", line.empty() ? "" : ",", column.name);
   }
   return line + '\n';
 }
 
-std::string sweep_csv_line(const SweepRow& row) {
-  std::string line = cell_of(row, kColumns.front().member);
-  for (std::size_t i = 1; i < kColumns.size(); ++i) {
-    line += ',' + cell_of(row, kColumns[i].member);
+std::string row_line(const SweepRow& row, std::span<const Column> columns) {
+  std::string line = cell_of(row, columns.front().member);
+  for (const Column& column : columns.subspan(1)) {
+    line += ',' + cell_of(row, column.member);
   }
   return line + '\n';
+}
+
+}  // namespace
+
+std::string sweep_csv_header() { return header_line(std::span(kColumns).first(kWritten)); }
+
+std::string sweep_csv_line(const SweepRow& row) {
+  return row_line(row, std::span(kColumns).first(kWritten));
+}
+
+std::string sweep_csv(const std::vector<SweepRow>& rows) {
+  const bool needs_all = std::ranges::any_of(rows, [](const SweepRow& row) {
+    return std::ranges::any_of(std::span(kColumns).subspan(kWritten), [&](const Column& column) {
+      return !cell_of(row, column.member).empty();
+    });
+  });
+  const auto columns = std::span(kColumns).first(needs_all ? kColumns.size() : kWritten);
+  std::string text = header_line(columns);
+  for (const SweepRow& row : rows) {
+    text += row_line(row, columns);
+  }
+  return text;
 }
 
 }  // namespace raftperf::analysis

@@ -282,6 +282,9 @@ std::string sweep_csv_header();
 /// One row as a line, with its newline: append it whole and flush it.
 std::string sweep_csv_line(const SweepRow& row);
 
+/// A header and all rows. Columns that runs no longer fill are included if a stored row has them.
+std::string sweep_csv(const std::vector<SweepRow>& rows);
+
 struct SweepTable {
   std::vector<SweepRow> rows;
   /// The last line had no newline and too few cells, and was skipped.

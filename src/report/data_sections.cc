@@ -89,9 +89,8 @@ Section rows_section(const Subject& subject) {
     return std::tie(a.system, a.mode, a.burst, a.offered_per_s, a.outstanding) <
            std::tie(b.system, b.mode, b.burst, b.offered_per_s, b.outstanding);
   });
-  std::string csv = analysis::sweep_csv_header();
+  const std::string csv = analysis::sweep_csv(rows);
   for (const SweepRow& row : rows) {
-    csv += analysis::sweep_csv_line(row);
     const std::string closed = !row.rates.empty() ? row.rates
                                : row.outstanding  ? fmt::format("{} clients", *row.outstanding)
                                                   : std::string("closed");
