@@ -32,7 +32,6 @@ Result<SupervisedFault> SupervisedFault::apply(const cluster::Keepers& keepers,
 Result<void> SupervisedFault::send(Part& part, const std::string& token,
                                    const std::string& command) {
   TRY_ASSIGN(part.connection, net::connect_to(part.keeper, kTimeout));
-  // The token is not first: older supervisors end their node on an unknown command after it.
   TRY_ASSIGN(const auto response,
              cluster::ask_keeper(part.keeper, part.connection,
                                  fmt::format("fault {} {}", token, command), kTimeout));

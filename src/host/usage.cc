@@ -151,9 +151,8 @@ std::optional<NodeUsage> parse_usage(const std::string& text) {
     NodeUsage usage{.at = nanoseconds(json.at("at").get<std::int64_t>()),
                     .cpu = nanoseconds(json.at("cpu").get<std::int64_t>()),
                     .disk_written = json.at("disk_written")};
-    // The supervisor of a running cluster may be of an earlier version.
-    usage.process = json.value("process", 0);
-    usage.counts_disk = json.value("counts_disk", usage.disk_written > 0);
+    usage.process = json.at("process");
+    usage.counts_disk = json.at("counts_disk");
     if (json.contains("disk_read")) {
       usage.disk_read = json["disk_read"].get<std::uint64_t>();
     }

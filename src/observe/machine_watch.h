@@ -12,7 +12,7 @@ namespace raftperf::observe {
 
 /// Keeps one witness of pauses on the client's machine, and one on each other machine of the nodes.
 /// A node's supervisor runs it where there is one, so that a pause of the client alone is none of
-/// its machine. A node without a supervisor, or with one of an earlier release, is left out.
+/// its machine. A node without a supervisor is left out.
 class MachineWatch {
  public:
   explicit MachineWatch(const cluster::Keepers& keepers);

@@ -18,8 +18,7 @@ class Halt : public Effect {
   /// `undo` is the supervisor's command for the case that this process is killed.
   Result<void> halt(Action action, const std::string& undo, const std::string& evidence) {
     if (controls_.persistent) {
-      // Best effort: a supervisor started by an older release does not know these commands.
-      (void)supervise(for_targets(undo));
+      TRY(supervise(for_targets(undo)));
     }
     TRY(act(action));
     injection_.confirmed = true;
