@@ -28,8 +28,6 @@ if(CPACK_GENERATOR)
   return()
 endif()
 
-configure_file(tools/raftperf-static-http raftperf-static-http COPYONLY)
-
 set(home lib/raftperf)
 install(CODE "set(build ${CMAKE_BINARY_DIR})\nset(home ${home})")
 install(CODE [[

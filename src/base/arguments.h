@@ -78,7 +78,7 @@ class Arguments {
   /// Whether the command line names this command. Valid after parsing.
   [[nodiscard]] bool given() const;
 
-  /// With the names of the program and of the commands around it: "raftperf cluster up".
+  /// With the names of the program and of the commands around it: "raftperf cluster start".
   [[nodiscard]] std::string name() const;
   [[nodiscard]] bool has_option(const std::string& flag) const;
   /// Whether this command or one below it has the option.

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <deque>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -10,7 +11,6 @@
 #include "base/check.h"
 #include "base/json_text.h"
 #include "base/units.h"
-#include "cli/legacy_cluster.h"
 #include "cli/run_command.h"
 #include "host/shell_text.h"
 #include "plan/plan_placement.h"
@@ -40,7 +40,6 @@ class ClusterCommand final : public Command {
                       spec.name != "deployment" && spec.name != "flamegraph") ||
                      is_on(spec);
             });
-    start.alias("up");
     start.add_option("--node", node_, "restart only this stopped node, with its data")
         .type_name("NODE");
     start.add_option("--limit", limit_, "time after which the nodes stop [fleet: 4h]")
@@ -67,7 +66,6 @@ class ClusterCommand final : public Command {
         .type_name("NODE");
     const Arguments stop =
         add("stop", "stop the cluster and remove its data", &ClusterCommand::stop);
-    stop.alias("down");
     stop.add_option("--node", node_, "only this node, which keeps its data").type_name("NODE");
   }
 
@@ -94,8 +92,7 @@ class ClusterCommand final : public Command {
                                           starts && node_.empty() ? Purpose::kStart : Purpose::kUse,
                                           [this] { return signals_.stopping(); });
     if (!cluster) {
-      const auto legacy = where.fleet ? std::nullopt : LegacyCluster::find(system_.name);
-      return legacy ? act_on_legacy(*legacy, *verb) : fail(cluster.error());
+      return fail(cluster.error());
     }
     cluster_.emplace(*std::move(cluster));
     return (this->*verb->act)();
@@ -116,21 +113,6 @@ class ClusterCommand final : public Command {
     verbs_.push_back({.command = command, .act = act, .options = Options(offered)});
     verbs_.back().options.add_to(command);
     return command;
-  }
-
-  /// Without supervisors, such a cluster can only be stopped as a whole.
-  [[nodiscard]] int act_on_legacy(const LegacyCluster& legacy, const Verb& verb) const {
-    if (verb.act != &ClusterCommand::stop || !node_.empty()) {
-      return fail(
-          fmt::format("{0} was started by an earlier release and is still running; run "
-                      "`raftperf cluster stop {0}`, then start it again",
-                      system_.name));
-    }
-    if (const auto stopped = legacy.stop(); !stopped) {
-      return fail(stopped.error());
-    }
-    say(stdout, "stopped {}, which an earlier release had started\n", system_.name);
-    return kDone;
   }
 
   Result<int> start() {
@@ -203,7 +185,8 @@ class ClusterCommand final : public Command {
 
   Result<int> transfer_leader() {
     if (node_.empty()) {
-      node_ = "node0";
+      const char* variable = std::getenv("RAFTPERF_LEADER");
+      node_ = variable != nullptr && *variable != '\0' ? variable : "node0";
     }
     TRY_ASSIGN(const int node, chosen_node("--leader"));
     if (const auto moved = cluster_->transfer_leader(node); !moved) {

@@ -13,7 +13,6 @@
 #include "base/exhaustion.h"
 #include "base/files.h"
 #include "base/nearest.h"
-#include "cli/aliases.h"
 #include "cli/hint.h"
 #include "cli/make_variables.h"
 #include "cli/manual.h"
@@ -58,6 +57,16 @@ int explain(const EarlyEnd& end, const Arguments& app) {
   }
   say(stderr, "raftperf: {} (see: {} --help)\n", one_line(message), end.command.name());
   return kUsage;
+}
+
+/// `--endpoints` is etcdctl's name for `--nodes`.
+void rename_endpoints(std::vector<std::string>& words) {
+  constexpr std::string_view kEndpoints = "--endpoints";
+  for (std::string& word : words) {
+    if (word.substr(0, word.find('=')) == kEndpoints) {
+      word.replace(0, kEndpoints.size(), "--nodes");
+    }
+  }
 }
 
 /// A result that could not be written is no success.
@@ -118,7 +127,7 @@ int main(int argc, char** argv) {
   }
   export_dotenv_variables(words);
   warn_of_unknown_variables();
-  expand_aliases(words);
+  rename_endpoints(words);
   if (const auto taken = take_make_variables(app, words); !taken) {
     return refused(one_line(taken.error()));
   }

@@ -187,7 +187,7 @@ std::vector<Mistake> word_mistakes() {
       {"UnknownSystem", {"run", "librft"}, {"librft", "did you mean 'libraft'"}},
       {"UnknownSystemLikeSim", {"run", "sin"}, {"sin", "did you mean 'sim'"}},
       {"UnknownSystemOfBench", {"bench", "librft"}, {"did you mean 'libraft'"}},
-      {"UnknownSystemOfCluster", {"cluster", "up", "librft"}, {"did you mean 'libraft'"}},
+      {"UnknownSystemOfCluster", {"cluster", "start", "librft"}, {"did you mean 'libraft'"}},
       {"NoSubcommand", {}, {"--help"}},
       {"NoSystem", {"run"}, {"system"}},
       {"NoClusterWord", {"cluster"}, {"--help"}},

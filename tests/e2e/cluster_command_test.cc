@@ -94,7 +94,7 @@ TEST_F(ClusterCommand, OutlivesTheToolUntilDown) {
   const Ended after = cluster({"status", "libraft"});
   EXPECT_EQ(after.status, kNoCluster);
   EXPECT_NE(after.err.find("cluster start libraft"), std::string::npos) << after.err;
-  EXPECT_EQ(cluster({"down", "libraft"}).status, kNoCluster);
+  EXPECT_EQ(cluster({"stop", "libraft"}).status, kNoCluster);
 }
 
 // It was forgotten, most likely, and takes CPU time from whatever is measured.
@@ -120,6 +120,9 @@ TEST_F(ClusterCommand, TransferLeaderMovesIt) {
   const Ended wrong = cluster({"transfer-leader", "libraft", "--to", "node9"});
   EXPECT_EQ(wrong.status, kUsage);
   EXPECT_NE(wrong.err.find("--leader 'node9'"), std::string::npos) << wrong.err;
+  const Ended named = run({"cluster", "transfer-leader", "libraft"},
+                          {.environment = {{"RAFTPERF_LEADER", "node8"}}});
+  EXPECT_TRUE(has(named.err, "--leader 'node8'")) << named.err;
 }
 
 TEST_F(ClusterCommand, ARunPutsTheLeaderWhereItWasAskedFor) {
@@ -151,7 +154,7 @@ TEST_F(ClusterCommand, NodesThatDiedAreShownAndCleanedUp) {
   ASSERT_EQ(::kill(victim.at("pid").get<pid_t>(), SIGKILL), 0);
   const auto after = status();
   EXPECT_FALSE(after.at(static_cast<std::size_t>((leader + 1) % 3)).at("answers").get<bool>());
-  cluster({"down", "libraft"});
+  cluster({"stop", "libraft"});
   expect_no_servers(2s);
 }
 
@@ -196,7 +199,7 @@ TEST_F(ClusterCommand, DecoysSurviveEverything) {
   following.name.clear();
   Process by_arguments(following);
   ASSERT_EQ(up().status, 0);
-  EXPECT_EQ(cluster({"down", "libraft"}).status, 0);
+  EXPECT_EQ(cluster({"stop", "libraft"}).status, 0);
   run(run_libraft({"--warmup", "0s", "--measure", "500ms"}));
   fs::remove_all(out());
   Process killed = start(run_libraft({"--warmup", "0s", "--measure", "60s"}));
@@ -210,12 +213,12 @@ TEST_F(ClusterCommand, DecoysSurviveEverything) {
 
 TEST_F(ClusterCommand, InterruptedUpLeavesNothing) {
   for (const int delay : {20, 300, 700}) {
-    Process tool = start({"cluster", "up", "libraft", "--port-base", port()});
+    Process tool = start({"cluster", "start", "libraft", "--port-base", port()});
     std::this_thread::sleep_for(std::chrono::milliseconds(delay));
     tool.send_signal_to_group(SIGINT);
     const Ended ended = tool.wait(40s);
     if (ended.status == 0) {  // it was up before the signal came
-      cluster({"down", "libraft"});
+      cluster({"stop", "libraft"});
     } else {
       EXPECT_EQ(ended.status, 130) << ended.err;
     }

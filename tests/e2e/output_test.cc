@@ -191,7 +191,7 @@ TEST_F(Output, SelftestAsJson) {
   }
   EXPECT_EQ(failed, ended.status == 1);
   for (const auto& old :
-       nlohmann::json::parse(read_file("tests/releases/b0910d5/json/selftest.json"))) {
+       nlohmann::json::parse(read_file("tests/releases/bff8721c/json/selftest.json"))) {
     // The check of a stopped client has another name on a kernel without receive timestamps.
     EXPECT_TRUE(old.value("name", "").ends_with("service p99") ||
                 ended.out.find(old.at("name").dump()) != std::string::npos)
@@ -204,7 +204,7 @@ TEST_F(Output, HelpAndVersionAreNoMistakes) {
        {Words{"--help"}, Words{"--version"}, Words{"run", "--help"}, Words{"bench", "--help"},
         Words{"search", "--help"}, Words{"sweep", "--help"}, Words{"verify", "--help"},
         Words{"report", "--help"}, Words{"compare", "--help"}, Words{"cluster", "--help"},
-        Words{"cluster", "up", "--help"}, Words{"fleet", "local", "up", "--help"}}) {
+        Words{"cluster", "start", "--help"}, Words{"fleet", "local", "up", "--help"}}) {
     const Ended ended = run(words);
     EXPECT_EQ(ended.status, 0) << words.front();
     EXPECT_NE(ended.out, "");

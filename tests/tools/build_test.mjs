@@ -64,13 +64,6 @@ test("Chromium loses its sandbox only for root", () => {
   }
 });
 
-test("raftperf-static-http starts the stub", () => {
-  box.mock("raftperf-stub", 'echo "$@"');
-  box.run(["cp", `${ROOT}tools/raftperf-static-http`, "bin"]);
-  const { output } = box.run(["bin/raftperf-static-http", "--nodes", "a:1", "--listen", "a:1"]);
-  assert.equal(output, "--protocol http --status-page on --listen a:1\n");
-});
-
 test("no fleet is planned or made from a machine whose programs it could not run", () => {
   const arm = new Sandbox();
   arm.mock("terraform", "");
