@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The rules of systems/README.md, as far as a plan shows them. Admission observes the rest.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 
 #include "plan/admission_limit.h"
 #include "plan/plan_for_test.h"
+#include "plan/plan_load.h"
 
 namespace raftperf::run {
 namespace {
@@ -48,10 +53,13 @@ TEST(FairComparison, OnlyAUniformRunOnItsOwnNodesChangesTheProtocol) {
   EXPECT_EQ(plan("openraft", {"--profile", "uniform"}).value().protocol, "http");
 }
 
-TEST(FairComparison, AReleasedDescriptionWithoutALogIsRecordedAsSuch) {
-  const Plan old = started("tests/releases/67e7a605/systems/raft-rs", {"--durability", "memory"});
-  EXPECT_EQ(old.start.durability, "memory");
-  EXPECT_EQ(old.durability, "no-log");
+TEST(FairComparison, AClassWithoutALogIsRecordedAsSuchWhateverItsName) {
+  const std::string file = fmt::format("{}forgetful-{}.toml", testing::TempDir(), ::getpid());
+  std::ofstream(file) << "extends = 'raft-rs'\ndurability.memory.forgets_log = true\n";
+  const Plan own = started(file, {"--durability", "memory"});
+  std::filesystem::remove(file);
+  EXPECT_EQ(own.start.durability, "memory");
+  EXPECT_EQ(own.durability, "no-log");
   EXPECT_EQ(started("raft-rs", {}).durability, "memory");
 }
 
@@ -61,21 +69,14 @@ TEST(FairComparison, NothingLargeIsPreallocatedOnTmpfs) {
   EXPECT_FALSE(started("sofajraft", {"--durability", "fsync"}).start.knobs.contains("preallocate"));
 }
 
-TEST(FairComparison, ABuildOfTheLastReleaseGetsOnlyTheOptionsThatItHas) {
-  const auto names_of = [](const Plan& planned) {
-    Words names;
-    const auto knobs = cluster::resolve_knobs(*planned.servers, planned.start.knobs);
-    for (const auto& [name, value] : knobs.value()) {
-      names.push_back(name);
-    }
-    return names;
+TEST(FairComparison, AnotherBuildGetsAnOptionalKnobOnlyIfItIsSet) {
+  const auto has_knob = [](const Words& words) {
+    const Plan planned = started("tests/releases/bff8721c/systems/raft-rs", words);
+    return cluster::resolve_knobs(*planned.servers, planned.start.knobs)->contains("batch_append");
   };
-  Words released = names_of(started("tests/releases/67e7a605/systems/raft-rs", {}));
-  EXPECT_EQ(names_of(started("raft-rs", {"--executable", "/bin/sh"})), released);
-  EXPECT_GT(names_of(started("raft-rs", {})).size(), released.size());
-  released.insert(released.begin(), "batch_append");
-  EXPECT_EQ(names_of(started("raft-rs", {"--executable", "/bin/sh", "--set", "batch_append=on"})),
-            released);
+  EXPECT_TRUE(has_knob({}));
+  EXPECT_FALSE(has_knob({"--executable", "/bin/sh"}));
+  EXPECT_TRUE(has_knob({"--executable", "/bin/sh", "--set", "batch_append=on"}));
 }
 
 TEST(FairComparison, TheRustServersGetAllCoresOfAFleet) {
@@ -92,6 +93,22 @@ TEST(FairComparison, EveryWireServerAdmitsTheSameNumberOfRequests) {
           << system.name;
     }
   }
+}
+
+TEST(FairComparison, EveryJvmThatARunStartsIsWarmedUp) {
+  const auto warmup_of = [](const std::string& system, const Words& option = {}) {
+    Options options;
+    EXPECT_TRUE(option.empty() || options.give(option.at(0), option.at(1)).ok());
+    warm_up_a_jvm(options, system, kHere);
+    return options.text("warmup");
+  };
+  for (const char* system : {"aeron", "ratis", "sofajraft", "zookeeper"}) {
+    EXPECT_EQ(warmup_of(system), "auto") << system;
+  }
+  EXPECT_EQ(warmup_of("aeron", {"on", "fleet"}), "auto");
+  EXPECT_EQ(warmup_of("aeron", {"warmup", "10s"}), "10s");
+  EXPECT_EQ(warmup_of("zookeeper", {"nodes", "127.0.0.1:2181"}), "10s");
+  EXPECT_EQ(warmup_of("etcd"), "10s");
 }
 
 TEST(FairComparison, AClosedLoopIsAdmittedWholeUnlessTheUserSetsALimit) {

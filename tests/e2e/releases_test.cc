@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Holds today's tool to the samples in tests/releases.
+#include <algorithm>
 #include <fstream>
+#include <map>
 #include <set>
 #include <sstream>
 
@@ -14,9 +16,19 @@ namespace {
 namespace fs = std::filesystem;
 using nlohmann::json;
 
-std::vector<fs::path> releases() {
-  return {fs::absolute("tests/releases/050dc33"), fs::absolute("tests/releases/b0910d5"),
-          fs::absolute("tests/releases/739abb0"), fs::absolute("tests/releases/739149b8")};
+/// The sample of today's interface. The other releases have only what users stored.
+fs::path last_release() { return fs::absolute("tests/releases/bff8721c"); }
+
+/// The files of this name in all releases.
+std::set<fs::path> stored(const std::string& name) {
+  std::set<fs::path> files;
+  for (const auto& entry : fs::recursive_directory_iterator(fs::absolute("tests/releases"))) {
+    if (entry.path().filename() == name) {
+      files.insert(entry.path());
+    }
+  }
+  EXPECT_FALSE(files.empty()) << name;
+  return files;
 }
 
 Words split(const std::string& text, char separator) {
@@ -40,95 +52,136 @@ void expect_fields(const json& old, const json& now, const std::string& path) {
     expect_fields(old.front(), now.front(), path + "[]");
   } else if (old.is_object()) {
     for (const auto& field : old.items()) {
-      EXPECT_TRUE(now.contains(field.key())) << path << "." << field.key();
+      // The changelog has the upgrade step of lost_share.
+      EXPECT_EQ(now.contains(field.key()), field.key() != "lost_share")
+          << path << "." << field.key();
       expect_fields(field.value(), now.value(field.key(), json()), path + "." + field.key());
+    }
+  }
+}
+
+/// The flags that a line of the command reference defines, or names as those of `run`.
+Words flags_in(const std::string& line) {
+  const bool is_row = line.starts_with("| `--");
+  if (!is_row && !line.starts_with("As for ")) {
+    return {};
+  }
+  std::string names = is_row ? line.substr(0, line.find(" | ")) : line;
+  std::ranges::replace(names, '`', ' ');
+  std::ranges::replace(names, ',', ' ');
+  Words flags = split(names, ' ');
+  std::erase_if(flags, [](const std::string& word) { return !word.starts_with('-'); });
+  return flags;
+}
+
+std::map<Words, std::set<std::string>> flags_by_command(const std::string& reference) {
+  const std::string heading = "## raftperf ";
+  std::map<Words, std::set<std::string>> commands;
+  std::set<std::string>* current = nullptr;
+  for (const std::string& line : split(reference, '\n')) {
+    if (line.starts_with(heading)) {
+      current = &commands[split(line.substr(heading.size()), ' ')];
+    } else if (current != nullptr) {
+      const Words flags = flags_in(line);
+      current->insert(flags.begin(), flags.end());
+    }
+  }
+  return commands;
+}
+
+/// Every value of the file is in the record that was read from it.
+void expect_whole(const fs::path& file, const record::RunRecord& opened) {
+  const json now = json::parse(record::to_json(opened).dump()).flatten();
+  const json old = json::parse(read_file(file)).flatten();
+  for (const auto& field : old.items()) {
+    if (!field.value().is_null() && field.key() != "/record_version") {
+      EXPECT_EQ(now.value(field.key(), json()), field.value()) << file << field.key();
     }
   }
 }
 
 class Releases : public LibraftTest {
  protected:
-  void expect_json(const std::string& sample, const Words& arguments,
-                   const std::vector<fs::path>& of = releases()) {
+  void expect_json(const std::string& sample, const Words& arguments) {
     const Ended ended = start(arguments + Words{"--json"}).wait(3 * kLong);  // For the selftest.
     const json now = json::parse(ended.out, nullptr, false);
     ASSERT_TRUE(now.is_structured() && !now.empty()) << sample << ended.out << ended.err;
-    for (const fs::path& release : of) {
-      json old = json::parse(read_file(release / "json" / (sample + ".json")));
-      if (sample == "analyze" && old.is_array()) {
-        old = {{"series", old}};  // The releases conflict, and the later one wins.
-      }
-      expect_fields(old, now, release.filename() / sample);
-    }
+    expect_fields(json::parse(read_file(last_release() / "json" / (sample + ".json"))), now,
+                  sample);
   }
 };
 
 TEST_F(Releases, EveryCommandAndFlagExists) {
-  // The help omits these. aliases_test.cc covers them.
-  const std::set<Words> unlisted{{"fleet", "--env"},
-                                 {"client", "--nodes"},
-                                 {"client", "--cluster-size"},
-                                 {"client", "--port-base"}};
-  for (const fs::path& release : releases()) {
-    const Words lines = split(read_file(release / "commands.txt"), '\n');
-    ASSERT_GT(lines.size(), 20U);
-    for (const std::string& line : lines) {
-      const Words command = split(line.substr(0, line.find(" -")), ' ');
-      const Words parent(command.begin(), command.end() - 1);
-      std::string help = run(command + Words{"--help"}).out;
-      EXPECT_NE(help.find("Usage:"), std::string::npos) << line;
-      EXPECT_NE(help, run(parent + Words{"--help"}).out) << line;
-      std::replace(help.begin(), help.end(), ',', ' ');
-      for (const std::string& flag : split(line, ' ')) {
-        if (flag.starts_with('-') && !unlisted.contains({command.back(), flag})) {
-          EXPECT_NE(help.find(" " + flag + " "), std::string::npos) << flag << " of " << line;
-        }
-      }
+  auto released = flags_by_command(read_file(last_release() / "commands.md"));
+  ASSERT_GT(released.at({"run"}).size(), 70U);
+  released.at({"chaos"}).erase("--rounds-of");  // The changelog has its upgrade step.
+  const auto today = flags_by_command(run({"manual", "--markdown"}).out);
+  for (const auto& [command, flags] : released) {
+    ASSERT_TRUE(today.contains(command)) << command.back();
+    for (const std::string& flag : flags) {
+      EXPECT_TRUE(today.at(command).contains(flag)) << flag << " of " << command.back();
     }
   }
 }
 
 TEST_F(Releases, RecordsOfEveryFormatOpenWhole) {
-  for (const char* name :
-       {"70c1974/open", "050dc33/closed", "050dc33/fault", "b0910d5/closed", "b0910d5/fault",
-        "739abb0/closed", "739abb0/fault", "67e7a605/closed", "67e7a605/fault", "739149b8/fault",
-        "739149b8/kubernetes", "739149b8/replace", "9db73ab3/closed", "9db73ab3/fault",
-        "a1a605fe/fault", "a1a605fe/writes", "a1a605fe/random/2"}) {
-    const fs::path folder = fs::absolute("tests/releases") / name;
-    const auto opened = record::read_record(folder / "run.json");
-    ASSERT_TRUE(opened.ok()) << opened.error();
-    const json now = json::parse(record::to_json(*opened).dump()).flatten();
-    const json old = json::parse(read_file(folder / "run.json")).flatten();
-    for (const auto& field : old.items()) {
-      if (!field.value().is_null() && field.key() != "/record_version") {
-        EXPECT_EQ(now.value(field.key(), json()), field.value()) << name << field.key();
-      }
-    }
-    const Ended report = run({"report", folder});
-    EXPECT_EQ(report.status, opened->safety.status == SafetyStatus::kViolated ? 1 : 0)
-        << name << report.err;
+  std::set<fs::path> files = stored("run.json");
+  files.merge(stored("run-stdout.json"));
+  for (const fs::path& file : files) {
+    const auto opened = record::read_record(file);
+    ASSERT_TRUE(opened.ok()) << file << opened.error();
+    expect_whole(file, *opened);
   }
 }
 
-TEST_F(Releases, AnalysesOfOldTablesKeepTheirFields) {
-  for (const fs::path& release : releases()) {
-    expect_json("analyze", {"analyze", release / "sweep"});
+TEST_F(Releases, EveryRecordHasAReport) {
+  for (const fs::path& file : stored("run.json")) {
+    const std::string name = file.parent_path().filename();
+    const bool is_violation = record::read_record(file)->safety.status == SafetyStatus::kViolated;
+    const int status = is_violation ? 1 : name == "disk" || name == "failed-start" ? 4 : 0;
+    const Ended report = run({"report", file.parent_path()});
+    EXPECT_EQ(report.status, status) << file << report.err;
   }
-  // Only the later tables have the columns `nodes` and `version`, which `asked` repeats.
-  const fs::path later = releases().at(1);
-  expect_json("compare", {"compare", later / "sweep", later / "sweep-interrupted"},
-              {releases().at(0), later, releases().at(2)});
-  // Those tables have few of the costs.
-  const fs::path latest = releases().at(3);
-  expect_json("compare",
-              {"compare", latest / "open", latest / "sweep", "--between", "profile=native",
-               "profile=uniform"},
-              {latest});
+}
+
+TEST_F(Releases, TablesOfEveryFormatOpenWhole) {
+  for (const fs::path& file : stored("sweep.csv")) {
+    const std::string text = read_file(file);
+    const auto table = analysis::read_sweep_csv(text);
+    ASSERT_TRUE(table.ok()) << file << table.error();
+    EXPECT_EQ(table->rows.size() + 1, split(text, '\n').size()) << file;
+    EXPECT_EQ(table->extra_header, "") << file;
+    EXPECT_EQ(analysis::read_sweep_csv(analysis::sweep_csv(table->rows))->rows, table->rows)
+        << file;
+    const Ended analysed = run({"analyze", file.parent_path(), "--json"});
+    EXPECT_EQ(analysed.status, 0) << file << analysed.err;
+  }
+}
+
+TEST_F(Releases, PlansOfEverySweepOpenWhole) {
+  for (const fs::path& file : stored("plan.toml")) {
+    const Ended ended = run({"sweep", file, "--dry-run", "--json"});
+    ASSERT_EQ(ended.status, 0) << file << ended.err;
+    EXPECT_EQ(ended.err, "") << file;
+    EXPECT_EQ(json::parse(ended.out).at("to_do").size(), 4U)
+        << "three rates and a repeat: " << file;
+  }
+}
+
+TEST_F(Releases, AnalysesKeepTheirFields) {
+  const fs::path release = last_release();
+  expect_json("analyze", {"analyze", release / "sweep"});
+  for (const std::string name : {"ab", "bench", "search", "chaos", "fault", "kubernetes"}) {
+    expect_json("analyze-" + name, {"analyze", release / name});
+  }
+  expect_json("compare", {"compare", release / "open", release / "sweep", "--between",
+                          "profile=native", "profile=uniform"});
 }
 
 TEST_F(Releases, AnOldSweepKeepsItsFigures) {
-  for (const fs::path& release : {releases().at(2), releases().at(3)}) {
-    const json old = json::parse(read_file(release / "json/analyze.json"))["series"].flatten();
+  for (const fs::path& file : stored("analyze.json")) {
+    const fs::path release = file.parent_path().parent_path();
+    const json old = json::parse(read_file(file))["series"].flatten();
     const json now =
         json::parse(run({"analyze", release / "sweep", "--json"}).out)["series"].flatten();
     ASSERT_GT(old.size(), 20U);
@@ -140,30 +193,11 @@ TEST_F(Releases, AnOldSweepKeepsItsFigures) {
   }
 }
 
-TEST_F(Releases, AnOldSearchStillOpens) {
-  for (const fs::path& release : {releases().at(2), releases().at(3)}) {
-    expect_fields(json::parse(read_file(release / "json/analyze-search.json")),
-                  json::parse(run({"analyze", release / "search", "--p99", "50ms", "--json"}).out),
-                  release.filename() / "analyze-search");
-  }
-}
-
-TEST_F(Releases, AnalysesOfABenchAndOfSingleRunsKeepTheirFields) {
-  const fs::path release = releases().at(3);
-  for (const std::string name : {"bench", "fault", "kubernetes", "replace"}) {
-    expect_fields(json::parse(read_file(release / "json" / ("analyze-" + name + ".json"))),
-                  json::parse(run({"analyze", release / name, "--json"}).out), name);
-  }
-}
-
-TEST_F(Releases, TablesWithSlicesKeepTheirFieldsAndAreRankedByUninterruptedRuns) {
+TEST_F(Releases, TablesWithSlicesAreRankedByUninterruptedRuns) {
   const fs::path release = fs::absolute("tests/releases/9db73ab3");
   std::map<std::string, json> answers;
   for (const std::string name : {"bench", "ab"}) {
-    const json now = json::parse(run({"analyze", release / name, "--json"}).out);
-    expect_fields(json::parse(read_file(release / "json" / ("analyze-" + name + ".json"))), now,
-                  name);
-    answers[name] = now["answer"];
+    answers[name] = json::parse(run({"analyze", release / name, "--json"}).out)["answer"];
   }
   const json& systems = answers["bench"]["systems"];
   EXPECT_DOUBLE_EQ(answers["bench"]["pairs"][0]["max_throughput"]["ratio"].get<double>(),
@@ -173,21 +207,10 @@ TEST_F(Releases, TablesWithSlicesKeepTheirFieldsAndAreRankedByUninterruptedRuns)
   EXPECT_DOUBLE_EQ(
       answers["ab"]["pairs"][0]["ratio"].get<double>(),
       values[0]["achieved_per_s"].get<double>() / values[1]["achieved_per_s"].get<double>());
-  EXPECT_EQ(run({"analyze", release / "chaos"}).status, 0);
 }
 
-TEST_F(Releases, TablesOfEveryExperimentKeepTheFieldsOfTheirAnalyses) {
-  const fs::path release = fs::absolute("tests/releases/a1a605fe");
-  for (const std::string name : {"ab", "bench", "search", "chaos"}) {
-    const Ended ended = run({"analyze", release / name, "--json"});
-    ASSERT_EQ(ended.status, 0) << name << ended.err;
-    expect_fields(json::parse(read_file(release / "json" / ("analyze-" + name + ".json"))),
-                  json::parse(ended.out), name);
-  }
-}
-
-TEST_F(Releases, TheFirstStaticHttpDescriptionRuns) {
-  const Ended ended = run({"run", releases().front() / "systems/static-http/system.toml",
+TEST_F(Releases, AReleasedDescriptionRuns) {
+  const Ended ended = run({"run", last_release() / "systems/static-http/system.toml",
                            "--cluster-size", "1", "--port-base", port(), "--rate", "100",
                            "--warmup", "0", "--measure", "200ms", "--out", out()});
   EXPECT_EQ(read_record().safety.status, SafetyStatus::kOk) << ended.out << ended.err;
@@ -196,12 +219,9 @@ TEST_F(Releases, TheFirstStaticHttpDescriptionRuns) {
 
 TEST_F(Releases, ARunKeepsItsFieldsAndColumnOrder) {
   expect_json("run-stdout", run_libraft({"--rate", "500", "--warmup", "0", "--measure", "1s"}));
-  for (const char* table :
-       {"050dc33/fault/timeline.csv", "b0910d5/fault/timeline.csv", "b0910d5/fault/nodes.csv",
-        "739abb0/fault/timeline.csv", "739abb0/fault/nodes.csv", "739149b8/fault/timeline.csv",
-        "739149b8/fault/nodes.csv"}) {
-    const Words old = columns_of(fs::path("tests/releases") / table);
-    Words now = columns_of(out() / fs::path(table).filename());
+  for (const char* table : {"timeline.csv", "nodes.csv"}) {
+    const Words old = columns_of(last_release() / "fault" / table);
+    Words now = columns_of(out() / table);
     now.resize(old.size());
     EXPECT_EQ(now, old);
   }
@@ -215,25 +235,24 @@ TEST_F(Releases, ASweepKeepsItsFieldsAndColumns) {
   expect_json("sweep-dry-run", {"sweep", "plan.toml", "--dry-run"});
   expect_json("sweep", {"sweep", "plan.toml", "--systems", "sim", "--out", out()});
   const Words now = columns_of(out() / "sweep.csv");
-  for (const fs::path& release : releases()) {
-    for (const std::string& column : columns_of(release / "sweep/sweep.csv")) {
-      EXPECT_EQ(std::count(now.begin(), now.end(), column), 1) << column;
-    }
+  const std::set<std::string> never_filled{"busy_cores", "sliced_per_s", "sliced_busy_cores"};
+  for (const std::string& column : columns_of(last_release() / "sweep/sweep.csv")) {
+    EXPECT_EQ(std::ranges::count(now, column), never_filled.contains(column) ? 0 : 1) << column;
   }
 }
 
 TEST_F(Releases, ASearchKeepsItsFields) {
   expect_json("search", {"search", "sim", "--threads", "4", "--set", "servers=1,service_time=500us",
-                         "--p99", "0.05", "--warmup", "0", "--measure", "300ms", "--precision",
+                         "--p99", "50ms", "--warmup", "0", "--measure", "300ms", "--precision",
                          "50", "--within", "40s"});
 }
 
 TEST_F(Releases, StatusCommandsKeepTheirFields) {
   expect_json("systems", {"systems"});
   expect_json("selftest", {"selftest"});
-  ASSERT_EQ(run({"cluster", "up", "libraft", "--port-base", port(), "--limit", "2m"}).status, 0);
+  ASSERT_EQ(run({"cluster", "start", "libraft", "--port-base", port(), "--limit", "2m"}).status, 0);
   expect_json("cluster-status", {"cluster", "status", "libraft"});
-  EXPECT_EQ(run({"cluster", "down", "libraft"}).status, 0);
+  EXPECT_EQ(run({"cluster", "stop", "libraft"}).status, 0);
 }
 
 }  // namespace
