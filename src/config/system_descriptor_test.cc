@@ -51,13 +51,11 @@ TEST(Knobs, OnlyListsAreSplit) {
 }
 
 TEST(Knobs, ReleasedFilesLoadAndTheirDefaultsAreStillAccepted) {
-  for (const char* release : {"050dc33", "b0910d5", "739abb0", "739149b8"}) {
-    for (const char* name : {"aeron", "libraft"}) {
-      const auto old = find_system(fs::path("tests/releases") / release, name);
-      ASSERT_TRUE(old.ok()) << old.error();
-      const auto knobs = resolve_knobs(*find_system(".", name), *resolve_knobs(*old, {}));
-      EXPECT_TRUE(knobs.ok()) << knobs.error();
-    }
+  for (const char* name : {"aeron", "libraft", "raft-rs"}) {
+    const auto old = find_system("tests/releases/bff8721c", name);
+    ASSERT_TRUE(old.ok()) << old.error();
+    const auto knobs = resolve_knobs(*find_system(".", name), *resolve_knobs(*old, {}));
+    EXPECT_TRUE(knobs.ok()) << knobs.error();
   }
 }
 
