@@ -221,9 +221,10 @@ bool TcpLinks::closed_before_receipt(std::size_t link) const noexcept {
 bool TcpLinks::postpone_input(std::size_t link) noexcept {
   epoll_event event{.events = kWatched, .data = {}};
   event.data.u64 = link;
+  const int fd = links_[link].fd.get();
   int unread = 0;  // What only TLS has buffered raises no event.
-  return ::ioctl(fd(link), SIOCINQ, &unread) == 0 && unread > 0 &&
-         ::epoll_ctl(epoll_.get(), EPOLL_CTL_MOD, fd(link), &event) == 0;
+  return ::ioctl(fd, SIOCINQ, &unread) == 0 && unread > 0 &&
+         ::epoll_ctl(epoll_.get(), EPOLL_CTL_MOD, fd, &event) == 0;
 }
 
 std::size_t TcpLinks::retire(std::size_t index) {
