@@ -64,7 +64,7 @@ resource "aws_vpc_security_group_ingress_rule" "fleet" {
 }
 
 resource "aws_vpc_security_group_ingress_rule" "outside" {
-  for_each          = { for name, port in merge({ braft = 8300, openraft = 21001 }, var.product_ports, { ssh = 22 }) : name => port if port != null }
+  for_each          = { for name, port in merge(local.default_ports, var.product_ports, { ssh = 22 }) : name => port if port != null }
   security_group_id = aws_security_group.fleet.id
   cidr_ipv4         = var.ssh_ingress_cidr
   ip_protocol       = "tcp"
@@ -81,4 +81,7 @@ resource "aws_vpc_security_group_egress_rule" "all" {
 
 locals {
   letters = split("", "abcdefghijklmnopqrstuvwxyz")
+
+  # These ports administer a cluster without a login, so only a single machine gets them unasked.
+  default_ports = endswith(var.ssh_ingress_cidr, "/32") ? { braft = 8300, openraft = 21001 } : {}
 }

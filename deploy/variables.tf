@@ -125,7 +125,7 @@ variable "image" {
 }
 
 variable "product_ports" {
-  description = "TCP ports of the systems that you want to reach from your own machine, by name: added to those of network.tf. Null closes one."
+  description = "TCP ports of the systems that you want to reach from your own machine, by name. Those of braft and openraft are open too if ssh_ingress_cidr is a /32. Null closes one."
   type        = map(number)
   default     = {}
 

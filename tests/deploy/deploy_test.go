@@ -287,17 +287,32 @@ func TestMakefile(t *testing.T) {
 
 // Who gets in: the fleet itself on every port, one network on ssh and the product ports.
 func TestSecurityGroup(t *testing.T) {
-	rules := []string{}
-	for address, each := range newModule(t).planned("multi_az", `-var=product_ports={"mine":9000,"braft":9001,"openraft":null}`) {
-		if strings.HasPrefix(address, "aws_vpc_security_group_ingress_rule.") {
-			after := each.Change.After
-			rules = append(rules, fmt.Sprint(after["description"], " ", after["cidr_ipv4"], " ", after["ip_protocol"], " ", after["from_port"], " ", after["to_port"]))
+	m := newModule(t)
+	for _, each := range []struct {
+		network, ports string
+		open           map[string]int
+	}{
+		{"203.0.113.7/32", `{}`, map[string]int{"ssh": 22, "braft": 8300, "openraft": 21001}},
+		{"203.0.113.7/32", `{"mine":9000,"braft":9001,"openraft":null}`, map[string]int{"ssh": 22, "braft": 9001, "mine": 9000}},
+		{"203.0.113.6/31", `{}`, map[string]int{"ssh": 22}},
+		{"203.0.113.0/24", `{"braft":8300}`, map[string]int{"ssh": 22, "braft": 8300}},
+	} {
+		rules := []string{}
+		for address, rule := range m.planned("multi_az", "-var=ssh_ingress_cidr="+each.network, "-var=product_ports="+each.ports) {
+			if strings.HasPrefix(address, "aws_vpc_security_group_ingress_rule.") {
+				after := rule.Change.After
+				rules = append(rules, fmt.Sprint(after["description"], " ", after["cidr_ipv4"], " ", after["ip_protocol"], " ", after["from_port"], " ", after["to_port"]))
+			}
 		}
-	}
-	slices.Sort(rules)
-	expected := []string{"braft 203.0.113.7/32 tcp 9001 9001", "mine 203.0.113.7/32 tcp 9000 9000", "ssh 203.0.113.7/32 tcp 22 22", "the fleet itself <nil> -1 <nil> <nil>"}
-	if !slices.Equal(rules, expected) {
-		t.Errorf("%q", rules)
+		expected := []string{"the fleet itself <nil> -1 <nil> <nil>"}
+		for name, port := range each.open {
+			expected = append(expected, fmt.Sprint(name, " ", each.network, " tcp ", port, " ", port))
+		}
+		slices.Sort(rules)
+		slices.Sort(expected)
+		if !slices.Equal(rules, expected) {
+			t.Errorf("%s with %s: %q", each.network, each.ports, rules)
+		}
 	}
 }
 
