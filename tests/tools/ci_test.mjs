@@ -19,7 +19,7 @@ function runCi(cases, oldSystem = "", args = []) {
   const box = new Sandbox();
   box.write(".ci/run", fs.readFileSync(`${ROOT}.ci/run`, "utf8"));
   box.write(".ci/fresh-machine", `#!/bin/sh\nmkdir -p ${BUILD} "$1/etc/dpkg/dpkg.cfg.d"\ncase $2 in ${cases} esac\n`);
-  for (const script of ["tests/dist/image", "ci/actionlint/bin/actionlint"]) {
+  for (const script of ["tools/apt-install", "tests/dist/image", "ci/actionlint/bin/actionlint"]) {
     box.write(script, "#!/bin/sh\n");
   }
   box.write("tests/dist/old-system", `#!/bin/sh\n${oldSystem}\n`);

@@ -21,7 +21,7 @@ class Machine extends Sandbox {
   constructor(installations) {
     super();
     this.mock("sudo", 'exec "$@"');
-    for (const tool of "cat chmod cp echo env grep id ls mkdir mktemp rm sed sort tail tr".split(" ")) {
+    for (const tool of "cat chmod cp echo env grep id ls mkdir mktemp rm sed setsid sh sort tail tr true".split(" ")) {
       fs.symlinkSync(`/bin/${tool}`, `${this.path}/bin/${tool}`);
     }
     Object.entries(installations).forEach(([file, version]) => this.write(file, mockGo(version)));
@@ -73,14 +73,15 @@ function debian({ release = "12", go = "1.19.8", mirror = "http://mirror.test/de
   machine.write("installed", "");
   machine.write("newer-go", mockGo("1.23.5"));
   machine.mock("dpkg-query", "echo install ok installed");
+  machine.mock("apt-config", "");
   machine.mock("apt-cache", `printf '%s\\n' ${backports}`);
   machine.mock("apt-get", `for last; do case $last in Dir::Etc::SourceList=*) sources=\${last#*=} ;; esac; done
     case " $* " in
       " indextargets "*) echo ${mirror} ;;
       *"Dir::State::Lists="*" update "*) exit ${updateStatus} ;;
-      " update "*) ;;
+      " update "* | *" --download-only "*) ;;
+      " install -y "*SourceList=*) echo "$(cat "$sources"): $last" >>installed; mkdir -p usr/lib/go-1.23/bin; cp newer-go ${BACKPORT} ;;
       " install -y "*) echo ": $last" >>installed ;;
-      *" install -y "*) echo "$(cat "$sources"): $last" >>installed; mkdir -p usr/lib/go-1.23/bin; cp newer-go ${BACKPORT} ;;
       *) exit 100 ;;
     esac`);
   return { machine, installed: () => fs.readFileSync(`${machine.path}/installed`, "utf8") };
@@ -102,7 +103,6 @@ test("Debian 12 gets the newest Go of its mirror's backports once, through a tem
 test("a Debian 12 without any Go gets both in one run", () => {
   const { machine, installed } = debian({});
   fs.rmSync(`${machine.path}/bin/go`);
-  machine.write("usr/sbin/policy-rc.d", "");
   machine.mock("dpkg-query", "");
   const { status, output } = machine.tool("install-packages etcd-raft");
   assert.equal(status, 0, output);

@@ -1,59 +1,88 @@
 // SPDX-License-Identifier: Apache-2.0
+//
+// What an installation does to services and to other packages. apt is a mock, but the package's
+// script calls Debian's own helpers, which DPKG_ROOT confines to the sandbox.
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import test from "node:test";
 
 import { ROOT, Sandbox } from "./sandbox.mjs";
 
+const DEBIAN = { skip: !fs.existsSync("/usr/bin/deb-systemd-helper") && "needs Debian's init-system-helpers" };
+const PERMISSIVE_POLICY = "#!/bin/sh\nexit 0\n";
+
+/** As debhelper writes it, for a new service `web`. The upgrade of a dependency restarts `mine`. */
+const POSTINST = `#!/bin/sh -e
+update-rc.d web defaults
+invoke-rc.d web start
+for unit in web.service mine.service; do
+  if deb-systemd-helper --quiet was-enabled $unit; then deb-systemd-helper enable $unit; fi
+done
+deb-systemd-invoke start web.service
+deb-systemd-invoke restart mine.service
+systemctl enable --now web.service
+echo configured >>log
+`;
+
 /**
- * Installs openssh-server on a mock machine. As in Debian, the package enables its service and
- * starts it unless that is masked or forbidden. The files in state/ describe the service.
- * @param {{systemd?: boolean, aptStatus?: number, before?: string[]}} machine
+ * Installs valgrind, which here brings that script, on a machine whose user has enabled `mine`.
+ * @param {{first?: string, status?: number, removes?: string}} apt `first` runs before the script.
  */
-function install({ systemd = true, aptStatus = 0, before = [] }) {
+function install({ first = "", status = 0, removes = "" }) {
   const box = new Sandbox();
-  for (const directory of ["state", "usr/sbin", ...(systemd ? ["run/systemd/system"] : [])]) {
-    fs.mkdirSync(`${box.path}/${directory}`, { recursive: true });
-  }
-  before.forEach((name) => box.write(`state/${name}`, ""));
   box.write("etc/os-release", 'ID=debian\nVERSION_ID="12"\n');
+  box.write("usr/sbin/policy-rc.d", PERMISSIVE_POLICY);
+  box.write("etc/init.d/web", "### BEGIN INIT INFO\n# Default-Start: 2\n# Default-Stop: 0\n### END INIT INFO\n");
+  for (const unit of ["web", "mine"]) {
+    box.write(`lib/systemd/system/${unit}.service`, "[Install]\nWantedBy=multi-user.target\n");
+  }
+  box.write("postinst", POSTINST);
+  ["log", "tmp/.keep"].forEach((file) => box.write(file, ""));
+  const variables = { DPKG_ROOT: box.path, DPKG_MAINTSCRIPT_PACKAGE: "web", TMPDIR: `${box.path}/tmp` };
+  assert.equal(box.run(["deb-systemd-helper", "enable", "mine.service"], variables).status, 0);
+
+  const path = `${box.path}/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
   box.mock("sudo", 'exec "$@"');
+  box.mock("dpkg-query", "");
   box.mock("apt-cache", "");
-  box.mock("dpkg-query", '[ "$4" = openssh-server ] && [ ! -e state/installed ] || echo install ok installed');
-  box.mock("apt-get", `[ "$2" = -y ] || exit 0
-    touch state/installed state/enabled
-    [ -e state/masked ] || [ -x usr/sbin/policy-rc.d ] || touch state/listened
-    exit ${aptStatus}`);
-  box.mock("systemctl", `case $* in
-      *socket) ;;
-      *unmask*) rm state/masked ;;
-      *mask*) touch state/masked ;;
-      *disable*) [ ! -e state/masked ] && rm state/enabled ;;
-      is-enabled*) ls state ;;
-      cat*) [ -e state/installed ] ;;
-    esac`);
-  const result = box.run([`${ROOT}tools/install-packages`, "fleet"], { DPKG_ROOT: box.path });
-  assert.deepEqual(fs.readdirSync(`${box.path}/usr/sbin`), []);
-  return { ...result, state: fs.readdirSync(`${box.path}/state`) };
+  box.mock("apt-config", `echo path=${path}`);
+  ["invoke-rc.d", "deb-systemd-invoke", "systemctl"].forEach((name) => box.mock(name, `echo ${name} "$@" >>log`));
+  box.mock("apt-get", `PATH=${path}
+    for each; do
+      case $each in
+        --simulate) for package in ${removes}; do echo "Remv $package [1.0]"; done; exit ;;
+        update | --assume-no | --download-only) exit ;;
+        DPkg::Path=*) PATH=\${each#*=} ;;
+      esac
+    done
+    ${first}
+    ./postinst && exit ${status}`);
+  // A process group of its own, as in a terminal.
+  const result = box.run(["setsid", "-w", "sh", "-c", 'echo $$ >group; exec "$0" instructions', `${ROOT}tools/install-packages`], variables);
+
+  assert.equal(fs.readFileSync(`${box.path}/usr/sbin/policy-rc.d`, "utf8"), PERMISSIVE_POLICY);
+  assert.deepEqual(fs.readdirSync(`${box.path}/tmp`), [".keep"]);
+  assert.equal(box.run(["find", "etc", "-type", "l", "!", "-name", "K*", "-printf", "%f "]).output, "mine.service ");
+  return { ...result, log: fs.readFileSync(`${box.path}/log`, "utf8") };
 }
 
-test("a new service never listens and ends up disabled and unmasked, even if apt fails", () => {
+test("no service is started, restarted or enabled, even if apt fails", DEBIAN, () => {
   for (const aptStatus of [0, 100]) {
-    const { status, state, output } = install({ aptStatus });
-    assert.equal(status, aptStatus, output);
-    assert.deepEqual(state, ["installed"]);
-    assert.match(output, /sudo systemctl enable --now ssh.service/);
+    const { status, output, log } = install({ status: aptStatus });
+    assert.deepEqual([status, log], [aptStatus, "configured\n"], output);
+    assert.deepEqual(output.match(/enable --now .*/g), ["enable --now web.service"]);
   }
 });
 
-test("the user's own service and mask are left alone", () => {
-  const before = ["enabled", "installed"];
-  assert.deepEqual(install({ before }), { status: 0, output: "", state: before });
-  assert.ok(install({ before: ["masked"] }).state.includes("masked"));
+test("an interrupted installation leaves no package for a later apt to configure", DEBIAN, () => {
+  for (const signal of ["INT", "TERM", "HUP"]) {
+    const { status, output, log } = install({ first: `kill -${signal} -$(cat group)` });
+    assert.deepEqual([status, log], [1, "configured\n"], `${signal}: ${output}`);
+  }
 });
 
-test("without systemd the service is not started, and is named", () => {
-  const { state, output } = install({ systemd: false });
-  assert.deepEqual(state, ["enabled", "installed"]);
-  assert.match(output, /openssh-server adds a service/);
+test("nothing is installed if apt would remove a package", DEBIAN, () => {
+  const { status, output, log } = install({ removes: "cargo rustc" });
+  assert.deepEqual([status, log], [1, ""]);
+  assert.match(output, /\nNothing was installed, because apt would remove cargo rustc; .*sudo apt-get install .*valgrind\n$/);
 });

@@ -14,23 +14,23 @@ const SHORT_RUN = ["--rate", "100", "--warmup", "0", "--measure", "200ms"];
 /**
  * Runs install-packages on a mock machine that has only the basic shell tools.
  * @param {string} platform ID and version, as in os-release.
- * @param {{lacks?: string, apt?: boolean, complete?: boolean, cargo?: Record<string, string>, systems?: string}} machine
- *   `lacks` is a shell pattern, and `cargo` has the version of each program.
+ * @param {{lacks?: string, apt?: boolean, complete?: boolean, absent?: string, cargo?: Record<string, string>, systems?: string}} machine
+ *   `lacks` is a shell pattern. A `complete` machine has every package but `absent`. `cargo` has the version of each program.
  */
-function install(platform, { lacks = "nothing", apt = true, complete = false, cargo = {}, systems = "aeron openraft mpi" }) {
+function install(platform, { lacks = "nothing", apt = true, complete = false, absent = "cargo", cargo = {}, systems = "aeron openraft mpi" }) {
   const box = new Sandbox();
   const [id, version] = platform.split(" ");
   box.write("etc/os-release", `PRETTY_NAME="${platform}"\nID=${id}\nVERSION_ID="${version}"\n`);
-  box.write("usr/sbin/policy-rc.d", "");
   box.write("installed", "");
   box.mock("sudo", 'exec "$@"');
   Object.entries(cargo).forEach(([file, version]) => box.write(file, `#!/bin/sh\necho cargo ${version}\n`));
   box.write("usr/lib/go-1.23/bin/go", "#!/bin/sh\necho go version go1.23.5\n"); // go_test.mjs covers older ones.
-  for (const tool of ["env", "grep", "id", "ls", "sed", "tr"]) {
+  for (const tool of "cat chmod env grep id ls mktemp rm sed setsid sh tr true".split(" ")) {
     fs.symlinkSync(`/usr/bin/${tool}`, `${box.path}/bin/${tool}`);
   }
   if (apt) {
-    box.mock("dpkg-query", complete ? "echo install ok installed" : "");
+    box.mock("dpkg-query", complete ? `case $4 in ${absent}) ;; *) echo install ok installed ;; esac` : "");
+    box.mock("apt-config", "");
     box.mock("apt-cache", `case $2 in ${lacks}) ;; *) echo "Package: $2" ;; esac`);
     box.mock("apt-get", `for each; do case $each in ${lacks}) echo "E: no $each" >&2; exit 100 ;; esac; done
       [ "$1" != update ] || echo "lists updated"
@@ -67,7 +67,14 @@ test("Rust is installed from current package lists", () => {
   assert.match(install("debian 12", { systems: "openraft" }).output, /lists updated\n[^]*installing .* cargo-web/);
 });
 
-test("an old Rust is upgraded if it is Debian's, and named if apt cannot help", () => {
+test("Debian's cargo package is never replaced", () => {
+  const { status, output, installed } =
+    install("debian 12", { complete: true, absent: "*-web", cargo: { "bin/cargo": "1.65.0" }, systems: "raft-rs" });
+  assert.deepEqual([status, installed], [1, ""]);
+  assert.match(output, /^\S+ is version 1.65, .*rustup.*TOOLCHAIN=conda.*sudo apt-get install cargo-web rustc-web\n$/);
+});
+
+test("an old cargo-web is upgraded, and named if apt cannot help", () => {
   const debian = install("debian 12", { complete: true, cargo: { "bin/cargo": "1.85.0" } });
   assert.match(debian.installed, /--no-install-recommends cargo-web rustc-web\n/);
   assert.match(debian.output, /is version 1.85, .* need 1\.\d+ or newer; upgrading it\n[^]*apt has no newer one/);
