@@ -7,14 +7,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * A command line of {@code --name value} pairs, of which a later one wins. Each getter defines an
- * option. Most have no default: system.toml has those, and raftperf passes every knob. A mistake
- * is an IllegalArgumentException whose message is for the user.
+ * option. The defaults of knobs are in system.toml; one that a description omits is empty here, and
+ * leaves the library's setting. A mistake is an IllegalArgumentException with a message for users.
  */
 public final class Flags {
   private static final Pattern DURATION = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ns|us|ms|s|m|h)");
@@ -34,38 +35,41 @@ public final class Flags {
     }
   }
 
-  /** Gives a default to an option that a released description does not pass. */
-  public Flags orElse(String name, String value) {
-    unread.putIfAbsent(name, value);
-    return this;
-  }
-
-  public int count(String name, int min) {
-    return get(name, "a whole number of at least " + min, text -> {
+  public Optional<Integer> count(String name, int min) {
+    return find(name, "a whole number of at least " + min, text -> {
       int value = Integer.parseInt(text);
       return value >= min ? value : null;
     });
   }
 
-  public Duration duration(String name) {
-    return get(name, "a duration, such as 500ms", text -> {
+  public Optional<Duration> duration(String name) {
+    return find(name, "a duration, such as 500ms", text -> {
       Matcher parts = DURATION.matcher(text);
       return !parts.matches() ? null : Duration.ofNanos(new BigDecimal(parts.group(1))
           .multiply(BigDecimal.valueOf(NANOSECONDS.get(parts.group(2)))).longValueExact());
     });
   }
 
-  public String choice(String name, String... choices) {
-    return get(name, String.join(" or ", choices),
+  public Optional<String> choice(String name, String... choices) {
+    return find(name, String.join(" or ", choices),
         text -> List.of(choices).contains(text) ? text : null);
   }
 
-  /** The parser refuses a text with null or an exception. */
+  public Optional<Boolean> isOn(String name) {
+    return choice(name, "on", "off").map("on"::equals);
+  }
+
+  /** A required option. The parser refuses a text with null or an exception. */
   public <T> T get(String name, String expected, Function<String, T> parser) {
+    return find(name, expected, parser).orElseThrow(
+        () -> new IllegalArgumentException(name + " is missing: give " + expected));
+  }
+
+  private <T> Optional<T> find(String name, String expected, Function<String, T> parser) {
     defined.add(name);
     String text = unread.remove(name);
     if (text == null) {
-      throw new IllegalArgumentException(name + " is missing: give " + expected);
+      return Optional.empty();
     }
     T value;
     try {
@@ -76,7 +80,7 @@ public final class Flags {
     if (value == null) {
       throw new IllegalArgumentException(name + " " + text + ": expected " + expected);
     }
-    return value;
+    return Optional.of(value);
   }
 
   void refuseUnread() {

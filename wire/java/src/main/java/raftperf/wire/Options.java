@@ -16,6 +16,9 @@ import java.util.List;
  */
 public record Options(int node, List<Address> nodes, Address listen, Path dir, long runToken,
     int pendingMax, Duration drainTimeout) {
+  // As in the other kits.
+  private static final int PENDING_MAX = 4096;
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   /** The host is as it was given: an IPv6 address has its brackets. */
   public record Address(String host, int port) {
@@ -48,7 +51,8 @@ public record Options(int node, List<Address> nodes, Address listen, Path dir, l
     return new Options(node, nodes, flags.get("--listen", "HOST:PORT for clients", Address::parse),
         flags.get("--dir", "a directory for this node's data", Path::of),
         flags.get("--run-token", "a number of 64 bits", Long::parseUnsignedLong),
-        flags.count("--pending-max", 1), flags.duration("--drain-timeout"));
+        flags.count("--pending-max", 1).orElse(PENDING_MAX),
+        flags.duration("--drain-timeout").orElse(DRAIN_TIMEOUT));
   }
 
   /** This node's among the nodes. */

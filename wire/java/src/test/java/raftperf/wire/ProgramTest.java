@@ -21,6 +21,14 @@ class ProgramTest {
   }
 
   @Test
+  void needsTheAddressesButNoKnob() {
+    assertEquals(4096, read(LINE.substring(0, LINE.indexOf(" --pending-max"))).pendingMax());
+    assertEquals("--listen is missing: give HOST:PORT for clients",
+        assertThrows(IllegalArgumentException.class, () -> read("--node 0 --nodes a:1"))
+            .getMessage());
+  }
+
+  @Test
   void namesTheMistakeAndTheFix() {
     assertEquals("--node 2: expected this node's place in --nodes, from 0", mistake("--node 2"));
     assertEquals("--listen 80: expected HOST:PORT for clients", mistake("--listen 80"));

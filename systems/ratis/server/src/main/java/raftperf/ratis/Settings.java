@@ -23,29 +23,33 @@ record Settings(RaftProperties knobs, boolean readsUseLog) {
   private static final int RETRIES_MAX = 1_000_000_000;
 
   static Settings read(Flags flags) {
-    flags.orElse("--compose-appends", "off").orElse("--retry-wait", "100ms")
-        .orElse("--log-queue", "4096").orElse("--async-flush", "off");
     RaftProperties knobs = new RaftProperties();
-    Duration electionTimeout = flags.duration("--election-timeout");
-    Rpc.setTimeoutMin(knobs, time(electionTimeout));
-    Rpc.setTimeoutMax(knobs, time(electionTimeout.multipliedBy(3).dividedBy(2)));
-    Log.Appender.setWaitTimeMin(knobs, time(flags.duration("--append-wait")));
-    GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(
-        knobs, flags.count("--inflight-messages", 1));
-    Log.setAppendEntriesComposeEnabled(
-        knobs, flags.choice("--compose-appends", "on", "off").equals("on"));
-    Log.Appender.setRetryPolicy(knobs,
-        "1ms,10, " + flags.duration("--retry-wait").toMillis() + "ms," + RETRIES_MAX);
-    Log.setQueueElementLimit(knobs, flags.count("--log-queue", 1));
-    Log.setAsyncFlushEnabled(knobs, flags.choice("--async-flush", "on", "off").equals("on"));
-    Log.setForceSyncNum(knobs, flags.count("--sync-batch", 1));
-    Log.setLogMetadataEnabled(knobs, flags.choice("--log-metadata", "on", "off").equals("on"));
-    Log.setReadLockEnabled(knobs, flags.choice("--log-read-lock", "on", "off").equals("on"));
-    Log.setSegmentSizeMax(knobs, SizeInBytes.valueOf(flags.count("--segment-size", 1)));
-    Snapshot.setAutoTriggerThreshold(knobs, flags.count("--snapshot-threshold", 1));
-    Log.setPurgePreservationLogNum(knobs, flags.count("--snapshot-trailing", 0));
-    RetryCache.setExpiryTime(knobs, time(flags.duration("--retry-cache")));
-    return new Settings(knobs, flags.choice("--read-mode", "read-index", "log").equals("log"));
+    flags.duration("--election-timeout").ifPresent(timeout -> {
+      Rpc.setTimeoutMin(knobs, time(timeout));
+      Rpc.setTimeoutMax(knobs, time(timeout.multipliedBy(3).dividedBy(2)));
+    });
+    flags.duration("--append-wait")
+        .ifPresent(wait -> Log.Appender.setWaitTimeMin(knobs, time(wait)));
+    flags.count("--inflight-messages", 1)
+        .ifPresent(count -> GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(knobs, count));
+    flags.isOn("--compose-appends").ifPresent(on -> Log.setAppendEntriesComposeEnabled(knobs, on));
+    flags.duration("--retry-wait").ifPresent(wait ->
+        Log.Appender.setRetryPolicy(knobs, "1ms,10, " + wait.toMillis() + "ms," + RETRIES_MAX));
+    flags.count("--log-queue", 1).ifPresent(count -> Log.setQueueElementLimit(knobs, count));
+    flags.isOn("--async-flush").ifPresent(on -> Log.setAsyncFlushEnabled(knobs, on));
+    flags.count("--sync-batch", 1).ifPresent(count -> Log.setForceSyncNum(knobs, count));
+    flags.isOn("--log-metadata").ifPresent(on -> Log.setLogMetadataEnabled(knobs, on));
+    flags.isOn("--log-read-lock").ifPresent(on -> Log.setReadLockEnabled(knobs, on));
+    flags.count("--segment-size", 1)
+        .ifPresent(bytes -> Log.setSegmentSizeMax(knobs, SizeInBytes.valueOf(bytes)));
+    flags.count("--snapshot-threshold", 1)
+        .ifPresent(count -> Snapshot.setAutoTriggerThreshold(knobs, count));
+    flags.count("--snapshot-trailing", 0)
+        .ifPresent(count -> Log.setPurgePreservationLogNum(knobs, count));
+    flags.duration("--retry-cache").ifPresent(age -> RetryCache.setExpiryTime(knobs, time(age)));
+    // The library's read index can be stale, so it must be asked for.
+    return new Settings(knobs,
+        flags.choice("--read-mode", "read-index", "log").map("log"::equals).orElse(true));
   }
 
   RaftProperties properties(Options options) {
