@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //! Which identified writes a replica has applied, and in what order: section 7 of wire/SPEC.md.
 
-use std::fmt;
-
 use bytes::Buf;
-use serde::de::{Error, SeqAccess, Visitor};
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 const STREAM_TAG: u64 = 0x3157_5052;
 const IDENTITY_BYTES: usize = 16;
 const WRITE_NUMBER_END: u64 = 1 << 62;
 const STREAMS_KEPT: usize = 4;
 const RUNS_PER_PAGE: usize = 4096;
-const VARINT_BYTES_MAX: usize = 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ledger {
@@ -61,38 +57,6 @@ impl Ledger {
         let runs = stream.firsts.iter().zip(&stream.ends).map(|(first, end)| [*first, *end]);
         let header = [self.streams_begun, stream.chain, stream.write_count, runs.len() as u64];
         header.into_iter().chain(runs.skip(from as usize).take(RUNS_PER_PAGE).flatten()).collect()
-    }
-
-    /// A snapshot of a release before 0.6 ends where the ledger would begin.
-    pub fn or_empty<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_tuple(VARINT_BYTES_MAX + 1, OptionalLedger)
-    }
-}
-
-/// Reads postcard's encoding of a ledger. It takes the first number byte by byte, because only the
-/// lack of the very first byte means that there is no ledger. Any other error is damage.
-struct OptionalLedger;
-
-impl<'de> Visitor<'de> for OptionalLedger {
-    type Value = Ledger;
-
-    fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
-        formatter.write_str("a ledger, or the end of the snapshot")
-    }
-
-    fn visit_seq<A: SeqAccess<'de>>(self, mut input: A) -> Result<Ledger, A::Error> {
-        let damaged = || A::Error::custom("the ledger is damaged");
-        let Ok(Some(mut byte)) = input.next_element::<u8>() else {
-            return Ok(Ledger::default());
-        };
-        let mut streams_begun = u64::from(byte & 0x7F);
-        let mut shift = 0;
-        while byte & 0x80 != 0 {
-            byte = input.next_element()?.ok_or_else(damaged)?;
-            shift += 7;
-            streams_begun |= u64::from(byte & 0x7F).checked_shl(shift).ok_or_else(damaged)?;
-        }
-        Ok(Ledger { streams_begun, streams: input.next_element()?.ok_or_else(damaged)? })
     }
 }
 
@@ -158,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_that_ends_within_its_ledger_is_refused() {
+    fn a_snapshot_that_ends_early_is_refused() {
         let mut state = State::default();
         for stream in 0..200 {
             let payload = [(STREAM_TAG << 32 | stream).to_le_bytes(), [0; 8]].concat();
@@ -166,16 +130,8 @@ mod tests {
         }
         let whole = postcard::to_stdvec(&state).unwrap();
         assert_eq!(postcard::from_bytes::<State>(&whole).unwrap(), state);
-        let before = postcard::to_stdvec(&(0u8, state.operation_count, state.checksum)).unwrap();
-        for end in before.len() + 1..whole.len() {
+        for end in 0..whole.len() {
             assert!(postcard::from_bytes::<State>(&whole[..end]).is_err(), "{end}");
         }
-    }
-
-    #[test]
-    fn a_snapshot_without_a_ledger_opens() {
-        let mut state: State = postcard::from_bytes(&[1, 7, 5, 3, 9]).unwrap();
-        assert_eq!((state.value(7), state.operation_count, state.checksum), (5, 3, 9));
-        assert_eq!(state.applied_writes(STREAM_TAG << 32, 0), [0; 4]);
     }
 }

@@ -33,7 +33,6 @@ pub struct State {
     pub operation_count: u64,
     /// Equal on replicas that applied the same operations.
     pub checksum: u64,
-    #[serde(default, deserialize_with = "Ledger::or_empty")]
     ledger: Ledger,
 }
 
