@@ -60,6 +60,7 @@ raftperf_subdirectories(wire EXCEPT cpp)  # the kits in other languages
 foreach(layer IN LISTS layers)
   add_subdirectory(src/${layer})
 endforeach()
+include(AptInstall)
 add_subdirectory(wire/cpp)
 string(JOIN , layers ${layers})
 add_custom_target(check-layers VERBATIM COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR}

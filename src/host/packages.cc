@@ -29,23 +29,10 @@ done
 update_error=$(echo "$output" | grep -m 1 -e '^E: ' -e 'Failed to fetch' -e '^sudo: ')
 )sh";
 
-constexpr const char* kHoldServices = R"sh(
-policy=/usr/sbin/policy-rc.d
-if [ ! -e $policy ]; then
-  trap '$sudo rm -f $policy' EXIT
-  trap 'exit 1' HUP INT PIPE TERM
-  printf '#!/bin/sh\nexit 101\n' | $sudo tee $policy >/dev/null && $sudo chmod 755 $policy || exit 1
-fi
-sudo="$sudo env DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1"
-wants=/etc/systemd/system/multi-user.target.wants
-enabled=$(ls $wants)
-)sh";
+constexpr const char* kAptInstall =
+#include "apt_install.inc"
+    ;
 
-constexpr const char* kDisableServices = R"sh(
-for unit in $(ls $wants | grep -vxF "$enabled"); do $sudo rm "$wants/$unit"; done
-)sh";
-
-// The output is captured, so that dpkg survives a lost connection.
 constexpr const char* kInstallMissing = R"sh(
 chosen=
 for package in $missing; do
@@ -54,7 +41,7 @@ for package in $missing; do
   done
   chosen="$chosen $name"
 done
-output=$($sudo apt-get -o DPkg::Lock::Timeout=300 install -y -q --no-install-recommends $chosen 2>&1) ||
+output=$(sh -c "$apt_install" sh -o DPkg::Lock::Timeout=300 $chosen 2>&1) ||
   { echo "$output${update_error:+ (apt-get update: $update_error)}" >&2; exit 1; }
 echo $chosen
 )sh";
@@ -65,10 +52,9 @@ std::string missing_packages_script(const std::vector<std::string>& packages) {
   return "set -- " + command_line(packages) + kFindMissing;
 }
 
-std::string install_script(const std::vector<std::string>& packages, NewServices services) {
-  const bool holds = services == NewServices::kStayStopped;
-  return missing_packages_script(packages) + kUpdateLists + (holds ? kHoldServices : "") +
-         kInstallMissing + (holds ? kDisableServices : "");
+std::string install_script(const std::vector<std::string>& packages, NewServices /*services*/) {
+  return missing_packages_script(packages) + kUpdateLists +
+         "apt_install=" + shell_word(kAptInstall) + kInstallMissing;
 }
 
 }  // namespace raftperf::cluster

@@ -18,8 +18,8 @@ enum class NewServices : std::uint8_t {
   kStayStopped,  ///< Needs sudo for more than apt-get.
 };
 
-/// Installs the missing packages, as root or with passwordless sudo, and prints their names. Waits
-/// up to five minutes for each of apt's locks.
+/// Installs the missing packages with tools/apt-install, as root or with passwordless sudo, and
+/// prints their names. Waits up to five minutes for each of apt's locks.
 std::string install_script(const std::vector<std::string>& packages, NewServices services);
 
 }  // namespace raftperf::cluster

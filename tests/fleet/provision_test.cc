@@ -27,9 +27,11 @@ class FleetPackages : public ToolTest {
     const std::map<std::string, std::string> mocks{
         {"id", "echo 0"},
         {"sleep", ":"},
+        {"apt-config", ":"},
         {"dpkg-query", "case $* in *present*) echo install ok installed ;; esac"},
         {"apt-get", "case $* in *update) " + update +
-                        " ;; *absent*) echo 'E: Unable to locate package' >&2; exit 100 ;; esac"}};
+                        " ;; *absent*) echo 'E: Unable to locate package' >&2; exit 100 ;; "
+                        "*--simulate*rival) echo 'Remv present [1.0]' ;; esac"}};
     for (const auto& [name, script] : mocks) {
       std::ofstream(here() / name) << "#!/bin/sh\n" << script << "\n";
       std::filesystem::permissions(here() / name, std::filesystem::perms::owner_all);
@@ -58,6 +60,11 @@ TEST_F(FleetPackages, AFailedUpdateMattersOnlyIfTheInstallationFails) {
   const std::string error = install({"absent"});
   EXPECT_PRED_FORMAT2(IsSubstring, "Unable to locate", error);
   EXPECT_PRED_FORMAT2(IsSubstring, "has no Release file", error);
+}
+
+TEST_F(FleetPackages, NoPackageIsRemoved) {
+  mock_apt(":");
+  EXPECT_PRED_FORMAT2(IsSubstring, "apt would remove present;", install({"rival"}));
 }
 
 using FleetProvision = FleetTest;
