@@ -45,7 +45,7 @@ class ClientRun {
     TRY(client_.output_of("umask 077 && cat >" + file, {.input = options_.plan}));
     const JobSpec job{.name = name_,
                       .run_token = run_token_,
-                      .command = {"/bin/sh", "-c", fmt::format(kTool, file)},
+                      .command = {"/bin/sh", "-c", options_.prelude + fmt::format(kTool, file)},
                       .limit = options_.limit,
                       .owner = options_.owner,
                       .about = Json::object()};
@@ -243,20 +243,6 @@ Result<std::vector<fs::path>> collect(Host& client, const fs::path& results, con
   Homecoming homecoming(client, results, notice);
   TRY(homecoming.bring_all({}, Homecoming::Running::kIsLeftAlone));
   return homecoming.folders();
-}
-
-Result<void> let_start(Host& first, const std::vector<Host*>& others) {
-  TRY_ASSIGN(const auto key,
-             first.output_of("key=~/.ssh/id_ed25519; mkdir -p -m 700 ~/.ssh && "
-                             "{ [ -e $key ] || ssh-keygen -q -t ed25519 -N '' -f $key; } && "
-                             "cat $key.pub"));
-  for (Host* other : others) {
-    TRY(other->output_of(fmt::format(
-        "key={}; keys=~/.ssh/authorized_keys; mkdir -p -m 700 ~/.ssh && "
-        "{{ grep -qxF \"$key\" $keys 2>/dev/null || printf '%s\\n' \"$key\" >>$keys; }}",
-        shell_word(key.substr(0, key.find('\n'))))));
-  }
-  return {};
 }
 
 Result<ClientRunResult> run_client(Host& client, const ClientRunOptions& options) {

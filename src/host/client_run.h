@@ -23,6 +23,7 @@ struct ClientRunOptions {
   std::string owner;              ///< JobSpec::owner.
   std::filesystem::path results;  ///< Gets a folder for the record.
   Places places;
+  std::string prelude{};               ///< Shell commands that the job starts with.
   Notice notice;                       ///< Also gets each line that the run says, as it comes.
   std::function<int()> interruptions;  ///< How often Ctrl-C was pressed so far.
 };
@@ -32,10 +33,6 @@ struct ClientRunResult {
   std::string error;             ///< Its last words, where nothing was measured.
   std::filesystem::path folder;  ///< Of the record, here; "" if nothing was measured.
 };
-
-/// Lets the first of several clients start processes on the others: gives its user a key, and them
-/// its public half.
-Result<void> let_start(Host& first, const std::vector<Host*>& others);
 
 /// Measures a plan on the client's machine apart from any ssh session and brings the record
 /// home. A lost connection is taken up again; an interruption is passed on, and the run still ends

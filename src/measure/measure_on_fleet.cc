@@ -7,6 +7,7 @@
 
 #include "cluster/push.h"
 #include "config/secrets.h"
+#include "host/client_access.h"
 #include "host/client_run.h"
 #include "host/fleet.h"
 #include "host/job.h"
@@ -128,9 +129,6 @@ Result<cluster::ClientRunResult> run_on_fleet(const Plan& plan, ClusterLease& le
   for (std::size_t i = plan.fleet->nodes.size(); i + 1 < hosts.size(); ++i) {
     others.push_back(hosts[i].get());
   }
-  if (!others.empty()) {
-    TRY(cluster::let_start(lease.opened().client(), others));
-  }
   TRY_ASSIGN(Json fleet, describe_fleet(plan, lease, running, callbacks.notice));
   Plan remote = plan_for_client(plan, running, std::move(fleet));
   cluster::ClientRunOptions run{.limit = limit_of(plan),
@@ -138,6 +136,9 @@ Result<cluster::ClientRunResult> run_on_fleet(const Plan& plan, ClusterLease& le
                                 .results = "results",
                                 .places = redirect_outputs(remote),
                                 .notice = callbacks.notice};
+  cluster::ClientAccess access(lease.opened().client(), std::move(others));
+  TRY(access.grant(run.limit));
+  run.prelude = access.job_prelude();
   run.plan = encode_plan(remote);
   run.interruptions = [&signals] { return signals.abandoning() ? 2 : signals.stopping() ? 1 : 0; };
   return cluster::run_client(lease.opened().client(), run);

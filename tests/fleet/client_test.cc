@@ -7,6 +7,7 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
+#include "host/client_access.h"
 #include "record/results_folder.h"
 #include "tests/fleet/fixture.h"
 
@@ -35,6 +36,14 @@ class FleetClientTest : public FleetTest {
   void expect_tidy_client() {
     const auto jobs = jobs_on("client");
     EXPECT_TRUE(jobs.empty()) << jobs.begin()->first << " " << jobs.begin()->second;
+  }
+
+  /// The SSH files of both clients, with their contents, and whatever else holds or guards a key.
+  std::string keys_of_clients() {
+    const std::string list =
+        "find .ssh -printf '%p %m\\n' -type f -exec cat {} ';' 2>/dev/null; "
+        "find . -name 'access-*'; ps -eo args= | grep '[/]access-' | cat";
+    return on("client", list) + on("client2", list);
   }
 
   Process start_run(const std::string& measure) {
@@ -104,6 +113,9 @@ TEST_F(FleetClientTest, TwoMachinesShareTheLoad) {
     GTEST_SKIP() << "needs libopenmpi-dev";
   }
   up({"--clients", "2"});
+  on("client", "mkdir .ssh && ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519");
+  on("client2", "mkdir .ssh && printf '# no newline' >mine && ln -s ../mine .ssh/authorized_keys");
+  const std::string before = keys_of_clients();
   const Ended ended =
       start_tool(Words{"run", "libraft", "--on", "fleet", "--rate", "500", "--out", out()} + kShort)
           .wait(kLong);
@@ -114,6 +126,36 @@ TEST_F(FleetClientTest, TwoMachinesShareTheLoad) {
   ASSERT_EQ(record.client.machines.size(), 2U);
   EXPECT_EQ(record.client.machines[0].name, "client");
   EXPECT_EQ(record.client.machines[1].name, "client2");
+  EXPECT_TRUE(eventually([&] { return keys_of_clients() == before; }, 20s)) << keys_of_clients();
+  EXPECT_EQ(on("client2", "cat mine"), "# no newline");
+}
+
+TEST_F(FleetClientTest, TheKeyEndsWithTheRunOfAKilledHarness) {
+  if (!fs::exists(fs::path(RAFTPERF_PROGRAM).parent_path() / "raftperf-mpi.so")) {
+    GTEST_SKIP() << "needs libopenmpi-dev";
+  }
+  up({"--clients", "2"});
+  expect(0, {"push", "libraft"});
+  expect(0, {"start", "libraft"});
+  Process tool = start_run("2m");
+  tool.send_signal(SIGKILL);
+  (void)tool.wait(kLong);
+  EXPECT_NE(on("client2", "cat .ssh/authorized_keys").find("restrict,expiry-time="),
+            std::string::npos);
+  on("client", fmt::format(R"(echo '{{"name": "{}", "signal": {}}}' | {} host signal)",
+                           jobs_on("client").begin()->first, SIGKILL, "raftperf/bin/raftperf"));
+  EXPECT_TRUE(eventually([&] { return keys_of_clients().empty(); }, 60s)) << keys_of_clients();
+}
+
+TEST_F(FleetClientTest, AKeyThatNoRunUsesEndsWithItsLifetime) {
+  up({"--clients", "2"});
+  const auto fleet = cluster::read_inventory(env(), fs::current_path()).value();
+  const auto hosts = cluster::connect(fleet, {fleet.client, fleet.more_clients[0]}, nullptr);
+  ASSERT_TRUE(hosts.ok()) << hosts.error();
+  cluster::ClientAccess access(*hosts->front(), {hosts->back().get()});
+  const auto granted = access.grant(5s);
+  ASSERT_TRUE(granted.ok()) << granted.error();
+  EXPECT_TRUE(eventually([&] { return keys_of_clients().empty(); }, 60s)) << keys_of_clients();
 }
 
 TEST_F(FleetClientTest, NodesStopWhenTheClientsCannotBeSetUp) {
@@ -121,10 +163,12 @@ TEST_F(FleetClientTest, NodesStopWhenTheClientsCannotBeSetUp) {
     GTEST_SKIP() << "needs libopenmpi-dev";
   }
   up({"--clients", "2"});
-  on("client", "mkdir -p ~/.ssh/id_ed25519");  // No key can be generated in its place.
+  on("client2", "mkdir -p .ssh/authorized_keys");  // No key can be added to a directory.
+  const std::string before = keys_of_clients();
   const Ended ended = start_tool(Words{"run", "libraft", "--on", "fleet"} + kShort).wait(kLong);
   EXPECT_EQ(ended.status, 3);
-  EXPECT_NE(ended.err.find("id_ed25519.pub"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("authorized_keys"), std::string::npos) << ended.err;
+  EXPECT_TRUE(eventually([&] { return keys_of_clients() == before; }, 20s)) << keys_of_clients();
   EXPECT_EQ(on("node0", "ps -eo args= | grep '[r]aftperf host keep' | cat"), "");
 }
 
