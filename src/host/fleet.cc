@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "host/fleet.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <sstream>
@@ -42,7 +44,8 @@ Machine machine(Settings& variables, const std::string& prefix, std::string name
                   .inside = variables[prefix + "_PRIVATE"],
                   .instance = variables[prefix + "_INSTANCE"],
                   .zone = variables[prefix + "_ZONE"]};
-  if (machine.inside.empty()) {
+  machine.is_inside_chosen = !machine.inside.empty();
+  if (!machine.is_inside_chosen) {
     machine.inside = machine.address;
   }
   return machine;
@@ -71,6 +74,11 @@ std::vector<Machine> Inventory::machines() const {
   all.insert(all.end(), more_clients.begin(), more_clients.end());
   all.push_back(client);
   return all;
+}
+
+bool Inventory::created(const Machine& machine) const {
+  const bool is_deployed = is_managed && (topology == "multi_az" || topology == "single_az");
+  return !machine.instance.empty() && (is_deployed || topology == "local");
 }
 
 fs::path fleet_directory(const fs::path& env_file) {
@@ -177,6 +185,38 @@ using Weight = Difference::Weight;
 // A thousand connections and as much again for logs, libraries and what comes later.
 constexpr std::uint64_t kFilesMin = 4096;
 
+/// False for a host name, and for the ranges that the internet does not route: private, shared
+/// (RFC 6598), link-local, loopback, and that for benchmarks (RFC 2544).
+bool is_public_address(const std::string& text) {
+  std::array<std::uint8_t, sizeof(in6_addr)> bytes{};
+  if (::inet_pton(AF_INET, text.c_str(), bytes.data()) == 1) {
+    const auto is_in = [&](int first, int second_min, int second_max) {
+      return bytes[0] == first && bytes[1] >= second_min && bytes[1] <= second_max;
+    };
+    return !(is_in(10, 0, 255) || is_in(172, 16, 31) || is_in(192, 168, 168) ||
+             is_in(100, 64, 127) || is_in(169, 254, 254) || is_in(127, 0, 255) ||
+             is_in(198, 18, 19));
+  }
+  // Global IPv6 addresses are those of 2000::/3.
+  return ::inet_pton(AF_INET6, text.c_str(), bytes.data()) == 1 && bytes[0] >> 5U == 1;
+}
+
+/// The servers have no login, so only the user may put them on a public address.
+std::optional<Difference> exposure(const Machine& node, std::size_t index, const Facts& facts) {
+  const std::string& address = is_public_address(node.inside) ? node.inside : facts.public_inside;
+  if (node.is_inside_chosen || address.empty()) {
+    return std::nullopt;
+  }
+  return Difference{.machine = node.name,
+                    .what = "the servers' address",
+                    .expected = "a private one",
+                    .found = address,
+                    .remedy = fmt::format(
+                        "set NODE{}_PRIVATE in .env to a private address, or to {} if a firewall "
+                        "protects it",
+                        index + 1, node.inside)};
+}
+
 }  // namespace
 
 std::vector<Difference> compare(const Inventory& inventory, const std::vector<Facts>& facts) {
@@ -207,6 +247,9 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
     if (is_node && (found.inside.starts_with("127.") || found.inside == "::1")) {
       note("name " + machine.inside, "its address", found.inside + " (by its /etc/hosts)");
     }
+    if (auto exposed = is_node ? exposure(machine, i, found) : std::nullopt) {
+      differences.push_back(*std::move(exposed));
+    }
     if (is_node && disk_problem(found)) {
       note("/data", "a disk", "none is mounted: no fsync", Weight::kNote);
     }
@@ -230,8 +273,7 @@ std::vector<Difference> compare(const Inventory& inventory, const std::vector<Fa
 }
 
 bool lacks_shutdown_timer(const Inventory& inventory, const Machine& machine, const Facts& facts) {
-  const bool is_deployed = inventory.is_managed && !machine.instance.empty() &&
-                           (inventory.topology == "multi_az" || inventory.topology == "single_az");
+  const bool is_deployed = inventory.created(machine) && inventory.topology != "local";
   return is_deployed && facts.problem.empty() && !facts.has_shutdown_timer;
 }
 
@@ -249,8 +291,8 @@ std::optional<std::string> disk_problem(const Facts& facts) {
 std::optional<std::string> first_error(const std::vector<Difference>& differences) {
   for (const Difference& each : differences) {
     if (each.weight == Weight::kError) {
-      return fmt::format("{}: {} is {}, not {}", each.machine, each.what, each.found,
-                         each.expected);
+      return fmt::format("{}: {} is {}, not {}{}", each.machine, each.what, each.found,
+                         each.expected, each.remedy.empty() ? "" : "; " + each.remedy);
     }
   }
   return std::nullopt;
@@ -265,7 +307,7 @@ std::string to_text(const std::vector<Difference>& differences) {
               .rows = {}};
   for (const Difference& each : differences) {
     table.rows.push_back({each.machine, each.what, each.expected, each.found,
-                          each.weight == Weight::kNote ? "(note)" : ""});
+                          each.weight == Weight::kNote ? "(note)" : each.remedy});
   }
   return raftperf::to_text(table);
 }
@@ -347,7 +389,7 @@ void read_cloud(const std::string& text, Facts& facts) {
 }  // namespace
 
 std::string questions(const Machine& machine) {
-  return fmt::format("{}echo \"inside=$(getent ahosts {} | cut -d' ' -f1 | head -n 1)\"\n",
+  return fmt::format("{}echo \"inside=$(getent ahosts {} | cut -d' ' -f1 | tr '\\n' ' ')\"\n",
                      kQuestions, shell_word(machine.inside));
 }
 
@@ -358,7 +400,6 @@ Facts read_facts(const std::string& text) {
               .kernel = answers["kernel"],
               .c_library = answers["c_library"],
               .clock_source = answers["clock_source"],
-              .inside = answers["inside"],
               .processor = answers["processor"],
               .has_data_disk = answers["has_data_disk"] == "yes",
               .lacks_data_disk = answers["lacks_data_disk"] == "yes",
@@ -371,6 +412,15 @@ Facts read_facts(const std::string& text) {
   for (const std::string name : {"memory", "shm", "disk"}) {
     if (const auto kibibytes = parse_digits<std::uint64_t>(answers["free_kib_" + name], 10)) {
       facts.free_bytes[name] = *kibibytes * 1024;
+    }
+  }
+  std::istringstream addresses(answers["inside"]);
+  for (std::string address; addresses >> address;) {
+    if (facts.inside.empty()) {
+      facts.inside = address;
+    }
+    if (is_public_address(address)) {
+      facts.public_inside = address;
     }
   }
   read_boot(answers, facts);

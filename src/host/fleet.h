@@ -28,6 +28,7 @@ struct Machine {
   std::string inside;   ///< Its address among the fleet's machines.
   std::string instance;
   std::string zone;
+  bool is_inside_chosen = false;  ///< By _PRIVATE. Otherwise `inside` is the SSH address.
 };
 
 /// The machines of a fleet and how to reach them: the part of .env between two marks,
@@ -48,6 +49,9 @@ struct Inventory {
 
   /// Nodes first, then the clients; the one that runs the measurement is the last.
   [[nodiscard]] std::vector<Machine> machines() const;
+
+  /// Whether `make deploy` or `fleet local up` created the machine.
+  [[nodiscard]] bool created(const Machine& machine) const;
 };
 
 /// Reads .env by tools/dotenv of the source tree `root`. An error names the line that cannot be
@@ -82,7 +86,8 @@ struct Facts {
   std::string clock_source;
   std::string instance;
   std::string zone;
-  std::string inside;  ///< What its address among the machines means to itself.
+  std::string inside;           ///< What its address among the machines means to itself.
+  std::string public_inside{};  ///< A public address that it means, first or not.
   std::string processor;
   std::map<std::string, std::string> builds;  ///< System -> id of the bundle that it has.
   bool has_data_disk = false;                 ///< A disk is mounted at /data, and can be written.
@@ -126,6 +131,7 @@ struct Difference {
   std::string expected;
   std::string found;
   Weight weight = Weight::kError;
+  std::string remedy{};
 };
 
 /// A function that notes what is not as it should be for one machine. Both must outlive it.

@@ -78,6 +78,27 @@ TEST_F(InventoryTest, ANodeHasAMachineOfItsOwn) {
   EXPECT_TRUE(read().ok());
 }
 
+TEST_F(InventoryTest, ServersGetAPublicAddressOnlyByChoice) {
+  // `addresses` are what the node's name means to it. Nothing is contacted.
+  const auto refusal = [&](const std::string& node, const std::string& addresses) {
+    write(node + "\nCLIENT=203.0.113.9\n");
+    const Facts facts = read_facts("home_free_mib=100000\ninside=" + addresses + "\n");
+    return first_error(compare(read().value(), {facts, facts})).value_or("");
+  };
+  EXPECT_EQ(refusal("NODE1=a.example", "203.0.113.1"),
+            "node0: the servers' address is 203.0.113.1, not a private one; set NODE1_PRIVATE in "
+            ".env to a private address, or to a.example if a firewall protects it");
+  EXPECT_NE(refusal("NODE1=a.example", "10.0.0.1 2001:db8::1 10.0.0.1"), "");
+  for (const std::string address : {"203.0.113.1", "172.32.0.1", "100.128.0.1", "2001:db8::1"}) {
+    EXPECT_NE(refusal("NODE1=" + address, ""), "") << address;
+    EXPECT_EQ(refusal("NODE1=a.example\nNODE1_PRIVATE=" + address, address), "") << address;
+  }
+  for (const std::string address :
+       {"10.0.0.1", "172.31.0.1", "192.168.0.1", "100.64.0.1", "fd00::1"}) {
+    EXPECT_EQ(refusal("NODE1=" + address, address), "") << address;
+  }
+}
+
 TEST_F(InventoryTest, TheRestOfEnvStays) {
   write("WARMUP = 1s\n");
   write_fleet("NODE1=10.0.0.1\n");

@@ -19,6 +19,7 @@
 #include "base/say.h"
 #include "host/log_text.h"
 #include "host/requests.h"
+#include "host/shell_text.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -67,12 +68,44 @@ bool is_busy(const std::string& ssh_said) {
 }
 
 /// As ssh's configuration wants a file name: quoted, and with its own tokens escaped.
-std::string file_option(std::string_view name, const fs::path& file) {
+std::string quoted_for_ssh(const fs::path& file) {
   std::string path;
   for (const char c : file.string()) {
     path += c == '%' ? "%%" : std::string(1, c);
   }
-  return fmt::format("{}=\"{}\"", name, path);
+  return fmt::format("\"{}\"", path);
+}
+
+/// How ssh checks a machine's host key.
+struct HostKeyCheck {
+  std::vector<std::string> options;
+  std::string advice;  ///< What to do if the key is refused.
+};
+
+/// ssh accepts a key that is in any of its files, and adds a new one to the first. So ours is left
+/// out if the user knows the machine. tools/node-rtt has the same rules.
+HostKeyCheck host_key_check(const Inventory& inventory, const Machine& machine) {
+  const fs::path ours = inventory.directory / "known_hosts";
+  std::string files = "UserKnownHostsFile=" + quoted_for_ssh(ours);
+  if (inventory.created(machine)) {  // The user may have known its address for another machine.
+    return {.options = {"StrictHostKeyChecking=accept-new", files},
+            .advice = "if the fleet was redeployed, `make env` removes the old keys"};
+  }
+  const auto advice = [&](const fs::path& file) {
+    return "if you replaced it, run: " +
+           command_line({"ssh-keygen", "-R", machine.address, "-f", file});
+  };
+  const char* home = std::getenv("HOME");
+  for (const fs::path& file : {fs::path(home != nullptr ? home : "~") / ".ssh/known_hosts",
+                               fs::path("/etc/ssh/ssh_known_hosts")}) {
+    if (output_of({"ssh-keygen", "-F", machine.address, "-f", file})) {
+      return {.options = {"StrictHostKeyChecking=yes",
+                          "UserKnownHostsFile=/dev/null " + quoted_for_ssh(file)},
+              .advice = advice(file)};
+    }
+    files += " " + quoted_for_ssh(file);  // It may know the port or name that SSH_OPTS gives.
+  }
+  return {.options = {"StrictHostKeyChecking=accept-new", files}, .advice = advice(ours)};
 }
 
 }  // namespace
@@ -85,18 +118,16 @@ Host::Host(const Inventory& inventory, Machine machine, fs::path socket)
   // The first value of an option counts for ssh, but the last -F: so may SSH_OPTS overrule.
   ssh_ = {"ssh", "-F", "none"};
   ssh_.insert(ssh_.end(), inventory.ssh_options.begin(), inventory.ssh_options.end());
-  const std::vector<std::string> options{
-      "BatchMode=yes",
-      "StrictHostKeyChecking=accept-new",
-      file_option("UserKnownHostsFile", inventory.directory / "known_hosts"),
-      "GlobalKnownHostsFile=/dev/null",
-      "HashKnownHosts=no",
-      "UpdateHostKeys=no",
+  HostKeyCheck check = host_key_check(inventory, machine_);
+  new_key_advice_ = std::move(check.advice);
+  std::vector<std::string> options{
+      "BatchMode=yes",         "GlobalKnownHostsFile=/dev/null",
+      "HashKnownHosts=no",     "UpdateHostKeys=no",
       "ServerAliveInterval=5",
       "ServerAliveCountMax=6",  // Half a minute of silence, as for every answer.
-      "LogLevel=ERROR",
-      "ForwardX11=no",
+      "LogLevel=ERROR",        "ForwardX11=no",
       "ForwardAgent=no"};
+  options.insert(options.end(), check.options.begin(), check.options.end());
   for (const std::string& option : options) {
     ssh_.insert(ssh_.end(), {"-o", option});
   }
@@ -215,8 +246,7 @@ Result<void> Host::await_boot(Clock::time_point deadline, const Interrupted& int
 std::string Host::explain(const std::string& ssh_said) const {
   const auto says = [&](std::string_view text) { return ssh_said.find(text) != std::string::npos; };
   if (says("Host key verification failed") || says("IDENTIFICATION HAS CHANGED")) {
-    return "its host key has changed, so it may be a different machine; if the "
-           "fleet was redeployed, `make env` removes the old keys";
+    return "its host key has changed, so it may be a different machine; " + new_key_advice_;
   }
   if (says("Permission denied")) {
     return "SSH authentication failed; check SSH_USER and SSH_KEY in .env";

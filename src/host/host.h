@@ -23,7 +23,7 @@ using Notice = std::function<void(const std::string&)>;
 inline constexpr auto kNobody = [](const std::string& /*line*/) {};
 
 /// A machine that takes commands and requests: this one, by direct calls, or one of a fleet,
-/// reached by the system's ssh. Never asks a question, never reads or writes the user's own
+/// reached by the system's ssh. Never asks a question, and never writes the user's own
 /// known_hosts.
 ///
 /// A connection is shared by all commands and ends with us, by whatever cause. One thread at
@@ -84,6 +84,7 @@ class Host {
   const Machine machine_{};
   const std::string target_;
   const std::filesystem::path socket_;
+  std::string new_key_advice_;     ///< What to do if the machine was replaced on purpose.
   std::vector<std::string> ssh_;   ///< Program and options, without the command.
   std::optional<Process> master_;  ///< The connection that all commands share.
   FileDescriptor master_input_;    ///< It ends when this is closed.

@@ -33,6 +33,42 @@ TEST_F(FleetTroubleTest, AnotherHostKeyIsRefusedAtOnceAndNobodysFilesAreTouched)
   EXPECT_EQ(read_file(own), before);
 }
 
+TEST_F(FleetTroubleTest, TheUsersKnownHostsDecideOnTheirOwnMachines) {
+  up();
+  const fs::path ours = here() / ".fleet/known_hosts";
+  const fs::path users = here() / ".ssh/known_hosts";
+  fs::create_directory(users.parent_path());
+  const auto know_node0_as = [&](const std::string& machine) {
+    std::ofstream(users) << "10.231.0.11 "
+                         << read_file(here() / ".fleet/local" / (machine + "_key.pub"));
+  };
+  const auto run = [&](const Words& command) {
+    return start_program(
+               Words{"/usr/bin/env", "HOME=" + here().string(), "RAFTPERF_ENV=" + env().string()} +
+               command)
+        .wait(kLong);
+  };
+  const Words check{RAFTPERF_PROGRAM, "fleet", "check"};
+  const Words ping{fs::current_path() / "tools/node-rtt", env(), "1"};
+  know_node0_as("node1");
+  EXPECT_EQ(run(check).status, 0) << "a machine that raftperf created may reuse an address";
+
+  std::ofstream(env(), std::ios::app) << "FLEET=own\n";
+  const Ended refused = run(check);
+  EXPECT_EQ(refused.status, 3);
+  EXPECT_NE(refused.err.find("-R 10.231.0.11 -f " + users.string()), std::string::npos)
+      << refused.err;
+  EXPECT_EQ(run(ping).status, 3);
+
+  know_node0_as("node0");
+  const std::string before = read_file(users);
+  fs::remove(ours);
+  EXPECT_EQ(run(check).status, 0);
+  EXPECT_EQ(run(ping).status, 0);
+  EXPECT_EQ(read_file(users), before);
+  EXPECT_NE(read_file(ours).find("10.231.0.12 "), std::string::npos);
+}
+
 TEST_F(FleetTroubleTest, ADeadMachineIsNamed) {
   up_with_libraft();
   ::kill(pid_of_machine("node1"), SIGKILL);  // Made by this test's fleet.
