@@ -55,12 +55,12 @@ Result<Cluster> Cluster::open(const SystemDescriptor& system, const ClusterPlace
 Result<void> Cluster::find_nodes() {
   TRY_ASSIGN(const Json jobs, ask(client(), "jobs", {}, interrupted_));
   for (const Json& job : jobs) {
-    if (job.value("name", "") == job_of(0)) {
-      const auto spec = job_from_json(job.at("spec"));
-      if (!spec) {
-        return Error{fmt::format("{} was started by another version of raftperf: stop it with that",
-                                 system_.name)};
-      }
+    const auto spec = job_from_json(job.at("spec"));
+    if (!spec && job.value("name", "") == job_of(0)) {
+      return Error{fmt::format("{} was started by another version of raftperf: stop it with that",
+                               system_.name)};
+    }
+    if (spec && is_lasting_node(*spec)) {  // Any of them: a killed supervisor's job is removed.
       const int port_base = spec->about.at("port_base");
       TRY_ASSIGN(layout_, ClusterLayout::on_loopback(system_, spec->about.at("nodes"),
                                                      static_cast<std::uint16_t>(port_base)));
@@ -119,7 +119,9 @@ std::vector<Result<Json>> Cluster::jobs() {
 std::vector<Result<std::string>> Cluster::stop() {
   std::vector<Result<std::string>> lines;
   // Not to be interrupted: a second Ctrl-C must not leave half of them running.
-  const auto stopped = ask_nodes("stop", {Json::object()}, nullptr);
+  const Json request = run_token_ ? Json{{"run_token", *run_token_}} : Json::object();
+  const auto stopped = ask_nodes("stop", std::vector<Json>(1, request), nullptr);
+  ports_ = {};
   lines.reserve(stopped.size());
   for (const Result<Json>& answer : stopped) {
     lines.push_back(answer ? stop_line(static_cast<int>(lines.size()), *answer)

@@ -21,6 +21,7 @@
 #include "config/system_descriptor.h"
 #include "host/fleet.h"
 #include "host/host.h"
+#include "host/port_reservation.h"
 
 namespace raftperf::cluster {
 
@@ -35,7 +36,7 @@ struct ClusterPlace {
 struct StartOptions {
   int nodes = 3;  ///< On this machine; a fleet has its own number.
   /// On this machine: where the lowest base port goes. None: the system's own, or the next hundred
-  /// where one of the ports is taken.
+  /// where one of the ports is taken or reserved.
   std::optional<std::uint16_t> port_base;
   std::string durability;                    ///< A class; "": the system's default.
   std::map<std::string, std::string> knobs;  ///< Values that differ from the default.
@@ -54,6 +55,8 @@ struct StartOptions {
   std::vector<std::string> addresses{};
   /// Further nodes that wait until they are told to join. They share the last node's machine.
   int spares = 0;
+  /// The search for free ports begins at `port_base`, which is otherwise binding.
+  bool may_move_ports = false;
 };
 
 /// The nodes of a cluster that has a majority.
@@ -100,7 +103,8 @@ class Cluster {
     return std::exchange(failed_start_, std::nullopt);
   }
 
-  /// Stops every node and removes its data. For each a line, or why it may still run.
+  /// Stops every node and removes its data. For each a line, or why it may still run. After
+  /// `start`, even a failed one, it stops only the nodes that this object launched.
   std::vector<Result<std::string>> stop();
 
   /// Starts one node again on the data that `stop_node`, or its own end, has left.
@@ -145,6 +149,12 @@ class Cluster {
   [[nodiscard]] Host& host_of(int node) const { return *hosts_[is_here() ? 0 : machine_of(node)]; }
   [[nodiscard]] std::string job_of(int node) const { return fmt::format("{}-node{}", name_, node); }
 
+  /// Whether it is the job of a node of this system's cluster that stays.
+  [[nodiscard]] bool is_lasting_node(const JobSpec& spec) const {
+    return spec.about.is_object() &&
+           spec.name == fmt::format("{}-node{}", system_.name, spec.about.value("node", -1));
+  }
+
   Result<void> find_nodes();  ///< Of the cluster that is up here.
   Result<void> prepare(const StartOptions& options);
   Result<void> provision(const StartOptions& options);
@@ -157,12 +167,20 @@ class Cluster {
   /// Where a node keeps its data.
   Result<std::filesystem::path> data_of(int node, DataMedium medium, std::uint64_t run_token,
                                         const StartOptions& options);
-  /// Stops what earlier runs have left. An Error where something else runs in our place.
+  /// Stops what earlier runs have left. If something is in use in our place, it stops nothing and
+  /// returns an Error.
   Result<void> make_room(const StartOptions& options);
+  /// Whether the job keeps this cluster from starting for as long as it is in use.
+  [[nodiscard]] bool is_in_the_way(const JobSpec& spec, const StartOptions& options) const;
+  [[nodiscard]] bool is_in_use(const Json& job, const JobSpec& spec) const;
+  /// Both on this machine. The second moves `layout_` up by hundreds until its ports are free.
+  [[nodiscard]] Result<PortReservation> reserve_given_ports() const;
+  Result<PortReservation> reserve_free_ports();
+  Result<Json> launch(int node, const Json& spec);
   Result<void> start_jobs(const StartOptions& options, const std::vector<Json>& specs);
   /// For a person, and for the record.
   static void note(const StartOptions& options, std::optional<int> node, const std::string& text);
-  Result<void> await_commit(const StartOptions& options, std::uint64_t run_token);
+  Result<void> await_commit(const StartOptions& options);
   Result<void> check_running();
   /// Before the nodes of a failed start are stopped. `is_overdue`: they have had their time.
   std::optional<FailedStart> examine_start(const StartOptions& options, bool is_overdue);
@@ -180,7 +198,10 @@ class Cluster {
   Hosts hosts_;  ///< Of a fleet the nodes, then the client; else this machine.
   std::string name_;
   std::optional<ClusterLayout> layout_;
-  int spares_ = 0;  ///< The last nodes of `layout_`.
+  int spares_ = 0;                          ///< The last nodes of `layout_`.
+  std::optional<std::uint64_t> run_token_;  ///< Of the last `start`.
+  /// Each supervisor holds all of it too. A run keeps it until `stop`: its load may outlast them.
+  PortReservation ports_;
   std::optional<std::vector<Facts>> facts_;
   std::optional<FailedStart> failed_start_;
   std::vector<std::string> installed_executables_;  ///< From `Provisioner::prepare`.

@@ -28,10 +28,15 @@ using std::chrono::milliseconds;
 constexpr int kNodesMax = 99;
 constexpr milliseconds kFirstCommitTimeout = 1s;  // Of one look whether the nodes still run.
 
-/// Whether whoever wanted a job has ended, or is this process: a connection was lost to it.
-bool is_left(const std::string& owner) {
-  const auto process = find_owner(owner);
-  return owner == this_owner() || (process && !is_alive(*process));
+Error refusal(const Json& job, const JobSpec& spec, const char* where) {
+  const int pid = job.value("pid", -1);
+  if (!spec.is_server()) {
+    return Error{fmt::format("another run is in progress (pid {})", pid)};
+  }
+  return Error{fmt::format(
+      "{} is already running, since {}{}; `raftperf cluster stop {}{}` ends it",
+      spec.about.value("system", spec.name), spec.about.value("started_utc", ""),
+      node_runs(job) ? fmt::format(" (pid {})", pid) : "", system_argument(spec.about), where)};
 }
 
 /// A system's name, or the absolute path of its description.
@@ -176,7 +181,7 @@ Result<fs::path> Cluster::data_of(int node, DataMedium medium, std::uint64_t run
 Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
   TRY_ASSIGN(const std::string durability, resolve_durability(system_, options.durability));
   TRY_ASSIGN(const auto knobs, resolve_knobs(system_, options.knobs));
-  const std::uint64_t run_token = new_run_token();
+  const std::uint64_t run_token = run_token_.value_or(0);
   // The run token is no secret: the nodes tell it to any client.
   const std::string word = token_text(new_run_token());
   const DataMedium medium = system_.durability.at(durability).medium;
@@ -241,10 +246,27 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
   return jobs;
 }
 
+bool Cluster::is_in_the_way(const JobSpec& spec, const StartOptions& options) const {
+  // A fleet's machine is for one cluster; here several have room, each on its own ports.
+  return !is_here() || (is_lasting_node(spec) && (spec.owner.empty() || !options.is_for_one_run));
+}
+
+bool Cluster::is_in_use(const Json& job, const JobSpec& spec) const {
+  if (spec.owner.empty()) {  // A client's fault may have taken all nodes down for a while.
+    const auto node = net::parse_endpoint(is_here() ? spec.about.value("client", "") : "");
+    return node_runs(job) || (node && port_has_client(node->port));
+  }
+  const auto owner = find_owner(spec.owner);
+  // A job of this process on a fleet was left there when the connection was lost.
+  const bool is_left = (owner && !is_alive(*owner)) || (!is_here() && spec.owner == this_owner());
+  return !is_left && (node_runs(job) || spec.is_server());
+}
+
 Result<void> Cluster::make_room(const StartOptions& options) {
   const auto answers = at_once(
       hosts_.size(), [&](std::size_t i) { return ask(*hosts_[i], "tidy", {}, interrupted_); });
   TRY(first_error(answers));
+  std::vector<std::pair<Host*, JobSpec>> left_over;
   // The client first: its run ends with a record while there are nodes.
   for (std::size_t i = hosts_.size(); i-- > 0;) {
     for (const std::string line : answers[i]->at("removed")) {
@@ -252,45 +274,40 @@ Result<void> Cluster::make_room(const StartOptions& options) {
     }
     for (const Json& job : answers[i]->at("jobs")) {
       const auto spec = job_from_json(job.at("spec"));
-      const std::string name = job.at("name");
-      const bool runs = node_runs(job);
-      // A fleet's machine is for one cluster; here several have room, each on its own ports.
-      const bool is_in_the_way =
-          spec &&
-          (!is_here() || (spec->owner.empty() && spec->about.value("system", "") == system_.name));
-      if (!is_in_the_way || (!runs && !spec->is_server())) {
+      if (!spec || !is_in_the_way(*spec, options)) {
         continue;
       }
-      if (runs && !is_left(spec->owner)) {
-        const int pid = job.value("pid", -1);
-        const std::string system = spec->about.value("system", name);
-        const std::string what =
-            spec->is_server()
-                ? fmt::format(
-                      "{0} is already running, since {1} (pid {2}); `raftperf cluster stop "
-                      "{4}{3}` ends it",
-                      system, spec->about.value("started_utc", ""), pid,
-                      is_here() ? "" : " --on fleet", system_argument(spec->about))
-                : fmt::format("another run is in progress (pid {})", pid);
-        return hosts_[i]->error(what);
+      if (is_in_use(job, *spec)) {
+        return hosts_[i]->error(refusal(job, *spec, is_here() ? "" : " --on fleet").message);
       }
-      note(options, std::nullopt, fmt::format("stopping {}, left over from an earlier run", name));
-      TRY(ask(*hosts_[i], "stop", {{"name", name}}, nullptr));
+      // A run here needs neither the names nor the ports of nodes that may be started again.
+      if ((node_runs(job) || spec->is_server()) && !(is_here() && options.is_for_one_run)) {
+        left_over.emplace_back(hosts_[i].get(), *spec);
+      }
     }
+  }
+  for (const auto& [host, spec] : left_over) {
+    note(options, std::nullopt,
+         fmt::format("stopping {}, left over from an earlier run", spec.name));
+    TRY(ask(*host, "stop", {{"name", spec.name}, {"run_token", spec.run_token}}, nullptr));
   }
   return {};
 }
 
 Result<RunningNodes> Cluster::start(const StartOptions& options) {
+  run_token_ = new_run_token();
   TRY(prepare(options));
   TRY(make_room(options));
   for (; spares_ < options.spares; ++spares_) {
     layout_->add_spare();
   }
-  if (is_here() && !options.port_base && options.addresses.empty()) {
-    layout_->avoid_taken_ports(system_);
+  PortReservation reserved;
+  if (is_here() && options.addresses.empty()) {  // Else the nodes have a network of their own.
+    TRY_ASSIGN(reserved, options.port_base && !options.may_move_ports ? reserve_given_ports()
+                                                                      : reserve_free_ports());
   }
   TRY_ASSIGN(const auto specs, describe_jobs(options));
+  ports_ = std::move(reserved);
   const auto begin = Clock::now();
   if (const auto started = start_jobs(options, specs); !started) {
     failed_start_ = examine_start(options, Clock::now() - begin >= options.ready_timeout);
@@ -302,17 +319,32 @@ Result<RunningNodes> Cluster::start(const StartOptions& options) {
   if (!nodes) {
     (void)stop();
   }
+  if (!options.is_for_one_run) {
+    ports_ = {};  // Any process may end this cluster.
+  }
   return nodes;
 }
 
+Result<Json> Cluster::launch(int node, const Json& spec) {
+  const auto& here = host_of(node).jobs();
+  const auto parsed = job_from_json(spec);
+  // It is never abandoned: it would go on at the other machine, after our stop.
+  return here && parsed ? here->launch(*parsed, ports_.descriptors())
+                        : ask_node(node, "launch", spec, nullptr);
+}
+
 Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<Json>& specs) {
+  // Of two starts that need the same names, the one that gets the first name gets all.
+  const Result<Json> first = launch(0, specs.front());
+  if (!first) {
+    return Error{first.error()};
+  }
   // Many systems announce themselves once they have found a majority. So the first node that fails
   // ends the wait for the others, and its reason is the one to tell.
   std::atomic<bool> has_failed = false;
   std::string reason;
   const auto started = at_once(specs.size(), [&](std::size_t i) {
-    // Only the wait may be abandoned. A launch would go on at the other machine, after our stop.
-    auto job = ask_node(static_cast<int>(i), "launch", specs[i], nullptr);
+    auto job = i == 0 ? first : launch(static_cast<int>(i), specs[i]);
     if (job) {
       job = ask_node(static_cast<int>(i), "ready", specs[i],
                      [&] { return has_failed || (interrupted_ && interrupted_()); });
@@ -337,13 +369,14 @@ Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<
     options.step(fmt::format("node{} is {} on {}", node, pid,
                              job.at("/spec/about/client"_json_pointer).get<std::string>()));
   }
-  TRY(await_commit(options, specs.front().at("run_token")));
+  TRY(await_commit(options));
   return options.is_for_one_run
              ? Result<void>()
              : first_error(ask_nodes("order", {Json{{"order", "release"}}}, interrupted_));
 }
 
-Result<void> Cluster::await_commit(const StartOptions& options, std::uint64_t run_token) {
+Result<void> Cluster::await_commit(const StartOptions& options) {
+  const std::uint64_t run_token = run_token_.value_or(0);
   const auto deadline = Clock::now() + options.ready_timeout;
   while (true) {
     const auto left = std::chrono::ceil<milliseconds>(deadline - Clock::now());

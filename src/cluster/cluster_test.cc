@@ -6,8 +6,10 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <deque>
 #include <fstream>
+#include <future>
 #include <utility>
 
 #include "cluster/local_clusters.h"
@@ -44,8 +46,25 @@ class LocalClusterTest : public ClusterTest {
     start(options);
     auto found = open(Purpose::kUse);
     EXPECT_TRUE(found.ok()) << found.error();
-    clusters_.push_back(*std::move(found));
+    if (found) {  // An abort would skip the fixture's clean-up, and these nodes outlive us.
+      clusters_.push_back(*std::move(found));
+    }
     return clusters_.back();
+  }
+
+  /// Returns once every supervisor has recorded the end of its node.
+  void kill_all_nodes() {
+    for (const pid_t pid : processes("raftperf-fake-server")) {
+      ::kill(pid, SIGKILL);
+    }
+    EXPECT_TRUE(eventually([&] {
+      return std::ranges::all_of(jobs().list(),
+                                 [](const Json& job) { return job.at("state") == "ended"; });
+    }));
+  }
+
+  static bool is_reserved(int port) {
+    return PortReservation::for_cluster({static_cast<std::uint16_t>(port)})->conflict().has_value();
   }
 
   /// The error of an attempt that must fail, and must leave nothing.
@@ -143,7 +162,7 @@ TEST_F(LocalClusterTest, ATakenPortIsNamedWithItsHolder) {
 
   options = this->options();
   start(options);
-  expect_in(failure(options), "another raftperf started");
+  expect_in(failure(options), "reserved by another raftperf");
   options = this->options();
   keep(options);
   expect_in(failure(options), "`raftperf cluster stop fake` ends it");
@@ -280,16 +299,101 @@ TEST_F(LocalClusterTest, OneThatStaysIsFoundStoppedAndForgotten) {
 
 TEST_F(LocalClusterTest, OneWhoseNodesHaveAllEndedMakesRoom) {
   keep(options());
-  for (const pid_t pid : processes("raftperf-fake-server")) {
-    ::kill(pid, SIGKILL);
-  }
-  // Once their keepers have written it down, too.
-  ASSERT_TRUE(eventually([&] { return !clusters_.back().running().ok(); }));
+  kill_all_nodes();
   StartOptions options = this->options();
   options.nodes = 1;
   keep(options);
   EXPECT_EQ(jobs().list().size(), 1U);
   EXPECT_EQ(count_events(log_, EventCode::kNote), 3);
+}
+
+TEST_F(LocalClusterTest, ItsPortsAndThoseOfItsSparesAreItsOwnWhileAllNodesAreDown) {
+  StartOptions first = options();
+  first.port_base = free_ports(4);
+  first.spares = 1;
+  Cluster& cluster = start(first);
+  for (int node = 0; node < 3; ++node) {
+    ASSERT_TRUE(cluster.stop_node(node).ok());
+  }
+  StartOptions second = options();
+  second.nodes = 1;
+  for (const int port : {*first.port_base + 0, *first.port_base + 3}) {
+    second.port_base = port;
+    expect_in(failure(second), fmt::format("port {} is reserved by another raftperf", port));
+  }
+  cluster.stop();
+  start(second);
+}
+
+TEST_F(LocalClusterTest, ARunLeavesOneThatStaysAloneHoweverManyOfItsNodesAreDown) {
+  const StartOptions same = options();
+  Cluster& cluster = keep(same);
+  ASSERT_TRUE(cluster.stop_node(0).ok());
+  expect_in(failure(options()), "fake is already running");
+  kill_all_nodes();
+  expect_in(failure(same), "is reserved for the cluster of fake");
+  StartOptions movable = same;
+  movable.may_move_ports = true;
+  start(movable);
+  EXPECT_GE(running_.clients.at(0).port, *same.port_base + 100);
+  EXPECT_TRUE(cluster.start_node(0).ok());
+}
+
+TEST_F(LocalClusterTest, OneThatStaysHoldsItsPortsUntilItsLastSupervisorIsKilled) {
+  const StartOptions options = this->options();
+  keep(options);
+  const auto kill_supervisor = [&](const std::string& name) {
+    const pid_t pid = jobs().folder(name).process("keeper").value().pid;
+    EXPECT_EQ(::kill(pid, SIGKILL), 0);
+    EXPECT_TRUE(eventually([&] { return !is_alive(pid); }));
+  };
+  kill_supervisor("fake-node0");
+  kill_supervisor("fake-node1");
+  EXPECT_EQ(jobs().tidy().size(), 2U);
+  EXPECT_TRUE(is_reserved(*options.port_base));
+  EXPECT_TRUE(open(Purpose::kUse).ok()) << "it can still be stopped";
+  kill_supervisor("fake-node2");
+  EXPECT_FALSE(is_reserved(*options.port_base));
+}
+
+TEST_F(LocalClusterTest, OneThatHasAClientIsNeitherReplacedNorFollowedOnItsPorts) {
+  StartOptions options = this->options();
+  options.is_for_one_run = false;
+  Cluster& cluster = keep(options);
+  const auto client = PortReservation::for_client(running_.clients);
+  kill_all_nodes();
+  expect_in(failure(options), "fake is already running");
+  cluster.stop();
+  expect_in(failure(options), "reserved by another raftperf");
+}
+
+TEST_F(LocalClusterTest, ARefusedStartLeavesTheOneThatIsUnderWayAlone) {
+  StartOptions first = options();
+  StartOptions second = options();
+  first.is_for_one_run = second.is_for_one_run = false;
+  std::string refusal;
+  first.step = [&](const std::string& /*text*/) { refusal = failure(second); };
+  start(first);
+  expect_in(refusal, "fake is already running");
+  EXPECT_EQ(processes("raftperf-fake-server").size(), 3U);
+}
+
+TEST_F(LocalClusterTest, OfStartsThatBeginTogetherExactlyOneSucceeds) {
+  std::vector<std::future<bool>> starts;
+  for (int i = 0; i < 4; ++i) {
+    StartOptions options = this->options();
+    options.is_for_one_run = false;
+    starts.push_back(std::async(std::launch::async, [this, options] {
+      return open(Purpose::kStart)->start(options).ok();
+    }));
+  }
+  int started = 0;
+  for (std::future<bool>& each : starts) {
+    started += each.get() ? 1 : 0;
+  }
+  EXPECT_EQ(started, 1);
+  EXPECT_EQ(processes("raftperf-fake-server").size(), 3U);
+  EXPECT_EQ(jobs().list().size(), 3U);
 }
 
 TEST(StateDirectory, TakesItsPlaceFromTheEnvironment) {

@@ -17,7 +17,8 @@ std::optional<FailedStart> Cluster::examine_start(const StartOptions& options, b
     const Result<Json>& answer = all[static_cast<std::size_t>(node)];
     Json job = Json::object();
     for (const Json& each : answer ? *answer : Json::array()) {
-      job = each.value("name", "") == job_of(node) ? each : job;
+      const auto spec = job_from_json(each.at("spec"));
+      job = spec && spec->name == job_of(node) && spec->run_token == run_token_ ? each : job;
     }
     const NodeExit exit = node_exit_from(job);
     if (job.value("cause", "") == "itself" && !exit.taken_port) {

@@ -11,7 +11,6 @@
 #include "config/knob_value.h"
 #include "config/placeholders.h"
 #include "config/system_descriptor.h"
-#include "host/ports.h"
 #include "host/proc.h"
 
 namespace raftperf::cluster {
@@ -19,7 +18,6 @@ namespace {
 
 constexpr const char* kLoopback = "127.0.0.1";
 constexpr std::uint16_t kPortMax = 65535;
-constexpr int kPortStep = 100;
 
 }  // namespace
 
@@ -85,21 +83,6 @@ Result<ClusterLayout> ClusterLayout::on_loopback(const SystemDescriptor& system,
     }
   }
   return layout;
-}
-
-void ClusterLayout::avoid_taken_ports(const SystemDescriptor& system) {
-  const auto is_free = [](const auto& port) {
-    return std::ranges::all_of(port.second, [](const net::Endpoint& endpoint) {
-      return port_is_free(endpoint.host, endpoint.port);
-    });
-  };
-  for (int base = lowest_port(); base <= kPortMax; base += kPortStep) {
-    const auto moved = on_loopback(system, nodes(), static_cast<std::uint16_t>(base));
-    if (moved && std::ranges::all_of(moved->ports(), is_free)) {
-      *this = *moved;
-      return;
-    }
-  }
 }
 
 ClusterLayout ClusterLayout::on_hosts(const SystemDescriptor& system,

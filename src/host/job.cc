@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
+#include <sys/file.h>
 #include <sys/inotify.h>
 #include <unistd.h>
 
@@ -18,7 +19,6 @@
 #include "host/keeper_client.h"
 #include "host/log_text.h"
 #include "host/ports.h"
-#include "host/system_argument.h"
 #include "host/volatile_disk.h"
 
 namespace raftperf::cluster {
@@ -52,9 +52,54 @@ std::string last_words(const JobFolder& job) {
                                               : "; from its log:\n" + tail;
 }
 
-/// Ends the processes of a job: how its program came to its end.
-Result<std::string> end_processes(const JobFolder& job, milliseconds grace) {
-  const auto identity = job.process("keeper");
+/// Held while a job's folder appears or is removed, so that nobody removes its successor. Where the
+/// file system has no such locks, commands go on without one.
+class JobsLock {
+ public:
+  explicit JobsLock(const fs::path& jobs)
+      : folder_(::open(jobs.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
+    (void)TEMP_FAILURE_RETRY(::flock(folder_.get(), LOCK_EX));
+  }
+  JobsLock(const JobsLock&) = delete;
+  JobsLock& operator=(const JobsLock&) = delete;
+  // Closing would not unlock it while a forked child has a copy.
+  ~JobsLock() { (void)::flock(folder_.get(), LOCK_UN); }
+
+ private:
+  const FileDescriptor folder_;
+};
+
+Result<void> check_port(const net::Endpoint& endpoint) {
+  if (port_is_free(endpoint.host, endpoint.port)) {
+    return {};
+  }
+  const auto owner = find_port_owner(endpoint.port);
+  if (!owner) {
+    return Error{
+        fmt::format("port {} is held by a connection, perhaps one that has just closed; wait a "
+                    "minute, or choose a port base below 32768",
+                    endpoint.port)};
+  }
+  if (owner->pid < 0) {
+    return Error{
+        fmt::format("port {} is taken by a program that cannot be seen from here (another user's, "
+                    "or in another container); choose another port base",
+                    endpoint.port)};
+  }
+  return Error{
+      fmt::format("port {} is taken by pid {} ({}); stop that program or choose another port base",
+                  endpoint.port, owner->pid, owner->command)};
+}
+
+/// Ends the processes of a job: how its program came to its end. `spec` was read from the folder
+/// before, which may be another run's by now.
+Result<std::string> end_processes(const JobFolder& job, const std::optional<JobSpec>& spec) {
+  const milliseconds grace = spec ? spec->grace : kFollowWait;
+  const auto process_of_run = [&](const std::string& part) {
+    const auto found = job.process(part);
+    return found && spec && found->run_token != spec->run_token ? std::nullopt : found;
+  };
+  const auto identity = process_of_run("keeper");
   const auto keeper = identity && is_running(*identity) ? Process::open(*identity) : Error{};
   if (keeper) {
     // It ends its program in an orderly way. Where it is killed, the kernel kills that, too.
@@ -70,7 +115,7 @@ Result<std::string> end_processes(const JobFolder& job, milliseconds grace) {
   if (const Json end = job.read("end"); end.is_object()) {
     return end.value("outcome", "");
   }
-  const auto program = job.process("program");
+  const auto program = process_of_run("program");
   if (!program) {
     return std::string(to_string(StopOutcome::kAlreadyGone));
   }
@@ -232,7 +277,12 @@ std::vector<std::string> Jobs::tidy() const {
     if (!spec || !spec->is_server() || (keeper && is_alive(*keeper))) {
       continue;  // The results of a measurement are fetched, and what somebody keeps is his.
     }
-    if (stop(name) && each.at("state") != "ended") {
+    // Its owner may have stopped it since it was listed.
+    const bool was_killed = [&] {
+      const JobsLock lock(folder_);
+      return folder(name).spec() && folder(name).read("end").is_null();
+    }();
+    if (stop(name, spec->run_token) && was_killed) {
       lines.push_back(fmt::format("removed {}, whose supervisor was killed", name));
     }
   }
@@ -242,61 +292,27 @@ std::vector<std::string> Jobs::tidy() const {
   return lines;
 }
 
-Result<void> Jobs::check_port(const net::Endpoint& endpoint) const {
-  if (port_is_free(endpoint.host, endpoint.port)) {
-    return {};
+Result<void> Jobs::check_unclaimed(const std::string& name) const {
+  const Json earlier = state(name);
+  if (earlier.at("state") == "running") {
+    return Error{fmt::format("{} is already running as pid {}", name, earlier.value("pid", -1))};
   }
-  const auto owner = find_port_owner(endpoint.port);
-  if (!owner) {
+  if (const auto keeper = folder(name).process("keeper"); keeper && is_alive(*keeper)) {
     return Error{
-        fmt::format("port {} is held by a connection, perhaps one that has just closed; wait a "
-                    "minute, or choose a port base below 32768",
-                    endpoint.port)};
+        fmt::format("another raftperf (pid {}) is already starting {}", keeper->pid, name)};
   }
-  if (owner->pid < 0) {
-    return Error{
-        fmt::format("port {} is taken by a program that cannot be seen from here (another user's, "
-                    "or in another container); choose another port base",
-                    endpoint.port)};
-  }
-  const std::string by =
-      fmt::format("port {} is taken by pid {} ({})", endpoint.port, owner->pid, owner->command);
-  if (!owner->run_token) {
-    return Error{fmt::format("{}; stop that program or choose another port base", by)};
-  }
-  for (const Json& job : list()) {
-    const auto spec = job_from_json(job.at("spec"));
-    if (spec && spec->run_token == *owner->run_token && spec->owner.empty()) {
-      const std::string system = spec->about.value("system", "");
-      return Error{fmt::format(
-          "{}, of the cluster of {} that is up since {}; `raftperf cluster stop {}` ends it", by,
-          system, spec->about.value("started_utc", ""), system_argument(spec->about))};
-    }
-  }
-  return Error{fmt::format(
-      "{}, a server that another raftperf started and that ends with it; choose another port base "
-      "meanwhile",
-      by)};
+  return {};
 }
 
 Result<void> Jobs::make_folder(const JobSpec& spec) const {
   const JobFolder job = folder(spec.name);
-  const auto keeper = job.process("keeper");
-  const Json earlier = state(spec.name);
-  if (earlier.at("state") == "running") {
-    return Error{
-        fmt::format("{} is already running as pid {}", spec.name, earlier.value("pid", -1))};
+  if (const auto earlier = job.spec()) {
+    TRY(check_unclaimed(spec.name));
+    TRY(stop(spec.name, earlier->run_token));  // Its data may still be there.
   }
-  if (keeper && is_alive(*keeper) && job.read("program").is_null()) {
-    return Error{
-        fmt::format("another raftperf (pid {}) is already starting {}", keeper->pid, spec.name)};
-  }
-  // A keeper may have stayed with the data of an earlier one.
-  TRY(stop(spec.name));
   // It appears with all that says whose it is, so that nobody takes it for one that was left.
   const fs::path stage = folder_ / fmt::format(".{}-{}", spec.name, token_text(new_run_token()));
   std::error_code code;
-  fs::remove_all(job.path(), code);
   fs::create_directories(stage, code);
   fs::permissions(stage, fs::perms::owner_all, code);  // The word is for nobody else.
   if (code) {
@@ -304,7 +320,10 @@ Result<void> Jobs::make_folder(const JobSpec& spec) const {
   }
   auto made = JobFolder(stage).write("keeper", to_json(this_process()));
   made = made ? JobFolder(stage).write("job", to_json(spec)) : made;
+  const JobsLock lock(folder_);
+  made = made ? check_unclaimed(spec.name) : made;
   if (made) {
+    fs::remove_all(job.path(), code);
     fs::rename(stage, job.path(), code);
     made = code ? system_error(job.path(), code.value()) : made;
   }
@@ -318,12 +337,12 @@ Result<Json> Jobs::start(const JobSpec& spec, const Interrupted& interrupted) co
   TRY(launch(spec));
   auto started = await_ready(spec, 0, interrupted);
   if (!started) {
-    (void)stop(spec.name);
+    (void)stop(spec.name, spec.run_token);
   }
   return started;
 }
 
-Result<Json> Jobs::launch(const JobSpec& spec) const {
+Result<Json> Jobs::launch(const JobSpec& spec, const std::vector<int>& held) const {
   TRY(make_folder(spec));
   const JobFolder job = folder(spec.name);
   auto started = [&]() -> Result<Json> {
@@ -331,17 +350,19 @@ Result<Json> Jobs::launch(const JobSpec& spec) const {
       TRY_ASSIGN(const auto parsed, net::parse_endpoint(endpoint));
       TRY(check_port(parsed));
     }
+    const auto note_keeper = [&](const ProcessIdentity& identity) {
+      return job.write("keeper", to_json(identity));
+    };
     TRY(Process::start({.arguments = {program_.string(), "host", "keep", job.path().string()},
                         .working_directory = job.path(),
                         .log = job.path() / "keeper.log",
                         .run_token = spec.run_token,
-                        .before_exec = [&](const ProcessIdentity& identity) {
-                          return job.write("keeper", to_json(identity));
-                        }}));
+                        .before_exec = note_keeper,
+                        .inherited = held}));
     return state(spec.name);
   }();
   if (!started) {
-    (void)stop(spec.name);
+    (void)stop(spec.name, spec.run_token);
   }
   return started;
 }
@@ -391,11 +412,14 @@ Result<Json> Jobs::await_ready(const JobSpec& spec, std::uint64_t log_offset,
   }
 }
 
-Result<Json> Jobs::stop(const std::string& name) const {
+Result<Json> Jobs::stop(const std::string& name, std::optional<std::uint64_t> run_token) const {
   const JobFolder job = folder(name);
   const auto spec = job.spec();
+  if (run_token && (!spec || spec->run_token != *run_token)) {
+    return Json{{"name", name}, {"outcome", std::string(to_string(StopOutcome::kAlreadyGone))}};
+  }
   const bool had_ended = job.read("end").is_object();
-  const auto outcome = end_processes(job, spec ? spec->grace : kFollowWait);
+  const auto outcome = end_processes(job, spec);
   if (!outcome) {
     return Error{fmt::format("{}: {}", name, outcome.error())};
   }
@@ -403,8 +427,11 @@ Result<Json> Jobs::stop(const std::string& name) const {
   answer["outcome"] = had_ended ? std::string(to_string(StopOutcome::kAlreadyGone)) : *outcome;
   if (spec && spec->is_server()) {
     TRY(spec->data.empty() ? Result<void>() : remove_tree(spec->data));
-    TRY(remove_tree(job.path()));
     (void)remove_abandoned("/dev/shm");  // What a killed node had outside its data directory.
+    const JobsLock lock(folder_);
+    if (const auto now = job.spec(); !now || now->run_token == spec->run_token) {
+      TRY(remove_tree(job.path()));
+    }
   }
   return answer;
 }

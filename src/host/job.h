@@ -87,7 +87,7 @@ class JobFolder {
 Json to_json(const ProcessIdentity& identity);
 
 /// The jobs of this machine, in one folder each. Nothing is remembered here, so that each call may
-/// be made by another process. Thread-safe, for one call per job at a time. Blocks.
+/// be made by another process. Thread-safe. Blocks.
 class Jobs {
  public:
   /// `program` is this program, as it is to be started again.
@@ -101,8 +101,9 @@ class Jobs {
   /// that. On an error nothing of it is left.
   [[nodiscard]] Result<Json> start(const JobSpec& spec, const Interrupted& interrupted) const;
 
-  /// The two steps of `start`. If the second fails, the caller stops the job.
-  [[nodiscard]] Result<Json> launch(const JobSpec& spec) const;
+  /// The two steps of `start`. If the second fails, the caller stops the job. Of those who launch
+  /// the same name at once, one succeeds. The supervisor keeps `held` open for as long as it lives.
+  [[nodiscard]] Result<Json> launch(const JobSpec& spec, const std::vector<int>& held = {}) const;
   [[nodiscard]] Result<Json> await_ready(const JobSpec& spec, std::uint64_t log_offset,
                                          const Interrupted& interrupted) const;
 
@@ -115,8 +116,9 @@ class Jobs {
   [[nodiscard]] std::vector<std::string> tidy() const;
 
   /// Stops whatever is left of a job; of a server also removes data and folder. Done if it does not
-  /// run.
-  [[nodiscard]] Result<Json> stop(const std::string& name) const;
+  /// run. With a `run_token`, another run's job of that name is left alone.
+  [[nodiscard]] Result<Json> stop(const std::string& name,
+                                  std::optional<std::uint64_t> run_token = {}) const;
 
   /// Gives the keeper of a job an order (keeper.h); with "start" returns like `start`.
   [[nodiscard]] Result<Json> order(const std::string& name, const std::string& order,
@@ -139,7 +141,8 @@ class Jobs {
   [[nodiscard]] Json state(const std::string& name) const;
   /// Makes the folder of a job that is to be started.
   [[nodiscard]] Result<void> make_folder(const JobSpec& spec) const;
-  [[nodiscard]] Result<void> check_port(const net::Endpoint& endpoint) const;
+  /// An Error if the job runs, or if a supervisor or a starting raftperf answers for it.
+  [[nodiscard]] Result<void> check_unclaimed(const std::string& name) const;
 
   std::filesystem::path folder_;
   std::filesystem::path program_;

@@ -9,7 +9,8 @@ namespace raftperf::cluster {
 /// and waits, without using the CPU, for the end of its owner, the job's limit, or SIGTERM. Then it
 /// stops the program and all that is left of it, and removes its data; where the owner has ended
 /// also the folder. If this process is killed the kernel kills the program, and the next start on
-/// the machine removes the data.
+/// the machine removes the data. It never closes the descriptors that it inherits, which hold the
+/// ports of its cluster (port_reservation.h).
 ///
 /// A server's keeper stays when the server has ended. It takes requests of one line at
 /// the job's address, and answers each with one:

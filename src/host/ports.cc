@@ -2,6 +2,7 @@
 #include "host/ports.h"
 
 #include <fmt/format.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <fstream>
@@ -74,7 +75,17 @@ std::optional<PortOwner> find_port_owner(std::uint16_t port) {
 }
 
 bool port_is_free(const std::string& host, std::uint16_t port) {
-  return net::listen_on(host, port).ok();
+  const auto addresses = net::resolve({.host = host, .port = port});
+  if (!addresses || addresses->empty()) {
+    return false;
+  }
+  // It does not listen: a copy in a child that another thread forks now would block the server.
+  const net::SocketAddress& address = addresses->front();
+  const FileDescriptor probe(::socket(address.storage.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int on = 1;
+  (void)::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  return ::bind(probe.get(), reinterpret_cast<const sockaddr*>(&address.storage), address.length) ==
+         0;
 }
 
 bool is_held_by_stranger(const std::string& host, std::uint16_t port, std::uint64_t run_token,

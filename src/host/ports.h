@@ -20,7 +20,7 @@ struct PortOwner {
 /// if nobody holds it. Reads the descriptors of every process: milliseconds.
 std::optional<PortOwner> find_port_owner(std::uint16_t port);
 
-/// Whether a server could listen on the port now, tried by doing it.
+/// Whether a server could listen on the port now, tried by binding it.
 bool port_is_free(const std::string& host, std::uint16_t port);
 
 /// Whether a program holds the port that belongs neither to this run nor to this process group.

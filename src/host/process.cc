@@ -104,6 +104,7 @@ struct Prepared {
   std::vector<char*> argv;
   std::vector<char*> envp;
   std::array<int, 3> streams{};
+  std::vector<int> inherited;
   FileDescriptor null;
   FileDescriptor log;
   const char* working_directory = nullptr;
@@ -133,6 +134,7 @@ Result<Prepared> prepare(const ProcessOptions& options) {
   prepared.argv = exec_vector(options.arguments);
   prepared.envp = exec_vector(prepared.environment);
   prepared.streams = options.streams;
+  prepared.inherited = options.inherited;
   if (options.streams[0] < 0) {
     prepared.null.reset(::open("/dev/null", O_RDONLY | O_CLOEXEC));
     prepared.streams[0] = prepared.null.get();
@@ -185,6 +187,11 @@ Result<Prepared> prepare(const ProcessOptions& options) {
   // Whatever the shell or a build tool left open for us (a pipe to `tee`, a job server)
   // must not be held open by a server that outlives us.
   close_others_on_exec();
+  for (const int fd : prepared.inherited) {
+    if (::fcntl(fd, F_SETFD, 0) != 0) {
+      give_up(error_fd);
+    }
+  }
   if (::chdir(prepared.working_directory) != 0) {
     give_up(error_fd);
   }

@@ -51,6 +51,7 @@ struct ProcessOptions {
   /// Called with the identity of the new process before its program runs, so that it can be
   /// written down first. An error there ends the process and is the result of `start`.
   std::function<Result<void>(const ProcessIdentity&)> before_exec;
+  std::vector<int> inherited{};  ///< Further descriptors of ours that stay open in it.
 };
 
 /// A process that leads its own session and group, and all that it started within that group.
@@ -62,7 +63,7 @@ class Process {
  public:
   /// Returns once the program runs, or with the reason why it does not (no such file,
   /// not executable). If this process dies in between, the new one ends by itself. It has no
-  /// descriptor of ours beyond its streams.
+  /// descriptor of ours beyond its streams and `inherited`.
   static Result<Process> start(const ProcessOptions& options);
 
   /// Takes hold of one that runs. An error says why that process is not, or no longer, the one that

@@ -28,7 +28,9 @@ Result<Json> answer(const Jobs& jobs, const std::string& verb, const Json& reque
     }
     const std::string name = request.at("name");
     if (verb == "stop") {
-      return jobs.stop(name);
+      return request.contains("run_token")
+                 ? jobs.stop(name, request.at("run_token").get<std::uint64_t>())
+                 : jobs.stop(name);
     }
     if (verb == "order") {
       return jobs.order(name, request.at("order"), interrupted);

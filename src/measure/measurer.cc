@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "fault/emulated_network.h"
+#include "host/port_reservation.h"
 #include "measure/cluster_lease.h"
 #include "measure/failed_start.h"
 #include "measure/frozen_nodes.h"
@@ -35,6 +36,9 @@ class ClusterMeasurer final : public Measurer {
   ClusterMeasurer(const Place& place, Signals& signals) : place_(place), signals_(signals) {}
 
   SessionResult measure(const Plan& plan, const SessionCallbacks& callbacks) override {
+    if (!plan.starts_nodes && !plan.fleet) {
+      given_nodes_ = cluster::PortReservation::for_client(plan.load.driver.nodes);
+    }
     Held& held = selected();
     held.end_rest();
     thaw(held, plan);
@@ -228,29 +232,18 @@ class ClusterMeasurer final : public Measurer {
     };
   }
 
-  /// A waiting cluster may have the ports of --port-base. Without it, any start avoids taken ports.
+  /// A waiting cluster may have the ports of --port-base.
   [[nodiscard]] Plan adapt(Plan plan, const Held& held) const {
     plan.has_served = held.lease.has_nodes();
-    const bool needs_other_ports = plan.starts_here() && plan.start.port_base && !plan.has_served &&
-                                   std::ranges::any_of(clusters_, [](const auto& each) {
-                                     return each.second.lease.has_nodes();
-                                   });
-    return needs_other_ports ? on_free_ports(std::move(plan)) : plan;
-  }
-
-  static Plan on_free_ports(Plan plan) {
-    const cluster::SystemDescriptor& system = plan.servers.value();
-    if (auto layout =
-            cluster::ClusterLayout::on_loopback(system, plan.nodes(), plan.start.port_base)) {
-      layout->avoid_taken_ports(system);
-      plan.start.port_base = layout->lowest_port();
-    }
+    plan.start.may_move_ports |= std::ranges::any_of(
+        clusters_, [](const auto& each) { return each.second.lease.has_nodes(); });
     return plan;
   }
 
   const Place& place_;
   Signals& signals_;
   std::map<std::size_t, Held> clusters_;
+  cluster::PortReservation given_nodes_;  ///< Also between the runs of an experiment.
   std::size_t selected_ = 0;
   std::uint64_t rounds_ = 0;
 };

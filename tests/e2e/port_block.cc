@@ -5,6 +5,8 @@
 #include <random>
 
 #include "base/check.h"
+#include "host/port_reservation.h"
+#include "host/ports.h"
 #include "net/socket.h"
 
 namespace raftperf::e2e {
@@ -18,7 +20,9 @@ constexpr int kNodesMax = 10;
 constexpr int kTries = 1000;
 
 bool is_free(int port) {
-  return net::listen_on("127.0.0.1", static_cast<std::uint16_t>(port)).ok();
+  const auto number = static_cast<std::uint16_t>(port);
+  const auto reservation = cluster::PortReservation::for_cluster({number});
+  return reservation && !reservation->conflict() && cluster::port_is_free("127.0.0.1", number);
 }
 
 /// Nothing if another test has it.
