@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks `ab --margin 5%` on builds of hashicorp/raft: it must pass a copy, and no slower build, also if resting helps that
-// one. Plain runs give each build's true loss. Prints Markdown, and exits 1 if a goal is missed. It takes about an hour on an
-// idle machine, and measures only what is missing in BUILD/bench-gate. --quick makes one comparison of each kind.
-//   node bench/gate.mjs BUILD [NAME...] [--quick]      (from the repository's root; NAME is a key of ADDITIONS)
+// Checks `ab --margin 5%` on builds of hashicorp/raft: it must pass a copy 8 times in 10, and no slower build, also if resting
+// helps that one. The build `tail` gets `--margin 50%`, and must fail by its p99 alone. Plain runs give each build's true loss.
+// Prints Markdown, and exits 1 if a goal is missed. It takes about an hour on an idle machine, and measures only what is missing
+// in BUILD/bench-gate. --quick makes one comparison of each kind. --measure is passed to `ab`; shorter runs scatter more.
+//   node bench/gate.mjs BUILD [NAME...] [--quick] [--measure TIME]      (from the repository's root; NAME is a key of ADDITIONS)
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
@@ -14,10 +15,11 @@ import { goal, printTable } from "./markdown.mjs";
 import { journal, watchRun } from "./trials.mjs";
 
 /** @typedef {import("./checkouts.mjs").Build} Build */
-/** @typedef {{status: number, seconds: number, outcome: string, ratio: number, overruled: boolean}} Gate */
+/** @typedef {{status: number, seconds: number, outcome: string, metric: string, ratio: number, overruled: boolean}} Gate */
 
 const SECONDS_MAX = 110;
 const PLAIN_PAIRS = 3;
+const COPY_PASSES_MIN = 0.8;
 const BURNS = `\tfor i := 0; i < 1000*len(applyLogs); i++ {
 \t\taddedSum = addedSum*6364136223846793005 + 1
 \t}
@@ -33,6 +35,15 @@ const inBackground = (body) => `\taddedOnce.Do(func() { go func() { for { ${body
 /** @type {(steps: string) => string} */
 const compute = (steps) => `for i := ${steps}; i > 0; i-- { addedSum = addedSum*6364136223846793005 + 1 }`;
 const WORK_OFF = compute("4000 * addedWork.Swap(0)");
+// One entry in 85 waits for 45 ms, and then queues again. Its client idles meanwhile, which costs some throughput too.
+const DELAYS_A_FEW = `\taddedSum += uint64(len(applyLogs))
+\tif last := len(applyLogs) - 1; addedSum >= 85 && last > 0 && applyLogs[last].log.Type == LogCommand {
+\t\taddedSum -= 85
+\t\tlate := applyLogs[last]
+\t\tapplyLogs = applyLogs[:last]
+\t\ttime.AfterFunc(45*time.Millisecond, func() { r.applyCh <- late })
+\t}
+`;
 /** @type {Record<string, string>} */
 const ADDITIONS = {
   copy: "", burns: BURNS, pauses: pause(200, 20), stalls: pause(10000, 1000),
@@ -41,9 +52,10 @@ const ADDITIONS = {
     inBackground(`time.Sleep(20 * time.Millisecond); if time.Since(addedTime) > 20*time.Millisecond { ${WORK_OFF} }`),
   background: inBackground(`time.Sleep(5 * time.Millisecond); ${compute("2500000")}`),
   garbage: "\tfor range applyLogs {\n\t\taddedGarbage = make([]*Log, 512)\n\t}\n",
+  tail: DELAYS_A_FEW,
 };
 
-const { values, positionals } = parseArgs({ options: { quick: { type: "boolean" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({ options: { quick: { type: "boolean" }, measure: { type: "string" } }, allowPositionals: true });
 const [build = "build", ...chosen] = positionals;
 const home = path.resolve(build, "bench-gate");
 /** @type {<T>(key: string, measure: () => Promise<T>) => Promise<T>} */
@@ -54,12 +66,16 @@ function ab(old, candidate, out) {
   fs.rmSync(out, { recursive: true, force: true });
   const start = Date.now();
   const { status, stdout } = spawnSync(`${build}/raftperf`,
-    ["ab", SYSTEM, old.program, candidate.program, "--margin", "5%", "--json", "--out", out],
+    ["ab", SYSTEM, old.program, candidate.program, "--margin", candidate.name === "tail" ? "50%" : "5%", "--json", "--out", out,
+      ...(values.measure ? ["--measure", values.measure] : [])],
     { encoding: "utf8", maxBuffer: 1 << 28, stdio: ["ignore", "pipe", "inherit"] });
   if (status === null || status === 130) process.exit(130);
   const seconds = (Date.now() - start) / 1000;
   const { margin, answer } = JSON.parse(stdout);
-  return { status, seconds, outcome: margin.outcome, ratio: margin.ratio, overruled: answer.turn_check?.outcome === "overruled" };
+  return {
+    status, seconds, outcome: margin.outcome, metric: margin.metric, ratio: answer.settings[0]?.baseline?.throughput.ratio,
+    overruled: answer.turn_check?.outcome === "overruled",
+  };
 }
 
 /** @param {Build[]} builds @param {number} pair @returns {Promise<number>} The throughput of the second over that of the first. */
@@ -82,11 +98,13 @@ async function rowOf(candidate, gates) {
     plain.push(await once(`plain-${candidate.commit}-${pair}`, () => plainRatio([original, candidate], pair)));
   }
   const passed = gates.filter(({ status }) => status === 0).length;
-  const isMet = candidate.name === "copy" ? passed >= 0.9 * gates.length : passed === 0;
+  const isMet = candidate.name === "copy" ? passed >= COPY_PASSES_MIN * gates.length : passed === 0;
+  const byTail = gates.filter(({ metric }) => metric === "p99").length;
   const longest = Math.max(...gates.map(({ seconds }) => seconds));
   const ratios = gates.map(({ ratio }) => ratio);
   return [candidate.name, meanText(plain), goal(`${passed} of ${gates.length}`, isMet),
-    String(gates.filter(({ outcome }) => outcome === "worse").length), String(gates.filter(({ overruled }) => overruled).length),
+    String(gates.filter(({ outcome }) => outcome === "worse").length),
+    goal(String(byTail), candidate.name !== "tail" || byTail === gates.length), String(gates.filter(({ overruled }) => overruled).length),
     `${meanText(ratios)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`,
     goal(longest.toFixed(0), longest <= SECONDS_MAX)];
 }
@@ -99,10 +117,11 @@ const gates = candidates.map(() => []);
 for (let i = 1; i <= (values.quick ? 1 : 10); ++i) {
   for (const [position, candidate] of candidates.entries()) {
     if (candidate.name !== "copy" && i % 5 !== 1) continue;
-    const key = `${candidate.name}-${candidate.commit}-${i}`;
+    const key = `${candidate.name}-${candidate.commit}-${i}${values.measure ? `-${values.measure}` : ""}`;
     gates[position].push(await once(key, async () => ab(original, candidate, `${home}/results/${key}`)));
   }
 }
 const rows = [];
 for (const [position, candidate] of candidates.entries()) rows.push(await rowOf(candidate, gates[position]));
-printTable(["new build", "in plain runs", "passed", "called worse", "turns overruled", "ratio: mean (range)", "longest, s"], rows);
+printTable(
+  ["new build", "in plain runs", "passed", "called worse", "stopped by p99", "turns overruled", "ratio: mean (range)", "longest, s"], rows);

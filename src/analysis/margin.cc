@@ -49,28 +49,30 @@ MarginOutcome judge_failures(const ValuePair& pair, double margin) {
                   is_overloaded_more ? MarginOutcome::kUndecided : MarginOutcome::kWithin);
 }
 
-/// The judged metric that is least favourable.
-MarginResult judge_ratios(const ValuePair& pair, const std::map<Metric, double>& margins) {
-  MarginResult result{.outcome = MarginOutcome::kWithin};
-  double largest_excess = -HUGE_VAL;
-  for (const auto& [metric, margin] : margins) {
-    if (!pair.contrasts.contains(metric)) {
-      return {};
-    }
-    const Contrast& ratio = pair.contrasts.at(metric);
-    const auto [low, high] = *ratio.interval;
-    const double least = is_latency(metric) ? low - 1 : 1 - high;
-    const double most = is_latency(metric) ? high - 1 : 1 - low;
-    const MarginOutcome outcome = outcome_of(least, most, margin);
-    if (std::pair(outcome, most - margin) > std::pair(result.outcome, largest_excess)) {
-      result = {.outcome = outcome, .metric = metric, .ratio = ratio};
-      largest_excess = most - margin;
+MarginResult judge_ratio(const ValuePair& pair, Metric metric, double margin) {
+  if (!pair.contrasts.contains(metric)) {
+    return {};
+  }
+  const Contrast& ratio = pair.contrasts.at(metric);
+  const auto [low, high] = *ratio.interval;
+  const MarginOutcome outcome = is_latency(metric) ? outcome_of(low - 1, high - 1, margin)
+                                                   : outcome_of(1 - high, 1 - low, margin);
+  // A baseline that fails its slow operations looks quicker than it is.
+  if (outcome == MarginOutcome::kWorse && is_latency(metric) && pair.reversed().a_is_flattered()) {
+    return {};
+  }
+  return {.outcome = outcome, .metric = metric, .margin = margin, .ratio = ratio};
+}
+
+MarginResult judge_tail(const ValuePair& pair, Metric main, const MarginCheck& check) {
+  // At a fixed rate the margin is about latency. The default allows for scatter, not for a loss.
+  if (is_latency(main) && !check.p99_margin) {
+    MarginResult strict = judge_ratio(pair, Metric::kP99, check.margin);
+    if (strict.outcome == MarginOutcome::kWorse) {
+      return strict;
     }
   }
-  // A baseline that fails its slow operations looks quicker than it is.
-  const bool is_unproven = result.outcome == MarginOutcome::kWorse && is_latency(result.metric) &&
-                           pair.reversed().a_is_flattered();
-  return is_unproven ? MarginResult() : result;
+  return judge_ratio(pair, Metric::kP99, check.tail_margin());
 }
 
 std::optional<double> mean_of(const std::vector<double>& values) {
@@ -79,16 +81,12 @@ std::optional<double> mean_of(const std::vector<double>& values) {
                                         static_cast<double>(values.size()));
 }
 
-MarginResult margin_result(const ValuePair& pair, const std::vector<Metric>& metrics,
-                           const MarginCheck& check) {
-  std::map<Metric, double> margins;
-  for (const Metric metric : metrics) {
-    margins[metric] = check.margin;
+/// `main` is the throughput or p50, and leads unless another outcome is less favourable.
+MarginResult margin_result(const ValuePair& pair, Metric main, const MarginCheck& check) {
+  MarginResult result = judge_ratio(pair, main, check.margin);
+  if (MarginResult tail = judge_tail(pair, main, check); tail.outcome > result.outcome) {
+    result = std::move(tail);
   }
-  if (check.p99_margin) {
-    margins[Metric::kP99] = *check.p99_margin;
-  }
-  MarginResult result = judge_ratios(pair, margins);
   if (const MarginOutcome failures = judge_failures(pair, check.margin);
       failures > result.outcome || failures == MarginOutcome::kWorse) {
     result = {.outcome = failures};
@@ -98,7 +96,7 @@ MarginResult margin_result(const ValuePair& pair, const std::vector<Metric>& met
   result.failed_baseline = mean_of(pair.failed.b);
   result.fails_more = pair.reversed().b_fails_more();
   for (const auto& [metric, ratio] : pair.contrasts) {
-    const bool is_shown = is_latency(metric) || margins.contains(metric);
+    const bool is_shown = is_latency(metric) || metric == main;
     if (is_shown && ratio.standing() == Standing::kWorse) {
       result.got_worse[metric] = ratio;
     }
@@ -113,7 +111,7 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
   for (const ValueComparison& comparison : compare_values(rows)) {
     if (const auto pair = comparison.pair(index_of_build(comparison, check.candidate),
                                           index_of_build(comparison, check.baseline))) {
-      result = margin_result(*pair, comparison.metrics, check);
+      result = margin_result(*pair, comparison.metrics.front(), check);
       break;
     }
   }
@@ -135,6 +133,7 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
     result.fails_more = !std::ranges::includes(of_baseline, of_candidate);
     result.outcome = result.fails_more ? MarginOutcome::kWorse : MarginOutcome::kUndecided;
     result.metric = Metric::kFailed;
+    result.margin.reset();
     result.ratio.reset();
   }
   return result;
@@ -158,7 +157,7 @@ record::Json to_json(const MarginCheck& check, const MarginResult& result) {
           {"low", ratio["low"]},
           {"high", ratio["high"]},
           {"repeats", result.repeats},
-          {"p99_margin", optional_json(check.p99_margin)},
+          {"p99_margin", check.tail_margin()},
           {"failed_share", optional_json(result.failed)},
           {"baseline_failed_share", optional_json(result.failed_baseline)},
           {"got_worse", got_worse},

@@ -99,12 +99,56 @@ TEST(Gate, ACandidateIsWorseOnlyByAFailureThatTheBaselineDoesNotShare) {
   EXPECT_EQ(gate(rows).outcome, Gate::kWorse);
 }
 
-TEST(Gate, AClosedLoopNamesAWorseTailAndJudgesItOnRequest) {
-  const auto rows = runs_of({}, {.p99_ns = 9e6}, true);
+TEST(Gate, FailsABuildWhoseTailAloneIsMuchWorse) {
+  for (const bool is_closed : {false, true}) {
+    const auto rows = runs_of({}, {.p99_ns = 5.6 * 3e6}, is_closed);
+    EXPECT_EQ(gate(rows).outcome, Gate::kWorse);
+    EXPECT_EQ(gate(rows).metric, Metric::kP99);
+    EXPECT_EQ(gate(rows, 9).outcome, Gate::kWithin);
+  }
+}
+
+TEST(Gate, AClosedLoopNamesATailThatItAllows) {
+  const auto rows = runs_of({}, {.p99_ns = 6e6}, true);
   EXPECT_EQ(gate(rows).outcome, Gate::kWithin);
-  EXPECT_NEAR(*gate(rows).got_worse.at(Metric::kP99).change, 3, 0.2);
+  EXPECT_EQ(gate(rows).metric, Metric::kAchieved);
+  EXPECT_NEAR(*gate(rows).got_worse.at(Metric::kP99).change, 2, 0.2);
   EXPECT_EQ(gate(rows, 0.5).outcome, Gate::kWorse);
   EXPECT_EQ(gate(runs_of({}, {}, true), 0.5).outcome, Gate::kWithin);
+}
+
+TEST(Gate, AnOpenLoopFailsATailThatIsCertainlyBeyondTheMargin) {
+  const MarginResult result = gate(runs_of({}, {.p99_ns = 6e6}, false));
+  EXPECT_EQ(result.outcome, Gate::kWorse);
+  EXPECT_EQ(result.margin, 0.2);
+}
+
+TEST(Gate, TheTailNeverHasLessRoomThanTheMargin) {
+  const MarginCheck check{.baseline = "old", .candidate = "new", .margin = 4};
+  EXPECT_EQ(check_margin(runs_of({}, {.p99_ns = 12e6}, false), check).outcome, Gate::kWithin);
+}
+
+/// How many of 200 comparisons pass a build with that multiple of the p99. The logarithm of a run's
+/// p99 deviates by 0.37, as that of the noisiest system does between the published rounds.
+int passes_with_noisy_tail(double multiple, bool is_closed) {
+  int passed = 0;
+  for (unsigned seed = 0; seed < 200; ++seed) {
+    std::mt19937 random(1000 + seed);
+    std::lognormal_distribution<double> noise(0, 0.37);
+    auto rows = runs_of({}, {.p99_ns = multiple * 3e6}, is_closed, seed);
+    for (SweepRow& row : rows) {
+      row.p99_ns = std::llround(static_cast<double>(row.p99_ns.value()) * noise(random));
+    }
+    passed += gate(rows).outcome == Gate::kWithin ? 1 : 0;
+  }
+  return passed;
+}
+
+TEST(Gate, ANoisyTailPassesACopyEightTimesInTenAndNeverAMuchWorseBuild) {
+  for (const bool is_closed : {false, true}) {
+    EXPECT_GE(passes_with_noisy_tail(1, is_closed), 160) << is_closed;
+    EXPECT_EQ(passes_with_noisy_tail(5.6, is_closed), 0) << is_closed;
+  }
 }
 
 TEST(Gate, AWorseCandidateNeverTurnsAFailureIntoAPass) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+#include "analysis/margin.h"
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "cli/sweep_front_end.h"
@@ -32,7 +33,8 @@ class AbCommand final : public Command {
         .type_name("SHARE");
     arguments()
         .add_option("--p99-margin", p99_margin_,
-                    "the margin of p99, which a closed loop then judges")
+                    fmt::format("the same for p99, which scatters more [{:g}%]",
+                                100 * analysis::kDefaultTailMargin))
         .type_name("SHARE");
     arguments()
         .add_option("--repeats", repeats_, "runs of each build [6]")

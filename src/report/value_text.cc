@@ -233,7 +233,8 @@ std::string margin_reason(const analysis::MarginResult& result) {
              : "one of them did not keep up with the rate";
 }
 
-bool has_unjudged_loss(const analysis::MarginResult& result) {
+/// Whether the throughput decided, although a latency is certainly worse.
+bool is_slower_to_answer(const analysis::MarginResult& result) {
   return result.metric == Metric::kAchieved &&
          (result.got_worse.contains(Metric::kP50) || result.got_worse.contains(Metric::kP99));
 }
@@ -243,10 +244,13 @@ std::string also_worse(const analysis::MarginCheck& check, const analysis::Margi
   std::vector<std::string> parts;
   for (const auto& [metric, ratio] : result.got_worse) {
     if (!result.ratio || metric != result.metric) {
-      const bool is_unjudged =
-          result.metric == Metric::kAchieved && !(metric == Metric::kP99 && check.p99_margin);
-      parts.push_back("it has " + multiple_text(metric, ratio, "") +
-                      (is_unjudged ? ", which was not judged" : ""));
+      const bool has_passed = result.outcome == analysis::MarginResult::Outcome::kWithin;
+      const std::string judged =
+          metric == Metric::kP50 && result.metric == Metric::kAchieved ? ", which was not judged"
+          : metric == Metric::kP99 && has_passed
+              ? fmt::format(", within its margin of {:g} %", 100 * check.tail_margin())
+              : "";
+      parts.push_back("it has " + multiple_text(metric, ratio, "") + judged);
     }
   }
   if (result.fails_more && result.ratio) {
@@ -304,10 +308,8 @@ Section values_section(const ValueComparisons& comparisons, const analysis::Answ
 conclude::Statement margin_statement(const analysis::MarginCheck& check,
                                      const analysis::MarginResult& result) {
   using Outcome = analysis::MarginResult::Outcome;
-  const double margin =
-      result.metric == Metric::kP99 ? check.p99_margin.value_or(check.margin) : check.margin;
-  const std::string claim =
-      fmt::format("more than {:g} % worse than {}", 100 * margin, check.baseline);
+  const std::string claim = fmt::format("more than {:g} % worse than {}",
+                                        100 * result.margin.value_or(check.margin), check.baseline);
   const std::string reason =
       margin_reason(result) +
       (result.failed_runs > 0 ? "" : also_worse(check, result) + turn_check_reason(result));
@@ -316,12 +318,14 @@ conclude::Statement margin_statement(const analysis::MarginCheck& check,
                                                                 check.candidate, claim, reason));
   }
   if (result.outcome == Outcome::kWithin) {
-    const bool is_mixed = has_unjudged_loss(result);
+    const bool is_mixed = is_slower_to_answer(result);
     conclude::Statement within =
         conclude::statement("within_margin", fmt::format("No regression{}: {} is not {}: {}",
                                                          is_mixed ? " in throughput" : "",
                                                          check.candidate, claim, reason));
-    within.advice = is_mixed && !check.p99_margin ? "judge the tail too, with --p99-margin" : "";
+    if (result.got_worse.contains(Metric::kP99) && !check.p99_margin) {
+      within.advice = "to allow less for the tail, give --p99-margin";
+    }
     return within;
   }
   return conclude::statement("margin_undecided", fmt::format("UNDECIDED whether {} is {}: {}",

@@ -49,7 +49,7 @@ async function reservePorts() {
   throw new Error("no block of ports is free");
 }
 
-const BUILDS = { system: "etcd", old: "a/etcd", new: "b/etcd" };
+const BUILDS = { system: "etcd", old: "a/etcd", new: "b/etcd", margin: "10%" };
 
 test("no script has an expression in it", () => {
   const scripts = [`${ACTION}/action.yml`, `${ROOT}.github/workflows/release.yml`].flatMap((file) => scriptsOf(read(file)));
@@ -74,7 +74,7 @@ test("the action's inputs reach raftperf unexpanded", () => {
   box.mock("raftperf", "printf '%s\\n' \"$@\" >arguments");
   const words = () => read(`${box.path}/arguments`).trimEnd().split("\n");
   const plain = runAction(box, BUILDS);
-  assert.deepEqual(words(), ["ab", "etcd", "a/etcd", "b/etcd", "--markdown", "--out", plain.outputs.results]);
+  assert.deepEqual(words(), ["ab", "etcd", "a/etcd", "b/etcd", "--markdown", "--out", plain.outputs.results, "--margin", "10%"]);
   const odd = runAction(box, {
     system: "my system.toml", old: "$(echo a)", new: "it's *", margin: "10 %", options: "--set $HOME\n--server-flags '-x `y`' *",
   });
@@ -89,6 +89,7 @@ test("the action explains a bad input in the summary", () => {
   const box = new Sandbox();
   for (const [inputs, status, message] of [
     [{ old: "" }, 2, /an input is empty/],
+    [{ margin: "" }, 2, /'margin' is empty/],
     [{ options: "--set 'a" }, 2, /unmatched quote/],
     [{ raftperf: "./absent" }, 127, /absent: No such file/],
     [{ raftperf: RAFTPERF, margin: "some" }, 2, /raftperf: --margin/],

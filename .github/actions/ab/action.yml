@@ -11,8 +11,8 @@ inputs:
     description: The executable of the candidate.
     required: true
   margin:
-    description: Fails unless the candidate is shown to be within this share, such as 10%. If empty, a slowdown is only reported.
-    default: ""
+    description: Fails unless the candidate is shown to be within this share, such as 10%. The p99 has a wider margin; see --p99-margin.
+    required: true
   options:
     description: More options of raftperf ab. Quotes group words; nothing is expanded.
     default: ""
