@@ -16,6 +16,7 @@
 #include "kubernetes/plan/plan_model.h"
 #include "measure/measurer.h"
 #include "plan/make_plan.h"
+#include "plan/plan_load.h"
 #include "report/client_line.h"
 #include "report/run_conclusion.h"
 
@@ -88,6 +89,7 @@ class RunCommand final : public Command {
     if (system_.empty()) {
       return Error{"system is required (see: raftperf run --help)"};
     }
+    run::warm_up_a_jvm(options_, system_, place);
     return run_once(options_, system_, place, json_ ? Output::kJson : Output::kText,
                     report::detail_of(verbose_));
   }

@@ -21,9 +21,6 @@
 namespace raftperf::run {
 namespace {
 
-constexpr std::uint64_t kInFlightMin = 1000;
-constexpr std::uint64_t kInFlightMax = 4'000'000;  // What --max-inflight takes.
-
 constexpr std::array kPatterns{"uniform", "poisson"};
 
 /// The warm-up at the run's own load, which follows the closed-loop phase of `--warmup auto`.
@@ -197,6 +194,14 @@ Result<void> plan_load(Options& options, RunPlan& plan) {
   plan.workload.value_size = static_cast<std::uint32_t>(options.count("value-size"));
   plan.workload.salt = options.count("seed") * 0x9E3779B97F4A7C15U;
   return {};
+}
+
+void warm_up_a_jvm(Options& options, const std::string& system, const Place& place) {
+  const auto found = cluster::find_system(place.root, system);
+  if (found && runs_on_jvm(*found) &&
+      (options.text("on") == "fleet" || (!options.has_value("nodes") && found->nodes.empty()))) {
+    options.set_default("warmup", "auto", "default");
+  }
 }
 
 }  // namespace raftperf::run

@@ -108,6 +108,16 @@ TEST_F(Builds, TheSameBuildIsNotReportedWorse) {
   EXPECT_EQ(ended.status, 0);
 }
 
+TEST_F(Builds, ARunWarmsUpABuildThatNeedsJava) {
+  std::ofstream(here() / "jvm.toml")
+      << "extends = 'static-http'\n[requires.java]\ncommand = 'echo 17'\nminimum = '17'\n";
+  Process tool = start(Words{"run", "jvm.toml", "--executable", build("own", "--delay 20ms"),
+                             "--measure", "200ms", "--out", out()} +
+                       one_node());
+  const Ended ended = tool.wait(kLong);
+  EXPECT_TRUE(read_record().auto_warmup) << ended.out << ended.err;
+}
+
 TEST_F(Builds, AClusterThatStaysPassesItsBuildAndFlagsToTheRecord) {
   std::ofstream(here() / "mine.toml")
       << "extends = 'static-http'\nserver_flags = ['--seed', '7']\n";

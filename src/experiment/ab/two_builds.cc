@@ -9,6 +9,7 @@
 #include "experiment/sweep/plan_sweep.h"
 #include "measure/frozen_nodes.h"
 #include "plan/make_plan.h"
+#include "plan/plan_load.h"
 
 namespace raftperf::experiment {
 
@@ -58,6 +59,7 @@ Result<SweepSchedule> plan_two_builds(const TwoBuilds& given, const Options& giv
   const TwoBuilds builds = with_common_settings(given, given_flags);
   Options flags = given_flags;
   flags.reset(builds.option);
+  run::warm_up_a_jvm(flags, builds.system, place);
   TRY_ASSIGN(const auto system, cluster::find_system(place.root, builds.system));
   if (is_service(system)) {
     return Error{fmt::format(

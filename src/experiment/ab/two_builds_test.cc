@@ -52,6 +52,44 @@ TEST_F(TwoBuildsTest, TakeTurnsSoThatASlowingMachineHidesNoRegression) {
   EXPECT_EQ(conclude_at(0.4).status, kDone);
 }
 
+TEST_F(TwoBuildsTest, AWorseTailAloneFailsTheJob) {
+  const SweepSchedule plan = plan_two_builds(builds_, options_, place_).value();
+  measurer_.change = [](const run::Plan& session, run::SessionResult& result) {
+    if (session.servers->choice.executable.ends_with("new")) {
+      auto& quantiles = result.record.response.quantiles;
+      std::fill(quantiles.begin() + 1, quantiles.end(), 5'600'000);
+      result.record.if_lost_were_infinite = quantiles;
+    }
+  };
+  run_sweep(plan, {0, 1, 2, 3, 4, 5, 6, 7}, context_, results_);
+  analysis::MarginCheck check{builds_.baseline, builds_.candidate, 0.25};
+  const auto concluded = [&] {
+    return conclude::conclusion_of(
+        {report::margin_statement(check, check_margin(results_.rows(), check))});
+  };
+  EXPECT_EQ(concluded().status, kSlow);
+  EXPECT_EQ(concluded().headline,
+            fmt::format("REGRESSION: {} is more than 200 % worse than {}: it has 5.60 times the "
+                        "p99 (5.60 to 5.60).",
+                        builds_.candidate, builds_.baseline));
+  check.p99_margin = 5;
+  EXPECT_EQ(concluded().status, kDone);
+  EXPECT_TRUE(concluded().headline.ends_with("within its margin of 500 %."));
+}
+
+TEST_F(TwoBuildsTest, OnlyAJvmWithoutAGivenWarmUpGetsTheAutomaticOne) {
+  TwoBuilds builds = builds_;
+  const auto warms_up = [&] {
+    return plan_two_builds(builds, options_, place_).value().runs.at(0).session.auto_warmup;
+  };
+  EXPECT_FALSE(warms_up());
+  builds.system = write("jvm.toml", read_file(describe("mine")).value() +
+                                        "\n[requires.java]\ncommand = 'echo 17'\nminimum = '17'\n");
+  EXPECT_TRUE(warms_up());
+  ASSERT_TRUE(options_.give("warmup", "10s").ok());
+  EXPECT_FALSE(warms_up());
+}
+
 TEST_F(TwoBuildsTest, MistakesEndTheCommandBeforeAnyRun) {
   TwoBuilds builds = builds_;
   builds.candidate = "./missing";

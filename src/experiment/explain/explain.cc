@@ -15,6 +15,7 @@
 #include "fault/emulated_network.h"
 #include "host/namespaces.h"
 #include "plan/load_request.h"
+#include "plan/plan_load.h"
 #include "plan/settings.h"
 
 namespace raftperf::experiment {
@@ -85,10 +86,10 @@ Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& sy
     request.rate_per_s = std::round(1e5 / static_cast<double>(gap.count())) / 100;
     request.measure = std::max<load::Duration>(measure, kIdleSamples * gap);
   }
-  if (!is_first) {
+  if (is_first) {
+    run::warm_up_a_jvm(options, system, place);
+  } else {
     request.warmup = run::kLeadIn;
-  } else if (!options.given("warmup") && found && runs_on_jvm(*found)) {
-    TRY(options.give("warmup", "auto"));
   }
   TRY_ASSIGN(run::Plan plan, run::plan_request(request, options, system, place));
   plan.stub_program.clear();  // A constant cost of the client does not change a slope.
