@@ -13,6 +13,7 @@
 #include "base/text_input.h"
 #include "base/units.h"
 #include "config/secrets.h"
+#include "plan/admission_limit.h"
 #include "plan/make_plan.h"
 #include "plan/plan_faults.h"
 #include "plan/plan_placement.h"
@@ -30,6 +31,22 @@ Result<std::string> read_text(const std::string& file, const std::filesystem::pa
   auto text = read_text_file(is_own ? std::filesystem::path(file) : root / file);
   return text || is_own ? std::move(text)
                         : Error{fmt::format("{}: no such file; example: sweep/local.toml", file)};
+}
+
+/// What else happens to be built must not change how the wanted systems are measured. If one of
+/// them is not built, the whole list stays for the error.
+void narrow_to(const std::vector<std::string>& wanted, std::vector<std::string>& built,
+               const Place& place) {
+  std::set<std::string> names;
+  for (const std::string& system : wanted) {
+    names.insert(name_of(system, place));
+  }
+  const auto is_built = [&built](const std::string& name) {
+    return std::ranges::count(built, name) > 0;
+  };
+  if (!names.empty() && std::ranges::all_of(names, is_built)) {
+    std::erase_if(built, [&names](const std::string& name) { return !names.contains(name); });
+  }
 }
 
 Result<sweep::Plan> read_plan(const std::string& file, const std::vector<std::string>& wanted,
@@ -65,6 +82,7 @@ Result<sweep::Plan> read_plan(const std::string& file, const std::vector<std::st
       }
     }
   }
+  narrow_to(wanted, vocabulary.built, place);
   TRY_ASSIGN(auto plan, sweep::parse_plan(text, file, vocabulary));
   for (sweep::SystemPlan& each : plan.systems) {
     if (descriptions.contains(each.system)) {
@@ -163,6 +181,7 @@ Result<SweepRun> plan_run(const sweep::Plan& plan, const sweep::Point& point, co
     options = options_for(system, all, std::move(options), place);
   }
   TRY_ASSIGN(auto session, run::make_plan(options, system, place));
+  run::make_room_for_outages(session);
   TRY(run::check(session.load));
   for (const auto& [option, redacted] :
        {std::pair("set", point.redacted_set), std::pair("server_flags", point.redacted_flags)}) {
@@ -190,7 +209,7 @@ Result<sweep::Plan> read_sweep(const std::string& file, const std::vector<std::s
   TRY_ASSIGN(auto wanted, distinct_systems(systems, place));
   TRY_ASSIGN(auto plan, read_plan(file, wanted, flags, place));
   if (!flags.given("durability")) {
-    make_fair(plan, place);  // by all systems of the plan: those left out may be measured later
+    make_fair(plan, place);  // by all that the plan names: those left out may be measured later
   }
   for (std::string& system : wanted) {
     system = name_of(system, place);
