@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
@@ -12,6 +13,8 @@
 #include "analysis/comparison.h"
 #include "analysis/findings.h"
 #include "base/json_text.h"
+#include "base/units.h"
+#include "config/options.h"
 #include "load/outage_bound.h"
 #include "record/fault_record.h"
 
@@ -65,6 +68,26 @@ std::optional<std::uint64_t> total(const Rows& rows,
     sum = sum.value_or(0) + *(row->*count);
   }
   return sum;
+}
+
+/// While no leader is known, a drop at the limit is booked as `no_leader`. So is an operation that
+/// waited for a leader until its timeout, but each slot can hold only one of those per timeout.
+std::uint64_t dropped_at_limit_without_leader(const SweepRow& row) {
+  const Asked asked = asked_of(row);
+  const std::string given = value_of(asked, "timeout");
+  const auto timeout =
+      parse_duration(given.empty() ? record::find_option("timeout")->standard : given);
+  if (value_of(asked, "no_leader") == "drop" || !timeout || !row.max_inflight) {
+    return 0;
+  }
+  const double timeout_s = std::chrono::duration<double>(*timeout).count();
+  const auto slots = static_cast<double>(*row.max_inflight);
+  if (row.offered_per_s && slots >= 2 * timeout_s * *row.offered_per_s) {
+    return 0;  // Every operation ends before the limit is reached.
+  }
+  const double timed_out = slots * std::floor(row.outage_s.value_or(0) / timeout_s);
+  const auto dropped = static_cast<double>(row.dropped_no_leader.value_or(0));
+  return static_cast<std::uint64_t>(std::max(0.0, dropped - timed_out));
 }
 
 const char* ending_of(const SweepRow& row) {
@@ -182,9 +205,14 @@ FaultScore score_of(const Rows& repeats) {
       .unknown = total(faulted, &SweepRow::unknown),
       .version = first.version,
       .measure_s = std::ranges::min(repeats, {}, &SweepRow::measure_s)->measure_s.value_or(0)};
+  for (const SweepRow* row : faulted) {
+    score.dropped_at_limit += row->dropped_inflight_cap.value_or(0) +
+                              row->dropped_rig_late.value_or(0) +
+                              dropped_at_limit_without_leader(*row);
+  }
   const auto scheduled = total(faulted, &SweepRow::scheduled);
   if (const auto ok = total(faulted, &SweepRow::ok); scheduled && ok) {
-    score.failed = *scheduled - std::min(*scheduled, *ok);
+    score.failed = *scheduled - std::min(*scheduled, *ok + score.dropped_at_limit);
   }
   for (const SweepRow* row : repeats) {
     if (!row->failure.empty() && score.failures++ == 0) {
@@ -264,6 +292,7 @@ Json to_json(const Scorecard& card) {
          {"ended_by_timeout", score.ended_by_timeout},
          {"elections", optional_json(score.elections)},
          {"failed", optional_json(score.failed)},
+         {"dropped_at_limit", score.dropped_at_limit},
          {"unknown", optional_json(score.unknown)},
          {"missing", optional_json(score.missing)},
          {"safety", score.safety == SafetyStatus::kNone ? Json(nullptr)

@@ -57,7 +57,9 @@ struct FaultScore {
 
   // Totals of the runs with the fault; none if one of them lacks the count.
   std::optional<std::uint64_t> elections;
-  std::optional<std::uint64_t> failed;
+  std::optional<std::uint64_t> failed;  ///< Without `dropped_at_limit`.
+  /// Never offered to the system, because the in-flight limit was reached. Older runs do not say.
+  std::uint64_t dropped_at_limit = 0;
   std::optional<std::uint64_t> unknown;
   std::optional<std::uint64_t> missing;  ///< None if unknown outcomes may hide a loss.
 

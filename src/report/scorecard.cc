@@ -67,10 +67,18 @@ Cell catch_up_cell(const FaultScore& score) {
   return score.catch_up_s ? fmt::format("{:.2f}", score.catch_up_s->median) : "-";
 }
 
-/// Rounded up, so that 0 means none.
-Cell failed_cell(const FaultScore& score) {
+/// Rounded up, so that 0 means none. REQUIRES: a run had the fault.
+std::string per_run(std::uint64_t count, const FaultScore& score) {
   const std::size_t runs = score.runs - score.without_fault;
-  return score.failed && runs > 0 ? count_text((*score.failed + runs - 1) / runs) : "-";
+  return count_text((count + runs - 1) / runs);
+}
+
+/// What the in-flight limit dropped might have failed too.
+Cell failed_cell(const FaultScore& score) {
+  if (!score.failed || score.runs == score.without_fault) {
+    return "-";
+  }
+  return (score.dropped_at_limit > 0 ? "≥ " : "") + per_run(*score.failed, score);
 }
 
 std::vector<Column> columns(const std::string& first) {
@@ -109,6 +117,11 @@ std::string caveats(const FaultScore& score) {
   }
   if (!score.deciding_settings.empty()) {
     parts.push_back(score.deciding_settings);
+  }
+  if (score.dropped_at_limit > 0) {
+    parts.push_back(fmt::format(
+        "the in-flight limit dropped {} operations per run, which do not count as failed",
+        per_run(score.dropped_at_limit, score)));
   }
   add(score.stopped_on_disk, "the node stopped on its failing disk and was restarted");
   add(score.kept_running, "the node kept running on its failing disk");

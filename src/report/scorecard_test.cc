@@ -102,6 +102,35 @@ kill-leader@2s
             "The longest median outage was 1.50 s: one with kill-leader@2s.");
 }
 
+TEST(Scorecard, WhatTheInFlightLimitDroppedIsNoFailureOfTheSystem) {
+  const auto card = card_of("rig,load,fault,scheduled,ok,dropped_inflight_cap,dropped_rig_late",
+                            {"limited,VALID,FAULTED,kill-leader@2s,5000,4390,590,10",
+                             "limited,VALID,FAULTED,kill-leader@2s,5000,4590,400,0",
+                             "other,VALID,FAULTED,kill-leader@2s,5000,4990,0,0"});
+  const auto json = analysis::to_json(card);
+  EXPECT_EQ(json.at(0).at("failed"), 20);
+  EXPECT_EQ(json.at(0).at("dropped_at_limit"), 1000);
+  const std::string text = to_text(scorecard_table(card));
+  EXPECT_NE(text.find(" ≥ 10  -\n"), std::string::npos) << text;
+  EXPECT_NE(text.find("   10  -\n"), std::string::npos) << text;
+  EXPECT_EQ(scorecard_notes(card).at(1),
+            "limited, kill-leader@2s: the in-flight limit dropped 500 operations per run, which do "
+            "not count as failed");
+}
+
+TEST(Scorecard, ADropWithoutALeaderCountsUnlessTheLimitCausedIt) {
+  const auto failed = [](const std::string& limit_outage_and_variant) {
+    return card_of("rig,load,fault,scheduled,ok,dropped_no_leader,max_inflight,outage_s,variant",
+                   {"one,VALID,FAULTED,kill-leader@2s,5000,4000,1000," + limit_outage_and_variant})
+        .at(0)
+        .failed;
+  };
+  EXPECT_EQ(failed("400,2.8,"), 0U);
+  EXPECT_EQ(failed("400,2.8,timeout=2s"), 400U);
+  EXPECT_EQ(failed("400,2.8,no_leader=drop"), 1000U);
+  EXPECT_EQ(failed("5000,7,"), 1000U);
+}
+
 TEST(Scorecard, SaysWhenTheBacklogCleared) {
   const auto card = card_of("rig,load,fault,recovery,backlog,backlog_s",
                             {"one,VALID,FAULTED,kill-leader@2s,degraded,cleared,3.5",
