@@ -161,12 +161,9 @@ Result<std::vector<Difference>> Provisioner::check() {
 }
 
 Result<void> Provisioner::install(const Notice& notice) {
-  // A packaged service, such as etcd's, would run beside the measured one.
-  const NewServices services = is_managed_ ? NewServices::kStayStopped : NewServices::kStart;
   const auto results = at_once(hosts_.size(), [&](std::size_t i) {
-    return hosts_[i]->output_of(
-        command_line({"sh", "-c", install_script(software_[i].packages, services)}),
-        {.timeout = kInstallTimeout, .interrupted = interrupted_});
+    return hosts_[i]->output_of(command_line({"sh", "-c", install_script(software_[i].packages)}),
+                                {.timeout = kInstallTimeout, .interrupted = interrupted_});
   });
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
     if (!results[i]) {

@@ -52,7 +52,7 @@ std::string missing_packages_script(const std::vector<std::string>& packages) {
   return "set -- " + command_line(packages) + kFindMissing;
 }
 
-std::string install_script(const std::vector<std::string>& packages, NewServices /*services*/) {
+std::string install_script(const std::vector<std::string>& packages) {
   return missing_packages_script(packages) + kUpdateLists +
          "apt_install=" + shell_word(kAptInstall) + kInstallMissing;
 }

@@ -3,7 +3,6 @@
 // Shell scripts that query and install Debian packages. A package may list alternatives: "a | b".
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -12,14 +11,8 @@ namespace raftperf::cluster {
 /// Sets the shell variable `missing` to the packages that are not installed.
 std::string missing_packages_script(const std::vector<std::string>& packages);
 
-/// What happens to the services that new packages bring.
-enum class NewServices : std::uint8_t {
-  kStart,
-  kStayStopped,  ///< Needs sudo for more than apt-get.
-};
-
 /// Installs the missing packages with tools/apt-install, as root or with passwordless sudo, and
 /// prints their names. Waits up to five minutes for each of apt's locks.
-std::string install_script(const std::vector<std::string>& packages, NewServices services);
+std::string install_script(const std::vector<std::string>& packages);
 
 }  // namespace raftperf::cluster

@@ -39,9 +39,8 @@ class FleetPackages : public ToolTest {
   }
 
   std::string install(const Words& packages) {
-    const auto output = cluster::output_of(
-        {"sh", "-c", "PATH=$0:$PATH; " + install_script(packages, cluster::NewServices::kStart),
-         here()});
+    const auto output =
+        cluster::output_of({"sh", "-c", "PATH=$0:$PATH; " + install_script(packages), here()});
     return output ? *output : output.error();
   }
 };
