@@ -21,7 +21,7 @@ TEST(MachineReport, TellsManyPausesInSeveralLinesAndThenNone) {
   EXPECT_TRUE(parse_pauses(take_pauses_text(rest)).value().pauses.empty());
 }
 
-TEST(MachineReport, IsNoneFromAnEarlierSupervisor) {
+TEST(MachineReport, IsNoneAfterARefusal) {
   EXPECT_FALSE(parse_machine_reading("invalid token for this node's supervisor"));
   EXPECT_FALSE(parse_pauses("invalid token for this node's supervisor"));
 }

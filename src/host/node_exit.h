@@ -8,7 +8,7 @@
 
 namespace raftperf::cluster {
 
-/// All members are empty if the supervisor is of a release before 0.7, or was killed.
+/// All members are empty if the supervisor was killed.
 struct NodeExit {
   std::optional<int> status{};
   std::optional<int> signal{};

@@ -8,10 +8,10 @@
 namespace raftperf::cluster {
 
 /// What names a job's system on a command line, quoted for a shell: its name, or the path of its
-/// description. `about` is the JSON object `JobSpec::about`; earlier releases stored only the name.
+/// description. `about` is the JSON object `JobSpec::about`.
 template <typename Json>
 std::string system_argument(const Json& about) {
-  return shell_word(about.value("argument", about.value("system", "")));
+  return shell_word(about.value("argument", ""));
 }
 
 }  // namespace raftperf::cluster

@@ -48,7 +48,7 @@ TEST(ThreadStates, ShowASystemCallAndAStopBySignal) {
   EXPECT_TRUE(sampler.sample({pid}).threads.empty());
 }
 
-TEST(ThreadStates, AnOlderSupervisorsResponseIsNoSample) {
+TEST(ThreadStates, ARefusalIsNoSample) {
   EXPECT_FALSE(parse_thread_sample("invalid token for this node's supervisor"));
   EXPECT_FALSE(parse_thread_sample("[1,2]"));
 }
