@@ -3,6 +3,7 @@
 // The plans that `chaos --random` stored with a release still repeat their rounds.
 #include <gtest/gtest.h>
 
+#include "base/arguments.h"
 #include "plan/plan_for_test.h"
 
 namespace raftperf::run {
@@ -11,7 +12,9 @@ namespace {
 TEST(StoredPlan, OfARandomRoundKeepsItsFaultsAndKnobs) {
   for (const std::string round : {"a1a605fe/random/2", "bff8721c/random/3"}) {
     Options options;
-    ASSERT_TRUE(options.give("executable", "/bin/sh").ok());
+    const Arguments arguments("run", "");
+    options.add_to(arguments);
+    ASSERT_FALSE(arguments.parse({"--executable", "/bin/sh"}));
     const auto resolved = options.resolve("tests/releases/" + round + "/repeat.toml");
     ASSERT_TRUE(resolved.ok()) << resolved.error();
     Place place = planning::kHere;

@@ -528,10 +528,10 @@ void list(const Fields& fields, analysis::Target& target) {
   }
   fields("p99_over_p50", target.p99_over_p50_max);
   std::string parts = to_text(target.p99_of_max_ns);
-  fields("p99_of", parts);
+  fields.later("p99_of", parts);  // `run --json` printed a target before records had one.
   target.p99_of_max_ns = stored_part_latencies(parts);
   std::string given = target.given_names();
-  fields("given", given);
+  fields.later("given", given);
   target.mark_given(given);
 }
 
