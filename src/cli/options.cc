@@ -9,6 +9,7 @@
 #include "base/files.h"
 #include "base/say.h"
 #include "base/units.h"
+#include "cli/default_directory.h"
 
 namespace raftperf::cli {
 
@@ -37,7 +38,8 @@ bool is_target(const OptionSpec& spec) { return spec.scope == OptionSpec::Scope:
 std::string out_of(const Options& options, const std::string& what) {
   return options.has_value("out")
              ? options.text("out")
-             : fmt::format("results/{:%Y%m%dT%H%M%SZ}-{}", fmt::gmtime(std::time(nullptr)), what);
+             : claim_default_directory(fmt::format("results/{:%Y%m%dT%H%M%SZ}-{}",
+                                                   fmt::gmtime(std::time(nullptr)), what));
 }
 
 Result<analysis::Target> read_given_target(Options& options) {

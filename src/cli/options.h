@@ -26,7 +26,7 @@ Result<std::optional<double>> read_share(const std::string& text, std::uint32_t 
 /// Picks the options that say what results are held against.
 bool is_target(const OptionSpec& spec);
 
-/// Where results go: what --out names, or results/UTC-`what`.
+/// Where results go: what --out names, or results/UTC-`what`, which no other command gets.
 std::string out_of(const Options& options, const std::string& what);
 
 /// For `--out`. An error if it cannot be made, or holds anything.

@@ -225,10 +225,6 @@ class ClusterLayout {
   static Result<ClusterLayout> on_loopback(const SystemDescriptor& system, int nodes,
                                            std::optional<std::uint16_t> port_base);
 
-  /// Of one on loopback: moves all ports up by hundreds until each of them is free. Stays where it
-  /// is if there is no such place.
-  void avoid_taken_ports(const SystemDescriptor& system);
-
   /// Each node on a machine of its own, so that all of them listen on the base ports.
   static ClusterLayout on_hosts(const SystemDescriptor& system,
                                 const std::vector<std::string>& addresses);
