@@ -57,6 +57,9 @@ class Verification {
   /// every node that responds has a ledger.
   std::optional<std::uint64_t> streams_begun();
 
+  /// Whether the nodes reported a write count before the run.
+  [[nodiscard]] bool has_count() const noexcept { return applied_before_.has_value(); }
+
   /// In place of `finish`, for identified writes: checks each on each replica. `commit` makes the
   /// leader commit one more write; if it is empty, the status probe does.
   record::SafetyEvidence audit(const SentStream& sent, const std::function<Result<void>()>& commit,

@@ -32,7 +32,7 @@ std::optional<bool> has_sent_contents(const SentStream& sent, const ContentEvide
   load::Operation write;
   write.stream = sent.id;
   for (const NumberRun& run : of_run) {
-    for (write.key = run.first; write.key < run.end; ++write.key) {
+    for (write.value = run.first; write.value < run.end; ++write.value) {
       load::write_payload(write, payload);
       expected += wire::mix_append(payload);
     }

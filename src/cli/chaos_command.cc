@@ -20,9 +20,6 @@ class ChaosCommand final : public Command {
     arguments().add_flag("--partitions", partitions_, "run the published partial partitions");
     arguments().add_flag("--random", random_, "search for bugs with rounds of random faults");
     arguments().add_option("--within", within_, "time for --random [5m]").type_name("TIME");
-    arguments()
-        .add_option("--rounds-of", rounds_of_, "for --seed: the rounds of release 0.6")
-        .type_name("0.6");
     arguments().add_examples(
         {"raftperf chaos libraft etcd           # crashes, pauses and partitions",
          "raftperf chaos libraft --dry-run      # which faults, and for how long?",
@@ -44,12 +41,11 @@ class ChaosCommand final : public Command {
     }
     if (random_) {
       return execute_random_chaos({systems_.front(), within_.empty() ? "5m" : within_,
-                                   front_.output(), front_.is_verbose(), rounds_of_},
+                                   front_.output(), front_.is_verbose()},
                                   options, planning);
     }
-    if (!within_.empty() || !rounds_of_.empty()) {
-      return Error{std::string(within_.empty() ? "--rounds-of" : "--within") +
-                   ": it applies only to --random"};
+    if (!within_.empty()) {
+      return Error{"--within: it applies only to --random"};
     }
     const std::string name = partitions_ ? "partitions" : "chaos";
     TRY_ASSIGN(auto plan, share ? experiment::plan_throughputs(systems_, options, planning, name)
@@ -72,7 +68,6 @@ class ChaosCommand final : public Command {
   bool partitions_ = false;
   bool random_ = false;
   std::string within_;
-  std::string rounds_of_;
 };
 
 }  // namespace

@@ -38,7 +38,7 @@ struct ExitMeaning {
 inline constexpr std::array kExitMeanings{
     ExitMeaning{kDone, "the measurement is not INVALID, and the load was sustained"},
     ExitMeaning{kInvalid,
-                "safety was violated, a requested check did not finish, the measurement is "
+                "safety was violated, a check did not finish, the measurement is "
                 "INVALID, or a result could not be written; `selftest`, `verify`: a check did not "
                 "pass; `bench`, `search`: no usable figure"},
     ExitMeaning{kUsage, "invalid options; nothing was started"},

@@ -7,6 +7,7 @@
 #include "base/json_text.h"
 #include "base/units.h"
 #include "cli/console.h"
+#include "cli/default_directory.h"
 #include "cli/report_page.h"
 #include "experiment/random/random_report.h"
 #include "report/printed.h"
@@ -27,16 +28,6 @@ void list_rounds(const experiment::RandomPlan& plan, load::Duration within, Outp
   }
   const record::Json json{{"seed", plan.seed}, {"left_out", plan.left_out}, {"planned", rounds}};
   say(stdout, "{}", output == Output::kJson ? json_text(json) + "\n" : printed(blocks));
-}
-
-/// Short, so that the command that repeats a round fits on one line.
-std::string unused_directory() {
-  std::string path = "results/random";
-  std::error_code ignored;
-  for (int number = 2; std::filesystem::exists(path, ignored); ++number) {
-    path = fmt::format("results/random-{}", number);
-  }
-  return path;
 }
 
 Result<void> store_outcome(const experiment::RandomPlan& plan,
@@ -63,12 +54,7 @@ Result<int> execute_random_chaos(const RandomRequest& request, const Options& op
   TRY_ASSIGN(const load::Duration within, prefixed("--within ", parse_duration(request.within)));
   const std::uint64_t seed =
       options.given("seed") ? options.count("seed") : std::random_device()() % kSeeds;
-  if (!request.rounds_of.empty() && request.rounds_of != "0.6") {
-    return Error{"--rounds-of: only release 0.6 drew other rounds; use 0.6, or omit the option"};
-  }
-  const auto draw =
-      request.rounds_of.empty() ? experiment::Draw::kCurrent : experiment::Draw::kOfRelease06;
-  TRY_ASSIGN(const auto plan, experiment::plan_random(request.system, options, seed, place, draw));
+  TRY_ASSIGN(const auto plan, experiment::plan_random(request.system, options, seed, place));
   if (place.is_dry_run) {
     list_rounds(plan, within, request.output);
     return kDone;
@@ -76,7 +62,7 @@ Result<int> execute_random_chaos(const RandomRequest& request, const Options& op
   Console console(place, request.output, Console::Shows::kNothing, request.is_verbose);
   TRY(console.set_up(options));
   const std::filesystem::path out =
-      options.has_value("out") ? options.text("out") : unused_directory();
+      options.has_value("out") ? options.text("out") : claim_default_directory("results/random");
   TRY(make_empty_directory(out));
   auto outcome =
       run_random_chaos(plan, within, out, console.start(),

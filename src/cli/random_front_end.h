@@ -13,7 +13,6 @@ struct RandomRequest {
   std::string within;
   Output output = Output::kText;
   bool is_verbose = false;
-  std::string rounds_of{};  ///< A release, or empty.
 };
 
 /// `raftperf chaos SYSTEM --random`. REQUIRES: resolved options.

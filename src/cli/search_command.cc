@@ -175,6 +175,9 @@ class SearchCommand final : public Command {
     } else if (options_.duration("measure") < away + spare) {
       return Error{"--away leaves no time to catch up; make --measure at least 2s longer"};
     }
+    if (!options_.given("check")) {  // A key for each write would lower the result.
+      TRY(options_.give("check", "off"));
+    }
     return options_.give("fault", "kill-follower@0s+" + format_duration(away));
   }
 

@@ -50,6 +50,20 @@ record::RunRecord run() {
   return record;
 }
 
+TEST(Conclusion, SaysOnceThatTheDataWasNotChecked) {
+  record::RunRecord record = run();
+  record.findings = {{.code = "data_unchecked"}};
+  record.safety.detail = "--profile uniform can check every write; 7 acknowledged, 1 unknown";
+  const analysis::SweepRow row = analysis::sweep_row(record);
+  for (const Statements& statements : {statements_of(record), statements_of({row, row})}) {
+    const Conclusion conclusion = conclusion_of(statements, "Result.");
+    EXPECT_EQ(
+        conclusion.headline,
+        "The data of braft was not checked: --profile uniform can check every write. Result.");
+    EXPECT_EQ(conclusion.status, kDone);
+  }
+}
+
 TEST(Conclusion, AFailureLeadsWithItsLogAlsoFromATable) {
   record::RunRecord record = run();
   record.rig = {RigStatus::kSuspect, {{"steal", 20, 10, "%", "another host"}}};
@@ -67,16 +81,6 @@ TEST(Conclusion, AFailureLeadsWithItsLogAlsoFromATable) {
     EXPECT_EQ(conclusion.evidence, (std::vector<std::string>{"bad", "worse"}));
     EXPECT_NE(conclusion.advice.find("logs/"), std::string::npos);
     EXPECT_EQ(conclusion.status, kOverloaded);
-  }
-}
-
-TEST(Conclusion, AFailedRestartWithAnotherProgramNamesTheLedger) {
-  analysis::SweepRow row{{.system = "x"}};
-  row.findings.add("restart_failed");
-  for (const std::string program : {"", ":./older"}) {
-    row.fault = "rolling-restart" + program + "@1s";
-    const std::string advice = conclusion_of(statements_of(std::vector{row})).advice;
-    EXPECT_EQ(advice.find("ledger") == std::string::npos, program.empty()) << advice;
   }
 }
 

@@ -2,6 +2,7 @@
 #include "conclude/statements.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -75,6 +76,31 @@ std::string violation_text(const SweepRow& row) {
                      row.safety_detail.empty() ? "" : ": " + row.safety_detail);
 }
 
+std::string safety_clause(const SweepRow& row) {
+  const std::string& detail = row.safety_detail;
+  const std::size_t end = detail.find(';');
+  const std::size_t open = detail.rfind(" (", end);
+  const bool is_in_brackets = open != std::string::npos && detail.find(')', open) > end;
+  return detail.substr(0, is_in_brackets ? open : end);
+}
+
+/// Names each system once.
+void add_unchecked(const std::vector<SweepRow>& rows, Statements& statements) {
+  std::vector<std::string> systems;
+  std::string way;
+  for (const SweepRow& row : rows) {
+    if (row.findings.has("data_unchecked") && std::ranges::count(systems, row.system) == 0) {
+      systems.push_back(row.system);
+      way = way.empty() ? safety_clause(row) : way;
+    }
+  }
+  if (!systems.empty()) {
+    statements.push_back(
+        statement("data_unchecked", printable_text(fmt::format("The data of {} was not checked: {}",
+                                                               fmt::join(systems, " and "), way))));
+  }
+}
+
 /// What outranks a run's figures, beside a violation.
 void add_leading(const SweepRow& row, Statements& statements) {
   const auto add = [&statements](const std::string& code, const std::string& text) -> Statement& {
@@ -87,15 +113,13 @@ void add_leading(const SweepRow& row, Statements& statements) {
                               row.failure.empty() ? definition.words : row.failure));
     failure.evidence = log_lines(row);
     const bool has_logs = row.cluster.empty() || !row.failure_log.empty();
-    const bool has_other_program = row.fault.find("rolling-restart:") != std::string::npos;
-    failure.advice = advice_for(definition, (has_logs ? kAlways : kExternal) |
-                                                (has_other_program ? kOtherProgram : kAlways));
+    failure.advice = advice_for(definition, has_logs ? kAlways : kExternal);
   }
   if (row.findings.has("heal_failed")) {
     add("heal_failed", fmt::format("{} WAS NOT RESTORED: {}", with_folder(row), row.failure));
   } else if (const std::string code = code_with(row, Effect::kUnfinished); !code.empty()) {
-    add(code, fmt::format("The requested check of {} did not finish: {}", with_folder(row),
-                          row.safety_detail.substr(0, row.safety_detail.find(';'))));
+    add(code,
+        fmt::format("The check of {} did not finish: {}", with_folder(row), safety_clause(row)));
   }
   if (!row.interrupted.empty()) {
     add("interrupted",
@@ -115,7 +139,9 @@ Statements statements_of(const record::RunRecord& record) {
         statement("safety_violated",
                   fmt::format("SAFETY VIOLATED by {}: {}", record.system, record.safety.detail)));
   }
-  add_leading(analysis::sweep_row(record), statements);
+  const std::vector rows{analysis::sweep_row(record)};
+  add_leading(rows.front(), statements);
+  add_unchecked(rows, statements);
   add_measurement(record, statements);
   for (const record::FindingRecord& finding : record.findings) {
     if (Statement each = statement_of(finding); each.effect > Effect::kInvalid) {
@@ -139,6 +165,7 @@ Statements statements_of(const std::vector<SweepRow>& rows) {
     }
     add_leading(row, statements);
   }
+  add_unchecked(rows, statements);
   const auto is_slow = [](const SweepRow& row) {
     return row.rig != RigStatus::kInvalid && row.findings.has("slow_recovery");
   };

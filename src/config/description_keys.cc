@@ -41,7 +41,8 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
      "[`explain`](DEPLOYMENTS.md#what-an-operation-waits-for) tries: `{ pipeline = 64 }`"},
     {"in_flight_max", "0",
      "the default of `--max-inflight` in an open loop, up to 10,000,000; 0 means max(1000, "
-     "rate/10)"},
+     "rate/10). With a knob `connection_limit`, the faults of `chaos` and of a sweep raise it to "
+     "half of that, up to 1,000, on nodes that raftperf starts"},
     {"requires", "", "[version checks](#requiresname)"},
     {"ports", "required with `[start]`", "[base ports](#ports)"},
     {"start", "", "[how a node is started](#start)"},
@@ -105,7 +106,7 @@ constexpr auto kKnobKeys = std::to_array<DescriptionKey>({
     {"tmpfs_default", "`default`",
      "replaces `default` in a class on tmpfs, where reserving space for a file takes long"},
     {"optional", "`false`",
-     "`true` if older builds of the server lack the option: [another build](../systems/README.md#"
+     "`true` if some builds of the server lack the option: [another build](../systems/README.md#"
      "another-build-or-more-flags) gets it only through `--set`"},
     {"decides", "",
      "how the default decides a figure; results print this while the default is in force"},
@@ -131,7 +132,7 @@ constexpr auto kStartedKeys = std::to_array<DescriptionKey>({
     {"protocol", "required", "replaces the description's `protocol` and its `in_flight_max`"},
     {"args", "", "a list of arguments that make the server speak it"},
     {"optional", "`false`",
-     "`true` if older builds of the server lack it: another build keeps the description's "
+     "`true` if some builds of the server lack it: another build keeps the description's "
      "protocol"},
 });
 
@@ -224,8 +225,12 @@ constexpr auto kHttpKeys = std::to_array<DescriptionKey>({
     {"prefix", "", "reserved: raftperf sets it to the value of `{prefix}`"},
     {"delete_path", "", "a DELETE request that removes the run's keys; must contain `{prefix}`"},
     {"list_path", "",
-     "for `--check writes`: a GET request that returns the keys below `{prefix}` in the node's own "
+     "for the check of every write: a GET request that returns the keys below `{prefix}` in the "
+     "node's own "
      "copy, with or without that prefix, as a JSON array of strings"},
+    {"ledger", "`false`",
+     "`true` if the servers record the identity with which each `{value}` begins ([how]"
+     "(ADDING_A_SYSTEM.md#the-status-document))"},
     {"content_type", "`\"application/json\"`", "of the body, if there is one"},
     {"headers", "",
      "additional headers, one per line: `\"Authorization: Bearer x\"`. Records keep header names, "
@@ -283,7 +288,7 @@ Base ports, 1 to 65000, under any name. Node i listens on base + i.
      .keys = kPortsKeys,
      .remarks = R"md(
 `--port-base` moves the lowest base port and the others with it. Without it, all ports move up
-in steps of 100 until they are free.
+in steps of 100 until they are free and no other raftperf has reserved them.
 )md"},
     {.path = "start",
      .introduction = R"md(
@@ -354,7 +359,7 @@ probe.
      .remarks = R"md(
 With `find = "none"` a node only has to accept connections. The load goes to the first node and
 follows redirects. `--leader` and faults on the leader are unavailable, and writes are checked only
-by `--check writes` with an `http.list_path`. This is the default for an HTTP or gRPC description with
+through an `http.list_path` or a history. This is the default for an HTTP or gRPC description with
 neither `[leader]` nor `[start]`. With `[start]`, the HTTP probe expects the
 [status document](ADDING_A_SYSTEM.md#the-status-document), unless there is a `status_path`.
 )md"},
@@ -401,7 +406,8 @@ one request at a time, so a run opens one per node and operation in flight.
 )md",
      .keys = kHttpKeys,
      .remarks = R"md(
-Placeholders: `{prefix}`, the run's key prefix (`--key-root`, a random name and a slash);
+Placeholders: `{prefix}`, the run's key prefix (`--key-root` and a slash, and with a
+`delete_path` or a `list_path` also a random name and a slash);
 `{key}`, a decimal, padded with zeros so that the two have `--key-size` bytes; `{value}`,
 `--value-size` letters, or the new decimal value of a compare-and-set; `{expected}`, the value
 that a compare-and-set expects, as a decimal. Other braces are literal, so JSON needs no
@@ -418,7 +424,7 @@ and is *unknown*, an `ambiguous_reply`.
 operation = "set"
 [profiles.uniform.http]
 path = "/write"
-body = '{"Set":{"key":"{key}","value":"{value}"}}'
+body = '{"Set":{"key":"{prefix}{key}","value":"{value}"}}'
 ok = '{"Ok":'
 not_leader = '"ForwardToLeader"'
 leader = '"leader_id":'
@@ -438,7 +444,7 @@ and `{expected}` mean what they do over HTTP. In quotes, numbers are strings of 
 `--key-size` is the size of the string that contains `{key}`; without quotes they are numbers
 (`int64`, `uint64` and the like). A field of a response is named by a path: `"1.3"` is field 3
 of the message in field 1; a repeated field gives its first element. With `[leader] find =
-"etcd"`, `raftperf/` at the start of a quoted string is replaced by the run's key prefix.
+"etcd"` or `"none"`, `raftperf/` at the start of a quoted string is replaced by the run's key prefix.
 
 `not_leader`, `busy` and `rejected` each match a substring of `grpc-message`, or a numeric
 `grpc-status`, and are checked in this order. If none matches, client errors

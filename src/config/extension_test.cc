@@ -58,23 +58,29 @@ TEST_F(Extension, ItsOwnRequestsAreNotReplacedByAnInheritedProtocol) {
   EXPECT_EQ(protocol_with("start.command = ['{executable}']"), "http");
 }
 
-TEST_F(Extension, AnotherBuildOfBraftKeepsTheProtocolThatEveryReleaseSpeaks) {
+TEST_F(Extension, AnotherBuildKeepsItsProtocolOnlyWhereTheOtherIsOptional) {
   const auto protocol_with = [this](const std::string& keys, bool changes_build) {
     SystemDescriptor system = load("mine.toml", "extends = 'braft'\n" + keys).value();
     use_started_protocol(system, "uniform", changes_build);
     return system.protocol;
   };
   EXPECT_EQ(protocol_with("", false), "wire");
-  EXPECT_EQ(protocol_with("", true), "baidu");
-  EXPECT_EQ(protocol_with("executable = './old'", false), "baidu");
-  EXPECT_EQ(protocol_with("executable = './new'\nprofiles.uniform.started = { protocol = 'wire' }",
-                          false),
-            "wire");
+  EXPECT_EQ(protocol_with("", true), "wire");
+  EXPECT_EQ(protocol_with("executable = './mine'", false), "wire");
+  const std::string optional =
+      "profiles.uniform.started = { protocol = 'wire', optional = true }\n";
+  EXPECT_EQ(protocol_with(optional, false), "wire");
+  EXPECT_EQ(protocol_with(optional, true), "baidu");
+  EXPECT_EQ(protocol_with(optional + "executable = './mine'", false), "baidu");
 }
 
 TEST_F(Extension, ItsOwnBuildGetsTheOptionalKnobsThatItChanges) {
-  const auto mine = load(
-      "mine.toml", "extends = 'raft-rs'\nexecutable = './mine'\nknobs.batch_append.default = 'on'");
+  ASSERT_TRUE(load("base.toml",
+                   "extends = 'raft-rs'\nknobs.batch_append.optional = true\n"
+                   "knobs.message_size.optional = true"));
+  const auto mine = load("mine.toml",
+                         "extends = './base.toml'\nexecutable = './mine'\n"
+                         "knobs.batch_append.default = 'on'");
   const auto knobs = resolve_knobs(mine.value(), {});
   EXPECT_EQ(knobs.value().at("batch_append"), "on");
   EXPECT_FALSE(knobs.value().contains("message_size"));

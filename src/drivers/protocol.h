@@ -56,6 +56,10 @@ struct Protocol {
   bool (*denies_access)(std::string_view words) = nullptr;
   /// The smallest value that carries a write's identity to a server's ledger; 0: none does.
   std::uint32_t identity_size = 0;
+  /// Its compare-and-set compares values, and a get reads them linearizably.
+  bool has_registers = false;
+  /// It exists only for measuring, so its servers hold no data of their users.
+  bool is_for_measuring = false;
   /// The CPU time of a saturated worker for one operation (docs/VALIDATION.md); 0: unknown.
   double client_cpu_us = 0;
 

@@ -130,7 +130,8 @@ Result<void> drive(load::Worker& worker, drivers::Driver& driver, const KeyQueue
 
 Result<std::uint64_t> visit_keys(const RunPlan& plan, const drivers::DriverFactory& factory,
                                  const Signals& signals, const KeyPass& pass) {
-  const drivers::DriverConfig config = config_of(plan, factory, pass.count);
+  drivers::DriverConfig config = config_of(plan, factory, pass.count);
+  config.reads = config.reads || pass.read;
   const auto queue = std::make_shared<KeyQueue>(pass, config.in_flight_max);
   load::WorkloadOptions workload = plan.workload;
   workload.mix = {};

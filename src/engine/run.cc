@@ -42,7 +42,7 @@ WorkerThreadOptions options_of(const RunPlan& plan, load::Window window, std::ui
                     .send_to = plan.send_to,
                     .numbering = plan.numbering};
   if (plan.history != nullptr) {
-    options.worker.reads_on_every_node = true;
+    options.worker.reads_on_every_node = !plan.is_check_implied;
     options.worker.hook =
         plan.history->add_worker(slots, load::History::kEntriesMax / plan.workers);
   } else if (plan.last_values != nullptr) {

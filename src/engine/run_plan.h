@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "drivers/addresses.h"
 #include "drivers/driver.h"
 #include "engine/pacer.h"
 #include "load/worker_options.h"
@@ -25,6 +26,12 @@ enum class HistoryCheck : std::uint8_t {
   kLinearizableWrites,  ///< Reads may be stale.
   kWrites,              ///< No history, but every write must be accounted for.
 };
+
+/// Whether a profile's table says that its servers keep a ledger of the writes.
+inline bool has_ledger(const drivers::SettingMap& requests) {
+  const auto found = requests.find("ledger");
+  return found != requests.end() && found->second == "true";
+}
 
 /// One run, every option resolved.
 struct RunPlan {
@@ -49,6 +56,7 @@ struct RunPlan {
   drivers::DriverConfig driver;  ///< Without the slots, which the run fills in.
   load::SendTo send_to = load::SendTo::kLeader;
   HistoryCheck check = HistoryCheck::kOff;
+  bool is_check_implied = false;  ///< By a fault. The user did not ask for it.
   load::Duration check_timeout = std::chrono::seconds{60};
   std::uint64_t state_bytes = 0;     ///< Loaded before the warm-up, beside the workload's keys.
   load::WriteNumbering numbering{};  ///< For one execution only, since numbers must not repeat.
@@ -65,7 +73,8 @@ struct RunPlan {
   }
   [[nodiscard]] std::uint32_t all_workers() const noexcept { return workers * clients; }
   [[nodiscard]] bool has_key_per_write() const noexcept {
-    return check == HistoryCheck::kWrites && workload.has_keys();
+    return check == HistoryCheck::kWrites && workload.kind == OperationKind::kSet &&
+           !has_ledger(driver.settings);
   }
   [[nodiscard]] bool records_history() const noexcept {
     return check == HistoryCheck::kLinearizable || check == HistoryCheck::kLinearizableWrites;

@@ -84,7 +84,6 @@ enum class Rounds : std::uint8_t {
   kNone,
   kGeneral,
   kStorage,
-  kStorageOrGeneralIn06,  ///< Release 0.6 had only general rounds.
 };
 
 /// A row of the table.

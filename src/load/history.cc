@@ -54,6 +54,11 @@ class History::Recorder final : public OperationHook {
     std::iota(with_room_.begin(), with_room_.end(), 0U);
   }
 
+  void scheduled(std::uint32_t /*slot*/, TimePoint /*due*/, std::int64_t /*second*/,
+                 TimePoint now) noexcept override {
+    now_ = now;
+  }
+
   void prepare(Operation& operation) noexcept override {
     Pending& pending = pending_[operation.id.slot()];
     if (pending.group == kNone) {
@@ -69,6 +74,12 @@ class History::Recorder final : public OperationHook {
       return;
     }
     Group& group = groups_[pending.group];
+    // A set would hide that the value before it was lost, so an older one is left to the final
+    // read.
+    if (operation.kind == OperationKind::kSet && group.value != 0 &&
+        now_ - group.written_at > kOverwriteWithin) {
+      group.leave_key();
+    }
     if (group.key == kNone) {
       group.key = history_.keys_++;
     }
@@ -106,6 +117,7 @@ class History::Recorder final : public OperationHook {
 
   struct Group {
     std::uint64_t value = 0;  ///< The last one known of `key`.
+    TimePoint written_at;     ///< When that was acknowledged.
     std::uint32_t key = kNone;
     std::uint32_t operations = 0;
     std::uint32_t in_flight = 0;
@@ -119,6 +131,7 @@ class History::Recorder final : public OperationHook {
       }
       if (!entry.unknown && entry.kind != Kind::kRead) {
         value = entry.kind == Kind::kMismatch ? entry.observed : entry.written;
+        written_at = TimePoint(Duration(entry.return_ns));
       }
       // Retiring the key also keeps later writes from hiding what a fault has lost.
       if (++operations == kOperationsPerKey || entry.unknown) {
@@ -126,10 +139,14 @@ class History::Recorder final : public OperationHook {
           retired = key;
           retired_reads = kReadsAfterRetirement;
         }
-        key = kNone;
-        value = 0;
-        operations = 0;
+        leave_key();
       }
+    }
+
+    void leave_key() noexcept {
+      key = kNone;
+      value = 0;
+      operations = 0;
     }
   };
 
@@ -139,6 +156,7 @@ class History::Recorder final : public OperationHook {
   std::vector<Pending> pending_;  ///< By slot.
   std::vector<Group> groups_;
   std::vector<std::uint32_t> with_room_;
+  TimePoint now_;
 };
 
 std::shared_ptr<OperationHook> History::add_worker(std::uint32_t slots, std::size_t entries_max) {

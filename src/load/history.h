@@ -32,6 +32,8 @@ class History {
  public:
   static constexpr std::uint32_t kConcurrentPerKey = 4;
   static constexpr std::uint32_t kOperationsPerKey = 256;
+  /// Shorter than a restart or an election.
+  static constexpr Duration kOverwriteWithin = std::chrono::milliseconds{20};
   static constexpr std::size_t kEntriesMax = 10'000'000;
 
   /// REQUIRES: no key near `first_key` exists, and first_key > OperationId::kSlotsMax.

@@ -83,6 +83,42 @@ TEST(Keys, OfAHistoryOverlapWithinTheCheckersLimits) {
   EXPECT_EQ(std::ranges::max(unknown), 4);
 }
 
+TEST(Keys, OfAHistoryKeepTheValueThatAnOutageMayHaveLost) {
+  History history(1U << 30U);
+  HandDriven load({.mode = LoadMode::kClosed,
+                   .slots = 1,
+                   .workload = {.kind = OperationKind::kSet},
+                   .leader = 0,
+                   .hook = history.add_worker(1, 5000)});
+  std::set<std::uint64_t> keys;
+  const auto accept = [&keys](const Operation& operation) {
+    keys.insert(operation.key);
+    return Completion{};
+  };
+  load.run(10, accept);
+  EXPECT_EQ(keys.size(), 1U);
+  // No write has an unknown outcome.
+  load.run(100, [](const Operation&) {
+    return Completion{.outcome = Outcome::kRejected, .reason = Reason::kBusy};
+  });
+  load.run(10, accept);
+  EXPECT_EQ(keys.size(), 2U);
+}
+
+TEST(Keys, StayThoseOfTheWorkloadIfALedgerRecordsTheWrites) {
+  HandDriven load({.slots = 10,
+                   .workload = {.kind = OperationKind::kSet, .keys = 3},
+                   .leader = 0,
+                   .numbering = {.stream = 9, .first = 100, .keeps_keys = true}});
+  std::uint64_t number = 100;
+  load.run(50, [&number](const Operation& operation) {
+    EXPECT_LT(operation.key, 3U);
+    EXPECT_EQ(operation.value, number++);
+    return Completion{};
+  });
+  EXPECT_EQ(number, 150U);
+}
+
 }  // namespace
 
 }  // namespace raftperf::load

@@ -11,9 +11,10 @@ class OperationHook {
  public:
   virtual ~OperationHook() = default;
 
-  /// Before each `prepare`: when the slot's operation was due, and in which second of the window.
-  virtual void scheduled(std::uint32_t /*slot*/, TimePoint /*due*/,
-                         std::int64_t /*second*/) noexcept {}
+  /// Before each `prepare`: when the slot's operation was due, in which second of the window, and
+  /// the time now.
+  virtual void scheduled(std::uint32_t /*slot*/, TimePoint /*due*/, std::int64_t /*second*/,
+                         TimePoint /*now*/) noexcept {}
 
   /// May change `key` and `expected`. Called again if an attempt was certainly not applied.
   virtual void prepare(Operation& operation) noexcept = 0;

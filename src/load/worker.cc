@@ -57,7 +57,10 @@ Worker::Worker(const WorkerOptions& options, const ArrivalSchedule* schedule, Ti
       pauses_.expect_quiet_spells();
     }
   }
-  if (options.numbering.stream != 0) {
+  if (options.numbering.stream != 0 && options.workload.kind == OperationKind::kCompareAndSet) {
+    chains_.emplace(options.workload.key_first + options.stripe.worker, options.stripe.workers,
+                    options.slots);
+  } else if (options.numbering.stream != 0) {
     numberer_.emplace(options.numbering, options.stripe.worker, options.slots);
   }
   if (options.send_to != SendTo::kLeader || options.reads_on_every_node) {
@@ -161,6 +164,7 @@ WorkerTotals Worker::totals() const {
   }
   totals.resumptions = resumptions_;
   totals.writes = numberer_ ? numberer_->sent() : SentWrites();
+  totals.chains = chains_ ? chains_->sent() : SentChains();
   return totals;
 }
 

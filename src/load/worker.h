@@ -12,6 +12,7 @@
 #include "load/in_flight_table.h"
 #include "load/latency_recorder.h"
 #include "load/leader_tracker.h"
+#include "load/swap_chains.h"
 #include "load/worker_options.h"
 
 namespace raftperf::load {
@@ -223,6 +224,7 @@ class Worker final {
   LeaderTracker leaders_;
   std::unique_ptr<Balancer> balancer_;  ///< Null if everything goes to the leader.
   std::optional<WriteNumberer> numberer_;
+  std::optional<SwapChains> chains_;
   LatencyRecorder recorder_;
   AnswerPauses pauses_;
   std::optional<ScheduleCursor> cursor_;  ///< None in a closed loop.
@@ -312,6 +314,7 @@ struct WorkerTotals {
   std::vector<std::string> response_by_node;  ///< As `Histogram::to_bytes`, in its range.
   std::vector<Resumption> resumptions;
   SentWrites writes;  ///< Empty unless they were numbered.
+  SentChains chains;  ///< Empty unless they were followed.
 };
 
 }  // namespace raftperf::load

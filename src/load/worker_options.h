@@ -57,7 +57,8 @@ struct WorkerOptions {
   /// Each operation in flight has its own connection, so responses never share a timestamp.
   bool connection_per_slot = false;
   std::uint32_t spare_nodes = 0;  ///< The last of `nodes`: for members that join during the run.
-  WriteNumbering numbering{};     ///< REQUIRES: none if the workload has reads.
+  /// Compare-and-sets are followed as chains instead. REQUIRES: none if the workload has reads.
+  WriteNumbering numbering{};
 
   /// The longest latency that can occur when nothing goes wrong, doubled, since a client
   /// that is stopped for a while must still find its values recorded.

@@ -201,6 +201,12 @@ void Worker::end_ok(std::uint32_t index, const Completion& completion,
   } else {
     tally.counts.mismatches += completion.reason == Reason::kMismatch ? 1U : 0U;
     slot.last_known = completion.value;
+    if (chains_ && completion.reason == Reason::kMismatch) [[unlikely]] {
+      chains_->mismatched(index, workload_.value(slot.k), completion.value,
+                          arrival.read() - start_);
+    } else if (chains_) {
+      chains_->swapped(index, workload_.value(slot.k));
+    }
   }
   TimePoint came = arrival.time();
   if (came < slot.handed_over) [[unlikely]] {
@@ -316,6 +322,11 @@ void Worker::end_waiting(std::uint32_t index, TimePoint now) noexcept {
   }
   if (numberer_) {
     numberer_->failed(index, table_[index].k, outcome, reason);
+  }
+  // A write that was sent again may have been applied the first time, however it ends.
+  if (chains_ && (outcome == Outcome::kUnknown || reason == Reason::kApplyFailed ||
+                  table_[index].is_unproven)) {
+    chains_->left_open(index, workload_.value(table_[index].k));
   }
   if (options_.hook != nullptr) {
     const Slot& slot = table_[index];

@@ -224,7 +224,8 @@ void Worker::put_in_batch(std::uint32_t index, int node) {
   if (!options_.workload.mix.empty()) {
     workload_.mix_into(operation, slot.k);
   }
-  options_.hook->scheduled(operation.id.slot(), slot.intended_start, slot.interval->index);
+  options_.hook->scheduled(operation.id.slot(), slot.intended_start, slot.interval->index,
+                           handed_over_);
   options_.hook->prepare(operation);
 }
 

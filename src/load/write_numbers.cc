@@ -15,7 +15,7 @@ Duration SentWrites::time_of(std::uint64_t number) const {
 }
 
 WriteNumberer::WriteNumberer(WriteNumbering numbering, std::uint32_t worker, std::uint32_t slots)
-    : stream_(numbering.stream), slots_(slots) {
+    : stream_(numbering.stream), keeps_keys_(numbering.keeps_keys), slots_(slots) {
   numbers_.first = numbers_.end = numbering.first + worker * kNumbersPerWorker;
   marks_.reserve(kMarksMax);
 }

@@ -19,6 +19,7 @@ inline constexpr std::uint64_t kNumbersPerWorker = 100'000'000'000;
 struct WriteNumbering {
   std::uint64_t stream = 0;  ///< 0: the writes have no identity.
   std::uint64_t first = 0;   ///< The first number of the load's first worker.
+  bool keeps_keys = false;   ///< Otherwise a write's number is also its key.
 };
 
 /// The writes of one worker. Those that are neither unknown nor refused were acknowledged.
@@ -53,7 +54,8 @@ class WriteNumberer {
       }
     }
     operation.stream = stream_;
-    operation.key = held.number;
+    operation.value = held.number;
+    operation.key = keeps_keys_ ? operation.key : held.number;
   }
 
   /// Operation number `k` has ended without success, whether or not it had an identity.
@@ -71,6 +73,7 @@ class WriteNumberer {
   void mark(std::uint64_t number, Duration now);
 
   std::uint64_t stream_;
+  bool keeps_keys_;
   NumberRun numbers_;
   std::vector<Numbered> slots_;
   NumberRuns unknown_;

@@ -64,8 +64,8 @@ Result<void> Footprint::prepare(const cluster::Monitor* monitor) {
     }
     TRY_ASSIGN(guard_, QuotaGuard::start(options_.status_protocol, nodes, growth, *monitor, user_));
   }
-  if (!prefix_.empty()) {
-    cluster::StatusSource source = key_source(status_protocol(), options_.protocol);
+  cluster::StatusSource source = key_source(status_protocol(), options_.protocol);
+  if (!prefix_.empty() && can_delete_keys(source.protocol, plan_.driver)) {
     if (!plan_.records_history()) {  // A history chooses its keys as it runs.
       source.settings["key_count"] = std::to_string(plan_.key_count());
       source.settings["key_size"] = std::to_string(plan_.workload.key_size);
@@ -77,9 +77,10 @@ Result<void> Footprint::prepare(const cluster::Monitor* monitor) {
       return prepared;
     }
     keys_.emplace(std::move(keys));
-    if (options_.is_external) {  // Said now: a process that is killed cannot name it later.
-      callbacks_.step("writing keys below " + prefix_);
-    }
+  }
+  // Said now: a process that is killed cannot name it later.
+  if (!prefix_.empty() && options_.is_external) {
+    callbacks_.step("writing keys below " + prefix_);
   }
   return {};
 }
@@ -116,10 +117,14 @@ std::string Footprint::remove_keys(const record::RunRecord& record) {
                             (record.books.ok > 0 && keys_to_preload(plan_) > 0);
   if (!keys_) {
     const bool wrote = writes_began && plan_.workload.kind != load::OperationKind::kEcho;
-    return options_.is_external && wrote
+    if (!options_.is_external || !wrote) {
+      return "";
+    }
+    return prefix_.empty()
                ? fmt::format("the data written by profile {}: raftperf cannot delete it from {}",
                              options_.profile, options_.system)
-               : "";
+               : fmt::format("the keys below {}: raftperf cannot delete them from {}", prefix_,
+                             options_.system);
   }
   const cluster::Endpoints& nodes = plan_.driver.nodes;
   const cluster::Endpoints joined(nodes.end() - std::ssize(record.cluster.joined), nodes.end());

@@ -64,15 +64,15 @@ void serialize(Archive& archive, raftperf::run::Plan& plan) {
          status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
          snapshot_knob, limitations, deciding_settings, plugin_dir, stub_program, stub_arguments,
          running, version, servers_here, leader_wanted, idle_p50, client_hosts, is_external,
-         can_move_leader, key_root, verify, preflight, flamegraph, auto_warmup, reuses_nodes,
-         is_in_experiment, may_stop_slowly, has_served, out, hdr_out, options, fleet_facts, servers,
-         starts_nodes, start, fleet] = plan;
+         can_move_leader, key_root, way_to_check, verify, preflight, flamegraph, auto_warmup,
+         reuses_nodes, is_in_experiment, may_stop_slowly, has_served, out, hdr_out, options,
+         fleet_facts, servers, starts_nodes, start, fleet] = plan;
   archive(run, objects, check_perf, target, faults, system, protocol, status_protocol,
           status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
           snapshot_knob, limitations, deciding_settings, stub_program, stub_arguments, running,
           version, leader_wanted, idle_p50, client_hosts, is_external, can_move_leader, key_root,
-          verify, preflight, auto_warmup, reuses_nodes, is_in_experiment, may_stop_slowly,
-          has_served, out, hdr_out, options, fleet_facts);
+          way_to_check, verify, preflight, auto_warmup, reuses_nodes, is_in_experiment,
+          may_stop_slowly, has_served, out, hdr_out, options, fleet_facts);
 }
 
 }  // namespace cereal

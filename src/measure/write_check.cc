@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <random>
 
+#include "check/chain_audit.h"
 #include "check/leaderless_audit.h"
 #include "config/secrets.h"
 #include "drivers/protocol.h"
-#include "engine/key_pass.h"
 #include "fault/failures.h"
 #include "fault/kind.h"
 #include "plan/plan_write_check.h"
@@ -48,18 +48,18 @@ Result<void> WriteCheck::admit() const {
 }
 
 Result<void> WriteCheck::prepare() {
-  const bool is_demanded = state_.load.check == HistoryCheck::kWrites;
-  // A fault may bring in an earlier server, which cannot open a snapshot that has a ledger.
-  const bool may_change_servers = std::ranges::any_of(
-      state_.plan.faults.schedule,
-      [](const fault::Fault& each) { return each.kind().needs.program && !each.argument.empty(); });
+  const WriteProof proof =
+      why_not_verified().empty() ? write_proof(state_.plan) : WriteProof::kNone;
+  const bool is_planned = state_.load.check == HistoryCheck::kWrites;
   std::optional<std::uint64_t> streams_before;
   if (state_.load.has_key_per_write()) {
     streams_before =
         state_.monitor || state_.plan.status_protocol.is_untold() ? std::optional(0) : std::nullopt;
-  } else if (why_not_verified().empty() && carries_identity(state_.plan) &&
-             (is_demanded || !may_change_servers)) {
+  } else if (proof == WriteProof::kLedger) {
     streams_before = begin_verification().streams_begun();
+  } else if (proof == WriteProof::kChains) {
+    follows_chains_ = true;
+    return {};
   }
   if (streams_before) {
     stream_ = {.id = wire::kStreamTag << 32U | std::random_device()(),
@@ -69,7 +69,9 @@ Result<void> WriteCheck::prepare() {
         drivers::protocol_named(state_.plan.protocol).identity_size == wire::kIdentitySize) {
       stream_->payload_size = state_.load.workload.value_size;
     }
-  } else if (is_demanded) {
+  } else if (is_planned && state_.load.is_check_implied) {
+    state_.load.check = HistoryCheck::kOff;
+  } else if (is_planned) {
     state_.error_kind = SessionFailure::kNoLedger;
     return Error{
         fmt::format("--check writes: not every node of {} lists its writes; that needs servers "
@@ -82,8 +84,12 @@ Result<void> WriteCheck::prepare() {
 
 RunPlan WriteCheck::numbered(RunPlan plan) {
   if (stream_) {
-    plan.numbering = {.stream = stream_->id, .first = next_number_};
+    plan.numbering = {.stream = stream_->id,
+                      .first = next_number_,
+                      .keeps_keys = plan.workload.has_keys() && !plan.has_key_per_write()};
     next_number_ += plan.all_workers() * load::kNumbersPerWorker;
+  } else if (follows_chains_) {
+    plan.numbering = {.stream = wire::kStreamTag};
   }
   return plan;
 }
@@ -147,13 +153,80 @@ Patience WriteCheck::patience() const {
 }
 
 /// The status probe of a store may have no way to write.
-Result<void> WriteCheck::commit_key() const {
+Result<void> WriteCheck::commit_key() const { return visit_at_leader({.count = 1}); }
+
+Result<void> WriteCheck::visit_at_leader(const KeyPass& pass) const {
   RunPlan plan = state_.load;
-  const int leader = state_.monitor->current_leader().leader;
-  plan.leader = leader < std::ssize(plan.driver.nodes) ? leader : load::kNoNode;
-  const auto done = visit_keys(plan, *state_.factory, state_.signals, {.count = 1});
+  if (state_.monitor) {
+    const int leader = state_.monitor->current_leader().leader;
+    plan.leader = leader < std::ssize(plan.driver.nodes) ? leader : load::kNoNode;
+  }
+  const auto done = visit_keys(plan, *state_.factory, state_.signals, pass);
   return done ? Result<void>()
               : Error{record::without_credentials(done.error(), plan.driver.settings)};
+}
+
+record::SafetyRecord WriteCheck::audit_chains(const RunResult& result) {
+  ChainAudit audit;
+  for (const WorkerReport& worker : result.workers) {
+    audit.add(worker.totals->chains, result.summary.window.start);
+  }
+  record::VerificationRecord& counts = state_.record.verification;
+  record::SafetyRecord totals = record::judge_safety(counts, evidence_);
+  // The keys are read only where that can change the verdict, or every write must be checked.
+  const bool is_worth_reading = state_.load.check == HistoryCheck::kWrites
+                                    ? totals.status != SafetyStatus::kViolated
+                                    : totals.status == SafetyStatus::kUndecided;
+  const bool has_leader = counts.applied || evidence_.unconfirmed.empty();
+  std::string problem;
+  if (!audit.is_broken() && audit.key_count() > 0) {
+    if (!is_worth_reading || !has_leader || state_.signals.stopping()) {
+      return totals;
+    }
+    KeyPass pass{.first = audit.first_key(),
+                 .count = audit.key_count(),
+                 .read = true,
+                 .done = [&audit](const load::Operation& read, const load::Completion& found,
+                                  load::TimePoint, load::TimePoint) {
+                   audit.read(read.key, found.missing ? 0 : found.value);
+                 }};
+    pass.patience = std::max(pass.patience, 2 * state_.load.timeout);
+    if (const auto read = visit_at_leader(pass); !read) {
+      problem = "the final read failed: " + record::server_line(read.error());
+    }
+  }
+  return audit.judge(counts, evidence_, !state_.plan.starts_nodes, problem);
+}
+
+/// An undecided verdict fails a check that was planned, and is otherwise stated where it matters.
+void WriteCheck::report_undecided(load::Surroundings& surroundings) {
+  const record::VerificationRecord& counts = state_.record.verification;
+  record::SafetyRecord& safety = state_.record.safety;
+  const bool is_undecided = safety.status == SafetyStatus::kUndecided;
+  // By default the count is taken where it can be; only an explicit request makes it a check.
+  const bool was_requested = std::ranges::any_of(state_.plan.options, [](const auto& option) {
+    return option.name == "verify" && option.source != "default" && option.source != "system";
+  });
+  if ((state_.plan.verify && was_requested && counts.status == VerificationStatus::kNotDone) ||
+      (state_.load.check == HistoryCheck::kWrites && is_undecided)) {
+    surroundings.observed.push_back({"check_unfinished", 1});
+    return;
+  }
+  // The summary of an experiment has no line for the safety of each run.
+  const bool matters =
+      !state_.plan.faults.schedule.empty() || (state_.plan.is_in_experiment && state_.plan.verify &&
+                                               verification_ && !verification_->has_count());
+  if (is_undecided && matters && state_.load.check == HistoryCheck::kOff && !state_.check_stored &&
+      counts.acknowledged > 0 && !state_.plan.way_to_check.empty()) {
+    const std::string cause =
+        stream_ || follows_chains_
+            ? "the check of every write did not finish"
+            : fmt::format("{}, but {}",
+                          counts.applied ? "the totals cannot decide" : "no totals were compared",
+                          state_.plan.way_to_check);
+    safety.detail = fmt::format("{}; {}", cause, safety.detail);
+    surroundings.observed.push_back({"data_unchecked", 1});
+  }
 }
 
 record::SafetyEvidence WriteCheck::verify_without_leader(const SentStream& sent) {
@@ -240,19 +313,12 @@ void WriteCheck::finish(const RunResult& result, load::Surroundings& surrounding
       !state_.wrote_before && !state_.record.auto_warmup && !state_.record.cluster.idle_p50_ns;
   if (reads_back) {
     state_.check_stored(evidence_);
+  } else if (follows_chains_ && verification_ && conflict.empty() && !state_.client_lost) {
+    state_.record.safety = audit_chains(result);
   } else {
     state_.record.safety = record::judge_safety(state_.record.verification, evidence_);
   }
-  // By default the count is taken where it can be; only an explicit request makes it a check.
-  const bool was_requested = std::ranges::any_of(state_.plan.options, [](const auto& option) {
-    return option.name == "verify" && option.source != "default" && option.source != "system";
-  });
-  if ((state_.plan.verify && was_requested &&
-       state_.record.verification.status == VerificationStatus::kNotDone) ||
-      (state_.load.check == HistoryCheck::kWrites &&
-       state_.record.safety.status == SafetyStatus::kUndecided)) {
-    surroundings.observed.push_back({"check_unfinished", 1});
-  }
+  report_undecided(surroundings);
   surroundings.replicas_differ = evidence_.replicas_differ;
   surroundings.acknowledged_missing = state_.record.verification.missing.value_or(0);
 }

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "check/verification.h"
+#include "engine/key_pass.h"
 #include "measure/footprint.h"
 #include "measure/session_state.h"
 
@@ -46,13 +47,17 @@ class WriteCheck {
   record::SafetyEvidence verify(const RunResult& result);
   record::SafetyEvidence verify_without_leader(const SentStream& sent);
   [[nodiscard]] Result<void> commit_key() const;
+  [[nodiscard]] Result<void> visit_at_leader(const KeyPass& pass) const;
+  record::SafetyRecord audit_chains(const RunResult& result);
+  void report_undecided(load::Surroundings& surroundings);
   void report_stuck_replicas(const RunResult& result);
 
   SessionState& state_;
   const Footprint& footprint_;
   std::optional<Verification> verification_;
-  std::optional<SentStream> stream_;                     ///< None if only totals are compared.
+  std::optional<SentStream> stream_;                     ///< None if the writes have no identity.
   std::uint64_t next_number_ = load::kNumbersPerWorker;  ///< Lower keys are those of other loads.
+  bool follows_chains_ = false;
   record::SafetyEvidence evidence_;
 };
 

@@ -85,7 +85,7 @@ TEST(PlanSession, RefusesAValueSizeThatNoRequestWouldHave) {
 }
 
 TEST(PlanSession, RefusesReadsWhereThereIsNothingToRead) {
-  const Words reads{"--reads", "80%"};
+  const Words reads{"--reads", "80%", "--overwrite-keys", "on"};
   for (const char* system : {"sim", "libraft", "openraft", "openraft-wire", "braft", "etcd"}) {
     EXPECT_EQ(plan(system, reads)->load.workload.read_percent, 80U) << system;
   }

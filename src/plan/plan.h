@@ -68,6 +68,8 @@ struct Plan {
   bool is_external = false;                 ///< raftperf did not start this cluster.
   bool can_move_leader = true;
   std::string key_root = "raftperf";  ///< REQUIRES: passes `check_key_root`.
+  /// What would check every write, for a run that could not decide. Empty: there is no data.
+  std::string way_to_check;
   bool verify = true;
   bool preflight = true;
   bool flamegraph = false;    ///< Only with `starts_here`.

@@ -147,11 +147,24 @@ Result<void> plan_leader(const Options& options, Plan& plan) {
 }
 
 Result<void> plan_keys(const Options& options, Plan& plan) {
-  drivers::DriverConfig driver = plan.load.driver;
-  if (options.given("key-root") &&
-      assign_key_prefix(key_source(plan.status_protocol, plan.protocol).protocol, plan.key_root,
-                        driver)
-          .empty()) {
+  const auto has_prefix = [&plan](const std::string& protocol) {
+    drivers::DriverConfig driver = plan.load.driver;
+    return !assign_key_prefix(protocol, plan.key_root, driver).empty();
+  };
+  const bool is_confined = has_prefix(key_source(plan.status_protocol, plan.protocol).protocol);
+  if (plan.is_external && plan.load.workload.has_keys() && !is_confined &&
+      !has_prefix(plan.protocol) && !plan.servers->is_floor &&
+      !drivers::protocol_named(plan.protocol).is_for_measuring &&
+      options.text("overwrite-keys") != "on") {
+    const char* other_way = plan.protocol == "http"   ? "put {prefix} before its {key}, or "
+                            : plan.protocol == "grpc" ? "begin its key with raftperf/, or "
+                                                      : "";
+    return Error{fmt::format(
+        "--nodes: profile {} of {} has no key prefix, and would overwrite data of this cluster; "
+        "{}allow that with --overwrite-keys on",
+        plan.profile, plan.system, other_way)};
+  }
+  if (options.given("key-root") && !is_confined) {
     return Error{fmt::format("--key-root: the keys of {} are fixed by its profile; omit the option",
                              plan.system)};
   }
@@ -203,7 +216,10 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
       // The catalogue does not know of the one system that is no folder.
       return Error{descriptor.error() + did_you_mean(system, std::array{kSim})};
     }
-    if (options.text("check") == "writes" && descriptor->profiles.contains("uniform")) {
+    // The ledger of this profile shows the most, but a check must not change the protocol.
+    if (const auto uniform = descriptor->profiles.find("uniform");
+        options.given("check") && options.text("check") == "writes" &&
+        uniform != descriptor->profiles.end() && uniform->second.started_protocol.empty()) {
       options.set_default("profile", "uniform", "system");
       plan.profile = options.text("profile");
     }

@@ -5,10 +5,8 @@
 
 #include <algorithm>
 
-#include "base/prefixed.h"
-#include "check/linearizability.h"
 #include "drivers/driver.h"
-#include "plan/plan_write_check.h"
+#include "plan/plan_check.h"
 #include "plan/run_keys.h"
 
 namespace raftperf::run {
@@ -19,7 +17,6 @@ using Descriptor = cluster::SystemDescriptor;
 constexpr std::uint64_t kDefaultKeys = 1000;
 // Servers that keep their state in memory copy all of it into each snapshot.
 constexpr std::uint64_t kDefaultBytesMax = 16U << 20U;
-constexpr std::uint32_t kHistoryReadPercent = 50;
 
 /// Refuses --value-size where no request would become longer by it.
 Result<void> check_value_size(const Options& options, const Plan& plan,
@@ -44,16 +41,6 @@ Result<void> check_reads(const RunPlan& plan, const Descriptor& system, const st
                                ? ""
                                : fmt::format(" in profile {}; example: --profile {} --reads 80%",
                                              profile, other->first))};
-}
-
-/// The first option in use that shapes the key space; empty if there is none.
-std::string_view key_option(const Options& options) {
-  for (const std::string_view name : {"workload", "keys", "key-distribution", "key-size"}) {
-    if (options.has_value(name)) {
-      return name;
-    }
-  }
-  return {};
 }
 
 Result<void> plan_mix(const Options& options, load::WorkloadOptions& workload) {
@@ -97,39 +84,14 @@ Result<void> plan_key_space(const Options& options, bool takes_any_key, Plan& pl
   return {};
 }
 
-Result<void> plan_history(const Options& options, Plan& plan) {
-  load::WorkloadOptions& workload = plan.load.workload;
-  if (!workload.has_keys() || !plan.servers->profiles.at(plan.profile).has_reads) {
-    plan.load.check = HistoryCheck::kNoReads;
-    return {};
-  }
-  if (const auto option = key_option(options); !option.empty()) {
-    return Error{fmt::format("the check chooses its own keys; omit --{}", option)};
-  }
-  if (options.has_value("client-hosts")) {
-    return Error{
-        "a history is recorded by one client process; use --workers instead of --client-hosts"};
-  }
-  if (!options.has_value("reads")) {
-    workload.read_percent = kHistoryReadPercent;
-  } else if (workload.read_percent == 0 || workload.read_percent == 100) {
-    return Error{"a history needs reads and writes; use --reads from 1% to 99%"};
-  }
-  TRY(find_checker(plan.plugin_dir));
-  plan.load.check = options.text("check") == "linearizable" ? HistoryCheck::kLinearizable
-                                                            : HistoryCheck::kLinearizableWrites;
-  plan.load.check_timeout = options.duration("check-timeout");
-  return {};
-}
-
-/// Only the driver knows which key sizes it can send and whether its reads return values.
-Result<void> check_driver(const RunPlan& plan, const drivers::DriverFactory& factory) {
-  if (plan.workload.key_size == 0 && !plan.records_history()) {
+/// Only the driver knows which key sizes it can send.
+Result<void> check_key_size(const RunPlan& plan, const drivers::DriverFactory& factory) {
+  if (plan.workload.key_size == 0) {
     return {};
   }
   if (!factory.key_value) {
-    return Error{fmt::format("--{}: not supported by the {} driver; omit the option",
-                             plan.workload.key_size > 0 ? "key-size" : "check", factory.protocol)};
+    return Error{fmt::format("--key-size: not supported by the {} driver; omit the option",
+                             factory.protocol)};
   }
   TRY(make_driver(plan, factory));
   return {};
@@ -150,10 +112,9 @@ Result<void> plan_state(const Options& options, const drivers::DriverFactory& fa
                                    plan.profile, other->first)};
   }
   drivers::DriverConfig driver = plan.load.driver;
-  if (plan.is_external &&
-      assign_key_prefix(key_source(plan.status_protocol, plan.protocol).protocol, plan.key_root,
-                        driver)
-          .empty()) {
+  const std::string source = key_source(plan.status_protocol, plan.protocol).protocol;
+  if (plan.is_external && (!can_delete_keys(source, driver) ||
+                           assign_key_prefix(source, plan.key_root, driver).empty())) {
     return Error{
         fmt::format("--state-size: raftperf could not delete it from {} afterwards; "
                     "omit --nodes",
@@ -177,6 +138,7 @@ bool has_payload(const RunPlan& plan, const drivers::DriverFactory& factory) {
 
 Result<void> plan_workload(Options& options, Plan& plan) {
   if (!plan.servers) {
+    options.set_default("check", "off", "default");
     return {};
   }
   // A missing driver is reported by the run.
@@ -185,15 +147,11 @@ Result<void> plan_workload(Options& options, Plan& plan) {
   TRY(check_reads(plan.load, *plan.servers, plan.profile,
                   options.has_value("workload") ? "workload" : "reads"));
   TRY(plan_key_space(options, !driver || (*driver)->key_value, plan));
-  if (const std::string& model = options.text("check"); model != "off") {
-    TRY(prefixed(fmt::format("--check {}: ", model), model == "writes"
-                                                         ? plan_write_check(options, plan)
-                                                         : plan_history(options, plan)));
-  }
+  TRY(plan_check(options, driver ? *driver : nullptr, plan));
   if (!driver) {
     return {};
   }
-  TRY(check_driver(plan.load, **driver));
+  TRY(check_key_size(plan.load, **driver));
   TRY(plan_state(options, **driver, plan));
   return check_value_size(options, plan, **driver);
 }

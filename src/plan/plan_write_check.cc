@@ -9,19 +9,60 @@
 namespace raftperf::run {
 namespace {
 
-bool can_list_keys(const Plan& plan) {
-  drivers::DriverConfig driver = plan.load.driver;
-  const std::string protocol = key_source(plan.status_protocol, plan.protocol).protocol;
-  return plan.load.workload.kind == OperationKind::kSet &&
-         (drivers::protocol_named(plan.status_protocol.protocol).counts_by_prefix ||
-          driver.settings.contains("list_path")) &&
-         !assign_key_prefix(protocol, plan.key_root, driver).empty();
+/// The part of a plan that its profile decides.
+struct ProfileRequests {
+  std::string protocol;
+  OperationKind kind;
+  drivers::SettingMap settings;
+};
+
+ProfileRequests requests_of(const Plan& plan) {
+  return {plan.protocol, plan.load.workload.kind, plan.load.driver.settings};
+}
+
+/// What these requests allow with the most suitable options.
+WriteProof best_proof(const ProfileRequests& requests, const Plan& plan) {
+  const drivers::Protocol& protocol = drivers::protocol_named(requests.protocol);
+  if (requests.kind == OperationKind::kCompareAndSet) {
+    return protocol.has_registers ? WriteProof::kChains : WriteProof::kNone;
+  }
+  if (requests.kind == OperationKind::kSet && !has_ledger(requests.settings)) {
+    drivers::DriverConfig driver;
+    driver.settings = requests.settings;
+    const bool is_listed =
+        drivers::protocol_named(plan.status_protocol.protocol).counts_by_prefix ||
+        driver.settings.contains("list_path");
+    const std::string source = key_source(plan.status_protocol, requests.protocol).protocol;
+    return is_listed && !assign_key_prefix(source, plan.key_root, driver).empty()
+               ? WriteProof::kKeys
+               : WriteProof::kNone;
+  }
+  const bool carries_identity =
+      protocol.is_templated() ? has_ledger(requests.settings) : protocol.identity_size > 0;
+  return carries_identity && !plan.status_protocol.is_untold() ? WriteProof::kLedger
+                                                               : WriteProof::kNone;
+}
+
+/// Another profile whose writes can be checked; empty if there is none.
+std::string checkable_profile(const Plan& plan) {
+  if (!plan.servers) {
+    return "";
+  }
+  for (const auto& [name, profile] : plan.servers->profiles) {
+    const bool is_replaced = !profile.started_protocol.empty() && plan.starts_nodes;
+    const ProfileRequests requests{is_replaced ? profile.started_protocol : plan.protocol,
+                                   profile.operation, profile.request};
+    if (name != plan.profile && best_proof(requests, plan) != WriteProof::kNone) {
+      return name;
+    }
+  }
+  return "";
 }
 
 /// What the description lacks for the check.
 std::string missing_for_lists(const Plan& plan) {
-  if (plan.profile != "uniform" && plan.servers && plan.servers->profiles.contains("uniform")) {
-    return "use --profile uniform";
+  if (const std::string other = checkable_profile(plan); !other.empty()) {
+    return "use --profile " + other;
   }
   if (plan.protocol != "http") {
     return plan.status_protocol.is_untold()
@@ -34,37 +75,71 @@ std::string missing_for_lists(const Plan& plan) {
              : "its http.path or http.body needs {prefix}";
 }
 
-}  // namespace
-
-bool carries_identity(const Plan& plan) {
-  const load::WorkloadOptions& workload = plan.load.workload;
-  const std::uint32_t needed = drivers::protocol_named(plan.protocol).identity_size;
-  return !workload.has_keys() && workload.read_percent == 0 && needed > 0 &&
-         workload.value_size >= needed;
-}
-
-Result<void> plan_write_check(const Options& options, Plan& plan) {
-  for (const char* name : {"workload", "mix", "keys", "key-distribution", "key-size"}) {
-    if (options.has_value(name)) {
-      return Error{fmt::format("the check chooses its own keys; omit --{}", name)};
+/// The option that keeps a run from having the check; empty if none does.
+std::string hindering_option(const Options& options, const Plan& plan) {
+  const WriteProof proof = best_proof(requests_of(plan), plan);
+  for (const std::string_view name : {"workload", "mix", "keys", "key-distribution", "key-size"}) {
+    const bool is_harmless = proof == WriteProof::kLedger && name.starts_with("key");
+    if (options.has_value(name) && !is_harmless) {
+      return fmt::format("--{}", name);
     }
   }
-  if (plan.load.workload.read_percent > 0) {
+  return plan.load.workload.read_percent > 0 ? "--reads"
+         : options.text("verify") != "on"    ? "--verify off"
+         : plan.status_protocol.via_proxy    ? "--send-to given"
+                                             : "";
+}
+
+}  // namespace
+
+WriteProof write_proof(const Plan& plan) {
+  const load::WorkloadOptions& workload = plan.load.workload;
+  const WriteProof proof = best_proof(requests_of(plan), plan);
+  const bool is_short = workload.value_size < drivers::protocol_named(plan.protocol).identity_size;
+  const bool is_ruled_out = workload.read_percent > 0 || !workload.mix.empty() ||
+                            plan.load.records_history() ||
+                            (proof == WriteProof::kLedger && is_short) ||
+                            (proof == WriteProof::kChains && workload.keys > 0);
+  return is_ruled_out ? WriteProof::kNone : proof;
+}
+
+Result<void> can_check_writes(const Options& options, const Plan& plan) {
+  if (const std::string option = hindering_option(options, plan); option == "--reads") {
     return Error{"the check has no reads; omit --reads, or use --check linearizable"};
-  }
-  if (options.text("verify") != "on" || plan.status_protocol.via_proxy) {
+  } else if (option == "--verify off" || option == "--send-to given") {
     return Error{"the check reads from each member; omit --verify off and --send-to given"};
+  } else if (!option.empty()) {
+    return Error{"the check chooses its own keys; omit " + option};
   }
-  const std::uint32_t needed = drivers::protocol_named(plan.protocol).identity_size;
-  if (!plan.load.workload.has_keys() && plan.load.workload.value_size < needed) {
-    return Error{fmt::format("a write's identity needs a --value-size of at least {}", needed)};
-  }
-  if (!can_list_keys(plan) && (plan.status_protocol.is_untold() || !carries_identity(plan))) {
+  if (best_proof(requests_of(plan), plan) == WriteProof::kNone) {
     return Error{fmt::format("the nodes of {} cannot list their writes in profile {}; {}",
                              plan.system, plan.profile, missing_for_lists(plan))};
   }
-  plan.load.check = HistoryCheck::kWrites;
+  if (write_proof(plan) == WriteProof::kNone) {
+    return Error{fmt::format("a write's identity needs a --value-size of at least {}",
+                             drivers::protocol_named(plan.protocol).identity_size)};
+  }
   return {};
+}
+
+std::string way_to_check_writes(const Options& options, const Plan& plan) {
+  const WriteProof proof = best_proof(requests_of(plan), plan);
+  if (const std::string option = hindering_option(options, plan);
+      proof != WriteProof::kNone && !option.empty()) {
+    return "every write can be checked without " + option;
+  }
+  if (proof == WriteProof::kKeys) {
+    return "--check writes checks every write";
+  }
+  if (proof == WriteProof::kLedger && write_proof(plan) == WriteProof::kNone) {
+    return "every write can be checked with a larger --value-size";
+  }
+  if (const std::string other = checkable_profile(plan); !other.empty()) {
+    return fmt::format("--profile {} can check every write", other);
+  }
+  return plan.protocol == "http" && proof == WriteProof::kNone
+             ? "a description with an http.list_path can check every write"
+             : "servers that list their writes can be checked";
 }
 
 }  // namespace raftperf::run

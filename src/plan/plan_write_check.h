@@ -1,15 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
+#include <string>
+
 #include "plan/option_values.h"
 #include "plan/plan.h"
 
 namespace raftperf::run {
 
-/// Whether each request has room for an identity that a server's ledger can record.
-bool carries_identity(const Plan& plan);
+/// How a run can account for each write (docs/SAFETY.md).
+enum class WriteProof : std::uint8_t {
+  kNone,
+  kLedger,  ///< Each request carries an identity, which the servers record.
+  kChains,  ///< Each compare-and-set expects the value of the one before.
+  kKeys,    ///< Each write has its own key. Only this one changes the load.
+};
 
-/// Plans `--check writes`, or says why this system or workload cannot have it.
-Result<void> plan_write_check(const Options& options, Plan& plan);
+/// What the protocol, the profile and the workload allow.
+WriteProof write_proof(const Plan& plan);
+
+/// Says why this system or these options cannot have `--check writes`.
+Result<void> can_check_writes(const Options& options, const Plan& plan);
+
+/// What would give this run a check of every write, as a clause.
+std::string way_to_check_writes(const Options& options, const Plan& plan);
 
 }  // namespace raftperf::run

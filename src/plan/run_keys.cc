@@ -40,11 +40,20 @@ cluster::StatusSource key_source(cluster::StatusSource status, const std::string
   return status;
 }
 
+bool can_delete_keys(std::string_view protocol, const drivers::DriverConfig& driver) {
+  const drivers::Protocol& known = drivers::protocol_named(protocol);
+  return known.is_templated() ? driver.settings.contains("delete_path")
+                              : known.confine_keys != nullptr;
+}
+
 std::string assign_key_prefix(std::string_view protocol, std::string_view root,
                               drivers::DriverConfig& driver) {
   root.remove_suffix(root.ends_with('/') ? 1 : 0);
-  // Independent of --seed: two runs with the same options must not share keys.
-  const std::string prefix = fmt::format("{}/{:08x}/", root, std::random_device()());
+  // Independent of --seed: two runs with the same options must not share keys that are listed or
+  // deleted. All others are written again by the next run, so that they do not pile up.
+  const bool is_own = can_delete_keys(protocol, driver) || driver.settings.contains("list_path");
+  const std::string prefix =
+      is_own ? fmt::format("{}/{:08x}/", root, std::random_device()()) : fmt::format("{}/", root);
   const auto confine = drivers::protocol_named(protocol).confine_keys;
   return confine == nullptr ? "" : confine(prefix, driver.settings);
 }

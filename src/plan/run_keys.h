@@ -17,6 +17,9 @@ Result<void> check_key_root(std::string_view root);
 /// The source whose probes create and delete a run's keys.
 cluster::StatusSource key_source(cluster::StatusSource status, const std::string& client_protocol);
 
+/// Whether the keys below a prefix can be deleted through this protocol, with these requests.
+bool can_delete_keys(std::string_view protocol, const drivers::DriverConfig& driver);
+
 /// Moves the driver's keys below a new random prefix under `root`, and returns that prefix with
 /// its final slash. Returns "" and changes nothing if raftperf cannot choose the keys of
 /// this system. REQUIRES: `root` passes `check_key_root`.

@@ -29,7 +29,7 @@ using Json = nlohmann::ordered_json;  // Who does more than pass it on includes 
 /// Raised when a field changes its name, place or meaning.
 inline constexpr int kRecordVersion = 3;
 /// Raised by any change of the program that can move a number.
-inline constexpr int kMeasurementVersion = 12;
+inline constexpr int kMeasurementVersion = 13;
 
 /// The `placement` of a cluster whose nodes all run on the client's machine.
 inline constexpr std::string_view kAllBesideClient = "sharing this machine with the client";

@@ -9,7 +9,7 @@ namespace raftperf::load {
 
 void write_payload(const Operation& operation, std::span<std::byte> out) noexcept {
   // The check of every write computes an identified payload again from its number.
-  std::uint64_t word = operation.stream != 0 ? scramble(operation.key) : operation.value;
+  std::uint64_t word = operation.stream != 0 ? scramble(operation.value) : operation.value;
   std::size_t at = 0;
   for (; at + sizeof word <= out.size(); at += sizeof word) {
     std::memcpy(out.data() + at, &word, sizeof word);
@@ -20,7 +20,7 @@ void write_payload(const Operation& operation, std::span<std::byte> out) noexcep
   }
   if (operation.stream != 0 && out.size() >= 2 * sizeof word) {
     std::memcpy(out.data(), &operation.stream, sizeof word);
-    std::memcpy(out.data() + sizeof word, &operation.key, sizeof word);
+    std::memcpy(out.data() + sizeof word, &operation.value, sizeof word);
   }
 }
 

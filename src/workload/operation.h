@@ -63,7 +63,7 @@ struct Operation {
   std::uint64_t key = 0;
   std::uint64_t expected = 0;
   std::uint64_t value = 0;  ///< The new value, or the seed of the payload.
-  /// Unless it is 0, this and `key` identify the write (wire/SPEC.md section 7).
+  /// Unless it is 0, this and `value` identify the write (wire/SPEC.md section 7).
   std::uint64_t stream = 0;
 };
 

@@ -31,8 +31,7 @@ TEST_F(Conclusion, ACheckThatTimesOutFailsTheRunAndItsAnalysis) {
       {"--check", "linearizable", "--check-timeout", "1ms", "--rate", "20000", "--burst", "8",
        "--warmup", "0", "--measure", "1s", "--timeout", "1s", "--max-inflight", "20000"}));
   EXPECT_EQ(ended.status, 1) << ended.out;
-  EXPECT_TRUE(lead_of(ended.out).starts_with("The requested check of libraft did not finish"))
-      << ended.out;
+  EXPECT_TRUE(lead_of(ended.out).starts_with("The check of libraft did not finish")) << ended.out;
   EXPECT_NE(ended.out.find("\nadvice      raise --check-timeout"), std::string::npos);
   EXPECT_EQ(run({"analyze", out()}).status, 1);
 }

@@ -89,6 +89,18 @@ path = "/{{prefix}}{{key}}"
 
 constexpr const char* kNeedsMounts = "needs root or user namespaces";
 
+TEST_F(DiskFaults, ALostLogFailsARunThatAskedForNoCheck) {
+  const Words restart{"--rate",         "52",     "--warmup", "0",
+                      "--measure",      "2500ms", "--fault",  "restart-all@1s",
+                      "--max-inflight", "20"};
+  const Ended listed = run(Words{"run"} + store("diskless") + restart);
+  EXPECT_EQ(listed.status, 1);
+  EXPECT_TRUE(listed.out.starts_with("SAFETY VIOLATED")) << listed.out;
+  const Ended unlisted = run(Words{"run"} + store("diskless", "") + restart);
+  EXPECT_TRUE(has(unlisted.out, "The data of store was not checked")) << unlisted.out;
+  EXPECT_TRUE(has(unlisted.out, "http.list_path")) << unlisted.out;
+}
+
 TEST_F(DiskFaults, ANodeMayStopOnAFailedSyncButMustStartAgain) {
   expect_stop_and_return("fail-sync-node:0@500ms+1s");
   EXPECT_EQ(inject("careless", "fail-sync-node:0@500ms+1s").reaction, record::kKeptRunning);

@@ -135,6 +135,21 @@ TEST_F(EveryWrite, FindsTheLossOfAnEarlierRunsWrites) {
   expect_violation(load({.status = forget}), "5 missing of the writes that were applied before");
 }
 
+TEST_F(EveryWrite, OfTheDefaultProfileIsCheckedAtAFaultDespiteUnknownOutcomes) {
+  const auto with_fault = [this](const Words& defects) {
+    const auto stub = start_stub(Words{"--hold-every", "11", "--drop-every", "37"} + defects);
+    std::filesystem::remove_all(out());
+    return run(run_against(to_string(stub.endpoint()),
+                           {"--rate", "3000", "--warmup", "0", "--measure", "1s", "--timeout", "1s",
+                            "--max-inflight", "3000", "--fault", "exec:true@100ms"}));
+  };
+  with_fault({});
+  expect_safety(SafetyStatus::kOk, "acknowledged writes was lost");
+  EXPECT_GT(read_record().verification.unknown, 10U);
+  expect_violation(with_fault({"--ack-without-apply-every", "97"}),
+                   "no longer had its acknowledged value");
+}
+
 TEST_F(EveryWrite, AnOlderServerHasTheCheckOfTotals) {
   load({.version = 1});
   expect_safety(SafetyStatus::kOk, "200 acknowledged, 0 unknown, 200 applied; 3/3 nodes agree");
@@ -153,8 +168,7 @@ TEST_F(EveryWrite, IsRefusedBeforeTheLoadWhereItCannotBeChecked) {
   EXPECT_EQ(old.status, 3);
   EXPECT_TRUE(has(old.err, "--check writes: not every node of libraft lists its writes"))
       << old.err;
-  for (const Words& unfit :
-       {Words{"--value-size", "15"}, Words{"--profile", "native"}, Words{"--verify", "off"}}) {
+  for (const Words& unfit : {Words{"--value-size", "15"}, Words{"--verify", "off"}}) {
     const Ended ended = load({.append = none}, unfit + Words{"--check", "writes"});
     EXPECT_EQ(ended.status, 2);
     EXPECT_TRUE(has(ended.err, "--check writes: ")) << ended.err;

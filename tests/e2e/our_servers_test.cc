@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What admission leaves out of our servers: the second profile, and logs other than the default.
+// What admission leaves out of our servers: the second profile, logs other than the default, and
+// the check that a fault brings.
 #include <algorithm>
 
 #include "tests/e2e/fixture.h"
@@ -54,6 +55,15 @@ TEST_P(OurServer, UniformProfileOnAnotherLog) {
   EXPECT_EQ(record.cluster.leader_at_start, 0);
   EXPECT_EQ(record.driver, "wire");
   EXPECT_EQ(record.cluster.snapshot_entries, 100'000U);
+}
+
+TEST_P(OurServer, DefaultProfileHasEveryWriteCheckedAtAFault) {
+  const Ended ended = run(run_system({"--rate", "300", "--warmup", "0", "--measure", "3s", "--set",
+                                      "election_timeout=300ms", "--fault", "kill-leader@500ms"}));
+  const auto record = read_record();
+  EXPECT_EQ(record.profile, "native");
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk) << ended.out << ended.err;
+  EXPECT_EQ(record.verification.checked_writes, record.verification.acknowledged);
 }
 
 INSTANTIATE_TEST_SUITE_P(Of, OurServer,

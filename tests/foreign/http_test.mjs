@@ -32,7 +32,7 @@ const CASES = {
   "net/http: TLS": [go, {}, TLS],
   "net/http: reload": [go, {}, RELOAD],
 };
-const describe = (place) => place.write("service.toml", 'protocol = "http"\n[http]\npath = "/ours/{key}"\n');
+const describe = (place) => place.write("service.toml", 'protocol = "http"\n[http]\npath = "/ours/{prefix}{key}"\n');
 
 for (const [name, [start, settings, { load = STEADY, secure, reloads, isQuiet } = {}]] of Object.entries(CASES)) {
   test(name, () => Place.with(async (place) => {

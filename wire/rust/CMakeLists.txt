@@ -14,6 +14,7 @@ if(NOT RAFTPERF_CARGO OR cargo_version VERSION_LESS RAFTPERF_CARGO_NEEDED)
         NEEDS "cargo ${RAFTPERF_CARGO_NEEDED} or newer: apt-get install cargo-web rustc-web")
     endforeach()
   endfunction()
+  unset(RAFTPERF_CARGO CACHE)  # The next configuration may find a newer one.
   return()
 endif()
 

@@ -16,7 +16,7 @@ constexpr std::string_view kIntroduction = R"(# Findings
 
 A finding is something that raftperf observed about a run or a command. All findings together give one conclusion: a
 headline, at most one piece of advice, and the exit status. The most serious effect decides, in this order: safety was
-violated; the system failed; the command was interrupted; a requested check did not finish; nothing could be measured;
+violated; the system failed; the command was interrupted; a check did not finish; nothing could be measured;
 the measurement is INVALID; the result and its cause; caveats.
 
 A problem of the system under test is a result. Only a problem of the load generator, the environment or the set-up

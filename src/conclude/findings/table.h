@@ -54,11 +54,10 @@ inline constexpr Circumstances kAlways = 0;
 inline constexpr Circumstances kClosedLoop = 1U << 0U;
 inline constexpr Circumstances kSharedCore = 1U << 1U;  ///< The client has no core of its own.
 inline constexpr Circumstances kAutoWarmup = 1U << 2U;
-inline constexpr Circumstances kExternal = 1U << 3U;      ///< raftperf did not start the cluster.
-inline constexpr Circumstances kRefusing = 1U << 4U;      ///< It refused everything until the end.
-inline constexpr Circumstances kDisrupted = 1U << 5U;     ///< It lost a node or its leader.
-inline constexpr Circumstances kSynced = 1U << 6U;        ///< raftperf started it with synced logs.
-inline constexpr Circumstances kOtherProgram = 1U << 7U;  ///< A fault restarts nodes with one.
+inline constexpr Circumstances kExternal = 1U << 3U;   ///< raftperf did not start the cluster.
+inline constexpr Circumstances kRefusing = 1U << 4U;   ///< It refused everything until the end.
+inline constexpr Circumstances kDisrupted = 1U << 5U;  ///< It lost a node or its leader.
+inline constexpr Circumstances kSynced = 1U << 6U;     ///< raftperf started it with synced logs.
 
 struct Advice {
   Circumstances when = kAlways;

@@ -31,7 +31,7 @@ TEST(Findings, AdviseNothingThatAClosedLoopLacks) {
            code == "cap_bound" || code == "backlog_at_start";
   };
   for (const Definition& finding : definitions()) {
-    for (Circumstances others = 0; others < 2 * kOtherProgram; ++others) {
+    for (Circumstances others = 0; others < 2 * kSynced; ++others) {
       const std::string_view advice = advice_for(finding, others | kClosedLoop);
       for (const char* lacking : {"the rate", "lower rate", "--max-inflight", "--pace"}) {
         EXPECT_TRUE(is_open_only(finding.code) || advice.find(lacking) == std::string_view::npos)

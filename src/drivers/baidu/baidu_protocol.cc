@@ -29,6 +29,7 @@ extern constexpr Protocol kBaiduProtocol{.name = "baidu",
                                          .make_probes = cluster::make_braft_probes,
                                          .baseline = stub_baseline,
                                          .parse_addresses = parse_configuration,
+                                         .has_registers = true,
                                          .client_cpu_us = 0.81};
 
 }  // namespace raftperf::drivers

@@ -1,4 +1,4 @@
-raftperf_protocol(grpc_client.cc grpc_protocol.cc grpc_streams.cc USES raftperf_driver_grpc)
+raftperf_protocol(grpc_client.cc grpc_keys.cc grpc_protocol.cc grpc_streams.cc USES raftperf_driver_grpc)
 
 raftperf_library(driver_grpc FAST
   SOURCES credentials.cc grpc_driver.cc grpc_login.cc grpc_message.cc grpc_session.cc

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "drivers/driver.h"
+#include "drivers/grpc/grpc_keys.h"
 #include "drivers/grpc/grpc_message.h"
 #include "drivers/protocol.h"
 #include "drivers/tcp/tls_settings.h"
@@ -40,6 +41,7 @@ extern constexpr Protocol kGrpcProtocol{.name = "grpc",
                                         .access = kAccess,
                                         .requests = &kRequests,
                                         .denies_access = is_denial,
-                                        .client_cpu_us = 5.2};
+                                        .client_cpu_us = 5.2,
+                                        .confine_keys = confine_grpc_keys};
 
 }  // namespace raftperf::drivers

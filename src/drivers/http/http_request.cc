@@ -176,6 +176,7 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
   std::string prefix = "raftperf/";
   std::string delete_path;
   std::string list_path;
+  std::string ledger = "false";
   profile.write = operation;
   profile.read_missing.text = "404";
   TRY(read_keys("http", settings,
@@ -190,6 +191,7 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
                  {"prefix", &prefix},
                  {"delete_path", &delete_path},
                  {"list_path", &list_path},
+                 {"ledger", &ledger},
                  {"content_type", &profile.content_type},
                  {"headers", &headers},
                  {"headers_file", &headers_file},
@@ -203,6 +205,9 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
                  {"leader_first_id", &first_id}}));
   TRY(check_prefixed_path("delete_path", delete_path, "deleted"));
   TRY(check_prefixed_path("list_path", list_path, "listed"));
+  if (ledger != "true" && ledger != "false") {
+    return Error{fmt::format("http: ledger '{}': true or false", ledger)};
+  }
   apply_prefix(profile, prefix);
   if (!settings.contains("read_ok")) {
     profile.read_ok = profile.ok;

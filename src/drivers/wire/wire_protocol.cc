@@ -11,6 +11,8 @@ extern constexpr Protocol kWireProtocol{.name = "wire",
                                         .make_probes = cluster::make_wire_probes,
                                         .baseline = stub_baseline,
                                         .identity_size = wire::kIdentitySize,
+                                        .has_registers = true,
+                                        .is_for_measuring = true,
                                         .client_cpu_us = 0.44};
 
 }  // namespace raftperf::drivers

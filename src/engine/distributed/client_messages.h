@@ -114,9 +114,11 @@ RAFTPERF_FIELDS(raftperf::load::Resumption, at, from, to, after_timeout)
 RAFTPERF_FIELDS(raftperf::NumberRun, first, end)
 RAFTPERF_FIELDS(raftperf::load::SentWrites::Mark, number, at)
 RAFTPERF_FIELDS(raftperf::load::SentWrites, numbers, unknown, refused, marks)
+RAFTPERF_FIELDS(raftperf::load::ChainEnd, key, value, open)
+RAFTPERF_FIELDS(raftperf::load::SentChains, ends, breaks, first_broken_key, first_break)
 RAFTPERF_FIELDS(raftperf::load::WorkerTotals, facts, window, slots, completed_in_window,
                 completed_in_second_half, pauses, own_pauses, completions, completions_first,
-                turn_gap, response_by_node, resumptions, writes)
+                turn_gap, response_by_node, resumptions, writes, chains)
 RAFTPERF_FIELDS(raftperf::drivers::TransportStats, connections_asked, connections_live, frames_sent,
                 sends, frames_received, receives, protocol_errors, runtime, trouble)
 RAFTPERF_FIELDS(raftperf::run::Progress, elapsed, phase, qps, offered_per_s, latency_us, p50, p99,

@@ -12,7 +12,7 @@ namespace cereal {
 RAFTPERF_FIELDS(raftperf::net::Endpoint, host, port)
 RAFTPERF_FIELDS(raftperf::load::MicroHertz, count)
 RAFTPERF_FIELDS(raftperf::load::RateChange, from, to)
-RAFTPERF_FIELDS(raftperf::load::WriteNumbering, stream, first)
+RAFTPERF_FIELDS(raftperf::load::WriteNumbering, stream, first, keeps_keys)
 RAFTPERF_FIELDS(raftperf::load::Group, name, objects, value_size, watched)
 RAFTPERF_FIELDS(raftperf::load::Share, verb, group, weight)
 RAFTPERF_FIELDS(raftperf::load::Mix, groups, shares, page_size, page_bytes_max, lists_at,
@@ -44,11 +44,11 @@ template <typename Archive>
 void serialize(Archive& archive, raftperf::run::RunPlan& plan) {
   auto& [mode, schedule, outstanding, workers, clients, client, workload, timeout, drain, no_leader,
          send_stamp, leader, nodes_down, pace, core_of_its_own, realtime_share, cpus, driver,
-         send_to, check, check_timeout, state_bytes, numbering, last_values, history, add_hook,
-         spare_nodes] = plan;
+         send_to, check, is_check_implied, check_timeout, state_bytes, numbering, last_values,
+         history, add_hook, spare_nodes] = plan;
   archive(mode, schedule, outstanding, workers, clients, client, workload, timeout, drain,
-          no_leader, send_stamp, leader, nodes_down, pace, driver, send_to, check, check_timeout,
-          state_bytes, numbering);
+          no_leader, send_stamp, leader, nodes_down, pace, driver, send_to, check, is_check_implied,
+          check_timeout, state_bytes, numbering);
 }
 
 }  // namespace cereal

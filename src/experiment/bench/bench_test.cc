@@ -395,7 +395,7 @@ TEST_F(Bench, GivesNodesOnlyToTheServiceThatItCannotStart) {
 protocol = "http"
 [http]
 method = "PUT"
-path = "/kv/{key}"
+path = "/kv/{prefix}{key}"
 body = "{value}"
 )");
   options_.replace("profile", "uniform");

@@ -9,7 +9,6 @@
 
 #include "base/check.h"
 #include "base/units.h"
-#include "drivers/protocol.h"
 #include "experiment/systems.h"
 #include "kubernetes/plan/plan_model.h"
 #include "plan/make_plan.h"
@@ -153,22 +152,11 @@ void warm_up_a_jvm(const run::Plan& plan, const Options& flags, sweep::SystemPla
   }
 }
 
-/// Every request may wait until its timeout, or the client would drop the backlog of an outage.
-/// The limit stays where each needs a connection, or the system has one of its own.
 Result<void> set_rate(double per_s, sweep::SystemPlan& system, const Options& flags,
                       const Place& place) {
-  constexpr double kInFlightMax = 4e6;
   override_option(system, "rate", fmt::format("{:.0f}", per_s));
   TRY_ASSIGN(const run::Plan plan, try_plan(faults_of(system)->front(), system, flags, place));
   warm_up_a_jvm(plan, flags, system);
-  const drivers::DriverFactory* driver = drivers::protocol_named(plan.protocol).driver;
-  const bool is_limited =
-      flags.given("max-inflight") || (plan.servers && plan.servers->in_flight_max > 0) ||
-      (driver != nullptr && driver->connections == drivers::Connections::kOnePerSlot);
-  const double waiting = per_s * std::chrono::duration<double>(plan.load.timeout).count();
-  if (!is_limited && waiting > plan.load.outstanding) {
-    override_option(system, "max-inflight", fmt::format("{:.0f}", std::min(waiting, kInFlightMax)));
-  }
   return {};
 }
 
@@ -221,7 +209,8 @@ Result<SweepSchedule> plan_throughputs(const std::vector<std::string>& systems,
     override_option(system, "threads",
                     std::to_string(std::min(plan.load.outstanding, kClientsMax)));
     if (plan.load.check == run::HistoryCheck::kWrites) {  // It may change the profile and the keys.
-      override_option(system, "check", "writes");
+      override_option(system, "profile", plan.profile);
+      override_option(system, "check", plan.load.has_key_per_write() ? "writes" : "off");
     } else if (plan.load.check != run::HistoryCheck::kOff && !flags.given("workload")) {
       override_option(system, "reads", fmt::format("{}%", plan.load.workload.read_percent));
     }

@@ -32,10 +32,10 @@ TEST_F(ChaosCheck, IsWhatTheProfileDeclaresUnlessTheUserChooses) {
   EXPECT_EQ(plan_with(stale).runs.at(0).session.load.check, HistoryCheck::kLinearizable);
 }
 
-TEST_F(ChaosCheck, IsLeftOutAndNamedWithoutReads) {
+TEST_F(ChaosCheck, IsThatOfEveryWriteWithoutReads) {
   ASSERT_TRUE(options_.give("profile", "uniform").ok());
   const SweepSchedule plan = plan_with("");
-  EXPECT_EQ(plan.runs.at(0).session.load.check, HistoryCheck::kOff);
+  EXPECT_EQ(plan.runs.at(0).session.load.check, HistoryCheck::kWrites);
   ASSERT_FALSE(plan.left_out.empty());
   EXPECT_EQ(plan.left_out.back().reason, "profile uniform has no reads");
 }
@@ -102,7 +102,7 @@ TEST_F(ChaosCheck, OffersAShareOfTheThroughputAndKeepsTheBacklog) {
           .value();
   EXPECT_EQ(plan.runs.size(), 3U);
   EXPECT_EQ(plan.runs.at(0).session.load.schedule.rate.per_second(), 37'000);
-  EXPECT_EQ(plan.runs.at(0).session.load.outstanding, 5 * 37'000U);
+  EXPECT_EQ(plan.runs.at(0).session.load.outstanding, 10 * 37'000U);
   EXPECT_EQ(plan.runs[0].session.load.workload.read_percent,
             first->runs[0].session.load.workload.read_percent);
   row.rig = RigStatus::kInvalid;

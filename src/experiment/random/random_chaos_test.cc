@@ -15,7 +15,7 @@ namespace raftperf::experiment {
 namespace {
 
 Repertoire repertoire_with(std::chrono::milliseconds timeout, std::chrono::milliseconds window) {
-  const auto general = candidate_faults(timeout, {fault::Rounds::kGeneral});
+  const auto general = candidate_faults(timeout, fault::Rounds::kGeneral);
   Repertoire repertoire{.faults = {{3, general}, {5, general}},
                         .checks = {"writes", "linearizable"},
                         .election_timeout = timeout,
@@ -23,7 +23,7 @@ Repertoire repertoire_with(std::chrono::milliseconds timeout, std::chrono::milli
   std::erase(repertoire.faults[3], "quorum-loss");
   std::erase(repertoire.faults[5], "chained");
   repertoire.storage_faults[3] = repertoire.storage_faults[5] =
-      candidate_faults(timeout, {fault::Rounds::kStorage, fault::Rounds::kStorageOrGeneralIn06});
+      candidate_faults(timeout, fault::Rounds::kStorage);
   return repertoire;
 }
 
@@ -55,23 +55,16 @@ TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheRepertoire) {
       alone.insert(round.kinds().front());
     }
   }
-  EXPECT_EQ(alone.size(), candidate_faults(100ms, {fault::Rounds::kGeneral}).size());
+  EXPECT_EQ(alone.size(), candidate_faults(100ms, fault::Rounds::kGeneral).size());
   EXPECT_EQ(conditions.size(), 2U * 2 * 4);
 }
 
-TEST(RandomRounds, OfRelease06AreTheGeneralRoundsOfTheSameSeed) {
-  Repertoire current = repertoire_with(100ms, 10s);
-  for (auto& [nodes, entries] : current.faults) {
-    std::erase_if(entries, [](const auto& entry) { return entry.find('{') != std::string::npos; });
-  }
-  Repertoire released = current;
-  released.storage_faults.clear();
-  // As that release printed it.
-  EXPECT_EQ(draw_round(released, 1, 1).text(),
-            "5 nodes, 20/s, check writes, 23 faults (kill-leader, restart-leader, "
-            "slow-disk-leader, stop-follower, stop-leader)");
+TEST(RandomRounds, OfGeneralFaultsDoNotDependOnTheStorageFaults) {
+  const Repertoire all = repertoire_with(100ms, 10s);
+  Repertoire general = all;
+  general.storage_faults.clear();
   for (std::uint64_t number = 1; number <= 10; ++number) {
-    EXPECT_EQ(draw_round(released, 3, number), draw_round(current, 3, 2 * number - 1));
+    EXPECT_EQ(draw_round(general, 3, number), draw_round(all, 3, 2 * number - 1));
   }
 }
 

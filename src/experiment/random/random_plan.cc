@@ -143,27 +143,24 @@ std::vector<std::string> by_family(const std::vector<std::string>& names) {
 }
 
 /// `plain` is a run without faults, in the durability class of the rounds.
-std::vector<std::string> candidates_for(const run::Plan& plain, const RandomPlan& plan, Draw draw,
-                                        std::initializer_list<fault::Rounds> rounds) {
+std::vector<std::string> candidates_for(const run::Plan& plain, const RandomPlan& plan,
+                                        fault::Rounds rounds) {
   std::vector<std::string> entries = candidate_faults(plan.repertoire.election_timeout, rounds);
-  const bool is_on_disk =
-      plain.servers->durability.at(plain.durability).medium == cluster::DataMedium::kDisk;
   std::erase_if(entries, [&](const std::string& entry) {
     if (entry.find("{node}") != std::string::npos) {
-      return draw == Draw::kOfRelease06 || !plain.status_protocol.is_untold();
+      return !plain.status_protocol.is_untold();
     }
     const fault::Schedule alone{{.name = entry.substr(0, entry.find(':'))}};
     if (plain.status_protocol.is_untold() && needs(alone, &fault::Needs::leader)) {
       return true;
     }
-    // Release 0.6 cut the power only on a disk, and class page-cache promises nothing about it.
-    return entry.starts_with("power-loss") &&
-           (draw == Draw::kOfRelease06 ? !is_on_disk : plain.durability == "page-cache");
+    // Class page-cache promises nothing about a power loss.
+    return entry.starts_with("power-loss") && plain.durability == "page-cache";
   });
   return entries;
 }
 
-Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& place, Draw draw,
+Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& place,
                                   RandomPlan& plan) {
   // A request of a round may take ten election timeouts, and no option takes more than a day.
   if (const auto timeout = plan.repertoire.election_timeout;
@@ -176,23 +173,18 @@ Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& pl
   Options options = plan.flags;
   TRY_ASSIGN(const run::Plan plain, run::make_plan(options, plan.system, place));
   std::map<std::string, std::vector<std::string>> by_reason;
-  const auto possible = [&](std::initializer_list<fault::Rounds> rounds) {
-    return possible_of(candidates_for(plain, plan, draw, rounds), sizes, place, plan, by_reason);
+  const auto possible = [&](fault::Rounds rounds) {
+    return possible_of(candidates_for(plain, plan, rounds), sizes, place, plan, by_reason);
   };
   if (plain.status_protocol.is_untold()) {
     plan.left_out.emplace_back(
         "faults that name a role: the description has no leader.status_path, or another way to "
         "find the leader");
   }
-  if (draw == Draw::kOfRelease06) {
-    plan.repertoire.faults = possible({kGeneral, kStorageOrGeneralIn06});
-  } else {
-    plan.repertoire.faults = possible({kGeneral});
-    plan.repertoire.storage_faults = possible({kStorage, kStorageOrGeneralIn06});
-    std::erase_if(plan.repertoire.storage_faults, [&plan](const auto& size) {
-      return !plan.repertoire.faults.contains(size.first);
-    });
-  }
+  plan.repertoire.faults = possible(kGeneral);
+  plan.repertoire.storage_faults = possible(kStorage);
+  std::erase_if(plan.repertoire.storage_faults,
+                [&plan](const auto& size) { return !plan.repertoire.faults.contains(size.first); });
   if (plan.repertoire.faults.empty()) {
     return Error{"--random: no fault is possible: " + by_reason.begin()->first};
   }
@@ -230,6 +222,9 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
                                            {"warmup", "0s"},
                                            {"measure", format_duration(repertoire.window)},
                                            {"timeout", timeout}};
+  if (round.check == "writes" && has_uniform_profile) {
+    drawn.emplace("profile", "uniform");  // Its ledger shows the most, over whichever protocol.
+  }
   if (round.rate > 0 && !has_own_load(flags)) {
     // Bursts make operations on one key overlap.
     drawn.insert({{"rate", std::to_string(round.rate)}, {"burst", "4"}});
@@ -268,7 +263,7 @@ std::string RandomPlan::config_of(const run::Plan& run) const {
 }
 
 Result<RandomPlan> plan_random(const std::string& system, const Options& flags, std::uint64_t seed,
-                               const Place& place, Draw draw) {
+                               const Place& place) {
   if (flags.given("fault")) {
     return Error{"--random: it draws its own faults; omit --fault"};
   }
@@ -290,11 +285,11 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags, 
                                                              !memory->second.forgets_log) {
     TRY(plan.flags.give("durability", "memory"));  // A disk may be too slow for fast elections.
   }
+  plan.has_uniform_profile = servers.profiles.contains("uniform");
   TRY(plan_pace(servers, plan));
   plan_checks(servers.profiles.at(plain.profile).consistency, place, plan);
   TRY(plan_possible_faults(
-      flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5}, place, draw,
-      plan));
+      flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5}, place, plan));
   return plan;
 }
 

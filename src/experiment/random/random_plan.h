@@ -19,6 +19,7 @@ struct RandomPlan {
   Options flags;
   std::uint64_t seed = 0;
   std::string name{};  ///< Of the system, as in its records.
+  bool has_uniform_profile = false;
   Repertoire repertoire{};
   run::Settings fast_elections{};       ///< Without the knobs that the user set.
   run::Settings frequent_snapshots{};   ///< Likewise.
@@ -30,12 +31,9 @@ struct RandomPlan {
   [[nodiscard]] std::string config_of(const run::Plan& run) const;
 };
 
-/// Whose rounds a seed gives.
-enum class Draw : std::uint8_t { kCurrent, kOfRelease06 };
-
 /// Finds out which faults and checks are possible. It is an error if no fault is.
 /// REQUIRES: the process has one thread, so that it can get namespaces.
 Result<RandomPlan> plan_random(const std::string& system, const Options& flags, std::uint64_t seed,
-                               const Place& place, Draw draw = Draw::kCurrent);
+                               const Place& place);
 
 }  // namespace raftperf::experiment

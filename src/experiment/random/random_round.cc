@@ -141,11 +141,11 @@ std::vector<std::string> draw_schedule(const Repertoire& repertoire, int nodes,
 }  // namespace
 
 std::vector<std::string> candidate_faults(std::chrono::milliseconds election_timeout,
-                                          std::initializer_list<fault::Rounds> rounds) {
+                                          fault::Rounds rounds) {
   const std::string delay = fmt::format("{}ms", election_timeout.count() / 2);
   std::vector<std::string> entries;
   for (const fault::Name& row : fault::names()) {
-    if (std::ranges::count(rounds, row.rounds) > 0) {
+    if (row.rounds == rounds) {
       entries.push_back(
           with_value(fmt::format("{}{}{}", row.name, row.drawn.empty() ? "" : ":", row.drawn),
                      "{delay}", delay));

@@ -5,7 +5,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <initializer_list>
 #include <map>
 #include <string>
 #include <vector>
@@ -30,7 +29,7 @@ struct Repertoire {
 /// The rows of the table of faults for these rounds, with arguments that suit the election timeout.
 /// `{node}` in an entry is drawn each time.
 std::vector<std::string> candidate_faults(std::chrono::milliseconds election_timeout,
-                                          std::initializer_list<fault::Rounds> rounds);
+                                          fault::Rounds rounds);
 
 struct RandomRound {
   int nodes = 3;

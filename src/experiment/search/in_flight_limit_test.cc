@@ -48,7 +48,7 @@ protocol = "http"
 in_flight_max = 100
 [http]
 method = "PUT"
-path = "/kv/{key}"
+path = "/kv/{prefix}{key}"
 body = "{value}"
 )");
   }

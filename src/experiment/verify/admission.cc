@@ -146,7 +146,7 @@ class Examination {
   /// The model of `--check` that the history must satisfy.
   [[nodiscard]] std::string model() const {
     const std::string& chosen = admission_.options.text("check");
-    return chosen != "off" ? chosen
+    return admission_.options.given("check") && chosen != "off" ? chosen
            : base_.servers ? base_.servers->profiles.at(base_.profile).consistency
                            : "linearizable";
   }
@@ -174,6 +174,9 @@ class Examination {
     }
     // Operations wait for an election or a restart, however long the machine needs for it.
     attempt.options.insert({{"timeout", "60s"}, {"drain-timeout", "60s"}});
+    if (attempt.keeps_cluster) {  // A key for each write would grow the state of later checks.
+      attempt.options.emplace("check", "off");
+    }
     if (kept_ && !options.given("leader")) {
       attempt.options.emplace("leader", "any");
     }

@@ -257,6 +257,14 @@ Result<verify::CheckNames> parse_verify_checks(const std::string& text) {
   return names;
 }
 
+bool has_passed_safety_check(const std::vector<Check>& checks) {
+  return std::ranges::any_of(checks, [](const Check& check) {
+    return check.outcome == Check::Outcome::kPassed &&
+           (check.name == "replicas" || check.name == "linearizable" || check.name == "log" ||
+            check.name == "power-loss");
+  });
+}
+
 VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context) {
   Series series(context, plan.out);
   VerifyStrategy strategy(plan, series);
@@ -284,8 +292,13 @@ VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context) {
     statements.push_back(
         conclude::statement("check_failed", failure_clause(system, outcome.checks)));
   }
-  const conclude::Conclusion conclusion =
-      conclusion_of(statements, passed_sentence(system, outcome.checks));
+  std::string result = passed_sentence(system, outcome.checks);
+  if (plan.only.empty() && !result.empty() && !has_passed_safety_check(outcome.checks)) {
+    statements.push_back(conclude::statement(
+        "check_unfinished", fmt::format("{} does not pass: no safety check was decided", system)));
+    result.clear();
+  }
+  const conclude::Conclusion conclusion = conclusion_of(statements, result);
   outcome.status = conclusion.status;
   outcome.headline = conclusion.headline;
   return outcome;

@@ -30,6 +30,9 @@ struct VerifyOutcome {
   std::string headline{};  ///< One sentence; empty without checks.
 };
 
+/// Whether a check of the data, and not only of speed or of the measurement, has passed.
+bool has_passed_safety_check(const std::vector<verify::Check>& checks);
+
 /// Checks that the load generator measures this system as it claims to, and that the system is fit
 /// to be compared. Blocks for minutes.
 VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context);

@@ -144,6 +144,14 @@ TEST_F(Verify, OnlyComparesTheReplicasOfAClusterThatItDidNotStart) {
   EXPECT_TRUE(measurer_.plans.front().faults.schedule.empty());
 }
 
+TEST_F(Verify, DoesNotPassWithoutADecidedSafetyCheck) {
+  using enum verify::Check::Outcome;
+  EXPECT_FALSE(has_passed_safety_check({{.name = "modes", .outcome = kPassed},
+                                        {.name = "replicas", .outcome = kUndecided},
+                                        {.name = "log", .outcome = kUndecided}}));
+  EXPECT_TRUE(has_passed_safety_check({{.name = "log", .outcome = kPassed}}));
+}
+
 }  // namespace
 
 }  // namespace raftperf::experiment

@@ -27,7 +27,7 @@ std::span<const Name> names() {
       Name{"stop-follower", &kPause, Target::kFollower, "", Rounds::kGeneral},
       Name{"stop-node", &kPause, Target::kNode, "1", Rounds::kGeneral, "{node}"},
       Name{"restart-all", &kKill, Target::kAll, "", Rounds::kGeneral},
-      Name{"power-loss", &kPowerLoss, Target::kAll, "", Rounds::kStorageOrGeneralIn06},
+      Name{"power-loss", &kPowerLoss, Target::kAll, "", Rounds::kStorage},
       Name{"power-loss-leader", &kPowerLoss, Target::kLeader, "", Rounds::kStorage},
       Name{"power-loss-follower", &kPowerLoss, Target::kFollower, "", Rounds::kStorage},
       Name{"power-loss-node", &kPowerLoss, Target::kNode, "1", Rounds::kStorage, "{node}"},

@@ -14,7 +14,8 @@ class Objects::Hook final : public OperationHook {
   Hook(std::shared_ptr<Objects> objects, std::uint32_t slots)
       : objects_(std::move(objects)), slots_(slots) {}
 
-  void scheduled(std::uint32_t slot, TimePoint due, std::int64_t /*second*/) noexcept override {
+  void scheduled(std::uint32_t slot, TimePoint due, std::int64_t /*second*/,
+                 TimePoint /*now*/) noexcept override {
     slots_[slot].due = due;
   }
 

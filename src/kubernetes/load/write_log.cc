@@ -29,11 +29,12 @@ class WriteLog::Hook final : public OperationHook {
   Hook(std::shared_ptr<WriteLog> log, std::uint32_t slots, std::shared_ptr<OperationHook> inner)
       : log_(std::move(log)), inner_(std::move(inner)), slots_(slots) {}
 
-  void scheduled(std::uint32_t slot, TimePoint due, std::int64_t second) noexcept override {
+  void scheduled(std::uint32_t slot, TimePoint due, std::int64_t second,
+                 TimePoint now) noexcept override {
     slots_[slot].write.due = due;
     slots_[slot].write.second = second;
     if (inner_) {
-      inner_->scheduled(slot, due, second);
+      inner_->scheduled(slot, due, second, now);
     }
   }
 

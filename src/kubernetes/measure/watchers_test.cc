@@ -77,7 +77,7 @@ class SilentMember : public testing::Test {
   void write(std::uint64_t revision) {
     const auto hook = load::WriteLog::hook(watchers_->log(), 1, nullptr);
     load::Operation operation{.id = load::OperationId(0, 1), .kind = OperationKind::kSet};
-    hook->scheduled(0, std::chrono::steady_clock::now(), 0);
+    hook->scheduled(0, std::chrono::steady_clock::now(), 0, {});
     hook->prepare(operation);
     hook->ended({.id = operation.id, .value = revision}, {}, {});
   }

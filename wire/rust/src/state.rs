@@ -41,9 +41,7 @@ impl State {
     pub fn apply(&mut self, operation: &Operation) -> Option<Compared> {
         match *operation {
             Operation::Append { ref payload } => {
-                let mix = checksum::of_append(payload);
-                self.count(mix);
-                self.ledger.record(payload, mix);
+                self.count_identified(payload, checksum::of_append(payload));
                 None
             }
             Operation::CompareAndSet { key, expected, desired } => {
@@ -59,10 +57,16 @@ impl State {
         }
     }
 
-    /// Counts one write, also of a kind that only one server knows. `mix` is its checksum.
-    pub fn count(&mut self, mix: u64) {
+    fn count(&mut self, mix: u64) {
         self.operation_count += 1;
         self.checksum = self.checksum.wrapping_add(mix);
+    }
+
+    /// Counts one write, also of a kind that only one server knows, and records it in the ledger if
+    /// `identity` begins with one. `mix` is its checksum.
+    pub fn count_identified(&mut self, identity: &[u8], mix: u64) {
+        self.count(mix);
+        self.ledger.record(identity, mix);
     }
 
     /// The reply to applied_writes: the runs of a stream's numbers, from run number `from`.

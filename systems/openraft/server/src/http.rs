@@ -111,6 +111,7 @@ async fn route(node: &Arc<Node>, request: Request<Incoming>) -> Result<Reply, Fa
             Ok(ok(&node.raft.change_membership(members, false).await))
         }
         (Method::GET, "/raftperf/status") => Ok(ok(&status(node))),
+        (Method::GET, "/raftperf/applied-writes") => applied_writes(node, head.uri.query()),
         (Method::POST, "/raftperf/write") => probe(node).await,
         (Method::POST, "/raftperf/transfer-leader") => {
             transfer_leader(node, parse::<Transfer>(&body)?.node).await.map_err(unavailable)?;
@@ -162,7 +163,19 @@ fn status(node: &Node) -> serde_json::Value {
         "operation_count": status.operation_count,
         "checksum": status.checksum.to_string(),
         "run_token": status.run_token.to_string(),
+        "applied_writes": true,
     })
+}
+
+fn applied_writes(node: &Node, query: Option<&str>) -> Result<Reply, Failure> {
+    let number = |name: &str| {
+        let mut pairs = query.unwrap_or_default().split('&');
+        let value = pairs.find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')?.parse().ok());
+        value.ok_or_else(|| Failure::Refused(StatusCode::BAD_REQUEST, format!("{name} is missing")))
+    };
+    let words = node.state.applied_writes(number("stream")?, number("from")?);
+    let page: Vec<u8> = words.into_iter().flat_map(u64::to_le_bytes).collect();
+    Ok(Response::new(Full::new(page.into())))
 }
 
 async fn probe(node: &Node) -> Result<Reply, Failure> {

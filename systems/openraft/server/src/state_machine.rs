@@ -22,6 +22,18 @@ type Membership = StoredMembershipOf<TypeConfig>;
 /// A set's kind in the checksum. The wire protocol has no such operation.
 const SET: u64 = 0x100;
 
+/// The 16 bytes that the first 32 letters of a text spell (docs/ADDING_A_SYSTEM.md).
+fn identity_in(text: &str) -> Option<[u8; 16]> {
+    let letters = text.as_bytes().get(..32)?;
+    let half = |at: usize| letters[at].checked_sub(b'a').filter(|&half| half < 16);
+    let mut identity = [0; 16];
+    for (index, byte) in identity.iter_mut().enumerate() {
+        let low = index / 8 * 16 + index % 8;
+        *byte = half(low)? | half(low + 8)? << 4;
+    }
+    Some(identity)
+}
+
 /// What all replicas agree on. Snapshots store the fields in this order.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct State {
@@ -63,7 +75,8 @@ impl State {
                 Operation::CompareAndSet { key, expected, desired }
             }
             Command::Set { key, value } => {
-                self.common.count(hash(hash(SET, key.as_bytes()), value.as_bytes()));
+                let mix = hash(hash(SET, key.as_bytes()), value.as_bytes());
+                self.common.count_identified(&identity_in(&value).unwrap_or_default(), mix);
                 self.texts.insert(key, value.clone());
                 return Applied { value: Some(value), compared: None };
             }
