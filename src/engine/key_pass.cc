@@ -97,7 +97,7 @@ Result<void> drive(load::Worker& worker, drivers::Driver& driver, const KeyQueue
   load::TimePoint report_at = start + 1s;
   std::uint64_t retries = 0;
   worker.start(start);
-  while (!signals.stopping()) {
+  while (!(pass.outlasts_stop ? signals.abandoning() : signals.stopping())) {
     const load::TimePoint now = clock.now();
     if (now >= retry_at) {
       retries = queue.failed;

@@ -15,6 +15,7 @@ struct KeyPass {
   std::uint64_t count = 0;
   bool read = false;
   load::Duration patience = std::chrono::seconds{10};  ///< The longest time without a success.
+  bool outlasts_stop = false;  ///< Only a second signal ends it, as for a check after the load.
   /// Called for each success, with the times of request and response.
   std::function<void(const load::Operation&, const load::Completion&, load::TimePoint,
                      load::TimePoint)>

@@ -153,7 +153,9 @@ Patience WriteCheck::patience() const {
 }
 
 /// The status probe of a store may have no way to write.
-Result<void> WriteCheck::commit_key() const { return visit_at_leader({.count = 1}); }
+Result<void> WriteCheck::commit_key() const {
+  return visit_at_leader({.count = 1, .outlasts_stop = true});
+}
 
 Result<void> WriteCheck::visit_at_leader(const KeyPass& pass) const {
   RunPlan plan = state_.load;
@@ -173,24 +175,26 @@ record::SafetyRecord WriteCheck::audit_chains(const RunResult& result) {
   }
   record::VerificationRecord& counts = state_.record.verification;
   record::SafetyRecord totals = record::judge_safety(counts, evidence_);
-  // The keys are read only where that can change the verdict, or every write must be checked.
-  const bool is_worth_reading = state_.load.check == HistoryCheck::kWrites
-                                    ? totals.status != SafetyStatus::kViolated
-                                    : totals.status == SafetyStatus::kUndecided;
+  // A run without a fault or a check sends nothing beyond its load.
+  const bool is_worth_reading =
+      state_.load.check == HistoryCheck::kWrites
+          ? totals.status != SafetyStatus::kViolated
+          : totals.status == SafetyStatus::kUndecided && !state_.plan.faults.schedule.empty();
   const bool has_leader = counts.applied || evidence_.unconfirmed.empty();
   std::string problem;
   if (!audit.is_broken() && audit.key_count() > 0) {
-    if (!is_worth_reading || !has_leader || state_.signals.stopping()) {
+    if (!is_worth_reading || !has_leader) {
       return totals;
     }
-    KeyPass pass{.first = audit.first_key(),
-                 .count = audit.key_count(),
-                 .read = true,
-                 .done = [&audit](const load::Operation& read, const load::Completion& found,
-                                  load::TimePoint, load::TimePoint) {
-                   audit.read(read.key, found.missing ? 0 : found.value);
-                 }};
-    pass.patience = std::max(pass.patience, 2 * state_.load.timeout);
+    const KeyPass pass{.first = audit.first_key(),
+                       .count = audit.key_count(),
+                       .read = true,
+                       .patience = std::max(KeyPass().patience, 2 * state_.load.timeout),
+                       .outlasts_stop = true,
+                       .done = [&audit](const load::Operation& read, const load::Completion& found,
+                                        load::TimePoint, load::TimePoint) {
+                         audit.read(read.key, found.missing ? 0 : found.value);
+                       }};
     if (const auto read = visit_at_leader(pass); !read) {
       problem = "the final read failed: " + record::server_line(read.error());
     }
@@ -202,7 +206,9 @@ record::SafetyRecord WriteCheck::audit_chains(const RunResult& result) {
 void WriteCheck::report_undecided(load::Surroundings& surroundings) {
   const record::VerificationRecord& counts = state_.record.verification;
   record::SafetyRecord& safety = state_.record.safety;
-  const bool is_undecided = safety.status == SafetyStatus::kUndecided;
+  // A taken port makes the run INVALID, and that finding has the advice.
+  const bool is_undecided = safety.status == SafetyStatus::kUndecided &&
+                            fault::find_port_conflict(state_.events.events()).empty();
   // By default the count is taken where it can be; only an explicit request makes it a check.
   const bool was_requested = std::ranges::any_of(state_.plan.options, [](const auto& option) {
     return option.name == "verify" && option.source != "default" && option.source != "system";
@@ -238,7 +244,8 @@ record::SafetyEvidence WriteCheck::verify_without_leader(const SentStream& sent)
     return (*probes)[node]->applied_writes(sent.id, std::chrono::seconds{10});
   };
   const auto write = [&](std::uint64_t number) -> Result<void> {
-    TRY(visit_keys(plan, *state_.factory, state_.signals, {.first = number, .count = 1}));
+    TRY(visit_keys(plan, *state_.factory, state_.signals,
+                   {.first = number, .count = 1, .outlasts_stop = true}));
     return {};
   };
   return audit_without_leader({list, write, probes->size(), plan.numbering.first}, sent, patience(),

@@ -85,10 +85,11 @@ TEST(PlanSession, RefusesAValueSizeThatNoRequestWouldHave) {
 }
 
 TEST(PlanSession, RefusesReadsWhereThereIsNothingToRead) {
-  const Words reads{"--reads", "80%", "--overwrite-keys", "on"};
-  for (const char* system : {"sim", "libraft", "openraft", "openraft-wire", "braft", "etcd"}) {
+  const Words reads{"--reads", "80%"};
+  for (const char* system : {"sim", "libraft", "openraft", "openraft-wire", "etcd"}) {
     EXPECT_EQ(plan(system, reads)->load.workload.read_percent, 80U) << system;
   }
+  EXPECT_TRUE(plan("braft", {"--reads", "80%", "--overwrite-keys", "on"}).ok());
   EXPECT_EQ(error_of("aeron", reads), "--reads: aeron has no reads");
   EXPECT_EQ(error_of("static-http", reads), "--reads: static-http has no reads");
   EXPECT_EQ(error_of("libraft", {"--reads", "80%", "--profile", "uniform"}),

@@ -391,7 +391,8 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/faults/0/backlog_s" || pointer == "/cost/0/disk_read_bytes" ||
          pointer == "/faults/0/overloaded_s" || pointer == "/faults/0/reaction" ||
          pointer == "/fault_is_condition" || pointer == "/cluster/deciding_settings" ||
-         pointer == "/cluster/follower_lag";
+         pointer == "/cluster/follower_lag" || pointer == "/target/p99_of" ||
+         pointer == "/target/given";
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

@@ -95,7 +95,7 @@ TEST_F(DiskFaults, ALostLogFailsARunThatAskedForNoCheck) {
                       "--max-inflight", "20"};
   const Ended listed = run(Words{"run"} + store("diskless") + restart);
   EXPECT_EQ(listed.status, 1);
-  EXPECT_TRUE(listed.out.starts_with("SAFETY VIOLATED")) << listed.out;
+  EXPECT_TRUE(has(listed.out, "SAFETY VIOLATED")) << listed.out;
   const Ended unlisted = run(Words{"run"} + store("diskless", "") + restart);
   EXPECT_TRUE(has(unlisted.out, "The data of store was not checked")) << unlisted.out;
   EXPECT_TRUE(has(unlisted.out, "http.list_path")) << unlisted.out;

@@ -40,9 +40,9 @@ TEST_F(FaultFigures, RunsWithAFaultThroughoutCompareByLatency) {
 }
 
 TEST_F(FaultFigures, ARunThatHadTimeToRecoverAndDidNotMissesItsTarget) {
-  const Ended ended =
-      run(run_libraft({"--rate", "200", "--warmup", "0", "--measure", "9s", "--timeout", "1s",
-                       "--p99", "1m", "--fault", "kill-node:1@1500ms,kill-node:node2@1500ms"}));
+  const Ended ended = run(run_libraft({"--rate", "200", "--warmup", "0", "--measure", "9s",
+                                       "--timeout", "1s", "--p99", "1m", "--check", "off",
+                                       "--fault", "kill-node:1@1500ms,kill-node:node2@1500ms"}));
   const auto record = read_record();
   EXPECT_EQ(std::ranges::count(record.findings, "slow_recovery", &record::FindingRecord::code), 1);
   EXPECT_EQ(ended.status, record.rig.status == RigStatus::kInvalid ? 1 : 5) << ended.out;

@@ -150,8 +150,8 @@ TEST_F(OwnDescription, AMisspelledProtocolIsNoMissingBuild) {
 TEST_F(OwnDescription, ASearchWarnsBeforeItOverloadsAnExternalCluster) {
   describe();
   auto stub = start_stub({"--protocol", "http", "--error-every", "1"});
-  const Ended ended =
-      run({"search", "./mine.toml", "--nodes", to_string(stub.endpoint()), "--threads", "1"});
+  const Ended ended = run({"search", "./mine.toml", "--nodes", to_string(stub.endpoint()),
+                           "--threads", "1", "--overwrite-keys", "on"});
   EXPECT_TRUE(ended.err.starts_with("raftperf: warning: a capacity search overloads the cluster"))
       << ended.err;
 }

@@ -126,6 +126,16 @@ std::string_view placeholder(std::string_view text) {
                                                           : std::string_view();
 }
 
+Result<std::string> header_lines_of(const std::string& file) {
+  const auto text = read_text_file(file);
+  if (!text) {
+    const bool is_header = file.find(": ") != std::string::npos;  // Not to be quoted.
+    return Error{"http: headers_file: " +
+                 (is_header ? "takes the name of a file, not a header" : text.error())};
+  }
+  return header_lines("headers_file", *text);
+}
+
 }  // namespace
 
 Result<void> read_keys(std::string_view protocol,
@@ -229,13 +239,7 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
   profile.leader_first_id = *first;
   TRY_ASSIGN(profile.headers, header_lines("headers", headers));
   if (!headers_file.empty()) {
-    const auto text = read_text_file(headers_file);
-    if (!text) {
-      const bool is_header = headers_file.find(": ") != std::string::npos;  // Not to be quoted.
-      return Error{"http: headers_file: " +
-                   (is_header ? "takes the name of a file, not a header" : text.error())};
-    }
-    TRY_ASSIGN(const std::string lines, header_lines("headers_file", *text));
+    TRY_ASSIGN(const std::string lines, header_lines_of(headers_file));
     profile.headers += lines;
   }
   TRY(check(profile, operation));
