@@ -6,6 +6,8 @@
 #include <csignal>
 #include <fstream>
 
+#include "host/proc.h"
+#include "host/process.h"
 #include "host/sync_delay.h"
 #include "host/volatile_disk.h"
 #include "tests/e2e/fixture.h"

@@ -39,8 +39,8 @@ class FleetPackages : public ToolTest {
   }
 
   std::string install(const Words& packages) {
-    const auto output =
-        cluster::output_of({"sh", "-c", "PATH=$0:$PATH; " + install_script(packages), here()});
+    const auto output = cluster::output_of(
+        {"sh", "-c", "PATH=$0:$PATH; " + cluster::install_script(packages), here()});
     return output ? *output : output.error();
   }
 };

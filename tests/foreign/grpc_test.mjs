@@ -35,7 +35,7 @@ const CASES = {
   "grpc-go: reload": [go, {}, RELOAD],
 };
 const describe = (place) =>
-  place.write("service.toml", `protocol = "grpc"\n[grpc]\nmethod = "test.Store/Ours"\nrequest = '1: "{key}" 2: "{value}"'\n`);
+  place.write("service.toml", `protocol = "grpc"\n[grpc]\nmethod = "test.Store/Ours"\nrequest = '1: "raftperf/{key}" 2: "{value}"'\n`);
 
 for (const [name, [start, settings, { load = STEADY, secure, reloads, isQuiet, resends } = {}]] of Object.entries(CASES)) {
   test(name, () => Place.with(async (place) => {
