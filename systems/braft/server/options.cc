@@ -82,6 +82,7 @@ Result<void> read_durations(const Raw& raw, Options& options) {
 Result<void> read_flags(const Raw& raw, Options& options) {
   options.flags = {
       {"raft_sync", options.sync ? "true" : "false"},
+      {"raft_sync_segments", options.sync ? "true" : "false"},
       {"raft_max_parallel_append_entries_rpc_num", std::to_string(raw.pipeline)},
       {"raft_enable_append_entries_cache", raw.follower_cache == "on" ? "true" : "false"},
       {"raft_max_entries_size", std::to_string(raw.max_entries_size)},
