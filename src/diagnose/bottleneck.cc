@@ -181,6 +181,19 @@ std::optional<Bottleneck> long_queue(const Summary& summary, load::Duration p50)
                                          time_text(seconds_of(p50)))};
 }
 
+/// Any overload fills the default limit, so only a lower one can be what holds the rate down.
+std::string tight_limit(const Summary& summary, double p50_s) {
+  const double offered = summary.offered ? summary.offered->per_second() : 0;
+  const double slots = summary.slots;
+  if (summary.counts.at_cap == 0 || slots >= std::max(1000.0, offered / 10) ||
+      slots >= offered * p50_s) {
+    return "";
+  }
+  return fmt::format("the in-flight limit of {} allows only {} at a p50 of {}",
+                     report::count_text(summary.slots),
+                     report::offered_text(std::round(slots / p50_s)), time_text(p50_s));
+}
+
 /// Whether p99 would be less than half without the stalls, and the cluster kept up between them.
 bool stalls_decide(const Summary& summary, const record::StallsRecord& stalls) {
   const auto p99 = summary.histograms.response.at(load::kP99);
@@ -266,10 +279,15 @@ std::optional<Bottleneck> find_bottleneck(const Summary& summary, const Surround
   }
   const load::Duration p50 = summary.histograms.response.at(load::kP50).value_or(load::Duration{0});
   const double p50_s = seconds_of(p50);
-  for (const auto& found : {slow_disk(p50_s, surroundings, record, evidence), resource}) {
-    if (found) {
-      return found;
-    }
+  const std::string limit = tight_limit(summary, p50_s);
+  auto saturated = slow_disk(p50_s, surroundings, record, evidence);
+  saturated = saturated ? saturated : resource;
+  if (!limit.empty() && (!saturated || long_round_trip(p50_s, record, evidence))) {
+    return Bottleneck{"in_flight", limit};
+  }
+  if (saturated) {
+    saturated->detail += limit.empty() ? "" : "; " + limit;
+    return saturated;
   }
   if (surroundings.leader_changes_unplanned > 0) {
     return std::nullopt;  // It waited for a leader.

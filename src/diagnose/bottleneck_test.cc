@@ -55,6 +55,22 @@ TEST(Bottleneck, IsAThreadOfTheLeader) {
             "thread: thread \"raft\" of node0 was busy 100 % of the time");
 }
 
+TEST(Bottleneck, IsALowInFlightLimitThatTheLatencyFills) {
+  Summary summary = good(3ms);
+  summary.offered = load::MicroHertz{10'000'000'000};
+  summary.slots = 20;
+  summary.counts.at_cap = 1;
+  Surroundings surroundings = three_nodes();
+  EXPECT_TRUE(bottleneck(surroundings, summary)
+                  .starts_with("in_flight: the in-flight limit of 20 allows only 6,6"));
+  surroundings.nodes[1]->machine_busy_share = 0.95;
+  EXPECT_TRUE(bottleneck(surroundings, summary).starts_with("cores: "));
+  EXPECT_TRUE(
+      bottleneck(surroundings, summary, {}, {.round_trip = 2ms}).starts_with("in_flight: "));
+  summary.slots = 40;
+  EXPECT_TRUE(bottleneck(surroundings, summary, {}, {.round_trip = 2ms}).starts_with("cores: "));
+}
+
 TEST(Bottleneck, IsTheCoresWhereAThreadWaitsForThem) {
   Surroundings surroundings = three_nodes();
   surroundings.nodes[1]->machine_busy_share = 0.89;
