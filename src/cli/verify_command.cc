@@ -11,6 +11,8 @@
 #include "cli/console.h"
 #include "experiment/verify/verify.h"
 #include "plan/plan_faults.h"
+#include "report/closed_loop.h"
+#include "report/inputs.h"
 #include "report/printed.h"
 #include "report/terminal.h"
 
@@ -60,6 +62,11 @@ report::Section checks_section(const std::vector<Check>& checks) {
   return {.blocks = {{std::move(table)}, {std::move(remarks)}, {totals}}};
 }
 
+report::Section modes_section(const std::string& folder) {
+  const auto inputs = report::read_inputs({folder});
+  return {.blocks = report::table_block(inputs ? report::modes_table(inputs->rows) : Table())};
+}
+
 void print_json(const std::string& system, const std::string& headline,
                 const std::vector<Check>& checks, const std::string& folder) {
   record::Json list = record::Json::array();
@@ -83,8 +90,9 @@ class VerifyCommand final : public Command {
   explicit VerifyCommand(const Arguments& root)
       : Command(root, "verify", "Check that a system is safe and measured fairly; takes minutes"),
         options_([](const OptionSpec& spec) {
-          return spec.suits_many_loads() && spec.scope != OptionSpec::Scope::kLoad &&
-                 !is_target(spec);
+          return spec.name == "threads" || spec.name == "warmup" ||
+                 (spec.suits_many_loads() && spec.scope != OptionSpec::Scope::kLoad &&
+                  !is_target(spec));
         }) {
     arguments().add_option("system", system_, "system name or description file").required();
     arguments()
@@ -117,7 +125,9 @@ class VerifyCommand final : public Command {
       print_json(name, headline, checks, out);
     } else {
       say(stdout, "{}{}\n",
-          printed(report::concluding({.headline = headline}, {checks_section(checks)})), out);
+          printed(report::concluding({.headline = headline},
+                                     {modes_section(out), checks_section(checks)})),
+          out);
     }
     return status;
   }

@@ -78,9 +78,10 @@ TEST_F(Analyze, ReadsATableAndRefusesWhatIsNone) {
   EXPECT_EQ(printed.status, 0) << printed.err;
   EXPECT_TRUE(printed.out.starts_with("With p99 up to 10 ms aeron sustains ")) << printed.out;
   EXPECT_NE(printed.err.find("left out: "), std::string::npos) << printed.err;
-  const Ended refused = run({"analyze", (published / "crossmode.csv").string()});
+  const Ended refused = run({"analyze", (published / "comfort-zones.csv").string()});
   EXPECT_EQ(refused.status, 2);
-  EXPECT_NE(refused.err.find("crossmode.csv: column offered_per_s is missing"), std::string::npos)
+  EXPECT_NE(refused.err.find("comfort-zones.csv: column offered_per_s is missing"),
+            std::string::npos)
       << refused.err;
 }
 

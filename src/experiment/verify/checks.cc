@@ -73,7 +73,7 @@ std::string Published::figure(const std::string& table, const std::string& colum
   const auto index = static_cast<std::size_t>(found - header->cells.begin());
   std::vector<std::string> figures;
   while (const auto line = lines.next()) {
-    if (index >= line->cells.size()) {
+    if (index >= line->cells.size() || line->cells[index].empty()) {
       continue;
     }
     if (line->cells.front() == system) {
@@ -259,6 +259,9 @@ Check judge_agreement(const std::string& system, const Published& published, con
                               load::words_of(measured->record.rig.reasons.front().code));
     }
   }
+  if (open.record.load.status == LoadStatus::kOverloaded && undecided.empty()) {
+    undecided = "the open loop was OVERLOADED at the rate of the closed one; use fewer --threads";
+  }
   if (!agree && undecided.empty()) {
     undecided = excuse(closed, open);
   }
@@ -304,12 +307,15 @@ std::vector<Check> judge_floor(const Measured& maximum, const Measured& closed) 
 
 }  // namespace
 
-Steps check_modes(std::string system, Published published, const Measured& last,
-                  Result<ModesChecked>& checked) {
-  co_yield closed_step(kChainsOfMaximum, 1s, 2s);
+Steps check_modes(std::string system, Published published, std::uint64_t chains,
+                  const Measured& last, Result<ModesChecked>& checked) {
+  Step highest = closed_step(kChainsOfMaximum, 1s, 2s);
+  highest.name += chains == kChainsOfMaximum ? "-highest" : "";
+  co_yield highest;
   const Measured maximum = last;
-  std::uint64_t chains = 0;
-  co_yield chains_below_half(maximum.record.window.achieved_per_s, last, chains);
+  if (chains == 0) {
+    co_yield chains_below_half(maximum.record.window.achieved_per_s, last, chains);
+  }
   // Where one chain alone is above half, it is the lightest load that there is.
   co_yield closed_step(std::max<std::uint64_t>(1, chains), 1s, 5s);
   const Measured closed = last;

@@ -107,9 +107,9 @@ struct ModesChecked {
 
 /// A lightly loaded system answers alike however arrivals are spaced: the median of a closed
 /// loop and that of an open loop at the same rate must agree, far below the knee. The runs for
-/// it serve for Little's law and for the driver's floor too.
-Steps check_modes(std::string system, Published published, const Measured& last,
-                  Result<ModesChecked>& checked);
+/// it serve for Little's law and for the driver's floor too. With 0 `chains` it finds a number.
+Steps check_modes(std::string system, Published published, std::uint64_t chains,
+                  const Measured& last, Result<ModesChecked>& checked);
 
 /// Has the percentiles of a run in an open loop computed again from its run.hlog by
 /// HdrHistogram's own tool, in Java, and compares them with the record's. Fetches the

@@ -228,7 +228,7 @@ struct System {
 Result<ModesChecked> modes(const Runner& run) {
   Measured last;
   Result<ModesChecked> checked = Error{};
-  TRY(follow(check_modes("libraft", Published("sweep/published"), last, checked), run, last));
+  TRY(follow(check_modes("libraft", Published("sweep/published"), 0, last, checked), run, last));
   return checked;
 }
 

@@ -107,7 +107,10 @@ class VerifyStrategy {
 
   /// Ends at the first step without a result, whose error is then in `last_`.
   Strategy follow(verify::Steps steps, Measured& last) {
-    while (const std::optional<Step> step = steps.next()) {
+    while (std::optional<Step> step = steps.next()) {
+      if (common_.options.given("warmup")) {
+        step->request.warmup.reset();
+      }
       const auto planned = plan(step->request);
       if (!planned) {
         statements_.push_back(conclude::statement("bad_options"));
@@ -136,8 +139,10 @@ class VerifyStrategy {
   }
 
   Strategy check_modes() {
+    const std::uint64_t chains =
+        common_.options.given("threads") ? common_.options.count("threads") : 0;
     Measured last;
-    co_yield follow(verify::check_modes(system_, published(), last, modes_), last);
+    co_yield follow(verify::check_modes(system_, published(), chains, last, modes_), last);
     if (modes_) {
       of_measurement_.insert(of_measurement_.end(), modes_->checks.begin(), modes_->checks.end());
     } else {
@@ -146,9 +151,12 @@ class VerifyStrategy {
   }
 
   Strategy check_admission(verify::CheckNames wanted) {
+    Options options = common_.options;  // These two are for the checks of the measurement.
+    options.reset("threads");
+    options.reset("warmup");
     const verify::Admission admission{
         .system = common_.system,
-        .options = common_.options,
+        .options = options,
         .series = series_,
         .measure = [this](Step step,
                           run::Plan plan) { return measure(std::move(step), std::move(plan)); },
