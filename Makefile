@@ -1,6 +1,7 @@
 # The front door. `make bench` measures, `make test` proves; everything else is below.
 SYSTEM :=
 include common.mk
+chosen_systems := $(SYSTEMS)
 
 # Tools and libraries are this machine's (system) or conda-forge's (conda): docs/INSTALLING.md.
 conda_manager := $(or $(shell command -v micromamba || command -v mamba || command -v conda),$(MAMBA_EXE),$(CONDA_EXE),$(shell command -v pixi))
@@ -24,7 +25,7 @@ endif
 systems := $(subst $(comma), ,$(SYSTEMS))
 every_system := $(patsubst systems/%/system.toml,%,$(wildcard systems/*/system.toml))
 .DEFAULT_GOAL := help
-.PHONY: help bench bench-knobs bench-shares bench-handover bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-ratios bench-gate bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures aws-charts tidy-all format clean
+.PHONY: help bench study bench-knobs bench-shares bench-handover bench-branch bench-causes bench-kubernetes bench-streams bench-comparison bench-ratios bench-gate bench-diagnosis bench-disk bench-build test test-all test-root test-stress test-deep test-release test-rehearsal test-debian-13 test-conda test-arm64 mpi deps-mpi deps-package deps deps-test build results results-page reference lint package dist plan deploy destroy env node-rtt microbench pictures aws-charts tidy-all format clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -32,6 +33,13 @@ help:
 ## make bench        install what is missing, build, selftest, measure SYSTEMS (libraft)
 bench: build
 	@$(RAFTPERF) bench $(systems) $(OPTIONS)
+
+## make study        measure Aeron, braft and openraft as the published study did, and write it up; resumes (docs/AWS.md)
+study:
+	@$(MAKE) --no-print-directory build SYSTEMS='$(or $(chosen_systems),aeron$(comma)openraft$(if $(BRAFT_ROOT),$(comma)braft))'
+	@node tools/study/main.mjs $(BUILD)/raftperf $(if $(NODE1),--topology $(call shell_word,$(or $(FLEET),fleet))) \
+	  $(if $(chosen_systems),--systems $(call shell_word,$(chosen_systems))) $(if $(OUT),--out $(call shell_word,$(OUT))) \
+	  $(if $(PLAN),--plan $(call shell_word,$(PLAN))) $(if $(RATE),--rate $(call shell_word,$(RATE)))
 
 ## make results      measure docs/RESULTS.md for SYSTEMS, or only its SECTIONS; resumes
 ## make results-page generate its tables from docs/results/
@@ -239,7 +247,7 @@ microbench: build
 ## make aws-charts   the charts of docs/AWS.md
 aws-charts: build
 	$(RAFTPERF) report sweep/published --charts $(BUILD)/aws-charts -o $(BUILD)/picture.html >/dev/null
-	n=0; for system in aeron braft openraft; do n=$$((n + 1)); cp $(BUILD)/aws-charts/system-$$n.svg docs/charts/aws-$$system.svg; done
+	for system in aeron braft openraft; do cp $(BUILD)/aws-charts/system-$$system.svg docs/charts/aws-$$system.svg; done
 pictures: build deps-test
 	$(RAFTPERF) report $(or $(OUT),results) -o $(BUILD)/picture.html
 	chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --hide-scrollbars --window-size=960,826 \

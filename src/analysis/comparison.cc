@@ -13,6 +13,7 @@
 
 #include "analysis/cost_effect.h"
 #include "analysis/similar_names.h"
+#include "base/units.h"
 #include "config/options.h"
 #include "config/server_choice.h"
 
@@ -174,7 +175,7 @@ Result<Runs> runs_of(const Side& side, std::string_view name, std::vector<std::s
   const std::string key = side.only.substr(0, side.only.find('='));
   for (const SweepRow& row : side.rows) {
     Run run{.asked = asked_of(row), .row = &row};
-    if (!is_chosen(run.asked, side)) {
+    if (!is_chosen(run.asked, side) || row.is_only_for_drift()) {
       continue;
     }
     run.asked.erase(key);
@@ -221,6 +222,78 @@ void take_changes(Runs& a, Runs& b, std::vector<Difference>& changes) {
     for (Runs* runs : {&a, &b}) {
       for (Run& run : *runs) {
         run.asked.erase(key);
+      }
+    }
+  }
+}
+
+/// A table that raftperf did not write states little. The other side is matched by that alone, and
+/// the rest makes the comparison unfair.
+void match_by_what_is_stated(Runs& a, Runs& b, std::vector<Difference>& unstated) {
+  const auto is_foreign = [](const Runs& runs) {
+    return std::ranges::none_of(
+        runs, [](const Run& run) { return run.row->measurement_version.has_value(); });
+  };
+  if (is_foreign(a) == is_foreign(b)) {
+    return;
+  }
+  const bool is_of_a = is_foreign(a);
+  Runs& ours = is_of_a ? b : a;
+  for (auto [key, both] : asked_values(a, b)) {
+    if (std::ranges::any_of(is_of_a ? a : b,
+                            [&name = key](const Run& run) { return run.asked.contains(name); })) {
+      continue;
+    }
+    (is_of_a ? both.a : both.b) = {kNotKnown};
+    if (key != "nodes") {  // `unlike` names it.
+      unstated.push_back(both.as(key));
+    }
+    for (Run& run : ours) {
+      run.asked.erase(key);
+    }
+  }
+}
+
+/// Runs of two set-ups are never averaged. Another port is no other set-up.
+Result<void> check_one_set_up(const Runs& runs, std::string_view name) {
+  std::map<Asked, const SweepRow*> firsts;
+  for (const Run& run : runs) {
+    const SweepRow& first = *firsts.try_emplace(run.asked, run.row).first->second;
+    std::vector<Difference> found = differences(first, *run.row);
+    std::erase_if(found, [](const Difference& each) { return each.what == "cluster"; });
+    if (asked_of(first) != asked_of(*run.row)) {
+      found.push_back({"variant", first.variant, run.row->variant});
+    }
+    if (!found.empty()) {
+      return Error{fmt::format(
+          "{} mixes two set-ups, whose {} differs ({} and {}); give it the runs of only one", name,
+          found.front().what, in_quotes(found.front().a), in_quotes(found.front().b))};
+    }
+  }
+  return {};
+}
+
+/// What has changed although nobody asked for it in these runs, as in a server that was rebuilt.
+void take_set_up_changes(const Runs& a, const Runs& b, Comparison& comparison) {
+  const std::vector<Difference> asked = comparison.changes;
+  const auto follows_from = [&asked](std::initializer_list<std::string_view> keys) {
+    return std::ranges::any_of(asked, [keys](const Difference& change) {
+      return change.what == "system" || std::ranges::count(keys, change.what) > 0;
+    });
+  };
+  std::map<Asked, const SweepRow*> partners;
+  for (const Run& run : b) {
+    partners.emplace(run.asked, run.row);
+  }
+  for (const Run& run : a) {
+    for (Difference& each : differences(*run.row, *partners.at(run.asked))) {
+      const bool is_change =
+          each.what == "topology" || (each.what == "description" && !follows_from({})) ||
+          (each.what == "knobs" && !follows_from({"set", "durability"})) ||
+          (each.what == "server" && !follows_from({"executable", cluster::kChecksumOption}));
+      auto& list = is_change ? comparison.changes : comparison.unlike;
+      if ((is_change || each.what == "node machines") && std::ranges::count(list, each) == 0) {
+        list.push_back(std::move(each));
       }
     }
   }
@@ -422,6 +495,8 @@ Result<Comparison> compare(const Side& a, const Side& b) {
                                   .a = a.only.substr(equals + 1),
                                   .b = b.only.substr(equals + 1)});
   }
+  std::vector<Difference> unstated;
+  match_by_what_is_stated(runs_a, runs_b, unstated);
   take_changes(runs_a, runs_b, comparison.changes);
   const std::string apart = nothing_in_common(runs_a, runs_b);
   keep_common(runs_a, runs_b, "A", comparison.notes);
@@ -429,7 +504,11 @@ Result<Comparison> compare(const Side& a, const Side& b) {
   if (runs_a.empty()) {
     return Error{apart};
   }
+  TRY(check_one_set_up(runs_a, "A"));
+  TRY(check_one_set_up(runs_b, "B"));
   comparison.unlike = unlike(runs_a, runs_b, comparison.changes);
+  std::ranges::move(unstated, std::back_inserter(comparison.unlike));
+  take_set_up_changes(runs_a, runs_b, comparison);
   if (std::all_of(runs_a.begin(), runs_a.end(),
                   [](const Run& run) { return run.row->machine.empty(); })) {
     comparison.notes.emplace_back("machine unknown: the table does not record it");

@@ -98,13 +98,6 @@ struct Side {
 /// The rows that a side compares.
 std::vector<SweepRow> chosen_of(const Side& side);
 
-/// Something that is not the same of A and of B.
-struct Difference {
-  std::string what;
-  std::string a;
-  std::string b;
-};
-
 struct ComparedPoint {
   Asked asked;
   std::size_t runs_a = 0;
@@ -127,8 +120,9 @@ struct Comparison {
 /// sides, and the system or an option without a column of its own, if A has one value of it
 /// throughout and B another. Runs with an INVALID measurement or a planned fault are left out.
 ///
-/// The error is one line: nothing to compare, no point in both, runs in both, or measurement
-/// versions that differ. REQUIRES: `only` is empty or names the same key on both sides.
+/// The error is one line: nothing to compare, no point in both, runs in both, a side with two
+/// set-ups at one point, or measurement versions that differ. REQUIRES: `only` is empty or names
+/// the same key on both sides.
 Result<Comparison> compare(const Side& a, const Side& b);
 
 /// docs/RECORD_FORMAT.md describes it.

@@ -5,12 +5,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <iterator>
 #include <map>
 #include <set>
 
+#include "analysis/client_limit.h"
 #include "analysis/similar_names.h"
 #include "base/check.h"
 #include "load/judgement.h"
@@ -67,113 +67,24 @@ void note_versions(const std::set<std::uint64_t>& versions, std::vector<std::str
   }
 }
 
-/// Conditions for people, in the order in which they are named. Empty: not known, or the default.
-using Texts = std::array<std::string, 11>;
-constexpr std::size_t kSize = 3;
-constexpr std::size_t kAddresses = 5;
-
-Texts texts_of(const Conditions& of) {
-  return {
-      of.burst ? fmt::format("burst {}", *of.burst) : "",
-      of.profile,
-      of.durability,
-      of.nodes ? fmt::format("{} node{}", *of.nodes, *of.nodes == 1 ? "" : "s") : "",
-      of.placement,
-      of.cluster.empty() ? "" : "at " + of.cluster,
-      of.version.empty() ? "" : "version " + of.version,
-      of.machine,
-      of.build,
-      of.variant,
-      of.measurement_version ? fmt::format("measurement version {}", *of.measurement_version) : ""};
-}
-
-}  // namespace
-
-std::string apart(const Conditions& conditions, const std::vector<Conditions>& others) {
-  const Texts own = texts_of(conditions);
-  std::array<bool, std::tuple_size_v<Texts>> named{};
-  std::vector<Texts> alike;  // as far as both are known
-  for (const Conditions& other : others) {
-    const Texts theirs = texts_of(other);
-    bool told = theirs == own;
-    for (std::size_t i = 0; i < own.size(); ++i) {
-      // A list of addresses is long, and the size of the cluster says enough.
-      const bool counts = i != kAddresses || own[kSize] == theirs[kSize];
-      if (counts && own[i] != theirs[i] && !own[i].empty() && !theirs[i].empty()) {
-        named[i] = told = true;
-      }
-    }
-    if (!told) {
-      alike.push_back(theirs);
-    }
-  }
-  for (const bool only_named : {true, false}) {
-    for (std::size_t i = 0; i < own.size(); ++i) {
-      if (!own[i].empty() && (named[i] || !only_named)) {
-        named[i] |= std::erase_if(alike, [i](const Texts& each) { return each[i].empty(); }) > 0;
-      }
-    }
-  }
-  std::string text;
-  for (std::size_t i = 0; i < own.size(); ++i) {
-    text += named[i] ? (text.empty() ? "" : ", ") + own[i] : "";
-  }
-  return text;
-}
-
-namespace {
-
-/// A bit for each condition that is known.
-unsigned known_of(const Texts& texts) {
-  unsigned known = 0;
-  for (const std::string& text : texts) {
-    known = known << 1U | (text.empty() ? 0U : 1U);
-  }
-  return known;
-}
-
-/// Labels the series of one system without comparing every pair: among series with the same known
-/// conditions, two examples of each condition's values tell `apart` as much as all of them.
-void label_series(const std::vector<Series*>& all) {
-  std::map<unsigned, std::vector<Series*>> by_known;
-  std::map<std::pair<std::size_t, std::string>, std::set<std::string>> values;
-  std::set<Conditions> examples;
-  for (Series* series : all) {
-    const Texts texts = texts_of(series->conditions);
-    by_known[known_of(texts)].push_back(series);
-    for (std::size_t i = 0; i < texts.size(); ++i) {
-      std::set<std::string>& seen = values[{i, i == kAddresses ? texts[kSize] : ""}];
-      if (!texts[i].empty() && seen.size() < 2 && seen.insert(texts[i]).second) {
-        examples.insert(series->conditions);
-      }
-    }
-  }
-  for (const auto& [known, group] : by_known) {
-    std::vector<Conditions> others(examples.begin(), examples.end());
-    for (const Series* series : all) {
-      if (known_of(texts_of(series->conditions)) != known) {
-        others.push_back(series->conditions);
-      }
-    }
-    for (Series* series : group) {
-      const std::string difference = apart(series->conditions, others);
-      series->label = series->conditions.system + (difference.empty() ? "" : ", " + difference);
-    }
-  }
-}
-
 void label_all(std::vector<SeriesRows>& all, const std::set<std::uint64_t>& versions) {
   std::map<std::string, std::vector<Series*>> by_system;
   for (SeriesRows& each : all) {
     by_system[each.series.conditions.system].push_back(&each.series);
   }
   for (const auto& [system, series] : by_system) {
-    label_series(series);
+    std::vector<Conditions> set_ups(series.size());
+    std::ranges::transform(series, set_ups.begin(), &Series::conditions);
+    const std::vector<std::string> labels = all_apart(set_ups);
+    for (std::size_t i = 0; i < series.size(); ++i) {
+      series[i]->label = system + (labels[i].empty() ? "" : ", " + labels[i]);
+    }
   }
   // Also where each system has one version, since systems are ranked against each other.
   for (SeriesRows& each : all) {
-    const std::string version = texts_of(each.series.conditions).back();
-    if (versions.size() > 1 && !each.series.label.ends_with(version)) {
+    const auto& number = each.series.conditions.measurement_version;
+    const std::string version = number ? fmt::format("measurement version {}", *number) : "";
+    if (versions.size() > 1 && each.series.label.find(version) == std::string::npos) {
       each.series.label += ", " + version;
     }
   }
@@ -195,6 +106,9 @@ Selection select(const std::vector<SweepRow>& rows) {
   std::map<std::string, LeftOut> left_out;  // by system and reason
   std::map<Conditions, std::size_t> positions;
   for (const SweepRow& row : rows) {
+    if (row.is_only_for_drift()) {
+      continue;
+    }
     if (const std::string reason = reason_against(row); !reason.empty()) {
       if (!row.trial.empty()) {
         continue;  // a capacity search uses these trials itself
@@ -228,6 +142,11 @@ Selection select(const std::vector<SweepRow>& rows) {
     }
     if (row.rig == RigStatus::kSuspect) {
       found->series.suspect_per_s.insert(*row.offered_per_s);
+    }
+  }
+  for (const auto& [conditions, rate] : client_limits_of(rows)) {
+    if (const auto position = positions.find(conditions); position != positions.end()) {
+      selection.series[position->second].series.client_limit_per_s = rate;
     }
   }
   const std::set<std::uint64_t> versions = versions_of(rows);

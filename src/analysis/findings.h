@@ -15,15 +15,12 @@
 #include "analysis/comfort_zone.h"
 #include "analysis/contrast.h"
 #include "analysis/latency_tail.h"
+#include "analysis/set_up_labels.h"
 #include "analysis/turn_check.h"
 #include "conclude/conclusion.h"
 #include "record/sweep_row.h"
 
 namespace raftperf::analysis {
-
-/// The conditions that differ from any of the others, the system aside: "burst 10, fsync"; empty if
-/// none does. What is known of only one of two counts where nothing else tells them apart.
-std::string apart(const Conditions& conditions, const std::vector<Conditions>& others);
 
 /// Two signals that a system leaves the rates that it keeps up with; the third is the comfort
 /// zone's first failing rate. They do not arrive together.
@@ -84,8 +81,9 @@ struct Series {
   /// Rates at which the cluster was still busy with earlier load when a run began: its first
   /// seconds may belong to the run before.
   std::set<double> began_busy_per_s;
-  std::set<double> overloaded_per_s;  ///< Rates at which a run was OVERLOADED.
-  std::set<double> suspect_per_s;     ///< Rates at which a run was SUSPECT.
+  std::set<double> overloaded_per_s;           ///< Rates at which a run was OVERLOADED.
+  std::set<double> suspect_per_s;              ///< Rates at which a run was SUSPECT.
+  std::optional<double> client_limit_per_s{};  ///< As `client_limits_of`.
 
   /// REQUIRES: the offered rate of one of the points.
   [[nodiscard]] const Point& at(double offered_per_s) const;

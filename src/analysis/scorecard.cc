@@ -235,7 +235,9 @@ Scorecard scorecard(const std::vector<SweepRow>& rows) {
   using Variants = std::map<std::pair<Conditions, std::string>, Rows>;
   std::map<std::pair<std::string, std::string>, Variants> groups;
   for (const SweepRow& row : rows) {
-    if (!row.fault.empty() && row.trial.empty()) {
+    // A table that raftperf did not write may name a fault, and have no outcome of it.
+    const bool has_outcome = row.load != LoadStatus::kNone || row.measure_s || row.is_alarming();
+    if (!row.fault.empty() && row.trial.empty() && has_outcome) {
       groups[{row.fault, row.system}][{conditions_beside_fault(row), load_text(row)}].push_back(
           &row);
     }
@@ -250,11 +252,13 @@ Scorecard scorecard(const std::vector<SweepRow>& rows) {
       }
       loads.insert(key.second);
     }
+    const std::vector<std::string> labels = all_apart(others);
     for (const auto& [key, repeats] : variants) {
+      const auto at = std::ranges::lower_bound(others, key.first) - others.begin();
       card.push_back(score_of(repeats));
       card.back().share_of_throughput = share_of_throughput(*repeats.front(), rows);
-      card.back().label =
-          joined({names.second, loads.size() > 1 ? key.second : "", apart(key.first, others)});
+      card.back().label = joined(
+          {names.second, loads.size() > 1 ? key.second : "", labels[static_cast<std::size_t>(at)]});
     }
   }
   return card;

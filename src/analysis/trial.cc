@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "analysis/trial.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <set>
+#include <utility>
 
 #include "analysis/comparison.h"
 #include "analysis/latency_tail.h"
@@ -73,18 +76,6 @@ double excess_of(const Trial& trial, const Target& target) {
   return trial.passed() ? std::min(excess, 1.0) : std::max(excess, 1.001);
 }
 
-/// What an open and a closed loop can have in common.
-std::pair<Conditions, Asked> without_loop(Conditions conditions) {
-  Asked asked = asked_of(SweepRow{conditions});
-  std::erase_if(asked, [](const auto& each) {
-    const record::OptionSpec* spec = record::find_option(each.first);
-    return spec != nullptr && spec->loop != record::OptionSpec::Loop::kBoth;
-  });
-  conditions.burst.reset();
-  conditions.variant.clear();
-  return {std::move(conditions), std::move(asked)};
-}
-
 /// Returns the number of groups that remain.
 std::size_t leave_out_disturbed(Counted& counted) {
   std::set<std::uint64_t> all;
@@ -122,10 +113,28 @@ bool is_closed_peak(const SweepRow& row) {
   return row.trial == to_string(Purpose::kPeak) && !row.offered_per_s;
 }
 
+Conditions without_loop_options(Conditions conditions) {
+  const Asked asked = asked_of(SweepRow{{.variant = std::exchange(conditions.variant, "")}});
+  for (const auto& [key, value] : asked) {
+    const record::OptionSpec* spec = record::find_option(key);
+    if (key != "system" && key != "mode" &&
+        (spec == nullptr || spec->loop == record::OptionSpec::Loop::kBoth)) {
+      conditions.variant +=
+          fmt::format("{}{}={}", conditions.variant.empty() ? "" : " ", key, value);
+    }
+  }
+  conditions.burst.reset();
+  return conditions;
+}
+
+bool differ_only_in_loop(const Conditions& a, const Conditions& b) {
+  return without_loop_options(a) == without_loop_options(b);
+}
+
 bool belongs_to(const SweepRow& row, const Conditions& conditions) {
-  return is_closed_peak(row) ? row.system == conditions.system &&
-                                   without_loop(row.conditions()) == without_loop(conditions)
-                             : row.conditions() == conditions;
+  return is_closed_peak(row)
+             ? row.system == conditions.system && differ_only_in_loop(row, conditions)
+             : row.conditions() == conditions;
 }
 
 std::string_view to_string(Purpose purpose) noexcept {

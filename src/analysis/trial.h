@@ -36,6 +36,10 @@ bool is_closed_peak(const SweepRow& row);
 /// Whether the row has these conditions. A closed peak lacks those that only an open loop has.
 bool belongs_to(const SweepRow& row, const Conditions& conditions);
 
+/// What an open and a closed loop can have in common.
+Conditions without_loop_options(Conditions conditions);
+bool differ_only_in_loop(const Conditions& a, const Conditions& b);
+
 struct Trial {
   enum class Outcome : std::uint8_t { kPassed, kFailed, kInvalid };
 

@@ -193,7 +193,7 @@ std::vector<SweepRow> deciding_rows(std::span<const SweepRow> rows) {
       deciding.push_back(row);
       deciding.back().trial = row.baseline.empty() ? to_string(Purpose::kPeak) : "";
     } else if (!(is_plain(row) || (is_replaced && is_rested(row)) ||
-                 is_in_rising_round(row, last_rising)) ||
+                 is_in_rising_round(row, last_rising) || row.is_only_for_drift()) ||
                row.is_alarming()) {
       deciding.push_back(row);
     }

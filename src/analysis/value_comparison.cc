@@ -10,6 +10,7 @@
 #include <set>
 #include <tuple>
 
+#include "analysis/set_up_labels.h"
 #include "analysis/similar_names.h"
 #include "analysis/turn_check.h"
 #include "analysis/value_labels.h"
@@ -32,12 +33,12 @@ struct Contender {
 };
 
 std::vector<Contender> contenders_of(const std::vector<const SweepRow*>& rows) {
-  std::map<Asked, Contender> by_value;
+  std::map<std::pair<Asked, Conditions>, Contender> by_value;
   for (const SweepRow* row : rows) {
     Asked asked = asked_of(*row);
     asked.erase("rate");
     asked.erase("threads");
-    Contender& contender = by_value[asked];
+    Contender& contender = by_value[{asked, row->conditions()}];
     const auto size = number_of(ValueType::Kind::kSize, value_of(asked, "value_size"));
     if (const auto bytes =
             size ? std::optional(static_cast<std::uint64_t>(*size)) : row->payload_bytes) {
@@ -262,6 +263,25 @@ void note_doubtful_runs(const std::vector<const SweepRow*>& rows, ValueCompariso
   }
 }
 
+/// Values of which the same was asked differ in their servers.
+void label_twins(const std::vector<Contender>& contenders, std::vector<ValueResult>& values) {
+  std::map<Asked, std::vector<std::size_t>> twins;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    twins[values[i].asked].push_back(i);
+  }
+  for (const auto& [asked, indices] : twins) {
+    std::vector<Conditions> set_ups;
+    for (const std::size_t i : indices) {
+      set_ups.push_back(contenders[i].rows.begin()->second.front()->conditions());
+    }
+    const std::vector<std::string> labels = all_apart(set_ups);
+    for (std::size_t i = 0; indices.size() > 1 && i < indices.size(); ++i) {
+      std::string& label = values[indices[i]].label;
+      label = (twins.size() == 1 ? "" : label + ", ") + labels[i];
+    }
+  }
+}
+
 std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>& rows,
                                              const std::vector<SweepRow>& all) {
   std::vector<const SweepRow*> usable = rows;
@@ -287,6 +307,7 @@ std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>&
     }
   }
   label_values(comparison.values);
+  label_twins(contenders, comparison.values);
   comparison.conditions = usable.front()->conditions();
   for (std::size_t i = 0; i < 2 && contenders.size() == 2 && !rows.front()->baseline.empty(); ++i) {
     if (ab_side(comparison.values[i].asked, rows.front()->baseline) == rows.front()->baseline) {
@@ -455,7 +476,9 @@ std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
                              .cluster = row.cluster,
                              .machine = row.machine,
                              .build = row.build,
-                             .measurement_version = row.measurement_version};
+                             .measurement_version = row.measurement_version,
+                             .topology = row.topology,
+                             .node_machines = row.node_machines};
       groups[{fixed, row.mode == "closed"}].push_back(&row);
     }
   }

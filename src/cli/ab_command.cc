@@ -73,7 +73,7 @@ class AbCommand final : public Command {
                       .margin = *margin,
                       .p99_margin = p99_margin});
     }
-    return front_.execute(plan, std::filesystem::path(out_of(options, "ab")).filename(), place);
+    return front_.execute(plan, dated_name("ab"), place);
   }
 
  private:

@@ -10,6 +10,7 @@
 #include "cli/command.h"
 #include "cli/options.h"
 #include "conclude/statements.h"
+#include "report/closed_loop.h"
 #include "report/printed.h"
 #include "report/report.h"
 #include "report/run_conclusion.h"
@@ -46,10 +47,7 @@ class AnalyzeCommand final : public Command {
         .add_option("paths", paths_, "a CSV, or a directory of one or more runs")
         .type_name("PATH")
         .required();
-    arguments()
-        .add_option("--bound", p99_over_p50_max_, "highest allowed ratio p99 / p50")
-        .type_name("RATIO")
-        .capture_default_str();
+    add_bound(arguments(), p99_over_p50_max_);
     target_.add_to(arguments());
     arguments().add_flag("--json", json_, "print JSON");
     arguments().add_flag("--markdown", markdown_, "print the result for a pull request");
@@ -57,10 +55,7 @@ class AnalyzeCommand final : public Command {
   }
 
   Result<int> execute(const Place& /*place*/) override {
-    // Written so that a NaN is refused.
-    if (!(p99_over_p50_max_ >= 1 && p99_over_p50_max_ <= 1000)) {
-      return Error{fmt::format("--bound {}: from 1 to 1000; example: 3", p99_over_p50_max_)};
-    }
+    TRY(check_bound(p99_over_p50_max_));
     TRY_ASSIGN(const auto given, read_given_target(target_));
     TRY_ASSIGN(const auto inputs, report::read_inputs(paths_));
     const report::Subject subject(inputs, target_for(given, inputs.rows), p99_over_p50_max_);
@@ -98,9 +93,10 @@ class AnalyzeCommand final : public Command {
     if (const int status = conclusion_of(subject.answer.statements).status; status != kDone) {
       return status;
     }
-    if (findings.series.empty() && card.empty() && comparisons.empty() && !is_single_run(inputs)) {
+    if (findings.series.empty() && card.empty() && comparisons.empty() && !is_single_run(inputs) &&
+        report::closed_table(inputs.rows).rows.empty()) {
       return Error{
-          "found no open-loop run to analyse; example: raftperf analyze "
+          "found no run to analyse; example: raftperf analyze "
           "sweep/published/sweep.csv"};
     }
     return kDone;

@@ -35,11 +35,26 @@ Result<std::optional<double>> read_share(const std::string& text, std::uint32_t 
 
 bool is_target(const OptionSpec& spec) { return spec.scope == OptionSpec::Scope::kTarget; }
 
+void add_bound(const Arguments& arguments, double& p99_over_p50_max) {
+  arguments.add_option("--bound", p99_over_p50_max, "highest allowed ratio p99 / p50")
+      .type_name("RATIO")
+      .capture_default_str();
+}
+
+Result<void> check_bound(double p99_over_p50_max) {
+  // Written so that a NaN is refused.
+  return p99_over_p50_max >= 1 && p99_over_p50_max <= 1000
+             ? Result<void>()
+             : Error{fmt::format("--bound {}: from 1 to 1000; example: 3", p99_over_p50_max)};
+}
+
+std::string dated_name(const std::string& what) {
+  return fmt::format("{:%Y%m%dT%H%M%SZ}-{}", fmt::gmtime(std::time(nullptr)), what);
+}
+
 std::string out_of(const Options& options, const std::string& what) {
-  return options.has_value("out")
-             ? options.text("out")
-             : claim_default_directory(fmt::format("results/{:%Y%m%dT%H%M%SZ}-{}",
-                                                   fmt::gmtime(std::time(nullptr)), what));
+  return options.has_value("out") ? options.text("out")
+                                  : claim_default_directory("results/" + dated_name(what));
 }
 
 Result<analysis::Target> read_given_target(Options& options) {

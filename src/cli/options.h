@@ -26,6 +26,13 @@ Result<std::optional<double>> read_share(const std::string& text, std::uint32_t 
 /// Picks the options that say what results are held against.
 bool is_target(const OptionSpec& spec);
 
+/// `--bound`, which ends a comfort zone.
+void add_bound(const Arguments& arguments, double& p99_over_p50_max);
+Result<void> check_bound(double p99_over_p50_max);
+
+/// UTC-`what`.
+std::string dated_name(const std::string& what);
+
 /// Where results go: what --out names, or results/UTC-`what`, which no other command gets.
 std::string out_of(const Options& options, const std::string& what);
 

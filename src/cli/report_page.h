@@ -7,8 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "analysis/target.h"
+#include "analysis/findings.h"
 #include "cli/command.h"
+#include "report/document.h"
 
 namespace raftperf::cli {
 
@@ -29,6 +30,11 @@ using TargetOf = std::function<analysis::Target(std::span<const analysis::SweepR
 Result<WrittenReport> write_report(const Place& place,
                                    const std::vector<std::filesystem::path>& paths,
                                    const std::filesystem::path& output,
-                                   const TargetOf& target_of_rows);
+                                   const TargetOf& target_of_rows,
+                                   double bound = analysis::kP99OverP50Max);
+
+/// Each path is one experiment of the study. Its figures have their names.
+Result<report::Document> read_study(const std::vector<std::filesystem::path>& paths,
+                                    const TargetOf& target_of_rows, double bound);
 
 }  // namespace raftperf::cli

@@ -22,12 +22,15 @@ class SweepCommand final : public Command {
         .add_option("--systems", systems_, "comma-separated systems of the plan to measure [all]")
         .delimiter(',')
         .type_name("LIST");
+    arguments()
+        .add_option("--extends", base_, "plan that gives the set-up [the plan's `extends`]")
+        .type_name("PLAN");
   }
 
   Result<int> execute(const Place& place) override {
     TRY(read_given_target(front_.options()));
     TRY_ASSIGN(auto runs, experiment::plan_sweep(plan_, systems_, front_.options(),
-                                                 front_.for_planning(place)));
+                                                 front_.for_planning(place), base_));
     for (const record::OptionRecord& option : runs.front().planned.options) {
       const OptionSpec* spec = record::find_option(option.name);
       if (spec != nullptr && is_target(*spec) && option.source == "file") {
@@ -42,6 +45,7 @@ class SweepCommand final : public Command {
   SweepFrontEnd front_;
   std::vector<std::string> systems_;  ///< Of the plan's; none: all.
   std::string plan_;
+  std::string base_;
 };
 
 }  // namespace

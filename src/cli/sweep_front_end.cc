@@ -16,14 +16,15 @@
 #include "base/superseded.h"
 #include "base/table.h"
 #include "cli/console.h"
+#include "cli/default_directory.h"
 #include "cli/print_answer.h"
 #include "conclude/statements.h"
 #include "experiment/ab/strategy.h"
 #include "experiment/command_line.h"
 #include "experiment/sweep/drift.h"
 #include "experiment/sweep/fleet_estimate.h"
+#include "experiment/sweep/resuming.h"
 #include "load/steady_state.h"
-#include "record/results_folder.h"
 #include "report/printed.h"
 #include "report/terminal.h"
 #include "report/value_text.h"
@@ -38,48 +39,6 @@ using experiment::SweepOutcome;
 using experiment::SweepRun;
 using Json = nlohmann::ordered_json;
 using Seconds = std::chrono::duration<double>;
-
-/// A run is comparable only with one of the same time, so its partner is measured again too.
-void add_partners(const std::vector<SweepRun>& runs, sweep::Progress& progress) {
-  std::set<std::size_t> all(progress.to_do.begin(), progress.to_do.end());
-  for (const std::size_t i : progress.to_do) {
-    const std::size_t partner = i ^ 1U;
-    const auto row = std::ranges::find(progress.done, runs[partner].planned.point.name(),
-                                       &analysis::SweepRow::folder);
-    if (row != progress.done.end() && !row->is_alarming()) {
-      all.insert(partner);
-    }
-  }
-  progress.to_do.assign(all.begin(), all.end());
-}
-
-/// What of the plan the folder already holds.
-Result<sweep::Progress> progress_in(const fs::path& folder, const experiment::SweepSchedule& plan,
-                                    std::vector<analysis::SweepRow> rows) {
-  std::erase_if(rows, [&plan](const auto& row) { return plan.sequel && !row.fault.empty(); });
-  const std::vector<SweepRun>& runs = plan.runs;
-  std::vector<sweep::PlannedPoint> points;
-  points.reserve(runs.size());
-  for (const SweepRun& run : runs) {
-    points.push_back(run.planned);
-  }
-  const auto read = [&](const std::string& name) {
-    auto found = record::read_record(folder / name / "run.json");
-    if (!found) {
-      say(stderr, "raftperf: warning: {}\n", found.error());
-    }
-    return found;
-  };
-  auto progress = sweep::find_progress(points, rows, read);
-  if (!progress) {
-    return Error{fmt::format("{}: {}; for a new sweep use another directory: --out results/mine",
-                             folder.string(), progress.error())};
-  }
-  if (plan.pairs) {
-    add_partners(runs, *progress);
-  }
-  return progress;
-}
 
 std::vector<sweep::Point> points_of(const std::vector<SweepRun>& runs) {
   std::vector<sweep::Point> points;
@@ -196,6 +155,57 @@ void print_json(const SweepOutcome& outcome, std::size_t to_do, const fs::path& 
   say(stdout, "{}\n", json_text(json, indent));
 }
 
+fs::path default_directory(const experiment::SweepSchedule& plan, const std::string& name) {
+  const fs::path wanted = fs::path("results") / name;
+  const auto resumed = experiment::find_resumable(wanted, plan);
+  if (resumed) {
+    return *resumed;
+  }
+  fs::path fresh = claim_default_directory(wanted);
+  if (!resumed.error().empty()) {
+    say(stderr, "raftperf: {}; measuring anew in {}\n", printable_text(resumed.error()),
+        fresh.string());
+  }
+  return fresh;
+}
+
+Result<sweep::Progress> progress_in(const fs::path& folder, const experiment::SweepSchedule& plan,
+                                    const std::vector<analysis::SweepRow>& rows) {
+  auto progress = experiment::progress_in(folder, plan, rows, [](const std::string& problem) {
+    say(stderr, "raftperf: warning: {}\n", problem);
+  });
+  return progress ? progress
+                  : Error{progress.error() +
+                          "; for a new sweep use another directory: --out results/mine"};
+}
+
+Result<void> restore_table(const std::vector<SweepRun>& runs, sweep::SweepFolder& folder) {
+  const sweep::Point& last = runs.back().planned.point;
+  TRY_ASSIGN(const std::size_t rows, folder.restore(last.checks_drift ? last.name() : ""));
+  if (rows > 0) {
+    say(stderr,
+        "raftperf: warning: {} lacked {} of its rows, which were rebuilt from their records\n",
+        (folder.path() / "sweep.csv").string(), rows);
+  }
+  return {};
+}
+
+/// Notes that the command has left nothing to resume.
+void note_end(const std::vector<SweepRun>& runs, const SweepOutcome& outcome,
+              const sweep::SweepFolder& folder, conclude::Statements& statements) {
+  if (outcome.interrupted || !outcome.cannot_go_on.empty() ||
+      outcome.failed + outcome.invalid > 0) {
+    return;
+  }
+  std::set<std::string> points;
+  for (const SweepRun& run : runs) {
+    points.insert(run.planned.point.name());
+  }
+  if (const auto noted = folder.finish(std::move(points)); !noted) {
+    statements.push_back(conclude::statement("not_written", noted.error()));
+  }
+}
+
 /// The `answer` of `analyze --json`, and the outcome of the check.
 Json answer_and_margin(const std::vector<analysis::SweepRow>& rows, const analysis::Answer& answer,
                        const std::optional<analysis::MarginCheck>& check) {
@@ -222,7 +232,7 @@ Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const 
                                    const Place& place) const {
   TRY_ASSIGN(const auto given, given_target(options_));
   const fs::path folder =
-      options_.has_value("out") ? fs::path(options_.text("out")) : fs::path("results") / name;
+      options_.has_value("out") ? fs::path(options_.text("out")) : default_directory(plan, name);
   print_omissions(json_ || markdown_ ? stderr : stdout, plan.left_out);
   if (!dry_run_) {
     // After `--progress json` nothing but JSON stands on standard output, an object a line.
@@ -238,7 +248,7 @@ Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const 
     say(stderr, "raftperf: {}, so only the runs that measure it are listed\n", sequel.error());
   }
   const experiment::SweepSchedule& known = sequel ? *sequel : plan;
-  TRY_ASSIGN(const auto progress, progress_in(folder, known, rows));
+  TRY_ASSIGN(const auto progress, cli::progress_in(folder, known, rows));
   say(stderr, "{}", printed(report::concluding(conclusion_of(conclude::statements_of(rows)))));
   print_schedule(known, progress, folder, place);
   return kDone;
@@ -296,7 +306,8 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
                                    Output output, const experiment::Context& context) const {
   const std::vector<SweepRun>& runs = plan.runs;
   const bool in_lines = options_.text("progress") == "json";
-  TRY_ASSIGN(const auto progress, progress_in(folder.path(), plan, folder.rows()));
+  TRY_ASSIGN(const auto progress, cli::progress_in(folder.path(), plan, folder.rows()));
+  TRY(restore_table(runs, folder));
   std::FILE* stream = news_of(output);
   const std::size_t done = runs.size() - progress.to_do.size();
   if (done > 0 && !plan.sequel) {
@@ -312,7 +323,7 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
   TRY(plan.pairs ? folder.set_baseline(plan.pairs->baseline) : Result<void>());
   const SweepOutcome outcome = plan.pairs ? run_ab(plan, progress.to_do, context, folder)
                                           : run_sweep(plan, progress.to_do, context, folder);
-  const std::size_t to_do = progress.to_do.size() + outcome.added;
+  const std::size_t to_do = progress.to_do.size() + outcome.added - outcome.beyond_client;
   if (!outcome.cannot_go_on.empty()) {
     say(stderr, "raftperf: {}; run the same command to resume\n", outcome.cannot_go_on);
   }
@@ -325,6 +336,9 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
       return measure(*sequel, folder, given, output, context);
     }
     own.push_back(conclude::statement("runs_invalid", sequel.error()));
+  }
+  if (!plan.sequel) {
+    note_end(runs, outcome, folder, own);
   }
   // A build that did not start has its own error, and an interrupted check has no outcome.
   if (margin_ && outcome.failed == 0 && !outcome.interrupted) {

@@ -41,7 +41,8 @@ class SweepFrontEnd {
     return place;
   }
 
-  /// Measures what results/`name`, or --out, does not hold yet. REQUIRES: resolved options.
+  /// Measures what --out does not hold yet. Without it, resumes in results/`name` or a directory
+  /// with a number after that, or begins a new one. REQUIRES: resolved options.
   [[nodiscard]] Result<int> execute(const experiment::SweepSchedule& plan, const std::string& name,
                                     const Place& place) const;
 

@@ -12,6 +12,7 @@
 #include "cluster/node_job.h"
 #include "cluster/provision.h"
 #include "cluster/push.h"
+#include "cluster/server_checksum.h"
 #include "config/built_version.h"
 #include "config/secrets.h"
 #include "host/directories.h"
@@ -181,6 +182,7 @@ Result<fs::path> Cluster::data_of(int node, DataMedium medium, std::uint64_t run
 Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
   TRY_ASSIGN(const std::string durability, resolve_durability(system_, options.durability));
   TRY_ASSIGN(const auto knobs, resolve_knobs(system_, options.knobs));
+  const std::string server = server_checksum(system_, place_.build, !is_here());
   const std::uint64_t run_token = run_token_.value_or(0);
   // The run token is no secret: the nodes tell it to any client.
   const std::string word = token_text(new_run_token());
@@ -235,6 +237,8 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
                                  {"knobs", knobs},
                                  {"executable", system_.choice.executable},
                                  {"executable_checksum", system_.choice.checksum},
+                                 {"server", server},
+                                 {"description", system_.checksum},
                                  {"version", built_version(system_, place_.build)},
                                  {"server_flags", system_.choice.flags},
                                  {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",

@@ -35,7 +35,9 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
     {"packages", "",
      "a list of Debian packages that a machine of a fleet needs to run it; `\"a \\| b\"` installs "
      "the first that the distribution has"},
-    {"files", "", "a list of other required files or directories, below `{build}/` or `{system}/`"},
+    {"files", "",
+     "a list of other required files or directories, below `{build}/` or `{system}/`. They count "
+     "in the server's [checksum](COMPARING.md#set-ups)"},
     {"distant", "",
      "a table of knobs that may suit long round trips better than their defaults, which "
      "[`explain`](DEPLOYMENTS.md#what-an-operation-waits-for) tries: `{ pipeline = 64 }`"},

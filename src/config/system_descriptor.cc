@@ -8,6 +8,7 @@
 #include <array>
 #include <cctype>
 #include <limits>
+#include <sstream>
 
 #include "base/check.h"
 #include "base/files.h"
@@ -500,6 +501,7 @@ Result<SystemDescriptor> load_chain(std::vector<fs::path> chain, const fs::path&
     inherit(table, std::move(base_table), placeholder);
   }
   TRY(read_description(table, file, system));
+  system.checksum = checksum_of((std::ostringstream() << table).str());
   if (is_own_build) {
     use_own_build(system, system.executable);
   }

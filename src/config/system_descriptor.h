@@ -123,6 +123,7 @@ struct SystemDescriptor {
   /// Those of the descriptions that it extends, by their placeholder: "system.etcd".
   std::map<std::string, std::filesystem::path> base_folders;
   std::string argument;  ///< How a command line names it: by name, or by the path of its file.
+  std::string checksum;  ///< Of all its keys, including the inherited ones.
   std::string name;
   std::string title;
   std::string upstream;

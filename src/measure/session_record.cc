@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "config/secrets.h"
 #include "measure/client_record.h"
+#include "plan/set_up.h"
 #include "record/environment.h"
 
 namespace raftperf::run {
@@ -72,7 +73,7 @@ void describe_set_up(SessionState& state) {
     if (state.plan.deciding_settings.contains(setting)) {
       state.record.cluster.deciding_settings.push_back(
           fmt::format("{} ({})", state.plan.deciding_settings.at(setting), setting));
-    } else if (name == kAdmissionKnob && has_reached(value, state)) {
+    } else if (name == record::kAdmissionKnob && has_reached(value, state)) {
       state.record.cluster.deciding_settings.push_back(
           fmt::format("the leader admitted no more requests ({})", setting));
     }
@@ -147,8 +148,17 @@ void describe_run(SessionState& state, const RunResult& result) {
   state.record.cluster.version = version_measured(state);
   describe_set_up(state);
   record::Json environment = record::capture_environment();
-  if (state.running.started.is_object()) {
-    environment["settings"]["cluster"] = state.running.started.at("knobs");
+  // Nodes that failed at their start were of the same set-up as the others of their series.
+  const record::Json started = state.running.started.is_object()
+                                   ? record::Json(state.running.started)
+                                   : expected_start(state.plan);
+  if (started.is_object()) {
+    environment["settings"]["cluster"] = started.at("knobs");
+    state.record.cluster.server_checksum = started.value("server", "");
+    state.record.cluster.description_checksum = started.value("description", "");
+  }
+  if (state.plan.servers) {
+    state.record.cluster.description_checksum = state.plan.servers->checksum;
   }
   environment["settings"]["driver"] = state.plan.load.driver.settings;
   for (record::Json& settings : environment["settings"]) {

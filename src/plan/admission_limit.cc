@@ -36,13 +36,13 @@ bool needs_connection_per_slot(const Plan& plan) {
 }  // namespace
 
 std::optional<std::uint64_t> admission_limit(const Plan& plan) {
-  return plan.protocol == "wire" ? started_knob(plan, kAdmissionKnob) : std::nullopt;
+  return plan.protocol == "wire" ? started_knob(plan, record::kAdmissionKnob) : std::nullopt;
 }
 
 void admit_all_clients(Plan& plan) {
   if (const auto limit = admission_limit(plan);
       limit && plan.load.mode == load::LoadMode::kClosed && plan.load.outstanding > *limit) {
-    plan.start.knobs.emplace(kAdmissionKnob, std::to_string(plan.load.outstanding));
+    plan.start.knobs.emplace(record::kAdmissionKnob, std::to_string(plan.load.outstanding));
   }
 }
 

@@ -24,9 +24,6 @@ namespace raftperf::run {
 /// Unmeasured load at a run's own rate on a warm cluster: it fills connections and queues.
 inline constexpr load::Duration kLeadIn = std::chrono::milliseconds{300};
 
-/// The knob that limits the unanswered requests at a leader (systems/README.md).
-inline constexpr const char* kAdmissionKnob = "pending_max";
-
 /// One measurement, every option resolved, wherever its cluster is.
 struct Plan {
   // The workload, and the checks on it.

@@ -351,6 +351,8 @@ void list(const Fields& fields, ClusterRecord& cluster) {
   fields.later("joined", cluster.joined);
   fields.later("deciding_settings", cluster.deciding_settings);
   fields.later("follower_lag", cluster.follower_lag);
+  fields.later("server_checksum", cluster.server_checksum);
+  fields.later("description_checksum", cluster.description_checksum);
 }
 
 void list(const Fields& fields, WriteViolationRecord& violation) {

@@ -37,6 +37,9 @@ inline constexpr std::string_view kAllBesideClient = "sharing this machine with 
 /// The durability class of a server that writes no log.
 inline constexpr const char* kNoLog = "no-log";
 
+/// The knob that limits the unanswered requests at a leader (systems/README.md).
+inline constexpr const char* kAdmissionKnob = "pending_max";
+
 /// A resolved option and where its value came from.
 struct OptionRecord {
   std::string name;
@@ -190,6 +193,8 @@ struct ClusterRecord {
   /// Those of raftperf's choices for the servers that decide a figure: "idle=backoff: ...".
   std::vector<std::string> deciding_settings{};
   std::vector<FollowerLagRecord> follower_lag{};  ///< Of the followers for which it is known.
+  std::string server_checksum{};       ///< Of the files that the nodes run; empty if unknown.
+  std::string description_checksum{};  ///< Of all its keys, including the inherited ones.
 };
 
 /// What kept the cluster from doing more, or more quickly: load::Bottleneck.

@@ -181,6 +181,8 @@ void add_objects_and_members(RunRecord& record) {
   record.faults.front().reaction = kStoppedOnDisk;
   record.fault_is_condition = true;
   record.cluster.deciding_settings = {"threads sleep (idle=backoff)"};
+  record.cluster.server_checksum = "0a1b2c3d";
+  record.cluster.description_checksum = "4e5f6a7b";
   record.cluster.follower_lag = {{1, 73'000, 1000, 90'000}};
 }
 
@@ -392,7 +394,7 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/faults/0/overloaded_s" || pointer == "/faults/0/reaction" ||
          pointer == "/fault_is_condition" || pointer == "/cluster/deciding_settings" ||
          pointer == "/cluster/follower_lag" || pointer == "/target/p99_of" ||
-         pointer == "/target/given";
+         pointer == "/target/given" || pointer.ends_with("_checksum");
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

@@ -11,7 +11,6 @@
 #include <variant>
 
 #include "base/units.h"
-#include "config/options.h"
 #include "kubernetes/record/sizing.h"
 #include "load/judgement.h"
 #include "record/cost.h"
@@ -54,28 +53,6 @@ std::optional<std::uint64_t> number(const record::RunRecord& record, std::string
   return value ? std::optional(*value) : std::nullopt;
 }
 
-/// Whichever option, address or description turned it on; empty if none did.
-std::string tls_variant(const record::RunRecord& record) {
-  const auto has = [&record](const std::string& setting) {
-    const record::Json::json_pointer place("/settings/driver/" + setting);
-    return record.environment && record.environment->contains(place) &&
-           record.environment->at(place) != "";
-  };
-  return has("tls_cert") ? "tls=mutual" : has("tls_ca") ? "tls=on" : "";
-}
-
-std::string variant(const record::RunRecord& record) {
-  std::string text = tls_variant(record);
-  for (const record::OptionRecord& option : record.options) {
-    const bool chosen = option.source != "default" && option.source != "system";
-    const record::OptionSpec* spec = record::find_option(option.name);
-    if (chosen && (spec == nullptr || spec->role == record::OptionSpec::Role::kSeries)) {
-      text += fmt::format("{}{}={}", text.empty() ? "" : " ", option.name, option.value);
-    }
-  }
-  return text;
-}
-
 std::optional<double> measured(const record::JudgementRecord<RigStatus>& rig,
                                std::string_view code) {
   for (const auto* findings : {&rig.reasons, &rig.notes}) {
@@ -95,21 +72,7 @@ conclude::Codes codes(const std::vector<record::FindingRecord>& findings) {
   return all;
 }
 
-/// Where a cluster is that the run did not start itself.
-std::string running_cluster(const record::RunRecord& record) {
-  if (record.option("nodes").empty()) {
-    return "";
-  }
-  std::vector<std::string> nodes = record.cluster.nodes;
-  std::sort(nodes.begin(), nodes.end());
-  return fmt::format("{}", fmt::join(nodes, " "));
-}
-
 void take_cluster(const record::RunRecord& record, SweepRow& row) {
-  if (!record.cluster.nodes.empty()) {
-    row.nodes = record.cluster.nodes.size();
-  }
-  row.cluster = running_cluster(record);
   row.limitations = fmt::format("{}", fmt::join(record.cluster.limitations, kLogSeparator));
   row.deciding_settings =
       fmt::format("{}", fmt::join(record.cluster.deciding_settings, kLogSeparator));
@@ -255,27 +218,6 @@ std::string interruption(const record::RunRecord& record) {
       planned ? fmt::format(" of {:g}", std::chrono::duration<double>(*planned).count()) : "");
 }
 
-std::string leaf(const record::Json& object, const char* key) {
-  const auto found = object.find(key);
-  return found == object.end() || found->is_null() ? ""
-         : found->is_string()                      ? found->get<std::string>()
-                                                   : found->dump();
-}
-
-std::string machine_of(const record::Json& environment) {
-  const record::Json cpu = environment.value("cpu", record::Json::object());
-  const std::string model = leaf(cpu, "model");
-  return fmt::format("{}, {} cores, {}", model.empty() ? "unknown processor" : model,
-                     leaf(cpu, "online"), leaf(environment, "kernel"));
-}
-
-std::string build_of(const record::Json& environment) {
-  const record::Json build = environment.value("build", record::Json::object());
-  const std::string sanitizers = leaf(build, "sanitizers");
-  return fmt::format("{} {}{}", leaf(build, "compiler"), leaf(build, "type"),
-                     sanitizers.empty() ? "" : " with sanitizers " + sanitizers);
-}
-
 }  // namespace
 
 void sweep_columns::derive_safety(SweepRow& row) {
@@ -359,7 +301,7 @@ void store_target(const Target& target, SweepRow& row) {
 }
 
 SweepRow sweep_row(const record::RunRecord& record) {
-  SweepRow row;
+  SweepRow row{conditions_of(record)};
   const record::Json json = to_json(record);
   for (const Column& column : kColumns) {
     if (column.place != nullptr) {
@@ -368,7 +310,6 @@ SweepRow sweep_row(const record::RunRecord& record) {
     }
   }
   if (record.mode == "open") {
-    row.burst = number(record, "burst");
     row.max_inflight = number(record, "max_inflight");
     if (!record.steps.empty()) {
       const auto rates = parse_rates(record.option("rate"));
@@ -379,7 +320,6 @@ SweepRow sweep_row(const record::RunRecord& record) {
   }
   row.dropped = record.books.dropped_total();
   row.unknown = record.books.unknown_total();
-  row.variant = variant(record);
   if (const auto size = parse_size(record.option("value_size")); size && row.profile == "uniform") {
     row.payload_bytes = *size;
   }
@@ -420,10 +360,6 @@ SweepRow sweep_row(const record::RunRecord& record) {
     }
   }
   derive_safety(row);
-  if (record.environment && record.environment->contains("build")) {
-    row.machine = machine_of(*record.environment);
-    row.build = build_of(*record.environment);
-  }
   return row;
 }
 

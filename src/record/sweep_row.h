@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <compare>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -11,34 +10,12 @@
 
 #include "base/result.h"
 #include "conclude/findings/codes.h"
+#include "record/conditions.h"
 #include "record/part_latencies.h"
 #include "record/run_record.h"
 #include "record/slower_shares.h"
 
 namespace raftperf::analysis {
-
-/// What is the same for all runs of a series.
-struct Conditions {
-  std::string system;
-  std::optional<std::uint64_t> burst;  ///< Open loop only.
-  std::string profile;
-  std::string durability;
-  std::string placement;               ///< Of the servers, seen from the client.
-  std::optional<std::uint64_t> nodes;  ///< Size of the cluster.
-  /// Addresses of a cluster that was running already, sorted, a blank between them. Empty if the
-  /// servers were started for the run: then no other run could have used them.
-  std::string cluster;
-  std::string version;  ///< Of the library under test, where it is known.
-  std::string machine;  ///< Of the load generator: "AMD EPYC, 2 cores, Linux 6.18.0".
-  std::string build;    ///< Of the load generator: "GNU 12.2.0 Release".
-  /// What else was chosen for a run and can change what it measures, as
-  /// "max_inflight=400 set=pipeline=4"; empty if all of it was the default.
-  std::string variant;
-  std::optional<std::uint64_t> measurement_version;
-
-  // NOLINTNEXTLINE(modernize-use-nullptr): clang-tidy 14 takes the 0 of a default <=> for a pointer
-  friend auto operator<=>(const Conditions&, const Conditions&) = default;
-};
 
 /// One measured point: a run as a row of a table. What was not measured, or does not apply,
 /// is absent (an empty text, an empty cell); it is never 0.
@@ -234,6 +211,7 @@ struct SweepRow : Conditions {
   std::optional<double> resting_cores;
   std::string runtime;  ///< Of a trial: `kJvmRuntime`, or empty.
   std::string command;  ///< Of a trial that is to confirm a rate: the `run` that repeats it.
+  std::optional<std::uint64_t> drift_check;  ///< 1 for the run that repeats a sweep's first point.
 
   /// Makes the fault part of `variant`, so that the run joins only runs with the same fault.
   void make_fault_a_condition();
@@ -243,6 +221,8 @@ struct SweepRow : Conditions {
   [[nodiscard]] bool is_violation() const noexcept { return safety == SafetyStatus::kViolated; }
   /// Whether the system failed or violated safety. Such a row is never replaced or left out.
   [[nodiscard]] bool is_alarming() const { return !failure_code().empty(); }
+  /// Whether it serves only the estimate of the machine's drift, and no figure of its point.
+  [[nodiscard]] bool is_only_for_drift() const { return drift_check == 1U && !is_alarming(); }
   /// The finding that makes it so, a violation before any other; empty if there is none.
   [[nodiscard]] std::string failure_code() const;
 

@@ -266,6 +266,13 @@ std::string edge_text(const Series& series, const std::string& name) {
   return text;
 }
 
+std::string end_text(const Series& series) {
+  return series.client_limit_per_s
+             ? fmt::format(" The curve ends because the client could not offer {}.",
+                           offered_text(*series.client_limit_per_s))
+             : "";
+}
+
 /// Where a sweep went both ways: whether the way back was another.
 std::string ways_text(const Series& series) {
   const auto& both = series.hysteresis;
@@ -358,6 +365,37 @@ std::string failure_text(const analysis::Failure& failure) {
   return "?";
 }
 
+Section glance_section(const Subject& subject) {
+  Section section{.title = "The curves at a glance", .id = "glance"};
+  if (!subject.has_curves()) {
+    return section;
+  }
+  Table table = series_table(
+      subject,
+      {{"comfort zone"},
+       {"p50 there, µs"},
+       {"p99 there, µs"},
+       {"p99 / p50"},
+       {"p50 floor, µs"},
+       {"at"},
+       {"knee"},
+       {"max achieved"}},
+      [](const Series& series) {
+        std::vector<Cell> cells = zone_cells(series);
+        const auto& edge = series.zone.rate_per_s;
+        const auto ratio = edge ? series.at(*edge).p99_over_p50() : std::nullopt;
+        const auto& floor = series.p50_floor_per_s;
+        cells.insert(cells.end() - 1,
+                     {ratio ? fmt::format("{:.1f}", *ratio) : "-",
+                      floor ? micros_brief_text(series.at(*floor).p50_ns) : "-",
+                      rate_or_dash(floor), rate_or_dash(series.knee.p50_steepest_per_s)});
+        return cells;
+      });
+  table.place = Table::Place::kPageOnly;
+  section.add(std::move(table));
+  return section;
+}
+
 Section comfort_section(const Subject& subject) {
   Section section{.title = "Comfort zones", .id = "comfort"};
   const auto& all = subject.findings.series;
@@ -366,7 +404,8 @@ Section comfort_section(const Subject& subject) {
   }
   Notes notes;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    notes.lines.push_back(edge_text(all[i], subject.names[i]) + ways_text(all[i]));
+    notes.lines.push_back(edge_text(all[i], subject.names[i]) + end_text(all[i]) +
+                          ways_text(all[i]));
   }
   notes.lines.insert(notes.lines.end(), subject.findings.notes.begin(),
                      subject.findings.notes.end());

@@ -47,6 +47,9 @@ std::string limit_text(const SystemAnswer& system) {
     return "catch-up";
   }
   const std::string& code = system.bottleneck_code;
+  if (code == "in_flight") {
+    return "in-flight";
+  }
   if (code == "stalls" || code == "disk" || code == "thread") {
     return code;
   }

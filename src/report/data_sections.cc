@@ -92,8 +92,9 @@ Section rows_section(const Subject& subject) {
   const std::string csv = analysis::sweep_csv(rows);
   for (const SweepRow& row : rows) {
     const std::string closed = !row.rates.empty() ? row.rates
-                               : row.outstanding  ? fmt::format("{} clients", *row.outstanding)
-                                                  : std::string("closed");
+                               : row.outstanding
+                                   ? fmt::format("{} clients", *row.outstanding)
+                                   : std::string(row.mode == "closed" ? "closed" : "-");
     table.rows.push_back({row.system,
                           row.offered_per_s ? offered_text(*row.offered_per_s) : closed,
                           row.achieved_per_s ? rate_text(*row.achieved_per_s) : "-",

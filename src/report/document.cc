@@ -74,6 +74,17 @@ std::string fill(std::string_view page,
   }
 }
 
+std::string url_path(const std::filesystem::path& path) {
+  std::string url;
+  for (const char c : path.native()) {
+    const auto byte = static_cast<unsigned char>(c);
+    url += std::isalnum(byte) != 0 || c == '/' || c == '.' || c == '-'
+               ? std::string(1, c)
+               : fmt::format("%{:02X}", byte);
+  }
+  return url;
+}
+
 std::string base64(std::string_view bytes) {
   CHECK(bytes.size() <= INT_MAX / 2);
   std::string text((bytes.size() + 2) / 3 * 4, '\0');
@@ -129,17 +140,6 @@ std::string cell_html(const Cell& cell) {
                         cell.share > 0 ? "bar" : "dot", cell.colour, cell.share);
   }
   return html + escape_html(cell.text);
-}
-
-std::string url_path(const fs::path& path) {
-  std::string url;
-  for (const char c : path.native()) {
-    const auto byte = static_cast<unsigned char>(c);
-    url += std::isalnum(byte) != 0 || c == '/' || c == '.' || c == '-'
-               ? std::string(1, c)
-               : fmt::format("%{:02X}", byte);
-  }
-  return url;
 }
 
 std::string navigation(const Document& document, const std::string& suffix) {
@@ -243,6 +243,7 @@ class Writer {
           escape_html(figure.title), mark, escape_html(figure.caption), escape_html(figure.title),
           figures_.size());
       figures_.push_back({{"kind", figure.kind},
+                          {"file", figure.file},
                           {"title", figure.title},
                           {"caption", figure.caption},
                           {"data", figure.data}});

@@ -27,7 +27,9 @@ struct Figure {
   std::string caption;  ///< How to read it.
   std::string kind;
   record::Json data;
-  Cell mark{""};  ///< A word behind the title: "SUSPECT".
+  Cell mark{""};        ///< A word behind the title: "SUSPECT".
+  std::string about{};  ///< What tells it from the others of its kind, such as a system.
+  std::string file{};   ///< From `name_figures`, without an extension.
 };
 
 /// Side by side where the page is wide enough.
@@ -128,6 +130,7 @@ struct Document {
   std::vector<Document> others{};     ///< Of other machines: nothing in them is comparable.
   std::string command{};              ///< Makes the page again.
   std::filesystem::path directory{};  ///< Where the page is written; links are relative to it.
+  std::string experiment{};           ///< Its name as a part of a study.
   ExitStatus status = kDone;          ///< Of the command that reads the stored results.
 };
 
@@ -141,6 +144,9 @@ std::string script_json(const record::Json& json);
 /// at again, so data may hold a placeholder. REQUIRES: every name of the template is given.
 std::string fill(std::string_view page,
                  const std::vector<std::pair<std::string_view, std::string_view>>& parts);
+
+/// A relative path as the target of a link.
+std::string url_path(const std::filesystem::path& path);
 
 /// Bytes for a data: URL.
 std::string base64(std::string_view bytes);

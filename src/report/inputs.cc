@@ -26,6 +26,7 @@
 #include "config/secrets.h"
 #include "record/csv_lines.h"
 #include "record/results_folder.h"
+#include "report/equal_set_ups.h"
 
 namespace raftperf::report {
 namespace {
@@ -99,7 +100,9 @@ class Reader {
     std::sort(inputs_.runs.begin(), inputs_.runs.end(), [](const auto& a, const auto& b) {
       return a.record.window.start_utc < b.record.window.start_utc;
     });
-    std::erase_if(inputs_.runs, [this](const RunInput& run) { return !take(run); });
+    std::erase_if(inputs_.runs, [this](RunInput& run) { return !take(run); });
+    complete_set_ups();
+    unify_variants(inputs_);
     leave_out_simultaneous();
     return std::move(inputs_);
   }
@@ -131,7 +134,7 @@ class Reader {
   }
 
   /// Adds a record as a row. False if another folder holds a copy of it.
-  bool take(const RunInput& run) {
+  bool take(RunInput& run) {
     SweepRow row = run.row;
     const auto known = find_run(row, [&row](const SweepRow& each) {
       return !row.max_ns || !each.max_ns || row.max_ns == each.max_ns;  // not every table has it
@@ -158,6 +161,7 @@ class Reader {
     row.resting_cores = known->resting_cores;
     row.runtime = known->runtime;
     row.command = known->command;
+    run.row.drift_check = row.drift_check = known->drift_check;
     row.busy_cores = known->busy_cores;
     row.sliced_per_s = known->sliced_per_s;
     row.sliced_busy_cores = known->sliced_busy_cores;
@@ -175,6 +179,31 @@ class Reader {
     *known = std::move(row);
     source = {.path = run.folder, .is_record = true};
     return true;
+  }
+
+  /// An older table lacks the columns that its records give. A row whose record is gone has those
+  /// of the records beside it, if they agree.
+  void complete_set_ups() {
+    using analysis::Conditions;
+    const auto key_at = [this](std::size_t i) {
+      Conditions stated = inputs_.rows[i].conditions();
+      stated.topology = stated.node_machines = stated.server = stated.description = stated.knobs =
+          "";
+      return std::pair(sources_[i].path.parent_path(), std::move(stated));
+    };
+    std::map<std::pair<fs::path, Conditions>, std::set<Conditions>> recorded;
+    for (std::size_t i = 0; i < sources_.size(); ++i) {
+      if (sources_[i].is_record) {
+        recorded[key_at(i)].insert(inputs_.rows[i].conditions());
+      }
+    }
+    for (std::size_t i = 0; i < sources_.size(); ++i) {
+      const auto found = sources_[i].is_record ? recorded.end() : recorded.find(key_at(i));
+      if (Conditions& own = inputs_.rows[i];
+          found != recorded.end() && found->second.size() == 1 && own == found->first.second) {
+        own = *found->second.begin();
+      }
+    }
   }
 
   void add(SweepRow row, Source source) {

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Many runs beside each other. Over the offered rate: latency, what was achieved and what failed,
-// the load generator's part. Then runs that differ in one thing only, and closed loops.
+// and the load generator's part.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <functional>
-#include <map>
-#include <tuple>
 #include <utility>
 
 #include "base/json_text.h"
@@ -96,7 +93,8 @@ Json chart_series(const Subject& subject, std::size_t i) {
   }
   for (const SweepRow& row : subject.inputs.rows) {
     // A ladder has counted those of its trials that a late client made INVALID.
-    if (invalid(row) && row.conditions() == series.conditions && row.trial != "ladder") {
+    if (invalid(row) && row.conditions() == series.conditions && row.trial != "ladder" &&
+        !row.is_only_for_drift()) {
       points.push_back(invalid_point(row));
     }
   }
@@ -120,29 +118,48 @@ const char* band_caption(const Subject& subject) {
              : "";
 }
 
-Figure system_figure(const Subject& subject, std::size_t i) {
-  const Series& series = subject.findings.series[i];
-  const analysis::SystemAnswer* answer = subject.answer_to(i);
-  const std::string range = answer == nullptr ? "" : headline_range(*answer);
-  auto within = answer == nullptr ? std::nullopt : headline_rate(*answer);
+/// A search has no comfort zone worth showing, since its rates crowd around its target.
+Figure searched_figure(const Subject& subject, std::size_t i,
+                       const analysis::SystemAnswer& answer) {
+  const std::string range = headline_range(answer);
+  auto within = headline_rate(answer);
   if (!range.empty()) {
-    within = answer->capacity->within_target->low_per_s;  // The chart shades only rates below it.
-  }
-  const auto& edge = series.zone.rate_per_s;
-  std::string caption = edge ? fmt::format("Comfortable up to {}", offered_text(*edge))
-                             : std::string("Not comfortable at any rate measured");
-  if (const auto& failing = series.zone.first_failing_per_s; failing) {
-    const auto failures = series.at(*failing).failures(series.zone.p99_over_p50_max);
-    caption += fmt::format(": at {} {}", offered_text(*failing), failure_text(failures.front()));
+    within = answer.capacity->within_target->low_per_s;  // The chart shades only rates below it.
   }
   return {.title = within ? fmt::format("{}: {} within the target", subject.names[i],
                                         range.empty() ? offered_text(*within) : range + "/s")
                           : fmt::format("{}: no rate within the target", subject.names[i]),
-          .caption = caption + "." + band_caption(subject),
-          .kind = "system",
-          .data = {{"series", chart_series(subject, i)},
-                   {"target", subject.target_json()},
-                   {"within", within ? Json(*within) : Json(nullptr)}}};
+          .caption = std::string("The shaded rates meet the target.") + band_caption(subject),
+          .data = {{"shaded", {{"to", optional_json(within)}, {"label", "within the target"}}}}};
+}
+
+Figure swept_figure(const Subject& subject, std::size_t i) {
+  const Series& series = subject.findings.series[i];
+  const auto& edge = series.zone.rate_per_s;
+  std::string caption = "No rate failed";
+  if (const auto& failing = series.zone.first_failing_per_s; failing) {
+    const auto failures = series.at(*failing).failures(series.zone.p99_over_p50_max);
+    caption = fmt::format("At {} {}", offered_text(*failing), failure_text(failures.front()));
+  }
+  if (series.client_limit_per_s) {
+    caption += ". The client could not offer " + offered_text(*series.client_limit_per_s);
+  }
+  return {.title = fmt::format("{}: {}", subject.names[i],
+                               edge ? "comfortable up to " + offered_text(*edge)
+                                    : "not comfortable at any rate measured"),
+          .caption = caption + ". Squares: OVERLOADED. Rings: SUSPECT. Grey crosses: INVALID.",
+          .data = {{"shaded", {{"to", optional_json(edge)}, {"label", "comfort zone"}}},
+                   {"knee", optional_json(series.knee.p50_steepest_per_s)}}};
+}
+
+Figure system_figure(const Subject& subject, std::size_t i) {
+  const analysis::SystemAnswer* answer = subject.answer_to(i);
+  Figure figure = answer != nullptr && answer->capacity ? searched_figure(subject, i, *answer)
+                                                        : swept_figure(subject, i);
+  figure.kind = "system";
+  figure.about = subject.findings.series[i].label;
+  figure.data.update({{"series", chart_series(subject, i)}, {"target", subject.target_json()}});
+  return figure;
 }
 
 /// Whether any point of a chart's series has a value there that `counts`.
@@ -178,8 +195,8 @@ Section latency_section(const Subject& subject) {
   if (subject.names.size() < 2) {
     return section;  // The answer has it.
   }
-  section.add(Paragraph(
-      "Shaded rates meet the target. The comfort zone ends where p99 diverges from p50."));
+  section.add(
+      Paragraph("Each system over its own range. The knee is where p50 climbs most steeply."));
   Figures each;
   for (std::size_t i = 0; i < subject.names.size(); ++i) {
     each.push_back(system_figure(subject, i));
@@ -287,197 +304,6 @@ Section generator_section(const Subject& subject) {
                   "INVALID above 25 % (p50) or 50 % (p99), unless the lag is below 50 µs.",
        .kind = "share",
        .data = {{"series", known}}}});
-  return section;
-}
-
-namespace {
-
-using Rows = std::vector<const SweepRow*>;
-
-Json range_row(const Subject& subject, const SweepRow& row, const std::string& label) {
-  return {
-      {"series", row.system},
-      {"colour", subject.colour_of(row.system)},
-      {"doubt",
-       row.rig == RigStatus::kSuspect ? fmt::format("{}", fmt::join(reasons_of(row), ", ")) : ""},
-      {"label", label},
-      {"note", row.achieved_per_s ? rate_text(*row.achieved_per_s) + " achieved" : ""},
-      {"values",
-       {{"p50", micros_json(row.p50_ns)},
-        {"p99", micros_json(row.p99_ns)},
-        {"p99.99", micros_json(row.p99_99_ns)},
-        {"max", micros_json(row.max_ns)}}}};
-}
-
-/// Of the repeats of one point the one with the middle p50. REQUIRES: repeats are neighbours.
-template <typename Same>
-Rows middle_repeats(const Rows& rows, const Same& same) {
-  Rows middles;
-  for (auto begin = rows.begin(); begin != rows.end();) {
-    const auto end = std::find_if_not(begin, rows.end(),
-                                      [&](const SweepRow* row) { return same(**begin, *row); });
-    Rows repeats(begin, end);
-    std::stable_sort(repeats.begin(), repeats.end(),
-                     [](const auto* a, const auto* b) { return a->p50_ns < b->p50_ns; });
-    middles.push_back(repeats[repeats.size() / 2]);
-    begin = end;
-  }
-  return middles;
-}
-
-/// Open-loop rows of which the same was asked but for `name`, if that has two values among them.
-/// `varied` is its column.
-std::vector<Rows> varied_groups(const std::vector<SweepRow>& rows, const char* name,
-                                std::optional<std::uint64_t> SweepRow::*varied) {
-  std::map<std::tuple<std::string, double, analysis::Asked, analysis::Conditions>, Rows> groups;
-  for (const SweepRow& row : rows) {
-    if (row.mode != "closed" && row.offered_per_s && row.*varied && (row.p50_ns || row.p99_ns) &&
-        row.rig != RigStatus::kInvalid) {
-      analysis::Asked asked = analysis::asked_of(row);
-      asked.erase(name);
-      analysis::Conditions conditions = row.conditions();
-      conditions.burst.reset();  // these two are in `asked`
-      conditions.variant.clear();
-      groups[{row.system, *row.offered_per_s, std::move(asked), std::move(conditions)}].push_back(
-          &row);
-    }
-  }
-  std::vector<Rows> found;
-  for (auto& [key, group] : groups) {
-    std::stable_sort(group.begin(), group.end(),
-                     [varied](const auto* a, const auto* b) { return a->*varied < b->*varied; });
-    if (group.front()->*varied != group.back()->*varied) {
-      found.push_back(middle_repeats(group, [varied](const SweepRow& a, const SweepRow& b) {
-        return a.*varied == b.*varied;
-      }));
-    }
-  }
-  return found;
-}
-
-Figure ranges_figure(const Subject& subject, std::string title, std::string caption,
-                     const std::vector<Rows>& groups,
-                     const std::function<std::string(const SweepRow&)>& label) {
-  Json rows = Json::array();
-  for (const Rows& group : groups) {
-    for (const SweepRow* row : group) {
-      rows.push_back(range_row(subject, *row, label(*row)));
-    }
-  }
-  return {.title = std::move(title),
-          .caption = std::move(caption),
-          .kind = "ranges",
-          .data = {{"rows", rows}, {"target", subject.target_json()}}};
-}
-
-}  // namespace
-
-Section comparisons_section(const Subject& subject) {
-  Section section{.title = "Burst size and in-flight limit", .id = "changed"};
-  const std::vector<SweepRow>& rows = subject.inputs.rows;
-  if (const auto bursts = varied_groups(rows, "burst", &SweepRow::burst); !bursts.empty()) {
-    section.add(
-        Figures{ranges_figure(subject, "Latency by burst size",
-                              "At equal rates, bursts allow the transport and the leader to batch.",
-                              bursts, [](const SweepRow& row) {
-                                return fmt::format("{} at {}, burst {}", row.system,
-                                                   offered_text(*row.offered_per_s), *row.burst);
-                              })});
-  }
-  if (const auto caps = varied_groups(rows, "max_inflight", &SweepRow::max_inflight);
-      !caps.empty()) {
-    section.add(Figures{ranges_figure(
-        subject, "Latency by in-flight limit",
-        "If latency follows the limit at equal rates, it measures the limit and not the system.",
-        caps, [](const SweepRow& row) {
-          return fmt::format("{} at {}, cap {}", row.system, offered_text(*row.offered_per_s),
-                             count_text(*row.max_inflight));
-        })});
-  }
-  return section;
-}
-
-namespace {
-
-/// For each closed load its middle repeat, but with the throughput of all repeats, as in the
-/// answer.
-std::vector<SweepRow> closed_points(const std::vector<SweepRow>& all) {
-  std::map<std::pair<analysis::Conditions, std::optional<std::uint64_t>>, Rows> by_point;
-  const std::vector<SweepRow> deciding = analysis::deciding_rows(all);
-  for (const SweepRow& row : deciding) {
-    if (row.mode == "closed" && row.p50_ns && row.rig != RigStatus::kInvalid &&
-        row.trial != to_string(analysis::Purpose::kClients)) {
-      by_point[{row.conditions(), row.outstanding}].push_back(&row);
-    }
-  }
-  std::vector<SweepRow> points;
-  for (const auto& [point, rows] : by_point) {
-    std::map<std::uint64_t, analysis::TimedRate> rates;
-    for (const SweepRow* row : rows) {
-      rates.emplace(rates.size(), analysis::timed_rate({&row, 1}));
-    }
-    SweepRow& middle = points.emplace_back(
-        *middle_repeats(rows, [](const SweepRow&, const SweepRow&) { return true; }).front());
-    middle.achieved_per_s =
-        middle.achieved_per_s ? std::optional(pooled(rates).estimate) : std::nullopt;
-  }
-  return points;
-}
-
-}  // namespace
-
-Section closed_section(const Subject& subject) {
-  Section section{.title = "Closed loop", .id = "closed"};
-  const std::vector<SweepRow> points = closed_points(subject.inputs.rows);
-  if (points.empty()) {
-    return section;
-  }
-  Rows rows(points.size());
-  std::ranges::transform(points, rows.begin(), [](const SweepRow& point) { return &point; });
-  std::stable_sort(rows.begin(), rows.end(), [](const auto* a, const auto* b) {
-    return a->achieved_per_s > b->achieved_per_s;
-  });
-  const bool mixed = std::any_of(rows.begin(), rows.end(), [&rows](const SweepRow* row) {
-    return row->measurement_version != rows.front()->measurement_version;
-  });
-  // A chart cuts long labels, so variants of one system at one load are named by themselves.
-  const bool only_variants =
-      rows.size() > 1 && std::ranges::all_of(rows, [&rows](const SweepRow* row) {
-        return row->system == rows.front()->system &&
-               row->outstanding == rows.front()->outstanding && !row->variant.empty();
-      });
-  const auto label = [mixed, only_variants](const SweepRow& row) {
-    const std::string load = with_version(row.system, row) +
-                             (row.outstanding ? fmt::format(", {} clients", *row.outstanding) : "");
-    return (only_variants ? "" : load + (row.variant.empty() ? "" : ", ")) + row.variant +
-           (mixed && row.measurement_version
-                ? fmt::format(", measurement version {}", *row.measurement_version)
-                : "");
-  };
-  section.add(
-      Paragraph("Each response triggers the next request, so the load falls when the cluster slows "
-                "down. Pauses are under-represented. Of several repeats, this section shows the "
-                "overall throughput, and the latencies of the one with the median p50."));
-  if (rows.size() > 1) {
-    section.add(Figures{ranges_figure(
-        subject, "Latency from p50 to maximum",
-        "The red line is the target. Rings: the measurement is suspect.", {rows}, label)});
-  }
-  Table table{.columns = {{"system", Align::kText},
-                          {"achieved"},
-                          {"p50, µs"},
-                          {"p99, µs"},
-                          {"p99.99, µs"},
-                          {"max, µs"}}};
-  for (const SweepRow* row : rows) {
-    table.rows.push_back({{label(*row), Tone::kStrong},
-                          row->achieved_per_s ? rate_text(*row->achieved_per_s) : "-",
-                          micros_brief_text(row->p50_ns),
-                          micros_brief_text(row->p99_ns),
-                          micros_brief_text(row->p99_99_ns),
-                          micros_brief_text(row->max_ns)});
-  }
-  section.add(std::move(table));
   return section;
 }
 

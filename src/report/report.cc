@@ -15,11 +15,13 @@
 #include "conclude/statements.h"
 #include "report/answer.h"
 #include "report/capacity_text.h"
+#include "report/closed_loop.h"
 #include "report/ranking.h"
 #include "report/run_conclusion.h"
 #include "report/run_details.h"
 #include "report/scorecard.h"
 #include "report/sections.h"
+#include "report/side_by_side.h"
 #include "report/value_text.h"
 #include "report/versions.h"
 
@@ -197,6 +199,11 @@ std::vector<Section> answer_sections(const std::vector<SweepRow>& rows,
   return sections;
 }
 
+/// Whether nothing but its closed loops gives a result.
+bool has_only_closed_loops(const std::vector<SweepRow>& rows, const std::vector<Section>& answers) {
+  return answers.empty() && analysis::scorecard(rows).empty();
+}
+
 conclude::Conclusion conclusion_of(const std::vector<SweepRow>& rows,
                                    const analysis::Answer& answer) {
   if (const auto comparisons = analysis::compare_values(rows); values_lead(comparisons, answer)) {
@@ -207,9 +214,12 @@ conclude::Conclusion conclusion_of(const std::vector<SweepRow>& rows,
     });
     return conclusion_of(answer.statements, has_verdict ? "" : values_sentence(comparisons));
   }
-  return answer.systems.empty()
-             ? conclusion_of(answer.statements, scorecard_sentence(analysis::scorecard(rows)))
-             : answer_conclusion(answer);
+  if (!answer.systems.empty()) {
+    return answer_conclusion(answer);
+  }
+  const analysis::Scorecard card = analysis::scorecard(rows);
+  return conclusion_of(answer.statements,
+                       card.empty() ? closed_sentence(rows) : scorecard_sentence(card));
 }
 
 conclude::Conclusion conclusion_of(const Subject& subject) {
@@ -267,7 +277,8 @@ std::vector<Section> grouped_sections(const Subject& subject) {
     add_faults();
   }
   constexpr const char* kThroughput = "Throughput and latency";
-  add(kThroughput, {steps_section}, {latency_section});
+  add(kThroughput, {glance_section, steps_section, modes_section, paused_section},
+      {latency_section});
   if (subject.names.empty()) {
     add(kThroughput, {closed_section, seconds_section}, {percentiles_section});
   } else {
@@ -285,9 +296,9 @@ std::vector<Section> grouped_sections(const Subject& subject) {
   return sections;
 }
 
-Document report_on(const Inputs& inputs, const analysis::Target& target,
+Document report_on(const Inputs& inputs, const analysis::Target& target, double p99_over_p50_max,
                    const std::vector<std::string>& all_systems) {
-  const Subject subject(inputs, target, analysis::kP99OverP50Max, all_systems);
+  const Subject subject(inputs, target, p99_over_p50_max, all_systems);
   Document document = concluding(conclusion_of(subject));
   document.status = conclude::conclusion_of(subject.answer.statements).status;
   document.title = title_of(subject.systems) + " under load";
@@ -299,15 +310,29 @@ Document report_on(const Inputs& inputs, const analysis::Target& target,
 
 }  // namespace
 
-Document make_report(const Inputs& inputs, const analysis::Target& target) {
+Document make_overview(const Inputs& inputs, const analysis::Target& target) {
+  Document document = concluding(conclude::conclusion_of(conclude::statements_of(inputs.rows)));
+  document.title = title_of(systems_of(inputs.rows)) + " under load";
+  document.facts = facts(inputs);
+  if (Section section = side_by_side_section(places_of(inputs), target); !section.blocks.empty()) {
+    document.sections.push_back(std::move(section));
+  }
+  return document;
+}
+
+Document make_report(const Inputs& inputs, const analysis::Target& target,
+                     double p99_over_p50_max) {
   std::vector<std::string> systems = systems_of(inputs.rows);
   for (const auto& [system, why] : inputs.unmeasured) {
-    systems.push_back(system);  // behind the others, which keep their colours
+    systems.push_back(system);
   }
   const std::vector<Inputs> places = places_of(inputs);
-  Document document = report_on(places.front(), target, systems);
+  Document document = report_on(places.front(), target, p99_over_p50_max, systems);
+  if (Section section = side_by_side_section(places, target); !section.blocks.empty()) {
+    document.sections.push_back(std::move(section));
+  }
   for (std::size_t i = 1; i < places.size(); ++i) {
-    document.others.push_back(report_on(places[i], target, systems));
+    document.others.push_back(report_on(places[i], target, p99_over_p50_max, systems));
     document.status = document.status == kDone ? document.others.back().status : document.status;
   }
   // A violation or a failure on any of the machines leads the whole report.
@@ -322,7 +347,11 @@ Document make_report(const Inputs& inputs, const analysis::Target& target) {
 Document make_summary(const std::vector<SweepRow>& rows, const analysis::Answer& answer,
                       Format format) {
   Section all;
-  for (Section& section : answer_sections(rows, answer)) {
+  std::vector<Section> answers = answer_sections(rows, answer);
+  if (has_only_closed_loops(rows, answers)) {
+    all.blocks = table_block(closed_table(rows));
+  }
+  for (Section& section : answers) {
     all.blocks += std::move(section.blocks);
   }
   const bool is_about_faults = std::ranges::any_of(rows, &SweepRow::has_fault_event) ||
@@ -341,6 +370,9 @@ Document make_analysis(const Subject& subject) {
     return document;
   }
   document.sections = answer_sections(subject.inputs.rows, subject.answer);
+  if (has_only_closed_loops(subject.inputs.rows, document.sections)) {
+    document.sections = sections_of(subject, {closed_section});
+  }
   std::ranges::move(
       sections_of(subject, {faults_section, steps_section, comfort_section, knee_section,
                             sensitivity_section, cost_section, rates_section}),

@@ -8,9 +8,13 @@ namespace raftperf::report {
 
 /// Judgements first, then what they rest on. Reads the histograms and timelines of the runs.
 /// Runs on another machine, or with the servers in another place, are a document of their own in
-/// it: no chart and no table has both.
+/// it. Only a chart that is marked as unfair has both.
 Document make_report(const Inputs& inputs,
-                     const analysis::Target& target = analysis::kDefaultTarget);
+                     const analysis::Target& target = analysis::kDefaultTarget,
+                     double p99_over_p50_max = analysis::kP99OverP50Max);
+
+/// What stands above several reports: their systems and failures, and their curves side by side.
+Document make_overview(const Inputs& inputs, const analysis::Target& target);
 
 /// The sections of a report that say how much load is carried, within the target and in comfort;
 /// without any if no rate was measured that can be analysed.

@@ -47,7 +47,7 @@ std::string load_text(const Subject& subject, const SweepRow& row) {
   const std::string apart = subject.cluster_text(row);
   text += (apart.empty() ? "" : ", ") + apart;
   text += row.fault.empty() ? "" : ", " + schedule_text(row.fault);
-  return row.variant.empty() ? text : text + ", " + row.variant;
+  return is_single_run(subject.inputs) && !row.variant.empty() ? text + ", " + row.variant : text;
 }
 
 Json curve_json(const RunInput& run) {
@@ -170,7 +170,10 @@ Figure timeline_figure(const Subject& subject, const RunInput& run, const Second
                    {"step", seconds.step_s},
                    {"rows", rows},
                    {"events", events_json(record)}},
-          .mark = mark_of(record.rig)};
+          .mark = mark_of(record.rig),
+          .about = is_single_run(subject.inputs)
+                       ? ""
+                       : record.system + " " + load_text(subject, run.row)};
 }
 
 /// What a reader wants to see first: runs in which something happened, then one of each system.
@@ -200,7 +203,8 @@ std::vector<const RunInput*> by_interest(const std::vector<RunInput>& all) {
 std::vector<const RunInput*> curve_runs(const Subject& subject, const std::string& system) {
   std::map<std::string, std::vector<const RunInput*>> repeats;
   for (const RunInput& run : subject.inputs.runs) {
-    if (run.record.system == system && run.record.rig.status != RigStatus::kInvalid) {
+    if (run.record.system == system && run.record.rig.status != RigStatus::kInvalid &&
+        !run.row.is_only_for_drift()) {
       repeats[load_text(subject, run.row)].push_back(&run);
     }
   }
@@ -247,7 +251,8 @@ Section percentiles_section(const Subject& subject) {
            .kind = "percentiles",
            .data = {{"colour", subject.colour_of(system)},
                     {"target", subject.target_json()},
-                    {"series", series}}});
+                    {"series", series}},
+           .about = system});
     }
   }
   if (!figures.empty()) {

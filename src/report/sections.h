@@ -9,6 +9,8 @@ namespace raftperf::report {
 // The sections of a report, each from the same subject to its text, tables and figures. An
 // empty section (no blocks) has nothing to say about these inputs and is left out.
 Section measured_section(const Subject& subject);
+/// The figures of each curve in one table.
+Section glance_section(const Subject& subject);
 Section comfort_section(const Subject& subject);
 Section knee_section(const Subject& subject);
 Section cost_section(const Subject& subject);
@@ -31,6 +33,8 @@ Section linearizability_section(const Subject& subject);
 Section workload_section(const Subject& subject);
 Section comparisons_section(const Subject& subject);
 Section closed_section(const Subject& subject);
+Section modes_section(const Subject& subject);
+Section paused_section(const Subject& subject);
 Section sensitivity_section(const Subject& subject);
 Section generator_section(const Subject& subject);
 Section rates_section(const Subject& subject);

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 
@@ -19,8 +20,35 @@ analysis::Conditions cluster_of(const SweepRow& row) {
   analysis::Conditions conditions = row.conditions();
   conditions.burst.reset();
   conditions.durability.clear();
-  conditions.variant.clear();
   return conditions;
+}
+
+/// The systems that own the colours of page.css, in its order.
+constexpr std::array<std::string_view, 12> kOwners{
+    "libraft",        "braft",   "openraft",   "aeron",     "etcd-raft", "etcd",
+    "hashicorp-raft", "raft-rs", "dragonboat", "sofajraft", "ratis",     "zookeeper"};
+
+/// Any other system borrows the first colour whose owner is absent.
+std::map<std::string, std::size_t> palette_of(const std::vector<std::string>& systems) {
+  std::vector<std::size_t> free;
+  for (std::size_t i = 0; i < kOwners.size(); ++i) {
+    if (std::ranges::find(systems, kOwners.at(i)) == systems.end()) {
+      free.push_back(i);
+    }
+  }
+  std::map<std::string, std::size_t> palette;
+  std::size_t borrowed = 0;
+  for (const std::string& system : std::set(systems.begin(), systems.end())) {
+    const auto own = static_cast<std::size_t>(std::ranges::find(kOwners, system) - kOwners.begin());
+    palette[system] = own < kOwners.size()     ? own
+                      : borrowed < free.size() ? free[borrowed++]
+                                               : borrowed++ % kOwners.size();
+  }
+  return palette;
+}
+
+std::string css_colour(std::size_t index) {
+  return fmt::format("var(--series-{})", index % kOwners.size() + 1);
 }
 
 }  // namespace
@@ -30,10 +58,9 @@ Subject::Subject(const Inputs& all, const analysis::Target& target, double p99_o
     : inputs(all),
       answer(analysis::answer(all.rows, target)),
       findings(analysis::analyze(all.rows, p99_over_p50_max)),
-      systems(systems_of(all.rows)) {
-  for (const std::string& system : all_systems.empty() ? systems : all_systems) {
-    all_systems_.emplace(system, all_systems_.size());
-  }
+      systems(systems_of(all.rows)),
+      palette_(palette_of(all_systems.empty() ? systems : all_systems)) {
+  name_clusters();
   for (std::size_t i = 0; i < answer.systems.size(); ++i) {
     answers_.emplace(answer.systems[i].conditions, i);
   }
@@ -45,18 +72,18 @@ Subject::Subject(const Inputs& all, const analysis::Target& target, double p99_o
     if (!row.durability.empty()) {
       classes.insert(row.durability);
     }
-    if (!row.machine.empty()) {  // others are no runs of ours
-      clusters_[row.system].insert(cluster_of(row));
-    }
   }
   durability_mixed = classes.size() > 1;
   std::map<std::string, std::size_t> of_system;
   for (const analysis::Series& series : findings.series) {
     constexpr std::array kInk{100, 68, 44, 24};
-    const int ink = kInk[of_system[series.conditions.system]++ % kInk.size()];
-    const std::string own = colour_of(series.conditions.system);
-    colours.push_back(ink == 100 ? own
-                                 : fmt::format("color-mix(in srgb, {} {}%, var(--ink))", own, ink));
+    const std::size_t number = of_system[series.conditions.system]++;
+    const std::size_t own = palette_.at(series.conditions.system);
+    const int ink = kInk.at(number % kInk.size());
+    colours.push_back(
+        systems.size() == 1 ? css_colour(own + number)
+        : ink == 100        ? css_colour(own)
+                     : fmt::format("color-mix(in srgb, {} {}%, var(--ink))", css_colour(own), ink));
     std::string name = with_version(series.label, series.conditions);
     const std::string& durability = series.conditions.durability;
     if (durability_mixed && name.find(durability) == std::string::npos) {
@@ -66,18 +93,42 @@ Subject::Subject(const Inputs& all, const analysis::Target& target, double p99_o
   }
 }
 
+void Subject::name_clusters() {
+  std::map<std::string, std::set<analysis::Conditions>> by_system;
+  for (const SweepRow& row : inputs.rows) {
+    if (!row.machine.empty()) {  // others are no runs of ours
+      by_system[row.system].insert(cluster_of(row));
+    }
+  }
+  for (const auto& [system, clusters] : by_system) {
+    const std::vector<analysis::Conditions> all(clusters.begin(), clusters.end());
+    const std::vector<std::string> labels = analysis::all_apart(all);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      cluster_texts_[all[i]] = labels[i];
+    }
+  }
+}
+
 std::string Subject::cluster_text(const SweepRow& row) const {
-  const auto others = clusters_.find(row.system);
-  return others == clusters_.end()
-             ? ""
-             : analysis::apart(cluster_of(row), {others->second.begin(), others->second.end()});
+  const auto found = cluster_texts_.find(cluster_of(row));
+  return found == cluster_texts_.end() ? "" : found->second;
+}
+
+bool Subject::has_curves() const {
+  constexpr std::size_t kRatesMin = 3;
+  for (std::size_t i = 0; i < findings.series.size(); ++i) {
+    const analysis::SystemAnswer* own = answer_to(i);
+    if (findings.series[i].points.size() >= kRatesMin && (own == nullptr || !own->capacity)) {
+      return true;
+    }
+  }
+  return false;
 }
 
 std::string Subject::colour_of(const std::string& system) const {
-  constexpr std::size_t kColours = 12;  // of page.css
-  const auto found = all_systems_.find(system);
-  CHECK(found != all_systems_.end());
-  return fmt::format("var(--series-{})", found->second % kColours + 1);
+  const auto found = palette_.find(system);
+  CHECK(found != palette_.end());
+  return css_colour(found->second);
 }
 
 record::Json Subject::series_json(std::size_t i, record::Json points) const {

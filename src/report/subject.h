@@ -25,14 +25,16 @@ struct Subject {
   analysis::Findings findings;
   /// By series of `findings`: its label, with the durability where classes are mixed.
   std::vector<std::string> names;
-  /// By series, as CSS: each system has one colour, and more or less ink for its other series.
+  /// By series, as CSS. Beside other systems, one's further series have its colour with more ink.
   std::vector<std::string> colours;
   std::vector<std::string> systems;  ///< In the order of their first rows.
   bool durability_mixed = false;
 
   /// The conditions, beside its load, that tell a run from the system's others; empty if none does.
   [[nodiscard]] std::string cluster_text(const analysis::SweepRow& row) const;
-  /// As CSS. REQUIRES: a system of the rows.
+  /// Whether a sweep gave some series enough rates for a comfort zone and a knee.
+  [[nodiscard]] bool has_curves() const;
+  /// As CSS; a shipped system has the same one in every report. REQUIRES: a system of the rows.
   [[nodiscard]] std::string colour_of(const std::string& system) const;
   /// The i-th series for a chart: {label, colour, points}.
   [[nodiscard]] record::Json series_json(std::size_t i, record::Json points) const;
@@ -42,10 +44,12 @@ struct Subject {
   [[nodiscard]] record::Json target_json() const;
 
  private:
-  std::map<std::string, std::size_t> all_systems_;       ///< Also of the report's other documents.
+  void name_clusters();
+
+  /// Index into the palette, also for the systems of the report's other documents.
+  std::map<std::string, std::size_t> palette_;
   std::map<analysis::Conditions, std::size_t> answers_;  ///< Index into `answer.systems`.
-  /// By system: what its runs were done on. Sets, since a report has thousands of runs.
-  std::map<std::string, std::set<analysis::Conditions>> clusters_;
+  std::map<analysis::Conditions, std::string> cluster_texts_;
 };
 
 }  // namespace raftperf::report

@@ -70,7 +70,7 @@ TEST_F(AwsPage, WorksOnALocalFleet) {
                            "schedule lag p50", "node1 leads", "Comfort zones"}) {
     EXPECT_TRUE(has(printed, part)) << part << " not in:\n" << printed;
   }
-  EXPECT_TRUE(fs::exists(here() / "results/charts/percentiles.svg"));
+  EXPECT_TRUE(fs::exists(here() / "results/charts/percentiles-openraft.svg"));
 }
 
 }  // namespace

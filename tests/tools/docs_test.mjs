@@ -40,8 +40,8 @@ test("every link in the installed documentation leads to a file", () => {
 test("the AWS page has the charts and the comfort zones of the published data (update the charts with: make aws-charts)", () => {
   const { output } = box.run([RAFTPERF, "report", `${ROOT}sweep/published`, "--charts", "charts", "-o", "published.html"]);
   const page = fs.readFileSync(`${ROOT}docs/AWS.md`, "utf8");
-  for (const [i, system] of ["aeron", "braft", "openraft"].entries()) {
-    assert.equal(fs.readFileSync(`${ROOT}docs/charts/aws-${system}.svg`, "utf8"), fs.readFileSync(`${box.path}/charts/system-${i + 1}.svg`, "utf8"));
+  for (const system of ["aeron", "braft", "openraft"]) {
+    assert.equal(fs.readFileSync(`${ROOT}docs/charts/aws-${system}.svg`, "utf8"), fs.readFileSync(`${box.path}/charts/system-${system}.svg`, "utf8"));
     const cells = new RegExp(`^${system} +(\\S+) +(\\S+) +(\\S+)`, "m").exec(output.slice(output.indexOf("Comfort zones"))).slice(1);
     assert.ok(page.includes(`| ${system} | ${cells.join(" | ")} |`), system);
   }

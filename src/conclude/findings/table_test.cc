@@ -28,7 +28,7 @@ TEST(Findings, OfTheSystemNeverCastDoubtOnTheMeasurement) {
 TEST(Findings, AdviseNothingThatAClosedLoopLacks) {
   const auto is_open_only = [](std::string_view code) {
     return code.starts_with("rig_") || code == "dropped" || code == "achieved" ||
-           code == "cap_bound" || code == "backlog_at_start";
+           code == "cap_bound" || code == "backlog_at_start" || code == "bottleneck_in_flight";
   };
   for (const Definition& finding : definitions()) {
     for (Circumstances others = 0; others < 2 * kSynced; ++others) {

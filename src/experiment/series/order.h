@@ -41,6 +41,7 @@ struct RunRequest {
   // Columns of its row.
   std::uint64_t repeat = 1;
   std::string direction{};
+  bool checks_drift = false;
   std::uint64_t pass = 0;
   std::string command{};
   /// Of a search, and of the plain runs of `ab`. It is given the run's row, since the purpose can

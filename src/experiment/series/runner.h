@@ -81,9 +81,10 @@ class Runner {
   const Context& context_;
   std::map<std::size_t, RunRequest> last_on_cluster_;  ///< Of exactly the clusters that are up.
   std::map<std::string, Tally> tallies_;               ///< By system.
-  std::set<std::string> started_;                      ///< The set-ups that have served a run.
-  std::map<std::string, FailedStart> failed_starts_;   ///< By set-up; none is in `started_`.
-  std::set<std::filesystem::path> discarded_;          ///< Directories of failures.
+  std::set<analysis::Conditions> started_;             ///< The set-ups that have served a run.
+  std::map<analysis::Conditions, FailedStart>
+      failed_starts_;                          ///< By set-up; none is in `started_`.
+  std::set<std::filesystem::path> discarded_;  ///< Directories of failures.
 };
 
 }  // namespace raftperf::experiment

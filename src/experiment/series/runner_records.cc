@@ -2,7 +2,6 @@
 //
 // The part of the runner that decides what is kept, and stores it.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -10,19 +9,9 @@
 #include "experiment/series/runner.h"
 #include "experiment/series/stored_row.h"
 #include "measure/failed_start.h"
+#include "plan/set_up.h"
 
 namespace raftperf::experiment {
-namespace {
-
-/// All that a plan tells its servers. It may contain credentials, so it is never shown.
-std::string set_up_of(const run::Plan& plan) {
-  return fmt::format("{} {} {} {} {} {}", plan.system, plan.nodes(), plan.start.durability,
-                     plan.start.knobs, plan.servers ? plan.servers->choice.executable : "",
-                     plan.servers ? fmt::format("{}", plan.servers->server_flags) : "");
-}
-
-}  // namespace
-
 bool Runner::make_room(RunRequest& request) {
   const auto place = series_.table_ == nullptr ? series_.directory_ / request.name
                                                : series_.table_->make_room(request.name);
@@ -74,7 +63,7 @@ RunRequest Runner::beside(RunRequest request, std::string_view suffix) {
 }
 
 void Runner::judge_start(const RunRequest& request, run::SessionResult& result) {
-  const std::string set_up = set_up_of(request.plan);
+  const analysis::Conditions set_up = run::conditions_of_start(request.plan);
   if (result.error && result.error->kind == run::SessionFailure::kNotStarted) {
     if (started_.contains(set_up)) {
       result = record_failed_start(request.plan, *result.error);
@@ -94,7 +83,7 @@ void Runner::judge_start(const RunRequest& request, run::SessionResult& result) 
 }
 
 void Runner::forget_failed_start(const RunRequest& request) {
-  failed_starts_.erase(set_up_of(request.plan));
+  failed_starts_.erase(run::conditions_of_start(request.plan));
   series_.has_failed_start_ = !failed_starts_.empty();
 }
 

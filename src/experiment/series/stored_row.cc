@@ -24,6 +24,7 @@ analysis::SweepRow row_of(const RunRequest& request, const run::SessionResult& r
   row.repeat = request.repeat;
   row.direction = request.direction;
   row.folder = request.name;
+  row.drift_check = request.checks_drift ? std::optional<std::uint64_t>(1) : std::nullopt;
   row.resting_cores = result.resting_cores;
   if (row.trial.empty()) {
     return row;

@@ -3,10 +3,15 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/file.h>
 
 #include <algorithm>
+#include <iterator>
 #include <nlohmann/json.hpp>
+#include <regex>
+#include <sstream>
+#include <utility>
 
 #include "base/json_input.h"
 #include "base/superseded.h"
@@ -21,6 +26,7 @@ using analysis::SweepRow;
 using analysis::SweepTable;
 
 constexpr const char* kTable = "sweep.csv";
+constexpr const char* kFinished = ".finished";
 
 std::string header_text(const SweepTable& table) {
   std::string text = analysis::sweep_csv_header();
@@ -95,21 +101,40 @@ Result<SweepRow> recorded_row(const fs::path& run) {
   return SweepRow{};
 }
 
-Result<SweepTable> read_table(const fs::path& folder) {
+/// Takes from the name of a point's folder what its record lacks. False for any other run.
+bool take_name(SweepRow& row) {
+  static const std::regex name(R"(.*-r(\d{1,4})(?:-(up|down))?)");
+  std::smatch parts;
+  if (!std::regex_match(row.folder, parts, name)) {
+    return false;
+  }
+  row.repeat = std::stoull(parts[1]);
+  row.direction = parts[2];
+  return true;
+}
+
+Result<SweepTable> read_table(const fs::path& folder, std::set<std::string>& rebuilt) {
   const fs::path file = folder / kTable;
   std::error_code ignored;
   if (!fs::exists(file, ignored)) {
     return SweepTable{};
   }
   TRY_ASSIGN(const std::string text, read_text_file(file, kTableLimits));
-  auto table = analysis::read_sweep_csv(text);
+  const bool is_cut_in_header = analysis::sweep_csv_header().starts_with(text);
+  auto table = is_cut_in_header ? SweepTable() : analysis::read_sweep_csv(text);
   if (!table) {
     return Error{fmt::format("{}: {}", file.string(), table.error())};
   }
-  // An interruption can leave a record without a row.
+  std::set<std::string> listed;
+  for (const SweepRow& row : table->rows) {
+    listed.insert(row.folder);
+  }
+  // An interruption or a truncated table can leave a record without a row.
   for (const fs::path& run : entries_of(folder)) {
-    TRY_ASSIGN(const SweepRow row, recorded_row(run));
-    if (row.is_alarming() && !has_alarm(*table, row.folder)) {
+    TRY_ASSIGN(SweepRow row, recorded_row(run));
+    const bool is_lost = take_name(row) && row.interrupted.empty() && !listed.contains(row.folder);
+    if (is_lost || (row.is_alarming() && !has_alarm(*table, row.folder))) {
+      rebuilt.insert(row.folder);
       put(row, *table);
     }
   }
@@ -119,8 +144,21 @@ Result<SweepTable> read_table(const fs::path& folder) {
 }  // namespace
 
 Result<std::vector<SweepRow>> read_rows_of(const fs::path& folder) {
-  TRY_ASSIGN(SweepTable table, read_table(folder));
+  std::set<std::string> rebuilt;
+  TRY_ASSIGN(SweepTable table, read_table(folder, rebuilt));
   return std::move(table.rows);
+}
+
+bool is_available(const fs::path& folder) {
+  const FileDescriptor lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  return lock.valid() && ::flock(lock.get(), LOCK_SH | LOCK_NB) == 0 &&
+         ::flock(lock.get(), LOCK_UN) == 0 && !holds_something_else(folder);
+}
+
+std::set<std::string> finished_in(const fs::path& folder) {
+  const auto text = read_text_file(folder / kFinished, kTableLimits);
+  std::istringstream names(text ? *text : "");
+  return {std::istream_iterator<std::string>(names), {}};
 }
 
 Result<SweepFolder> SweepFolder::open(const fs::path& path) {
@@ -139,14 +177,15 @@ Result<SweepFolder> SweepFolder::open(const fs::path& path) {
   if (holds_something_else(path)) {
     return Error{fmt::format("{}: holds files, but no {}", path.string(), kTable)};
   }
-  TRY_ASSIGN(SweepTable table, read_table(path));
+  std::set<std::string> rebuilt;
+  TRY_ASSIGN(SweepTable table, read_table(path, rebuilt));
   // Now rather than after the first point: this is where a full or read-only disk shows.
   if (!fs::exists(path / kTable, code)) {
     TRY(write_file(path / kTable, table_text(table)));
   } else if (::access(path.c_str(), W_OK) != 0) {
     return system_error(path);
   }
-  return SweepFolder(path, std::move(lock), std::move(table));
+  return SweepFolder(path, std::move(lock), std::move(table), std::move(rebuilt));
 }
 
 Result<fs::path> SweepFolder::make_room(const std::string& name) const {
@@ -167,6 +206,25 @@ Result<void> SweepFolder::add(const SweepRow& row) {
   marked.baseline = baseline_.empty() ? row.baseline : baseline_;
   put(marked, table);
   return store(std::move(table));
+}
+
+Result<std::size_t> SweepFolder::restore(const std::string& drift_check) {
+  SweepTable table = table_;
+  for (SweepRow& row : table.rows) {
+    if (row.folder == drift_check && rebuilt_.contains(row.folder)) {
+      row.drift_check = 1;
+    }
+  }
+  TRY(rebuilt_.empty() ? Result<void>() : store(std::move(table)));
+  return std::exchange(rebuilt_, {}).size();
+}
+
+Result<void> SweepFolder::finish(std::set<std::string> points) const {
+  const std::set<std::string> earlier = finished_in(path_);
+  points.insert(earlier.begin(), earlier.end());
+  return points == earlier
+             ? Result<void>()
+             : write_file(path_ / kFinished, fmt::format("{}\n", fmt::join(points, "\n")));
 }
 
 Result<void> SweepFolder::set_baseline(const std::string& executable) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,9 +12,15 @@
 
 namespace raftperf::sweep {
 
-/// The rows of `folder`/sweep.csv, plus any recorded violation or failure that the table lacks;
-/// none if there is no table. An error if a record is from a newer release. Changes nothing.
+/// The rows of `folder`/sweep.csv, plus those of the whole runs that the table lacks; none if
+/// there is no table. An error if a record is from a newer release. Changes nothing.
 Result<std::vector<analysis::SweepRow>> read_rows_of(const std::filesystem::path& folder);
+
+/// Whether a sweep could begin or go on there now. Changes nothing.
+bool is_available(const std::filesystem::path& folder);
+
+/// The names of the points of every command that came to its end there.
+std::set<std::string> finished_in(const std::filesystem::path& folder);
 
 /// Where a sweep's results go: sweep.csv with a row for each finished point, and a folder
 /// with the record of each. It belongs to one process at a time.
@@ -36,18 +43,30 @@ class SweepFolder {
   /// user's columns stay, and an edited table is first copied to `superseded/`.
   Result<void> add(const analysis::SweepRow& row);
 
+  /// Writes the rows that only their records had, and returns how many those were. A record does
+  /// not say whether its run is the check of drift, which has the name `drift_check`.
+  Result<std::size_t> restore(const std::string& drift_check);
+
+  /// Adds to `finished_in`.
+  [[nodiscard]] Result<void> finish(std::set<std::string> points) const;
+
   /// Sets the column `baseline` of all rows, present and future.
   Result<void> set_baseline(const std::string& executable);
 
  private:
-  SweepFolder(std::filesystem::path path, FileDescriptor lock, analysis::SweepTable table)
-      : path_(std::move(path)), lock_(std::move(lock)), table_(std::move(table)) {}
+  SweepFolder(std::filesystem::path path, FileDescriptor lock, analysis::SweepTable table,
+              std::set<std::string> rebuilt)
+      : path_(std::move(path)),
+        lock_(std::move(lock)),
+        table_(std::move(table)),
+        rebuilt_(std::move(rebuilt)) {}
 
   Result<void> store(analysis::SweepTable table);
 
   std::filesystem::path path_;
   FileDescriptor lock_;
   analysis::SweepTable table_;
+  std::set<std::string> rebuilt_;  ///< The folders of the rows that are not in the file yet.
   std::string baseline_;
   std::string written_;  ///< The table as `add` last wrote it.
 };

@@ -10,6 +10,7 @@
 #include <optional>
 #include <random>
 #include <set>
+#include <utility>
 
 #include "base/nearest.h"
 #include "base/number_lists.h"
@@ -19,6 +20,7 @@
 #include "config/options.h"
 #include "config/secrets.h"
 #include "config/server_choice.h"
+#include "experiment/sweep/extended_plan.h"
 
 namespace raftperf::sweep {
 namespace {
@@ -45,6 +47,7 @@ class PlanReader {
 
   Result<Plan> read(const toml::table& table) {
     Plan plan;
+    TRY(read_base(table, plan));
     if (const toml::node* systems = table.get("systems")) {
       TRY(read_systems(*systems));  // First: tables are named after them.
     }
@@ -65,9 +68,42 @@ class PlanReader {
  private:
   using Settings = std::vector<Setting>;
 
-  Result<void> read_key(std::string_view key, const toml::node& node, Plan& plan) {
-    if (key == "systems") {
+  /// Leaves in `plan` what the extended plan says about the whole sweep.
+  Result<void> read_base(const toml::table& table, Plan& plan) {
+    const toml::node* node = table.get("extends");
+    const std::string name = node == nullptr ? "" : node->value_exact<std::string>().value_or("");
+    if (node != nullptr && (name.empty() || !vocabulary_.base)) {
+      return mistake(*node, "extends",
+                     "must name one plan, which extends no other; example: \"original.toml\"");
+    }
+    const auto base = vocabulary_.base ? vocabulary_.base(name) : PlanText();
+    if (!base) {
+      return node == nullptr ? Error{base.error()} : mistake(*node, "extends", base.error());
+    }
+    if (base->file.empty()) {
       return {};
+    }
+    Vocabulary own = vocabulary_;
+    own.base = nullptr;
+    TRY_ASSIGN(plan, parse_plan(base->text, base->file, own));
+    systems_.emplace();
+    for (SystemPlan& system : std::exchange(plan.systems, {})) {
+      systems_->push_back(system.system);
+      if (!system.description.empty()) {
+        descriptions_[system.system] = system.description;
+      }
+      inherited_[system.system] = std::move(system.settings);
+    }
+    return {};
+  }
+
+  Result<void> read_key(std::string_view key, const toml::node& node, Plan& plan) {
+    if (key == "systems" || key == "extends") {
+      return {};
+    }
+    if (key == "stop_at_client_limit") {
+      plan.stops_at_client_limit = node.value_or(false);
+      return node.is_boolean() ? Result<void>() : mistake(node, key, "true or false");
     }
     if (key == "repeats") {
       const auto repeats = node.value_exact<std::int64_t>();
@@ -168,7 +204,8 @@ class PlanReader {
   Result<void> read_setting(std::string_view key, const toml::node& node, Settings& settings) {
     const OptionSpec* spec = find(key);
     if (spec == nullptr) {
-      std::vector<std::string> known{"systems", "repeats", "order"};
+      std::vector<std::string> known{"systems", "repeats", "order", "extends",
+                                     "stop_at_client_limit"};
       for (const OptionSpec& each : record::all_options()) {
         if (each.scope != OptionSpec::Scope::kOutput) {
           known.push_back(option_key(each.name));
@@ -266,7 +303,8 @@ class PlanReader {
         settings.push_back(*found);
       }
     }
-    return settings;
+    const auto inherited = inherited_.find(system);
+    return inherited == inherited_.end() ? settings : extended(inherited->second, settings);
   }
 
   static const Setting* find(const Settings& settings, std::string_view option) {
@@ -291,6 +329,7 @@ class PlanReader {
   std::map<std::string, std::string, std::less<>> descriptions_;
   Settings common_;
   std::map<std::string, Settings, std::less<>> own_;
+  std::map<std::string, Settings, std::less<>> inherited_;
 };
 
 }  // namespace
@@ -500,7 +539,11 @@ Result<std::vector<Point>> points_in_order(const Plan& plan, std::uint64_t seed)
     Point again = points.front();
     again.repeat = plan.repeats + 1;
     again.direction.clear();
+    again.checks_drift = true;
     points.push_back(std::move(again));
+  }
+  for (Point& point : points) {
+    point.stops_at_client_limit = plan.stops_at_client_limit;
   }
   TRY(check_names(points));
   return points;

@@ -40,6 +40,7 @@ struct Plan {
   std::vector<SystemPlan> systems;
   std::uint64_t repeats = 1;
   Order order = Order::kShuffled;
+  bool stops_at_client_limit = false;  ///< See `analysis::client_limits_of`.
 };
 
 /// A system that is named by the path of its description.
@@ -48,12 +49,20 @@ struct Described {
   std::string description;
 };
 
+struct PlanText {
+  std::string file;
+  std::string text;
+};
+
 /// What the reader of a plan has to know about the rest of the tool.
 struct Vocabulary {
   std::vector<std::string> systems;
   std::vector<std::string> built;  ///< What "built" means: what can be started here, no floor.
   /// Resolves an entry of `systems` that is a path. None: paths are not allowed.
   std::function<Result<Described>(const std::string&)> describe{};
+  /// Finds the plan that `extends` names, which is given "" if there is no such key. An empty file
+  /// means no plan. None: plans cannot be extended.
+  std::function<Result<PlanText>(const std::string&)> base{};
 };
 
 /// Whether this names a description by its path instead of a shipped system.
@@ -86,6 +95,8 @@ struct Point {
   std::string redacted_set{};    ///< Its `set` without credentials, unlike that of any other value.
   std::string redacted_flags{};  ///< The same for its `server-flags`.
   std::string direction;         ///< up or down, where the order is a ramp; else empty.
+  bool checks_drift = false;     ///< It only repeats the first point.
+  bool stops_at_client_limit = false;  ///< As in its plan.
 
   /// Of its folder, and what tells it from every other point of the sweep:
   /// "libraft-open-5000-burst-10-r1".

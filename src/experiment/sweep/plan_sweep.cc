@@ -49,8 +49,20 @@ void narrow_to(const std::vector<std::string>& wanted, std::vector<std::string>&
   }
 }
 
+/// The plan that `file` extends: the one that the user chose, or else the one that it names.
+Result<sweep::PlanText> base_of(const std::string& file, const std::string& named,
+                                const std::string& chosen, const Place& place) {
+  if (chosen.empty() && named.empty()) {
+    return sweep::PlanText();
+  }
+  const std::string base =
+      chosen.empty() ? (std::filesystem::path(file).parent_path() / named).string() : chosen;
+  TRY_ASSIGN(std::string text, read_text(base, place.root));
+  return sweep::PlanText{.file = base, .text = std::move(text)};
+}
+
 Result<sweep::Plan> read_plan(const std::string& file, const std::vector<std::string>& wanted,
-                              const Options& flags, const Place& place) {
+                              const Options& flags, const Place& place, const std::string& base) {
   TRY_ASSIGN(const auto text, read_text(file, place.root));
   TRY_ASSIGN(const auto catalogue, cluster::SystemCatalogue::scan(place.root));
   // Broken ones too: what is wrong with them is said when their runs are planned.
@@ -71,6 +83,7 @@ Result<sweep::Plan> read_plan(const std::string& file, const std::vector<std::st
   vocabulary.describe = [&](const std::string& path) {
     return describe(std::filesystem::path(file).parent_path() / path);
   };
+  vocabulary.base = [&](const std::string& named) { return base_of(file, named, base, place); };
   std::map<std::string, std::string> descriptions;
   for (const std::string& path : wanted) {
     if (sweep::is_path(path)) {
@@ -205,9 +218,9 @@ std::uint64_t seed_of(const sweep::Plan& plan, const Options& flags) {
 }  // namespace
 
 Result<sweep::Plan> read_sweep(const std::string& file, const std::vector<std::string>& systems,
-                               const Options& flags, const Place& place) {
+                               const Options& flags, const Place& place, const std::string& base) {
   TRY_ASSIGN(auto wanted, distinct_systems(systems, place));
-  TRY_ASSIGN(auto plan, read_plan(file, wanted, flags, place));
+  TRY_ASSIGN(auto plan, read_plan(file, wanted, flags, place, base));
   if (!flags.given("durability")) {
     make_fair(plan, place);  // by all that the plan names: those left out may be measured later
   }
@@ -240,8 +253,9 @@ Result<std::vector<SweepRun>> plan_runs(const sweep::Plan& plan, const std::stri
 
 Result<std::vector<SweepRun>> plan_sweep(const std::string& file,
                                          const std::vector<std::string>& systems,
-                                         const Options& flags, const Place& place) {
-  TRY_ASSIGN(const auto plan, read_sweep(file, systems, flags, place));
+                                         const Options& flags, const Place& place,
+                                         const std::string& base) {
+  TRY_ASSIGN(const auto plan, read_sweep(file, systems, flags, place, base));
   return plan_runs(plan, file, flags, place);
 }
 

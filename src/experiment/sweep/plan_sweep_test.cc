@@ -29,7 +29,12 @@ TEST(CommittedPlans, AreWithoutMistakes) {
     ++plans;
     std::ifstream stream(entry.path());
     const std::string text{std::istreambuf_iterator<char>(stream), {}};
-    const auto plan = sweep::parse_plan(text, entry.path(), {.systems = systems, .built = systems});
+    const auto base = [](const std::string& name) {
+      return Result(
+          sweep::PlanText{.file = name, .text = name.empty() ? "" : *read_file("sweep/" + name)});
+    };
+    const auto plan =
+        sweep::parse_plan(text, entry.path(), {.systems = systems, .built = systems, .base = base});
     ASSERT_TRUE(plan.ok()) << plan.error();
     const auto points = sweep::points_in_order(*plan, 1);
     ASSERT_TRUE(points.ok()) << points.error();

@@ -2,10 +2,12 @@
 #include "experiment/sweep/progress.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 
+#include "analysis/client_limit.h"
 #include "analysis/turn_check.h"
 #include "config/options.h"
 #include "record/sweep_row.h"
@@ -13,34 +15,49 @@
 namespace raftperf::sweep {
 namespace {
 
-/// Where a run's files and nodes are moves no number.
-bool may_differ(const std::string& option) {
+/// Those that are no part of a set-up, and must still be the same in all runs of a point.
+bool is_method(const std::string& option, const record::RunRecord& record) {
   const record::OptionSpec* spec = record::find_option(option);
-  return spec != nullptr && spec->role == record::OptionSpec::Role::kPlace;
+  // A stored recovery time holds only for the target that it was measured against.
+  return option == "nodes" || (option == "p99" && !record.faults.empty()) ||
+         (spec != nullptr && spec->role != record::OptionSpec::Role::kPlace &&
+          spec->role != record::OptionSpec::Role::kSeries);
 }
 
-/// "warmup was 2s and is 10s in the plan"; empty if the same would be measured.
+std::map<std::string, std::string> values_of(const std::vector<record::OptionRecord>& options,
+                                             const record::RunRecord& record) {
+  std::map<std::string, std::string> values = analysis::options_in_force(options);
+  for (const record::OptionRecord& option : options) {
+    if (is_method(option.name, record)) {
+      values[option.name] = option.value;
+    }
+  }
+  return values;
+}
+
+/// "warmup was '2s' and is '10s' in the plan"; empty if the same would be measured.
 std::string difference(const record::RunRecord& record, const PlannedPoint& planned) {
   if (record.measurement_version != record::kMeasurementVersion) {
     return fmt::format("measured by version {} of the measurement, this program has {}",
                        record.measurement_version, record::kMeasurementVersion);
   }
-  for (const record::OptionRecord& now : planned.options) {
-    // A stored recovery time holds only for the target that it was measured against.
-    if (may_differ(now.name) && (now.name != "p99" || record.faults.empty())) {
-      continue;
-    }
-    for (const record::OptionRecord& then : record.options) {
-      // A run lowers the default to fit a server's connection limit, or a client's cores.
-      const bool was_fitted = (now.name == "max_inflight" || now.name == "workers") &&
-                              then.source == "system" &&
-                              (now.source == "default" || now.source == "system");
-      if (then.name == now.name && then.value != now.value && !was_fitted) {
-        return fmt::format("{} was '{}' and is '{}' in the plan", now.name, then.value, now.value);
-      }
+  std::vector<analysis::Difference> found;
+  const auto then = values_of(record.options, record);
+  for (const auto& [name, now] : values_of(planned.options, record)) {
+    if (const auto earlier = then.find(name); earlier != then.end() && earlier->second != now) {
+      found.push_back({name, earlier->second, now});
     }
   }
-  return {};
+  std::ranges::move(differences(analysis::conditions_of(record), planned.conditions),
+                    std::back_inserter(found));
+  if (!planned.fleet_nodes.empty() && !record.cluster.nodes.empty() &&
+      planned.fleet_nodes != record.cluster.nodes) {
+    found.push_back({"the fleet", fmt::format("{}", fmt::join(record.cluster.nodes, " ")),
+                     fmt::format("{}", fmt::join(planned.fleet_nodes, " "))});
+  }
+  return found.empty() ? ""
+                       : fmt::format("{} was '{}' and is '{}' in the plan", found.front().what,
+                                     found.front().a, found.front().b);
 }
 
 using Points = std::vector<PlannedPoint>;
@@ -63,6 +80,16 @@ bool has_system(const Points& points, const std::string& system) {
 }
 
 }  // namespace
+
+bool is_beyond_client(const PlannedPoint& planned,
+                      const std::map<analysis::Conditions, double>& limits) {
+  return planned.point.stops_at_client_limit &&
+         std::ranges::any_of(limits, [&planned](const auto& limit) {
+           return planned.rate_per_s >= limit.second &&
+                  limit.first.variant == planned.conditions.variant &&
+                  differences(limit.first, planned.conditions).empty();
+         });
+}
 
 Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
                                const std::vector<analysis::SweepRow>& rows,
@@ -91,13 +118,16 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
     if (const std::string what = record ? difference(*record, *point) : ""; !what.empty()) {
       return Error{fmt::format("{}: {}", row.folder, what)};
     }
-    if (point->point.name() == row.folder) {
+    // A plan with more repeats has a point with the name of the earlier check of drift.
+    if (point->point.name() == row.folder &&
+        (point->point.checks_drift || !row.is_only_for_drift())) {
       done[static_cast<std::size_t>(point - points.begin())] = true;
     }
     progress.done.push_back(row);
   }
+  const auto limits = analysis::client_limits_of(rows);
   for (std::size_t i = 0; i < points.size(); ++i) {
-    if (!done[i]) {
+    if (!done[i] && !is_beyond_client(points[i], limits)) {
       progress.to_do.push_back(i);
     }
   }

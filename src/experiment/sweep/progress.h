@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,16 @@ namespace raftperf::sweep {
 struct PlannedPoint {
   Point point;
   std::vector<record::OptionRecord> options;
+  analysis::Conditions conditions{};  ///< As far as they are known before the run.
+  double rate_per_s = 0;              ///< 0 in a closed loop.
+  /// What a fleet's machines are shows only in a run, so their addresses stand for them.
+  std::vector<std::string> fleet_nodes{};
+  bool is_identified = true;  ///< A change of its server would show in `conditions`.
 };
+
+/// Whether the point's curve ends at or below it, at one of `analysis::client_limits_of`.
+bool is_beyond_client(const PlannedPoint& planned,
+                      const std::map<analysis::Conditions, double>& limits);
 
 /// What an interrupted sweep has, held against its plan.
 struct Progress {
@@ -30,9 +40,9 @@ using RecordReader = std::function<Result<record::RunRecord>(const std::string& 
 
 /// A point is done if its row is there, its measurement was not INVALID, and its record is whole.
 /// A point with a safety violation is always done: a repeat could hide the violation.
-/// An error if a system's rows are of another sweep: loads that the plan has not, options
-/// that had other values, another version of the measurement. Unlike runs in one table
-/// would pass for a comparison. Rows of systems that the plan leaves out stand.
+/// An error if a system's rows are of another sweep: loads that the plan has not, another set-up or
+/// another method. Unlike runs in one table would pass for a comparison. Rows of systems that the
+/// plan leaves out stand.
 Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
                                const std::vector<analysis::SweepRow>& rows,
                                const RecordReader& read_record);

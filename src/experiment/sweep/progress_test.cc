@@ -223,10 +223,17 @@ TEST_F(ProgressTest, APlanMayGrowAndLeaveSystemsOut) {
   EXPECT_EQ(progress->done.size(), 3U);
 }
 
-TEST_F(ProgressTest, OtherOptionsAreRefusedButPlacesMayDiffer) {
+TEST_F(ProgressTest, OtherNodesAreRefused) {
   measure(0);
   records_.begin()->second.options.push_back({"nodes", "10.0.0.1:1", "flag"});
   points_[0].options.push_back({"nodes", "10.0.0.9:1", "flag"});
+  EXPECT_FALSE(find().ok());
+}
+
+TEST_F(ProgressTest, OtherOptionsAreRefusedButPlacesMayDiffer) {
+  measure(0);
+  records_.begin()->second.options.push_back({"port_base", "7000", "flag"});
+  points_[0].options.push_back({"port_base", "8000", "flag"});
   EXPECT_TRUE(find().ok());
   records_.begin()->second.options[0].value = "2s";
   EXPECT_EQ(find().error(), "libraft-open-1-r1-up: warmup was '2s' and is '10s' in the plan");

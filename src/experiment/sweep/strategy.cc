@@ -5,9 +5,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "analysis/client_limit.h"
 #include "analysis/findings.h"
+#include "base/numbers.h"
 #include "conclude/statements.h"
 
 namespace raftperf::experiment {
@@ -18,6 +21,9 @@ Strategy SweepStrategy::measure(std::vector<std::size_t> to_do, Need need) {
     const sweep::Point& point = run.planned.point;
     if (series_.ending_of(run.session.system) != nullptr) {
       ++outcome_.failed;
+    } else if (point.stops_at_client_limit &&
+               is_beyond_client(run.planned, analysis::client_limits_of(series_.rows()))) {
+      ++outcome_.beyond_client;
     } else if (point.repeat > 1 &&
                time_used_[point.system] + timetable_.expected(point.system, run.length()) >
                    schedule_.time_per_system) {
@@ -75,7 +81,7 @@ void SweepStrategy::take(const SweepRun& run, const RunReport& report) {
   const std::string skipping = "skipping the remaining points of " + point.system;
   if (report.row) {
     timetable_.finished(point.system, run.length(), report.took);
-    take_row(point, report);
+    take_row(run, report);
     if (skips_rest) {
       series_.listener().notice(skipping);
     }
@@ -94,7 +100,8 @@ void SweepStrategy::take(const SweepRun& run, const RunReport& report) {
   }
 }
 
-void SweepStrategy::take_row(const sweep::Point& point, const RunReport& report) {
+void SweepStrategy::take_row(const SweepRun& run, const RunReport& report) {
+  const sweep::Point& point = run.planned.point;
   const analysis::SweepRow& row = *report.row;
   outcome_.problems.erase(point.system);
   ++outcome_.measured;
@@ -102,14 +109,38 @@ void SweepStrategy::take_row(const sweep::Point& point, const RunReport& report)
   // A failure before the load leaves no measurement to doubt.
   if (row.rig == RigStatus::kInvalid && !(row.is_alarming() && row.scheduled == 0U)) {
     ++outcome_.invalid;
+    invalid_.push_back(run.planned);
     series_.listener().notice(
         fmt::format("{}: INVALID: {}; {}", point.name(), fmt::join(analysis::reasons_of(row), ", "),
                     conclusion_of(conclude::statements_of(report.result.record)).advice));
   }
 }
 
+/// The run that found the client's limit is INVALID, and is what the plan asked for.
+void SweepStrategy::end_curves(SweepOutcome& outcome) const {
+  const auto limits = analysis::client_limits_of(series_.rows());
+  for (const sweep::PlannedPoint& planned : invalid_) {
+    if (is_beyond_client(planned, limits)) {
+      --outcome.measured;
+      --outcome.invalid;
+      ++outcome.beyond_client;
+    }
+  }
+  std::set<std::string> ends;
+  for (const auto& [conditions, rate] : limits) {
+    ends.insert(fmt::format("{} to {}", report::offered_text(rate), conditions.system));
+  }
+  if (!ends.empty() && schedule_.runs.front().planned.point.stops_at_client_limit) {
+    outcome.statements.push_back(conclude::statement(
+        "client_limit",
+        fmt::format("The client could not offer {}, so {} there", fmt::join(ends, " or "),
+                    ends.size() == 1 ? "that curve ends" : "those curves end")));
+  }
+}
+
 SweepOutcome SweepStrategy::outcome() const {
   SweepOutcome outcome = outcome_;
+  end_curves(outcome);
   outcome.interrupted = series_.is_interrupted();
   outcome.cannot_go_on = series_.problem().empty() ? outcome.cannot_go_on : series_.problem();
   const auto add_if = [&outcome](bool holds, std::string_view code, const std::string& text) {

@@ -19,9 +19,10 @@ struct SweepOutcome {
   std::size_t measured = 0;  ///< With a row, INVALID ones included.
   std::size_t added = 0;  ///< Runs beyond the schedule that it began; they count like the others.
   std::size_t invalid = 0;
-  std::size_t failed = 0;    ///< Their cluster did not come up, or was given up.
-  bool interrupted = false;  ///< By a signal.
-  std::string cannot_go_on;  ///< Why it ended early; empty if it did not.
+  std::size_t beyond_client = 0;  ///< Points at which their curve had ended. Not among the above.
+  std::size_t failed = 0;         ///< Their cluster did not come up, or was given up.
+  bool interrupted = false;       ///< By a signal.
+  std::string cannot_go_on;       ///< Why it ended early; empty if it did not.
   /// By system: why its last run could not be done.
   std::map<std::string, std::string> problems;
   conclude::Statements statements;  ///< What the session adds to the findings of its rows.
@@ -49,13 +50,15 @@ class SweepStrategy {
 
  private:
   [[nodiscard]] load::Duration idle_p50(const std::string& system) const;
-  void take_row(const sweep::Point& point, const RunReport& report);
+  void take_row(const SweepRun& run, const RunReport& report);
+  void end_curves(SweepOutcome& outcome) const;
 
   const Series& series_;
   const SweepSchedule& schedule_;
   std::map<std::string, load::Duration> time_used_;  ///< By system.
   sweep::Timetable timetable_;
   SweepOutcome outcome_;
+  std::vector<sweep::PlannedPoint> invalid_;
   bool keeps_failing_ = false;
 };
 

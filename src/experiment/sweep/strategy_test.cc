@@ -87,6 +87,34 @@ TEST_F(Sweep, ResumesAfterARunWasFittedToAConnectionLimit) {
   EXPECT_FALSE(resume().ok());
 }
 
+TEST_F(Sweep, EndsACurveWhereTheClientCannotOfferItsRate) {
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    if (plan.load.schedule.rate.per_second() > 250) {
+      result.record.rig = {RigStatus::kInvalid, {{.code = "rig_late"}, {.code = "client_bound"}}};
+    }
+  };
+  const auto outcome = measure_plan(
+      "systems = ['libraft']\norder = 'up'\nrate = [100, 200, 300, 400]\nstop_at_client_limit = "
+      "true");
+  EXPECT_EQ(conclusion_of(outcome.statements).status, kDone);
+  EXPECT_NE(conclusion_of(outcome.statements).headline.find("300/s"), std::string::npos);
+  EXPECT_FALSE(first_repeats().contains("libraft-open-400-r1-up"));
+  const auto strict = measure_plan("systems = ['libraft']\nrate = [100, 300]");
+  EXPECT_EQ(conclusion_of(strict.statements).status, kInvalid);
+}
+
+TEST_F(Sweep, DoesNotBlameTheSystemForAStartUnderOtherConditions) {
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    if (plan.start.faults.sync_delay) {
+      result.error = {.kind = run::SessionFailure::kNotStarted, .message = "node0 exited"};
+    }
+  };
+  auto runs =
+      plan_sweep(write("plan.toml", "systems = ['libraft']\nrepeats = 2"), {}, options_, place_);
+  runs->back().session.start.faults.sync_delay = true;
+  EXPECT_EQ(conclusion_of(measure({.runs = *runs}).statements).status, kNoCluster);
+}
+
 TEST_F(Sweep, VariesTheRoundTrip) {
   if (const auto able = fault::EmulatedNetwork::check(); !able) {
     GTEST_SKIP() << able.error();

@@ -1,12 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/sweep/sweep_run.h"
 
+#include <algorithm>
+
+#include "plan/set_up.h"
+
 namespace raftperf::experiment {
 
 using Duration = sweep::Timetable::Duration;
 
 SweepRun at_point(const sweep::Point& point, run::Plan session) {
-  sweep::PlannedPoint planned{.point = point, .options = session.options};
+  sweep::PlannedPoint planned{
+      .point = point, .options = session.options, .conditions = run::expected_conditions(session)};
+  if (session.load.mode == load::LoadMode::kOpen) {
+    planned.rate_per_s = session.load.schedule.highest_rate().per_second();
+  }
+  if (session.fleet) {
+    planned.fleet_nodes.resize(session.load.driver.nodes.size());
+    std::ranges::transform(session.load.driver.nodes, planned.fleet_nodes.begin(),
+                           [](const net::Endpoint& node) { return to_string(node); });
+  }
+  planned.is_identified =
+      !session.servers || (session.starts_nodes && !planned.conditions.server.empty());
   return {.planned = std::move(planned), .session = std::move(session)};
 }
 

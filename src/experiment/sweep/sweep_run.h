@@ -28,7 +28,8 @@ struct SweepRun {
     return {.plan = session,
             .name = point.name(),
             .repeat = point.repeat,
-            .direction = point.direction};
+            .direction = point.direction,
+            .checks_drift = point.checks_drift};
   }
 };
 

@@ -8,6 +8,11 @@ const figures = (() => {
   const kNamed = new Set(["latency", "achieved", "failed", "share", "sensitivity"]);
   const isMultiple = ({ kind, data }) => kind === "latency" && data.panels;
 
+  const kNameMax = 26; // characters that fit beside a chart
+  const isLong = ({ label }) => label.length > kNameMax;
+  // Where a name would be cut, the lines have the numbers of their keys instead.
+  const isNumbered = ({ kind, data }) => kNamed.has(kind) && data.series.some(isLong);
+
   // Margins are fixed, so that charts of a column stand exactly under each other.
   function layout({ kind, data }, width) {
     const wide = width >= 600; // room for names beside the lines
@@ -15,7 +20,7 @@ const figures = (() => {
     if (isMultiple({ kind, data })) return { ...base, right: 16, height: wide ? 150 : 110 };
     if (kNamed.has(kind)) {
       const longest = Math.max(...data.series.map((each) => each.label.length));
-      return { ...base, right: wide ? Math.min(260, Math.max(96, 32 + 9 * longest)) : 36,
+      return { ...base, right: wide && longest <= kNameMax ? Math.max(96, 32 + 9 * longest) : 36,
                height: kind === "latency" ? (wide ? 370 : 270) : wide ? 230 : 190 };
     }
     switch (kind) {
@@ -33,9 +38,11 @@ const figures = (() => {
         return { ...base, left: wide ? 150 : 110, right: 64, top: 8, height: 32 * data.rows.length };
       case "deployments":
         return { ...base, bottom: 28, height: wide ? 380 : 280 };
-      case "ranges":
-        return { ...base, left: wide ? 230 : 8, right: 24, top: 24, bottom: 28,
-                 height: (wide ? 34 : 50) * data.rows.length };
+      case "ranges": {
+        const beside = wide && !data.rows.some(isLong);
+        return { ...base, left: beside ? 230 : 8, right: 24, top: 24, bottom: 28,
+                 height: (beside ? 34 : 50) * data.rows.length };
+      }
       default:
         return base;
     }
@@ -72,6 +79,6 @@ const figures = (() => {
     return data.series;
   }
 
-  return { spec, compile, keys, isNamed: ({ kind }) => kNamed.has(kind),
+  return { spec, compile, keys, isNumbered, isNamed: ({ kind }) => kNamed.has(kind),
            left: (figure, width) => layout(figure, width).left };
 })();

@@ -212,9 +212,22 @@ const rateCharts = (() => {
     return { vconcat: lines, spacing: kPanel.gap, resolve };
   }
 
-  // One system over its own range: the rates within the target behind, p50 and p99 and what is
-  // between.
-  function system({ series, within, target }, size) {
+  // The shaded rates and the knee, each with its name.
+  function landmarks({ shaded, knee }, x, height) {
+    const band = shaded.to > 0 ? [{ from: x.scale.domain[0], to: shaded.to }] : [];
+    const at = { data: { values: knee > 0 ? [{ x: knee }] : [] }, encoding: { x } };
+    const name = { type: "text", align: "left", color: colour("quiet") };
+    return [
+      { data: { values: band }, mark: { type: "rect", color: colour("zone"), opacity: 0.5 },
+        encoding: { x: { ...x, field: "from" }, x2: { field: "to" } } },
+      { data: { values: band }, mark: { ...name, text: shaded.label, x: 5, y: 32 } },
+      { ...at, mark: { type: "rule", strokeDash: [2, 3], color: colour("quiet") } },
+      { ...at, mark: { ...name, text: "knee", dx: 4, y: height - 9 } },
+    ];
+  }
+
+  // One system over its own range: p50 and p99 and what is between.
+  function system({ series, target, ...marked }, size) {
     const rows = longRows([series], ["p50", "p99"], positive);
     const domain = parts.logDomain([...rows.map((row) => row.y), ...target.map(({ us }) => us)],
                                    1.25);
@@ -235,9 +248,7 @@ const rateCharts = (() => {
     return {
       data: { values: rows },
       layer: [
-        { data: { values: within > 0 ? [{ from: base.x.scale.domain[0], to: within }] : [] },
-          mark: { type: "rect", color: colour("zone"), opacity: 0.5 },
-          encoding: { x: { ...base.x, field: "from" }, x2: { field: "to" } } },
+        ...landmarks(marked, base.x, size.height),
         band.some((point) => point.high > 0) ? bands([series], base) : {
           data: { values: band }, mark: { type: "area", opacity: 0.14 },
           encoding: { x: base.x, y: { ...base.y, field: "p50" }, y2: { field: "p99" }, color } },

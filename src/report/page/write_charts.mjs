@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// node write_charts.mjs REPORT.html DIR: each chart of a page as SVG, and as PNG where
-// rsvg-convert is installed. Everything it needs is in the page: library, charts, colours,
+// node write_charts.mjs REPORT.html DIR svg|png: each chart of a page as SVG, and with `png` also as
+// PNG where rsvg-convert is installed. Everything it needs is in the page: library, charts, colours,
 // fonts and data.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,8 +14,9 @@ const kWidth = 860;
 const kScale = 2; // PNG pixels for each of the SVG
 const kTitle = 44; // px above the chart, and for each line of the caption:
 const kLine = 18;
+const kKeyLine = 100; // characters
 
-const [pagePath, folder] = process.argv.slice(2);
+const [pagePath, folder, format] = process.argv.slice(2);
 const page = readFileSync(pagePath, "utf8");
 
 function script(id) {
@@ -55,14 +56,15 @@ const wrapped = (caption) =>
 // The page has a chart's key beside it, so a file must carry its own.
 function withKey(compiled, keys) {
   if (keys.length < 2) return compiled;
-  const columns = 5;
+  const longest = Math.max(...keys.map(({ label }) => label.length));
+  const columns = Math.max(1, Math.min(5, Math.floor(kKeyLine / (longest + 4))));
   if (compiled.autosize === "none") {
     compiled.padding.bottom += kLine * (1 + Math.ceil(keys.length / columns));
   }
   const scale = { name: "key", type: "ordinal", domain: keys.map(({ label }) => label),
                   range: keys.map(({ colour }) => colour) };
   const legend = { fill: "key", orient: "bottom", direction: "horizontal", columns, offset: 12,
-                   symbolType: "square", labelFontSize: 13, labelColor: "var(--ink)" };
+                   symbolType: "square", labelLimit: 2 * kWidth, labelFontSize: 13, labelColor: "var(--ink)" };
   return { ...compiled, scales: [...compiled.scales ?? [], scale], legends: [legend] };
 }
 
@@ -79,7 +81,9 @@ async function draw(figure) {
     limit: 2 * kWidth, // widths are estimates here, and too large
   };
   const namesItsLines = figures.isNamed(figure) || figure.kind === "percentiles";
-  const keys = namesItsLines ? [] : figures.keys(figure);
+  const numbered = (key, i) => ({ ...key, label: `${i + 1}: ${key.label}` });
+  const own = namesItsLines ? [] : figures.keys(figure);
+  const keys = figures.isNumbered(figure) ? figures.keys(figure).map(numbered) : own;
   const view = new vega.View(vega.parse(withKey(figures.compile(spec), keys)), { renderer: "none" });
   return painted(await view.toSVG());
 }
@@ -130,11 +134,6 @@ function installFonts() {
 }
 
 const all = JSON.parse(script("figures"));
-const seen = new Map();
-const names = all.map(({ kind }) => {
-  seen.set(kind, (seen.get(kind) ?? 0) + 1);
-  return all.filter((each) => each.kind === kind).length > 1 ? `${kind}-${seen.get(kind)}` : kind;
-});
 
 // Only an earlier chart and the PNG beside it are replaced.
 function isTaken(base) {
@@ -155,10 +154,10 @@ function freeBase(name) {
 
 mkdirSync(folder, { recursive: true });
 const fonts = installFonts();
-let png = true;
+let png = format === "png";
 try {
-  for (const [i, figure] of all.entries()) {
-    const base = freeBase(names[i]);
+  for (const figure of all) {
+    const base = freeBase(figure.file);
     const svg = `${base}.svg`;
     writeFileSync(svg, await draw(figure));
     if (!png) continue;
