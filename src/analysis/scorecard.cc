@@ -237,7 +237,7 @@ Scorecard scorecard(const std::vector<SweepRow>& rows) {
   for (const SweepRow& row : rows) {
     // A table that raftperf did not write may name a fault, and have no outcome of it.
     const bool has_outcome = row.load != LoadStatus::kNone || row.measure_s || row.is_alarming();
-    if (!row.fault.empty() && row.trial.empty() && has_outcome) {
+    if (!row.fault.empty() && row.trial.empty() && has_outcome && !row.is_only_for_drift()) {
       groups[{row.fault, row.system}][{conditions_beside_fault(row), load_text(row)}].push_back(
           &row);
     }

@@ -58,7 +58,9 @@ Section environment_section(const Subject& subject) {
       continue;
     }
     const Json environment = lasting(*run.record.environment);
-    if (!seen.insert(json_text(environment, -1)).second) {
+    Json set_up = environment;
+    set_up.erase("client_runtime");  // Its counters differ in every run.
+    if (!seen.insert(json_text(set_up, -1)).second) {
       continue;
     }
     Table table{.columns = {{"load generator", Align::kText}, {"", Align::kText}},

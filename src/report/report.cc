@@ -310,11 +310,11 @@ Document report_on(const Inputs& inputs, const analysis::Target& target, double 
 
 }  // namespace
 
-Document make_overview(const Inputs& inputs, const analysis::Target& target) {
+Document make_overview(const Inputs& inputs, const Inputs& curves, const analysis::Target& target) {
   Document document = concluding(conclude::conclusion_of(conclude::statements_of(inputs.rows)));
   document.title = title_of(systems_of(inputs.rows)) + " under load";
   document.facts = facts(inputs);
-  if (Section section = side_by_side_section(places_of(inputs), target); !section.blocks.empty()) {
+  if (Section section = side_by_side_section(places_of(curves), target); !section.blocks.empty()) {
     document.sections.push_back(std::move(section));
   }
   return document;

@@ -14,7 +14,8 @@ Document make_report(const Inputs& inputs,
                      double p99_over_p50_max = analysis::kP99OverP50Max);
 
 /// What stands above several reports: their systems and failures, and their curves side by side.
-Document make_overview(const Inputs& inputs, const analysis::Target& target);
+/// `curves` are those of the inputs that may stand side by side.
+Document make_overview(const Inputs& inputs, const Inputs& curves, const analysis::Target& target);
 
 /// The sections of a report that say how much load is carried, within the target and in comfort;
 /// without any if no rate was measured that can be analysed.

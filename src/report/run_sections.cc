@@ -285,7 +285,7 @@ Section with_timelines(Section section, const Subject& subject, bool (*wanted)(c
   Figures shown;
   Figures folded;
   for (const RunInput* run : by_interest(subject.inputs.runs)) {
-    if (!wanted(run->row)) {
+    if (!wanted(run->row) || run->row.is_only_for_drift()) {
       continue;
     }
     auto figure = timeline_of(subject, *run, run->record.window.warmup_s);

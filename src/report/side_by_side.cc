@@ -83,6 +83,9 @@ Section side_by_side_section(const std::vector<Inputs>& places, const analysis::
       const std::string place = place_of(subject.findings.series[i].conditions);
       const bool is_taken = std::ranges::count(subject.names, place) > 0;
       subject.names[i] = is_taken ? subject.names[i] : place;
+      if (i == 1) {  // The palette's next colour is another system's.
+        subject.colours[i] = "var(--ink)";
+      }
     }
     Figure figure = answer_chart(subject).front();
     figure.title = system + " on different machines";

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "analysis/findings.h"
 #include "report/report.h"
 
 namespace raftperf::report {
@@ -15,6 +16,11 @@ namespace {
 constexpr std::array kOfPoints{"changed", "closed", "modes", "paused"};
 constexpr std::array kOfCurves{"answer", "latency", "glance", "comfort",
                                "knee",   "cost",    "bound",  "rates"};
+
+bool has_a_curve(const Inputs& inputs) {
+  return std::ranges::any_of(analysis::analyze(inputs.rows).series,
+                             [](const analysis::Series& each) { return each.points.size() > 1; });
+}
 
 template <typename Ids>
 bool is_among(const Ids& ids, const Section& section) {
@@ -54,16 +60,22 @@ void arrange(Document& document) {
 
 Document make_study(const std::vector<Experiment>& experiments, double p99_over_p50_max) {
   Inputs all;
-  for (const Experiment& each : experiments) {
-    all.rows.insert(all.rows.end(), each.inputs.rows.begin(), each.inputs.rows.end());
-  }
-  Document study = make_overview(all, experiments.front().target);
+  Inputs curves;  // Another experiment may repeat one of their points, with another result.
+  std::vector<Document> documents;
   for (const auto& [name, inputs, target] : experiments) {
-    Document& document = study.others.emplace_back(make_report(inputs, target, p99_over_p50_max));
+    Document& document = documents.emplace_back(make_report(inputs, target, p99_over_p50_max));
+    std::ranges::copy(inputs.rows, std::back_inserter(all.rows));
+    if (has_a_curve(inputs)) {
+      std::ranges::copy(inputs.rows, std::back_inserter(curves.rows));
+    }
     document.title = document.experiment = name;
     std::erase_if(document.sections, [](const Section& each) { return each.id == "side-by-side"; });
     arrange(document);
+  }
+  Document study = make_overview(all, curves, experiments.front().target);
+  for (Document& document : documents) {
     study.status = study.status == kDone ? document.status : study.status;
+    study.others.push_back(std::move(document));
   }
   return study;
 }
