@@ -51,8 +51,8 @@ TEST_F(Braft, ReadsLargeValuesInPiecesOfMoreThanFourKiB) {
     const std::string counters = read_file("/proc/" + std::to_string(server) + "/io");
     return std::stoull(counters.substr(counters.find(name) + name.size()));
   };
-  ASSERT_TRUE(eventually([&] { return servers().size() == 3; }, kLong)) << tool.err();
-  for (const pid_t server : servers()) {
+  for (const NodeNotice& node : nodes_of(tool, 3)) {
+    const pid_t server = node.pid;
     ASSERT_TRUE(eventually([&] { return counter(server, "rchar:") > 40'000'000; }, kLong));
     EXPECT_GT(counter(server, "rchar:") / counter(server, "syscr:"), 4096U);
   }

@@ -14,18 +14,20 @@ namespace fs = std::filesystem;
 class Resuming : public ToolTest {
  protected:
   /// A busy machine can make a point INVALID, and such a sweep has not finished.
-  Ended sweep(const std::string& system, const std::string& rates, const Words& more = {}) {
+  Ended sweep(const std::string& system, const std::string& clients, const Words& more = {}) {
     std::ofstream(here() / "plan.toml")
         << "systems = ['" << system << "']\norder = 'up'\nwarmup = 0\nmeasure = '600ms'\n"
-        << "pace = 'block'\nrate = " << rates;
+        << "pace = 'block'\nmode = 'closed'\nthreads = " << clients;
     return run(Words{"sweep", "plan.toml"} + more);
   }
 
+  [[nodiscard]] Words place() const { return {"--port-base", port(), "--cluster-size", "1"}; }
+
   [[nodiscard]] bool has_finished() const { return fs::exists(here() / "results/plan/.finished"); }
 
-  [[nodiscard]] nlohmann::json planned(const std::string& system, const std::string& rates,
+  [[nodiscard]] nlohmann::json planned(const std::string& system, const std::string& clients,
                                        const Words& more = {}) {
-    return nlohmann::json::parse(sweep(system, rates, more + Words{"--dry-run", "--json"}).out);
+    return nlohmann::json::parse(sweep(system, clients, more + Words{"--dry-run", "--json"}).out);
   }
 
   /// A description whose server is a script with this remark.
@@ -34,54 +36,61 @@ class Resuming : public ToolTest {
         << "#!/bin/sh\n# " << remark << "\nexec "
         << (fs::path(RAFTPERF_PROGRAM).parent_path() / "raftperf-stub") << " \"$@\"\n";
     fs::permissions(here() / "server", fs::perms::owner_all);
-    std::ofstream(here() / "mine.toml")
-        << "extends = 'stub'\nname = 'mine'\nexecutable = './server'\n";
+    std::ofstream(here() / "mine.toml") << R"(protocol = "wire"
+executable = "./server"
+ports.client = 9100
+start.command = ["{executable}", "--listen", "{address.client}", "--run-token", "{run_token}"]
+durability = { default = "memory", memory.data_dir = "tmpfs" }
+profiles.uniform.operation = "append"
+leader.move = "none"
+)";
   }
 };
 
 constexpr const char* kUnfinished =
     "the machine made a point INVALID, so the sweep has not finished";
 
-TEST_F(Resuming, AFinishedCommandIsMeasuredAnewButAGainedRateAlone) {
-  sweep("sim", "[200]");
+TEST_F(Resuming, AFinishedCommandIsMeasuredAnewButAGainedLoadAlone) {
+  describe("first");
+  sweep("./mine.toml", "[1]", place());
   if (!has_finished()) {
     GTEST_SKIP() << kUnfinished;
   }
-  EXPECT_EQ(planned("sim", "[200]")["folder"], "results/plan-2");
-  const auto grown = planned("sim", "[200, 300]");
+  EXPECT_EQ(planned("./mine.toml", "[1]", place())["folder"], "results/plan-2");
+  const auto grown = planned("./mine.toml", "[1, 2]", place());
   EXPECT_EQ(grown["folder"], "results/plan");
   EXPECT_EQ(grown["done"], 1);
 }
 
 TEST_F(Resuming, AChangedServerGetsANewDirectoryAndIsRefusedTheOldOne) {
-  const Words place{"--port-base", port(), "--cluster-size", "1"};
   describe("first");
-  const Ended first = sweep("./mine.toml", "[200]", place);
+  const Ended first = sweep("./mine.toml", "[1]", place());
   if (!has_finished()) {
     ASSERT_EQ(first.status, 1) << first.err;
     GTEST_SKIP() << kUnfinished;
   }
-  EXPECT_EQ(planned("./mine.toml", "[200, 300]", place)["done"], 1);
+  EXPECT_EQ(planned("./mine.toml", "[1, 2]", place())["done"], 1);
   describe("second");
-  const auto changed = planned("./mine.toml", "[200, 300]", place);
+  const auto changed = planned("./mine.toml", "[1, 2]", place());
   EXPECT_EQ(changed["folder"], "results/plan-2");
   EXPECT_EQ(changed["done"], 0);
-  EXPECT_EQ(sweep("./mine.toml", "[200]", place + Words{"--out", "results/plan"}).status, 2);
+  EXPECT_EQ(sweep("./mine.toml", "[1]", place() + Words{"--out", "results/plan"}).status, 2);
 }
 
 TEST_F(Resuming, FinishedResultsOfAServerBehindNodesAreNeverUsedAgain) {
   const auto stub = start_stub({});
   const Words nodes{"--nodes", to_string(stub.endpoint())};
-  sweep("libraft", "[200]", nodes);
+  sweep("libraft", "[1]", nodes);
   if (!has_finished()) {
     GTEST_SKIP() << kUnfinished;
   }
-  EXPECT_EQ(planned("libraft", "[200, 300]", nodes)["folder"], "results/plan-2");
-  EXPECT_EQ(sweep("libraft", "[200]", nodes + Words{"--out", "results/plan"}).status, 2);
+  EXPECT_EQ(planned("libraft", "[1, 2]", nodes)["folder"], "results/plan-2");
+  EXPECT_EQ(sweep("libraft", "[1]", nodes + Words{"--out", "results/plan"}).status, 2);
 }
 
 TEST_F(Resuming, ATruncatedTableIsRebuiltFromItsRecords) {
-  sweep("sim", "[200, 300]");
+  describe("first");
+  sweep("./mine.toml", "[1, 2]", place());
   if (!has_finished()) {
     GTEST_SKIP() << kUnfinished;
   }
@@ -89,8 +98,8 @@ TEST_F(Resuming, ATruncatedTableIsRebuiltFromItsRecords) {
   const std::string whole = read_file(table);
   for (const std::size_t size : {whole.find('\n') + 40, std::size_t{100}}) {
     fs::resize_file(table, size);
-    EXPECT_TRUE(
-        has(sweep("sim", "[200, 300]", {"--out", "results/plan"}).out, "3 of 3 points are done"));
+    EXPECT_TRUE(has(sweep("./mine.toml", "[1, 2]", place() + Words{"--out", "results/plan"}).out,
+                    "3 of 3 points are done"));
     EXPECT_TRUE(std::ranges::is_permutation(analysis::read_sweep_csv(read_file(table))->rows,
                                             analysis::read_sweep_csv(whole)->rows));
   }

@@ -174,7 +174,7 @@ test("a chart has the same range as the table, and shades only the rates below i
   const box = new Sandbox();
   box.run([RAFTPERF, "report", `${ROOT}tests/golden/bench.csv`, "-o", "page.html"]);
   const page = fs.readFileSync(`${box.path}/page.html`, "utf8");
-  for (const part of ["libraft 0.15.0: 3,120 to 24,900/s within the target", '"within":3120']) assert.ok(page.includes(part), part);
+  for (const part of ["libraft 0.15.0: 3,120 to 24,900/s within the target", '"shaded":{"to":3120.0,"label":"within the target"}']) assert.ok(page.includes(part), part);
 });
 
 test("raftperf accepts the plans for faults, deployments and synced writes", () => {
