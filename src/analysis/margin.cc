@@ -115,7 +115,7 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
       break;
     }
   }
-  result.turn_check = check_turns(rows);
+  result.turn_check = check_turns(rows, check.margin);
   if (!result.turn_check.is_settled() &&
       (result.outcome == MarginOutcome::kWithin || !result.turn_check.contradictions.empty())) {
     result.outcome = MarginOutcome::kUndecided;

@@ -125,7 +125,18 @@ bool can_mislead(const TurnSide& gainer, const std::map<Conditions, TurnSide>& s
   });
 }
 
-std::vector<RestEffect> contradictions_in(const std::map<Conditions, TurnSide>& sides) {
+/// Whether the build is within the margin only thanks to its `gain` from the turns.
+bool owes_pass_to(double gain, const TurnSide& build, const std::map<Conditions, TurnSide>& sides,
+                  double margin) {
+  return !build.is_baseline && std::ranges::any_of(sides, [&](const auto& each) {
+    const double least = (1 - margin) * throughput_of(each.second.rested);
+    const double in_turns = throughput_of(build.rested);
+    return each.second.is_baseline && in_turns >= least && in_turns / gain < least;
+  });
+}
+
+std::vector<RestEffect> contradictions_in(const std::map<Conditions, TurnSide>& sides,
+                                          std::optional<double> margin) {
   const bool has_builds =
       std::ranges::any_of(sides, [](const auto& each) { return each.second.is_baseline; });
   const RestTolerance tolerance = has_builds ? kOfBuilds : kOfSystems;
@@ -137,20 +148,21 @@ std::vector<RestEffect> contradictions_in(const std::map<Conditions, TurnSide>& 
     const bool loses = sides.size() > 2 && gain < 1 / tolerance.ratio;
     if (cores > tolerance.cores) {
       found.push_back({side.name, RestEffect::Evidence::kRestingCores, cores});
-    } else if (loses || (gain > tolerance.ratio && can_mislead(side, sides))) {
+    } else if (loses || (gain > tolerance.ratio && can_mislead(side, sides)) ||
+               (margin && owes_pass_to(gain, side, sides, *margin))) {
       found.push_back({side.name, RestEffect::Evidence::kPlainRuns, gain});
     }
   }
   return found;
 }
 
-TurnCheck check_of(const std::map<Conditions, TurnSide>& sides) {
+TurnCheck check_of(const std::map<Conditions, TurnSide>& sides, std::optional<double> margin = {}) {
   if (sides.size() < 2) {
     return {};
   }
-  TurnCheck check{.rounds = SIZE_MAX, .contradictions = contradictions_in(sides)};
+  TurnCheck check{.rounds = SIZE_MAX, .contradictions = contradictions_in(sides, margin)};
   std::size_t in_turns = 0;
-  bool was_contradicted = !check.contradictions.empty();
+  bool was_contradicted = !contradictions_in(sides, std::nullopt).empty();
   for (const auto& [conditions, side] : sides) {
     in_turns +=
         std::ranges::any_of(side.rested, [](const auto* row) { return row->turns > 0U; }) ? 1U : 0U;
@@ -161,6 +173,8 @@ TurnCheck check_of(const std::map<Conditions, TurnSide>& sides) {
                        });
   }
   check.had_turns = in_turns > 1;
+  // Only a gate knows its margin, so its doubt overrules nothing until it has made those plain
+  // runs.
   check.overrules = was_contradicted && check.rounds >= 2;
   return check;
 }
@@ -180,7 +194,9 @@ std::map<Conditions, TurnSide> checked_sides(std::span<const SweepRow> rows) {
 
 bool is_plain(const SweepRow& row) { return row.trial == to_string(Purpose::kPlain); }
 
-TurnCheck check_turns(std::span<const SweepRow> rows) { return check_of(checked_sides(rows)); }
+TurnCheck check_turns(std::span<const SweepRow> rows, std::optional<double> margin) {
+  return check_of(checked_sides(rows), margin);
+}
 
 std::vector<SweepRow> deciding_rows(std::span<const SweepRow> rows) {
   const std::map<Conditions, TurnSide> sides = checked_sides(rows);

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -44,8 +45,9 @@ struct TurnCheck {
   }
 };
 
-/// `rows` are those of one `ab`, or of one `bench`; others are ignored.
-TurnCheck check_turns(std::span<const SweepRow> rows);
+/// `rows` are those of one `ab`, or of one `bench`; others are ignored. With the `margin` of a
+/// gate, plain runs also contradict turns that put a build within it, if they put it beyond.
+TurnCheck check_turns(std::span<const SweepRow> rows, std::optional<double> margin = {});
 
 /// Whether the row is a run that `Purpose::kPlain` describes.
 bool is_plain(const SweepRow& row);

@@ -66,7 +66,8 @@ class AbCommand final : public Command {
     TRY(take_sides(options));
     builds_.repeats = static_cast<std::uint64_t>(repeats_);
     const Place planning = front_.for_planning(place);
-    TRY_ASSIGN(const auto plan, experiment::plan_two_builds(builds_, options, planning));
+    TRY_ASSIGN(auto plan, experiment::plan_two_builds(builds_, options, planning));
+    plan.pairs->margin = margin;
     if (margin) {
       front_.require({.baseline = plan.pairs->baseline,
                       .candidate = plan.pairs->candidate,

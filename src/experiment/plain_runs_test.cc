@@ -37,13 +37,21 @@ class PlainRuns : public InTurns {
 };
 
 TEST_F(PlainRuns, ThatAgreeChangeNoFigureOfAb) {
-  let_rival({.in_turns = 0.99, .in_plain_runs = 0.94});
+  let_rival({.in_turns = 0.99, .in_plain_runs = 0.96});
   const analysis::Answer answer = ab();
   EXPECT_EQ(conclusion_of(answer.statements).status, kDone);
   EXPECT_NEAR(gate().ratio.value().change.value(), 0.99, 1e-6);
   EXPECT_EQ(plain_runs(), 2 * 4);
   EXPECT_EQ(measurer_.crowded_runs, 0);
   EXPECT_EQ(to_json(answer)["turn_check"]["outcome"], "agreed");
+}
+
+TEST_F(PlainRuns, DecideIfOnlyTheTurnsPutABuildWithinTheMargin) {
+  let_rival({.in_turns = 0.99, .in_plain_runs = 0.93});
+  const analysis::Answer answer = ab();
+  EXPECT_EQ(conclusion_of(answer.statements).status, kSlow);
+  EXPECT_NEAR(gate().ratio.value().change.value(), 0.93, 1e-6);
+  EXPECT_EQ(to_json(answer)["turn_check"]["outcome"], "overruled");
 }
 
 TEST_F(PlainRuns, FailABuildThatWorksOffABacklogWhileItRests) {

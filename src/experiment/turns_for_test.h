@@ -58,9 +58,10 @@ class InTurns : public ExperimentTest {
   }
 
   analysis::Answer ab() {
-    const auto plan = plan_two_builds(builds_, options_, place_).value();
+    auto plan = plan_two_builds(builds_, options_, place_).value();
     auto results = new_folder();
     check_ = {plan.pairs->baseline, plan.pairs->candidate, 0.05};
+    plan.pairs->margin = check_.margin;
     EXPECT_TRUE(results.set_baseline(check_.baseline).ok());
     std::vector<std::size_t> all(plan.runs.size());
     std::iota(all.begin(), all.end(), 0);

@@ -25,7 +25,11 @@ const std::string& side_value(const SweepRun& run) { return run.planned.point.va
 class AbStrategy {
  public:
   AbStrategy(const Series& series, const SweepSchedule& schedule, std::vector<std::size_t> to_do)
-      : series_(series), runs_(schedule.runs), to_do_(std::move(to_do)), sweep_(series, schedule) {}
+      : series_(series),
+        runs_(schedule.runs),
+        margin_(schedule.pairs ? schedule.pairs->margin : std::nullopt),
+        to_do_(std::move(to_do)),
+        sweep_(series, schedule) {}
 
   Strategy measure() {
     std::size_t next = 0;
@@ -85,7 +89,7 @@ class AbStrategy {
     if (at_rest.had_turns && !is_contradicted(at_rest)) {
       co_yield measure_plain(1, std::min(repeats, analysis::kCheckRounds));
     }
-    if (const auto check = analysis::check_turns(series_.rows()); is_contradicted(check)) {
+    if (const auto check = analysis::check_turns(series_.rows(), margin_); is_contradicted(check)) {
       co_yield measure_plain(analysis::kCheckRounds + 1, repeats);
     }
   }
@@ -193,6 +197,7 @@ class AbStrategy {
 
   const Series& series_;
   const std::vector<SweepRun>& runs_;
+  const std::optional<double> margin_;
   const std::vector<std::size_t> to_do_;
   SweepStrategy sweep_;
   std::vector<std::size_t> apart_;  ///< The runs that need the machine for their cluster alone.

@@ -45,7 +45,8 @@ struct Omission {
 struct BuildPairs {
   std::string baseline;  ///< As `analysis::ab_side` names it, and so is the next.
   std::string candidate;
-  load::Duration load_min{0};  ///< Each cluster is measured for at least this long.
+  load::Duration load_min{0};      ///< Each cluster is measured for at least this long.
+  std::optional<double> margin{};  ///< Of a gate.
 
   /// For one of the `runs` that its cluster serves.
   void lengthen(run::Plan& plan, std::size_t runs) const {
