@@ -83,9 +83,9 @@ run:
 start init-cluster status logs transfer-leader stop:
 	@$(RAFTPERF) cluster $@ $(SYSTEM) $(PLACE) $(OPTIONS)
 ## client            measure the cluster that was started, with the options of run
-# OVERLOADED (4) and INVALID (1) are results: what follows, such as `stop`, is still done.
+# After an OVERLOADED or INVALID run, what follows, such as `stop`, is still done.
 client:
-	@$(RAFTPERF) cluster client $(SYSTEM) $(PLACE) $(OPTIONS) || case $$? in 1|4) ;; *) exit $$?; esac
+	@$(RAFTPERF) cluster client $(SYSTEM) --accept-doubtful $(PLACE) $(OPTIONS)
 ## provision, push   on a fleet: install packages; upload the programs
 provision push:
 	@$(RAFTPERF) fleet $@ $(SYSTEM) $(OPTIONS)

@@ -61,6 +61,8 @@ class ClusterCommand final : public Command {
         .type_name("FILE");
     client.add_flag("--verbose", verbose_, "also print cost, set-up and all diagnostics");
     client.add_flag("--json", json_, "print the record as JSON");
+    client.add_flag("--accept-doubtful", accepts_doubtful_,
+                    "exit 0 after a run that is only OVERLOADED or INVALID");
     add("transfer-leader", "make another node the leader", &ClusterCommand::transfer_leader)
         .add_option("--leader,--to", node_, "node that should lead [node0]")
         .type_name("NODE");
@@ -180,7 +182,8 @@ class ClusterCommand final : public Command {
     TRY(measure_started(*options_, system_, *started));
     cluster_.reset();  // Its connections end before the run makes its own.
     return run_once(*options_, system_name_, place_, json_ ? Output::kJson : Output::kText,
-                    report::detail_of(verbose_), !verbose_);
+                    report::detail_of(verbose_),
+                    {.with_line = !verbose_, .accepts_doubtful = accepts_doubtful_});
   }
 
   Result<int> transfer_leader() {
@@ -248,6 +251,7 @@ class ClusterCommand final : public Command {
   int lines_ = 20;
   bool json_ = false;
   bool verbose_ = false;
+  bool accepts_doubtful_ = false;
 
   run::Signals signals_;
   Place place_;

@@ -105,7 +105,7 @@ class RunCommand final : public Command {
 }  // namespace
 
 Result<int> run_once(Options& options, const std::string& system, const Place& place, Output output,
-                     report::Detail detail, bool with_client_line) {
+                     report::Detail detail, AsClient client) {
   TRY_ASSIGN(const auto session, make_plan(options, system, place));
   ProgressLine progress(output);
   TRY(progress.set_up(options));
@@ -123,10 +123,12 @@ Result<int> run_once(Options& options, const std::string& system, const Place& p
     return conclude::conclusion_of({conclude::statement(code)}).status;
   }
   conclude::Statements statements = statements_of(result);
-  if (!print_result(result, options, session.target, output, detail, with_client_line)) {
+  if (!print_result(result, options, session.target, output, detail, client.with_line)) {
     statements.push_back(conclude::statement("not_written"));
   }
-  return report::run_conclusion(result.record, session.target, statements).status;
+  const conclude::Conclusion conclusion =
+      report::run_conclusion(result.record, session.target, statements);
+  return client.accepts_doubtful && conclusion.is_only_doubtful ? kDone : conclusion.status;
 }
 
 std::unique_ptr<Command> make_run_command(const Arguments& root) {

@@ -81,6 +81,11 @@ Conclusion conclusion_of(Statements statements, std::string_view result) {
   std::ranges::stable_sort(statements, {}, &Statement::effect);
   Conclusion conclusion{.advice = advice_of(statements)};
   conclusion.status = exit_status_of(statements);
+  conclusion.is_only_doubtful =
+      !statements.empty() &&
+      (statements.front().effect == Effect::kInvalid ||
+       statements.front().effect == Effect::kOverloaded) &&
+      std::ranges::count(statements, Effect::kNotWritten, &Statement::effect) == 0;
   std::erase_if(statements, [](const Statement& each) { return each.text.empty(); });
   for (auto first = statements.begin(); first != statements.end();) {
     const auto end = std::find_if(first, statements.end(), [&first](const Statement& each) {

@@ -33,6 +33,8 @@ struct Conclusion {
   std::vector<std::string> evidence;  ///< For the first statement of the headline that has some.
   std::string advice;                 ///< Empty if there is none.
   ExitStatus status = kDone;
+  /// The status says no more than that the run is OVERLOADED or INVALID.
+  bool is_only_doubtful = false;
 };
 
 /// `result` is the command's own answer in whole sentences, and may be empty.

@@ -270,6 +270,16 @@ class Make : public ClusterCommand {
                      .err = here() / "make-err"});
     return process.wait(kLong);
   }
+
+  /// It deletes its data at each start.
+  [[nodiscard]] std::string forgetful_server() const {
+    const fs::path script = here() / "forgetful";
+    std::ofstream(script) << "#!/bin/sh\nfor word; do [ \"$last\" != --dir ] || find \"$word\" "
+                             "-type f ! -name '.*' -delete; last=$word; done\n"
+                          << "exec '" << RAFTPERF_PROGRAM << "-libraft-server' \"$@\"\n";
+    fs::permissions(script, fs::perms::owner_all);
+    return script;
+  }
 };
 
 // What the shell of a user has set for other programs is not meant; .env and the command line are.
@@ -346,7 +356,19 @@ TEST_F(Make, RejectsAMistypedNameInEnv) {
       << others.err;
 }
 
-// However the measurement ends, the nodes are stopped.
+TEST_F(Make, FailsAfterALostWrite) {
+  ASSERT_EQ(
+      make({"start", "PORT_BASE=" + port(), "CLUSTER_SIZE=1", "EXECUTABLE=" + forgetful_server()},
+           {})
+          .status,
+      0);
+  const Ended ended =
+      make({"client", "RATE=100", "WARMUP=0", "MEASURE=2s", "FAULT=restart-all@1s"}, {});
+  EXPECT_EQ(make({"stop"}, {}).status, 0);
+  EXPECT_NE(ended.status, 0);
+  EXPECT_NE(ended.out.find("SAFETY VIOLATED"), std::string::npos) << ended.out << ended.err;
+}
+
 TEST_F(Make, CompletesAChainWhoseLoadIsTooHigh) {
   const Ended ended = make({"start", "client", "stop", "PORT_BASE=" + port(), "RATE=200k",
                             "MAX_INFLIGHT=1", "WARMUP=0", "MEASURE=1s"},
