@@ -78,6 +78,19 @@ void LeaderTracker::timed_out(std::uint32_t node, TimePoint sent, TimePoint now)
   }
 }
 
+void LeaderTracker::failed(std::uint32_t node, TimePoint now) noexcept {
+  if (leader_ != static_cast<int>(node)) {
+    return;
+  }
+  failing_since_ = failing_since_ <= answered_at_ ? now : failing_since_;
+  for (std::size_t i = 1; i < nodes_.size() && now - failing_since_ >= kErrorsFor; ++i) {
+    if (const auto next = static_cast<int>((node + i) % nodes_.size()); usable(next)) {
+      adopt(next, now);
+      return;
+    }
+  }
+}
+
 void LeaderTracker::link_up(std::uint32_t node, TimePoint now) noexcept {
   nodes_[node] = Node{.is_member = nodes_[node].is_member};
   update_next_reconnect();

@@ -17,6 +17,8 @@ namespace raftperf::load {
 /// (a probe); its answer, a hint, or word from outside (`told`) ends the search.
 class LeaderTracker {
  public:
+  static constexpr Duration kErrorsFor = std::chrono::seconds{1};
+
   /// The last `spare` of the nodes are no members yet.
   LeaderTracker(std::uint32_t nodes, int leader, std::uint32_t spare = 0);
 
@@ -43,6 +45,9 @@ class LeaderTracker {
   /// leader that has answered nothing since; one that is slow or lost a single answer
   /// stays the leader, else overload would look like an outage.
   void timed_out(std::uint32_t node, TimePoint sent, TimePoint now) noexcept;
+  /// `node` answered with an error. After `kErrorsFor` with nothing else, the next node gets the
+  /// load, and may redirect it back.
+  void failed(std::uint32_t node, TimePoint now) noexcept;
   void link_up(std::uint32_t node, TimePoint now) noexcept;
   void link_down(std::uint32_t node, TimePoint now) noexcept;
   void link_degraded(std::uint32_t node, TimePoint now) noexcept;
@@ -91,7 +96,8 @@ class LeaderTracker {
   TimePoint probe_at_;
   TimePoint next_reconnect_ = kNever;  ///< The earliest of all nodes.
   Duration probe_backoff_ = kProbeBackoffMin;
-  TimePoint answered_at_ = TimePoint::min();  ///< When the leader last gave a sign of life.
+  TimePoint answered_at_ = TimePoint::min();    ///< When the leader last gave a sign of life.
+  TimePoint failing_since_ = TimePoint::min();  ///< Its first error after that.
   std::uint32_t redirects_in_a_row_ = 0;
 };
 

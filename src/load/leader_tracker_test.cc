@@ -18,6 +18,20 @@ TEST(LeaderTracker, FollowsAHint) {
   EXPECT_EQ(tracker.leader(), 2);
 }
 
+TEST(LeaderTracker, LeavesANodeAfterASecondOfNothingButErrors) {
+  LeaderTracker tracker(3, 0);
+  tracker.link_down(1, kStart);
+  tracker.failed(0, kStart);
+  tracker.answered(0, kStart + 900ms);
+  tracker.failed(0, kStart + 1s);
+  tracker.failed(0, kStart + 1900ms);
+  EXPECT_EQ(tracker.leader(), 0);
+  tracker.failed(0, kStart + 2s);
+  EXPECT_EQ(tracker.leader(), 2);
+  tracker.failed(2, kStart + 2100ms);
+  EXPECT_EQ(tracker.leader(), 2);
+}
+
 TEST(LeaderTracker, DistrustsAUselessHint) {
   for (const int hint : {kNoNode, 0, 3, 99}) {  // none, the node itself, unknown nodes
     LeaderTracker tracker(3, 0);

@@ -63,6 +63,9 @@ Unknown unknown_by(Reason reason) noexcept {
         resend(index, now);
         return;
       }
+      if (completion.reason == Reason::kAmbiguous) {
+        leaders_.failed(slot.node, now);
+      }
       end_unknown(index, unknown_by(completion.reason), now);
       return;
     case Outcome::kRejected:
@@ -73,6 +76,8 @@ Unknown unknown_by(Reason reason) noexcept {
       if (completion.reason != Reason::kNotLeader) {
         if (completion.reason == Reason::kApplyFailed) {
           leaders_.answered(slot.node, now);  // it came out of the log
+        } else {
+          leaders_.failed(slot.node, now);
         }
         end_rejected(index, completion.reason, now);
         return;
