@@ -125,6 +125,7 @@ void SyncDelay::serve(int listener) {
   struct Held {
     std::uint64_t id = 0;
     Clock::time_point since;
+    bool is_spared = false;
   };
   std::multimap<Clock::time_point, Held> held;
   std::array<pollfd, 2> waiting{{{listener, POLLIN, 0}, {stopping_.get(), POLLIN, 0}}};
@@ -150,7 +151,9 @@ void SyncDelay::serve(int listener) {
       } else {
         ++delayed_;
         const auto now = Clock::now();
-        held.emplace(now + delay, Held{call.id, now});
+        if (held.emplace(now + delay, Held{call.id, now, trap_.is_set()})->second.is_spared) {
+          trap_.begin_delay();
+        }
       }
     }
     for (; !held.empty() && held.begin()->first <= Clock::now(); held.erase(held.begin())) {
@@ -158,6 +161,9 @@ void SyncDelay::serve(int listener) {
       held_ns_ +=
           static_cast<std::uint64_t>(std::chrono::nanoseconds(Clock::now() - due.since).count());
       respond(listener, due.id, 0);
+      if (due.is_spared) {
+        trap_.end_delay();
+      }
     }
   }
 }

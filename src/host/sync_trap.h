@@ -23,7 +23,7 @@ class SyncTrap {
     }
     fate_ = fate;
     spared_ = spared;
-    met_ = 0;
+    met_ = delayed_ = 0;
     return true;
   }
 
@@ -43,17 +43,28 @@ class SyncTrap {
     return fate_ != Fate::kPass && ++met_ > spared_ ? fate_ : Fate::kPass;
   }
 
-  /// The syncs since it was last set, including those that were spared.
+  /// Around the delay of a sync that was spared.
+  void begin_delay() {
+    const std::scoped_lock lock(mutex_);
+    ++delayed_;
+  }
+  void end_delay() {
+    const std::scoped_lock lock(mutex_);
+    delayed_ -= delayed_ > 0 ? 1 : 0;
+  }
+
+  /// The syncs since it was last set, including those that were spared; 0 while one is delayed.
   [[nodiscard]] std::uint64_t met() const {
     const std::scoped_lock lock(mutex_);
-    return met_;
+    return delayed_ > 0 ? 0 : met_;
   }
 
  private:
   mutable std::mutex mutex_;
-  Fate fate_ = Fate::kPass;   // GUARDED_BY mutex_
-  std::uint64_t spared_ = 0;  // GUARDED_BY mutex_
-  std::uint64_t met_ = 0;     // GUARDED_BY mutex_
+  Fate fate_ = Fate::kPass;    // GUARDED_BY mutex_
+  std::uint64_t spared_ = 0;   // GUARDED_BY mutex_
+  std::uint64_t met_ = 0;      // GUARDED_BY mutex_
+  std::uint64_t delayed_ = 0;  // GUARDED_BY mutex_
 };
 
 }  // namespace raftperf::cluster

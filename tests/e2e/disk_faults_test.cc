@@ -132,6 +132,17 @@ TEST_F(DiskFaults, AKillAtASyncLosesOnlyAWriteThatWasAcknowledgedEarly) {
   expect_loss();
 }
 
+TEST_F(DiskFaults, AKillAfterASyncWaitsForASlowOne) {
+  ended_ = run(run_of("correct", "kill-after-sync-node:0@500ms") +
+               Words{"--rate", "2", "--sync-time", "200ms", "--measure", "4s"});
+  record_ = read_record();
+  ASSERT_FALSE(record_.faults.empty()) << ended_.out << ended_.err;
+  const auto kill =
+      std::ranges::find(record_.cluster.events, "fault_kill", &record::EventRecord::code);
+  ASSERT_NE(kill, record_.cluster.events.end());
+  EXPECT_GE(kill->at_s - record_.faults.front().at_s, 0.2);
+}
+
 TEST_F(DiskFaults, WithoutASyncTheyHaveNoEffect) {
   expect_no_effect("fail-sync-node:0@500ms+1s");
   expect_no_effect("kill-before-sync-node:0@0s");
