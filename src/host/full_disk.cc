@@ -9,6 +9,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include "base/files.h"
@@ -36,10 +37,17 @@ bool resize_tmpfs(const fs::path& root, std::uint64_t bytes) {
 
 }  // namespace
 
-Result<void> mount_own_tmpfs(const fs::path& root) {
+Result<void> mount_own_tmpfs(const fs::path& root, int shares) {
   TRY(enter_mount_namespace());
+  TRY_ASSIGN(const auto space, space_of(root.parent_path()));
+  // A tmpfs without a limit reports no blocks.
+  const std::string options =
+      space.f_blocks == 0 ? fmt::format("mode=700,size={}%", std::max(1, 50 / shares))
+                          : fmt::format("mode=700,size={}",
+                                        space.f_bavail * static_cast<std::uint64_t>(space.f_bsize) /
+                                            static_cast<std::uint64_t>(shares));
   return ::mkdir(root.c_str(), 0700) == 0 &&
-                 ::mount("tmpfs", root.c_str(), "tmpfs", kTmpfsFlags, "mode=700") == 0
+                 ::mount("tmpfs", root.c_str(), "tmpfs", kTmpfsFlags, options.c_str()) == 0
              ? Result<void>()
              : system_error(root);
 }

@@ -12,8 +12,9 @@
 namespace raftperf::cluster {
 
 /// Mounts an empty tmpfs at `root` in a new mount namespace, which the kernel removes with the
-/// process. REQUIRES: a single thread, and `acquire_namespace_privilege` in an ancestor.
-Result<void> mount_own_tmpfs(const std::filesystem::path& root);
+/// process. Its size is one of `shares` equal parts of the free space at that place.
+/// REQUIRES: a single thread, and `acquire_namespace_privilege` in an ancestor.
+Result<void> mount_own_tmpfs(const std::filesystem::path& root, int shares);
 
 class FullDisk {
  public:

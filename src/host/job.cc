@@ -162,6 +162,7 @@ Json to_json(const JobSpec& spec) {
           {"sync_delay", spec.faults.sync_delay},
           {"volatile_disk", spec.faults.volatile_disk},
           {"own_disk", spec.faults.own_disk},
+          {"nodes_here", spec.faults.nodes_here},
           {"executable", spec.executable},
           {"join_command", spec.join_command}};
 }
@@ -186,7 +187,8 @@ std::optional<JobSpec> job_from_json(const Json& json) {
                    .faults = {.packet_filter = json.value("packet_filter", false),
                               .sync_delay = json.value("sync_delay", false),
                               .volatile_disk = json.value("volatile_disk", false),
-                              .own_disk = json.value("own_disk", false)},
+                              .own_disk = json.value("own_disk", false),
+                              .nodes_here = json.value("nodes_here", 1)},
                    .executable = json.value("executable", ""),
                    .join_command = json.value("join_command", std::vector<std::string>())};
   } catch (const Json::exception&) {

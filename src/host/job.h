@@ -26,6 +26,7 @@ struct FaultSupport {
   bool volatile_disk = false;
   /// The data have a file system of their own, which is a tmpfs unless the disk is volatile.
   bool own_disk = false;
+  int nodes_here = 1;  ///< They share the room of the file system below their own.
 
   /// Where the server keeps its data, given the job's directory for them.
   [[nodiscard]] std::filesystem::path server_directory(const std::filesystem::path& data) const;

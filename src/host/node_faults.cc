@@ -68,8 +68,9 @@ Result<void> NodeFaults::prepare(const JobSpec& spec) {
     syncs_.emplace();
   }
   return spec.faults.volatile_disk ? disk_.emplace(spec.data).create()
-         : spec.faults.own_disk    ? mount_own_tmpfs(spec.faults.server_directory(spec.data))
-                                   : Result<void>();
+         : spec.faults.own_disk
+             ? mount_own_tmpfs(spec.faults.server_directory(spec.data), spec.faults.nodes_here)
+             : Result<void>();
 }
 
 Result<void> NodeFaults::launch(const std::function<Result<void>()>& start) {

@@ -82,6 +82,7 @@ Result<void> check_restart(const Fault& entry, const Plan& plan) {
 Result<void> plan_own_disk(Plan& plan) {
   cluster::FaultSupport& support = plan.start.faults;
   support.own_disk = true;
+  support.nodes_here = plan.nodes();
   if (plan.servers->durability.at(plan.durability).medium == cluster::DataMedium::kTmpfs) {
     return cluster::acquire_namespace_privilege()
                ? Result<void>()

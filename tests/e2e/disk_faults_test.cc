@@ -184,6 +184,25 @@ TEST_F(DiskFaults, AnInterruptOrAKillLeavesNothing) {
   }
 }
 
+TEST_F(DiskFaults, TheNodesOwnFileSystemsShareOneLimit) {
+  if (!can_mount()) {
+    GTEST_SKIP() << kNeedsMounts;
+  }
+  Process tool = start(run_of("diskless", "disk-full-node:0@50s") +
+                       Words{"--measure", "1m", "--cluster-size", "3"});
+  ASSERT_TRUE(eventually([this] { return !seconds_so_far().empty(); }, kLong)) << tool.err();
+  std::uintmax_t all = 0;
+  for (const NodeNotice& node : nodes_of(tool, 3)) {
+    const std::string arguments = read_file(fmt::format("/proc/{}/cmdline", node.pid));
+    const std::string data = arguments.c_str() + arguments.find("/dev/shm/");
+    all += std::filesystem::space(fmt::format("/proc/{}/root{}", node.pid, data)).capacity;
+  }
+  tool.send_signal(SIGINT);
+  (void)tool.wait(kLong);
+  EXPECT_GT(all, 0U);
+  EXPECT_LE(all, std::filesystem::space("/dev/shm").capacity + (1U << 20U));
+}
+
 TEST_F(DiskFaults, ANewcomerGetsFaultsByNumberAndTheNameOfAMissingKey) {
   const Ended listed =
       run(Words{"chaos"} + store("correct") +
