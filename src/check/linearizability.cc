@@ -53,6 +53,7 @@ Result<HistoryVerdict> run_checker(const load::History& history, const CheckRequ
     verdict.detail = fmt::format("not linearizable: no order explains the operations on key {}",
                                  report.value("key", std::uint64_t{0}));
   } else {
+    verdict.has_timed_out = true;
     verdict.detail =
         fmt::format("the linearizability check timed out after {}; raise --check-timeout",
                     format_duration(request.timeout));

@@ -27,6 +27,7 @@ struct CheckRequest {
 struct HistoryVerdict {
   record::LinearizabilityRecord result;
   std::string detail;
+  bool has_timed_out = false;
   bool has_stale_read = false;  ///< One that is allowed; the result's witness shows it.
 };
 

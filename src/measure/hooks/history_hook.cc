@@ -53,8 +53,8 @@ class HistoryHook final : public SessionHook {
       surroundings.observed.push_back({"stale_read", 1});
     }
     if (verdict.result.status == SafetyStatus::kUndecided) {
-      const bool timed_out = verdict.detail.find("timed out after") != std::string::npos;
-      surroundings.observed.push_back({timed_out ? "check_timed_out" : "check_unfinished", 1});
+      surroundings.observed.push_back(
+          {verdict.has_timed_out ? "check_timed_out" : "check_unfinished", 1});
     }
   }
 
