@@ -42,6 +42,8 @@ struct DriverConfig {
   /// Each get must report the `Operation::value` of the write that it saw, and a compare-and-set
   /// must compare such values. A driver that cannot do so refuses to be created.
   bool read_values = false;
+  /// Each get reports `digest_of` the first `value_size` bytes of the value instead.
+  bool digests_values = false;
 
   // Set only where the protocol has an ObjectStore.
   bool revisions = false;             ///< A write's `Completion::value` must be its revision.

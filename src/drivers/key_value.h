@@ -3,6 +3,9 @@
 
 #include <fmt/format.h>
 
+#include <functional>
+#include <string_view>
+
 #include "drivers/driver.h"
 
 namespace raftperf::drivers {
@@ -38,6 +41,11 @@ inline Result<void> check_identifiable(const DriverConfig& config, std::uint32_t
                              config.value_size, bytes)};
   }
   return {};
+}
+
+/// For `DriverConfig::digests_values`.
+inline std::uint64_t digest_of(std::string_view value, std::size_t size) noexcept {
+  return std::hash<std::string_view>()(value.substr(0, size));
 }
 
 inline Error compares_versions() {

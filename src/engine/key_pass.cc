@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "base/units.h"
 #include "engine/clock.h"
@@ -32,7 +33,7 @@ class KeyQueue final : public load::OperationHook {
     if (pending) {
       operation.key = pending->key;
     } else if (retries_.empty()) {
-      operation.key = next_++;
+      operation.key = std::exchange(next_, next_ + pass_.stride);
     } else {
       operation.key = retries_.back();
       retries_.pop_back();

@@ -13,6 +13,7 @@ namespace raftperf::run {
 struct KeyPass {
   std::uint64_t first = 0;
   std::uint64_t count = 0;
+  std::uint64_t stride = 1;  ///< From one key to the next.
   bool read = false;
   load::Duration patience = std::chrono::seconds{10};  ///< The longest time without a success.
   bool outlasts_stop = false;  ///< Only a second signal ends it, as for a check after the load.

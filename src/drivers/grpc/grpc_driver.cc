@@ -51,6 +51,7 @@ class GrpcDriver final : public MultiplexedDriver {
     TRY_ASSIGN(auto tls, TlsClient::take(settings, "h2"));
     TRY_ASSIGN(const Credentials credentials, Credentials::take(settings));
     TRY_ASSIGN(GrpcProfile profile, GrpcProfile::read(settings, config.operation));
+    profile.digested = config.digests_values ? config.value_size : 0;
     TRY_ASSIGN(auto login, GrpcLogin::create(credentials, profile));
     if (config.value_size > kValueSizeLimit) {
       return Error{fmt::format("value size {}: the grpc driver supports up to {} bytes",

@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "base/units.h"
+#include "drivers/key_value.h"
 #include "net/protobuf.h"
 
 namespace raftperf::drivers {
@@ -416,9 +417,9 @@ Completion GrpcProfile::completion(const GrpcReply& reply) const noexcept {
       const auto field = find(reply.body, read_value);
       completion.missing = reply.status == kNotFound || (!field && !read_value.empty());
       if (field) {
-        completion.value = field->type() == protobuf::kBytes
-                               ? written_value(field->text(), write_kind)
-                               : field->value;
+        completion.value = field->type() != protobuf::kBytes ? field->value
+                           : digested > 0                    ? digest_of(field->text(), digested)
+                                          : written_value(field->text(), write_kind);
       }
     } else if (!swapped.empty()) {
       const bool is_equal = number_at(reply.body, swapped) != 0;

@@ -89,6 +89,7 @@ struct GrpcProfile {
   FieldPath read_value;  ///< The value in a read's response; absent there if the key is missing.
   bool compares_versions = false;  ///< `{expected}` is a version of the key, not its value.
   load::OperationKind write_kind = load::OperationKind::kSet;
+  std::size_t digested = 0;  ///< Unless it is 0, a get reports the digest of so many bytes.
 
   /// Reads and checks the table's keys. The error is one line: key, what is allowed.
   static Result<GrpcProfile> read(const std::map<std::string, std::string>& settings,

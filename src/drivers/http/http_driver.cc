@@ -167,7 +167,7 @@ class HttpDriver final : public TcpDriver {
       : TcpDriver(config),
         requests_(std::move(requests)),
         gets_(std::move(gets)),
-        meaning_(profile, config.nodes),
+        meaning_(profile, config.nodes, config.digests_values ? config.value_size : 0),
         exchanges_(
             links_.size(),
             Exchange{.id = {}, .reader = ReplyReader(profile.method == "HEAD"), .unsent = {}}),

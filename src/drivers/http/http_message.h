@@ -208,7 +208,9 @@ class ReplyReader {
 /// Tells the load generator's outcomes from a service's replies, by the signs of its profile.
 class ReplyMeaning {
  public:
-  ReplyMeaning(const HttpProfile& profile, const std::vector<net::Endpoint>& nodes);
+  /// Unless `digested` is 0, a get reports the digest of so many bytes of its value.
+  ReplyMeaning(const HttpProfile& profile, const std::vector<net::Endpoint>& nodes,
+               std::size_t digested = 0);
 
   /// Everything but the operation's id.
   [[nodiscard]] load::Completion completion(const HttpReply& reply) const noexcept;
@@ -223,6 +225,7 @@ class ReplyMeaning {
   [[nodiscard]] int node_at(std::string_view text) const noexcept;
 
   HttpProfile profile_;
+  std::size_t digested_;
   std::vector<std::string> addresses_;  ///< By node, `host:port`.
 };
 

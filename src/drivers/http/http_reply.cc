@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "drivers/http/http_message.h"
+#include "drivers/key_value.h"
 
 namespace raftperf::drivers {
 namespace {
@@ -213,8 +214,9 @@ ReplyReader::Result ReplyReader::complete(HttpReply& reply) noexcept {
   return Result::kReply;
 }
 
-ReplyMeaning::ReplyMeaning(const HttpProfile& profile, const std::vector<net::Endpoint>& nodes)
-    : profile_(profile) {
+ReplyMeaning::ReplyMeaning(const HttpProfile& profile, const std::vector<net::Endpoint>& nodes,
+                           std::size_t digested)
+    : profile_(profile), digested_(digested) {
   for (const net::Endpoint& node : nodes) {
     addresses_.push_back(net::to_string(node));
   }
@@ -238,8 +240,8 @@ Completion ReplyMeaning::read_completion(const HttpReply& reply) const noexcept 
   Completion done = outcome(reply, profile_.read_ok);
   if (done.outcome == Outcome::kOk) {
     const std::string& label = profile_.read_value;
-    done.value =
-        written_value(label.empty() ? reply.body : after(reply.body, label), profile_.write);
+    const std::string_view value = label.empty() ? reply.body : after(reply.body, label);
+    done.value = digested_ > 0 ? digest_of(value, digested_) : written_value(value, profile_.write);
   }
   return done;
 }

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "drivers/driver.h"
+#include "drivers/key_value.h"
 #include "drivers/tcp/tcp_links.h"
 #include "drivers/zookeeper/key_paths.h"
 
@@ -411,7 +412,10 @@ class ZookeeperDriver final : public TcpDriver {
     } else if (result == ZOK || result == ZNONODE) {
       load::Completion completion{.id = request.operation.id,
                                   .missing = result == ZNONODE || size <= 0};
-      if (!completion.missing && static_cast<std::size_t>(size) >= sizeof completion.value) {
+      if (const DriverConfig& config = request.driver->config_;
+          !completion.missing && config.digests_values) {
+        completion.value = digest_of({value, static_cast<std::size_t>(size)}, config.value_size);
+      } else if (!completion.missing && static_cast<std::size_t>(size) >= sizeof completion.value) {
         std::memcpy(&completion.value, value, sizeof completion.value);
       }
       request.driver->complete(completion);

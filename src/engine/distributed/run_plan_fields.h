@@ -21,7 +21,7 @@ RAFTPERF_FIELDS(raftperf::load::WorkloadOptions, kind, read_percent, value_size,
                 keys, key_size, distribution, mix)
 RAFTPERF_FIELDS(raftperf::drivers::DriverConfig, nodes, connections, in_flight_max, operation,
                 reads, value_size, connect_timeout, settings, key_size, key_max, read_values,
-                revisions, key_prefix, groups, page_size, page_bytes_max, lease_ttl)
+                digests_values, revisions, key_prefix, groups, page_size, page_bytes_max, lease_ttl)
 
 template <typename Archive>
 void serialize(Archive& archive, raftperf::load::ScheduleOptions& schedule) {
