@@ -49,10 +49,10 @@ if(RAFTPERF_TESTS)
 endif()
 
 # Each layer may use only those before it (docs/ARCHITECTURE.md).
-set(layers base conclude/findings net workload load drivers stub host config engine cluster record observe fault
+set(layers base conclude/findings net workload load drivers stub host config engine cluster record observe judge fault
   diagnose check engine/distributed plan measure conclude analysis report machine experiment
   cli)
-raftperf_merge_layers(host config cluster record observe fault diagnose check distributed plan measure
+raftperf_merge_layers(host config cluster record observe judge fault diagnose check distributed plan measure
   conclude analysis report machine experiment cli)
 set(RAFTPERF_SOURCE "" CACHE PATH "A local checkout of a Raft library to build its server against")
 set(RAFTPERF_SOURCE_SYSTEMS "" CACHE STRING "The systems that are built against RAFTPERF_SOURCE")

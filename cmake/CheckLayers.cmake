@@ -1,4 +1,5 @@
-# Fails if a source in src/ includes a header of a later layer, or belongs to no layer.
+# Fails if a source in src/ includes a header of a later layer, or belongs to no layer, or creates a
+# failure of the system outside the judge.
 #   cmake -DROOT=. "-DLAYERS=base,net,..." -P cmake/CheckLayers.cmake
 cmake_minimum_required(VERSION 3.22)
 string(REPLACE "," ";" LAYERS "${LAYERS}")
@@ -16,6 +17,11 @@ function(layer_of path result)
   set(${result} ${index} PARENT_SCOPE)
 endfunction()
 
+file(STRINGS ${src}/judge/rules.cc rules REGEX "^ *Rule{")
+list(TRANSFORM rules REPLACE "^[^\"]*\"([a-z_]+)\".*" "\\1")
+list(JOIN rules | failure_codes)
+set(creates_failure "\\.code = [^,]*\"(${failure_codes})\"|FailureRecord( [a-z_]+)? *[{(;]")
+
 file(GLOB_RECURSE files RELATIVE ${src} ${src}/*.h ${src}/*.cc)
 list(FILTER files EXCLUDE REGEX "_test\\.(h|cc)$")
 foreach(file IN LISTS files)
@@ -23,6 +29,10 @@ foreach(file IN LISTS files)
   if(own EQUAL -1)
     string(APPEND problems "  src/${file} is in no layer\n")
     continue()
+  endif()
+  file(STRINGS ${src}/${file} creations REGEX "${creates_failure}")
+  if(creations AND NOT file MATCHES "^(judge/|record/fault_record)")
+    string(APPEND problems "  src/${file} creates a failure, which only src/judge may do\n")
   endif()
   file(STRINGS ${src}/${file} includes REGEX "^#include \"")
   foreach(line IN LISTS includes)
@@ -34,5 +44,5 @@ foreach(file IN LISTS files)
   endforeach()
 endforeach()
 if(problems)
-  message(FATAL_ERROR "A layer may use only earlier layers (docs/ARCHITECTURE.md):\n${problems}")
+  message(FATAL_ERROR "The layers are not kept apart (docs/ARCHITECTURE.md):\n${problems}")
 endif()

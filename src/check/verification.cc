@@ -110,6 +110,12 @@ std::vector<NodeView> unchanged(const std::vector<NodeView>& before,
   return same;
 }
 
+std::string position_of(const cluster::NodeStatus& status, std::uint64_t of_leader) {
+  return fmt::format("{} writes, and its leader {}",
+                     report::count_text(status.operation_count.value_or(0)),
+                     report::count_text(of_leader));
+}
+
 bool reports_no_count(const NodeView& view) {
   return view.last && view.last->role == cluster::NodeStatus::Role::kLeader &&
          !view.last->operation_count;
@@ -142,7 +148,13 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views,
   for (std::size_t i = 0; i < views.size(); ++i) {
     confirming += views[i].is_voter() && is_caught_up(standings[i]) ? 1U : 0U;
   }
-  return confirming * 2 > members - learners ? "" : "no majority confirmed the writes";
+  if (confirming * 2 <= members - learners) {
+    return "no majority confirmed the writes";
+  }
+  const auto behind = std::ranges::find(standings, Standing::kBehind);
+  return behind == standings.end()
+             ? ""
+             : fmt::format("node{} had not caught up", behind - standings.begin());
 }
 
 Verification Verification::begin(cluster::StatusSource source,
@@ -210,7 +222,21 @@ void Verification::follow(std::vector<NodeView> views, const std::vector<net::En
 }
 
 std::vector<NodeView> Verification::look() {
-  std::vector<NodeView> views = probe_->look(kAskTimeout);
+  constexpr std::chrono::milliseconds kListTimeout = 10s;
+  std::vector<NodeView> views = markers_
+                                    ? markers_->look(std::min(kListTimeout, patience_.standstill))
+                                    : probe_->look(ask_timeout_);
+  bool is_any_slow = false;
+  for (std::size_t node = 0; node < views.size(); ++node) {
+    Contact& contact = views[node].contact;
+    if (contact != Contact::kAnswers && patience_.should_answer(node)) {
+      is_any_slow = is_any_slow || contact == Contact::kSilent;
+      contact = patience_.are_supervised ? Contact::kSilent : contact;
+    }
+  }
+  if (is_any_slow) {
+    ask_timeout_ = std::max(ask_timeout_, std::min(2 * ask_timeout_, patience_.standstill / 4));
+  }
   for (std::size_t node = 0; node < followed_.size(); ++node) {
     if (followed_[node].is_removed()) {
       views[node] = {.contact = Contact::kGone, .last = {}};
@@ -218,6 +244,32 @@ std::vector<NodeView> Verification::look() {
     views[node].membership = followed_[node].membership;
   }
   return views;
+}
+
+void Verification::set_patience(Patience patience) {
+  patience_ = std::move(patience);
+  progress_ = ReplicaProgress(patience_.standstill);
+  if (markers_) {
+    markers_->expire_markers();
+  }
+}
+
+std::vector<record::StuckReplica> Verification::await_replicas() {
+  return markers_ || applied_before_ ? stuck_in(await_convergence(0))
+                                     : std::vector<record::StuckReplica>();
+}
+
+std::vector<record::StuckReplica> Verification::stuck_in(const FinalState& state) const {
+  std::vector<record::StuckReplica> stuck;
+  for (std::size_t node = 0; node < state.views.size(); ++node) {
+    if (state.standings[node] == Standing::kStuck && patience_.should_answer(node)) {
+      const auto& status = state.views[node].last;
+      stuck.push_back({static_cast<int>(node),
+                       status ? "has applied " + position_of(*status, state.applied.value_or(0))
+                              : "does not respond"});
+    }
+  }
+  return stuck;
 }
 
 record::SafetyEvidence Verification::compare_replicas(record::VerificationRecord& record,
@@ -237,8 +289,9 @@ record::SafetyEvidence Verification::compare_replicas(record::VerificationRecord
 record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
                                                     record::VerificationRecord& record,
                                                     std::size_t members) const {
-  record::SafetyEvidence evidence{.unconfirmed =
-                                      unconfirmed_replicas(state.views, state.standings, members)};
+  record::SafetyEvidence evidence{
+      .unconfirmed = unconfirmed_replicas(state.views, state.standings, members),
+      .stuck = stuck_in(state)};
   std::string difference;
   std::string lag;
   if (state.replicas_differ) {
@@ -251,27 +304,14 @@ record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
     const int node = static_cast<int>(i);
     const Standing standing = state.standings[i];
     const auto& status = state.views[i].last;
-    const std::string position =
-        status ? fmt::format("{} writes, and its leader {}",
-                             report::count_text(status->operation_count.value_or(0)),
-                             report::count_text(*state.applied))
-               : "";
-    if (standing == Standing::kDiverged) {
+    if (status && standing == Standing::kDiverged) {
       record.differing_nodes.push_back(node);
       difference = fmt::format("at log index {}, node{} has applied {}", status->applied_index,
-                               node, position);
+                               node, position_of(*status, *state.applied));
     } else if (status && (standing == Standing::kBehind || standing == Standing::kStuck)) {
       record.lagging_nodes.push_back(node);
       lag += fmt::format("; node{} {}", node,
                          standing == Standing::kStuck ? "is stuck" : "was still catching up");
-    }
-    if (standing == Standing::kStuck && views_before_[i].last) {
-      evidence.stuck.push_back(
-          {.code = "replica_stuck",
-           .node = node,
-           .detail = fmt::format("node{} made no progress for {} s without load or fault: it {}",
-                                 node, patience_.standstill.count(),
-                                 status ? "has applied " + position : "does not respond")});
     }
   }
   record.equal_checksums = checksums_at(*state.applied, state.views);
@@ -286,22 +326,29 @@ record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
 
 bool Verification::awaits_replica(const FinalState& state) const {
   for (std::size_t i = 0; i < state.views.size(); ++i) {
-    if (state.standings[i] == Standing::kBehind && (state.views[i].last || views_before_[i].last)) {
+    if (state.standings[i] == Standing::kBehind &&
+        (state.views[i].last || patience_.should_answer(i))) {
       return true;
     }
   }
   return false;
 }
 
+std::chrono::milliseconds Verification::rest_wait(const FinalState& state) const {
+  return markers_ && !state.applied    ? patience_.standstill
+         : patience_.follows_partition ? kRestWaitAfterPartition
+         : awaits_leader(state.views)  ? kElectionWait
+                                       : kRestWait;
+}
+
 Verification::FinalState Verification::await_convergence(std::uint64_t complete, Awaited awaited) {
   FinalState state;
-  ReplicaProgress progress(patience_.standstill);
   const auto start = Clock::now();
   for (bool is_announced = false;;) {
     const std::vector<NodeView> before = std::exchange(state.views, look());
     const auto now = Clock::now();
-    progress.observe(state.views, settled_leader(state.views), now);
-    state.standings = progress.standings();
+    progress_.observe(state.views, settled_leader(state.views), now);
+    state.standings = progress_.standings();
     state.applied = applied_by_leader(state.views);
     state.replicas_differ = differ(unchanged(before, state.views));
     const auto running =
@@ -312,20 +359,20 @@ Verification::FinalState Verification::await_convergence(std::uint64_t complete,
                          differ(state.views) == state.replicas_differ;
     // The first look finds a restarted node gone, because it uses the old connection.
     const bool is_certain = !before.empty() || running == std::ssize(state.views);
-    const auto quiet = patience_.follows_partition  ? kRestWaitAfterPartition
-                       : awaits_leader(state.views) ? kElectionWait
-                                                    : kRestWait;
     const bool is_over =
-        (now >= progress.last_change() + quiet && !awaits_replica(state)) ||
-        now >= start + (patience_.is_interrupted() ? kRestWait : patience_.limit());
+        (now >= progress_.last_change() + rest_wait(state) && !awaits_replica(state)) ||
+        now >= start + (patience_.is_interrupted()
+                            ? kRestWait
+                            : std::max<Clock::duration>(patience_.limit(), kRestWait));
     if ((is_settled && is_certain && (state.is_converged || awaited == Awaited::kLeader)) ||
         (is_over && !before.empty())) {
       return state;
     }
     const bool is_long = now >= start + kRestWait;
     if (is_long && !std::exchange(is_announced, true)) {
-      patience_.announce(fmt::format("waiting up to {} s for the replicas to catch up",
-                                     patience_.limit().count()));
+      patience_.announce(
+          fmt::format("waiting up to {} s for the replicas to catch up",
+                      std::chrono::ceil<std::chrono::seconds>(patience_.limit()).count()));
     }
     std::this_thread::sleep_for(is_long                     ? kForeignStep
                                 : state.applied == complete ? kCatchUpStep

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "check/marked_replicas.h"
 #include "check/replica_progress.h"
 #include "check/write_audit.h"
 #include "cluster/monitor.h"
@@ -22,14 +23,16 @@ std::string unconfirmed_replicas(const std::vector<cluster::NodeView>& views,
 
 /// How long a verification waits for the replicas.
 struct Patience {
-  /// For one that does not advance. A leader may wait 10 s before it tries a follower again.
-  std::chrono::seconds standstill{20};
-  bool follows_partition = false;  ///< Then even a leader may be missing for longer.
+  std::chrono::milliseconds standstill{20'000};  ///< For one that does not advance.
+  bool follows_partition = false;                ///< Then even a leader may be missing for longer.
+  std::function<bool(std::size_t)> should_answer = [](std::size_t /*node*/) { return true; };
+  /// A node's exit would be known, so one that refuses connections is only silent.
+  bool are_supervised = false;
   std::function<bool()> is_interrupted = [] { return false; };
   std::function<void(const std::string&)> announce = [](const std::string&) {};
 
   /// For one that advances.
-  [[nodiscard]] std::chrono::seconds limit() const { return 3 * standstill; }
+  [[nodiscard]] std::chrono::milliseconds limit() const { return 3 * standstill; }
 };
 
 /// Compares what a cluster acknowledged during a run with what it applied, by the
@@ -69,7 +72,14 @@ class Verification {
   /// joined.
   void follow(std::vector<cluster::NodeView> views, const std::vector<net::Endpoint>& nodes);
 
-  void set_patience(Patience patience) { patience_ = std::move(patience); }
+  /// Before `audit`, for nodes that report no status.
+  void use_markers(ListedCluster cluster) { markers_.emplace(std::move(cluster)); }
+
+  /// Begins the wait for the replicas, also after some were restarted.
+  void set_patience(Patience patience);
+
+  /// Waits until the replicas have caught up, and returns those that stand still instead.
+  std::vector<record::StuckReplica> await_replicas();
 
  private:
   struct FinalState {
@@ -91,7 +101,10 @@ class Verification {
   std::vector<cluster::NodeView> look();
   /// `complete` is the count at which every write that was sent has been applied.
   FinalState await_convergence(std::uint64_t complete, Awaited awaited = Awaited::kAllReplicas);
-  /// Whether a replica that responded before the run may still catch up.
+  /// For how long no count must have changed before a wait ends.
+  [[nodiscard]] std::chrono::milliseconds rest_wait(const FinalState& state) const;
+  [[nodiscard]] std::vector<record::StuckReplica> stuck_in(const FinalState& state) const;
+  /// Whether a replica that should answer may still catch up.
   [[nodiscard]] bool awaits_replica(const FinalState& state) const;
   /// The same, but a new leader whose count is below `acknowledged` must commit a write first.
   Result<FinalState> final_state(std::uint64_t acknowledged, std::uint64_t complete);
@@ -103,6 +116,10 @@ class Verification {
   record::SafetyEvidence judge_lists(const FinalState& state, const Lists& lists,
                                      const SentStream& sent, record::RunRecord& run,
                                      std::size_t members) const;
+  /// None if the replicas were still changing.
+  std::optional<record::SafetyEvidence> audit_state(const FinalState& state, SentStream sent,
+                                                    bool has_written, record::RunRecord& run,
+                                                    std::size_t members);
   /// After the lists have passed: compares the leader's contents with what was sent.
   void judge_contents(const FinalState& state, const Lists& lists, const SentStream& sent,
                       record::VerificationRecord& record);
@@ -112,12 +129,15 @@ class Verification {
   cluster::StatusSource source_;
   std::vector<cluster::NodeView> followed_;  ///< Empty while the members are the first ones.
   std::optional<cluster::ClusterProbe> probe_;
+  std::optional<MarkedReplicas> markers_;  ///< In place of `probe_`.
   std::optional<std::uint64_t> applied_before_;
   cluster::LeaderView leader_before_;
   std::vector<cluster::NodeView> views_before_;
   std::uint64_t probe_writes_ = 0;  ///< That `audit` has committed.
   std::string problem_;
   Patience patience_;
+  ReplicaProgress progress_{patience_.standstill};
+  std::chrono::milliseconds ask_timeout_{1000};  ///< It grows while a node is silent.
 };
 
 }  // namespace raftperf::run

@@ -5,11 +5,11 @@
 
 #include <algorithm>
 #include <limits>
+#include <thread>
 
 #include "base/printable.h"
 #include "check/verification.h"
 #include "check/write_contents.h"
-#include "fault/failures.h"
 #include "wire/cpp/ledger.h"
 
 namespace raftperf::run {
@@ -18,6 +18,9 @@ namespace {
 constexpr std::chrono::seconds kRequestWait{10};
 /// One wait for a slow replica can outlast the deadline, and an election can end it.
 constexpr int kLeastAttempts = 3;
+/// A server that replies before it commits may apply an acknowledged write after a marker, so its
+/// lists must stand still for this long before they prove a violation.
+constexpr std::chrono::seconds kListsAtRest{3};
 
 record::SafetyEvidence not_audited(record::VerificationRecord& record, const std::string& reason) {
   record.status = VerificationStatus::kNotDone;
@@ -63,7 +66,8 @@ Verification::Lists Verification::read_lists(const FinalState& state, const Sent
     if (!status || !status->operation_count) {
       continue;
     }
-    auto list = probe_.value().applied_writes(node, sent.id, kRequestWait);
+    auto list = markers_ ? markers_->cluster().list(node, kRequestWait)
+                         : probe_.value().applied_writes(node, sent.id, kRequestWait);
     if (!list) {
       lists.problem =
           fmt::format("node{} did not list its writes: {}", node, cluster::printable(list.error()));
@@ -93,7 +97,7 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
                                            const std::function<Result<void>()>& commit,
                                            record::RunRecord& run, std::size_t members) {
   record::VerificationRecord& record = run.verification;
-  if (!probe_) {
+  if (!probe_ && !markers_) {
     return not_audited(record, problem_);
   }
   std::uint64_t complete = applied_before_.value_or(0) + record.acknowledged + record.unknown;
@@ -106,17 +110,19 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
   do {
     ++attempts;
     if (!state.applied) {
-      return not_audited(record, "no leader reported its operation count after the run");
+      return not_audited(record, markers_ ? markers_->problem()
+                                          : "no leader reported its operation count after the run");
     }
     // A new leader learns what is committed only by committing an entry of its own term.
-    if (const cluster::LeaderView leader = cluster::decide_leader(state.views);
-        leader != committing) {
+    if (const cluster::LeaderView leader = cluster::decide_leader(state.views); markers_) {
+      committing = leader;  // It lists such a write.
+    } else if (leader != committing) {
       has_written = true;
       complete = std::numeric_limits<std::uint64_t>::max();
       if (const auto done = commit ? commit() : probe_->write(kRequestWait); !done) {
         problem = "the new leader did not commit a write: " + cluster::printable(done.error());
         state = await_convergence(complete, Awaited::kLeader);
-        if (!fault::can_serve(state.views)) {
+        if (!cluster::can_serve(state.views)) {
           return not_audited(record, problem);
         }
         continue;
@@ -132,27 +138,49 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
     if (!state.applied || cluster::decide_leader(state.views) != committing) {
       continue;
     }
-    const Lists lists = read_lists(state, sent);
-    // Writes of unknown outcome may have arrived while the lists were read.
-    if ((lists.problem.empty() && have_equal_lists(lists.replicas)) || is_at_rest(state)) {
-      record::SafetyEvidence evidence = judge_lists(state, lists, sent, run, members);
-      if (applied_before_ && record.status == VerificationStatus::kPassed) {
-        const std::uint64_t expected = *applied_before_ + record.applied.value_or(0);
-        evidence.unidentified =
-            has_written ? 0 : *state.applied - std::min(*state.applied, expected);
-        // The lists are younger than the count, so a late write would look like a loss.
-        if (*state.applied < expected && is_at_rest(state)) {
-          note_earlier_loss(expected - *state.applied, record);
-        } else {
-          judge_contents(state, lists, sent, record);
-        }
-      }
-      return evidence;
+    if (auto evidence = audit_state(state, sent, has_written, run, members)) {
+      return *std::move(evidence);
     }
     state.is_converged = false;
   } while ((attempts < kLeastAttempts || std::chrono::steady_clock::now() < deadline) &&
            !patience_.is_interrupted());
   return not_audited(record, problem);
+}
+
+std::optional<record::SafetyEvidence> Verification::audit_state(const FinalState& state,
+                                                                SentStream sent, bool has_written,
+                                                                record::RunRecord& run,
+                                                                std::size_t members) {
+  record::VerificationRecord& record = run.verification;
+  const Lists lists = read_lists(state, sent);
+  // Writes of unknown outcome may have arrived while the lists were read.
+  if (!(lists.problem.empty() && have_equal_lists(lists.replicas)) && !is_at_rest(state)) {
+    return std::nullopt;
+  }
+  if (markers_) {
+    sent.warm_up.push_back(markers_->markers());  // Like those writes, they are not counted.
+  }
+  const record::VerificationRecord before = record;
+  record::SafetyEvidence evidence = judge_lists(state, lists, sent, run, members);
+  if (markers_ && record.status == VerificationStatus::kFailed) {
+    std::this_thread::sleep_for(kListsAtRest);
+    if (!is_at_rest(state)) {
+      record = before;
+      return std::nullopt;
+    }
+  }
+  if (applied_before_ && record.status == VerificationStatus::kPassed) {
+    const std::uint64_t applied = state.applied.value();
+    const std::uint64_t expected = *applied_before_ + record.applied.value_or(0);
+    evidence.unidentified = has_written ? 0 : applied - std::min(applied, expected);
+    // The lists are younger than the count, so a late write would look like a loss.
+    if (applied < expected && is_at_rest(state)) {
+      note_earlier_loss(expected - applied, record);
+    } else {
+      judge_contents(state, lists, sent, record);
+    }
+  }
+  return evidence;
 }
 
 void Verification::judge_contents(const FinalState& state, const Lists& lists,

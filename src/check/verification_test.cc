@@ -29,11 +29,27 @@ TEST(Verification, NeedsEveryRunningReplicaAndAMajority) {
   };
   EXPECT_EQ(doubt({at(9), at(9), at(9)}), "");
   EXPECT_EQ(doubt({at(9), gone, at(9)}), "");
-  EXPECT_EQ(doubt({at(9), at(9), at(8)}), "") << "progress is a separate answer";
+  EXPECT_EQ(doubt({at(9), at(9), at(8)}), "node2 had not caught up");
   EXPECT_EQ(doubt({at(9), at(9), at(10)}), "node2 is running but has not converged");
   EXPECT_EQ(doubt({at(9), silent, at(9)}), "node1 did not report its state in time");
   EXPECT_EQ(doubt({at(9), at(8), at(8)}), "no majority confirmed the writes");
   EXPECT_EQ(doubt({at(9), gone, gone}), "no majority confirmed the writes");
+}
+
+TEST(Verification, OnlyVotersCountForTheMajorityThatServes) {
+  using Role = cluster::NodeStatus::Role;
+  const auto seen_as = [](Role role, NodeView::Contact contact = NodeView::Contact::kAnswers) {
+    return NodeView{.contact = contact, .last = cluster::NodeStatus{.role = role}};
+  };
+  const NodeView gone = seen_as(Role::kFollower, NodeView::Contact::kGone);
+  std::vector views{seen_as(Role::kLeader), gone, gone, seen_as(Role::kFollower)};
+  views[3].membership = NodeView::Membership::kLearner;
+  EXPECT_FALSE(cluster::can_serve(views));
+  views[1].membership = views[2].membership = NodeView::Membership::kRemoved;
+  EXPECT_TRUE(cluster::can_serve(views));
+  views[0].contact = NodeView::Contact::kSilent;
+  EXPECT_FALSE(cluster::can_serve(views));
+  EXPECT_TRUE(cluster::can_serve(std::vector{seen_as(Role::kUntold), gone, gone}));
 }
 
 /// A single node that wrote 100 entries and then restarted. It leads again, but applies its log

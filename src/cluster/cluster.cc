@@ -122,10 +122,15 @@ std::vector<Result<std::string>> Cluster::stop() {
   const Json request = run_token_ ? Json{{"run_token", *run_token_}} : Json::object();
   const auto stopped = ask_nodes("stop", std::vector<Json>(1, request), nullptr);
   ports_ = {};
+  last_stop_ = {};
   lines.reserve(stopped.size());
   for (const Result<Json>& answer : stopped) {
-    lines.push_back(answer ? stop_line(static_cast<int>(lines.size()), *answer)
-                           : Result<std::string>(Error{answer.error()}));
+    const auto node = static_cast<int>(lines.size());
+    if (answer && answer->contains("crash_log")) {
+      last_stop_.exits.push_back({node, answer->value("how", ""), node_exit_from(*answer)});
+      last_stop_.logs[node] = answer->value("crash_log", "");
+    }
+    lines.push_back(answer ? stop_line(node, *answer) : Result<std::string>(Error{answer.error()}));
   }
   return lines;
 }

@@ -106,6 +106,7 @@ class Cluster {
   /// Stops every node and removes its data. For each a line, or why it may still run. After
   /// `start`, even a failed one, it stops only the nodes that this object launched.
   std::vector<Result<std::string>> stop();
+  [[nodiscard]] const FailedStop& last_stop() const noexcept { return last_stop_; }
 
   /// Starts one node again on the data that `stop_node`, or its own end, has left.
   Result<void> start_node(int node);
@@ -204,6 +205,7 @@ class Cluster {
   PortReservation ports_;
   std::optional<std::vector<Facts>> facts_;
   std::optional<FailedStart> failed_start_;
+  FailedStop last_stop_;
   std::vector<std::string> installed_executables_;  ///< From `Provisioner::prepare`.
 };
 

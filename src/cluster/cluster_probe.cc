@@ -88,6 +88,24 @@ bool is_in_service(std::span<const NodeView> nodes) {
          });
 }
 
+bool can_serve(std::span<const NodeView> views) {
+  using Role = NodeStatus::Role;
+  std::size_t responding = 0;
+  bool has_leader = false;
+  for (const NodeView& view : views) {
+    if (view.contact != NodeView::Contact::kAnswers || !view.last || !view.is_voter()) {
+      continue;
+    }
+    if (view.last->role == Role::kUntold) {
+      return true;  // Nothing more can be known of it.
+    }
+    ++responding;
+    has_leader = has_leader || view.last->role == Role::kLeader;
+  }
+  // Half, not a majority: --nodes may name only some of the members.
+  return (has_leader && 2 * responding >= count_voters(views)) || leader_outside(views);
+}
+
 std::optional<int> leader_outside(std::span<const NodeView> nodes) {
   std::optional<int> named;
   for (const NodeView& node : nodes) {

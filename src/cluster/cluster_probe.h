@@ -58,6 +58,9 @@ LeaderView decide_leader(std::span<const NodeView> nodes);
 /// and none tells its state.
 bool is_in_service(std::span<const NodeView> nodes);
 
+/// Whether a leader responds, and enough of the other nodes for it to commit.
+bool can_serve(std::span<const NodeView> views);
+
 /// The leader that a node names, by its own index in its cluster, if all nodes answer and none
 /// is that one: the list of nodes is not the whole cluster.
 std::optional<int> leader_outside(std::span<const NodeView> nodes);

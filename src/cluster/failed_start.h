@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the nodes did in a start that failed.
+// What the nodes did in a start or a stop that failed.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -12,14 +13,14 @@ namespace raftperf::cluster {
 
 /// Only of a start in which the nodes had all that they need: their machines, programs and ports.
 struct FailedStart {
-  struct Exit {
-    int node = 0;
-    std::string how;  ///< "exited with status 2"
-    NodeExit exit;
-  };
-
-  std::vector<Exit> exits;        ///< Empty: all nodes ran, but did not become ready in time.
+  std::vector<NodeEnding> exits;  ///< Empty: all nodes ran, but did not become ready in time.
   std::vector<std::string> logs;  ///< Of each node, without the credentials of its knobs.
+};
+
+/// The nodes that crashed after the SIGTERM which was to end them.
+struct FailedStop {
+  std::vector<NodeEnding> exits{};
+  std::map<int, std::string> logs{};  ///< The end of each one's log, not redacted.
 };
 
 }  // namespace raftperf::cluster

@@ -110,8 +110,12 @@ void MemberWatch::look() {
     const Membership now = member.is_learner ? Membership::kLearner : Membership::kVoter;
     const bool has_changed = monitor_.set_membership(node, now) != now;
     if (!is_known && !is_first && !first_voters_.contains(member.id)) {
-      log_.record(EventCode::kMemberAdded, node,
-                  fmt::format("member {:x}{}", member.id, member.is_learner ? ", a learner" : ""));
+      log_.record({.time = {},
+                   .node = node,
+                   .code = EventCode::kMemberAdded,
+                   .detail = fmt::format("member {:x}{}", member.id,
+                                         member.is_learner ? ", a learner" : ""),
+                   .is_learner = member.is_learner});
     } else if (is_known && has_changed) {
       log_.record(EventCode::kMemberPromoted, node, fmt::format("member {:x}", member.id));
     }

@@ -81,8 +81,8 @@ void NodeControl::watch() {
           break;
         }
         const std::scoped_lock lock(mutex_);
-        const bool planned = std::exchange(nodes_[node].is_killed, false) ||
-                             line.starts_with("planned") || (nodes_[node].may_exit && got > 0);
+        const bool planned =
+            std::exchange(nodes_[node].is_killed, false) || line.starts_with("planned");
         log_.record(EventCode::kNodeExited, static_cast<int>(node), line.substr(line.find(' ') + 1),
                     planned ? EventOrigin::kPlanned : EventOrigin::kUnplanned, exit);
       }

@@ -29,13 +29,6 @@ class NodeControl {
   /// directly: its keeper may wait for the CPU for some milliseconds.
   [[nodiscard]] Result<void> act(int node, Action action, const std::string& members = {});
 
-  /// While it is expected, an exit of the node is logged as planned. Once this returns, every such
-  /// exit is in the log.
-  void expect_exit(int node, bool is_expected) {
-    const std::scoped_lock lock(mutex_);
-    nodes_.at(static_cast<std::size_t>(node)).may_exit = is_expected;
-  }
-
   [[nodiscard]] const Keepers& keepers() const noexcept { return keepers_; }
 
  private:
@@ -43,7 +36,6 @@ class NodeControl {
     FileDescriptor watched;          ///< A connection to its keeper.
     std::optional<Process> program;  ///< GUARDED_BY mutex_; set on this machine only.
     bool is_killed = false;          ///< GUARDED_BY mutex_; by us, directly.
-    bool may_exit = false;           ///< GUARDED_BY mutex_
   };
 
   void watch();

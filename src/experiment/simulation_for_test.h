@@ -58,9 +58,10 @@ class SimulatedMeasurer final : public run::Measurer {
     ++rounds_in_turns;
     return results;
   }
-  void release() override {
+  cluster::FailedStop release() override {
     states_[selected_] = State::kStopped;
     defects_.erase(selected_);
+    return std::exchange(next_stop, {});
   }
   void select(std::size_t cluster) override { selected_ = cluster; }
   void freeze() override {
@@ -68,6 +69,8 @@ class SimulatedMeasurer final : public run::Measurer {
     ++freezes;
   }
   bool is_impaired(const run::Plan& /*last*/) override { return defects_.contains(selected_); }
+
+  cluster::FailedStop next_stop;
 
   /// For `change`: this run's cluster gets this failure once the run is over.
   void fail_afterwards(const std::string& code) { defects_[selected_] = code; }

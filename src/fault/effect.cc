@@ -17,8 +17,10 @@ Effect::Effect(const Fault& fault, std::vector<int> targets, const Controls& con
     : fault_(fault),
       targets_(std::move(targets)),
       controls_(controls),
-      injection_{.fault = fault.text, .nodes = targets_},
-      healing_{.fault = fault.text, .healing = true, .nodes = targets_} {}
+      id_(controls.log.new_fault_id()),
+      injection_{
+          .fault = fault.text, .nodes = targets_, .id = id_, .is_instant = !fault.kind().heals},
+      healing_{.fault = fault.text, .healing = true, .nodes = targets_, .id = id_} {}
 
 std::vector<Link> Effect::links() const {
   if (fault_.target() == Target::kLink) {
@@ -66,10 +68,29 @@ Result<void> Effect::undo_and_confirm(std::string_view counted) {
   return {};
 }
 
-void Effect::log(cluster::EventCode code) const {
+void Effect::log(cluster::EventCode code) {
   const bool has_node = fault_.target() != Target::kAll && fault_.target() != Target::kCluster;
-  controls_.log.record(code, has_node ? std::optional(targets_.back()) : std::nullopt, fault_.text,
-                       cluster::EventOrigin::kPlanned);
+  log(code, has_node ? std::optional(targets_.back()) : std::nullopt, fault_.text);
+}
+
+void Effect::log(cluster::EventCode code, std::optional<int> node, std::string detail) {
+  was_injected_ = was_injected_ || code == cluster::EventCode::kFaultInjected;
+  const Kind& kind = fault_.kind();
+  controls_.log.record(
+      {.time = {},
+       .node = node,
+       .code = code,
+       .detail = std::move(detail),
+       .fault = {.id = id_,
+                 .nature = kind.heals ? kind.nature : cluster::FaultNature::kInstant,
+                 .nodes = targets_}},
+      cluster::EventOrigin::kPlanned);
+}
+
+void Effect::withdraw() {
+  if (was_injected_) {
+    log(cluster::EventCode::kFaultHealed);
+  }
 }
 
 }  // namespace raftperf::fault

@@ -12,6 +12,7 @@
 
 #include "cluster/monitor.h"
 #include "cluster/node_control.h"
+#include "fault/fault_plan.h"
 #include "fault/kind.h"
 #include "fault/round_trips.h"
 #include "fault/snapshot_watch.h"
@@ -40,6 +41,7 @@ struct Controls {
   cluster::Interrupted is_overdue = [] { return false; };
   cluster::Interrupted is_interrupted = [] { return false; };
   std::vector<std::string> peers{};  ///< RunningNodes::peers.
+  std::chrono::nanoseconds patience = FaultPlan().patience;
 };
 
 /// An injection, a healing, or a step of a procedure.
@@ -82,8 +84,10 @@ class Effect {
   [[nodiscard]] const record::FaultRecord& healing() const { return healing_; }
   /// Of a procedure that `inject` has carried out; they replace `injection`.
   [[nodiscard]] const std::vector<Step>& steps() const { return steps_; }
-  /// What the system did wrong during the last step.
-  std::optional<record::FailureRecord> take_failure() { return std::exchange(failure_, {}); }
+  /// Logs an event of this injection.
+  void log(cluster::EventCode code, std::optional<int> node, std::string detail);
+  /// After `inject` has failed: logs the end of what it had logged as injected.
+  void withdraw();
 
  protected:
   /// The link, or all links of the single target.
@@ -98,18 +102,19 @@ class Effect {
   Result<std::uint64_t> undo_supervised();
   /// `undo_supervised`, whose count confirms the injection: "412 packets dropped".
   Result<void> undo_and_confirm(std::string_view counted);
-  void log(cluster::EventCode code) const;
+  void log(cluster::EventCode code);
 
   const Fault& fault_;
   const std::vector<int> targets_;
   const Controls& controls_;
+  const int id_;
   record::FaultRecord injection_;
   record::FaultRecord healing_;
   std::vector<Step> steps_;
-  std::optional<record::FailureRecord> failure_;
 
  private:
   std::optional<SupervisedFault> supervised_;
+  bool was_injected_ = false;
 };
 
 /// For `Kind::make`.

@@ -18,6 +18,8 @@ struct FaultPlan {
   std::chrono::nanoseconds sync_time{0};   ///< Added to each sync of every node, throughout.
   /// A server that acknowledges a write before its sync is measured all the same.
   bool allows_unawaited_syncs = false;
+  /// For a node to answer after its restart. The other waits for a system follow it.
+  std::chrono::nanoseconds patience = std::chrono::seconds{60};
 };
 
 }  // namespace raftperf::fault

@@ -20,22 +20,16 @@ constexpr double kAftermathS = 5;
 constexpr double kLastingS = 1;
 constexpr double kNeverS = std::numeric_limits<double>::infinity();
 
-/// Whether the step leaves nothing to heal.
-bool is_instant(const record::FaultRecord& step) {
-  return step.action == "moved" || step.action == "transferred" || step.action == "removed" ||
-         step.action == "promoted";
-}
-
 /// Until when what happens after step `last` can be due to the faults so far.
 double reach_of(const Steps& steps, std::size_t last) {
   double over_s = steps[last].at_s;
   std::ptrdiff_t in_force = 0;
   for (const record::FaultRecord& step : std::span(steps).first(last + 1)) {
     if (!step.healing) {
-      in_force += is_instant(step) ? 0 : 1;
+      in_force += step.is_instant ? 0 : 1;
       continue;
     }
-    in_force -= step.action == "added" ? 0 : 1;
+    in_force -= step.is_instant ? 0 : 1;
     const double unknown_s = step.catch_up_unknown.empty() ? kNeverS : 0;
     over_s = std::max(over_s, step.at_s + step.catch_up_s.value_or(unknown_s));
   }

@@ -101,9 +101,9 @@ TEST(Impact, AStallLongAfterAFinishedChangeIsNotItsOutage) {
   };
   const auto replacement = [](double catch_up_s) {
     return std::vector<record::FaultRecord>{
-        {.at_s = 6, .action = "removed"},
-        {.healing = true, .at_s = 7, .catch_up_s = catch_up_s, .action = "added"},
-        {.at_s = 7.3, .action = "promoted"}};
+        {.at_s = 6, .is_instant = true},
+        {.healing = true, .at_s = 7, .catch_up_s = catch_up_s, .is_instant = true},
+        {.at_s = 7.3, .is_instant = true}};
   };
   EXPECT_EQ(last_step(replacement(1)).outage_s, 0);
   EXPECT_EQ(last_step(replacement(1)).failed, 0U);
@@ -117,8 +117,8 @@ TEST(Impact, AFaultAtAWholeSecondDoesNotTakeTheFailuresOfTheOneBefore) {
   for (const auto& outages :
        {std::vector<Service::Outage>{{5.04, 6.18}}, std::vector<Service::Outage>{}}) {
     const Service service{.length_s = 10, .outages = outages, .seconds = {{5, 925}, {6, 372}, {7}}};
-    std::vector<record::FaultRecord> steps{{.at_s = 5.02, .action = "moved"},
-                                           {.at_s = 7.02, .action = "moved"}};
+    std::vector<record::FaultRecord> steps{{.at_s = 5.02, .is_instant = true},
+                                           {.at_s = 7.02, .is_instant = true}};
     attribute_impact(service, steps);
     EXPECT_EQ(steps[0].failed, 1297U);
     EXPECT_EQ(steps[1].failed, 0U);

@@ -9,8 +9,8 @@
 #include <thread>
 
 #include "fault/catch_up.h"
-#include "fault/recovery.h"
 #include "fault/repeat.h"
+#include "judge/account.h"
 
 namespace raftperf::fault {
 namespace {
@@ -18,21 +18,12 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto kStep = 10ms;
-constexpr auto kCatchUpPatience = 10s;  // After the load.
+constexpr int kCatchUpsPerPatience = 6;  // After the load, a node gets this part of it.
 constexpr auto kSlowHealing = 1s;
 
 // Between the nodes of `Target::kEach`. Failed operations are counted by the second, so each node
 // needs one of its own.
 constexpr auto kBetweenTurns = 1s;
-
-/// Whether one of the healed nodes has exited by itself since, and so cannot catch up.
-bool has_exited(const cluster::EventLog& log, const Step& healing) {
-  return std::ranges::any_of(log.events(), [&](const cluster::Event& event) {
-    return event.code == cluster::EventCode::kNodeExited && event.time > healing.time &&
-           event.origin == cluster::EventOrigin::kUnplanned &&
-           std::ranges::count(healing.record.nodes, event.node.value_or(-1)) > 0;
-  });
-}
 
 /// Null unless the fault keeps nodes from the log and lets them return during the load.
 std::unique_ptr<SnapshotWatch> watch_snapshots(const Fault& fault, const Effect& effect,
@@ -140,7 +131,8 @@ Injector::Outcome Injector::settle(const cluster::Interrupted& interrupted,
     bool is_told = !waiting;
     while (entry.done.valid() && entry.done.wait_for(kStep) != std::future_status::ready) {
       interrupted_ = interrupted();
-      giving_up_ = interrupted_ || Clock::now() >= load_end + kCatchUpPatience;
+      giving_up_ =
+          interrupted_ || Clock::now() >= load_end + controls_.patience / kCatchUpsPerPatience;
       if (!is_told && Clock::now() >= load_end + kSlowHealing && is_active(entry)) {
         is_told = true;
         waiting(entry.fault.text);
@@ -154,7 +146,6 @@ Injector::Outcome Injector::settle(const cluster::Interrupted& interrupted,
 
 void Injector::report(const Entry& entry, Outcome& outcome) const {
   outcome.steps.insert(outcome.steps.end(), entry.steps.begin(), entry.steps.end());
-  outcome.failures.insert(outcome.failures.end(), entry.failures.begin(), entry.failures.end());
   if (entry.state != State::kPending && entry.state != State::kFailedToStart) {
     return;
   }
@@ -197,7 +188,7 @@ void Injector::run(Entry& entry) {
         entry.visited.size() >= turns_of(entry)) {
       return;
     }
-    if (!is_back && (!entry.failures.empty() || has_exited(controls_.log, entry.steps.back()))) {
+    if (!is_back && (entry.gave_up || has_exited(entry.steps.back()))) {
       return;  // That failure is the result.
     }
     become(entry, State::kPending,
@@ -216,6 +207,7 @@ bool Injector::take_turn(Entry& entry, Clock::time_point due) {
   entry.snapshots = watch_snapshots(fault, *entry.effect, controls_);
   Step step = Step::now(controls_.monitor);
   if (const auto injected = entry.effect->inject(); !injected) {
+    entry.effect->withdraw();
     become(entry, State::kFailedToStart, injected.error());
     return false;
   }
@@ -228,9 +220,6 @@ bool Injector::take_turn(Entry& entry, Clock::time_point due) {
     entry.steps.push_back(step);
   }
   entry.visited.insert(entry.visited.end(), step.record.nodes.begin(), step.record.nodes.end());
-  if (const auto failure = entry.effect->take_failure()) {
-    entry.failures.push_back({.time = step.time, .record = *failure});
-  }
   if (!fault.kind().heals) {
     become(entry, step.record.confirmed ? State::kHealed : State::kFailedToStart,
            step.record.evidence);
@@ -329,9 +318,6 @@ bool Injector::heal(Entry& entry) {
   const auto healed = entry.effect->heal();
   const record::FaultRecord& injection = entry.effect->injection();
   entry.steps.back().record = injection;
-  if (const auto failure = entry.effect->take_failure()) {
-    entry.failures.push_back({.time = step.time, .record = *failure});
-  }
   step.record = entry.effect->healing();
   step.record.confirmed = healed.ok();
   if (healed) {
@@ -339,12 +325,8 @@ bool Injector::heal(Entry& entry) {
   } else {
     become(entry, State::kFailedToHeal, healed.error());
     step.record.evidence = healed.error();
-    controls_.log.record(cluster::EventCode::kNote, std::nullopt,
-                         "cannot undo " + entry.fault.text + ": " + healed.error());
-    entry.failures.push_back({.time = step.time,
-                              .record = {.code = "heal_failed",
-                                         .detail = fmt::format("{} was not completed: {}",
-                                                               entry.fault.text, healed.error())}});
+    entry.effect->log(cluster::EventCode::kHealingAbandoned, std::nullopt,
+                      fmt::format("{} was not completed: {}", entry.fault.text, healed.error()));
   }
   Step& healing = entry.steps.emplace_back(std::move(step));
   const bool is_back = healed && await_catch_up(entry, before, healing);
@@ -354,21 +336,42 @@ bool Injector::heal(Entry& entry) {
   return is_back;
 }
 
-bool Injector::await_port(const Step& healing) const {
-  const auto node = static_cast<std::size_t>(healing.record.nodes.front());
-  for (; !giving_up_ && !has_exited(controls_.log, healing); std::this_thread::sleep_for(kStep)) {
-    if (net::connect_to(controls_.clients.at(node), kSlowHealing)) {
-      return true;
+bool Injector::has_exited(const Step& healing) const {
+  const std::vector<cluster::Event> events = controls_.log.events();
+  const auto since = std::ranges::lower_bound(events, healing.time, {}, &cluster::Event::time);
+  const judge::Account account =
+      judge::account_of({since, events.end()}, {.nodes = node_count(), .were_started = true});
+  return std::ranges::any_of(healing.record.nodes, [&account](int node) {
+    return node < std::ssize(account.nodes) &&
+           account.nodes[static_cast<std::size_t>(node)].process ==
+               judge::NodeAccount::Process::kExited;
+  });
+}
+
+bool Injector::is_overtaken(const Entry& entry) {
+  return entry.next_is_due && entry.fault.target() != Target::kEach;
+}
+
+bool Injector::await_ports(const Entry& entry, const Step& healing) const {
+  for (const int node : healing.record.nodes) {
+    while (!net::connect_to(controls_.clients.at(static_cast<std::size_t>(node)), kSlowHealing)) {
+      if (giving_up_ || is_overtaken(entry) || has_exited(healing)) {
+        return false;
+      }
+      std::this_thread::sleep_for(kStep);
     }
+    controls_.log.record(cluster::EventCode::kReachable, node, "accepts connections again");
   }
-  return false;
+  return true;
 }
 
 bool Injector::await_catch_up(Entry& entry, const std::vector<cluster::NodeView>& before,
                               Step& healing) const {
   if (controls_.monitor == nullptr || controls_.status.via_proxy) {
     healing.record.catch_up_unknown = "the nodes do not report their own status";
-    return entry.fault.target() == Target::kEach && await_port(healing);
+    const bool awaits = controls_.monitor == nullptr ? entry.fault.kind().halts
+                                                     : entry.fault.target() == Target::kEach;
+    return awaits && await_ports(entry, healing);
   }
   std::vector<int> nodes = healing.record.nodes;
   for (std::size_t node = 0; healing.record.nodes.empty() && node < before.size(); ++node) {
@@ -384,7 +387,7 @@ bool Injector::await_catch_up(Entry& entry, const std::vector<cluster::NodeView>
   const bool must_rejoin = entry.fault.target() == Target::kEach;
   const auto is_over = [&] {
     return interrupted_ ||
-           (giving_up_ && (!must_rejoin || Clock::now() >= healing.time + kRecoveryAfterFault));
+           (giving_up_ && (!must_rejoin || Clock::now() >= healing.time + controls_.patience));
   };
   for (; !is_over(); std::this_thread::sleep_for(kStep)) {
     const std::vector<cluster::NodeView> views = node_views();
@@ -398,8 +401,7 @@ bool Injector::await_catch_up(Entry& entry, const std::vector<cluster::NodeView>
       }
       return true;
     }
-    if (has_exited(controls_.log, healing) ||
-        (entry.next_is_due && entry.fault.target() != Target::kEach)) {
+    if (has_exited(healing) || is_overtaken(entry)) {
       return false;
     }
   }
@@ -407,12 +409,11 @@ bool Injector::await_catch_up(Entry& entry, const std::vector<cluster::NodeView>
     healing.record.catch_up_unknown = "the run was interrupted";
   }
   if (must_rejoin && !interrupted_) {
-    entry.failures.push_back(
-        {.time = healing.time,
-         .record = {.code = "restart_failed",
-                    .node = nodes.front(),
-                    .detail = fmt::format("node{} did not rejoin within {} s of its restart",
-                                          nodes.front(), kRecoveryAfterFault.count())}});
+    entry.gave_up = true;
+    entry.effect->log(
+        cluster::EventCode::kRejoinAbandoned, nodes.front(),
+        fmt::format("node{} did not rejoin within {:g} s of its restart", nodes.front(),
+                    std::chrono::duration<double>(controls_.patience).count()));
   }
   return false;
 }

@@ -26,15 +26,9 @@ class Injector {
  public:
   using Clock = std::chrono::steady_clock;
 
-  /// A step that left the cluster otherwise than planned.
-  struct Failure {
-    Clock::time_point time;
-    record::FailureRecord record;  ///< Without its time.
-  };
   struct Outcome {
     std::vector<Step> steps;          ///< In time order.
     std::vector<std::string> missed;  ///< The reason for each fault that had no effect.
-    std::vector<Failure> failures;
   };
 
   /// What `controls` refers to must outlive it. REQUIRES: `prepare_faults` succeeded.
@@ -75,8 +69,8 @@ class Injector {
     /// What it waits for while it is pending, or why it failed.
     std::string reason = "the run ended first";
     std::vector<Step> steps;
-    std::vector<int> visited;  ///< The nodes that have had their turn.
-    std::vector<Failure> failures;
+    std::vector<int> visited;                  ///< The nodes that have had their turn.
+    bool gave_up = false;                      ///< On the return of its latest node.
     std::unique_ptr<SnapshotWatch> snapshots;  ///< Of the latest effect's nodes.
     /// The repetition before this one. Its other members may be read once it is `finished`.
     Entry* previous = nullptr;
@@ -106,8 +100,12 @@ class Injector {
   bool heal(Entry& entry);
   bool await_catch_up(Entry& entry, const std::vector<cluster::NodeView>& before,
                       Step& healing) const;
-  /// For a node that reports no status: true once it accepts connections.
-  [[nodiscard]] bool await_port(const Step& healing) const;
+  /// For nodes that report no status: true once they accept connections.
+  [[nodiscard]] bool await_ports(const Entry& entry, const Step& healing) const;
+  /// Whether one of the healed nodes has exited by itself since, and so cannot catch up.
+  [[nodiscard]] bool has_exited(const Step& healing) const;
+  /// Whether the next repetition of the fault is waiting.
+  [[nodiscard]] static bool is_overtaken(const Entry& entry);
   /// False if the load ends first.
   bool wait_until(Clock::time_point time);
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "fault/schedule.h"
+#include "host/event_log.h"
 
 namespace raftperf::fault {
 
@@ -57,6 +58,7 @@ Targets choose_by_target(const Fault& fault, const Candidates& candidates);
 /// A null function has nothing to do.
 struct Kind {
   Needs needs{};
+  cluster::FaultNature nature = cluster::FaultNature::kCondition;  ///< If it heals.
   bool halts = false;  ///< It stops or pauses its targets' processes.
   bool heals = true;   ///< False: it is over once it is injected, and takes no length.
   /// Whether service returns under it is the result, so staying down misses no target.

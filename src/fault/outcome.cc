@@ -48,7 +48,7 @@ void judge_outcomes(const Service& service, std::vector<FaultRecord>& steps) {
   for (auto step = steps.begin(); step != steps.end(); ++step) {
     if (!step->healing) {
       const auto healing = std::find_if(step + 1, steps.end(), [&](const FaultRecord& later) {
-        return later.healing && later.fault == step->fault && later.nodes == step->nodes;
+        return later.healing && later.id == step->id;
       });
       step->outcome = outcome_of(service, *step, healing == steps.end() ? nullptr : &*healing);
     }

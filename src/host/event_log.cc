@@ -9,10 +9,16 @@ namespace raftperf::cluster {
 
 std::string_view to_string(EventCode code) noexcept {
   return enum_name(code,
-                   {"node_started", "node_exited", "leader_changed", "leader_lost", "term_changed",
-                    "not_reachable", "reachable", "fault_stop", "fault_continue", "fault_kill",
-                    "transfer_leader", "note", "fault_injected", "fault_healed", "fault_terminate",
-                    "member_removed", "member_added", "member_promoted"});
+                   {"node_started",     "node_exited",     "leader_changed",  "leader_lost",
+                    "term_changed",     "not_reachable",   "reachable",       "fault_stop",
+                    "fault_continue",   "fault_kill",      "transfer_leader", "note",
+                    "fault_injected",   "fault_healed",    "fault_terminate", "member_removed",
+                    "member_added",     "member_promoted", "fault_met",       "healing_abandoned",
+                    "rejoin_abandoned", "change_abandoned"});
+}
+
+std::string_view to_string(FaultNature nature) noexcept {
+  return enum_name(nature, {"condition", "failed_syncs", "full_disk", "unknown", "instant"});
 }
 
 std::string_view to_string(EventOrigin origin) noexcept {
@@ -21,15 +27,16 @@ std::string_view to_string(EventOrigin origin) noexcept {
 
 void EventLog::record(EventCode code, std::optional<int> node, std::string detail,
                       std::optional<EventOrigin> origin, NodeExit exit) {
+  record({.time = {}, .node = node, .code = code, .detail = std::move(detail), .exit = exit},
+         origin);
+}
+
+void EventLog::record(Event event, std::optional<EventOrigin> origin) {
   const std::scoped_lock lock(mutex_);
-  const EventOrigin by_scope =
-      planned_scopes_ > 0 ? EventOrigin::kPlanned : EventOrigin::kUnplanned;
-  events_.push_back(Event{.time = std::chrono::steady_clock::now(),
-                          .node = node,
-                          .code = code,
-                          .detail = std::move(detail),
-                          .origin = origin.value_or(by_scope),
-                          .exit = exit});
+  event.time = std::chrono::steady_clock::now();
+  event.origin =
+      origin.value_or(planned_scopes_ > 0 ? EventOrigin::kPlanned : EventOrigin::kUnplanned);
+  events_.push_back(std::move(event));
 }
 
 std::vector<Event> EventLog::events() const {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <mutex>
@@ -33,6 +34,30 @@ enum class EventCode : std::uint8_t {
   kMemberRemoved,
   kMemberAdded,
   kMemberPromoted,
+  kFaultMet,  ///< The node's disk has given it errors, and it has had the time to react.
+  // We gave up a step of a fault; the detail says why.
+  kHealingAbandoned,
+  kRejoinAbandoned,
+  kChangeAbandoned,  ///< Of the members.
+};
+
+/// What a fault does while it is in force.
+enum class FaultNature : std::uint8_t {
+  kCondition,  ///< It drops or delays something.
+  kFailedSyncs,
+  kFullDisk,
+  kUnknown,  ///< The user's program.
+  kInstant,  ///< Nothing: it is over once it is injected.
+};
+
+/// "condition", "failed_syncs", ...
+std::string_view to_string(FaultNature nature) noexcept;
+
+/// Ties the events of one injection together.
+struct FaultTag {
+  int id = 0;  ///< 0: the event is not a fault's.
+  FaultNature nature = FaultNature::kCondition;
+  std::vector<int> nodes{};
 };
 
 /// A removed member may stop, and be seen to, this long before its removal is noticed.
@@ -55,6 +80,8 @@ struct Event {
   std::string detail;
   EventOrigin origin = EventOrigin::kUnplanned;
   NodeExit exit{};  ///< Of kNodeExited.
+  FaultTag fault{};
+  bool is_learner = false;  ///< Of kMemberAdded.
 };
 
 /// What happened to a cluster, in the order in which it was noticed. Thread-safe. Never
@@ -68,6 +95,10 @@ class EventLog {
   /// Notes an event now. Without an origin it is planned if a PlannedScope is open.
   void record(EventCode code, std::optional<int> node, std::string detail,
               std::optional<EventOrigin> origin = std::nullopt, NodeExit exit = {});
+  /// The same for a whole event, whose time and origin it sets.
+  void record(Event event, std::optional<EventOrigin> origin = std::nullopt);
+
+  int new_fault_id() { return ++last_fault_id_; }
 
   [[nodiscard]] std::vector<Event> events() const;
 
@@ -88,6 +119,7 @@ class EventLog {
   mutable std::mutex mutex_;
   std::vector<Event> events_;  // GUARDED_BY mutex_
   int planned_scopes_ = 0;     // GUARDED_BY mutex_
+  std::atomic<int> last_fault_id_ = 0;
 };
 
 }  // namespace raftperf::cluster

@@ -18,6 +18,7 @@
 #include "base/json_text.h"
 #include "host/keeper_client.h"
 #include "host/log_text.h"
+#include "host/node_exit.h"
 #include "host/ports.h"
 #include "host/volatile_disk.h"
 
@@ -426,6 +427,11 @@ Result<Json> Jobs::stop(const std::string& name, std::optional<std::uint64_t> ru
     return Error{fmt::format("{}: {}", name, outcome.error())};
   }
   Json answer = state(name);
+  if (!had_ended && node_exit_from(answer).is_crash_at_stop()) {
+    constexpr int kLogLinesOfCrash = 2000;
+    const auto log = tail(name, kLogLinesOfCrash);
+    answer["crash_log"] = log ? log->value("text", "") : "";
+  }
   answer["outcome"] = had_ended ? std::string(to_string(StopOutcome::kAlreadyGone)) : *outcome;
   if (spec && spec->is_server()) {
     TRY(spec->data.empty() ? Result<void>() : remove_tree(spec->data));

@@ -436,7 +436,12 @@ class Keeper {
 
   [[nodiscard]] NodeExit exit_of_program() const {
     const ExitStatus status = process_->exit_status().value_or(ExitStatus{});
-    return {.status = status.code, .signal = status.signal_number, .taken_port = taken_port_};
+    NodeExit exit{.status = status.code, .signal = status.signal_number, .taken_port = taken_port_};
+    std::error_code error;
+    if (const std::uintmax_t size = fs::file_size(folder_.log(), error); !error) {
+      exit.log_range = {restarts_.empty() ? 0 : restarts_.back(), size};
+    }
+    return exit;
   }
 
   void tell_watchers(EventOrigin origin) {

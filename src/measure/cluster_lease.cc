@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/say.h"
@@ -40,8 +41,10 @@ std::chrono::seconds limit_of(const Plan& plan) {
   // After faults, the verification may wait for a replica three times as long as they lasted.
   const load::Duration catch_up =
       plan.faults.schedule.empty() ? 0s : 3 * run.schedule.measure + kAroundTheRun;
+  const load::Duration patience =
+      4 * std::max<load::Duration>(0s, plan.faults.patience - fault::FaultPlan().patience);
   return std::chrono::ceil<std::chrono::seconds>(run.schedule.warmup + run.schedule.measure +
-                                                 run.drain + run.timeout + catch_up) +
+                                                 run.drain + run.timeout + catch_up + patience) +
          kAroundTheRun + preload + (plan.auto_warmup ? load::kWarmupMax : 0s);
 }
 
@@ -129,6 +132,7 @@ void ClusterLease::release() {
       say(stderr, "raftperf: clean-up: {}\n", line.error());
     }
   }
+  failed_stop_ = cluster_->last_stop();
 }
 
 }  // namespace raftperf::run

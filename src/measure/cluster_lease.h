@@ -42,6 +42,8 @@ class ClusterLease {
   }
   /// Stops the nodes, if there are any.
   void release();
+  /// Once after that: the nodes that crashed at it.
+  cluster::FailedStop take_failed_stop() { return std::exchange(failed_stop_, {}); }
   /// Also drops the connections.
   void close() {
     release();
@@ -70,6 +72,7 @@ class ClusterLease {
   std::optional<cluster::Cluster> cluster_;
   std::optional<cluster::RunningNodes> started_;
   std::optional<cluster::FailedStart> failed_start_;
+  cluster::FailedStop failed_stop_;
   std::shared_ptr<fault::EmulatedNetwork> network_;
 };
 

@@ -8,10 +8,11 @@
 
 #include "base/files.h"
 #include "config/secrets.h"
-#include "fault/failures.h"
+#include "judge/judge.h"
 #include "measure/node_logs.h"
 #include "measure/session_outputs.h"
 #include "measure/session_record.h"
+#include "record/results_folder.h"
 
 namespace raftperf::run {
 namespace {
@@ -28,42 +29,15 @@ std::vector<std::string> lines_explaining_start(const record::FailureRecord& fai
   return lines;
 }
 
-}  // namespace
+using Failures = std::vector<record::FailureRecord>;
 
-SessionResult after_failed_start(const Plan& plan, SessionError error,
-                                 const cluster::FailedStart& start) {
-  error.kind = SessionFailure::kNotStarted;
-  for (const std::string& log : start.logs) {
-    error.logs.push_back(record::without_credentials(log, plan.load.driver.settings));
-  }
-  bool has_crashed = false;
-  for (const auto& [node, how, exit] : start.exits) {
-    record::FailureRecord failure{
-        .code = "node_exited",
-        .node = node,
-        .detail = fmt::format("node{} {} at its start", node, fault::manner_of_exit(how)),
-        .exit_status = exit.status,
-        .signal = exit.signal};
-    failure.log = lines_explaining_start(failure, error.logs.at(static_cast<std::size_t>(node)));
-    // A crash comes first, since the other nodes may have given up because of it.
-    const bool leads = exit.is_crash() && !std::exchange(has_crashed, true);
-    error.exits.insert(leads ? error.exits.begin() : error.exits.end(), std::move(failure));
-  }
-  return has_crashed ? record_failed_start(plan, error) : SessionResult{.error = std::move(error)};
-}
-
-SessionResult record_failed_start(const Plan& plan, const SessionError& error) {
-  CHECK(error.kind == SessionFailure::kNotStarted);
+/// `error` has the nodes' logs.
+SessionResult record_without_load(const Plan& plan, Failures failures, const SessionError& error) {
   Signals signals;
   const SessionCallbacks callbacks;
   SessionState state{.plan = plan, .signals = signals, .callbacks = callbacks, .load = plan.load};
   state.load.driver.nodes.resize(static_cast<std::size_t>(plan.nodes()));
-  state.record.failures = error.exits;
-  if (error.exits.empty()) {
-    state.record.failures.push_back({.code = "start_failed",
-                                     .detail = "the cluster hung at its start: " +
-                                               error.message.substr(0, error.message.find('\n'))});
-  }
+  state.record.failures = std::move(failures);
   describe_failure_before_load(state);
   SessionResult result{.record = std::move(state.record)};
   auto outputs = SessionOutputs::create(plan, callbacks.notice);
@@ -74,6 +48,89 @@ SessionResult record_failed_start(const Plan& plan, const SessionError& error) {
   const auto written = write_logs(error, outputs->folder());
   result.folder = outputs->finish(result.record);
   result.trouble = written ? outputs->trouble() : written.error();
+  return result;
+}
+
+std::string log_at_stop(const Plan& plan, const cluster::FailedStop& stop, int node) {
+  const std::string log =
+      record::without_credentials(stop.logs.at(node), plan.load.driver.settings);
+  return record::server_text(
+      record::without_server_credentials(log, plan.servers.value(), plan.start.knobs));
+}
+
+Failures failures_at_stop(const Plan& plan, const cluster::FailedStop& stop, double at_s) {
+  Failures failures =
+      judge::verdict_of({}, {.load = {.length_s = at_s}, .exits_at_stop = stop.exits}).failures;
+  for (record::FailureRecord& failure : failures) {
+    failure.log = lines_explaining(failure, log_at_stop(plan, stop, failure.node.value()));
+  }
+  return failures;
+}
+
+Result<void> write_logs_at_stop(const Plan& plan, const cluster::FailedStop& stop,
+                                const std::filesystem::path& folder) {
+  std::error_code ignored;
+  std::filesystem::create_directories(folder / "logs", ignored);
+  for (const cluster::NodeEnding& each : stop.exits) {
+    TRY(write_file(folder / "logs" / fmt::format("node{}-stop.log", each.node),
+                   log_at_stop(plan, stop, each.node)));
+  }
+  return {};
+}
+
+}  // namespace
+
+SessionResult after_failed_start(const Plan& plan, SessionError error,
+                                 const cluster::FailedStart& start) {
+  error.kind = SessionFailure::kNotStarted;
+  for (const std::string& log : start.logs) {
+    error.logs.push_back(record::without_credentials(log, plan.load.driver.settings));
+  }
+  error.exits = judge::verdict_of({}, {.exits_at_start = start.exits}).failures;
+  for (record::FailureRecord& failure : error.exits) {
+    failure.log = lines_explaining_start(
+        failure, error.logs.at(static_cast<std::size_t>(failure.node.value())));
+  }
+  const bool has_crashed =
+      std::ranges::any_of(start.exits, [](const auto& each) { return each.exit.is_crash(); });
+  return has_crashed ? record_failed_start(plan, error) : SessionResult{.error = std::move(error)};
+}
+
+SessionResult record_failed_start(const Plan& plan, const SessionError& error) {
+  CHECK(error.kind == SessionFailure::kNotStarted);
+  const judge::Evidence hang{.hang_at_start = error.message.substr(0, error.message.find('\n'))};
+  return record_without_load(
+      plan, error.exits.empty() ? judge::verdict_of({}, hang).failures : error.exits, error);
+}
+
+void add_failed_stop(const Plan& plan, const cluster::FailedStop& stop, SessionResult& result) {
+  record::RunRecord& record = result.record;
+  const Failures failures = failures_at_stop(plan, stop, record.window.measure_s);
+  if (failures.empty()) {
+    return;
+  }
+  std::ranges::copy(failures, std::back_inserter(record.failures));
+  const std::string& code = failures.front().code;
+  if (std::ranges::count(record.findings, code, &record::FindingRecord::code) == 0) {
+    const conclude::Definition definition = conclude::definition_of(code);
+    record.findings.push_back({.code = code,
+                               .measured = static_cast<double>(failures.size()),
+                               .unit = "",
+                               .remedy = std::string(advice_for(definition, conclude::kAlways)),
+                               .effect = std::string(to_string(definition.effect))});
+  }
+  for (const auto& written : {record::write_record(result.folder, record),
+                              write_logs_at_stop(plan, stop, result.folder)}) {
+    result.trouble = written ? result.trouble : written.error();
+  }
+}
+
+SessionResult record_failed_stop(const Plan& plan, const cluster::FailedStop& stop) {
+  SessionResult result = record_without_load(plan, failures_at_stop(plan, stop, 0), {});
+  if (result.trouble.empty()) {
+    const auto written = write_logs_at_stop(plan, stop, result.folder);
+    result.trouble = written ? "" : written.error();
+  }
   return result;
 }
 

@@ -136,6 +136,10 @@ class Search {
     found_.nodes_down = static_cast<std::uint32_t>(views.size()) - static_cast<std::uint32_t>(up);
     for (std::size_t node = 0; up > 0 && node < views.size(); ++node) {
       if (views[node].contact != Contact::kAnswers) {
+        if (!found_.monitor) {
+          events_.record(cluster::EventCode::kNotReachable, static_cast<int>(node),
+                         probe_->problem(static_cast<int>(node)));
+        }
         notice_(fmt::format("node{} is unavailable; measuring the others: {}", node,
                             probe_->problem(static_cast<int>(node))));
       } else if (views[node].last->is_learner) {

@@ -47,14 +47,16 @@ class ClusterMeasurer final : public Measurer {
                                       : measure_here(adapted, held.lease, signals_, callbacks);
     result.resting_cores = held.rest.take_cores();
     if (!plan.reuses_nodes || result.error) {
-      release();
+      if (const cluster::FailedStop stop = release(); !result.error) {
+        add_failed_stop(adapted, stop, result);
+      }
     } else if (plan.starts_here()) {
       held.begin_rest();
     }
     return with_failed_start(std::move(result), adapted, held);
   }
 
-  void release() override { selected().release(); }
+  cluster::FailedStop release() override { return selected().release(); }
 
   void select(std::size_t cluster) override {
     if (cluster != selected_ && !selected().lease.has_nodes()) {
@@ -138,10 +140,11 @@ class ClusterMeasurer final : public Measurer {
       as_client([this] { freeze_nodes(lease.nodes()); });
     }
 
-    void release() {
+    cluster::FailedStop release() {
       lease.release();
       is_frozen = false;
       rest = {};
+      return lease.take_failed_stop();
     }
 
     void begin_rest() { rest.begin(cpu_s(), RestWatch::Clock::now()); }

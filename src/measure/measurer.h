@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "cluster/failed_start.h"
 #include "measure/session.h"
 #include "plan/place.h"
 
@@ -36,7 +37,7 @@ class Measurer {
   virtual SessionResult measure(const Plan& plan, const SessionCallbacks& callbacks) = 0;
 
   /// Stops the nodes that a plan with `reuses_nodes` left running, if there are any.
-  virtual void release() = 0;
+  virtual cluster::FailedStop release() = 0;
 
   /// Makes the other calls apply to this cluster, so that several can exist. At first it is 0.
   virtual void select(std::size_t cluster) = 0;

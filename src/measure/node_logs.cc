@@ -9,7 +9,7 @@
 
 #include "base/printable.h"
 #include "config/secrets.h"
-#include "fault/failures.h"
+#include "measure/inquiry.h"
 #include "observe/kept_log.h"
 
 namespace raftperf::run {
@@ -40,11 +40,9 @@ std::string without_secrets(const SessionState& state, std::string log) {
 }
 
 void show_log_lines(const SessionState& state, const record::FailureRecord& failure) {
-  const auto node = static_cast<std::size_t>(failure.node.value_or(0));
-  if (const auto log = redacted_log(state, node, 0)) {
-    for (const std::string& line : lines_explaining(failure, *log)) {
-      state.callbacks.notice(fmt::format("log of node{}: {}", node, cluster::printable(line)));
-    }
+  for (const std::string& line : lines_explaining(failure, state, 0)) {
+    state.callbacks.notice(
+        fmt::format("log of node{}: {}", failure.node.value_or(0), cluster::printable(line)));
   }
 }
 
@@ -64,6 +62,21 @@ std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
   return failure.signal == SIGKILL ? std::vector<std::string>() : observe::explaining_lines(log);
 }
 
+std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
+                                          const SessionState& state, std::uint64_t from) {
+  const auto source = [&](std::uint64_t offset, std::uint64_t limit) {
+    auto piece = cluster::read_node_log(
+        state.running.keepers, static_cast<std::size_t>(failure.node.value_or(0)), offset, limit);
+    if (piece && failure.log_range) {
+      piece->size = failure.log_range->second;
+      piece->restarts.clear();
+    }
+    return piece;
+  };
+  const auto log = observe::keep_log(source, failure.log_range ? failure.log_range->first : from);
+  return log ? lines_explaining(failure, without_secrets(state, *log)) : std::vector<std::string>();
+}
+
 std::vector<std::string> redacted_logs(const SessionState& state) {
   std::vector<std::string> logs;
   for (std::size_t node = 0; node < state.running.keepers.nodes.size(); ++node) {
@@ -74,7 +87,7 @@ std::vector<std::string> redacted_logs(const SessionState& state) {
 }
 
 std::string explain_with_logs(const SessionState& state, std::string error) {
-  const auto exits = fault::find_exits(state.events.events(), std::chrono::steady_clock::now());
+  const auto exits = judge::verdict_of(account_of(state), {}).failures;
   if (exits.empty() && state.log_may_explain) {
     show_log_lines(state, {.node = std::max(0, state.load.leader)});
   }

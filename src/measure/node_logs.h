@@ -22,6 +22,11 @@ std::vector<std::string> redacted_logs(const SessionState& state);
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
                                           std::string_view log);
 
+/// The same from the process that died, even if its node has been restarted since. Any other
+/// failure gets those of the latest process from the offset `from` on.
+std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
+                                          const SessionState& state, std::uint64_t from);
+
 /// For an error that leaves no record, and so no logs: returns it with the nodes that have exited,
 /// and shows the relevant log lines as notices.
 std::string explain_with_logs(const SessionState& state, std::string error);

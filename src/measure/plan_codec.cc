@@ -36,8 +36,8 @@ void serialize(Archive& archive, raftperf::analysis::Target& target) {
 /// A fleet has no emulated network.
 template <typename Archive>
 void serialize(Archive& archive, raftperf::fault::FaultPlan& faults) {
-  auto& [schedule, round_trips, p99_target, sync_time, allows_unawaited_syncs] = faults;
-  archive(schedule, p99_target, sync_time, allows_unawaited_syncs);
+  auto& [schedule, round_trips, p99_target, sync_time, allows_unawaited_syncs, patience] = faults;
+  archive(schedule, p99_target, sync_time, allows_unawaited_syncs, patience);
 }
 
 template <typename Archive>

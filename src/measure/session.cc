@@ -17,10 +17,10 @@
 #include "measure/footprint.h"
 #include "measure/frozen_nodes.h"
 #include "measure/idle_wait.h"
+#include "measure/inquiry.h"
 #include "measure/measured_cluster.h"
 #include "measure/node_logs.h"
 #include "measure/room.h"
-#include "measure/service_failures.h"
 #include "measure/session_hooks.h"
 #include "measure/session_outputs.h"
 #include "measure/session_record.h"
@@ -39,7 +39,8 @@ class Session final : public SessionInTurns {
                .callbacks = callbacks,
                .load = plan.load,
                .load_signals = &signals,
-               .network = lease.network()},
+               .network = lease.network(),
+               .evidence = {.limits = limits_of(plan), .may_stop_slowly = plan.may_stop_slowly}},
         lease_(lease),
         footprint_(plan, state_.load, signals, callbacks),
         writes_(state_, footprint_) {}
@@ -72,7 +73,7 @@ class Session final : public SessionInTurns {
     leader_changes_.reset();
     tell_monitor(&cluster::Monitor::resume);
     attempt([this] {
-      judge(*result_);
+      complete_record(*result_);
       return Result<void>();
     });
     SessionResult result{.error = error_ ? explain(*error_) : std::nullopt};
@@ -124,12 +125,12 @@ class Session final : public SessionInTurns {
     });
   }
 
-  /// An experiment may retry after an error, so a failure of the system becomes a record instead.
+  /// If the system has failed, that becomes a record in place of the error.
   Failure explain(SessionError error) {
     if (error.kind == SessionFailure::kUsage) {
       return error;
     }
-    if (state_.plan.is_in_experiment && !state_.signals.stopping()) {
+    if (!state_.signals.stopping()) {
       call_hooks(&SessionHook::aborted, error.message);
       if (!state_.record.failures.empty()) {
         describe_failure_before_load(state_);
@@ -279,7 +280,7 @@ class Session final : public SessionInTurns {
     const auto run_step = [&](const RunPlan& step) {
       auto result = writes_.execute_warm_up(step, signals);
       if (result) {
-        note_service_failure(*result, state_);
+        note_requests(*result, state_);
       }
       return result;
     };
@@ -388,10 +389,12 @@ class Session final : public SessionInTurns {
     }
     describe_leader(state_, surroundings);
     describe_clients(state_, clients_, surroundings);
+    state_.window_start = result.start + result.summary.window.start;
     call_hooks(&SessionHook::after_load, result, surroundings);
-    describe_events(state_, result);
     writes_.finish(result, surroundings);
     call_hooks(&SessionHook::after_verification, result, surroundings);
+    describe_events(state_, result);
+    note_excused(consult_judge(state_), state_.record);
     for (const record::FailureRecord& failure : state_.record.failures) {
       if (std::ranges::count(surroundings.observed, failure.code, &load::Finding::code) == 0) {
         const auto count =
@@ -402,11 +405,11 @@ class Session final : public SessionInTurns {
     return surroundings;
   }
 
-  void judge(const RunResult& result) {
+  void complete_record(const RunResult& result) {
     const load::Surroundings surroundings = observe(result);
     state_.record.take(result.summary, judge_rig(result.summary, surroundings),
                        judge_load(result.summary, surroundings));
-    if (state_.history && fault::find_port_conflict(state_.events.events()).empty()) {
+    if (state_.history && judge::find_port_conflict(state_.events.events()).empty()) {
       state_.record.safety =
           combine_safety(state_.record.safety, writes_.evidence(), *state_.history);
     }

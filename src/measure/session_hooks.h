@@ -38,15 +38,15 @@ class SessionHook {
   /// See `ObserverCallbacks::drained`.
   virtual void drained() {}
 
-  /// Before the events are copied to the record and the writes are verified.
+  /// Before the writes are verified.
   virtual void after_load(const RunResult& /*result*/, load::Surroundings& /*surroundings*/) {}
   /// The writes are verified, and the run's keys still exist.
   virtual void after_verification(const RunResult& /*result*/,
                                   load::Surroundings& /*surroundings*/) {}
   /// The verdicts are set, and the rest of the record is complete.
   virtual void describe(const RunResult& /*result*/) {}
-  /// In place of the stages after an Error, in an experiment. If a hook adds a failure of the
-  /// system, the session ends with a record.
+  /// In place of the stages after an Error. If the judge then finds a failure of the system, the
+  /// session ends with a record.
   virtual void aborted(const std::string& /*error*/) {}
   /// For a cluster that outlives the session, also after an Error. Returns what stays there.
   virtual std::string clean_up() { return ""; }

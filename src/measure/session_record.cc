@@ -110,7 +110,11 @@ void describe_events(SessionState& state, const RunResult& result) {
          .node = event.node,
          .code = std::string(to_string(event.code)),
          .detail = event.detail,
-         .planned = planned});
+         .planned = planned,
+         .fault_id = event.fault.id,
+         .fault_nature = std::string(event.fault.id == 0 ? "" : to_string(event.fault.nature)),
+         .exit_status = event.exit.status,
+         .signal = event.exit.signal});
   }
 }
 

@@ -12,8 +12,8 @@
 #include "check/linearizability.h"
 #include "cluster/monitor.h"
 #include "engine/loaded_clock.h"
-#include "fault/failures.h"
 #include "host/keeper.h"
+#include "judge/evidence.h"
 #include "measure/session.h"
 #include "record/safety.h"
 
@@ -52,6 +52,8 @@ struct SessionState {
   /// what comparing the nodes showed, and sets the record's `verification` and `safety`.
   std::function<void(const record::SafetyEvidence&)> check_stored{};
   record::RunRecord record{};
+  judge::Evidence evidence{};
+  std::optional<load::TimePoint> window_start{};  ///< Known once the load is over.
   /// The cluster has accepted a request, in this session or an earlier one.
   bool has_served = plan.has_served;
   bool is_unserving = false;  ///< The session's error is that the cluster serves no request.
@@ -68,6 +70,16 @@ struct SessionState {
     return all;
   }
 
+  /// In seconds since the start of the window. REQUIRES: that is known.
+  [[nodiscard]] double window_time(load::TimePoint time) const {
+    return std::chrono::duration<double>(time - window_start.value()).count();
+  }
+
+  [[nodiscard]] bool has_supervisor(int node) const {
+    return node < std::ssize(running.keepers.nodes) &&
+           running.keepers.nodes[static_cast<std::size_t>(node)];
+  }
+
   /// Declares that a new cluster would not get past the next Error either.
   void refuse(bool is_refusal = true) {
     error_kind = is_refusal ? SessionFailure::kRefused : SessionFailure::kCluster;
@@ -79,7 +91,7 @@ struct SessionState {
   }
   /// Whether raftperf started the nodes, and no other program has taken a port of theirs.
   [[nodiscard]] bool keeps_own_nodes() const {
-    return !plan.is_external && fault::find_port_conflict(events.events()).empty();
+    return !plan.is_external && judge::find_port_conflict(events.events()).empty();
   }
   /// Whether the nodes serve this session only.
   [[nodiscard]] bool is_fresh_cluster() const { return plan.starts_nodes && !plan.reuses_nodes; }

@@ -7,11 +7,11 @@
 #include <random>
 
 #include "check/chain_audit.h"
-#include "check/leaderless_audit.h"
 #include "config/secrets.h"
 #include "drivers/protocol.h"
-#include "fault/failures.h"
 #include "fault/kind.h"
+#include "measure/inquiry.h"
+#include "measure/read_back.h"
 #include "plan/plan_write_check.h"
 #include "plan/run_keys.h"
 #include "wire/cpp/ledger.h"
@@ -134,22 +134,22 @@ std::size_t WriteCheck::follow_members() {
 }
 
 Patience WriteCheck::patience() const {
-  // A replica shows no progress while it receives a snapshot.
-  constexpr std::uint64_t kSnapshotBytesPerSecond = 5'000'000;
-  // TCP and many leaders double their delay with each failed attempt, so a healed node can be left
-  // alone for as long as it was away.
-  load::Duration away{0};
-  for (const fault::Fault& each : state_.plan.faults.schedule) {
-    const load::Duration rest = state_.load.schedule.measure - each.at;
-    away = std::max(away, std::min(rest, each.length.value_or(rest)));
-  }
-  Patience patience{
+  const std::chrono::duration<double> standstill{state_.evidence.limits.standstill_s};
+  return {
+      .standstill = std::chrono::ceil<std::chrono::milliseconds>(standstill),
       .follows_partition = fault::needs(state_.plan.faults.schedule, &fault::Needs::packet_filter),
+      .should_answer =
+          [this](std::size_t node) {
+            // One that has failed already is not waited for again.
+            const judge::Account account = account_of(state_);
+            return node < account.nodes.size() && account.nodes[node].should_answer() &&
+                   std::ranges::none_of(state_.record.failures, [node](const auto& failure) {
+                     return failure.node == static_cast<int>(node) && !failure.log_range;
+                   });
+          },
+      .are_supervised = state_.running.keepers.any(),
       .is_interrupted = [this] { return state_.signals.stopping(); },
       .announce = state_.callbacks.step};
-  patience.standstill += std::chrono::ceil<std::chrono::seconds>(away) +
-                         std::chrono::seconds(state_.load.state_bytes / kSnapshotBytesPerSecond);
-  return patience;
 }
 
 /// The status probe of a store may have no way to write.
@@ -157,12 +157,16 @@ Result<void> WriteCheck::commit_key() const {
   return visit_at_leader({.count = 1, .outlasts_stop = true});
 }
 
-Result<void> WriteCheck::visit_at_leader(const KeyPass& pass) const {
-  RunPlan plan = state_.load;
+RunPlan WriteCheck::at_leader(RunPlan plan) const {
   if (state_.monitor) {
     const int leader = state_.monitor->current_leader().leader;
     plan.leader = leader < std::ssize(plan.driver.nodes) ? leader : load::kNoNode;
   }
+  return plan;
+}
+
+Result<void> WriteCheck::visit_at_leader(const KeyPass& pass) const {
+  const RunPlan plan = at_leader(state_.load);
   const auto done = visit_keys(plan, *state_.factory, state_.signals, pass);
   return done ? Result<void>()
               : Error{record::without_credentials(done.error(), plan.driver.settings)};
@@ -208,7 +212,7 @@ void WriteCheck::report_undecided(load::Surroundings& surroundings) {
   record::SafetyRecord& safety = state_.record.safety;
   // A taken port makes the run INVALID, and that finding has the advice.
   const bool is_undecided = safety.status == SafetyStatus::kUndecided &&
-                            fault::find_port_conflict(state_.events.events()).empty();
+                            judge::find_port_conflict(state_.events.events()).empty();
   // By default the count is taken where it can be; only an explicit request makes it a check.
   const bool was_requested = std::ranges::any_of(state_.plan.options, [](const auto& option) {
     return option.name == "verify" && option.source != "default" && option.source != "system";
@@ -235,26 +239,50 @@ void WriteCheck::report_undecided(load::Surroundings& surroundings) {
   }
 }
 
-record::SafetyEvidence WriteCheck::verify_without_leader(const SentStream& sent) {
+ListedCluster WriteCheck::listed_cluster(std::uint64_t stream) {
   const RunPlan plan = numbered(state_.load);
-  const auto probes = cluster::make_probes(
-      key_source(footprint_.status_protocol(), state_.plan.protocol), plan.driver.nodes);
-  CHECK(probes.ok());  // The footprint has made the same.
-  const auto list = [&](std::size_t node) {
-    return (*probes)[node]->applied_writes(sent.id, std::chrono::seconds{10});
-  };
-  const auto write = [&](std::uint64_t number) -> Result<void> {
-    TRY(visit_keys(plan, *state_.factory, state_.signals,
-                   {.first = number, .count = 1, .outlasts_stop = true}));
-    return {};
-  };
-  return audit_without_leader({list, write, probes->size(), plan.numbering.first}, sent, patience(),
-                              state_.record);
+  auto made = cluster::make_probes(key_source(footprint_.status_protocol(), state_.plan.protocol),
+                                   plan.driver.nodes);
+  CHECK(made.ok());  // The footprint has made the same.
+  const auto probes = std::make_shared<cluster::Probes>(*std::move(made));
+  return {.list =
+              [probes, stream](std::size_t node, std::chrono::milliseconds timeout) {
+                return (*probes)[node]->applied_writes(stream, timeout);
+              },
+          .write = [this, plan](std::uint64_t number) -> Result<void> {
+            TRY(visit_keys(plan, *state_.factory, state_.signals,
+                           {.first = number, .count = 1, .outlasts_stop = true}));
+            return {};
+          },
+          .nodes = probes->size(),
+          .first_marker = plan.numbering.first};
+}
+
+void WriteCheck::note_stuck(std::vector<record::StuckReplica> stuck) {
+  state_.evidence.stuck = std::move(stuck);
+  state_.evidence.stuck_at_s = state_.window_time(state_.clock.now());
+  consult_judge(state_);
+}
+
+void WriteCheck::restart_survivors() {
+  const std::vector<int> survivors = account_of(state_).survivors();
+  if (survivors.empty() || is_impaired(state_.record)) {
+    return;
+  }
+  note_stuck(verification_->await_replicas());  // A restart would cure that.
+  if (!is_impaired(state_.record) && !state_.signals.stopping()) {
+    restart_nodes(survivors, state_);
+    verification_->set_patience(patience());
+  }
 }
 
 record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
+  if (stream_ && state_.plan.status_protocol.is_untold()) {
+    verification_->use_markers(listed_cluster(stream_->id));
+  }
   verification_->set_patience(patience());
   const std::size_t members = follow_members();
+  restart_survivors();
   if (!stream_) {
     return state_.check_stored
                ? verification_->compare_replicas(state_.record.verification, members)
@@ -266,33 +294,23 @@ record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
   // The workers count each acknowledgement, whereas the audit infers them from the failures.
   CHECK(count_acknowledged(stream_->run) == result.summary.acknowledged);
   stream_->window_start = result.summary.window.start;
-  if (state_.plan.status_protocol.is_untold()) {
-    return verify_without_leader(*stream_);
+  if (!state_.load.has_key_per_write()) {
+    return verification_->audit(*stream_, {}, state_.record, members);
   }
-  std::function<Result<void>()> commit;
-  if (state_.load.has_key_per_write()) {
-    commit = [this] { return commit_key(); };
+  record::SafetyEvidence evidence = verification_->audit(
+      *stream_, [this] { return commit_key(); }, state_.record, members);
+  if (state_.record.verification.status == VerificationStatus::kPassed &&
+      !is_impaired(state_.record)) {
+    read_back(at_leader(numbered(state_.load)), *stream_, state_.plan.protocol, *state_.factory,
+              state_.signals, state_.record.verification);
   }
-  return verification_->audit(*stream_, commit, state_.record, members);
-}
-
-void WriteCheck::report_stuck_replicas(const RunResult& result) {
-  // An earlier failure is the cause, or a fault that could not be healed.
-  if (std::ranges::any_of(state_.record.failures, fault::impairs_cluster)) {
-    return;
-  }
-  const std::chrono::duration<double> now =
-      state_.clock.now() - (result.start + result.summary.window.start);
-  for (record::FailureRecord failure : evidence_.stuck) {
-    failure.at_s = now.count();
-    state_.record.failures.push_back(std::move(failure));
-  }
+  return evidence;
 }
 
 void WriteCheck::finish(const RunResult& result, load::Surroundings& surroundings) {
   state_.record.verification.acknowledged = result.summary.acknowledged;
   state_.record.verification.unknown = result.summary.unknown;
-  const std::string conflict = fault::find_port_conflict(state_.events.events());
+  const std::string conflict = judge::find_port_conflict(state_.events.events());
   const bool reads_back = verification_ && state_.check_stored && conflict.empty();
   if (!conflict.empty()) {
     state_.record.verification.status = VerificationStatus::kNotDone;
@@ -302,17 +320,15 @@ void WriteCheck::finish(const RunResult& result, load::Surroundings& surrounding
     for (std::string* text : {&evidence_.unconfirmed, &state_.record.verification.detail}) {
       *text = record::without_credentials(*text, state_.load.driver.settings);
     }
-    report_stuck_replicas(result);
+    if (!is_impaired(state_.record)) {
+      note_stuck(evidence_.stuck);
+    }
   } else {
     state_.record.verification.status = VerificationStatus::kNotDone;
     state_.record.verification.detail = why_not_verified();
   }
-  if (state_.monitor && conflict.empty()) {
-    const std::vector<cluster::NodeView> views = state_.monitor->nodes();
-    if (const auto lost = fault::find_lost_node(
-            fault::node_lives(state_.events.events(), views.size(), views), views)) {
-      evidence_.unconfirmed = fmt::format("node{} went down unplanned and was not checked", *lost);
-    }
+  if (const std::string doubt = conflict.empty() ? doubt_of(state_) : ""; !doubt.empty()) {
+    evidence_.unconfirmed = doubt;
   }
   // A write of earlier load that timed out can be applied at any later time.
   evidence_.sole_writer =

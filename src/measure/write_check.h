@@ -44,13 +44,16 @@ class WriteCheck {
   /// Tells the verification who the members are now, and returns their number.
   std::size_t follow_members();
   [[nodiscard]] Patience patience() const;
+  [[nodiscard]] ListedCluster listed_cluster(std::uint64_t stream);
+  void note_stuck(std::vector<record::StuckReplica> stuck);
+  /// A node that has run on with a failing disk may have in memory what it could not store.
+  void restart_survivors();
   record::SafetyEvidence verify(const RunResult& result);
-  record::SafetyEvidence verify_without_leader(const SentStream& sent);
+  [[nodiscard]] RunPlan at_leader(RunPlan plan) const;
   [[nodiscard]] Result<void> commit_key() const;
   [[nodiscard]] Result<void> visit_at_leader(const KeyPass& pass) const;
   record::SafetyRecord audit_chains(const RunResult& result);
   void report_undecided(load::Surroundings& surroundings);
-  void report_stuck_replicas(const RunResult& result);
 
   SessionState& state_;
   const Footprint& footprint_;

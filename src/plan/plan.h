@@ -72,7 +72,7 @@ struct Plan {
   bool flamegraph = false;    ///< Only with `starts_here`.
   bool auto_warmup = false;   ///< Warm the cluster up to a steady state before the run.
   bool reuses_nodes = false;  ///< The started nodes serve several runs in turn.
-  /// An experiment may go on after this run, so every failure of the system must be in its record.
+  /// It is one of many runs, whose summary has no line for the safety of each.
   bool is_in_experiment = false;
   /// A node that has to be killed after SIGTERM is an event, `slow_stop`, instead of a failure.
   bool may_stop_slowly = false;

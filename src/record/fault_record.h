@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace raftperf::record {
@@ -65,6 +66,8 @@ struct FaultRecord {
   /// After its outages, the time in which the cluster committed writes but answered none in time.
   double overloaded_s = 0;
   std::string reaction{};  ///< Injection only: what a node did about its failing disk.
+  int id = 0;              ///< Shared by the steps and events of one injection; 0 in older records.
+  bool is_instant = false;  ///< The step neither begins nor ends a fault that is in force.
 
   /// Whether it came after a window of this length, so that no load measured its effect.
   [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }
@@ -79,6 +82,8 @@ struct FailureRecord {
   std::vector<std::string> log{};    ///< The lines of the node's log that explain it.
   std::optional<int> exit_status{};  ///< Of a node that exited by itself.
   std::optional<int> signal{};       ///< That killed the node.
+  /// Of the process that died, in the node's log. It is not stored.
+  std::optional<std::pair<std::uint64_t, std::uint64_t>> log_range{};
 };
 
 struct LinkRecord {

@@ -97,8 +97,12 @@ Result<ResultsFolder> ResultsFolder::create(const std::optional<fs::path>& named
   }
 }
 
+Result<void> write_record(const fs::path& folder, const RunRecord& record) {
+  return write_file(folder / "run.json", json_text(to_json(record)) + "\n");
+}
+
 Result<void> ResultsFolder::write(const RunRecord& record) const {
-  return write_file(file("run.json"), json_text(to_json(record)) + "\n");
+  return write_record(path_, record);
 }
 
 Result<void> ResultsFolder::mark_invalid() {

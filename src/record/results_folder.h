@@ -46,6 +46,9 @@ class ResultsFolder {
   std::vector<std::filesystem::path> made_;  ///< Itself and what is above it, innermost first.
 };
 
+/// As `ResultsFolder::write`, for a folder that is finished.
+Result<void> write_record(const std::filesystem::path& folder, const RunRecord& record);
+
 /// Reads a run.json.
 Result<RunRecord> read_record(const std::filesystem::path& path);
 

@@ -304,6 +304,14 @@ void list(const Fields& fields, EventRecord& event) {
   if (event.uncertainty_s || fields.has("uncertainty_s")) {
     fields("uncertainty_s", event.uncertainty_s);
   }
+  if (event.fault_id != 0 || fields.has("fault_id")) {
+    fields("fault_id", event.fault_id);
+    fields("fault_nature", event.fault_nature);
+  }
+  if (event.exit_status || event.signal || fields.has("signal")) {
+    fields("exit_status", event.exit_status);
+    fields("signal", event.signal);
+  }
 }
 
 void list(const Fields& fields, FailureRecord& failure) {
@@ -447,6 +455,8 @@ void list(const Fields& fields, FaultRecord& fault) {
   fields.later("backlog_s", fault.backlog_s);
   fields.later("overloaded_s", fault.overloaded_s);
   fields.later("reaction", fault.reaction);
+  fields.later("id", fault.id);
+  fields.later("instant", fault.is_instant);
 }
 
 void list(const Fields& fields, LinkRecord& link) {

@@ -162,6 +162,10 @@ struct EventRecord {
   bool planned = false;
   std::optional<double> length_s{};       ///< None for an instant.
   std::optional<double> uncertainty_s{};  ///< `at_s` may be wrong by this much, either way.
+  int fault_id = 0;                       ///< `FaultRecord::id`; 0: the event is not a fault's.
+  std::string fault_nature{};
+  std::optional<int> exit_status{};
+  std::optional<int> signal{};
 };
 
 /// How much later than the leader a follower applied the writes of the window.

@@ -122,6 +122,8 @@ void add_workload_and_faults(RunRecord& record) {
   record.faults[0].exit_status = 3;
   record.faults[0].output = "no such pod";
   record.faults[0].affected = 79;
+  record.faults[0].id = 1;
+  record.faults[0].is_instant = true;
   record.faults[0].nodes_with_snapshot = 2;
   record.flamegraphs = {{"leader", 1, "leader.folded", "perf", 1001, 80, true, "no symbols"}};
   record.findings = {{"changed", 2, 1, "us", "none", "result"}};
@@ -374,6 +376,7 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/faults/0/returned" || pointer == "/faults/0/action" ||
          pointer == "/faults/0/exit_status" || pointer == "/faults/0/output" ||
          pointer.ends_with("ended_by_timeout") || pointer == "/faults/0/catch_up_unknown" ||
+         pointer == "/faults/0/id" || pointer == "/faults/0/instant" ||
          pointer == "/faults/0/affected" || pointer == "/faults/0/nodes_with_snapshot" ||
          pointer == "/verification/equal_checksums" || pointer == "/verification/replicas_differ" ||
          pointer == "/window/busiest_per_s" || pointer == "/window/turns" ||

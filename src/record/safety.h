@@ -7,12 +7,17 @@
 
 namespace raftperf::record {
 
+struct StuckReplica {
+  int node = 0;
+  std::string state;  ///< "does not respond"
+};
+
 /// What the safety verdict needs beside the write counts.
 struct SafetyEvidence {
   bool sole_writer = false;      ///< No other client's or earlier load's write can be in the count.
   bool replicas_differ = false;  ///< Equal write counts with different checksums.
   std::string unconfirmed{};     ///< Why the replicas are not known to agree; empty if they are.
-  std::vector<FailureRecord> stuck{};  ///< For each replica that stands still, without the time.
+  std::vector<StuckReplica> stuck{};
   std::uint64_t unidentified = 0;  ///< Writes applied during the run beside its identified ones.
 };
 

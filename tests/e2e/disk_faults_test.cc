@@ -120,7 +120,7 @@ TEST_F(DiskFaults, ANodeMayStopOnAFullDiskButMustNotAcknowledge) {
     GTEST_SKIP() << kNeedsMounts;
   }
   expect_stop_and_return("disk-full-node:0@500ms+1s");
-  inject("careless", "disk-full-node:0@200ms+1s,kill-node:0@4s+0s", "5s");
+  inject("careless", "disk-full-node:0@200ms+1s");  // Its memory has every write.
   expect_loss();
   expect_no_effect("disk-full-node:0@500ms+1s");
 }

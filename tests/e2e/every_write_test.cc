@@ -183,11 +183,11 @@ TEST_F(EveryWrite, AStuckReplicaIsAFailureAndLeavesTheOthersDecided) {
     }
   });
   hooks.status = [](wire::NodeStatus& status) { status.applied_index = status.operation_count; };
-  EXPECT_EQ(load(hooks).status, 4);
+  EXPECT_EQ(load(hooks, {"--patience", "12s"}).status, 4);
   expect_safety(SafetyStatus::kOk,
                 "on 2 nodes, once and in the same order, as they were sent; node2 is stuck");
   EXPECT_EQ(read_record().failures.at(0).detail,
-            "node2 made no progress for 20 s without load or fault: it has applied 10 writes, and "
+            "node2 made no progress for 4 s without load or fault: it has applied 10 writes, and "
             "its leader 200");
 }
 

@@ -91,7 +91,7 @@ TEST_F(Evidence, AFaultDoesNotMeetTheTarget) {
 TEST_F(Evidence, ACrashOnSigtermIsAFailure) {
   const Ended ended = restart_with("kill -KILL $!; wait; kill -SEGV $$");
   EXPECT_EQ(ended.status, 4) << ended.out << ended.err;
-  EXPECT_EQ(failure_codes(), "node_exited ");
+  EXPECT_EQ(failure_codes(), "node_exited node_exited ") << "in the restart, and at the final stop";
 }
 
 TEST_F(Evidence, AServerThatHasToBeKilledIsAFailure) {
@@ -119,10 +119,10 @@ TEST_F(Evidence, ANodeThatNeverRejoinsFailsTheUpgrade) {
     done
     exec '{}-libraft-server' "$@")",
                                                                      RAFTPERF_PROGRAM));
-  const Ended ended =
-      start({"run", "libraft", "--port-base", port(), "--threads", "2", "--warmup", "0",
-             "--measure", "3s", "--out", out(), "--fault", "rolling-restart:" + next + "@500ms"})
-          .wait(2 * kLong);
+  const Ended ended = start({"run", "libraft", "--port-base", port(), "--threads", "2", "--warmup",
+                             "0", "--measure", "3s", "--out", out(), "--fault",
+                             "rolling-restart:" + next + "@500ms", "--patience", "12s"})
+                          .wait(2 * kLong);
   EXPECT_EQ(ended.status, 4) << ended.out << ended.err;
   EXPECT_TRUE(has(failure_codes(), "restart_failed ")) << ended.out;
   EXPECT_TRUE(has(ended.out, "did not rejoin")) << ended.out;

@@ -109,8 +109,9 @@ TEST_F(FailedStart, AReplicaThatAHealedProgramLeavesStuckIsAFailure) {
       fmt::format("case \" $* \" in *' --node 2 '*) echo $$ >'{}/pid'; esac", here().string()));
   std::ofstream(here() / "stop") << "#!/bin/sh\n[ $1 = heal ] || kill -STOP $(cat pid)\n";
   std::filesystem::permissions(here() / "stop", std::filesystem::perms::owner_all);
-  const Ended ended = run(run_libraft({"--executable", noting, "--rate", "100", "--warmup", "0",
-                                       "--measure", "2s", "--fault", "exec:./stop@500ms+100ms"}));
+  const Ended ended =
+      run(run_libraft({"--executable", noting, "--rate", "100", "--warmup", "0", "--measure", "2s",
+                       "--fault", "exec:./stop@500ms+100ms", "--patience", "12s"}));
   EXPECT_EQ(ended.status, 4) << ended.out << ended.err;
   EXPECT_EQ(read_record().failures.at(0).code, "replica_stuck");
 }

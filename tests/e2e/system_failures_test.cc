@@ -163,9 +163,9 @@ TEST_F(SystemFailure, ARunOnAPersistentClusterKeepsOnlyItsOwnPartOfTheLogs) {
 
 TEST_F(SystemFailure, AUsersClusterThatDiesForGoodHasNotRecovered) {
   auto stub = start_stub({});
-  Process tool =
-      start(run_against(net::to_string(stub.endpoint()),
-                        {"--rate", "200", "--warmup", "0", "--measure", "4s", "--timeout", "1s"}));
+  Process tool = start(
+      run_against(net::to_string(stub.endpoint()), {"--rate", "200", "--warmup", "0", "--measure",
+                                                    "4s", "--timeout", "1s", "--patience", "4s"}));
   ASSERT_TRUE(measures_on(1));
   ASSERT_EQ(::kill(stub.pid(), SIGKILL), 0);
   const Ended ended = tool.wait(kLong);

@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { ROOT, Sandbox } from "../tools/sandbox.mjs";
 
-function check(file, header) {
+function check(file, header, code = "") {
   const box = new Sandbox();
-  box.write(`src/${file}`, `#include "${header}"\n`);
-  return box.run(["cmake", "-DROOT=.", "-DLAYERS=low,high,low/top", "-P", `${ROOT}cmake/CheckLayers.cmake`]);
+  box.write(`src/${file}`, `#include "${header}"\n${code}\n`);
+  box.write("src/judge/rules.cc", '    Rule{"node_exited", kCause, exits},\n');
+  return box.run(["cmake", "-DROOT=.", "-DLAYERS=low,high,low/top,judge", "-P", `${ROOT}cmake/CheckLayers.cmake`]);
 }
 
 test("earlier layers may be included", () => {
@@ -23,4 +24,12 @@ test("a later layer or an unlisted directory fails and is named", () => {
     assert.equal(status, 1);
     assert.ok(output.includes(file), output);
   }
+});
+
+test("only the judge creates a failure", () => {
+  for (const code of ['failures.push_back({.code = "node_exited"});', "record::FailureRecord failure{};"]) {
+    assert.match(check("high/a.cc", "low/b.h", code).output, /creates a failure/);
+    assert.equal(check("judge/a.cc", "low/b.h", code).status, 0);
+  }
+  assert.equal(check("high/a.cc", "low/b.h", 'for (const FailureRecord& each : all) { is = each.code == "node_exited"; }').status, 0);
 });

@@ -82,6 +82,8 @@ constexpr Definition kDefinitions[] = {
     {"search_unfinished", kSetUp, kUnfinished, kEndsSystem, "the search ended without a result"},
     {"margin_undecided", kSetUp, kUnfinished, kCounts, "`ab` could not decide whether the new build is within --margin",
      {{{kAlways, "add --repeats, lengthen --measure, or use a quieter machine"}}}},
+    {"start_undecided", kSetUp, kUnfinished, kCounts, "a build of `ab` did not start beside the other one",
+     {{{kAlways, "read its logs under failed-starts/; if both builds name one port or file, give each its own"}}}},
     {"bad_options", kSetUp, kUsage, kEndsCommand, "the options are invalid"},
     {"no_cluster", kSetUp, kNoCluster, kEndsSystem, "the cluster could not be started or reached"},
     {"not_written", kEnvironment, kNotWritten, kEndsCommand, "a result could not be written"},

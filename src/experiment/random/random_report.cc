@@ -116,7 +116,10 @@ conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutco
         fmt::format("The check of {} did not finish: {} of {} decided nothing", title,
                     outcome.undecided, counted_noun(outcome.rounds, "round"))));
   }
-  statements.insert(statements.end(), outcome.of_series.begin(), outcome.of_series.end());
+  for (conclude::Statement each : outcome.of_series) {
+    each.text.clear();  // The failed round is described above, stored or not.
+    statements.push_back(std::move(each));
+  }
   return conclusion_of(statements,
                        outcome.evidence.rounds == 0
                            ? ""

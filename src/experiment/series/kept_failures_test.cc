@@ -230,6 +230,38 @@ TEST_P(EveryCommand, KeepsAFailureOfAnyKindInAnyPhase) {
   }
 }
 
+TEST_P(EveryCommand, KeepsTwoFailedStartsInARowOfAnyCluster) {
+  for (const int spared : {0, 1}) {
+    int starts = 0;
+    const ExitStatus status = status_with([&](auto& plan, auto& result) {
+      if (measurer_.starts() && ++starts > spared && starts <= spared + 2) {
+        fail_start(Planted::kPanic, plan, result);
+      }
+    });
+    EXPECT_TRUE(status != kDone || starts <= spared) << spared << notices_;
+  }
+}
+
+TEST_P(EveryCommand, KeepsACrashAtTheStopOfAClusterThatItReused) {
+  bool was_planted = false;
+  const ExitStatus status = status_with([&](const run::Plan& plan, auto& /*result*/) {
+    if (plan.reuses_nodes && !std::exchange(was_planted, true)) {
+      measurer_.next_stop = {.exits = {{1, "exited with status 2", {.status = 2}}},
+                             .logs = {{1, "panic\n"}}};
+    }
+  });
+  EXPECT_EQ(status, was_planted ? kOverloaded : kDone) << notices_;
+}
+
+TEST_P(EveryCommand, TellsOfAViolationThatItCannotStore) {
+  const ExitStatus status = status_with([](auto& /*plan*/, run::SessionResult& result) {
+    result.record.safety = {SafetyStatus::kViolated, "a write is missing"};
+    result.trouble = "No space left on device";
+  });
+  EXPECT_EQ(status, kInvalid);
+  EXPECT_NE(notices_.find("SAFETY VIOLATED"), std::string::npos) << notices_;
+}
+
 TEST_P(EveryCommand, TakesAServerThatNeverStartsForAMistakeInTheSetUp) {
   EXPECT_EQ(
       status_with([](auto& plan, auto& result) { fail_start(Planted::kPanic, plan, result); }),

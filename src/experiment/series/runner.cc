@@ -173,8 +173,7 @@ void Runner::note_miss(const RunRequest& request, const run::SessionError& error
   }
   const bool is_lasting = error.kind == SessionFailure::kRefused;
   if (request.need == Need::kBesideOthers && !is_lasting && are_others_up(request.cluster)) {
-    // Its flags may name a port or a file that only one cluster can have.
-    forget_failed_start(request);
+    set_failed_start_aside(request, error);
   } else if (request.need != Need::kOptional || is_lasting ||
              ++tallies_[request.plan.system].misses_in_a_row >= kTriesMax) {
     give_up(request, Ending::Reason::kNoCluster, error.message);

@@ -61,7 +61,7 @@ class Runner {
   [[nodiscard]] bool are_others_up(std::size_t cluster) const;
   void stop(const std::vector<std::size_t>& clusters);
   void inspect(std::size_t cluster);
-  void release(std::size_t cluster);
+  cluster::FailedStop release(std::size_t cluster);
 
   // runner_records.cc: what is kept.
   /// Says where the run writes. False if nothing can be written there.
@@ -74,7 +74,8 @@ class Runner {
   /// Takes the result of each attempt, and turns a failed start into a failure of the system as
   /// soon as its set-up is known to be able to start.
   void judge_start(const RunRequest& request, run::SessionResult& result);
-  void forget_failed_start(const RunRequest& request);
+  /// For a cluster that did not start beside another, and may do so alone.
+  void set_failed_start_aside(const RunRequest& request, const run::SessionError& error);
   void discard(const std::filesystem::path& folder);
 
   Series& series_;

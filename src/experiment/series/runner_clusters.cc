@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "experiment/series/runner.h"
+#include "measure/failed_start.h"
 
 namespace raftperf::experiment {
 
@@ -60,7 +61,15 @@ void Runner::stop(const std::vector<std::size_t>& clusters) {
     inspect(cluster);
   }
   for (const std::size_t cluster : clusters) {
-    release(cluster);
+    const auto last = last_on_cluster_.find(cluster);
+    if (last == last_on_cluster_.end()) {
+      continue;
+    }
+    RunRequest request = beside(last->second, "stop");
+    if (const cluster::FailedStop stop = release(cluster);
+        !stop.exits.empty() && make_room(request)) {
+      store(request, record_failed_stop(request.plan, stop));
+    }
   }
 }
 
@@ -93,13 +102,14 @@ void Runner::inspect(std::size_t cluster) {
   }
 }
 
-void Runner::release(std::size_t cluster) {
-  if (last_on_cluster_.erase(cluster) > 0) {
-    context_.measurer.select(cluster);
-    context_.measurer.release();
-    ClusterCondition& condition = series_.clusters_[cluster];
-    condition.is_up = condition.is_frozen = false;
+cluster::FailedStop Runner::release(std::size_t cluster) {
+  if (last_on_cluster_.erase(cluster) == 0) {
+    return {};
   }
+  ClusterCondition& condition = series_.clusters_[cluster];
+  condition.is_up = condition.is_frozen = false;
+  context_.measurer.select(cluster);
+  return context_.measurer.release();
 }
 
 }  // namespace raftperf::experiment

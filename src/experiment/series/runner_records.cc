@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "base/files.h"
+#include "conclude/statements.h"
 #include "experiment/series/runner.h"
 #include "experiment/series/stored_row.h"
 #include "measure/failed_start.h"
@@ -46,6 +47,11 @@ std::optional<analysis::SweepRow> Runner::store(const RunRequest& request,
   }
   if (const auto written = write(); !written) {
     series_.problem_ = written.error();
+    if (row.is_alarming()) {
+      const conclude::Statements lost = conclude::statements_of(std::vector{row});
+      context_.listener.notice(conclusion_of(lost).headline);
+      std::ranges::copy(lost, std::back_inserter(series_.unrecorded_));
+    }
     return std::nullopt;
   }
   return row;
@@ -82,9 +88,21 @@ void Runner::judge_start(const RunRequest& request, run::SessionResult& result) 
   series_.has_failed_start_ = !failed_starts_.empty();
 }
 
-void Runner::forget_failed_start(const RunRequest& request) {
+void Runner::set_failed_start_aside(const RunRequest& request, const run::SessionError& error) {
   failed_starts_.erase(run::conditions_of_start(request.plan));
   series_.has_failed_start_ = !failed_starts_.empty();
+  if (error.kind != run::SessionFailure::kNotStarted) {
+    return;  // Such as a port that the other cluster has.
+  }
+  // Its flags may name a file that only one cluster can have, but it may as well have crashed.
+  const std::filesystem::path logs = series_.directory_ / "failed-starts" / request.name;
+  if (const auto kept = write_logs(error, logs); !kept) {
+    series_.problem_ = kept.error();
+  }
+  series_.unrecorded_.push_back(conclude::statement(
+      "start_undecided",
+      fmt::format("UNDECIDED: {} did not start beside the other build, twice; its logs are in {}",
+                  request.name, logs.string())));
 }
 
 void Runner::discard(const std::filesystem::path& folder) {

@@ -31,6 +31,11 @@ conclude::Statements Series::completed(conclude::Statements own) const {
       own.push_back({.code = code, .effect = conclude::definition_of(code).effect});
     }
   };
+  for (const conclude::Statement& each : unrecorded_) {
+    if (std::ranges::count(own, each.code, &conclude::Statement::code) == 0) {
+      own.push_back(each);
+    }
+  }
   for (const run::SessionResult& failed : failures_) {
     add_if(true, analysis::sweep_row(failed.record).failure_code());
   }

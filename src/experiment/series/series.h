@@ -79,8 +79,9 @@ class Series {
   [[nodiscard]] const std::string& problem() const { return problem_; }
   [[nodiscard]] bool is_over() const { return is_interrupted() || !problem_.empty(); }
 
-  /// Adds what the command's own statements lack of failures and missing runs, without any text.
-  /// A conclusion from the result therefore cannot have exit status 0 after either.
+  /// Adds what the command's own statements lack of failures and missing runs, with a text only if
+  /// no stored row has it. A conclusion from the result therefore cannot have exit status 0 after
+  /// either.
   [[nodiscard]] conclude::Statements completed(conclude::Statements own) const;
 
  private:
@@ -94,7 +95,8 @@ class Series {
   std::map<std::size_t, ClusterCondition> clusters_;
   std::map<std::string, Ending> endings_;
   std::string problem_;
-  bool has_failed_start_ = false;  ///< Nodes exited or hung with a set-up that has never started.
+  conclude::Statements unrecorded_;  ///< What no stored row says.
+  bool has_failed_start_ = false;    ///< Nodes exited or hung with a set-up that has never started.
 };
 
 }  // namespace raftperf::experiment

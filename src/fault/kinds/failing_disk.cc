@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <thread>
 
-#include "fault/failures.h"
 #include "fault/kinds/halt.h"
 
 namespace raftperf::fault {
@@ -29,28 +28,23 @@ class FailingDisk : public Halt {
 
  protected:
   Result<void> begin(const std::string& command) {
-    log(cluster::EventCode::kFaultInjected);
     begun_ = Clock::now();
-    expect_exits(true);
-    auto applied = SupervisedFault::apply(controls_.nodes.keepers(), for_targets(command));
-    if (!applied) {
-      expect_exits(false);
-      return Error{applied.error()};
-    }
-    errors_ = *std::move(applied);
+    log(cluster::EventCode::kFaultInjected);
+    TRY_ASSIGN(errors_, SupervisedFault::apply(controls_.nodes.keepers(), for_targets(command)));
     injection_.action = "injected";
     return {};
   }
 
-  /// Ends the errors, and returns their number.
+  /// Ends the errors of the single target, and returns their number.
   Result<std::uint64_t> end() {
     log(cluster::EventCode::kFaultHealed);
     healed_ = Clock::now();
     auto count = errors_.undo();
     if (count && *count > 0) {
       await_reaction();
+      log(cluster::EventCode::kFaultMet);
+      injection_.confirmed = true;
     }
-    expect_exits(false);
     return count;
   }
 
@@ -58,14 +52,15 @@ class FailingDisk : public Halt {
   Result<void> restore_node() {
     const int node = targets_.front();
     const auto exit = exit_of(node);
-    injection_.confirmed = true;
-    injection_.reaction =
-        exit && exit->time < healed_ ? record::kStoppedOnDisk : record::kKeptRunning;
-    injection_.evidence +=
-        exit ? fmt::format("; node{} {} after {:.2f} s, which is allowed", node,
-                           manner_of_exit(exit->detail),
-                           std::chrono::duration<double>(exit->time - begun_).count())
-             : fmt::format("; node{} kept running", node);
+    if (injection_.confirmed) {
+      injection_.reaction =
+          exit && exit->time < healed_ ? record::kStoppedOnDisk : record::kKeptRunning;
+      injection_.evidence +=
+          exit ? fmt::format("; node{} {} after {:.2f} s", node,
+                             cluster::manner_of_exit(exit->detail),
+                             std::chrono::duration<double>(exit->time - begun_).count())
+               : fmt::format("; node{} kept running", node);
+    }
     healing_.action = exit ? "restarted" : "";
     return exit ? act(Action::kStart) : Result<void>();
   }
@@ -74,29 +69,11 @@ class FailingDisk : public Halt {
   [[nodiscard]] std::optional<cluster::Event> exit_of(int node) const {
     for (cluster::Event& event : controls_.log.events()) {
       if (event.code == cluster::EventCode::kNodeExited && event.node == node &&
-          event.time >= begun_ && event.origin == cluster::EventOrigin::kPlanned) {
+          event.time >= begun_) {
         return std::move(event);
       }
     }
     return std::nullopt;
-  }
-
-  /// An exit before any error is no reaction to the disk.
-  void blame_exit(int node) {
-    if (const auto exit = exit_of(node)) {
-      failure_ = {.code = "node_exited",
-                  .node = node,
-                  .detail = fmt::format("node{} {} before any of its syncs had failed", node,
-                                        manner_of_exit(exit->detail)),
-                  .exit_status = exit->exit.status,
-                  .signal = exit->exit.signal};
-    }
-  }
-
-  void expect_exits(bool are_expected) const {
-    for (const int node : targets_) {
-      controls_.nodes.expect_exit(node, are_expected);
-    }
   }
 
   SupervisedFault errors_;
@@ -137,13 +114,10 @@ class DiskFull final : public FailingDisk {
 
   Result<void> heal() override {
     TRY_ASSIGN(const std::uint64_t needed, end());
-    // An allocation that fails as a whole leaves no trace on the disk.
-    if (needed == 0 && !exit_of(targets_.front())) {
-      injection_.evidence =
-          "the node needed no new space, as with a preallocated log; write more, or for longer";
-      return {};
-    }
-    injection_.evidence = "the disk was full";
+    injection_.evidence =
+        needed > 0
+            ? "the disk was full"
+            : "the node needed no new space, as with a preallocated log; write more, or for longer";
     return restore_node();
   }
 };
@@ -157,10 +131,6 @@ class FailingSync final : public FailingDisk {
   Result<void> heal() override {
     TRY_ASSIGN(injection_.affected, end());
     injection_.evidence = failed_syncs_text(injection_.affected.value_or(0));
-    if (injection_.affected == 0U) {
-      blame_exit(targets_.front());
-      return {};
-    }
     return restore_node();
   }
 };
@@ -173,16 +143,14 @@ class LostSync final : public FailingDisk {
   Result<void> inject() override { return begin("fail-syncs"); }
 
   Result<void> heal() override {
-    TRY_ASSIGN(const std::vector<int> with_errors, errors_.nodes_that_synced());
-    for (const int node : targets_) {
-      if (std::ranges::count(with_errors, node) == 0) {
-        blame_exit(node);
-      }
-    }
     (void)act(Action::kKill);  // It fails for the nodes that have stopped.
+    TRY_ASSIGN(const std::vector<int> with_errors, errors_.nodes_that_synced());
     TRY_ASSIGN(const std::uint64_t failed, errors_.undo());
     await_exits();
-    expect_exits(false);
+    log(cluster::EventCode::kFaultHealed);
+    for (const int node : with_errors) {
+      log(cluster::EventCode::kFaultMet, node, fault_.text);
+    }
     injection_.confirmed = failed > 0;
     injection_.affected = failed;
     injection_.evidence = failed_syncs_text(failed);
@@ -217,6 +185,7 @@ Result<void> last_until_the_end(Fault& fault) {
 }  // namespace
 
 extern const Kind kDiskFull{.needs = {.durable_log = true, .own_disk = true, .synced_path = true},
+                            .nature = cluster::FaultNature::kFullDisk,
                             .halts = true,
                             .may_stop_node = true,
                             .tests = "full disks",
@@ -224,6 +193,7 @@ extern const Kind kDiskFull{.needs = {.durable_log = true, .own_disk = true, .sy
                             .make = make_effect<DiskFull>};
 extern const Kind kFailingSync{
     .needs = {.durable_log = true, .synced_path = true, .sync_delay = true},
+    .nature = cluster::FaultNature::kFailedSyncs,
     .halts = true,
     .may_stop_node = true,
     .tests = "failed syncs",
@@ -231,6 +201,7 @@ extern const Kind kFailingSync{
     .make = make_effect<FailingSync>};
 extern const Kind kLostSync{
     .needs = {.durable_log = true, .volatile_disk = true, .synced_path = true, .sync_delay = true},
+    .nature = cluster::FaultNature::kFailedSyncs,
     .halts = true,
     .tests = "ignored sync errors",
     .parse = last_a_second,

@@ -8,7 +8,6 @@
 #include <thread>
 
 #include "fault/effect.h"
-#include "fault/recovery.h"
 
 namespace raftperf::fault {
 namespace {
@@ -51,9 +50,8 @@ class MemberChange final : public Effect {
       return steps_.empty() ? done : Result<void>();
     }
     if (!done) {
-      failure_ = {.code = "join_failed",
-                  .node = node_,
-                  .detail = fmt::format("{} was not completed: {}", fault_.text, done.error())};
+      log(cluster::EventCode::kChangeAbandoned, node_,
+          fmt::format("{} was not completed: {}", fault_.text, done.error()));
     }
     return {};
   }
@@ -186,7 +184,7 @@ class MemberChange final : public Effect {
         return done;
       }
       const std::vector<NodeView> all = views();
-      const bool is_joining = started_ && Clock::now() < *started_ + kRecoveryAfterFault;
+      const bool is_joining = started_ && Clock::now() < *started_ + controls_.patience;
       if (controls_.is_overdue() && tolerance_of(all) < 0) {
         return Error{fmt::format("the quorum was lost: {} of {} voters responded",
                                  std::ranges::count_if(all, responds), cluster::count_voters(all))};
@@ -199,13 +197,15 @@ class MemberChange final : public Effect {
 
   /// Adds a step, at the time of the attempt that succeeded.
   void note(std::string action, std::string evidence) {
-    controls_.log.record(cluster::EventCode::kFaultInjected, node_, fault_.text + ": " + action);
+    log(cluster::EventCode::kFaultInjected, node_, fault_.text + ": " + action);
     steps_.push_back(attempt_);
     steps_.back().record = {.fault = fault_.text,
                             .nodes = {node_},
                             .confirmed = true,
                             .evidence = std::move(evidence),
-                            .action = std::move(action)};
+                            .action = std::move(action),
+                            .id = id_,
+                            .is_instant = true};
   }
 
   int node_ = -1;

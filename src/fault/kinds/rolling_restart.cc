@@ -6,19 +6,12 @@
 #include <csignal>
 #include <thread>
 
-#include "fault/failures.h"
 #include "fault/kinds/halt.h"
 
 namespace raftperf::fault {
 namespace {
 
 using namespace std::chrono_literals;
-
-/// After SIGTERM, Consul exits with 1 and a JVM with 143. A panic gives 2 in Go and 101 in Rust.
-bool is_orderly(const cluster::NodeExit& exit) {
-  const int status = exit.status.value_or(0);
-  return exit.signal ? exit.signal == SIGTERM : status == 0 || status == 1 || status == 143;
-}
 
 class RollingRestart final : public Halt {
  public:
@@ -51,25 +44,17 @@ class RollingRestart final : public Halt {
   }
 
   /// The supervisor's notice travels on another connection than its response.
-  [[nodiscard]] std::string describe_exit(std::chrono::steady_clock::time_point asked) {
+  [[nodiscard]] std::string describe_exit(std::chrono::steady_clock::time_point asked) const {
     const auto deadline = std::chrono::steady_clock::now() + 1s;
     do {
       for (const cluster::Event& event : controls_.log.events()) {
         if (event.code == cluster::EventCode::kNodeExited && event.node == targets_[0] &&
             event.time >= asked) {
           // etcd shuts down in order, and then raises the signal again.
-          const std::string manner = manner_of_exit(event.detail);
-          const std::string text = fmt::format(
-              "{} {:.2f} s after SIGTERM", event.exit.signal == SIGTERM ? "ended" : manner,
+          return fmt::format(
+              "{} {:.2f} s after SIGTERM",
+              event.exit.signal == SIGTERM ? "ended" : cluster::manner_of_exit(event.detail),
               std::chrono::duration<double>(event.time - asked).count());
-          if (!is_orderly(event.exit)) {
-            failure_ = {.code = event.exit.signal == SIGKILL ? "stop_failed" : "node_exited",
-                        .node = targets_[0],
-                        .detail = fmt::format("node{} {}", targets_[0], text),
-                        .exit_status = event.exit.status,
-                        .signal = event.exit.signal};
-          }
-          return text;
         }
       }
       std::this_thread::sleep_for(2ms);

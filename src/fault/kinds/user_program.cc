@@ -125,6 +125,7 @@ Result<void> find_user_program(const Fault& fault, const Controls& /*controls*/)
 }  // namespace
 
 extern const Kind kUserProgram{.needs = {.leader = false, .supervisors = false, .program = true},
+                               .nature = cluster::FaultNature::kUnknown,
                                .parse = parse_program,
                                .prepare = find_user_program,
                                .make = make_effect<UserProgram>};

@@ -6,12 +6,11 @@
 #include <algorithm>
 
 #include "config/secrets.h"
-#include "fault/failures.h"
-#include "fault/held_down.h"
 #include "fault/impact.h"
 #include "fault/injector.h"
 #include "fault/outcome.h"
 #include "fault/undisturbed.h"
+#include "load/leader_tracker.h"
 
 namespace raftperf::run {
 namespace {
@@ -118,17 +117,6 @@ class FaultHook final : public SessionHook {
                                      [this](const std::string& fault) {
                                        state_.callbacks.notice("waiting for the end of " + fault);
                                      });
-    for (auto [time, failure] : outcome.failures) {
-      failure.at_s = seconds(time - (result.start + result.summary.window.start));
-      if (state_.plan.may_stop_slowly && !fault::impairs_cluster(failure)) {
-        state_.record.cluster.events.push_back({.at_s = failure.at_s,
-                                                .node = failure.node,
-                                                .code = "slow_stop",
-                                                .detail = failure.detail});
-      } else {
-        state_.record.failures.push_back(std::move(failure));
-      }
-    }
     state_.record.undisturbed = undisturbed_.response();
     if (const auto& apart = undisturbed_.seconds();
         apart && apart->response->at(load::kP99) > state_.plan.faults.p99_target) {
@@ -168,8 +156,7 @@ class FaultHook final : public SessionHook {
     }
     fault::attribute_impact(service, records);
     fault::judge_outcomes(service, records);
-    std::ranges::move(fault::find_held_down(service, records, state_.plan.nodes()),
-                      std::back_inserter(state_.record.failures));
+    note_outages(service);
     if (!state_.plan.reuses_nodes && !is_condition_) {  // A search asks for no recovery time.
       judge_recovery(service, surroundings);
     }
@@ -181,6 +168,16 @@ class FaultHook final : public SessionHook {
     std::ranges::transform(commits_, times.begin(),
                            [start](auto at) { return seconds(at - start); });
     return times;
+  }
+
+  void note_outages(const fault::Service& service) const {
+    judge::LoadEvidence& load = state_.evidence.load;
+    for (const fault::Service::Outage& outage : service.outages) {
+      load.outages.push_back({outage.start_s, outage.end_s});
+    }
+    // A monitor asks every node who leads. Without one, only a timeout ends the wait for a reply.
+    load.tries_another_node_s = seconds(std::max(
+        load::LeaderTracker::kErrorsFor, state_.monitor ? load::Duration{0} : state_.load.timeout));
   }
 
   void judge_recovery(const fault::Service& service, load::Surroundings& surroundings) const {
@@ -250,7 +247,8 @@ class FaultHook final : public SessionHook {
                                                                            plan.start.knobs)
                                       : text;
                 },
-            .peers = state_.running.peers};
+            .peers = state_.running.peers,
+            .patience = plan.faults.patience};
   }
 
   SessionState& state_;

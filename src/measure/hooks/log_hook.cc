@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <fstream>
 
 #include "host/node_log.h"
@@ -45,15 +44,16 @@ class LogHook final : public SessionHook {
   }
 
   void keep(std::size_t node) {
-    std::vector<record::FailureRecord>& failures = state_.record.failures;
-    const auto failure =
-        std::ranges::find(failures, static_cast<int>(node), &record::FailureRecord::node);
-    // A node that exited before this run has left its reason there too.
-    const bool is_earlier = failure != failures.end() && failure->at_s < 0;
-    const auto log = redacted_log(state_, node, is_earlier ? 0 : starts_[node]);
-    if (log && failure != failures.end()) {
-      failure->log = lines_explaining(*failure, *log);
+    std::uint64_t from = starts_[node];
+    for (record::FailureRecord& failure : state_.record.failures) {
+      if (failure.node == static_cast<int>(node)) {
+        from = failure.at_s < 0
+                   ? 0
+                   : from;  // A node that exited before this run has left its reason there too.
+        failure.log = lines_explaining(failure, state_, from);
+      }
     }
+    const auto log = redacted_log(state_, node, from);
     const std::filesystem::path file = state_.folder / "logs" / fmt::format("node{}.log", node);
     std::error_code ignored;
     std::filesystem::create_directory(file.parent_path(), ignored);

@@ -9,9 +9,9 @@
 #include "base/text_input.h"
 #include "config/secrets.h"
 #include "drivers/protocol.h"
-#include "fault/failures.h"
 #include "measure/connection_limit.h"
 #include "measure/hooks/sync_time_hook.h"
+#include "measure/inquiry.h"
 #include "measure/single_requests.h"
 
 namespace raftperf::run {
@@ -68,10 +68,10 @@ class Preflight final : public SessionHook {
   /// it has passed.
   void after_verification(const RunResult& result, load::Surroundings& surroundings) override {
     const bool has_failed =
-        std::ranges::any_of(state_.record.failures, fault::impairs_cluster) ||
+        is_impaired(state_.record) ||
         std::ranges::count(surroundings.observed, "port_taken", &load::Finding::code) > 0;
     const load::Books& books = result.summary.books;
-    const bool is_in_doubt = state_.plan.is_in_experiment && !surroundings.access_denied &&
+    const bool is_in_doubt = state_.plan.preflight && !surroundings.access_denied &&
                              state_.has_served && books.rejected + books.unknown_total() > 0;
     if (!(surroundings.fault_planned || is_in_doubt) || has_failed || result.summary.interrupted ||
         !is_meant_to_serve()) {
@@ -86,10 +86,7 @@ class Preflight final : public SessionHook {
     const auto done = insist(config_.operation);
     requests_.reset();
     if (!done && !state_.signals.stopping()) {
-      state_.record.failures.push_back(
-          {.code = surroundings.fault_planned ? "not_recovered" : "stopped_serving",
-           .at_s = result.summary.measure_s(),
-           .detail = "the cluster accepts no write after the load: " + done.error()});
+      state_.evidence.final_write_error = done.error();
     }
   }
 
@@ -98,14 +95,8 @@ class Preflight final : public SessionHook {
  private:
   /// False if the plan has killed half of the nodes for good, or if the run does not write.
   [[nodiscard]] bool is_meant_to_serve() const {
-    const std::size_t nodes = state_.load.driver.nodes.size();
-    const std::vector<fault::NodeLife> lives = fault::node_lives(state_.events.events(), nodes, {});
-    const auto count = [&lives](fault::NodeLife::State state) {
-      return static_cast<std::size_t>(std::ranges::count(lives, state, &fault::NodeLife::state));
-    };
     return state_.has_cluster && state_.load.workload.read_percent < 100 &&
-           2 * count(fault::NodeLife::State::kKilled) <
-               nodes - count(fault::NodeLife::State::kRemoved);
+           account_of(state_).is_meant_to_serve();
   }
 
   void prepare() {
@@ -125,9 +116,10 @@ class Preflight final : public SessionHook {
 
   Result<void> insist(OperationKind kind) {
     operation_.kind = kind;
-    const auto deadline = Clock::now() + kPatience;
+    const load::Duration patience = is_final_ ? state_.plan.faults.patience / 2 : kPatience;
+    const auto deadline = Clock::now() + patience;
     // A server may lose or hold back a lone request, so a long --timeout applies only to retries.
-    load::Duration timeout = kRequestTimeout;
+    load::Duration timeout = std::min(kRequestTimeout, patience);
     for (int refusals = 0; !state_.signals.stopping();) {
       const std::uint32_t node = operation_.node;
       const std::optional<Failure> failure = attempt(timeout);
@@ -135,7 +127,7 @@ class Preflight final : public SessionHook {
         return {};
       }
       requests_.reset();
-      timeout = std::max(state_.load.timeout, kRequestTimeout);
+      timeout = std::max(state_.load.timeout, timeout);
       refusals += failure->is_refusal ? 1 : 0;
       if (refusals == kRefusalsMax || Clock::now() >= deadline) {
         // A cluster of ours that earlier load has worn out can be replaced.

@@ -1,0 +1,1 @@
+raftperf_layer(judge USES raftperf_cluster raftperf_record)

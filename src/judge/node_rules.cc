@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The rules about a node that should be up.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "judge/rules.h"
+
+namespace raftperf::judge {
+namespace {
+
+using NodeProcess = NodeAccount::Process;
+
+template <typename Rule>
+Rulings for_each_node(const Account& account, const Rule& rule) {
+  Rulings rulings;
+  for (int number = 0; number < std::ssize(account.nodes); ++number) {
+    const NodeAccount& node = account.nodes[static_cast<std::size_t>(number)];
+    if (std::optional<Ruling> ruling = node.should_be_up() ? rule(number, node) : std::nullopt) {
+      ruling->node = number;
+      rulings.push_back(*std::move(ruling));
+    }
+  }
+  return rulings;
+}
+
+Rulings abandoned_steps(const Account& account, cluster::EventCode code) {
+  Rulings rulings;
+  for (const AbandonedStep& step : account.abandoned) {
+    if (step.code == code) {
+      rulings.push_back({.node = step.node, .at_s = step.at_s, .detail = step.reason});
+    }
+  }
+  return rulings;
+}
+
+std::string standstill_text(int node, const Limits& limits, const std::string& state) {
+  return fmt::format("node{} made no progress for {:g} s without load or fault: it {}", node,
+                     limits.standstill_s, state);
+}
+
+}  // namespace
+
+Rulings hangs_at_restart(const Case& run) {
+  const Rulings given_up = does_not_rejoin(run);
+  const std::optional<Look>& look = run.evidence.look;
+  const double limit_s = run.evidence.limits.restart_s;
+  return for_each_node(
+      run.account, [&](int number, const NodeAccount& node) -> std::optional<Ruling> {
+        if (!look || node.process != NodeProcess::kRestarting ||
+            std::ranges::count(given_up, number, &Ruling::node) > 0) {
+          return std::nullopt;
+        }
+        return Ruling{
+            .answer = look->at_s < node.restarted_s + limit_s ? Answer::kWait : Answer::kFailed,
+            .at_s = node.restarted_s,
+            .detail = fmt::format("node{} did not respond within {:g} s of its restart {}", number,
+                                  limit_s, time_clause(node.restarted_s))};
+      });
+}
+
+Rulings does_not_rejoin(const Case& run) {
+  return abandoned_steps(run.account, cluster::EventCode::kRejoinAbandoned);
+}
+
+Rulings does_not_join(const Case& run) {
+  return abandoned_steps(run.account, cluster::EventCode::kChangeAbandoned);
+}
+
+Rulings is_not_healed(const Case& run) {
+  return abandoned_steps(run.account, cluster::EventCode::kHealingAbandoned);
+}
+
+Rulings is_down_unchecked(const Case& run) {
+  return for_each_node(
+      run.account, [&run](int number, const NodeAccount& node) -> std::optional<Ruling> {
+        if (node.should_answer() && !run.evidence.closed.contains(number)) {
+          return std::nullopt;
+        }
+        return Ruling{
+            .answer = Answer::kUndecided,
+            .detail = fmt::format("node{} went down unplanned and was not checked", number)};
+      });
+}
+
+Rulings stays_silent(const Case& run) {
+  const Evidence& evidence = run.evidence;
+  return for_each_node(
+      run.account, [&](int number, const NodeAccount& node) -> std::optional<Ruling> {
+        if (!evidence.look || node.process != NodeProcess::kRunning || !node.silent_since_s ||
+            evidence.closed.contains(number)) {
+          return std::nullopt;
+        }
+        const double due_s = std::max({*node.silent_since_s, evidence.load.length_s,
+                                       run.account.last_step_s.value_or(0)}) +
+                             evidence.limits.standstill_s;
+        return Ruling{.answer = evidence.look->at_s < due_s ? Answer::kWait : Answer::kFailed,
+                      .at_s = due_s,
+                      .detail = standstill_text(number, evidence.limits, "does not respond")};
+      });
+}
+
+Rulings stands_still(const Case& run) {
+  const Evidence& evidence = run.evidence;
+  return for_each_node(run.account, [&](int number, const NodeAccount&) -> std::optional<Ruling> {
+    const auto stuck = std::ranges::find(evidence.stuck, number, &record::StuckReplica::node);
+    if (stuck == evidence.stuck.end()) {
+      return std::nullopt;
+    }
+    return Ruling{.at_s = evidence.stuck_at_s,
+                  .detail = standstill_text(number, evidence.limits, stuck->state)};
+  });
+}
+
+}  // namespace raftperf::judge

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// When a system has failed. The rows apply in this order.
+#include "judge/rules.h"
+
+#include <fmt/format.h>
+
+#include <array>
+
+namespace raftperf::judge {
+namespace {
+
+constexpr Rank kCause = Rank::kCause;
+constexpr Rank kSymptom = Rank::kSymptom;
+
+constexpr std::array kRules{
+    // A node exited before its cluster was ready, or the cluster never became ready. The caller
+    // knows that the set-up is not at fault.
+    Rule{"node_exited", kCause, exits_at_start},
+    Rule{"start_failed", kCause, hangs_at_start},
+    // A node exited by itself. That is excused if its disk had given it an error, unless a signal
+    // shows a crash. On a full disk that shows no trace of the node, it is undecided.
+    Rule{"node_exited", kCause, exits_while_running},
+    Rule{"restart_failed", kCause, exits_at_restart},
+    // After SIGTERM, in a rolling restart or at the final stop, a node crashed.
+    Rule{"node_exited", kCause, crashes_after_sigterm},
+    // In a rolling restart, a node had to be killed.
+    Rule{"stop_failed", kCause, outlasts_sigterm},
+    // A restarted node did not answer in time, or in a rolling restart did not catch up.
+    Rule{"restart_failed", kCause, hangs_at_restart},
+    Rule{"restart_failed", kCause, does_not_rejoin},
+    // A change of the members began, and was not completed.
+    Rule{"join_failed", kCause, does_not_join},
+    // A fault could not be undone. That is no failure of the system, but it explains what follows.
+    Rule{"heal_failed", kCause, is_not_healed},
+    // A node ran on with a failing disk, nothing else was wrong, and the cluster gave no service.
+    Rule{"stayed_down", kCause, is_held_down},
+    // The cluster had no leader or no service long after its faults, although it should serve.
+    Rule{"not_recovered", kCause, does_not_recover},
+    // Undecided: a node that should be up is down, so nobody could check it.
+    Rule{"node_exited", kCause, is_down_unchecked},
+
+    // A node that should be up did not answer, or did not advance, without load or fault.
+    Rule{"replica_stuck", kSymptom, stays_silent},
+    Rule{"replica_stuck", kSymptom, stands_still},
+    // Without a fault, more requests got an error than an overload explains.
+    Rule{"refused_requests", kSymptom, refuses_requests},
+    // Without a fault, every client waited in vain.
+    Rule{"stopped_serving", kSymptom, ignores_requests},
+    // The cluster accepted no write once the load and the faults were over.
+    Rule{"not_recovered", kSymptom, takes_no_write_after_faults},
+    Rule{"stopped_serving", kSymptom, takes_no_write_after_load},
+    // Nodes that had served could not be prepared for the load.
+    Rule{"stopped_serving", kSymptom, stops_before_load},
+};
+
+}  // namespace
+
+std::span<const Rule> rules() { return kRules; }
+
+std::string time_clause(double at_s) {
+  return at_s < 0 ? "before the measurement" : fmt::format("at {:.1f} s", at_s);
+}
+
+}  // namespace raftperf::judge

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The rules about the service that a cluster gives.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/numbers.h"
+#include "base/units.h"
+#include "judge/rules.h"
+#include "load/judgement.h"
+
+namespace raftperf::judge {
+namespace {
+
+using cluster::FaultNature;
+
+// Several of the usual election timeouts, which are 1 to 2 s.
+constexpr double kHeldDownS = 5;
+// For the node that the clients try next to serve them.
+constexpr double kAfterTryingS = 1;
+
+/// The times in which something else than `fault` could have cost the majority.
+std::vector<Span> other_troubles(const Account& account, const FaultAccount& fault,
+                                 bool counts_programs) {
+  std::vector<Span> spans;
+  for (const FaultAccount& other : account.faults) {
+    if (&other != &fault && (counts_programs || other.tag.nature != FaultNature::kUnknown)) {
+      spans.push_back(other.in_force);
+    }
+  }
+  for (const NodeAccount& node : account.nodes) {
+    spans.insert(spans.end(), node.absences.begin(), node.absences.end());
+  }
+  // TCP and many leaders double their delay with each failed attempt, so a node can be left alone
+  // for as long again as it was away.
+  for (Span& span : spans) {
+    span.until_s += span.until_s - span.from_s;
+  }
+  std::ranges::sort(spans, {}, &Span::from_s);
+  return spans;
+}
+
+/// The part of an outage that `fault` alone explains, if it is too long and outlasts that.
+std::optional<Span> outage_under(const FaultAccount& fault, const Case& run, bool counts_programs) {
+  const LoadEvidence& load = run.evidence.load;
+  const double end_s = std::min(fault.in_force.until_s, load.length_s);
+  const double limit_s = std::max(kHeldDownS, load.tries_another_node_s + kAfterTryingS);
+  std::vector<Span> troubles = other_troubles(run.account, fault, counts_programs);
+  troubles.push_back({.from_s = kOpenEnd});
+  double alone_from_s = fault.in_force.from_s;
+  for (const Span& trouble : troubles) {
+    const double alone_until_s = std::min(trouble.from_s, end_s);
+    for (const Span& outage : load.outages) {
+      if (const Span down{std::max(outage.from_s, alone_from_s), alone_until_s};
+          outage.until_s >= down.until_s && down.until_s - down.from_s >= limit_s) {
+        return down;
+      }
+    }
+    alone_from_s = std::max(alone_from_s, trouble.until_s);
+  }
+  return std::nullopt;
+}
+
+bool has_run_on(const Account& account, const FaultAccount& fault) {
+  return fault.tag.nodes.size() == 1 && !fault.met_until_s.empty() &&
+         std::ranges::none_of(account.exits, [&fault](const ExitAccount& exit) {
+           return exit.node == fault.tag.nodes.front() && fault.in_force.contains(exit.at_s);
+         });
+}
+
+std::ptrdiff_t voters_in(const Account& account) {
+  return std::ranges::count(account.nodes, NodeAccount::Role::kVoter, &NodeAccount::role);
+}
+
+Answer outlook_of(const Case& run, const Look& look) {
+  const LoadEvidence& load = run.evidence.load;
+  const Limits& limits = run.evidence.limits;
+  const std::optional<double>& step_s = run.account.last_step_s;
+  const bool is_in_doubt = load.no_service_since_s || (step_s && *step_s >= load.length_s);
+  if (!is_in_doubt || !run.account.is_meant_to_serve()) {
+    return Answer::kPassed;
+  }
+  const auto alive = std::ranges::count_if(run.account.nodes, [](const NodeAccount& node) {
+    return node.role == NodeAccount::Role::kVoter && node.should_answer();
+  });
+  if (2 * alive <= voters_in(run.account)) {
+    return Answer::kFailed;
+  }
+  const double fair_s = step_s ? *step_s + limits.restart_s : load.length_s;
+  if (look.can_serve) {
+    // Without a fault, a leader that serves nobody is overloaded or refuses the load.
+    const bool is_stuck =
+        step_s && load.no_service_since_s &&
+        std::max(fair_s, *load.no_service_since_s + limits.after_load_s) <= load.length_s;
+    return is_stuck ? Answer::kFailed : Answer::kPassed;
+  }
+  return look.at_s < std::max(fair_s, load.length_s + limits.after_load_s) ? Answer::kWait
+                                                                           : Answer::kFailed;
+}
+
+Rulings failed_final_write(const Evidence& evidence) {
+  if (evidence.final_write_error.empty()) {
+    return {};
+  }
+  return {{.at_s = evidence.load.length_s,
+           .detail = "the cluster accepts no write after the load: " + evidence.final_write_error}};
+}
+
+}  // namespace
+
+Rulings is_held_down(const Case& run) {
+  Rulings rulings;
+  for (const FaultAccount& fault : run.account.faults) {
+    if (voters_in(run.account) < 3 || !has_run_on(run.account, fault)) {
+      continue;
+    }
+    // What the user's program does to the other nodes is not known.
+    const auto certain = outage_under(fault, run, true);
+    if (const auto down = certain ? certain : outage_under(fault, run, false)) {
+      rulings.push_back(
+          {.answer = certain ? Answer::kFailed : Answer::kUndecided,
+           .node = fault.tag.nodes.front(),
+           .at_s = down->until_s,
+           .detail = fmt::format("the cluster stayed down for {:.1f} s while node{} kept running "
+                                 "on a failing disk, {}",
+                                 down->until_s - down->from_s, fault.tag.nodes.front(),
+                                 certain ? "although a majority was healthy"
+                                         : "but your own event may be the cause")});
+    }
+  }
+  return rulings;
+}
+
+Rulings does_not_recover(const Case& run) {
+  const std::optional<Look>& look = run.evidence.look;
+  const Answer answer = look ? outlook_of(run, *look) : Answer::kPassed;
+  if (!look || answer == Answer::kPassed) {
+    return {};
+  }
+  const LoadEvidence& load = run.evidence.load;
+  return {{.answer = answer,
+           .at_s = look->at_s,  // So that it follows the exits that caused it.
+           .detail = fmt::format("the cluster lost service at {:.1f} s and did not recover",
+                                 load.no_service_since_s.value_or(load.length_s))}};
+}
+
+Rulings refuses_requests(const Case& run) {
+  constexpr std::uint64_t kRefusalsMin = 10;  // A short trial has few operations.
+  for (const RequestEvidence& each : run.evidence.requests) {
+    // An overloaded server may shed load with errors, about as much as it fails to answer.
+    const std::uint64_t unexplained = each.refused - std::min(each.refused, each.unanswered);
+    const auto scheduled = static_cast<double>(each.scheduled);
+    // If no request has ever succeeded, the requests themselves may be wrong.
+    if (each.has_served && unexplained >= kRefusalsMin &&
+        static_cast<double>(unexplained) >= load::kFailedShareMax * scheduled) {
+      return {{.at_s = each.at_s,
+               .detail =
+                   fmt::format("it refused {} of the requests{}{}",
+                               report::percent_text(static_cast<double>(each.refused) / scheduled),
+                               each.reply.empty() ? "" : ": ", each.reply)}};
+    }
+  }
+  return {};
+}
+
+Rulings ignores_requests(const Case& run) {
+  for (const RequestEvidence& each : run.evidence.requests) {
+    if (each.ignored > 0 && each.ignored >= each.slots) {
+      return {
+          {.at_s = each.at_s,
+           .detail = fmt::format("it did not answer {} requests within {}",
+                                 report::count_text(each.ignored), format_duration(each.timeout))}};
+    }
+  }
+  return {};
+}
+
+Rulings takes_no_write_after_faults(const Case& run) {
+  return run.evidence.load.had_faults ? failed_final_write(run.evidence) : Rulings();
+}
+
+Rulings takes_no_write_after_load(const Case& run) {
+  return run.evidence.load.had_faults ? Rulings() : failed_final_write(run.evidence);
+}
+
+Rulings stops_before_load(const Case& run) {
+  const std::string& error = run.evidence.error_before_load;
+  return error.empty() ? Rulings() : Rulings{{.detail = "the cluster stopped serving: " + error}};
+}
+
+}  // namespace raftperf::judge
