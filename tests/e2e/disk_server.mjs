@@ -12,7 +12,8 @@ const [host, port] = address.split(":");
 const path = `${directory}/log`;
 if (behaviour === "fragile" && fs.existsSync(path)) process.exit(7);
 const log = fs.openSync(path, "a");
-const keys = new Set(fs.readFileSync(path, "utf8").split("\n").filter((line) => line.endsWith(";")).map((line) => line.split(" ")[0]));
+// After a power loss, zeros can follow the last complete record.
+const keys = new Set([...fs.readFileSync(path, "utf8").matchAll(/\n(\S+) x+;/g)].map(([, key]) => key));
 
 /** @param {string} key */
 function store(key) {

@@ -85,7 +85,7 @@ TEST_F(FleetFaults, AnEtcdMemberIsReplacedThere) {
     actions.push_back(step.action);
   }
   EXPECT_EQ(actions, (Words{"removed", "added", "promoted"})) << ended.out << ended.err;
-  EXPECT_NE(record.safety.detail.find("3/3 nodes agree"), std::string::npos) << ended.out;
+  EXPECT_NE(record.safety.detail.find("are on 3 nodes"), std::string::npos) << ended.out;
 }
 
 TEST_F(FleetFaults, AMissingNftIsReportedBeforeNodesStart) {
