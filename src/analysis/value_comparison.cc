@@ -277,7 +277,7 @@ void label_twins(const std::vector<Contender>& contenders, std::vector<ValueResu
     const std::vector<std::string> labels = all_apart(set_ups);
     for (std::size_t i = 0; indices.size() > 1 && i < indices.size(); ++i) {
       std::string& label = values[indices[i]].label;
-      label = (twins.size() == 1 ? "" : label + ", ") + labels[i];
+      label = twins.size() == 1 ? labels[i] : fmt::format("{}, {}", label, labels[i]);
     }
   }
 }

@@ -40,7 +40,8 @@ class AbstractName {
   }
 
   [[nodiscard]] bool is_held() const {
-    return ::connect(new_socket().get(), address(), length()) == 0;
+    const FileDescriptor asker = new_socket();
+    return asker.valid() && ::connect(asker.get(), address(), length()) == 0;
   }
 
  private:

@@ -28,6 +28,7 @@ std::string clients_text(const SweepRow& row) {
 std::vector<NamedPoint> named(std::vector<SweepRow> rows) {
   const std::vector<std::string> names = set_up_names({rows.begin(), rows.end()});
   std::vector<NamedPoint> points;
+  points.reserve(rows.size());
   for (std::size_t i = 0; i < rows.size(); ++i) {
     points.push_back({names[i], std::move(rows[i])});
   }

@@ -11,9 +11,11 @@ const [defect, node, address, directory, shared, token] = process.argv.slice(2);
 const [host, port] = address.split(":");
 const isRestart = fs.existsSync(`${directory}/log`);
 const log = fs.openSync(`${directory}/log`, "a");
+/** @param {string} key */
 const fileOf = (key) => `${shared}/${encodeURIComponent(key)}`;
 let writes = 0;
 
+/** @param {string} key @param {string} value */
 function store(key, value) {
   try {
     fs.appendFileSync(log, "x".repeat(1000));
@@ -27,7 +29,8 @@ function store(key, value) {
   return 200;
 }
 
-function reply({ method, url }, body) {
+/** @param {http.IncomingMessage} request @param {string} body @returns {[number, string | Buffer]} */
+function reply({ method, url = "" }, body) {
   if (url === "/status") return [200, `{"leads":${node === "0"},"applied":${fs.readdirSync(shared).length}}`];
   if (url.startsWith("/keys/")) {
     return [200, JSON.stringify(fs.readdirSync(shared).map(decodeURIComponent).filter((key) => key.startsWith(url.slice(6))))];

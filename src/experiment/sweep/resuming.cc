@@ -43,6 +43,7 @@ std::vector<fs::path> earlier_directories(const fs::path& wanted) {
     }
   }
   std::vector<fs::path> directories;
+  directories.reserve(by_number.size());
   for (const auto& [number, path] : by_number) {
     directories.push_back(path);
   }
