@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstdlib>
 
 #include "systems/braft/server/options.h"
 #include "systems/braft/server/replica.h"
@@ -60,7 +61,9 @@ int serve(const Options& options, const sigset_t& signals) {
   replica.stop();
   server.Stop(0);
   server.Join();
-  return 0;
+  // brpc's threads outlive `main`, and abort if they update a counter that has been destroyed.
+  std::fflush(nullptr);
+  std::_Exit(0);
 }
 
 }  // namespace
