@@ -234,7 +234,7 @@ std::vector<NodeView> Verification::look() {
       contact = patience_.are_supervised ? Contact::kSilent : contact;
     }
   }
-  if (is_any_slow) {
+  if (is_any_slow && !patience_.is_interrupted()) {
     ask_timeout_ = std::max(ask_timeout_, std::min(2 * ask_timeout_, patience_.standstill / 4));
   }
   for (std::size_t node = 0; node < followed_.size(); ++node) {
@@ -343,6 +343,9 @@ std::chrono::milliseconds Verification::rest_wait(const FinalState& state) const
 
 Verification::FinalState Verification::await_convergence(std::uint64_t complete, Awaited awaited) {
   FinalState state;
+  if (patience_.is_interrupted()) {  // The short waits that remain must not add up to a standstill.
+    progress_ = ReplicaProgress(patience_.standstill);
+  }
   const auto start = Clock::now();
   for (bool is_announced = false;;) {
     const std::vector<NodeView> before = std::exchange(state.views, look());
