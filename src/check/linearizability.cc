@@ -39,7 +39,9 @@ Result<HistoryVerdict> run_checker(const load::History& history, const CheckRequ
                  .operations = report.value("operations", std::uint64_t{0}),
                  .keys = report.value("keys", std::uint64_t{0}),
                  .witness = report.value("witness", std::vector<std::string>()),
-                 .visualization = report.value("visualized", false) ? kPageFile : ""}};
+                 .visualization = report.value("visualized", false) ? kPageFile : "",
+                 .stale_read = report.value("stale_read", ""),
+                 .stale_read_at_s = report.value("stale_read_at_s", 0.0)}};
   if (*status == SafetyStatus::kOk) {
     const std::string reads = report.value("reads", "ok");
     verdict.has_stale_read = reads == "violated";
@@ -49,6 +51,8 @@ Result<HistoryVerdict> run_checker(const load::History& history, const CheckRequ
                                      ? "linearizable writes, and a stale read, which is allowed"
                                      : "linearizable writes; the search for stale reads timed out",
                                  verdict.result.operations, verdict.result.keys);
+  } else if (!verdict.result.stale_read.empty()) {
+    verdict.detail = "not linearizable: a read was stale: " + verdict.result.stale_read;
   } else if (*status == SafetyStatus::kViolated) {
     verdict.detail = fmt::format("not linearizable: no order explains the operations on key {}",
                                  report.value("key", std::uint64_t{0}));

@@ -20,6 +20,12 @@ class ChaosCommand final : public Command {
     arguments().add_flag("--partitions", partitions_, "run the published partial partitions");
     arguments().add_flag("--random", random_, "search for bugs with rounds of random faults");
     arguments().add_option("--within", within_, "time for --random [5m]").type_name("TIME");
+    arguments()
+        .add_option("--jobs", jobs_, "rounds at a time [as the machine bears]")
+        .type_name("N");
+    arguments()
+        .add_option("--without", without_, "faults that --random leaves out: power-loss,stop")
+        .type_name("KIND,...");
     arguments().add_examples(
         {"raftperf chaos libraft etcd           # crashes, pauses and partitions",
          "raftperf chaos libraft --dry-run      # which faults, and for how long?",
@@ -41,11 +47,13 @@ class ChaosCommand final : public Command {
     }
     if (random_) {
       return execute_random_chaos({systems_.front(), within_.empty() ? "5m" : within_,
-                                   front_.output(), front_.is_verbose()},
+                                   front_.output(), front_.is_verbose(), jobs_, without_},
                                   options, planning);
     }
-    if (!within_.empty()) {
-      return Error{"--within: it applies only to --random"};
+    if (!within_.empty() || !jobs_.empty() || !without_.empty()) {
+      return Error{fmt::format("--{}: it applies only to --random", !within_.empty() ? "within"
+                                                                    : !jobs_.empty() ? "jobs"
+                                                                                     : "without")};
     }
     const std::string name = partitions_ ? "partitions" : "chaos";
     TRY_ASSIGN(auto plan, share ? experiment::plan_throughputs(systems_, options, planning, name)
@@ -68,6 +76,8 @@ class ChaosCommand final : public Command {
   bool partitions_ = false;
   bool random_ = false;
   std::string within_;
+  std::string jobs_;
+  std::vector<std::string> without_;
 };
 
 }  // namespace

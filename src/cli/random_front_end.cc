@@ -2,7 +2,10 @@
 #include "cli/random_front_end.h"
 
 #include <random>
+#include <set>
+#include <sstream>
 
+#include "base/escape.h"
 #include "base/files.h"
 #include "base/json_text.h"
 #include "base/units.h"
@@ -15,6 +18,22 @@
 namespace raftperf::cli {
 namespace {
 
+Result<experiment::RandomChoices> choices_of(const RandomRequest& request, std::uint64_t seed) {
+  constexpr ValueType kJobs{.kind = ValueType::Kind::kCount, .min = 1, .max = 1024, .example = "4"};
+  experiment::RandomChoices choices{.seed = seed};
+  if (!request.jobs.empty()) {
+    TRY(prefixed("--jobs ", check_value(kJobs, request.jobs)));
+    choices.jobs = static_cast<std::size_t>(*number_of(kJobs.kind, request.jobs));
+  }
+  for (const std::string& list : request.without) {
+    std::istringstream kinds(list + ",");
+    for (std::string kind; std::getline(kinds, kind, ',');) {
+      choices.without.push_back(kind);
+    }
+  }
+  return choices;
+}
+
 void list_rounds(const experiment::RandomPlan& plan, load::Duration within, Output output) {
   constexpr std::int64_t kListedMax = 1000;
   const auto count = static_cast<std::uint64_t>(
@@ -23,8 +42,10 @@ void list_rounds(const experiment::RandomPlan& plan, load::Duration within, Outp
   record::Json rounds = record::Json::array();
   for (std::uint64_t number = 1; number <= count; ++number) {
     const experiment::RandomRound round = plan.round(number);
-    blocks += report::field(fmt::format("round {}", number), {round.text()});
-    rounds.push_back({{"summary", round.text()}, {"faults", round.faults}});
+    blocks += report::field(fmt::format("round {}", number), {round.text()}) +
+              report::fields("", {printable_text(plan.settings_text(round.variations))});
+    rounds.push_back(
+        {{"summary", round.text()}, {"faults", round.faults}, {"variations", round.variations}});
   }
   const record::Json json{{"seed", plan.seed}, {"left_out", plan.left_out}, {"planned", rounds}};
   say(stdout, "{}", output == Output::kJson ? json_text(json) + "\n" : printed(blocks));
@@ -35,12 +56,12 @@ Result<void> store_outcome(const experiment::RandomPlan& plan,
                            const std::filesystem::path& out, const Place& place) {
   TRY(write_file(out / "random.json", json_text(random_json(plan, outcome)) + "\n"));
   TRY(write_file(out / "summary.txt", printed(random_document(plan, outcome))));
-  std::vector<experiment::FailedRun> kept = outcome.failures;
-  if (outcome.reduced) {
-    kept.push_back(*outcome.reduced);
+  std::set<std::filesystem::path> kept;
+  for (const experiment::RandomFinding& found : outcome.findings) {
+    kept.insert({found.first.folder, found.smallest().folder});
   }
-  for (const experiment::FailedRun& failed : kept) {
-    TRY(write_report(place, {failed.folder}, failed.folder / "report.html",
+  for (const std::filesystem::path& folder : kept) {
+    TRY(write_report(place, {folder}, folder / "report.html",
                      [](const auto& /*rows*/) { return analysis::kDefaultTarget; }));
   }
   return {};
@@ -54,7 +75,8 @@ Result<int> execute_random_chaos(const RandomRequest& request, const Options& op
   TRY_ASSIGN(const load::Duration within, prefixed("--within ", parse_duration(request.within)));
   const std::uint64_t seed =
       options.given("seed") ? options.count("seed") : std::random_device()() % kSeeds;
-  TRY_ASSIGN(const auto plan, experiment::plan_random(request.system, options, seed, place));
+  TRY_ASSIGN(const auto choices, choices_of(request, seed));
+  TRY_ASSIGN(const auto plan, experiment::plan_random(request.system, options, choices, place));
   if (place.is_dry_run) {
     list_rounds(plan, within, request.output);
     return kDone;

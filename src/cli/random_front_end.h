@@ -13,6 +13,8 @@ struct RandomRequest {
   std::string within;
   Output output = Output::kText;
   bool is_verbose = false;
+  std::string jobs{};
+  std::vector<std::string> without{};
 };
 
 /// `raftperf chaos SYSTEM --random`. REQUIRES: resolved options.

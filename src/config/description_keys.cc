@@ -55,6 +55,8 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
     {"log_patterns", "", "[log lines that explain stalls](#log_patterns)"},
     {"snapshots", "", "[how to cause and recognise a snapshot](#snapshots)"},
     {"elections", "", "[how to speed up elections](#elections)"},
+    {"vary", "", "[other settings that a search tries](#varyname)"},
+    {"defects", "", "[known defects](#defectsname)"},
     {"join", "", "[how a new member is started](#join)"},
     {"limitations", "", "[what the system cannot do](#limitationsname)"},
     {"metrics", "", "[Prometheus metrics](#metrics)"},
@@ -184,6 +186,24 @@ constexpr auto kElectionKeys = std::to_array<DescriptionKey>({
      "a table of knobs for the fastest elections that the system supports on a busy machine: `{ "
      "election_timeout = \"100ms\" }`"},
     {"timeout", "`\"1s\"`", "the election timeout that results, with which the faults scale"},
+});
+
+constexpr auto kVaryKeys = std::to_array<DescriptionKey>({
+    {"set", "", "a table of knobs: `{ log_store = \"boltdb\" }`"},
+    {"nodes", "3 or 5", "the size of the cluster, from 1 to 9"},
+    {"unsafe_with", "",
+     "a list of [kinds of fault](SAFETY.md#choose-what-is-searched) that its rounds leave out; "
+     "`\"reads\"` leaves out the check of linearizability"},
+});
+
+constexpr auto kDefectKeys = std::to_array<DescriptionKey>({
+    {"title", "NAME", "what the summary calls it: `\"raft-wal #31\"`"},
+    {"findings", "required without `log`",
+     "a list of [findings](FINDINGS.md), of which the failure is one. A read that alone violates "
+     "linearizability is a `stale_read`, and any other violation is `safety_violated`"},
+    {"log", "", "a POSIX extended regular expression for a line that the failure quotes"},
+    {"faults", "", "a list of kinds of fault, of which the run had one"},
+    {"set", "", "a table of knobs that the run had"},
 });
 
 constexpr auto kSnapshotKeys = std::to_array<DescriptionKey>({
@@ -384,6 +404,19 @@ written a snapshot. Without this table it can fail, but is otherwise undecided.
 [`chaos --random`](SAFETY.md#search-for-bugs) uses this table and `snapshots.frequent` to fit more faults into its time.
 )md",
      .keys = kElectionKeys,
+     .remarks = ""},
+    {.path = "vary.NAME",
+     .introduction = R"md(
+Settings that [`chaos --random`](SAFETY.md#search-for-bugs) gives to some rounds, alone or with others. List the library's own default wherever the server
+departs from it, its other log stores, small files and buffers, more threads, and a single voter. A knob that you set with `--set`, or change in an extending description, is not varied.
+)md",
+     .keys = kVaryKeys,
+     .remarks = ""},
+    {.path = "defects.NAME",
+     .introduction = R"md(
+`chaos --random` labels a failure as known if it matches every key. The label changes no verdict and no exit status.
+)md",
+     .keys = kDefectKeys,
      .remarks = ""},
     {.path = "join",
      .introduction = R"md(

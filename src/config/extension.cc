@@ -96,6 +96,18 @@ void require_changed_knobs(const toml::table& own, toml::table& base) {
       if (base["elections"]["fast"][name.str()]) {  // The fast values may no longer fit together.
         base.erase("elections");
       }
+      for (const char* key : {"vary", "defects"}) {
+        auto* tables = base[key].as_table();
+        if (tables == nullptr) {
+          continue;
+        }
+        // A defect may depend on a value that the knob no longer takes.
+        for (auto each = tables->begin(); each != tables->end();) {
+          const bool sets_it =
+              toml::node_view<toml::node>(each->second)["set"][name.str()].node() != nullptr;
+          each = sets_it ? tables->erase(each) : std::next(each);
+        }
+      }
     }
   }
 }

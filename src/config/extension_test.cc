@@ -47,6 +47,25 @@ TEST_F(Extension, InheritsFastElectionsUnlessItChangesTheirKnobs) {
   EXPECT_TRUE(narrow.value().elections.fast.empty());
 }
 
+TEST_F(Extension, DoesNotVaryAKnobThatItChanges) {
+  EXPECT_TRUE(load("a.toml", "extends = 'libraft'").value().variations.contains("no-pre-vote"));
+  const auto own = load("b.toml", "extends = 'libraft'\nknobs.pre_vote.default = 'off'").value();
+  EXPECT_FALSE(own.variations.contains("no-pre-vote"));
+  EXPECT_TRUE(own.variations.contains("one-voter"));
+}
+
+TEST_F(Extension, NamesAMistakeInWhatItVariesOrKnows) {
+  for (const auto& [line, problem] :
+       std::map<std::string, std::string>{{"vary.a.set = { prevote = 'off' }", "pre_vote"},
+                                          {"vary.a.unsafe_with = ['stop']", "varies nothing"},
+                                          {"vary.a.nodes = 0", "vary.a.nodes"},
+                                          {"defects.a.title = 'x'", "would match every failure"},
+                                          {"defects.a.log = '('", "defects.a.log"}}) {
+    const std::string error = error_of("a.toml", "extends = 'libraft'\n" + line);
+    EXPECT_NE(error.find(problem), std::string::npos) << line << ": " << error;
+  }
+}
+
 TEST_F(Extension, ItsOwnRequestsAreNotReplacedByAnInheritedProtocol) {
   const auto protocol_with = [this](const std::string& keys) {
     SystemDescriptor system = load("mine.toml", "extends = 'openraft'\n" + keys).value();

@@ -21,6 +21,7 @@
 #include "config/knob_value.h"
 #include "config/log_pattern.h"
 #include "config/placeholders.h"
+#include "config/search_tables.h"
 #include "config/server_choice.h"
 #include "config/system_names.h"
 #include "config/system_profiles.h"
@@ -350,37 +351,6 @@ void read_leader(TomlReader& top, SystemDescriptor& system) {
   finish_table(*leader, "leader");
 }
 
-/// A table of values for knobs, which must have been read.
-std::map<std::string, std::string> read_knob_values(TomlReader& parent, const char* key,
-                                                    const TomlReader::Mistakes& mistakes,
-                                                    const SystemDescriptor& system) {
-  auto table = parent.table(key);
-  auto values = table ? table->all_scalars() : std::map<std::string, std::string>();
-  if (table && mistakes.report()) {  // Values cannot be held against knobs that have mistakes.
-    if (const auto knobs = resolve_knobs(system, values);
-        !knobs && resolve_knobs(system, {})) {  // A mistake in the defaults is not of this table.
-      parent.fail(key, knobs.error());
-    }
-  }
-  return values;
-}
-
-void read_elections(TomlReader& top, const TomlReader::Mistakes& mistakes,
-                    SystemDescriptor& system) {
-  auto table = top.table("elections");
-  if (!table) {
-    return;
-  }
-  system.elections.fast = read_knob_values(*table, "fast", mistakes, system);
-  const auto timeout = parse_duration(table->text("timeout", "1s"));
-  if (timeout && *timeout >= std::chrono::milliseconds{10} && *timeout <= std::chrono::minutes{1}) {
-    system.elections.timeout = *timeout;
-  } else {
-    table->fail("timeout", "must be a duration from 10ms to 1m, e.g. \"100ms\"");
-  }
-  finish_table(*table, "elections");
-}
-
 /// REQUIRES: the knobs have been read.
 void read_snapshots(TomlReader& top, const TomlReader::Mistakes& mistakes,
                     SystemDescriptor& system) {
@@ -464,7 +434,7 @@ Result<void> read_description(const toml::table& table, const fs::path& file,
   system.metrics = read_metrics(top, system.ports);
   system.log_patterns = read_log_patterns(top);
   read_snapshots(top, mistakes, system);
-  read_elections(top, mistakes, system);
+  read_search_tables(top, mistakes, system);
   system.distant = read_knob_values(top, "distant", mistakes, system);
   read_join(top, system);
   read_limitations(top, system);

@@ -98,6 +98,24 @@ struct SystemDescriptor {
     std::chrono::nanoseconds timeout = std::chrono::seconds{1};  ///< With those knobs.
   };
 
+  /// Other settings, which `chaos --random` gives to some of its rounds.
+  struct Variation {
+    std::map<std::string, std::string> knobs{};
+    int nodes = 0;                           ///< 0: any number.
+    std::vector<std::string> unsafe_with{};  ///< Kinds of fault, or "reads".
+
+    friend bool operator==(const Variation&, const Variation&) = default;
+  };
+
+  /// How `chaos --random` recognises a known defect. An empty member rules nothing out.
+  struct Defect {
+    std::string title;
+    std::vector<std::string> findings{};
+    std::string log{};                  ///< Matches a line that the failure quotes.
+    std::vector<std::string> faults{};  ///< The run had one of these kinds.
+    std::map<std::string, std::string> knobs{};
+  };
+
   /// How a node without data is started as a new member.
   struct Join {
     std::string port;  ///< At which the other members reach it; empty: it cannot join.
@@ -155,6 +173,8 @@ struct SystemDescriptor {
   std::map<std::string, std::string> log_patterns;  ///< By cause of a stall: log_pattern.h.
   Snapshots snapshots;
   Elections elections{};
+  std::map<std::string, Variation> variations{};
+  std::map<std::string, Defect> defects{};
   Join join;
   std::map<std::string, Limitation> limitations;
 

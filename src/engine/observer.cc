@@ -88,9 +88,16 @@ void Observer::sample(TimePoint now) {
   callbacks_.waiting(waiting_since());
   callbacks_.sampled();
   double unanswered = 0;
+  TimePoint served_at = TimePoint::min();
+  const bool is_complete = callbacks_.is_complete();
   for (load::Worker* worker : workers_) {
     unanswered += worker->in_flight();
+    served_at = std::max(served_at, worker->served_at());
+    if (is_complete) {
+      worker->ask_to_stop();
+    }
   }
+  callbacks_.served(served_at);
   in_flight_.add_at(offset, window_, unanswered);
   Second& second = seconds_[load::interval_index(offset, window_)];
   second.in_flight.add(unanswered);

@@ -26,6 +26,10 @@ struct ObserverCallbacks {
   /// As often: since when operations have been waiting without any ok answer; none if none is.
   /// Not called for clients on other machines.
   std::function<void(std::optional<load::TimePoint>)> waiting = [](const auto&) {};
+  /// As often: the latest `Worker::served_at`. Not called for clients on other machines.
+  std::function<void(load::TimePoint)> served = [](auto) {};
+  /// As often: whether the load is to end before its time. Likewise.
+  std::function<bool()> is_complete = [] { return false; };
   /// Once all is connected: when the run begins. On the thread that executes it. None: at once.
   std::function<load::TimePoint()> agree_on_start;
   /// After the last response, while the connections are still open. On the thread that executes the

@@ -126,7 +126,8 @@ void WorkerThread::loop(drivers::Driver& driver, ThreadStopwatch& in_window) {
       member_changes = changes;
       follow_members(driver);
     }
-    if (signals_.stopping() || signals_.leader_word() != leader_word) {
+    if (signals_.stopping() || worker_->is_asked_to_stop() ||
+        signals_.leader_word() != leader_word) {
       obey_signals(clock_.now(), leader_word, stopped);
     }
     const int descriptor =
@@ -184,7 +185,7 @@ void WorkerThread::follow_members(drivers::Driver& driver) {
 void WorkerThread::obey_signals(load::TimePoint now, std::uint64_t& leader_word, bool& stopped) {
   if (signals_.abandoning()) {
     worker_->abandon(now);
-  } else if (signals_.stopping() && !stopped) {
+  } else if ((signals_.stopping() || worker_->is_asked_to_stop()) && !stopped) {
     stopped = true;
     worker_->stop(now);
   }

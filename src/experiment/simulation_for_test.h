@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/files.h"
@@ -58,6 +59,21 @@ class SimulatedMeasurer final : public run::Measurer {
     ++rounds_in_turns;
     return results;
   }
+  void begin_job(std::size_t number, const run::Plan& plan,
+                 const run::SessionCallbacks& callbacks) override {
+    const auto begun = now;
+    run::SessionResult result = measure(plan, callbacks);
+    jobs.emplace(std::exchange(now, begun), run::EndedJob{number, std::move(result)});
+    jobs_max = std::max(jobs_max, jobs.size());
+  }
+  std::optional<run::EndedJob> await_job(load::Duration at_most) override {
+    if (jobs.empty() || jobs.begin()->first > now + at_most) {
+      now += at_most;
+      return std::nullopt;
+    }
+    now = std::max(now, jobs.begin()->first);
+    return std::move(jobs.extract(jobs.begin()).mapped());
+  }
   cluster::FailedStop release() override {
     states_[selected_] = State::kStopped;
     defects_.erase(selected_);
@@ -71,6 +87,8 @@ class SimulatedMeasurer final : public run::Measurer {
   bool is_impaired(const run::Plan& /*last*/) override { return defects_.contains(selected_); }
 
   cluster::FailedStop next_stop;
+  std::multimap<std::chrono::steady_clock::time_point, run::EndedJob> jobs;  ///< By their ends.
+  std::size_t jobs_max = 0;
 
   /// For `change`: this run's cluster gets this failure once the run is over.
   void fail_afterwards(const std::string& code) { defects_[selected_] = code; }

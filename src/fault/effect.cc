@@ -18,9 +18,16 @@ Effect::Effect(const Fault& fault, std::vector<int> targets, const Controls& con
       targets_(std::move(targets)),
       controls_(controls),
       id_(controls.log.new_fault_id()),
-      injection_{
-          .fault = fault.text, .nodes = targets_, .id = id_, .is_instant = !fault.kind().heals},
-      healing_{.fault = fault.text, .healing = true, .nodes = targets_, .id = id_} {}
+      injection_{.fault = fault.text,
+                 .nodes = targets_,
+                 .id = id_,
+                 .is_instant = !fault.kind().heals,
+                 .episode = fault.episode_number()},
+      healing_{.fault = fault.text,
+               .healing = true,
+               .nodes = targets_,
+               .id = id_,
+               .episode = fault.episode_number()} {}
 
 std::vector<Link> Effect::links() const {
   if (fault_.target() == Target::kLink) {

@@ -42,6 +42,7 @@ struct Controls {
   cluster::Interrupted is_interrupted = [] { return false; };
   std::vector<std::string> peers{};  ///< RunningNodes::peers.
   std::chrono::nanoseconds patience = FaultPlan().patience;
+  std::uint64_t seed = 0;
 };
 
 /// An injection, a healing, or a step of a procedure.

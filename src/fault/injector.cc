@@ -100,8 +100,15 @@ Injector::~Injector() {
 
 void Injector::window_started() {
   const std::scoped_lock lock(mutex_);
-  window_start_ = Clock::now();
+  episode_starts_.push_back(Clock::now());
   changed_.notify_all();
+  try {
+    if (!entries_.empty() && entries_.front().fault.recovers_within) {
+      conductor_ = std::async(std::launch::async, [this] { conduct_episodes(); });
+    }
+  } catch (const std::system_error& error) {
+    why_no_episode_ = error.what();
+  }
 }
 
 void Injector::become(Entry& entry, State state, std::string reason) {
@@ -126,6 +133,9 @@ Injector::Outcome Injector::settle(const cluster::Interrupted& interrupted,
     const std::scoped_lock lock(mutex_);
     return entry.state == State::kActive;
   };
+  if (conductor_.valid()) {
+    conductor_.get();
+  }
   Outcome outcome;
   for (Entry& entry : entries_) {
     bool is_told = !waiting;
@@ -138,7 +148,12 @@ Injector::Outcome Injector::settle(const cluster::Interrupted& interrupted,
         waiting(entry.fault.text);
       }
     }
-    report(entry, outcome);
+    if (entry.fault.episode == 0 || entry.fault.episode < std::ssize(episode_starts_)) {
+      report(entry, outcome);
+    } else if (&entry == &entries_.back()) {
+      outcome.missed.push_back(
+          fmt::format("nothing followed episode {}: {}", episode_starts_.size(), why_no_episode_));
+    }
   }
   std::ranges::stable_sort(outcome.steps, {}, &Step::time);
   return outcome;
@@ -175,15 +190,17 @@ bool Injector::await_previous(Entry& entry, Clock::time_point due) {
 
 void Injector::run(Entry& entry) {
   std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return load_over_ || window_start_; });
-  auto due = window_start_.value_or(Clock::now()) + entry.fault.at;
+  const auto episode = static_cast<std::size_t>(entry.fault.episode);
+  changed_.wait(lock, [&] { return load_over_ || episode < episode_starts_.size(); });
+  const auto begun = load_over_ ? Clock::now() : episode_starts_[episode];
   lock.unlock();
+  auto due = begun + entry.fault.at;
   if (entry.previous != nullptr && !await_previous(entry, due)) {
     return;
   }
   // A node that does not come back ends the series, as it would for an operator.
   for (bool is_back = true; is_back; due = Clock::now() + kBetweenTurns) {
-    is_back = take_turn(entry, due);
+    is_back = take_turn(entry, due, last_chance_of(entry.fault, begun));
     if (entry.state != State::kHealed || turns_of(entry) == 1 ||
         entry.visited.size() >= turns_of(entry)) {
       return;
@@ -196,10 +213,10 @@ void Injector::run(Entry& entry) {
   }
 }
 
-bool Injector::take_turn(Entry& entry, Clock::time_point due) {
+bool Injector::take_turn(Entry& entry, Clock::time_point due, Clock::time_point last_chance) {
   const Fault& fault = entry.fault;
   do {
-    if (!wait_until(due)) {
+    if (due > last_chance || !wait_until(due)) {
       return false;
     }
     due = Clock::now() + kStep;
@@ -329,6 +346,7 @@ bool Injector::heal(Entry& entry) {
                       fmt::format("{} was not completed: {}", entry.fault.text, healed.error()));
   }
   Step& healing = entry.steps.emplace_back(std::move(step));
+  entry.is_undone = turns_of(entry) == 1;
   const bool is_back = healed && await_catch_up(entry, before, healing);
   if (healed && entry.snapshots && !interrupted_) {
     healing.record.returned = return_of(*entry.snapshots, healing.record);

@@ -21,7 +21,8 @@ namespace raftperf::fault {
 Result<void> prepare_faults(const Schedule& schedule, const Controls& controls);
 
 /// Carries out a schedule, each fault on a thread of its own: at its time, or as soon after it as a
-/// suitable target exists. From the first fault on, the cluster's events count as planned.
+/// suitable target exists. One more thread begins each episode. From the first fault on, the
+/// cluster's events count as planned.
 class Injector {
  public:
   using Clock = std::chrono::steady_clock;
@@ -40,6 +41,10 @@ class Injector {
 
   /// The schedule's time runs from now. Does not block.
   void window_started();
+  /// The cluster has acknowledged a write that was sent at that time.
+  void served(Clock::time_point sent) { served_at_ = std::max(served_at_.load(), sent); }
+  /// Whether the last episode is over, or the cluster has not recovered from one.
+  [[nodiscard]] bool ends_load() const { return ends_load_; }
 
   /// Once the load is over: cancels pending faults, heals active ones except a killed single node,
   /// and gives returning nodes a bounded time to catch up. `waiting` gets the text of a fault that
@@ -75,10 +80,21 @@ class Injector {
     /// The repetition before this one. Its other members may be read once it is `finished`.
     Entry* previous = nullptr;
     std::atomic<bool> next_is_due = false;
+    std::atomic<bool> is_undone = false;  ///< It was healed, although its nodes may not be back.
     std::atomic<bool> finished = false;
     std::future<void> done;
   };
 
+  // injector_episodes.cc
+  void conduct_episodes();
+  /// Both are false if no further episode can follow.
+  bool await_healing(int episode);
+  bool await_recovery(const Fault& of_episode);
+  [[nodiscard]] bool do_nodes_answer(Clock::time_point since) const;
+  /// From when a fault no longer waits for a target. REQUIRES: its episode has begun.
+  [[nodiscard]] Clock::time_point last_chance_of(const Fault& fault, Clock::time_point begun) const;
+
+  // injector.cc
   void become(Entry& entry, State state, std::string reason = "");
   /// Adds what an entry whose thread has ended leaves behind.
   void report(const Entry& entry, Outcome& outcome) const;
@@ -87,7 +103,7 @@ class Injector {
   /// Waits until a repetition is due and the one before it is over. False if the load ends first.
   bool await_previous(Entry& entry, Clock::time_point due);
   /// Injects the fault once, and heals it. True if its nodes are back.
-  bool take_turn(Entry& entry, Clock::time_point due);
+  bool take_turn(Entry& entry, Clock::time_point due, Clock::time_point last_chance);
   /// Chooses the targets and marks the fault active; false if there are none yet.
   bool claim(Entry& entry);
   /// Whether an active fault keeps `fault` from targeting the node. REQUIRES: mutex_ held.
@@ -112,12 +128,16 @@ class Injector {
   Controls controls_;  ///< Constant after construction.
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::optional<Clock::time_point> window_start_;           // GUARDED_BY mutex_
+  std::vector<Clock::time_point> episode_starts_;           // GUARDED_BY mutex_
   bool load_over_ = false;                                  // GUARDED_BY mutex_
   std::optional<cluster::EventLog::PlannedScope> planned_;  // GUARDED_BY mutex_
   std::atomic<bool> giving_up_ = false;
   std::atomic<bool> interrupted_ = false;
+  std::atomic<Clock::time_point> served_at_ = Clock::time_point::min();
+  std::atomic<bool> ends_load_ = false;
   std::list<Entry> entries_;
+  std::future<void> conductor_;
+  std::string why_no_episode_ = "the run ended first; raise --measure";  ///< Set by `conductor_`.
 };
 
 }  // namespace raftperf::fault

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "fault/kind.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/nearest.h"
+#include "base/units.h"
 
 namespace raftperf::fault {
 
@@ -52,6 +56,25 @@ const Name& name_of(const Fault& fault) {
   const auto found = std::ranges::find(all, fault.name, &Name::name);
   CHECK(found != all.end());
   return *found;
+}
+
+bool is_of_kind(std::string_view name, std::string_view kind) {
+  kind.remove_suffix(kind.ends_with("-*") ? 2 : 0);
+  return fmt::format("-{}-", name).find(fmt::format("-{}-", kind)) != std::string::npos;
+}
+
+Result<void> check_kind(std::string_view kind) {
+  std::vector<std::string_view> known;
+  for (const Name& row : names()) {
+    if (is_of_kind(row.name, kind)) {
+      return {};
+    }
+    known.insert(known.end(), {row.name, row.name.substr(0, row.name.rfind('-'))});
+  }
+  const std::string hint = did_you_mean(kind, known);
+  return Error{
+      fmt::format("{} is no kind of fault{}", in_quotes(kind),
+                  hint.empty() ? "; use a fault's name or words of it, such as power-loss" : hint)};
 }
 
 bool needs(const Schedule& schedule, bool Needs::*need) {

@@ -88,6 +88,13 @@ enum class Rounds : std::uint8_t {
   kStorage,
 };
 
+/// What a fault can be in an episode of those rounds.
+enum class Part : std::uint8_t {
+  kNone,
+  kCondition,  ///< It is held.
+  kEvent,      ///< It strikes meanwhile.
+};
+
 /// A row of the table.
 struct Name {
   std::string_view name;
@@ -95,8 +102,9 @@ struct Name {
   Target target;
   std::string_view example{};  ///< Of the argument; empty if it takes none.
   Rounds rounds = Rounds::kNone;
-  /// Its argument in those rounds. `{delay}` suits the election timeout, and `{node}` is a node's
-  /// number. Rows with `{node}` are for systems that do not report their leader.
+  Part part = Part::kNone;
+  /// Its argument in those rounds, where `{delay}`, `{loss}` and `{node}` are drawn each time. Rows
+  /// with `{node}` are for systems that do not report their leader.
   std::string_view drawn{};
 };
 
@@ -104,6 +112,11 @@ std::span<const Name> names();
 
 /// REQUIRES: `fault` comes from `parse_schedule`.
 const Name& name_of(const Fault& fault);
+
+/// Whether `kind` is the name, or whole words of it: "power-loss", "leader" or "disk-full-*".
+bool is_of_kind(std::string_view name, std::string_view kind);
+/// An Error unless a row's name `is_of_kind`.
+Result<void> check_kind(std::string_view kind);
 
 /// Whether one of the faults has this need.
 bool needs(const Schedule& schedule, bool Needs::*need);

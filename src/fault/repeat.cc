@@ -60,7 +60,7 @@ Result<Schedule> with_repetitions(Schedule schedule, std::chrono::nanoseconds wi
     }
   }
   schedule.insert(schedule.end(), added.begin(), added.end());
-  std::ranges::stable_sort(schedule, {}, &Fault::at);
+  std::ranges::stable_sort(schedule, {}, start_of);
   return schedule;
 }
 

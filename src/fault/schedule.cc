@@ -15,7 +15,7 @@
 namespace raftperf::fault {
 namespace {
 
-constexpr std::size_t kFaultsMax = 100;
+constexpr std::chrono::seconds kRecoversWithin{10};
 constexpr std::chrono::hours kYear{8760};
 
 Error invalid(const Name& name, std::string_view problem) {
@@ -32,6 +32,7 @@ Result<Name> find_name(std::string_view text) {
     }
     known.push_back(name.name);
   }
+  known.push_back(kRecover);
   const std::string hint = did_you_mean(text, known);
   return invalid(
       names().front(),
@@ -89,9 +90,37 @@ Result<Fault> parse_fault(std::string_view text) {
   return fault;
 }
 
+/// Makes the faults since the previous `recover` an episode.
+Result<void> end_episode(std::string_view entry, int episode, Schedule& schedule) {
+  const auto refusal = [](std::string_view problem) {
+    return Error{fmt::format("{} (example: kill-leader@1s+1s,recover:5s)", problem)};
+  };
+  const auto limit = entry == kRecover ? Result<std::chrono::nanoseconds>(kRecoversWithin)
+                     : entry[kRecover.size()] == ':'
+                         ? parse_duration(entry.substr(kRecover.size() + 1))
+                         : Error{};
+  if (!limit || *limit < std::chrono::milliseconds{100} || *limit > std::chrono::hours{24}) {
+    return refusal("recover takes no start time, and a limit from 100ms to 24h");
+  }
+  if (schedule.empty() || schedule.back().episode != episode) {
+    return refusal("recover must follow a fault");
+  }
+  for (Fault& fault : schedule) {
+    if (fault.episode != episode) {
+      continue;
+    }
+    if (interval_of(fault) || (fault.kind().heals && fault.length.value_or(kYear) >= kYear)) {
+      return refusal(fmt::format(
+          "{} must end before recover, so give it a duration and no interval", fault.name));
+    }
+    fault.recovers_within = *limit;
+  }
+  return {};
+}
+
 /// Whether both would kill or pause the same node. `first` does not start later than `second`.
 bool conflict(const Fault& first, const Fault& second) {
-  return first.kind().halts && second.kind().halts &&
+  return first.episode == second.episode && first.kind().halts && second.kind().halts &&
          (first.target() == Target::kAll || second.target() == Target::kAll) &&
          (!first.length || first.at + *first.length >= second.at);
 }
@@ -111,19 +140,30 @@ int Fault::node() const {
 Result<Schedule> parse_schedule(std::string_view text) {
   Schedule schedule;
   std::istringstream entries(text.empty() ? "" : std::string(text) + ",");
+  int episode = 0;
   for (std::string entry; std::getline(entries, entry, ',');) {
-    TRY_ASSIGN(schedule.emplace_back(), parse_fault(entry));
+    if (entry.substr(0, entry.find_first_of(":@")) == kRecover) {
+      TRY(end_episode(entry, episode++, schedule));
+      continue;
+    }
+    TRY_ASSIGN(Fault fault, parse_fault(entry));
+    if (episode > 0 && interval_of(fault)) {
+      return Error{"a fault after recover takes no interval; write its episode several times"};
+    }
+    fault.episode = episode;
+    schedule.push_back(std::move(fault));
   }
   if (schedule.size() > kFaultsMax) {
     return Error{fmt::format("a run takes at most {} faults", kFaultsMax)};
   }
-  std::ranges::stable_sort(schedule, {}, &Fault::at);
+  std::ranges::stable_sort(schedule, {}, start_of);
   return schedule;
 }
 
 bool lasts_throughout(const Schedule& schedule, std::chrono::nanoseconds window) {
   return !schedule.empty() && std::ranges::all_of(schedule, [window](const Fault& fault) {
-    return fault.kind().heals && fault.at.count() == 0 && fault.length.value_or(window) >= window;
+    return fault.kind().heals && fault.episode == 0 && fault.at.count() == 0 &&
+           fault.length.value_or(window) >= window;
   });
 }
 

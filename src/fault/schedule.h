@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -30,9 +31,15 @@ struct Fault {
   std::string text;
   std::string name;                                ///< Of a row of kinds/table.cc.
   std::string argument;                            ///< Between ':' and '@'; its kind reads it.
-  std::chrono::nanoseconds at{0};                  ///< Since the start of the window.
+  std::chrono::nanoseconds at{0};                  ///< Since the start of its episode.
   std::optional<std::chrono::nanoseconds> length;  ///< None: until the load has ended.
+  /// How many episodes precede it. The first one starts with the window.
+  int episode = 0;
+  /// The limit of the `recover` that ends its episode; none if none does.
+  std::optional<std::chrono::nanoseconds> recovers_within{};
 
+  /// As `FaultRecord::episode`.
+  [[nodiscard]] int episode_number() const { return recovers_within ? episode + 1 : 0; }
   [[nodiscard]] const Kind& kind() const;
   [[nodiscard]] Target target() const;
   /// The node that the argument names, as "2" or "node2"; -1 if it names none.
@@ -41,7 +48,16 @@ struct Fault {
 
 using Schedule = std::vector<Fault>;
 
-/// Reads a comma-separated list of NAME[:ARGUMENT]@WHEN[+LENGTH] and sorts it by time. "" is empty.
+/// The order of a schedule.
+inline std::pair<int, std::chrono::nanoseconds> start_of(const Fault& fault) {
+  return {fault.episode, fault.at};
+}
+
+inline constexpr std::size_t kFaultsMax = 100;
+inline constexpr std::string_view kRecover = "recover";
+
+/// Reads a comma-separated list of NAME[:ARGUMENT]@WHEN[+LENGTH] and recover[:LIMIT], and sorts it
+/// by episode and time. "" is empty.
 Result<Schedule> parse_schedule(std::string_view text);
 
 /// Whether there are faults, and all are in force from the start of the window to its end.

@@ -29,6 +29,19 @@ TEST(Schedule, IsSortedAndHasAmounts) {
   EXPECT_EQ(schedule[2].length, 0s);
 }
 
+TEST(Schedule, RecoverEndsAnEpisodeWhoseSuccessorCountsItsOwnTime) {
+  const Schedule schedule = *parse_schedule(
+      "transfer-leader@2s,cut-link@1s+2s,recover:3s,restart-all@0s,recover,kill-leader@1s");
+  ASSERT_EQ(schedule.size(), 4U);
+  EXPECT_EQ(schedule[0].name, "cut-link");
+  EXPECT_EQ(schedule[1].recovers_within, 3s);
+  EXPECT_EQ(schedule[2].episode_number(), 2);
+  EXPECT_EQ(schedule[2].recovers_within, 10s);
+  EXPECT_EQ(schedule[3].episode, 2);
+  EXPECT_EQ(schedule[3].recovers_within, std::nullopt);
+  EXPECT_EQ(problem_of("kill-leader@1s+3s,recover,restart-all@2s"), "");
+}
+
 TEST(Schedule, KeepsAPathWhole) {
   const Fault fault = parse_schedule("exec:/home/a@b/c+d: e@2s+1s")->at(0);
   EXPECT_EQ(fault.argument, "/home/a@b/c+d: e");
@@ -41,6 +54,11 @@ TEST(Schedule, NamesEachMistake) {
            {"stop-leader@5s", "missing pause duration (example: stop-leader@5s+1s)"},
            {"kill-laeder@5s", "did you mean 'kill-leader'?"},
            {"kill-leader", "start time"},
+           {"recover", "must follow a fault"},
+           {"restart-all@1s,recover@2s", "takes no start time"},
+           {"restart-all@1s,recover:1ms", "from 100ms to 24h"},
+           {"cut-link@1s,recover", "cut-link must end before recover"},
+           {"restart-all@1s,recover,cut-link@0s+1s/2s", "takes no interval"},
            {"kill-leader@1s+", "duration after"},
            {"kill-leader@1s,", "unknown fault"},
            {"cut-link:5%@1s", "no amount"},

@@ -63,20 +63,39 @@ Result<std::vector<int>> SupervisedFault::nodes_that_synced() const {
 }
 
 Result<std::uint64_t> SupervisedFault::undo() {
+  TRY_ASSIGN(const auto counts, undo_each());
+  std::uint64_t affected = 0;
+  for (const auto& [node, count] : counts) {
+    affected += count;
+  }
+  return affected;
+}
+
+Result<std::map<int, std::uint64_t>> SupervisedFault::undo_each() {
   const std::vector<Part> parts = std::exchange(parts_, {});
   const auto responses = cluster::at_once(parts.size(), [&](std::size_t i) {
     return cluster::ask_keeper(parts[i].keeper, parts[i].connection, "undo", kTimeout);
   });
-  std::uint64_t affected = 0;
+  std::map<int, std::uint64_t> affected;
   for (std::size_t i = 0; i < parts.size(); ++i) {
     TRY(responses[i]);
     const auto count = parse_digits<std::uint64_t>(*responses[i]);
     if (!count) {
       return Error{fmt::format("node{}: {}", parts[i].node, *responses[i])};
     }
-    affected += *count;
+    affected[parts[i].node] = *count;
   }
   return affected;
+}
+
+std::string data_directory_of(const cluster::Keepers& keepers, std::size_t node) {
+  constexpr std::chrono::seconds kAnswersWithin{2};
+  if (node >= keepers.nodes.size() || !keepers.nodes[node]) {
+    return "";
+  }
+  const auto path = cluster::ask_keeper(
+      *keepers.nodes[node], fmt::format("fault {} locate-data", keepers.word), kAnswersWithin);
+  return path && path->starts_with('/') ? *path : "";
 }
 
 }  // namespace raftperf::fault

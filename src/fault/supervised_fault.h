@@ -26,6 +26,8 @@ class SupervisedFault {
 
   /// Waits until it is undone, and returns the number of packets or calls affected.
   Result<std::uint64_t> undo();
+  /// The same, by node.
+  Result<std::map<int, std::uint64_t>> undo_each();
 
  private:
   struct Part {
@@ -38,5 +40,8 @@ class SupervisedFault {
 
   std::vector<Part> parts_;
 };
+
+/// The node's data directory on its machine; empty if it has none, or no supervisor that answers.
+std::string data_directory_of(const cluster::Keepers& keepers, std::size_t node);
 
 }  // namespace raftperf::fault

@@ -8,13 +8,14 @@
 namespace raftperf::cluster {
 
 std::string_view to_string(EventCode code) noexcept {
-  return enum_name(code,
-                   {"node_started",     "node_exited",     "leader_changed",  "leader_lost",
-                    "term_changed",     "not_reachable",   "reachable",       "fault_stop",
-                    "fault_continue",   "fault_kill",      "transfer_leader", "note",
-                    "fault_injected",   "fault_healed",    "fault_terminate", "member_removed",
-                    "member_added",     "member_promoted", "fault_met",       "healing_abandoned",
-                    "rejoin_abandoned", "change_abandoned"});
+  return enum_name(
+      code, {"node_started",     "node_exited",      "leader_changed",    "leader_lost",
+             "term_changed",     "not_reachable",    "reachable",         "fault_stop",
+             "fault_continue",   "fault_kill",       "transfer_leader",   "note",
+             "fault_injected",   "fault_healed",     "fault_terminate",   "member_removed",
+             "member_added",     "member_promoted",  "fault_met",         "healing_abandoned",
+             "rejoin_abandoned", "change_abandoned", "service_abandoned", "write_torn",
+             "sync_retried"});
 }
 
 std::string_view to_string(FaultNature nature) noexcept {

@@ -38,7 +38,10 @@ enum class EventCode : std::uint8_t {
   // We gave up a step of a fault; the detail says why.
   kHealingAbandoned,
   kRejoinAbandoned,
-  kChangeAbandoned,  ///< Of the members.
+  kChangeAbandoned,   ///< Of the members.
+  kServiceAbandoned,  ///< We no longer wait for it after an episode.
+  kWriteTorn,         ///< A part of the node's unsynced data has outlasted a power loss.
+  kSyncRetried,       ///< The node repeated a failed sync without writing anew, and then went on.
 };
 
 /// What a fault does while it is in force.

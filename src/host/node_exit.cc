@@ -24,6 +24,12 @@ std::optional<int> NodeExit::fatal_signal() const noexcept {
   return behind_shell > 0 && behind_shell <= kSignalMax ? behind_shell : signal;
 }
 
+bool NodeExit::may_be_deliberate() const noexcept {
+  const int fatal = fatal_signal().value_or(0);
+  return (status || signal) && fatal != SIGSEGV && fatal != SIGBUS && fatal != SIGILL &&
+         fatal != SIGFPE && fatal != SIGKILL;
+}
+
 bool NodeExit::is_crash() const noexcept {
   constexpr int kRustPanic = 101;
   return fatal_signal() || status == kRustPanic;

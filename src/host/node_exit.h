@@ -26,6 +26,8 @@ struct NodeExit {
   /// Whether it died of a signal, or of a panic in Rust. Other statuses are ambiguous: Go has
   /// status 2 both for a panic and for an unknown flag.
   [[nodiscard]] bool is_crash() const noexcept;
+  /// Whether a program could choose this to stop at an error: any status, or a signal like SIGABRT.
+  [[nodiscard]] bool may_be_deliberate() const noexcept;
   /// Whether it neither ended in order nor had to be killed. In order, Consul exits with 1, and
   /// etcd raises the signal again.
   [[nodiscard]] bool is_crash_after_sigterm() const noexcept;

@@ -125,12 +125,21 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
       return syncs_->delayed_calls() - before;
     });
   }
-  if ((verb == "count-syncs" || verb == "time-syncs") && syncs_) {
-    const auto total = verb == "count-syncs" ? &SyncDelay::delayed_calls : &SyncDelay::held_ns;
+  if ((verb == "count-syncs" || verb == "time-syncs" || verb == "count-retries") && syncs_) {
+    const auto total = verb == "count-syncs"  ? &SyncDelay::delayed_calls
+                       : verb == "time-syncs" ? &SyncDelay::held_ns
+                                              : &SyncDelay::retries;
     return Undo([this, total, before = (*syncs_.*total)()] { return (*syncs_.*total)() - before; });
   }
   if ((verb == "fail-syncs" || verb == "hold-syncs") && amount >= 0 && syncs_) {
     return trap_syncs(verb == "fail-syncs" ? SyncTrap::Fate::kFail : SyncTrap::Fate::kHold, amount);
+  }
+  if (verb == "fail-one-sync" && syncs_) {
+    return trap_syncs(SyncTrap::Fate::kFailOnce, 0);
+  }
+  if (verb == "tear" && disk_) {
+    TRY_ASSIGN(const std::uint64_t kept, disk_->tear_unsynced(static_cast<std::uint64_t>(amount)));
+    return Undo([kept] { return kept; });
   }
   if (verb == "fill-disk" && spec_->faults.own_disk) {
     return fill_disk();
@@ -161,7 +170,21 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
   return Error{"the node was not started with support for this fault"};
 }
 
+std::string NodeFaults::data_directory() const {
+  if (spec_->data.empty()) {
+    return "";
+  }
+  const std::string path = spec_->faults.server_directory(spec_->data);
+  // A file system of the node's own is mounted only in this process's namespace.
+  return spec_->faults.volatile_disk || spec_->faults.own_disk
+             ? "/proc/" + std::to_string(::getpid()) + "/root" + path
+             : path;
+}
+
 void NodeFaults::serve(const std::string& command, FileDescriptor connection) {
+  if (command == "locate-data") {
+    return tell(connection, data_directory());
+  }
   auto undo = active_.size() < kActiveMax ? apply(command) : Error{"too many active faults"};
   tell(connection, undo ? std::string(kKeeperDone) : undo.error());
   if (undo && *undo) {

@@ -20,6 +20,8 @@ namespace raftperf::cluster {
 ///   drop PER_MILLE HOST...   drop that share of the packets from these hosts
 ///   delay-syncs NS           delay each disk sync
 ///   fail-syncs               fail each disk sync with EIO
+///   fail-one-sync            fail only the next one
+///   count-retries            count the syncs that only repeat a failed one
 ///   hold-syncs N             let N syncs pass, and hold the later ones
 ///   fill-disk                fill the node's own file system; it counts 1 if the node needed space
 ///   resume-later             nothing now; undone by SIGCONT
@@ -28,6 +30,8 @@ namespace raftperf::cluster {
 ///   use-executable PATH      later starts of the node run this program; it is not undone
 ///   check-executable PATH    fails if `use-executable` would
 ///   sync, discard            write or lose the unsynced data of a volatile disk
+///   tear SEED                lose all but some sectors of that data, and count those
+///   locate-data              the response is the path of the node's data directory
 ///   check-written PATTERN    fails unless a file there that matches was written after `sync`
 ///
 /// The response is "done" or an error. A fault lasts as long as its connection, so a client that is
@@ -71,6 +75,7 @@ class NodeFaults {
   Result<Undo> trap_syncs(SyncTrap::Fate fate, std::int64_t spared);
   Result<Undo> fill_disk();
   Result<void> find_nft();
+  [[nodiscard]] std::string data_directory() const;
 
   Node node_;
   const JobSpec* spec_ = nullptr;

@@ -19,6 +19,7 @@
 #include <map>
 #include <vector>
 
+#include "host/failed_syncs.h"
 #include "host/poll_until.h"
 #include "host/seccomp_notification.h"
 
@@ -121,46 +122,76 @@ void SyncDelay::stop() {
   }
 }
 
-void SyncDelay::serve(int listener) {
+struct SyncDelay::Calls {
   struct Held {
     std::uint64_t id = 0;
     Clock::time_point since;
     bool is_spared = false;
+    int error = 0;
   };
-  std::multimap<Clock::time_point, Held> held;
+
+  int listener = -1;
+  std::multimap<Clock::time_point, Held> held{};
+  std::vector<std::uint64_t> trapped{};
+  FailedSyncs failed{};
+};
+
+void SyncDelay::receive(Calls& calls) {
+  seccomp::Notification call{};
+  if (::ioctl(calls.listener, seccomp::kReceive, &call) != 0) {
+    return;
+  }
+  const std::chrono::nanoseconds delay(delay_ns_.load());
+  if ((delay.count() > 0 || trap_.is_set()) && must_not_block(call)) {
+    // As from a congested disk: the program retries off its event loop, and waits there.
+    return respond(calls.listener, call.id, EAGAIN);
+  }
+  const bool names_file = call.data.nr == SYS_fsync || call.data.nr == SYS_fdatasync;
+  const int descriptor = names_file ? static_cast<int>(call.data.args[0]) : -1;
+  const auto thread = static_cast<pid_t>(call.pid);
+  const auto now = Clock::now();
+  const SyncTrap::Fate fate = trap_.meet();
+  if (fate == SyncTrap::Fate::kHold) {
+    return calls.trapped.push_back(call.id);
+  }
+  if (fate == SyncTrap::Fate::kFail) {
+    calls.failed.note_failure(thread, descriptor);
+    calls.held.emplace(now + FailedSyncs::delay(),
+                       Calls::Held{.id = call.id, .since = now, .error = EIO});
+    return;
+  }
+  retries_ += calls.failed.is_retry(thread, descriptor) ? 1U : 0U;
+  if (delay.count() == 0) {
+    return respond(calls.listener, call.id, 0);
+  }
+  ++delayed_;
+  if (calls.held.emplace(now + delay, Calls::Held{call.id, now, trap_.is_set()})
+          ->second.is_spared) {
+    trap_.begin_delay();
+  }
+}
+
+void SyncDelay::serve(int listener) {
+  Calls calls{.listener = listener};
+  auto& held = calls.held;
+  auto& trapped = calls.trapped;
   std::array<pollfd, 2> waiting{{{listener, POLLIN, 0}, {stopping_.get(), POLLIN, 0}}};
-  std::vector<std::uint64_t> trapped;
   while (waiting[1].revents == 0) {
     const auto release = trapped.empty() ? Clock::time_point::max() : Clock::now() + kTrapLook;
     (void)poll_until(waiting, held.empty() ? release : std::min(release, held.begin()->first));
     for (; !trapped.empty() && !trap_.is_set(); trapped.pop_back()) {
       respond(listener, trapped.back(), 0);
     }
-    seccomp::Notification call{};
-    if ((waiting[0].revents & POLLIN) != 0 && ::ioctl(listener, seccomp::kReceive, &call) == 0) {
-      const std::chrono::nanoseconds delay(delay_ns_.load());
-      if (delay.count() == 0 && !trap_.is_set()) {
-        respond(listener, call.id, 0);
-      } else if (must_not_block(call)) {
-        // As from a congested disk: the program retries off its event loop, and waits there.
-        respond(listener, call.id, EAGAIN);
-      } else if (const SyncTrap::Fate fate = trap_.meet(); fate == SyncTrap::Fate::kHold) {
-        trapped.push_back(call.id);
-      } else if (fate == SyncTrap::Fate::kFail || delay.count() == 0) {
-        respond(listener, call.id, fate == SyncTrap::Fate::kFail ? EIO : 0);
-      } else {
-        ++delayed_;
-        const auto now = Clock::now();
-        if (held.emplace(now + delay, Held{call.id, now, trap_.is_set()})->second.is_spared) {
-          trap_.begin_delay();
-        }
-      }
+    if ((waiting[0].revents & POLLIN) != 0) {
+      receive(calls);
     }
     for (; !held.empty() && held.begin()->first <= Clock::now(); held.erase(held.begin())) {
-      const Held& due = held.begin()->second;
-      held_ns_ +=
-          static_cast<std::uint64_t>(std::chrono::nanoseconds(Clock::now() - due.since).count());
-      respond(listener, due.id, 0);
+      const Calls::Held& due = held.begin()->second;
+      if (due.error == 0) {
+        held_ns_ +=
+            static_cast<std::uint64_t>(std::chrono::nanoseconds(Clock::now() - due.since).count());
+      }
+      respond(listener, due.id, due.error);
       if (due.is_spared) {
         trap_.end_delay();
       }

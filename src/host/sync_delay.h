@@ -31,16 +31,23 @@ class SyncDelay {
   [[nodiscard]] std::uint64_t delayed_calls() const { return delayed_; }
   /// For how long those calls were really held, added up.
   [[nodiscard]] std::uint64_t held_ns() const { return held_ns_; }
+  /// The calls that `FailedSyncs` has taken for retries.
+  [[nodiscard]] std::uint64_t retries() const { return retries_; }
   /// Decides about each call before it is delayed.
   [[nodiscard]] SyncTrap& trap() { return trap_; }
 
  private:
+  struct Calls;
+
   void serve(int listener);
+  /// Answers, holds or traps the next call.
+  void receive(Calls& calls);
   void stop();
 
   std::atomic<std::int64_t> delay_ns_ = 0;
   std::atomic<std::uint64_t> delayed_ = 0;
   std::atomic<std::uint64_t> held_ns_ = 0;
+  std::atomic<std::uint64_t> retries_ = 0;
   SyncTrap trap_;
   FileDescriptor stopping_;
   std::thread thread_;

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <mutex>
+#include <utility>
 
 namespace raftperf::cluster {
 
@@ -11,8 +12,9 @@ class SyncTrap {
  public:
   enum class Fate : std::uint8_t {
     kPass,
-    kFail,  ///< With EIO, and without being executed.
-    kHold,  ///< It is not executed while the trap is set.
+    kFail,      ///< With EIO, and without being executed.
+    kFailOnce,  ///< As kFail, but only the first one.
+    kHold,      ///< It is not executed while the trap is set.
   };
 
   /// Lets `spared` syncs pass, and gives all later ones this fate. False if it is already set.
@@ -40,6 +42,9 @@ class SyncTrap {
   /// Counts a sync, and decides about it.
   Fate meet() {
     const std::scoped_lock lock(mutex_);
+    if (fate_ == Fate::kFailOnce) {
+      return std::exchange(met_, 1) == 0 ? Fate::kFail : Fate::kPass;
+    }
     return fate_ != Fate::kPass && ++met_ > spared_ ? fate_ : Fate::kPass;
   }
 

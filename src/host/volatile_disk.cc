@@ -14,6 +14,7 @@
 
 #include "host/namespaces.h"
 #include "host/process.h"
+#include "host/unsynced_sectors.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -110,6 +111,12 @@ Result<void> VolatileDisk::discard_unsynced() const {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   return attach();
+}
+
+Result<std::uint64_t> VolatileDisk::tear_unsynced(std::uint64_t seed) const {
+  TRY_ASSIGN(const auto before, FilesBeforeCut::read(mount_point(directory_)));
+  TRY(discard_unsynced());
+  return before.restore_some(seed);
 }
 
 }  // namespace raftperf::cluster

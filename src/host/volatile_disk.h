@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <utility>
@@ -36,6 +37,8 @@ class VolatileDisk {
   Result<void> check_written(const std::string& pattern) const;
   /// REQUIRES: no process uses the file system.
   Result<void> discard_unsynced() const;
+  /// Likewise, but some sectors of that data stay. Returns their number.
+  [[nodiscard]] Result<std::uint64_t> tear_unsynced(std::uint64_t seed) const;
 
  private:
   [[nodiscard]] std::filesystem::path image() const { return directory_ / "disk.img"; }

@@ -77,6 +77,7 @@ class Accountant {
       case EventCode::kHealingAbandoned:
       case EventCode::kRejoinAbandoned:
       case EventCode::kChangeAbandoned:
+      case EventCode::kServiceAbandoned:
         account_.abandoned.push_back({event.code, event.node, at_s, event.detail});
         return;
       case EventCode::kFaultStop:
@@ -134,7 +135,14 @@ class Accountant {
         node.silent_since_s.reset();
         if (node.process == Process::kRestarting || node.process == Process::kOff) {
           node.process = Process::kRunning;
+          node.has_torn_write = false;
         }
+        break;
+      case EventCode::kWriteTorn:
+        node.has_torn_write = true;
+        break;
+      case EventCode::kSyncRetried:
+        node.retried_sync_s = node.retried_sync_s.value_or(at_s);
         break;
       case EventCode::kMemberPromoted:
         node.role = Role::kVoter;
@@ -164,10 +172,13 @@ class Accountant {
       }
       return;
     }
-    if (node.process == Process::kRestarting) {
-      exit.occasion = ExitAccount::Occasion::kAtRestart;
+    const bool is_starting = node.process == Process::kRestarting;
+    const bool refuses = is_starting && node.has_torn_write && event.exit.may_be_deliberate();
+    if (is_starting) {
+      exit.occasion =
+          refuses ? ExitAccount::Occasion::kAfterTornWrite : ExitAccount::Occasion::kAtRestart;
     }
-    node.process = Process::kExited;
+    node.process = refuses ? Process::kEnded : Process::kExited;
     if (!event.exit.taken_port) {
       account_.exits.push_back(std::move(exit));
     }

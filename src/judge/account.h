@@ -28,7 +28,7 @@ struct Span {
 
 /// The end of a process that raftperf did not kill.
 struct ExitAccount {
-  enum class Occasion : std::uint8_t { kWhileRunning, kAtRestart, kAfterSigterm };
+  enum class Occasion : std::uint8_t { kWhileRunning, kAtRestart, kAfterSigterm, kAfterTornWrite };
 
   int node = 0;
   double at_s = 0;
@@ -43,7 +43,7 @@ struct NodeAccount {
     kRunning,
     kPaused,
     kRestarting,  ///< It was started again, and has not answered since.
-    kEnded,       ///< By raftperf, or because it is no longer a member.
+    kEnded,       ///< By raftperf, after a torn write, or because it is no member.
     kExited,      ///< By itself, or by a signal from outside.
     kOff,         ///< It was down before the load, and raftperf did not start it.
   };
@@ -52,6 +52,8 @@ struct NodeAccount {
   Process process = Process::kRunning;
   Role role = Role::kVoter;
   double restarted_s = 0;
+  bool has_torn_write = false;  ///< And has not answered since.
+  std::optional<double> retried_sync_s{};
   std::optional<double> silent_since_s{};
   std::vector<Span> absences{};  ///< The times in which it could not vote.
 

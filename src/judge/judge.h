@@ -25,7 +25,7 @@ Verdict verdict_of(const Account& account, const Evidence& evidence);
 /// Whether the failure may leave the cluster impaired. A node that is slow to stop is killed and
 /// restarted, as in a planned crash.
 inline bool impairs_cluster(const record::FailureRecord& failure) {
-  return failure.code != "stop_failed";
+  return failure.code != "stop_failed" && failure.code != "sync_retried";
 }
 
 }  // namespace raftperf::judge

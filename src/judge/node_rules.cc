@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The rules about a node that should be up.
+// The rules about a node that should be up, and about steps that raftperf gave up.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -70,6 +70,24 @@ Rulings does_not_join(const Case& run) {
 
 Rulings is_not_healed(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kHealingAbandoned);
+}
+
+Rulings stalls_after_episode(const Case& run) {
+  return abandoned_steps(run.account, cluster::EventCode::kServiceAbandoned);
+}
+
+Rulings retries_sync(const Case& run) {
+  return for_each_node(
+      run.account, [](int number, const NodeAccount& node) -> std::optional<Ruling> {
+        if (!node.retried_sync_s) {
+          return std::nullopt;
+        }
+        return Ruling{
+            .at_s = *node.retried_sync_s,
+            .detail = fmt::format("node{} retried a failed sync {} and then acknowledged writes, "
+                                  "although Linux may have dropped that sync's data",
+                                  number, time_clause(*node.retried_sync_s))};
+      });
 }
 
 Rulings is_down_unchecked(const Case& run) {

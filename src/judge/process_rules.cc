@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <csignal>
 
 #include "judge/rules.h"
@@ -13,14 +12,6 @@ namespace raftperf::judge {
 namespace {
 
 using Occasion = ExitAccount::Occasion;
-
-/// No program chooses these to stop at an error, as it may choose SIGABRT.
-constexpr std::array kSignalsOfCrash{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGKILL};
-
-bool may_be_deliberate(const cluster::NodeExit& exit) {
-  return (exit.status || exit.signal) &&
-         std::ranges::count(kSignalsOfCrash, exit.fatal_signal().value_or(0)) == 0;
-}
 
 /// The evidence of any fault counts, whichever of them was meant for this node.
 bool follows_disk_error(const Account& account, const ExitAccount& exit) {
@@ -42,10 +33,10 @@ Ruling ruling_on(const Account& account, const ExitAccount& exit) {
   Ruling ruling{.node = exit.node, .at_s = exit.at_s, .exit = exit.how};
   std::string when = time_clause(exit.at_s);
   if (follows_disk_error(account, exit)) {
-    ruling.answer = may_be_deliberate(exit.how) ? Answer::kPassed : Answer::kFailed;
+    ruling.answer = exit.how.may_be_deliberate() ? Answer::kPassed : Answer::kFailed;
     when += ", on a failing disk";
   } else if (is_under(cluster::FaultNature::kFullDisk, account, exit) &&
-             may_be_deliberate(exit.how)) {
+             exit.how.may_be_deliberate()) {
     ruling.answer = Answer::kUndecided;  // An allocation that fails as a whole leaves no trace.
     when += ", but nothing shows that it met its full disk";
   } else if (is_under(cluster::FaultNature::kFailedSyncs, account, exit)) {
@@ -106,6 +97,22 @@ Rulings exits_while_running(const Case& run) {
 }
 
 Rulings exits_at_restart(const Case& run) { return rulings_on(Occasion::kAtRestart, run.account); }
+
+Rulings refuses_torn_write(const Case& run) {
+  Rulings rulings;
+  for (const ExitAccount& exit : run.account.exits) {
+    if (exit.occasion == Occasion::kAfterTornWrite) {
+      rulings.push_back(
+          {.answer = Answer::kPassed,
+           .node = exit.node,
+           .at_s = exit.at_s,
+           .detail = fmt::format("node{} refused to start after a torn write, and {} {}", exit.node,
+                                 exit.manner, time_clause(exit.at_s)),
+           .exit = exit.how});
+    }
+  }
+  return rulings;
+}
 
 Rulings crashes_after_sigterm(const Case& run) {
   Rulings rulings;

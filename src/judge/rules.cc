@@ -22,6 +22,8 @@ constexpr std::array kRules{
     // shows a crash. On a full disk that shows no trace of the node, it is undecided.
     Rule{"node_exited", kCause, exits_while_running},
     Rule{"restart_failed", kCause, exits_at_restart},
+    // Excused: a node stopped in order at its start, with a torn write in its files.
+    Rule{"damage_refused", kCause, refuses_torn_write},
     // After SIGTERM, in a rolling restart or at the final stop, a node crashed.
     Rule{"node_exited", kCause, crashes_after_sigterm},
     // In a rolling restart, a node had to be killed.
@@ -33,6 +35,8 @@ constexpr std::array kRules{
     Rule{"join_failed", kCause, does_not_join},
     // A fault could not be undone. That is no failure of the system, but it explains what follows.
     Rule{"heal_failed", kCause, is_not_healed},
+    // A node took a second sync for proof that the data of a failed one were stored.
+    Rule{"sync_retried", kCause, retries_sync},
     // A node ran on with a failing disk, nothing else was wrong, and the cluster gave no service.
     Rule{"stayed_down", kCause, is_held_down},
     // The cluster had no leader or no service long after its faults, although it should serve.
@@ -40,6 +44,8 @@ constexpr std::array kRules{
     // Undecided: a node that should be up is down, so nobody could check it.
     Rule{"node_exited", kCause, is_down_unchecked},
 
+    // An episode had ended and all nodes were up, but no write was acknowledged within its limit.
+    Rule{"stalled", kSymptom, stalls_after_episode},
     // A node that should be up did not answer, or did not advance, without load or fault.
     Rule{"replica_stuck", kSymptom, stays_silent},
     Rule{"replica_stuck", kSymptom, stands_still},

@@ -155,6 +155,15 @@ class Worker final {
   [[nodiscard]] std::uint64_t completed() const noexcept {
     return published_ok_.load(std::memory_order_relaxed);
   }
+  /// When the latest acknowledged write was sent; of a load without writes, the latest read.
+  [[nodiscard]] TimePoint served_at() const noexcept {
+    return served_at_.load(std::memory_order_relaxed);
+  }
+  /// Has the worker's thread call `stop`.
+  void ask_to_stop() noexcept { is_asked_to_stop_.store(true, std::memory_order_relaxed); }
+  [[nodiscard]] bool is_asked_to_stop() const noexcept {
+    return is_asked_to_stop_.load(std::memory_order_relaxed);
+  }
   /// Only its last section may be used from another thread.
   [[nodiscard]] const AnswerPauses& pauses() const noexcept { return pauses_; }
   /// Sum of the reported latency of all completed operations, in ns.
@@ -267,6 +276,8 @@ class Worker final {
   std::atomic<std::uint32_t> published_in_flight_{0};
   std::atomic<std::uint64_t> published_ok_{0};
   std::atomic<std::uint64_t> published_latency_ns_{0};
+  std::atomic<TimePoint> served_at_{TimePoint::min()};
+  std::atomic<bool> is_asked_to_stop_{false};
 };
 
 // Inline, since a spinning worker does little else.

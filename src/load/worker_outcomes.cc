@@ -203,7 +203,11 @@ void Worker::end_ok(std::uint32_t index, const Completion& completion,
   ++tally.books.ok;
   if (slot.is_read) {
     tally.counts.misses += completion.missing ? 1U : 0U;
+    if (options_.workload.read_percent == 100) {
+      served_at_.store(slot.handed_over, std::memory_order_relaxed);
+    }
   } else {
+    served_at_.store(slot.handed_over, std::memory_order_relaxed);
     tally.counts.mismatches += completion.reason == Reason::kMismatch ? 1U : 0U;
     slot.last_known = completion.value;
     if (chains_ && completion.reason == Reason::kMismatch) [[unlikely]] {

@@ -198,6 +198,12 @@ void note_excused(const judge::Verdict& verdict, record::RunRecord& record) {
                         .detail = excused.detail});
       continue;
     }
+    if (excused.code == "damage_refused") {
+      events.push_back({.at_s = excused.at_s,
+                        .node = excused.node,
+                        .code = excused.code,
+                        .detail = excused.detail});
+    }
     for (record::EventRecord& event : events) {
       event.planned = event.planned || (event.node == excused.node && event.at_s == excused.at_s);
     }

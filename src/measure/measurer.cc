@@ -12,6 +12,7 @@
 #include "measure/cluster_lease.h"
 #include "measure/failed_start.h"
 #include "measure/frozen_nodes.h"
+#include "measure/jobs.h"
 #include "measure/measure_here.h"
 #include "measure/measure_on_fleet.h"
 #include "measure/rest_watch.h"
@@ -127,6 +128,22 @@ class ClusterMeasurer final : public Measurer {
       results.back() = with_failed_start(std::move(results.back()), rival.plan, rival.held);
     }
     return results;
+  }
+
+  void begin_job(std::size_t number, const Plan& plan, const SessionCallbacks& callbacks) override {
+    Plan adapted = plan;
+    adapted.start.may_move_ports |= !jobs_.is_empty();
+    // All jobs would spin on the same cores.
+    adapted.load.core_of_its_own = false;
+    adapted.load.cpus.clear();
+    jobs_.begin(number, [this, adapted = std::move(adapted), callbacks] {
+      Signals own(&signals_);
+      return ClusterMeasurer(place_, own).measure(adapted, callbacks);
+    });
+  }
+
+  std::optional<EndedJob> await_job(load::Duration at_most) override {
+    return jobs_.await(at_most);
   }
 
  private:
@@ -249,6 +266,7 @@ class ClusterMeasurer final : public Measurer {
   cluster::PortReservation given_nodes_;  ///< Also between the runs of an experiment.
   std::size_t selected_ = 0;
   std::uint64_t rounds_ = 0;
+  Jobs jobs_;
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -20,6 +21,11 @@ struct TurnPlan {
   std::size_t cluster = 0;
   Plan plan;  ///< REQUIRES: `can_take_short_turns`, and `reuses_nodes`.
   SessionCallbacks callbacks{};
+};
+
+struct EndedJob {
+  std::size_t number = 0;
+  SessionResult result;
 };
 
 /// Turns a plan into a record. Experiments depend on this interface only, so that their tests can
@@ -53,6 +59,13 @@ class Measurer {
   /// As `measure` for each plan, but their loads alternate in short turns. A cluster that
   /// `ignores_freeze` is frozen outside its turns, and stays so.
   virtual std::vector<SessionResult> measure_in_turns(std::span<const TurnPlan> plans) = 0;
+
+  /// Begins `measure` on a cluster of its own, beside other jobs, and returns at once.
+  /// REQUIRES: the plan `starts_here`, and does not reuse its nodes.
+  virtual void begin_job(std::size_t number, const Plan& plan,
+                         const SessionCallbacks& callbacks) = 0;
+  /// One of those that have ended; none if the time is over first.
+  virtual std::optional<EndedJob> await_job(load::Duration at_most) = 0;
 };
 
 /// The measurer of real clusters. Both arguments must outlive it.

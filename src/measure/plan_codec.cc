@@ -18,7 +18,7 @@ RAFTPERF_FIELDS(raftperf::cluster::MetricsSource, path, port_offset, started_onl
                 network_bytes, snapshots_installed, commits, database_bytes, quota_bytes)
 RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers, peers, spares)
 RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy)
-RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length)
+RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length, episode, recovers_within)
 RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)

@@ -330,6 +330,8 @@ class Session final : public SessionInTurns {
     observed.window_ended = [this] { call_hooks(&SessionHook::window_ended); };
     observed.drained = [this] { call_hooks(&SessionHook::drained); };
     observed.waiting = [this](const auto& since) { call_hooks(&SessionHook::waiting, since); };
+    observed.served = [this](auto sent) { call_hooks(&SessionHook::served, sent); };
+    observed.is_complete = [this] { return std::ranges::any_of(hooks_, &SessionHook::ends_load); };
     observed.sampled = [this] { call_hooks(&SessionHook::sampled); };
     // Not through the observer: while it waits for a disk, an outage would grow.
     if (state_.monitor) {
@@ -395,6 +397,10 @@ class Session final : public SessionInTurns {
     call_hooks(&SessionHook::after_verification, result, surroundings);
     describe_events(state_, result);
     note_excused(consult_judge(state_), state_.record);
+    if (const auto refusals = std::ranges::count(state_.record.cluster.events, "damage_refused",
+                                                 &record::EventRecord::code)) {
+      surroundings.observed.push_back({"damage_refused", static_cast<double>(refusals)});
+    }
     for (const record::FailureRecord& failure : state_.record.failures) {
       if (std::ranges::count(surroundings.observed, failure.code, &load::Finding::code) == 0) {
         const auto count =

@@ -31,6 +31,8 @@ class SessionHook {
   // On the observer's thread; see ObserverCallbacks.
   virtual void window_started() {}
   virtual void waiting(std::optional<load::TimePoint> /*since*/) {}
+  virtual void served(load::TimePoint /*sent*/) {}
+  [[nodiscard]] virtual bool ends_load() const { return false; }
   virtual void sampled() {}
   virtual void second(const SecondReport& /*report*/) {}
   virtual void window_ended() {}

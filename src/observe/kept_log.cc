@@ -7,6 +7,7 @@
 #include <array>
 #include <cctype>
 #include <span>
+#include <sstream>
 
 namespace raftperf::observe {
 namespace {
@@ -54,6 +55,10 @@ bool mentions(std::string_view line, std::span<const char* const> words) {
 bool has_glog_severity(std::string_view line, char letter) {
   return line.size() > 1 && line[0] == letter &&
          std::isdigit(static_cast<unsigned char>(line[1])) != 0;
+}
+
+bool reports_crash(const std::string& line) {
+  return mentions(line, kCrashWords) || has_glog_severity(line, 'F');
 }
 
 std::vector<std::string> lines_of_last_process(std::string_view log) {
@@ -107,9 +112,7 @@ std::vector<std::string> explaining_lines(std::string_view log) {
     return {*starved};
   }
   const auto recent = last(kCrashWithin);
-  const auto crash = std::ranges::find_if(recent, [](const std::string& line) {
-    return mentions(line, kCrashWords) || has_glog_severity(line, 'F');
-  });
+  const auto crash = std::ranges::find_if(recent, reports_crash);
   if (crash != recent.end()) {
     return {crash, crash + std::min<std::ptrdiff_t>(kExplainingMax, recent.end() - crash)};
   }
@@ -124,6 +127,26 @@ std::vector<std::string> explaining_lines(std::string_view log) {
           ? last(kLastLines)
           : std::span<const std::string>(errors).last(std::min(kExplainingMax, errors.size()));
   return {chosen.begin(), chosen.end()};
+}
+
+std::string gist_of(const std::vector<std::string>& explaining) {
+  if (explaining.empty()) {
+    return "";
+  }
+  std::string text = reports_crash(explaining.front()) ? explaining.front() : explaining.back();
+  if (text.ends_with(':') && text == explaining.front() && explaining.size() > 1) {
+    text += explaining[1];  // Rust has the message on a line of its own.
+  }
+  std::ranges::replace_if(
+      text, [](unsigned char c) { return std::isalnum(c) == 0; }, ' ');
+  std::istringstream words(text);
+  std::string gist;
+  for (std::string word; words >> word;) {
+    if (word.find_first_of("0123456789") == std::string::npos) {
+      gist.append(word).append(" ");
+    }
+  }
+  return gist;
 }
 
 }  // namespace raftperf::observe

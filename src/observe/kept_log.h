@@ -27,4 +27,8 @@ Result<std::string> keep_log(const LogSource& source, std::uint64_t from);
 /// The few lines that best explain why the last process in a kept log has failed.
 std::vector<std::string> explaining_lines(std::string_view log);
 
+/// What of those lines tells one cause from another: the report of a crash, or else the last line.
+/// Words with digits, such as times and indices, are left out.
+std::string gist_of(const std::vector<std::string>& explaining);
+
 }  // namespace raftperf::observe

@@ -182,6 +182,10 @@ Result<void> plan_schedule(const Options& options, Plan& plan) {
                     "node (example: kill-node:1@5s+1s)",
                     plan.system)};
   }
+  if (schedule.front().recovers_within && options.has_value("client-hosts")) {
+    return Error{
+        "--fault: recover needs a single client process; use --workers instead of several clients"};
+  }
   TRY(prefixed(fmt::format("--fault {}: ", text),
                fault::check_schedule(schedule, plan.load.schedule.measure, plan.nodes())));
   for (Fault& entry : plan.faults.schedule) {

@@ -68,6 +68,7 @@ struct FaultRecord {
   std::string reaction{};  ///< Injection only: what a node did about its failing disk.
   int id = 0;              ///< Shared by the steps and events of one injection; 0 in older records.
   bool is_instant = false;  ///< The step neither begins nor ends a fault that is in force.
+  int episode = 0;          ///< From 1; 0 if the fault is in none.
 
   /// Whether it came after a window of this length, so that no load measured its effect.
   [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }

@@ -419,6 +419,8 @@ void list(const Fields& fields, LinearizabilityRecord& check) {
   fields("check_s", check.check_s);
   fields("witness", check.witness);
   fields("visualization", check.visualization);
+  fields.later("stale_read", check.stale_read);
+  fields.later("stale_read_at_s", check.stale_read_at_s);
 }
 
 void list(const Fields& fields, ReturnRecord& returned) {
@@ -457,6 +459,7 @@ void list(const Fields& fields, FaultRecord& fault) {
   fields.later("reaction", fault.reaction);
   fields.later("id", fault.id);
   fields.later("instant", fault.is_instant);
+  fields.later("episode", fault.episode);
 }
 
 void list(const Fields& fields, LinkRecord& link) {

@@ -273,6 +273,8 @@ struct LinearizabilityRecord {
   double check_s = 0;
   std::vector<std::string> witness;  ///< The operations that prove a violation, one per line.
   std::string visualization;         ///< A file in the run's directory; empty if there is none.
+  std::string stale_read{};          ///< The violation in words, if it is one of a read alone.
+  double stale_read_at_s = 0;
 };
 
 /// The closed-loop phase of `--warmup auto`.

@@ -108,6 +108,35 @@ TEST_F(DiskFaults, ANodeMayStopOnAFailedSyncButMustStartAgain) {
   EXPECT_EQ(inject("careless", "fail-sync-node:0@500ms+1s").reaction, record::kKeptRunning);
 }
 
+TEST_F(DiskFaults, ANodeMustNotTrustASyncThatItRetries) {
+  expect_stop_and_return("fail-one-sync-node:0@500ms");
+  inject("stubborn", "fail-one-sync-node:0@500ms");
+  EXPECT_EQ(ended_.status, 4);
+  EXPECT_TRUE(has(ended_.out, "retried a failed sync")) << ended_.out << ended_.err;
+}
+
+TEST_F(DiskFaults, ANodeMayRefuseToStartOnATornWrite) {
+  if (const auto possible = cluster::VolatileDisk::check(); !possible) {
+    GTEST_SKIP() << possible.error();
+  }
+  EXPECT_TRUE(has(inject("correct", "power-loss-torn-node:0@500ms").evidence, "unsynced sector"));
+  EXPECT_EQ(record_.safety.status, SafetyStatus::kOk) << ended_.out << ended_.err;
+  ended_ = run(run_of("strict", "power-loss-torn-node:0@500ms") + Words{"--seed", "1"});
+  record_ = read_record();
+  EXPECT_TRUE(has(ended_.out, "refused to start after a torn write")) << ended_.out << ended_.err;
+  EXPECT_TRUE(record_.failures.empty());
+  EXPECT_EQ(record_.safety.status, SafetyStatus::kUndecided);
+}
+
+TEST_F(DiskFaults, AProgramCanReachTheDataOfANode) {
+  const auto program = here() / "empty-log";
+  std::ofstream(program) << "#!/bin/sh\ntest -s \"$RAFTPERF_FAULT_DATA_0/log\" || test $1 = heal\n"
+                            "test $? = 0 && : >\"$RAFTPERF_FAULT_DATA_0/log\"\n";
+  std::filesystem::permissions(program, std::filesystem::perms::owner_all);
+  EXPECT_TRUE(inject("correct", "exec:./empty-log@1s+0s,restart-all@1500ms").confirmed);
+  expect_loss();
+}
+
 TEST_F(DiskFaults, ANodeThatCannotStartAgainHasFailed) {
   Words command = run_of("fragile", "fail-sync-node:0@500ms+1s");
   const Ended ended = run(command + Words{"--check", "off"});

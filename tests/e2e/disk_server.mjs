@@ -4,6 +4,7 @@
 //   node disk_server.mjs BEHAVIOUR ADDRESS DIRECTORY RUN_TOKEN
 // correct: replies after the sync, and exits on an error. fragile: the same, but it cannot start twice.
 // careless: ignores errors. early: replies before it writes. diskless: uses no file.
+// stubborn: repeats a failed sync. strict: exits if its file does not end with a whole record.
 import fs from "node:fs";
 import http from "node:http";
 
@@ -11,6 +12,7 @@ const [behaviour, address, directory, token] = process.argv.slice(2);
 const [host, port] = address.split(":");
 const path = `${directory}/log`;
 if (behaviour === "fragile" && fs.existsSync(path)) process.exit(7);
+if (behaviour === "strict" && fs.existsSync(path) && !/(^|x;)$/.test(fs.readFileSync(path, "utf8"))) process.exit(1);
 const log = fs.openSync(path, "a");
 // After a power loss, zeros can follow the last complete record.
 const keys = new Set([...fs.readFileSync(path, "utf8").matchAll(/\n(\S+) x+;/g)].map(([, key]) => key));
@@ -19,10 +21,11 @@ const keys = new Set([...fs.readFileSync(path, "utf8").matchAll(/\n(\S+) x+;/g)]
 function store(key) {
   try {
     if (behaviour === "early") fs.fdatasyncSync(log);
-    fs.appendFileSync(log, `\n${key} ${"x".repeat(1000)};`);
+    fs.appendFileSync(log, `\n${key} ${"x".repeat(behaviour === "strict" ? 9000 : 1000)};`);
     if (behaviour !== "early") fs.fdatasyncSync(log);
   } catch (error) {
-    if (behaviour !== "careless") throw error;
+    if (behaviour === "stubborn") fs.fdatasyncSync(log);
+    else if (behaviour !== "careless") throw error;
   }
 }
 

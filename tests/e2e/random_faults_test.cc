@@ -4,6 +4,8 @@
 #include <csignal>
 #include <fstream>
 
+#include "host/proc.h"
+#include "host/process.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {
@@ -13,6 +15,23 @@ class RandomFaults : public LibraftTest {
  protected:
   [[nodiscard]] Words hunt(const std::string& system) const {
     return {"chaos", system, "--random", "--seed", "1", "--port-base", port(), "--out", out()};
+  }
+
+  /// The servers among the descendants of a process.
+  static std::vector<pid_t> nodes_below(pid_t parent) {
+    std::vector<pid_t> nodes;
+    std::error_code gone;
+    for (const auto& task :
+         std::filesystem::directory_iterator(fmt::format("/proc/{}/task", parent), gone)) {
+      std::ifstream children(task.path() / "children");
+      for (pid_t child = 0; children >> child;) {
+        std::ranges::copy(nodes_below(child), std::back_inserter(nodes));
+        if (has(read_file(fmt::format("/proc/{}/comm", child)), "libraf")) {
+          nodes.push_back(child);
+        }
+      }
+    }
+    return nodes;
   }
 
   static std::ptrdiff_t line_count(const std::string& text) {
@@ -44,15 +63,44 @@ elections.timeout = "100ms"
   EXPECT_TRUE(has(again.out, "SAFETY VIOLATED by lossy: node0 lost")) << again.out;
 }
 
-TEST_F(RandomFaults, AnInterruptOrAKillLeavesNoServer) {
+TEST_F(RandomFaults, AnInterruptOrAKillOfSeveralRoundsLeavesNothing) {
   for (const int signal : {SIGINT, SIGKILL}) {
     std::filesystem::remove_all(out());
-    Process tool = start(hunt("libraft") + Words{"--set", "election_timeout=1s"});
-    ASSERT_TRUE(eventually([this] { return servers().size() >= 3; }, kLong)) << tool.err();
+    Process tool = start(hunt("libraft") + Words{"--set", "election_timeout=1s", "--jobs", "3",
+                                                 "--cluster-size", "3"});
+    std::vector<pid_t> nodes;
+    ASSERT_TRUE(eventually([&] { return (nodes = nodes_below(tool.pid())).size() >= 9; }, kLong))
+        << tool.err();
+    const auto directories = data_directories(nodes);
+    ASSERT_FALSE(directories.empty());
     tool.send_signal(signal);
     EXPECT_EQ(tool.wait(kLong).status, 128 + signal);
-    expect_no_servers(kLong);
+    const auto is_gone = [&] {
+      const auto loops = cluster::output_of({"losetup", "--all"});
+      const std::string held = (loops ? *loops : "") + read_file("/proc/self/mounts");
+      return std::ranges::none_of(
+                 nodes, [](pid_t node) { return cluster::read_process_stat(node).has_value(); }) &&
+             std::ranges::none_of(directories, [&held](const std::filesystem::path& data) {
+               const auto own = data.filename() == "disk" ? data.parent_path() : data;
+               return std::filesystem::exists(own) || has(held, own);
+             });
+    };
+    EXPECT_TRUE(eventually(is_gone, kLong));
   }
+}
+
+TEST_F(RandomFaults, AnEpisodeEndsTheLoadOrStalls) {
+  const Words load{"--rate", "200", "--warmup", "0", "--measure", "1h", "--fault"};
+  const Ended passed = run(run_libraft(
+      load + Words{"stop-leader@0s+300ms,recover:60s,kill-follower@0s+100ms,recover:60s"}));
+  EXPECT_TRUE(read_record().failures.empty()) << passed.out << passed.err;
+  EXPECT_EQ(read_record().faults.at(3).episode, 2);
+  std::filesystem::remove_all(out());
+  const Ended stalled =
+      run(run_libraft(load + Words{"restart-all@0s,recover:100ms,stop-leader@0s+1s", "--set",
+                                   "election_timeout=2s"}));
+  EXPECT_EQ(stalled.status, 4);
+  EXPECT_EQ(read_record().failures.at(0).code, "stalled") << stalled.out << stalled.err;
 }
 
 TEST_F(RandomFaults, BadOptionsGetOneErrorAndKeepEarlierResults) {
@@ -60,6 +108,8 @@ TEST_F(RandomFaults, BadOptionsGetOneErrorAndKeepEarlierResults) {
   const std::map<std::string, Words> cases{{"not empty", {}},
                                            {"omit --fault", {"--fault", "kill-leader@1s"}},
                                            {"--within", {"--within", "soon"}},
+                                           {"--jobs", {"--jobs", "0"}},
+                                           {"no kind of fault", {"--without", "kill,"}},
                                            {"one system", {"--partitions"}},
                                            {"at least 1s", {"--measure", "900ms"}}};
   for (const auto& [words, options] : cases) {

@@ -73,6 +73,9 @@ void tell_event(double at_s, std::istream& line, Story& story) {
                                           {"answers", Code::kReachable},
                                           {"removed", Code::kMemberRemoved},
                                           {"added", Code::kMemberAdded},
+                                          {"torn", Code::kWriteTorn},
+                                          {"retries-sync", Code::kSyncRetried},
+                                          {"not-served", Code::kServiceAbandoned},
                                           {"not-healed", Code::kHealingAbandoned},
                                           {"not-rejoined", Code::kRejoinAbandoned},
                                           {"not-joined", Code::kChangeAbandoned}};
@@ -83,7 +86,8 @@ void tell_event(double at_s, std::istream& line, Story& story) {
     const int node = number_of(line);
     story.add_exit(at_s, node, exit_of(line), verb == "obeys");
   } else if (codes.contains(verb)) {
-    cluster::Event& event = story.add(at_s, codes.at(verb), number_of(line));
+    cluster::Event& event = story.add(
+        at_s, codes.at(verb), verb == "not-served" ? std::nullopt : std::optional(number_of(line)));
     event.detail = rest_of(line);
   } else {
     tell_fault(at_s, verb, line, story);

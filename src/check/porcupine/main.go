@@ -25,6 +25,8 @@ type report struct {
 	Keys       int      `json:"keys"`
 	Key        uint64   `json:"key,omitempty"`
 	Witness    []string `json:"witness,omitempty"`
+	StaleRead  string   `json:"stale_read,omitempty"`
+	StaleAt    float64  `json:"stale_read_at_s,omitempty"`
 	Visualized bool     `json:"visualized"`
 }
 
@@ -55,6 +57,7 @@ func judgeBy(h *history, m model, deadline time.Time, page string) report {
 	case porcupine.Illegal:
 		r.Status, r.Key = "violated", h.firstKey+uint64(key)
 		steps := stepsOf(m(h.entries(key)))
+		r.StaleRead, r.StaleAt = staleRead(steps)
 		for _, s := range witness(steps) {
 			r.Witness = append(r.Witness, s.String())
 		}

@@ -4,100 +4,75 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
+#include <deque>
 #include <map>
 #include <span>
+#include <tuple>
 #include <utility>
 
-#include "base/files.h"
-#include "conclude/conclusion.h"
-#include "config/log_pattern.h"
+#include "experiment/random/job_gate.h"
 
 namespace raftperf::experiment {
 namespace {
 
-constexpr std::uint64_t kRepeats = 5;
-constexpr std::uint64_t kRepeatsOfRareFailure = 15;
+using Standing = RandomFinding::Standing;
 
-std::uint64_t confirmed_faults(const record::RunRecord& record) {
-  return static_cast<std::uint64_t>(std::ranges::count_if(
-      record.faults,
-      [](const record::FaultRecord& step) { return step.confirmed && !step.healing; }));
-}
-
-/// A lower bound, since long logs are shortened and overlapping faults see the same snapshots.
-std::optional<std::uint64_t> installed_snapshots(const run::Plan& plan,
-                                                 const run::SessionResult& result) {
-  std::uint64_t count = 0;
-  const auto text = plan.log_patterns.find("snapshot_installed");
-  if (const auto pattern =
-          text == plan.log_patterns.end() ? Error{} : cluster::LogPattern::compile(text->second)) {
-    for (const std::filesystem::path& path : entries_of(result.folder / "logs")) {
-      std::ifstream log(path);
-      for (std::string line; std::getline(log, line);) {
-        count += pattern->match(line) ? 1U : 0U;
-      }
-    }
-    return count;
-  }
-  for (const record::FaultRecord& step : result.record.faults) {
-    count = std::max(count, step.returned ? step.returned->snapshots.value_or(0) : 0);
-  }
-  return plan.metrics.snapshots_installed.empty() ? std::nullopt : std::optional(count);
-}
-
-/// Why a run without a failure proves nothing; empty if it passed.
-std::string doubt_about(const run::SessionResult& result) {
-  if (result.error) {
-    return result.error->message.substr(0, result.error->message.find('\n'));
-  }
-  for (const record::FindingRecord& reason : result.record.rig.reasons) {
-    if (reason.code == "port_taken") {
-      return fmt::format("{}; {}", result.record.verification.detail, reason.remedy);
-    }
-  }
-  if (result.record.safety.status != SafetyStatus::kOk) {
-    return "safety is undecided: " + result.record.safety.detail;
-  }
-  return confirmed_faults(result.record) == 0 ? "no fault took effect" : "";
-}
+constexpr std::chrono::milliseconds kTick{100};
+constexpr std::uint64_t kTriesAloneMax = 3;
+// Repetitions get at most this part of the time, and those that run alone at most half of that.
+constexpr int kTimePerRepeating = 3;
 
 class RandomChaos {
  public:
   RandomChaos(RandomPlan plan, load::Duration within, std::filesystem::path out,
               const Series& series, const cluster::Notice& step)
       : plan_(std::move(plan)),
-        end_(series.now() + within),
+        within_(within),
+        start_(series.now()),
         out_(std::move(out)),
         series_(series),
-        step_(step) {}
+        step_(step),
+        gate_(plan_.jobs, plan_.runs_on_jvm, series),
+        outcome_{.left_out = plan_.left_out} {}
 
   Strategy search() {
-    outcome_.left_out = plan_.left_out;
-    co_yield hunt();
-    if (outcome_.failures.empty()) {
-      co_return;
-    }
-    const RandomRound round = outcome_.failures.front().round;
-    co_yield measure_hit_rate(round, first_rate_);
-    lead_with_violation();
-    co_yield reduce(outcome_.failures.front());
-    if (outcome_.reduced) {
-      co_yield measure_hit_rate(outcome_.reduced->round, reduced_rate_);
+    for (load::Duration before{0};;) {
+      Order order = std::exchange(tidy_, {});
+      while (is_hunting() && gate_.admits(running_.size())) {
+        begin(next_beside_others(), order);
+      }
+      if (running_.empty() && !is_hunting() && !begin_alone(order)) {
+        co_yield std::move(order);
+        co_return;
+      }
+      order.awaits_job = kTick;
+      co_yield std::move(order);
+      const load::Duration now = elapsed();
+      repeating_ += (now - std::exchange(before, now)) * repetitions_running() /
+                    std::max<std::int64_t>(1, std::ssize(running_));
+      take_results();
     }
   }
 
   /// REQUIRES: the series has ended.
   RandomOutcome outcome() {
-    lead_with_violation();
-    for (FailedRun& failed : outcome_.failures) {
-      if (failed.round == first_rate_.round) {
-        first_rate_.copy_to(failed);
+    take_results();  // Of the jobs that an interrupt has ended.
+    for (const auto& folder : tidy_.discard) {
+      std::error_code ignored;
+      std::filesystem::remove_all(folder, ignored);
+    }
+    for (Case& each : cases_) {
+      each.found.first.rate = each.follow_up.rate_of(each.found.first.round);
+      if (auto& reduced = each.found.reduced) {
+        reduced->rate = each.follow_up.rate_of(reduced->round);
       }
+      each.found.needed = each.follow_up.needed();
+      outcome_.undecided += each.found.standing == Standing::kFailed ? 0 : each.found.count;
+      outcome_.findings.push_back(each.found);
     }
-    if (outcome_.reduced) {
-      reduced_rate_.copy_to(*outcome_.reduced);
-    }
+    std::ranges::stable_sort(outcome_.findings, {}, [](const RandomFinding& each) {
+      return std::tuple(each.standing, !each.symptom.known.empty(), each.symptom.statement.effect);
+    });
     if (const Ending* ending = series_.ending_of(plan_.name)) {
       outcome_.ending = *ending;
     } else if (!outcome_.ending && !has_had_cluster_) {
@@ -106,218 +81,287 @@ class RandomChaos {
     outcome_.trouble = series_.problem();
     outcome_.is_interrupted = series_.is_interrupted();
     outcome_.of_series = series_.completed({});
+    std::erase_if(outcome_.of_series,
+                  [](const auto& each) { return each.effect <= conclude::Effect::kFailure; });
     return outcome_;
   }
 
  private:
-  struct HitRate {
-    RandomRound round{};
-    std::uint64_t tries = 0;
-    std::map<std::string, std::uint64_t> hits_by_code{};
-    std::uint64_t hits = 0;
-
-    void copy_to(FailedRun& failed) const {
-      failed.tries = tries;
-      failed.hits = hits;
-    }
+  struct Case {
+    RandomFinding found;
+    FollowUp follow_up;
+    load::Duration took{0};  ///< By the run that showed it first.
   };
 
+  struct Job {
+    RandomRound round;
+    std::uint64_t number = 0;  ///< Of the round that it is, or repeats.
+    Case* repeats = nullptr;
+    bool is_meant_alone = false;
+    bool was_crowded = false;
+    run::Plan plan{};
+  };
+
+  [[nodiscard]] load::Duration elapsed() const { return series_.now() - start_; }
+
   [[nodiscard]] bool can_go_on() const {
-    return !series_.is_over() && !outcome_.ending && series_.ending_of(plan_.name) == nullptr &&
-           (outcome_.rounds == 0 || series_.now() + plan_.repertoire.window <= end_);
+    return !series_.is_over() && !outcome_.ending && series_.ending_of(plan_.name) == nullptr;
   }
 
-  void lead_with_violation() {
-    std::ranges::stable_sort(outcome_.failures, {}, [](const FailedRun& failed) {
-      return failed.record.safety.status != SafetyStatus::kViolated;
-    });
+  /// The time that is kept for the stalls in doubt.
+  [[nodiscard]] load::Duration reserve() const {
+    load::Duration needed{0};
+    for (const Case& each : cases_) {
+      needed += each.found.standing == Standing::kFailed ? load::Duration{0} : 2 * each.took;
+    }
+    return std::min(needed, within_ / (2 * kTimePerRepeating));
   }
 
-  /// Sets `run_`, `report_` and `found_`.
-  Strategy measure(RandomRound round, std::string name) {
-    report_ = {};
-    found_.clear();
-    auto planned = plan_.run_of(round, series_.place());
+  [[nodiscard]] bool is_hunting() const {
+    return can_go_on() && !has_begun_alone_ &&
+           (rounds_begun_ == rounds_withdrawn_ ||
+            elapsed() + plan_.repertoire.window + reserve() <= within_);
+  }
+
+  [[nodiscard]] std::int64_t repetitions_running() const {
+    return std::ranges::count_if(running_,
+                                 [](const auto& job) { return job.second.repeats != nullptr; });
+  }
+
+  Job next_beside_others() {
+    const load::Duration planned = repeating_ + plan_.repertoire.window *
+                                                    (repetitions_running() + 1) /
+                                                    (std::ssize(running_) + 1);
+    const bool may_repeat =
+        planned <= std::min(elapsed() / kTimePerRepeating, within_ / kTimePerRepeating - reserve());
+    // Each new failure has its turn, so that the first does not take all the time.
+    for (std::size_t left = may_repeat ? cases_.size() : 0; left > 0; --left) {
+      Case& each = cases_[++case_turns_ % cases_.size()];
+      if (auto round = each.found.symptom.known.empty() ? each.follow_up.next() : std::nullopt) {
+        return {.round = *std::move(round), .number = each.found.number, .repeats = &each};
+      }
+    }
+    ++rounds_begun_;
+    return {.round = plan_.round(rounds_begun_), .number = rounds_begun_};
+  }
+
+  /// Returns false if no stall is left to repeat.
+  bool begin_alone(Order& order) {
+    Case* next = nullptr;
+    for (Case& each : cases_) {
+      const std::uint64_t tries = each.found.tries_alone;
+      if (each.found.standing != Standing::kFailed && tries < kTriesAloneMax &&
+          (tries == 0 || (elapsed() + each.took <= within_ &&
+                          repeating_ + each.took <= within_ / kTimePerRepeating)) &&
+          (next == nullptr || tries < next->found.tries_alone)) {
+        next = &each;
+      }
+    }
+    if (next == nullptr || !can_go_on()) {
+      return false;
+    }
+    has_begun_alone_ = true;
+    ++next->found.tries_alone;
+    begin({.round = next->follow_up.smallest(),
+           .number = next->found.number,
+           .repeats = next,
+           .is_meant_alone = true},
+          order);
+    return true;
+  }
+
+  void begin(Job job, Order& order) {
+    auto planned = plan_.run_of(job.round, series_.place());
     if (!planned) {
       outcome_.ending = {.reason = Ending::Reason::kUsage, .why = planned.error()};
-      co_return;
+      return;
     }
-    run_ = *std::move(planned);
-    const std::size_t known = series_.failures().size();
-    RunRequest request{.plan = run_,
-                       .name = std::move(name),
-                       .need = Need::kOptional,
-                       .repeat_file = plan_.config_of(run_)};
-    co_yield to_measure(std::move(request));
-    report_ = series_.last().front();
-    for (const run::SessionResult& failed : std::span(series_.failures()).subspan(known)) {
-      found_.push_back({.round = round,
-                        .record = failed.record,
-                        .folder = failed.folder,
-                        .is_repetition = tries_ > 0});
+    job.plan = *std::move(planned);
+    const std::string name = job.repeats == nullptr
+                                 ? std::to_string(job.number)
+                                 : fmt::format("{}-try-{}", job.number, ++tries_);
+    step_(fmt::format("round {}{}: {}", job.number,
+                      job.is_meant_alone       ? " again, alone"
+                      : job.repeats != nullptr ? " again"
+                                               : "",
+                      job.round.text()));
+    order.jobs.push_back({.plan = job.plan,
+                          .name = name,
+                          .need = Need::kOptional,
+                          .repeat_file = plan_.config_of(job.plan)});
+    running_.emplace(name, std::move(job));
+    outcome_.jobs = std::max(outcome_.jobs, running_.size());
+    for (auto& [other, each] : running_) {
+      each.was_crowded = each.was_crowded || running_.size() > 1;
     }
-    if (report_.result.error) {
-      last_miss_ = {.reason = Ending::Reason::kNoCluster, .why = report_.result.error->message};
+  }
+
+  void take_results() {
+    for (const RunReport& report : series_.last()) {
+      if (const auto ended = running_.extract(report.job)) {
+        take(ended.mapped(), report);
+        // The runner records an earlier failed start once the same set-up has served.
+        for (const run::SessionResult& failed :
+             std::span(series_.failures()).subspan(failures_seen_)) {
+          if (failed.folder != report.result.folder &&
+              std::ranges::none_of(series_.last(), [&failed](const RunReport& other) {
+                return other.result.folder == failed.folder;
+              })) {
+            Job start = ended.mapped();
+            start.is_meant_alone = false;
+            take_failure(start, failed, report.took);
+          }
+        }
+        failures_seen_ = series_.failures().size();
+      }
+    }
+  }
+
+  void take(const Job& job, const RunReport& report) {
+    const run::SessionResult& result = report.result;
+    if (result.error) {
+      last_miss_ = {.reason = Ending::Reason::kNoCluster, .why = result.error->message};
     } else {
       has_had_cluster_ = true;
-      outcome_.version = report_.result.record.cluster.version;
+      outcome_.version = result.record.cluster.version;
+    }
+    const bool has_failed = report.outcome == run::RunOutcome::kSystemFailed;
+    const bool counts = has_failed || (report.outcome != run::RunOutcome::kInterrupted &&
+                                       !drops_write_check(result));
+    if (job.repeats != nullptr && !job.is_meant_alone) {
+      job.repeats->follow_up.end_try();
+    } else if (job.repeats == nullptr) {
+      ++(counts ? outcome_.rounds : rounds_withdrawn_);
+      outcome_.faults += counts ? confirmed_faults(result.record) : 0;
+    }
+    if (has_failed) {
+      return take_failure(job, result, report.took);
+    }
+    if (job.repeats != nullptr && report.row) {
+      job.repeats->follow_up.count(job.round, false);
+    }
+    if (job.repeats != nullptr || !counts || count_round(job, report)) {
+      tidy_.discard.push_back(result.folder.empty() ? out_ / report.job : result.folder);
     }
   }
 
-  /// Keeps the first failure of each kind. Returns the order that removes all else of the run.
-  Order keep_news() {
-    Order order;
-    for (const FailedRun& failed : found_) {
-      const std::string code = failure_code(failed.record);
-      if (std::ranges::none_of(outcome_.failures, [&code](const FailedRun& known) {
-            return failure_code(known.record) == code;
-          })) {
-        outcome_.failures.push_back(failed);
-      } else if (!outcome_.reduced || outcome_.reduced->folder != failed.folder) {
-        order.discard.push_back(failed.folder);
+  /// Keeps the run if it shows something new, or shows it with less.
+  void take_failure(const Job& job, const run::SessionResult& result, load::Duration took) {
+    const FailedRun run{.round = job.round, .folder = result.folder};
+    const auto knobs = cluster::resolve_knobs(job.plan.servers.value(), job.plan.start.knobs);
+    bool is_hit = false;
+    for (const Symptom& symptom :
+         symptoms_of(result.record, knobs ? *knobs : job.plan.start.knobs, plan_.defects)) {
+      auto known = std::ranges::find_if(
+          cases_, [&](const Case& each) { return each.found.symptom.is_like(symptom); });
+      Case& same = known != cases_.end() ? *known : open_case(symptom, job, run, took);
+      same.found.count += job.repeats == nullptr ? 1 : 0;
+      same.found.standing = std::min(same.found.standing, standing_of(symptom, job, result.record));
+      is_hit = is_hit || &same == job.repeats;
+    }
+    std::vector<std::filesystem::path> spare{run.folder};
+    if (job.repeats != nullptr && job.repeats->follow_up.count(job.round, is_hit)) {
+      if (const auto larger = std::exchange(job.repeats->found.reduced, run)) {
+        spare.push_back(larger->folder);
       }
     }
-    if (report_.outcome == run::RunOutcome::kMeasured) {
-      order.discard.push_back(report_.result.folder);
-    }
-    return order;
+    // The runner keeps a run of each code, whatever its symptoms.
+    first_with_code_.try_emplace(failure_code(result.record), run.folder);
+    std::ranges::copy_if(spare, std::back_inserter(tidy_.discard),
+                         [this](const auto& folder) { return !is_needed(folder); });
   }
 
-  Strategy hunt() {
-    while (outcome_.failures.empty() && can_go_on()) {
-      const RandomRound round = plan_.round(++outcome_.rounds);
-      const std::string name = std::to_string(outcome_.rounds);
-      step_(fmt::format("round {}: {}", name, round.text()));
-      co_yield measure(round, name);
-      Order tidy = keep_news();
-      if (found_.empty() &&
-          (drops_write_check() || report_.outcome == run::RunOutcome::kInterrupted)) {
-        --outcome_.rounds;
-        tidy.discard = {out_ / name};
-      } else if (found_.empty() && !count(out_ / name)) {
-        tidy.discard.clear();
-      }
-      co_yield std::move(tidy);
-    }
+  Case& open_case(const Symptom& symptom, const Job& job, const FailedRun& run,
+                  load::Duration took) {
+    step_(fmt::format("round {} failed after {} s: {}", job.number,
+                      elapsed() / std::chrono::seconds{1},
+                      symptom.known.empty() ? symptom.statement.text : "known: " + symptom.known));
+    return cases_.emplace_back(
+        Case{.found = {.symptom = symptom,
+                       .first = run,
+                       .number = job.number,
+                       .is_of_repetition = job.repeats != nullptr,
+                       .found_after = elapsed(),
+                       .standing = Standing::kExplained},
+             .follow_up = FollowUp(job.round, symptom.episode, plan_.repertoire),
+             .took = took});
+  }
+
+  static Standing standing_of(const Symptom& symptom, const Job& job,
+                              const record::RunRecord& record) {
+    return !symptom.is_stall() || !job.was_crowded ? Standing::kFailed
+           : is_machine_to_blame(record)           ? Standing::kExplained
+                                                   : Standing::kUndecided;
+  }
+
+  [[nodiscard]] bool is_needed(const std::filesystem::path& folder) const {
+    return std::ranges::any_of(first_with_code_,
+                               [&](const auto& each) { return each.second == folder; }) ||
+           std::ranges::any_of(cases_, [&folder](const Case& each) {
+             return each.found.first.folder == folder || each.found.smallest().folder == folder;
+           });
   }
 
   /// Only a running server shows whether it lists its writes.
-  bool drops_write_check() {
-    const auto& error = report_.result.error;
+  bool drops_write_check(const run::SessionResult& result) {
+    const auto& error = result.error;
     if (!error || error->kind != run::SessionFailure::kNoLedger || plan_.flags.given("check")) {
       return false;
     }
-    outcome_.left_out.push_back(error->message.substr(0, error->message.find(';')));
-    std::vector<std::string>& checks = plan_.repertoire.checks;
-    checks = {checks.size() > 1 ? checks.back() : "off"};
+    if (std::vector<std::string>& checks = plan_.repertoire.checks; checks.front() == "writes") {
+      outcome_.left_out.push_back(error->message.substr(0, error->message.find(';')));
+      checks = {checks.size() > 1 ? checks.back() : "off"};
+    }
     return true;
   }
 
   /// Counts a round without a failure, and returns whether it passed.
-  bool count(const std::filesystem::path& planned_folder) {
-    const run::SessionResult& result = report_.result;
-    const record::RunRecord& record = result.record;
-    outcome_.slow_stops += static_cast<std::uint64_t>(
-        std::ranges::count(record.cluster.events, "slow_stop", &record::EventRecord::code));
-    if (const std::string doubt = doubt_about(result); !doubt.empty()) {
-      step_(fmt::format("round {} proves nothing: {}", outcome_.rounds, doubt));
-      if (++outcome_.undecided == 1) {
-        outcome_.doubt = fmt::format("round {}: {}", outcome_.rounds, doubt);
-        outcome_.doubt_folder =
-            result.error && !result.error->logs.empty() ? planned_folder : result.folder;
-      }
-      return false;
+  bool count_round(const Job& job, const RunReport& report) {
+    const run::SessionResult& result = report.result;
+    const auto events_with = [&result](std::string_view code) {
+      return static_cast<std::uint64_t>(
+          std::ranges::count(result.record.cluster.events, code, &record::EventRecord::code));
+    };
+    outcome_.slow_stops += events_with("slow_stop");
+    outcome_.refused_starts += events_with("damage_refused");
+    const std::string doubt = doubt_about(result);
+    if (doubt.empty()) {
+      outcome_.evidence.add(job.round, job.plan, report);
+      return true;
     }
-    RandomEvidence& evidence = outcome_.evidence;
-    ++evidence.rounds;
-    evidence.faults += confirmed_faults(record);
-    evidence.writes += record.verification.acknowledged;
-    evidence.has_history = evidence.has_history || run_.load.records_history();
-    for (const fault::Fault& planned : run_.faults.schedule) {
-      if (std::ranges::any_of(record.faults, [&planned](const record::FaultRecord& step) {
-            return step.fault == planned.text && step.confirmed && !step.healing;
-          })) {
-        evidence.tested.insert(planned.kind().tests);
-      }
+    step_(fmt::format("round {} proves nothing: {}", job.number, doubt));
+    if (++outcome_.undecided == 1) {
+      outcome_.doubt = fmt::format("round {}: {}", job.number, doubt);
+      outcome_.doubt_folder =
+          result.error && !result.error->logs.empty() ? out_ / report.job : result.folder;
     }
-    if (!run_.status_protocol.is_untold()) {
-      evidence.elections = evidence.elections.value_or(0) +
-                           std::max(record.cluster.leader_changes,
-                                    report_.row ? report_.row->elections.value_or(0) : 0);
-    }
-    if (const auto snapshots = installed_snapshots(run_, result)) {
-      evidence.snapshots = evidence.snapshots.value_or(0) + *snapshots;
-    }
-    return true;
-  }
-
-  Strategy repeat(const RandomRound& round) {
-    step_(fmt::format("round {} failed; try {}: {}", outcome_.rounds, ++tries_, round.text()));
-    return measure(round, fmt::format("{}-try-{}", outcome_.rounds, tries_));
-  }
-
-  Strategy measure_hit_rate(RandomRound round, HitRate& rate) {
-    rate.round = round;
-    for (std::uint64_t wanted = kRepeats; rate.tries < wanted && can_go_on();) {
-      co_yield repeat(round);
-      if (!found_.empty()) {
-        ++rate.hits;
-        ++rate.hits_by_code[failure_code(found_.back().record)];
-      }
-      if ((!found_.empty() || report_.row) && ++rate.tries == kRepeats && rate.hits == 0) {
-        wanted = kRepeatsOfRareFailure;
-      }
-      co_yield keep_news();
-    }
-  }
-
-  /// A kind is dropped only if the failure occurs without it. A kind that stays may be unneeded
-  /// too.
-  Strategy reduce(FailedRun first) {
-    const std::string code = failure_code(first.record);
-    // So many tries show a failure that is as frequent as before with a chance of at least 86 %.
-    const std::uint64_t hits = first_rate_.hits_by_code[code];
-    const std::uint64_t tries = hits == 0 ? 0 : (2 * first_rate_.tries + hits - 1) / hits;
-    for (const std::string& kind : first.round.kinds()) {
-      const RandomRound fewer =
-          (outcome_.reduced ? outcome_.reduced->round : first.round).without(kind);
-      bool has_failed = false;
-      for (std::uint64_t i = 0; i < tries && !fewer.faults.empty() && !has_failed && can_go_on();
-           ++i) {
-        co_yield repeat(fewer);
-        has_failed = !found_.empty() && failure_code(found_.back().record) == code;
-        const std::optional<FailedRun> larger =
-            has_failed ? std::exchange(outcome_.reduced, found_.back()) : std::nullopt;
-        Order tidy = keep_news();
-        if (larger) {
-          tidy.discard.push_back(larger->folder);
-        }
-        co_yield std::move(tidy);
-      }
-    }
+    return false;
   }
 
   RandomPlan plan_;
-  const std::chrono::steady_clock::time_point end_;
+  const load::Duration within_;
+  const std::chrono::steady_clock::time_point start_;
   const std::filesystem::path out_;
   const Series& series_;
   const cluster::Notice& step_;
+  JobGate gate_;
   RandomOutcome outcome_;
-  std::uint64_t tries_ = 0;  ///< Repetitions of any round.
-  HitRate first_rate_;
-  HitRate reduced_rate_;
+  std::map<std::string, Job> running_;  ///< By the name of the run.
+  std::deque<Case> cases_;              ///< Jobs point into it.
+  Order tidy_;                          ///< What the next order discards.
+  std::map<std::string, std::filesystem::path> first_with_code_;
+  std::uint64_t rounds_begun_ = 0;
+  std::uint64_t rounds_withdrawn_ = 0;  ///< They were interrupted, or had an impossible check.
+  std::uint64_t tries_ = 0;             ///< Repetitions of any round.
+  std::size_t case_turns_ = 0;
+  std::size_t failures_seen_ = 0;
+  load::Duration repeating_{0};  ///< The share of the elapsed time that repetitions have taken.
+  bool has_begun_alone_ = false;
   bool has_had_cluster_ = false;
   std::optional<Ending> last_miss_;
-  run::Plan run_;  ///< The latest, with its result and the failures that the runner found for it.
-  RunReport report_;
-  std::vector<FailedRun> found_;
 };
 
 }  // namespace
-
-std::string failure_code(const record::RunRecord& record) {
-  return analysis::sweep_row(record).failure_code();
-}
 
 RandomOutcome run_random_chaos(RandomPlan plan, load::Duration within,
                                const std::filesystem::path& out, const Context& context,

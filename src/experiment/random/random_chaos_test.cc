@@ -8,83 +8,21 @@
 
 #include "experiment/random/random_report.h"
 #include "experiment/simulation_for_test.h"
-#include "fault/schedule.h"
 #include "report/printed.h"
 
 namespace raftperf::experiment {
 namespace {
 
-Repertoire repertoire_with(std::chrono::milliseconds timeout, std::chrono::milliseconds window) {
-  const auto general = candidate_faults(timeout, fault::Rounds::kGeneral);
-  Repertoire repertoire{.faults = {{3, general}, {5, general}},
-                        .checks = {"writes", "linearizable"},
-                        .election_timeout = timeout,
-                        .window = window};
-  std::erase(repertoire.faults[3], "quorum-loss");
-  std::erase(repertoire.faults[5], "chained");
-  repertoire.storage_faults[3] = repertoire.storage_faults[5] =
-      candidate_faults(timeout, fault::Rounds::kStorage);
-  return repertoire;
+using Standing = RandomFinding::Standing;
+
+bool has(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
 }
 
-TEST(RandomRounds, HaveValidSchedulesAlsoWithoutAKind) {
-  for (const Repertoire& repertoire :
-       {repertoire_with(100ms, 10s), repertoire_with(10ms, 1h), repertoire_with(1s, 10s)}) {
-    for (std::uint64_t seed = 0; seed < 300; ++seed) {
-      const RandomRound drawn = draw_round(repertoire, seed, 1 + seed % 8);
-      for (const RandomRound& round : {drawn, drawn.without(drawn.kinds().at(0))}) {
-        const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults, ",")));
-        ASSERT_TRUE(schedule) << schedule.error();
-        const auto valid = check_schedule(*schedule, repertoire.window, round.nodes);
-        ASSERT_TRUE(valid) << valid.error();
-      }
-    }
-  }
-}
-
-TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheRepertoire) {
-  const Repertoire repertoire = repertoire_with(100ms, 10s);
-  std::set<std::string> alone;
-  std::set<std::tuple<int, std::string, std::uint32_t>> conditions;
-  for (std::uint64_t number = 1; number <= 6000; ++number) {
-    const RandomRound round = draw_round(repertoire, 7, number);
-    ASSERT_EQ(round, draw_round(repertoire, 7, number));
-    ASSERT_NE(round, draw_round(repertoire, 8, number));
-    conditions.emplace(round.nodes, round.check, round.rate);
-    if (number % 2 == 1 && round.kinds().size() == 1) {
-      alone.insert(round.kinds().front());
-    }
-  }
-  EXPECT_EQ(alone.size(), candidate_faults(100ms, fault::Rounds::kGeneral).size());
-  EXPECT_EQ(conditions.size(), 2U * 2 * 4);
-}
-
-TEST(RandomRounds, OfGeneralFaultsDoNotDependOnTheStorageFaults) {
-  const Repertoire all = repertoire_with(100ms, 10s);
-  Repertoire general = all;
-  general.storage_faults.clear();
-  for (std::uint64_t number = 1; number <= 10; ++number) {
-    EXPECT_EQ(draw_round(general, 3, number), draw_round(all, 3, 2 * number - 1));
-  }
-}
-
-TEST(RandomRounds, CutThePowerInRoundTwoAndTryEveryStorageFaultByRoundEight) {
-  const Repertoire repertoire = repertoire_with(100ms, 10s);
-  for (std::uint64_t seed = 0; seed < 50; ++seed) {
-    std::set<std::string_view> tested;
-    for (std::uint64_t number = 2; number <= 8; number += 2) {
-      const RandomRound round = draw_round(repertoire, seed, number);
-      EXPECT_EQ(round.check, "writes");
-      for (const std::string& entry : round.faults) {
-        tested.insert(fault::parse_schedule(entry).value().at(0).kind().tests);
-      }
-      EXPECT_TRUE(tested.contains("missing syncs")) << seed;
-    }
-    for (const char* name :
-         {"ignored sync errors", "full disks", "failed syncs", "crashes at a sync"}) {
-      EXPECT_TRUE(tested.contains(name)) << seed << name;
-    }
-  }
+void crash(record::RunRecord& run, const std::string& last_words) {
+  SimulatedMeasurer::fail(run, "node_exited");
+  run.failures.back().exit_status = 2;
+  run.failures.back().log = {last_words};
 }
 
 class RandomHunt : public ExperimentTest {
@@ -105,6 +43,10 @@ class RandomHunt : public ExperimentTest {
     return run_random_chaos(plan_, within, out_, context_, cluster::kNobody);
   }
 
+  [[nodiscard]] std::string text_of(const RandomOutcome& outcome) const {
+    return printed(random_document(plan_, outcome));
+  }
+
   const std::filesystem::path out_ = folder() / "random";
   RandomPlan plan_{
       .system = "libraft",
@@ -119,9 +61,12 @@ class RandomHunt : public ExperimentTest {
 TEST_F(RandomHunt, AnHourOfPassedRoundsLeavesOnlyItsEvidence) {
   const report::Document document = random_document(plan_, hunt(1h, [](auto&, auto&) {}));
   EXPECT_EQ(document.status, kDone);
+  const std::size_t rounds = measurer_.plans.size();
+  EXPECT_GT(rounds, 100U);
   EXPECT_EQ(document.standfirst,
-            "libraft passed 360 rounds with 360 confirmed faults, 720 elections, 0 installed "
-            "snapshots and 36,000 checked writes.");
+            fmt::format("libraft passed {0} rounds with {0} confirmed faults, {1} elections, 0 "
+                        "installed snapshots and {2},{3}00 checked writes.",
+                        rounds, 2 * rounds, rounds / 10, rounds % 10));
   EXPECT_TRUE(entries_of(out_).empty());
 }
 
@@ -142,57 +87,160 @@ TEST_F(RandomHunt, DoesNotPassWithoutEvidence) {
             kInvalid);
 }
 
-TEST_F(RandomHunt, ReducesAnIntermittentFailureToTheKindsThatItNeeds) {
+TEST_F(RandomHunt, APassCountsThePairsThatTookEffectAndTheSettings) {
+  plan_.repertoire.faults = {{3, {"stop-follower", "kill-leader", "transfer-leader"}}};
+  plan_.repertoire.variations["quick"] = {.knobs = {{"heartbeat", "20ms"}}};
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    for (const fault::Fault& each : plan.faults.schedule) {
+      result.record.faults.push_back({.fault = each.text,
+                                      .confirmed = each.name != "transfer-leader",
+                                      .episode = each.episode_number()});
+    }
+  };
+  const RandomOutcome outcome = run_random_chaos(plan_, 5min, out_, context_, cluster::kNobody);
+  const auto passed = random_json(plan_, outcome)["passed"];
+  EXPECT_GT(passed["pairs"]["kill-leader during stop-follower"], 0);
+  EXPECT_EQ(passed["pairs"]["transfer-leader during stop-follower"], 0);
+  EXPECT_GT(passed["variations"]["quick"], 0);
+  EXPECT_TRUE(has(text_of(outcome), "1 of 2 pairs")) << text_of(outcome);
+}
+
+TEST_F(RandomHunt, RunsAsManyRoundsAtATimeAsAskedFor) {
+  plan_.jobs = 4;
+  const RandomOutcome four = hunt(1h, [](auto&, auto&) {});
+  EXPECT_EQ(measurer_.jobs_max, 4U);
+  plan_.jobs = 1;
+  EXPECT_GT(four.rounds, 3 * hunt(1h, [](auto&, auto&) {}).rounds);
+}
+
+TEST_F(RandomHunt, AddsRoundsUntilTheCoresOrTheMemoryAreUsed) {
+  constexpr std::uint64_t kGiB = 1U << 30U;
+  plan_.jobs = 0;
+  AllowedCpu cpu{.cores = 2};
+  context_.cpu = [&] {
+    const double now_s = std::chrono::duration<double>(measurer_.now.time_since_epoch()).count();
+    cpu.programs_s += (now_s - cpu.at_s) * 0.3 * static_cast<double>(measurer_.jobs.size());
+    cpu.at_s = now_s;
+    return cpu;
+  };
+  headroom_.free_bytes = {{"memory", 64 * kGiB}};
+  const std::size_t by_cores = hunt(5min, [](auto&, auto&) {}).jobs;
+  EXPECT_TRUE(by_cores >= 4 && by_cores <= 6) << by_cores;
+  headroom_.free_bytes = {{"memory", 3 * kGiB}};
+  EXPECT_EQ(hunt(5min, [](auto&, auto&) {}).jobs, 2U);
+}
+
+TEST_F(RandomHunt, ReducesAnIntermittentFailureToTheKindsAndSettingsThatItNeeds) {
+  plan_.repertoire.variations = {{"quick", {.knobs = {{"heartbeat", "20ms"}}}},
+                                 {"plain", {.knobs = {{"pre_vote", "off"}}}}};
   for (plan_.seed = 0; plan_.seed < 8; ++plan_.seed) {
-    int chances = 0;
+    std::map<std::string, int> chances;
     const RandomOutcome outcome =
-        hunt(1h, [&](const std::string& schedule, record::RunRecord& run) {
-          if (schedule.find("kill-leader") != std::string::npos &&
-              schedule.find("stop-follower") != std::string::npos && chances++ % 2 == 0) {
-            SimulatedMeasurer::fail(run, "node_exited");
+        hunt(2h, [&](const std::string& schedule, record::RunRecord& run) {
+          if (has(schedule, "kill-leader") && has(schedule, "stop-follower") &&
+              has(run.option("set"), "heartbeat=20ms") &&
+              chances[schedule + run.option("set")]++ % 2 == 0) {
+            crash(run, "panic: planted");
           }
         });
-    const FailedRun& first = outcome.failures.at(0);
-    EXPECT_EQ(first.tries, 5U);
-    EXPECT_EQ(first.hits, 2U);
-    EXPECT_EQ(outcome.reduced.value_or(first).round.kinds(),
+    ASSERT_EQ(outcome.findings.size(), 1U);
+    const RandomFinding& found = outcome.findings[0];
+    EXPECT_EQ(found.smallest().round.kinds(),
               (std::vector<std::string>{"kill-leader", "stop-follower"}));
-    EXPECT_EQ(entries_of(out_).size(), outcome.reduced ? 2U : 1U);
+    EXPECT_TRUE(has(text_of(outcome), "needs heartbeat=20ms\n")) << text_of(outcome);
+    EXPECT_LT(found.smallest().rate.hits, found.smallest().rate.tries);
+    EXPECT_EQ(entries_of(out_).size(), found.reduced ? 2U : 1U);
     EXPECT_EQ(random_document(plan_, outcome).status, kOverloaded);
   }
 }
 
-TEST_F(RandomHunt, KeepsAViolationThatOnlyARepetitionShowed) {
+TEST_F(RandomHunt, GoesOnAfterAKnownDefectAndLeadsWithWhatIsNew) {
+  plan_.defects["gap"] = {.title = "upstream #7", .log = "gap in the log"};
   int runs = 0;
+  const RandomOutcome outcome = hunt(10min, [&](auto&, record::RunRecord& run) {
+    ++runs;
+    crash(run,
+          fmt::format("panic: {} at index {}", runs == 9 ? "wrong term" : "gap in the log", runs));
+  });
+  ASSERT_EQ(outcome.findings.size(), 2U);
+  EXPECT_EQ(outcome.findings[0].number, 9U);
+  EXPECT_EQ(outcome.findings[1].count, outcome.rounds - 1);
+  const std::string text = text_of(outcome);
+  EXPECT_LT(text.find("wrong term"), text.find("upstream #7")) << text;
+  EXPECT_TRUE(has(text, (out_ / "1" / "repeat.toml").string())) << text;
+}
+
+TEST_F(RandomHunt, AKnownDefectKeepsItsExitStatus) {
+  plan_.defects["loss"] = {.title = "upstream #8", .findings = {"safety_violated"}};
+  const RandomOutcome outcome = hunt(1min, [](auto&, auto& run) {
+    run.safety = {SafetyStatus::kViolated, "lost"};
+  });
+  const report::Document document = random_document(plan_, outcome);
+  EXPECT_EQ(document.status, kInvalid);
+  EXPECT_EQ(document.standfirst, "libraft VIOLATED SAFETY in round 1: lost (known: upstream #8).");
+}
+
+TEST_F(RandomHunt, SpendsAtMostAThirdOfItsTimeOnRepetitions) {
+  std::string word;
+  load::Duration repeating{0};
+  hunt(20min, [&](auto&, record::RunRecord& run) {
+    const run::Plan& plan = measurer_.plans.back();
+    const bool repeats = has(plan.out.value().filename(), "try");
+    repeating += repeats ? plan.load.schedule.measure : 0s;
+    crash(run, "panic: " + (word += repeats ? "" : "x"));
+  });
+  EXPECT_GT(repeating, 4min);
+  EXPECT_LE(repeating, 400s);
+}
+
+TEST_F(RandomHunt, KeepsAViolationThatOnlyARepetitionShowed) {
   const RandomOutcome outcome = hunt(1h, [&](auto&, record::RunRecord& run) {
-    if (++runs == 1) {
+    if (measurer_.plans.size() == 1) {
       SimulatedMeasurer::fail(run, "replica_stuck");
-    } else if (runs == 3) {
+    } else if (measurer_.plans.back().out == out_ / "1-try-2") {
       run.safety = {SafetyStatus::kViolated, "lost"};
-      signals_.stop();
     }
   });
   const report::Document document = random_document(plan_, outcome);
   EXPECT_EQ(document.status, kInvalid);
-  EXPECT_EQ(document.standfirst,
-            "libraft VIOLATED SAFETY in a repetition of round 1: lost. libraft FAILED in round 1: "
-            "planted.");
+  EXPECT_TRUE(
+      document.standfirst.starts_with("libraft VIOLATED SAFETY in a repetition of round 1: lost."))
+      << document.standfirst;
   EXPECT_TRUE(std::filesystem::exists(out_ / "1-try-2" / "repeat.toml"));
 }
 
-TEST_F(RandomHunt, CountsEveryFailedTryAndLeadsToTheWorst) {
-  int runs = 0;
-  const RandomOutcome outcome = hunt(30s, [&](auto&, record::RunRecord& run) {
-    if (++runs == 2) {
-      run.safety = {SafetyStatus::kViolated, "lost"};
-    } else {
-      SimulatedMeasurer::fail(run, runs == 1 ? "replica_stuck" : "not_recovered");
-    }
-  });
-  const std::string text = printed(random_document(plan_, outcome));
-  EXPECT_NE(text.find("(failed in 2 of 2 tries)"), std::string::npos) << text;
-  EXPECT_EQ(outcome.failures.at(0).folder, out_ / "1-try-1");
-  EXPECT_EQ(outcome.failures.size(), 3U);
+class StallAmongRounds : public RandomHunt {
+ protected:
+  /// Round 3 stalls beside others, for this cause. `repeats` says whether it does so alone too.
+  RandomOutcome hunt_with_stall(bool repeats, std::string_view cause) {
+    plan_.jobs = 3;
+    return hunt(10min, [&](auto&, record::RunRecord& run) {
+      const std::string name = measurer_.plans.back().out.value().filename();
+      if (name == "3" || (repeats && name.starts_with("3-try") && measurer_.jobs.empty())) {
+        SimulatedMeasurer::fail(run, "stalled");
+        run.stalls.emplace().list.push_back({.length_ms = 3000, .cause = std::string(cause)});
+      }
+    });
+  }
+};
+
+TEST_F(StallAmongRounds, FailsIfItRepeatsAlone) {
+  EXPECT_EQ(random_document(plan_, hunt_with_stall(true, record::cause::kMachine)).status,
+            kOverloaded);
+}
+
+TEST_F(StallAmongRounds, IsUndecidedIfItDoesNot) {
+  const RandomOutcome outcome = hunt_with_stall(false, "");
+  EXPECT_EQ(random_document(plan_, outcome).status, kInvalid);
+  EXPECT_GE(outcome.findings.at(0).tries_alone, 1U);
+  EXPECT_TRUE(has(text_of(outcome), "UNDECIDED: libraft stalled in round 3")) << text_of(outcome);
+  EXPECT_TRUE(has(text_of(outcome), (out_ / "3" / "repeat.toml").string()));
+}
+
+TEST_F(StallAmongRounds, PassesOnlyIfTheMachineExplainsIt) {
+  const RandomOutcome outcome = hunt_with_stall(false, record::cause::kMachine);
+  EXPECT_EQ(outcome.findings.at(0).standing, Standing::kExplained);
+  EXPECT_EQ(random_document(plan_, outcome).status, kDone);
 }
 
 TEST_F(RandomHunt, AnUndecidedRoundKeepsItsLogs) {
@@ -204,21 +252,22 @@ TEST_F(RandomHunt, AnUndecidedRoundKeepsItsLogs) {
           .kind = run::SessionFailure::kCluster, .message = "no reply", .logs = {"too large"}};
     }
   };
-  const RandomOutcome outcome = run_random_chaos(plan_, 20s, out_, context_, cluster::kNobody);
+  const RandomOutcome outcome = run_random_chaos(plan_, 40s, out_, context_, cluster::kNobody);
   EXPECT_EQ(read_file(outcome.doubt_folder / "logs/node0.log").value(), "too large");
   EXPECT_EQ(entries_of(out_).size(), 2U);
 }
 
 TEST_F(RandomHunt, NamesAnElectionTimeoutThatNoRoundCanHold) {
   ASSERT_TRUE(options_.give("set", "election_timeout=24h"));
-  EXPECT_NE(plan_random("libraft", options_, 1, place_).error().find("election timeout of"),
-            std::string::npos);
+  EXPECT_NE(
+      plan_random("libraft", options_, {.seed = 1}, place_).error().find("election timeout of"),
+      std::string::npos);
 }
 
 TEST_F(RandomHunt, TheUsersSettingsWinAndScaleTheFaults) {
   ASSERT_TRUE(options_.give("set", "election_timeout=400ms,snapshot_threshold=777"));
   ASSERT_TRUE(options_.give("threads", "7"));
-  const RandomPlan plan = plan_random("libraft", options_, 1, place_).value();
+  const RandomPlan plan = plan_random("libraft", options_, {.seed = 1}, place_).value();
   EXPECT_EQ(plan.repertoire.election_timeout, 400ms);
   for (std::uint64_t number = 1; number <= 10; ++number) {
     const run::Plan run = plan.run_of(plan.round(number), place_).value();
@@ -227,6 +276,20 @@ TEST_F(RandomHunt, TheUsersSettingsWinAndScaleTheFaults) {
     EXPECT_EQ(run.start.knobs.at("heartbeat"), "10ms");
     EXPECT_EQ(run.load.outstanding, 7U);
   }
+}
+
+TEST_F(RandomHunt, LeavesOutTheKindsThatTheUserNames) {
+  const RandomPlan plan =
+      plan_random("libraft", options_, {.without = {"kill", "stop-leader"}}, place_).value();
+  std::string all;
+  for (std::uint64_t number = 1; number <= 100; ++number) {
+    all += plan.run_of(plan.round(number), place_).value().faults.schedule.empty() ? "empty" : "";
+    all += fmt::to_string(fmt::join(plan.round(number).kinds(), " "));
+  }
+  EXPECT_FALSE(has(all, "kill") || has(all, "stop-leader") || has(all, "empty"));
+  EXPECT_TRUE(has(all, "stop-follower"));
+  EXPECT_TRUE(has(plan_random("libraft", options_, {.without = {"power-los"}}, place_).error(),
+                  "did you mean 'power-loss'?"));
 }
 
 }  // namespace

@@ -6,9 +6,12 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "base/json_text.h"
+#include "base/nearest.h"
 #include "base/units.h"
+#include "conclude/findings/table.h"
 #include "host/namespaces.h"
 #include "plan/make_plan.h"
 #include "plan/plan_preset.h"
@@ -43,20 +46,22 @@ milliseconds election_timeout_of(const cluster::SystemDescriptor& system,
 Result<void> plan_pace(const cluster::SystemDescriptor& system, RandomPlan& plan) {
   TRY_ASSIGN(const run::Settings given, run::parse_settings(plan.flags.text("set")));
   plan.fast_elections = system.elections.fast;
-  plan.frequent_snapshots = system.snapshots.frequent;
   if (plan.fast_elections.empty()) {
     plan.left_out.emplace_back("fast elections: the description has no elections.fast");
   }
-  if (plan.frequent_snapshots.empty()) {
+  if (system.snapshots.frequent.empty()) {
     plan.left_out.emplace_back("frequent snapshots: the description has no snapshots.frequent");
   }
   for (const auto& [name, value] : given) {
     plan.fast_elections.erase(name);
-    plan.frequent_snapshots.erase(name);
   }
   Repertoire& repertoire = plan.repertoire;
   const milliseconds timeout = repertoire.election_timeout = election_timeout_of(system, given);
-  repertoire.start_up = milliseconds{runs_on_jvm(system) ? 3000 : 0};
+  plan.runs_on_jvm = runs_on_jvm(system);
+  repertoire.start_up = milliseconds{plan.runs_on_jvm ? 3000 : 0};
+  repertoire.request_timeout = plan.flags.given("timeout")
+                                   ? std::chrono::ceil<milliseconds>(plan.flags.duration("timeout"))
+                                   : std::max(milliseconds{1000}, 10 * timeout);
   repertoire.window = plan.flags.given("measure")
                           ? std::chrono::floor<milliseconds>(plan.flags.duration("measure"))
                           : std::max(milliseconds{10'000}, 30 * timeout + 2 * repertoire.start_up);
@@ -97,21 +102,61 @@ void plan_checks(const std::string& consistency, const Place& place, RandomPlan&
   }
 }
 
-using FaultsBySize = std::map<int, std::vector<std::string>>;
+/// Takes the variations that the user's own settings leave open.
+Result<void> plan_variations(const cluster::SystemDescriptor& system, RandomPlan& plan) {
+  TRY_ASSIGN(const run::Settings given, run::parse_settings(plan.flags.text("set")));
+  const auto is_given = [&given](const auto& knob) { return given.contains(knob.first); };
+  auto& variations = plan.repertoire.variations;
+  for (const auto& [name, variation] : system.variations) {
+    for (const std::string& kind : variation.unsafe_with) {
+      TRY(kind == kReads
+              ? Result<void>()
+              : prefixed(fmt::format("vary.{}.unsafe_with: ", name), fault::check_kind(kind)));
+    }
+    if (std::ranges::none_of(variation.knobs, is_given) &&
+        (variation.nodes == 0 || !plan.flags.given("cluster-size"))) {
+      variations.emplace(name, variation);
+    }
+  }
+  Variation frequent{.knobs = system.snapshots.frequent};
+  if (std::erase_if(frequent.knobs, is_given); !frequent.knobs.empty()) {
+    variations.emplace(kFrequentSnapshots, frequent);
+  }
+  return {};
+}
+
+Result<void> plan_defects(const cluster::SystemDescriptor& system, RandomPlan& plan) {
+  for (const auto& [name, defect] : plan.defects = system.defects) {
+    for (const std::string& kind : defect.faults) {
+      TRY(prefixed(fmt::format("defects.{}.faults: ", name), fault::check_kind(kind)));
+    }
+    for (const std::string& code : defect.findings) {
+      if (conclude::find_definition(code) == nullptr) {
+        return Error{
+            fmt::format("defects.{}.findings: {} is no finding; use one such as node_exited", name,
+                        in_quotes(code))};
+      }
+    }
+  }
+  return {};
+}
+
+using ByReason = std::map<std::string, std::vector<std::string>>;
 
 /// The names of the faults that no size allows are added to their reason.
-FaultsBySize possible_of(const std::vector<std::string>& candidates, const std::vector<int>& sizes,
-                         const Place& place, const RandomPlan& plan,
-                         std::map<std::string, std::vector<std::string>>& by_reason) {
-  FaultsBySize possible;
+std::map<int, Entries> possible_of(const Entries& candidates, const std::set<int>& sizes,
+                                   const Place& place, const RandomPlan& plan,
+                                   ByReason& by_reason) {
+  std::map<int, Entries> possible;
+  Dice dice(0);
   for (const std::string& entry : candidates) {
     std::vector<std::string> errors;
     for (const int nodes : sizes) {
-      Repertoire single = plan.repertoire;
-      single.faults = {{nodes, {entry}}};
-      RandomRound round = draw_round(single, 0, 0);
-      // The last entry is of this fault, even after one that starts an election.
-      round.faults = {round.faults.back()};
+      const std::string fault =
+          fmt::format("{}@0s{}", draw_argument(entry, plan.repertoire, nodes, dice).text,
+                      table_row(entry).kind->heals ? "+1ms" : "");
+      const RandomRound round{
+          .nodes = nodes, .check = plan.repertoire.checks.front(), .faults = {fault}};
       if (const auto tried = plan.run_of(round, place)) {
         possible[nodes].push_back(entry);
       } else {
@@ -119,7 +164,7 @@ FaultsBySize possible_of(const std::vector<std::string>& candidates, const std::
       }
     }
     if (errors.size() == sizes.size()) {
-      by_reason[without_option(errors.back())].push_back(entry.substr(0, entry.find(':')));
+      by_reason[without_option(errors.back())].push_back(fault_name(entry));
     }
   }
   return possible;
@@ -143,14 +188,13 @@ std::vector<std::string> by_family(const std::vector<std::string>& names) {
 }
 
 /// `plain` is a run without faults, in the durability class of the rounds.
-std::vector<std::string> candidates_for(const run::Plan& plain, const RandomPlan& plan,
-                                        fault::Rounds rounds) {
-  std::vector<std::string> entries = candidate_faults(plan.repertoire.election_timeout, rounds);
+Entries candidates_for(const run::Plan& plain, const std::vector<std::string>& without) {
+  Entries entries = safe_for({.unsafe_with = without}, candidate_faults());
   std::erase_if(entries, [&](const std::string& entry) {
     if (entry.find("{node}") != std::string::npos) {
       return !plain.status_protocol.is_untold();
     }
-    const fault::Schedule alone{{.name = entry.substr(0, entry.find(':'))}};
+    const fault::Schedule alone{{.name = fault_name(entry)}};
     if (plain.status_protocol.is_untold() && needs(alone, &fault::Needs::leader)) {
       return true;
     }
@@ -160,7 +204,7 @@ std::vector<std::string> candidates_for(const run::Plan& plain, const RandomPlan
   return entries;
 }
 
-Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& place,
+Result<void> plan_possible_faults(const std::vector<std::string>& without, const Place& place,
                                   RandomPlan& plan) {
   // A request of a round may take ten election timeouts, and no option takes more than a day.
   if (const auto timeout = plan.repertoire.election_timeout;
@@ -169,24 +213,32 @@ Result<void> plan_possible_faults(const std::vector<int>& sizes, const Place& pl
         "--random: an election timeout of {} is too long for a round; lower it with --set",
         format_duration(timeout))};
   }
-  using enum fault::Rounds;
   Options options = plan.flags;
   TRY_ASSIGN(const run::Plan plain, run::make_plan(options, plan.system, place));
-  std::map<std::string, std::vector<std::string>> by_reason;
-  const auto possible = [&](fault::Rounds rounds) {
-    return possible_of(candidates_for(plain, plan, rounds), sizes, place, plan, by_reason);
-  };
   if (plain.status_protocol.is_untold()) {
     plan.left_out.emplace_back(
         "faults that name a role: the description has no leader.status_path, or another way to "
         "find the leader");
   }
-  plan.repertoire.faults = possible(kGeneral);
-  plan.repertoire.storage_faults = possible(kStorage);
-  std::erase_if(plan.repertoire.storage_faults,
-                [&plan](const auto& size) { return !plan.repertoire.faults.contains(size.first); });
-  if (plan.repertoire.faults.empty()) {
-    return Error{"--random: no fault is possible: " + by_reason.begin()->first};
+  Repertoire& repertoire = plan.repertoire;
+  repertoire.sizes =
+      plan.flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5};
+  std::set<int> sizes(repertoire.sizes.begin(), repertoire.sizes.end());
+  for (const auto& [name, variation] : repertoire.variations) {
+    sizes.insert(variation.nodes > 0 ? variation.nodes : repertoire.sizes.front());
+  }
+  ByReason by_reason;
+  repertoire.faults = possible_of(candidates_for(plain, without), sizes, place, plan, by_reason);
+  std::erase_if(repertoire.sizes, [&](int size) { return !repertoire.faults.contains(size); });
+  std::erase_if(repertoire.variations, [&repertoire](const auto& each) {
+    return each.second.nodes > 0 && !repertoire.faults.contains(each.second.nodes);
+  });
+  if (repertoire.sizes.empty()) {
+    return Error{"--random: no fault is possible: " +
+                 (by_reason.empty() ? "--without leaves none" : by_reason.begin()->first)};
+  }
+  if (!without.empty()) {
+    plan.left_out.push_back(fmt::format("{}: --without", fmt::join(without, ", ")));
   }
   for (const auto& [reason, names] : by_reason) {
     plan.left_out.push_back(fmt::format("{}: {}", fmt::join(by_family(names), ", "), reason));
@@ -212,16 +264,37 @@ RandomRound RandomPlan::round(std::uint64_t number) const {
   return drawn;
 }
 
+std::string RandomPlan::settings_text(const std::vector<std::string>& variations) const {
+  run::Settings knobs;
+  std::vector<std::string> words;
+  for (const std::string& each : variations) {
+    const Variation& variation = repertoire.variations.at(each);
+    knobs.insert(variation.knobs.begin(), variation.knobs.end());
+    if (variation.nodes > 0) {
+      words.push_back(fmt::format("--cluster-size {}", variation.nodes));
+    }
+  }
+  for (const auto& [knob, value] : knobs) {
+    words.push_back(fmt::format("{}={}", knob, value));
+  }
+  return fmt::to_string(fmt::join(words, " "));
+}
+
 Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& place) const {
-  const std::string timeout =
-      format_duration(std::max(milliseconds{1000}, 10 * repertoire.election_timeout));
-  std::map<std::string, std::string> drawn{{"cluster-size", std::to_string(round.nodes)},
-                                           {"check", round.check},
-                                           {"fault", fmt::to_string(fmt::join(round.faults, ","))},
-                                           {"leader", "any"},
-                                           {"warmup", "0s"},
-                                           {"measure", format_duration(repertoire.window)},
-                                           {"timeout", timeout}};
+  // The load ends with the last episode, which a slow recovery may put off.
+  constexpr int kWindowsOfEpisodes = 3;
+  const auto measure = std::min<milliseconds>(
+      repertoire.window * (round.has_episodes() ? kWindowsOfEpisodes : 1), std::chrono::hours{24});
+  std::map<std::string, std::string> drawn{
+      {"cluster-size", std::to_string(round.nodes)},
+      {"check", round.check},
+      {"fault", fmt::to_string(fmt::join(round.faults, ","))},
+      {"leader", "any"},
+      {"send-to", "all"},  // Two leaders overlap for less time than a client needs to move.
+      {"warmup", "0s"},
+      {"measure", format_duration(measure)},
+      {"timeout", format_duration(repertoire.request_timeout)},
+      {"value-size", round.value_size > 0 ? std::to_string(round.value_size) : ""}};
   if (round.check == "writes" && has_uniform_profile) {
     drawn.emplace("profile", "uniform");  // Its ledger shows the most, over whichever protocol.
   }
@@ -236,10 +309,11 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
     TRY(flags.given(option) || value.empty() ? Result<void>() : options.give(option, value));
   }
   TRY_ASSIGN(run::Settings knobs, run::parse_settings(flags.text("set")));
-  knobs.insert(fast_elections.begin(), fast_elections.end());
-  if (round.has_frequent_snapshots) {
-    knobs.insert(frequent_snapshots.begin(), frequent_snapshots.end());
+  for (const std::string& each : round.variations) {
+    const run::Settings& varied = repertoire.variations.at(each).knobs;
+    knobs.insert(varied.begin(), varied.end());
   }
+  knobs.insert(fast_elections.begin(), fast_elections.end());
   TRY(options.give("set", run::to_text(knobs)));
   TRY_ASSIGN(run::Plan plan, run::make_plan(options, system, place));
   plan.stub_program.clear();    // Latency is not judged, so it needs no baseline.
@@ -262,8 +336,11 @@ std::string RandomPlan::config_of(const run::Plan& run) const {
   return text;
 }
 
-Result<RandomPlan> plan_random(const std::string& system, const Options& flags, std::uint64_t seed,
-                               const Place& place) {
+Result<RandomPlan> plan_random(const std::string& system, const Options& flags,
+                               const RandomChoices& choices, const Place& place) {
+  for (const std::string& kind : choices.without) {
+    TRY(prefixed("--without: ", fault::check_kind(kind)));
+  }
   if (flags.given("fault")) {
     return Error{"--random: it draws its own faults; omit --fault"};
   }
@@ -279,7 +356,11 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags, 
     return not_here;
   }
   const cluster::SystemDescriptor& servers = *plain.servers;
-  RandomPlan plan{.system = system, .flags = flags, .seed = seed, .name = plain.system};
+  RandomPlan plan{.system = system,
+                  .flags = flags,
+                  .seed = choices.seed,
+                  .name = plain.system,
+                  .jobs = choices.jobs};
   if (const auto memory = servers.durability.find("memory"); !flags.given("durability") &&
                                                              memory != servers.durability.end() &&
                                                              !memory->second.forgets_log) {
@@ -288,8 +369,11 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags, 
   plan.has_uniform_profile = servers.profiles.contains("uniform");
   TRY(plan_pace(servers, plan));
   plan_checks(servers.profiles.at(plain.profile).consistency, place, plan);
-  TRY(plan_possible_faults(
-      flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5}, place, plan));
+  TRY(plan_variations(servers, plan));
+  TRY(plan_defects(servers, plan));
+  plan.repertoire.has_large_values =
+      plan.run_of({.check = "writes", .value_size = 1024}, place).ok();
+  TRY(plan_possible_faults(choices.without, place, plan));
   return plan;
 }
 

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/escape.h"
 #include "base/numbers.h"
@@ -29,26 +30,7 @@ std::string repeat_command(const FailedRun& failed) {
   return cluster::command_line({"raftperf", "run", "--config", failed.folder / "repeat.toml"});
 }
 
-std::string hit_rate_text(const FailedRun& failed) {
-  return failed.tries == 0 ? "(the command ended before it could measure how often this fails)"
-                           : fmt::format("(failed in {} of {} tries)", failed.hits, failed.tries);
-}
-
-/// What happened, with its proof: the operations of a history, or lines of a node's log.
-conclude::Statement failure_statement(const record::RunRecord& record) {
-  const std::string code = failure_code(record);
-  conclude::Statement statement = conclude::statement(code, record.safety.detail);
-  const auto failure = std::ranges::find(record.failures, code, &record::FailureRecord::code);
-  if (failure != record.failures.end()) {
-    statement.text = failure->detail;
-    statement.evidence = failure->log;
-  } else if (record.linearizability) {
-    statement.evidence = record.linearizability->witness;
-  }
-  statement.text = printable_text(statement.text);
-  statement.advice.clear();
-  return statement;
-}
+using Standing = RandomFinding::Standing;
 
 std::string evidence_text(const RandomEvidence& evidence) {
   return fmt::format("{} with {}, {}, {} and {}", counted_noun(evidence.rounds, "round"),
@@ -60,14 +42,29 @@ std::string evidence_text(const RandomEvidence& evidence) {
                      counted_noun(evidence.writes, "checked write"));
 }
 
+std::set<Pair> possible_pairs(const Repertoire& repertoire) {
+  std::set<Pair> all;
+  for (const int size : repertoire.sizes) {
+    for (const bool of_storage : {false, true}) {
+      const auto pairs = pairs_of(repertoire.faults.at(size), of_storage);
+      all.insert(pairs.begin(), pairs.end());
+    }
+  }
+  return all;
+}
+
+std::string pair_text(const Pair& pair) {
+  return fmt::format("{} during {}", fault_name(pair.event), fault_name(pair.condition));
+}
+
 /// The classes of bug about which the passed rounds say nothing.
-std::vector<std::string_view> not_tested(const RandomEvidence& evidence) {
-  std::vector<std::string_view> classes;
+std::vector<std::string> not_tested(const RandomPlan& plan, const RandomEvidence& evidence) {
+  std::vector<std::string> classes;
   for (const fault::Name& row : fault::names()) {
     if (const std::string_view tests = row.kind->tests; !tests.empty() &&
                                                         !evidence.tested.contains(tests) &&
                                                         std::ranges::count(classes, tests) == 0) {
-      classes.push_back(tests);
+      classes.emplace_back(tests);
     }
   }
   if (!evidence.has_history) {
@@ -76,7 +73,14 @@ std::vector<std::string_view> not_tested(const RandomEvidence& evidence) {
   if (evidence.snapshots == 0U) {
     classes.emplace_back("snapshot transfers");
   }
-  classes.insert(classes.end(), {"torn or corrupt files", "clock jumps", "membership changes"});
+  for (const auto& [name, variation] : plan.repertoire.variations) {
+    if (!evidence.variations.contains(name)) {
+      classes.push_back(printable_text(name));
+    }
+  }
+  classes.insert(classes.end(),
+                 {"other settings", "corrupt files", "clock jumps", "membership changes",
+                  "stalls that end with their fault, or need longer than a round"});
   return classes;
 }
 
@@ -85,24 +89,67 @@ std::string title_of(const RandomPlan& plan, const RandomOutcome& outcome) {
       analysis::with_version(plan.name, {.system = plan.name, .version = outcome.version}));
 }
 
+bool has_failed(const RandomOutcome& outcome) {
+  return !outcome.findings.empty() && outcome.findings.front().standing == Standing::kFailed;
+}
+
+std::string round_text(const RandomFinding& found) {
+  return fmt::format("{}round {}", found.is_of_repetition ? "a repetition of " : "", found.number);
+}
+
+/// The first finding is told in full. The others only decide the exit status.
+conclude::Statement statement_on(const std::string& title, const RandomFinding& found, bool leads) {
+  conclude::Statement statement = found.symptom.statement;
+  const std::string known =
+      found.symptom.known.empty() ? "" : fmt::format(" (known: {})", found.symptom.known);
+  if (found.standing == Standing::kUndecided) {
+    statement = conclude::statement(
+        "stall_undecided",
+        fmt::format("UNDECIDED: {} stalled in {}, beside other rounds, and not alone: {}{}", title,
+                    round_text(found), statement.text, known));
+  } else {
+    const bool is_violation = statement.effect == conclude::Effect::kViolation;
+    statement.text =
+        fmt::format("{} {} in {}: {}{}", title, is_violation ? "VIOLATED SAFETY" : "FAILED",
+                    round_text(found), statement.text, known);
+  }
+  statement.text = leads ? statement.text : "";
+  return statement;
+}
+
+std::string findings_text(const RandomOutcome& outcome) {
+  const auto failed =
+      std::ranges::count(outcome.findings, Standing::kFailed, &RandomFinding::standing);
+  const auto known = std::ranges::count_if(outcome.findings, [](const RandomFinding& each) {
+    return each.standing == Standing::kFailed && !each.symptom.known.empty();
+  });
+  const bool violates_too =
+      outcome.findings.front().symptom.statement.effect != conclude::Effect::kViolation &&
+      std::ranges::any_of(outcome.findings, [](const RandomFinding& each) {
+        return each.symptom.statement.effect == conclude::Effect::kViolation;
+      });
+  return failed < 2 ? ""
+                    : fmt::format("In all, {} showed {} different failures{}{}.",
+                                  counted_noun(outcome.rounds, "round"), failed,
+                                  known == 0        ? ""
+                                  : known == failed ? ", all of them known"
+                                                    : fmt::format(", {} of them known", known),
+                                  violates_too ? ", and it VIOLATED SAFETY in a known way" : "");
+}
+
 conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutcome& outcome) {
   const std::string title = title_of(plan, outcome);
   conclude::Statements statements;
-  for (const FailedRun& failed : outcome.failures) {
-    conclude::Statement statement = failure_statement(failed.record);
-    const bool is_violation = statement.effect == conclude::Effect::kViolation;
-    statement.text =
-        fmt::format("{} {} in {}round {}: {}", title, is_violation ? "VIOLATED SAFETY" : "FAILED",
-                    failed.is_repetition ? "a repetition of " : "", outcome.rounds, statement.text);
-    if (statements.empty() || !failed.is_repetition) {
-      statements.push_back(std::move(statement));
+  for (const RandomFinding& found : outcome.findings) {
+    if (found.standing != Standing::kExplained) {
+      statements.push_back(statement_on(title, found, statements.empty()));
     }
   }
   if (!outcome.trouble.empty()) {
     statements.push_back(conclude::statement("not_written", outcome.trouble));
   }
-  if (!outcome.failures.empty()) {
-    return conclusion_of(statements);
+  if (has_failed(outcome)) {
+    return conclusion_of(statements, findings_text(outcome));
   }
   if (outcome.is_interrupted) {
     statements.push_back(conclude::statement("command_interrupted", "The command was interrupted"));
@@ -117,7 +164,7 @@ conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutco
                     outcome.undecided, counted_noun(outcome.rounds, "round"))));
   }
   for (conclude::Statement each : outcome.of_series) {
-    each.text.clear();  // The failed round is described above, stored or not.
+    each.text.clear();  // It is described above.
     statements.push_back(std::move(each));
   }
   return conclusion_of(statements,
@@ -126,67 +173,141 @@ conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutco
                            : fmt::format("{} passed {}.", title, evidence_text(outcome.evidence)));
 }
 
-report::Blocks failure_blocks(const RandomPlan& plan, const RandomOutcome& outcome) {
-  const FailedRun& first = outcome.failures.front();
-  report::Blocks blocks = report::field(
-      "round", {fmt::format("{} of seed {}: {}", outcome.rounds, plan.seed, first.round.text())});
-  const auto add = [&blocks](std::string_view label, const std::vector<std::string>& lines) {
-    std::ranges::move(report::fields(label, lines), std::back_inserter(blocks));
-  };
-  add("settings", {spaced_list(first.record.option("set"))});
-  add("repeat", {repeat_command(first), hit_rate_text(first)});
-  if (const auto& reduced = outcome.reduced) {
-    add("reduced", {fmt::format("to {}", fmt::join(reduced->round.kinds(), ", ")),
-                    repeat_command(*reduced), hit_rate_text(*reduced)});
+std::string rate_text(const RandomFinding& found) {
+  const HitRate& rate = found.smallest().rate;
+  std::string text = fmt::format("in {} of {} tries", rate.hits, rate.tries);
+  if (found.standing != Standing::kFailed) {
+    return fmt::format("(stalled {}, and in 0 of {} alone)", text, found.tries_alone);
   }
-  for (const FailedRun& other : std::span(outcome.failures).subspan(1)) {
-    add("also", {fmt::format("{}, in {}", conclude::definition_of(failure_code(other.record)).words,
-                             other.folder.string())});
-  }
-  add("report", {(first.folder / "report.html").string() + ", beside the nodes' logs"});
-  return blocks;
+  return rate.tries == 0 ? "" : fmt::format("(failed {})", text);
 }
 
-record::Json failed_run_json(const FailedRun& failed) {
-  const conclude::Statement statement = failure_statement(failed.record);
+/// Of a finding's smallest round.
+std::string settings_text(const RandomPlan& plan, const RandomFinding& found) {
+  std::vector<std::string> others = found.smallest().round.variations;
+  std::erase_if(others,
+                [&found](const auto& name) { return std::ranges::count(found.needed, name) > 0; });
+  std::vector<std::string> parts;
+  if (!found.needed.empty()) {
+    parts.push_back("needs " + plan.settings_text(found.needed));
+  }
+  if (!others.empty()) {
+    parts.push_back(
+        fmt::format("may {}need {}", parts.empty() ? "" : "also ", plan.settings_text(others)));
+  }
+  return parts.empty() ? "needs no other setting"
+                       : printable_text(fmt::to_string(fmt::join(parts, "; ")));
+}
+
+report::Blocks finding_blocks(const RandomPlan& plan, const RandomFinding& found, bool leads) {
+  constexpr std::size_t kQuoteMax = 130;
+  const Symptom& symptom = found.symptom;
+  const std::string count =
+      found.count == 0 ? "in a repetition" : "in " + counted_noun(found.count, "round");
+  const char* label = found.standing == Standing::kFailed      ? "new"
+                      : found.standing == Standing::kUndecided ? "undecided"
+                                                               : "machine";
+  if (found.standing == Standing::kFailed && !symptom.known.empty()) {
+    return report::fields(
+        "known:", {fmt::format("{}, {}", symptom.known, count), repeat_command(found.first)});
+  }
+  const auto& proof = symptom.statement.evidence;
+  return report::fields(
+      label, {fmt::format("{}{}{}", count, leads ? "" : ": ", leads ? "" : symptom.statement.text),
+              leads || proof.empty() ? "" : printable_text(proof.front().substr(0, kQuoteMax)),
+              found.smallest().round.text(), settings_text(plan, found),
+              repeat_command(found.smallest()), rate_text(found)});
+}
+
+report::Blocks evidence_blocks(const RandomPlan& plan, const RandomEvidence& evidence) {
+  std::uint64_t episodes = 0;
+  for (const auto& [pair, count] : evidence.episodes) {
+    episodes += count;
+  }
+  std::vector<std::string> varied;
+  varied.reserve(evidence.variations.size());
+  for (const auto& [name, rounds] : evidence.variations) {
+    varied.push_back(fmt::format("{} ({})", printable_text(name), rounds));
+  }
+  return report::field(
+             "pairs", {fmt::format("{} of {} pairs of a condition and an event, in {}",
+                                   evidence.episodes.size(), possible_pairs(plan.repertoire).size(),
+                                   counted_noun(episodes, "episode"))}) +
+         report::fields("varied", {fmt::to_string(fmt::join(varied, ", "))}) +
+         report::field("not tested", {fmt::to_string(fmt::join(not_tested(plan, evidence), ", "))});
+}
+
+report::Blocks remark_blocks(const RandomOutcome& outcome) {
+  report::Blocks blocks;
+  if (!outcome.doubt.empty()) {
+    blocks +=
+        report::field("undecided", {fmt::format("{}; {}", counted_noun(outcome.undecided, "round"),
+                                                printable_text(outcome.doubt))});
+    blocks += report::fields(
+        "logs", {outcome.doubt_folder.empty() ? "" : (outcome.doubt_folder / "logs").string()});
+  }
+  const auto times = [](std::uint64_t count, const char* what) {
+    return count == 0 ? "" : counted_noun(count, "time") + what;
+  };
+  return blocks +
+         report::fields(
+             "note",
+             {times(outcome.slow_stops, ", a node was slow to stop on SIGTERM and was killed"),
+              times(outcome.refused_starts, ", a node refused to start after a torn write")});
+}
+
+record::Json failed_run_json(const RandomFinding& found, const FailedRun& failed) {
+  const conclude::Statement& statement = found.symptom.statement;
   return {{"code", statement.code},
           {"detail", statement.text},
           {"proof", statement.evidence},
           {"faults", failed.round.kinds()},
+          {"variations", failed.round.variations},
           {"folder", failed.folder.string()},
           {"repeat", repeat_command(failed)},
-          {"tries", failed.tries},
-          {"hits", failed.hits}};
+          {"tries", failed.rate.tries},
+          {"hits", failed.rate.hits}};
+}
+
+record::Json finding_json(const RandomFinding& found) {
+  record::Json json = failed_run_json(found, found.first);
+  json.update(
+      {{"round", found.number},
+       {"found_after_s", std::chrono::duration<double>(found.found_after).count()},
+       {"count", found.count},
+       {"known", found.symptom.known.empty() ? record::Json() : record::Json(found.symptom.known)},
+       {"needs", found.needed},
+       {"reduced", found.reduced ? failed_run_json(found, *found.reduced) : record::Json()}});
+  if (found.standing != Standing::kFailed) {
+    json.update({{"tries_alone", found.tries_alone},
+                 {"machine_to_blame", found.standing == Standing::kExplained}});
+  }
+  return json;
 }
 
 }  // namespace
 
 report::Blocks random_set_up(const RandomPlan& plan, const std::vector<std::string>& left_out) {
-  const std::string snapshots = spaced_list(run::to_text(plan.frequent_snapshots));
   return report::field("seed", {std::to_string(plan.seed)}) +
-         report::fields("settings", {spaced_list(run::to_text(plan.fast_elections)),
-                                     snapshots.empty() ? "" : "in most rounds: " + snapshots}) +
+         report::fields("settings", {spaced_list(run::to_text(plan.fast_elections))}) +
          report::fields("left out", left_out);
 }
 
 report::Document random_document(const RandomPlan& plan, const RandomOutcome& outcome) {
-  report::Blocks blocks = outcome.failures.empty() ? random_set_up(plan, outcome.left_out)
-                                                   : failure_blocks(plan, outcome);
-  if (outcome.evidence.rounds > 0 && outcome.failures.empty()) {
-    blocks += report::field("not tested",
-                            {fmt::to_string(fmt::join(not_tested(outcome.evidence), ", "))});
+  report::Blocks blocks;
+  for (const RandomFinding& found : outcome.findings) {
+    blocks += finding_blocks(plan, found, blocks.empty() && found.standing != Standing::kExplained);
   }
-  if (outcome.undecided > 0 && outcome.failures.empty()) {
+  if (has_failed(outcome)) {
+    blocks += report::field("report",
+                            {(outcome.findings.front().smallest().folder / "report.html").string() +
+                             ", beside the nodes' logs"});
+    blocks += random_set_up(plan, {});
+  } else {
+    blocks += random_set_up(plan, outcome.left_out);
     blocks +=
-        report::field("undecided", {fmt::format("{}; {}", counted_noun(outcome.undecided, "round"),
-                                                printable_text(outcome.doubt))});
-    if (!outcome.doubt_folder.empty()) {
-      blocks += report::field("logs", {(outcome.doubt_folder / "logs").string()});
-    }
-  }
-  if (outcome.slow_stops > 0 && outcome.failures.empty()) {
-    blocks += report::field("note", {counted_noun(outcome.slow_stops, "time") +
-                                     ", a node was slow to stop on SIGTERM and was killed"});
+        outcome.evidence.rounds > 0 ? evidence_blocks(plan, outcome.evidence) : report::Blocks();
+    blocks += remark_blocks(outcome);
   }
   const conclude::Conclusion conclusion = random_conclusion(plan, outcome);
   report::Document document = report::concluding(conclusion, {{.blocks = std::move(blocks)}});
@@ -202,8 +323,13 @@ record::Json random_json(const RandomPlan& plan, const RandomOutcome& outcome) {
   const conclude::Conclusion conclusion = random_conclusion(plan, outcome);
   const RandomEvidence& evidence = outcome.evidence;
   Json failures = Json::array();
-  for (const FailedRun& failed : outcome.failures) {
-    failures.push_back(failed_run_json(failed));
+  Json stalls = Json::array();
+  for (const RandomFinding& found : outcome.findings) {
+    (found.standing == Standing::kFailed ? failures : stalls).push_back(finding_json(found));
+  }
+  Json pairs = Json::object();
+  for (const Pair& pair : possible_pairs(plan.repertoire)) {
+    pairs[pair_text(pair)] = evidence.episodes.contains(pair) ? evidence.episodes.at(pair) : 0;
   }
   return {
       {"system", plan.name},
@@ -214,18 +340,24 @@ record::Json random_json(const RandomPlan& plan, const RandomOutcome& outcome) {
       {"conclusion",
        {{"headline", conclusion.headline}, {"exit_status", static_cast<int>(conclusion.status)}}},
       {"rounds", outcome.rounds},
+      {"faults", outcome.faults},
+      {"jobs", outcome.jobs},
       {"undecided", outcome.undecided},
       {"slow_stops", outcome.slow_stops},
+      {"refused_starts", outcome.refused_starts},
       {"passed",
        {{"rounds", evidence.rounds},
         {"faults", evidence.faults},
         {"elections", or_null(evidence.elections)},
         {"snapshots_installed", or_null(evidence.snapshots)},
-        {"writes", evidence.writes}}},
+        {"writes", evidence.writes},
+        {"pairs", pairs},
+        {"variations", evidence.variations}}},
       {"left_out", outcome.left_out},
-      {"not_tested", not_tested(evidence)},
+      {"not_tested", not_tested(plan, evidence)},
       {"failures", failures},
-      {"reduced", outcome.reduced ? failed_run_json(*outcome.reduced) : Json()}};
+      {"stalls", stalls},
+      {"reduced", failures.empty() ? Json() : failures[0]["reduced"]}};
 }
 
 }  // namespace raftperf::experiment

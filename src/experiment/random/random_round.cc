@@ -9,200 +9,167 @@
 #include <set>
 
 #include "base/numbers.h"
-#include "base/random.h"
-#include "fault/kind.h"
+#include "experiment/random/dense_faults.h"
 
 namespace raftperf::experiment {
 namespace {
 
-/// Unlike the standard distributions, it gives the same numbers with every C++ library.
-class Dice {
- public:
-  explicit Dice(std::uint64_t seed) : state_(seed) {}
+/// A sort of round. They take turns.
+struct Lane {
+  bool has_episodes = false;
+  bool is_of_storage = false;
+  bool has_reads = false;  ///< A history misses a loss that is overwritten, so storage has none.
 
-  /// Both bounds are included.
-  std::int64_t between(std::int64_t low, std::int64_t high) {
-    state_ += 0x9E3779B97F4A7C15;
-    return low +
-           static_cast<std::int64_t>(scramble(state_) % static_cast<std::uint64_t>(high - low + 1));
-  }
-  bool one_in(std::int64_t count) { return between(1, count) == 1; }
-  template <typename Items>
-  auto one_of(const Items& items) {
-    return *std::next(items.begin(), between(0, std::ssize(items) - 1));
-  }
-
- private:
-  std::uint64_t state_;
+  friend bool operator==(const Lane&, const Lane&) = default;
 };
 
-std::string fault_name(const std::string& entry) {
-  return entry.substr(0, entry.find_first_of(":@"));
-}
+constexpr std::array kLanes{Lane{.has_episodes = true, .has_reads = true},
+                            Lane{.is_of_storage = true},
+                            Lane{},
+                            Lane{.has_episodes = true, .is_of_storage = true},
+                            Lane{.has_episodes = true},
+                            Lane{.is_of_storage = true},
+                            Lane{.has_episodes = true, .has_reads = true},
+                            Lane{.has_reads = true}};
 
-const fault::Name& table_row(const std::string& entry) {
-  return *std::ranges::find(fault::names(), fault_name(entry), &fault::Name::name);
-}
+bool is_recover(const std::string& entry) { return fault_name(entry) == fault::kRecover; }
 
-std::vector<std::string> draw_kinds(const std::vector<std::string>& possible, Dice& dice) {
-  // Most documented bugs of Raft need a change of the leader, so faults that force one weigh more.
-  constexpr std::size_t kElectionWeight = 5;
-  std::vector<std::string> urn;
-  for (const std::string& entry : possible) {
-    const bool forces_election = entry.ends_with("-leader");
-    urn.insert(urn.end(), forces_election ? kElectionWeight : 1, entry);
-  }
-  std::vector<std::string> kinds;
-  for (auto left = dice.one_in(3) ? 1 : dice.between(2, 5); left > 0 && !urn.empty(); --left) {
-    std::erase(urn, kinds.emplace_back(dice.one_of(urn)));
-  }
-  return kinds;
-}
-
-/// The kinds of storage fault take turns, two in a round and in the order of the table, so that
-/// four rounds have all of them. `number` counts from 0.
-std::vector<std::string> draw_storage_kinds(const std::vector<std::string>& storage,
-                                            const std::vector<std::string>& general,
-                                            std::uint64_t number, Dice& dice) {
-  std::vector<const fault::Kind*> all;
-  for (const std::string& entry : storage) {
-    if (const fault::Kind* kind = table_row(entry).kind; std::ranges::count(all, kind) == 0) {
-      all.push_back(kind);
-    }
-  }
-  const std::array chosen{all[2 * number % all.size()], all[(2 * number + 1) % all.size()]};
-  std::vector<std::string> kinds;
-  std::ranges::copy_if(storage, std::back_inserter(kinds), [&chosen](const std::string& entry) {
-    return std::ranges::count(chosen, table_row(entry).kind) > 0;
-  });
-  if (dice.one_in(2)) {
-    kinds.push_back(dice.one_of(general));
-  }
-  return kinds;
-}
-
-std::string with_value(std::string text, std::string_view name, const std::string& value) {
-  const std::size_t at = text.find(name);
-  return at == std::string::npos ? text : text.replace(at, name.size(), value);
-}
-
-/// Pauses the leader, so that the next sync of its followers is that of a term or a vote. They
-/// restart at once, while the election may still go on.
-std::vector<std::string> during_election(const std::string& entry, std::int64_t at,
-                                         std::int64_t timeout, Dice& dice) {
-  std::vector<std::string> entries{fmt::format("stop-leader@{}ms+{}ms", at, 4 * timeout)};
-  for (auto left = dice.between(1, 2); left > 0; --left) {
-    entries.push_back(fmt::format("{}@{}ms+0ms", entry, at + timeout / 2));
-  }
+Entries of_rounds(Entries entries, fault::Rounds rounds) {
+  std::erase_if(entries, [rounds](const auto& entry) { return table_row(entry).rounds != rounds; });
   return entries;
 }
 
-/// All times are in milliseconds.
-std::vector<std::string> draw_schedule(const Repertoire& repertoire, int nodes,
-                                       const std::vector<std::string>& kinds, Dice& dice) {
-  constexpr std::size_t kEntriesMax = 100;  // The limit of --fault.
-  const std::int64_t timeout = repertoire.election_timeout.count();
-  // The rest of the window is for faults that had to wait for a leader.
-  const std::int64_t end = repertoire.window.count() * 85 / 100;
-  std::vector<std::string> entries;
-  std::int64_t at = dice.between(timeout, 2 * timeout);
-  std::int64_t all_healed = 0;
-  while (entries.size() < kEntriesMax) {
-    std::string entry = dice.one_of(kinds);
-    const fault::Name& row = table_row(entry);
-    if (entry.find("{node}") != std::string::npos) {
-      entry = with_value(entry, "{node}", std::to_string(dice.between(0, nodes - 1)));
+/// Sets the variations and the size, and returns the faults that they allow.
+Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRound& round,
+                      Dice& dice) {
+  constexpr std::int64_t kPlainRound = 5;
+  constexpr std::int64_t kOtherSize = 8;
+  round.nodes = dice.one_of(repertoire.sizes);
+  const bool is_plain = dice.one_in(kPlainRound);
+  std::vector<std::string> names;
+  for (const auto& [name, variation] : repertoire.variations) {
+    const bool is_drawn = name == kFrequentSnapshots ? !dice.one_in(3)
+                          : variation.nodes > 0      ? !lane.has_episodes && dice.one_in(kOtherSize)
+                                                     : !is_plain && dice.one_in(2);
+    if (is_drawn && !(round.check.starts_with("linearizable") &&
+                      std::ranges::count(variation.unsafe_with, kReads) > 0)) {
+      names.push_back(name);
+      round.nodes = variation.nodes > 0 ? variation.nodes : round.nodes;
     }
-    if (row.kind->awaits_sync && row.target == fault::Target::kFollower && dice.one_in(2) &&
-        std::max(at, all_healed) + 5 * timeout <= end && entries.size() + 3 <= kEntriesMax) {
-      at = std::max(at, all_healed + 1);
-      std::ranges::move(during_election(entry, at, timeout, dice), std::back_inserter(entries));
-      all_healed = at + 4 * timeout;
-      at = all_healed + dice.between(1, 3 * timeout) + repertoire.start_up.count();
-      continue;
-    }
-    const std::int64_t length = row.kind->heals ? dice.between(timeout / 2, 5 * timeout) : 0;
-    const bool hits_all =
-        row.target == fault::Target::kAll || row.target == fault::Target::kCluster;
-    at = hits_all ? std::max(at, all_healed + 1) : at;
-    if (at + length > end) {
-      break;
-    }
-    entries.push_back(
-        fmt::format("{}@{}ms{}", entry, at, row.kind->heals ? fmt::format("+{}ms", length) : ""));
-    all_healed = std::max(all_healed, at + length);
-    const bool overlaps_next = !hits_all && dice.one_in(3);
-    at += overlaps_next ? dice.between(1, length + 1) : length + dice.between(1, 3 * timeout);
-    at += row.kind->needs.durable_log ? repertoire.start_up.count() : 0;
   }
-  return entries;
+  dice.shuffle(names);
+  Entries possible = repertoire.faults.at(round.nodes);
+  for (const std::string& name : names) {
+    const Variation& variation = repertoire.variations.at(name);
+    if (Entries safe = safe_for(variation, possible);
+        !safe.empty() && (variation.nodes == 0 || variation.nodes == round.nodes)) {
+      possible = std::move(safe);
+      round.variations.push_back(name);
+    }
+  }
+  return possible;
+}
+
+void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& round, Dice& dice) {
+  // An episode ends with a write, which a cluster that is nearly idle or saturated would delay.
+  constexpr std::array<std::uint32_t, 4> kEpisodeRates{500, 2000, 2000, 4000};
+  constexpr std::array<std::uint32_t, 10> kRates{20, 20, 500, 500, 2000, 2000, 2000, 5000, 5000, 0};
+  constexpr std::uint32_t kHistoryClients = 16;  // More would make a history too long to check.
+  constexpr std::uint32_t kBytesPerSecondMax = 4'000'000;
+  constexpr std::uint32_t kValueMax = 16'384;
+  const bool has_history = round.check.starts_with("linearizable");
+  round.rate = lane.has_episodes ? dice.one_of(kEpisodeRates) : dice.one_of(kRates);
+  if (round.rate == 0) {
+    round.clients =
+        has_history
+            ? kHistoryClients
+            : static_cast<std::uint32_t>(dice.of_any_size(
+                  std::min(kHistoryClients, repertoire.clients_max), repertoire.clients_max));
+  } else if (round.check == "writes" && repertoire.has_large_values && dice.one_in(3)) {
+    round.value_size = static_cast<std::uint32_t>(
+        dice.of_any_size(256, std::min(kValueMax, kBytesPerSecondMax / round.rate)));
+  }
 }
 
 }  // namespace
 
-std::vector<std::string> candidate_faults(std::chrono::milliseconds election_timeout,
-                                          fault::Rounds rounds) {
-  const std::string delay = fmt::format("{}ms", election_timeout.count() / 2);
-  std::vector<std::string> entries;
-  for (const fault::Name& row : fault::names()) {
-    if (row.rounds == rounds) {
-      entries.push_back(
-          with_value(fmt::format("{}{}{}", row.name, row.drawn.empty() ? "" : ":", row.drawn),
-                     "{delay}", delay));
-    }
-  }
-  return entries;
-}
+bool RandomRound::has_episodes() const { return !faults.empty() && is_recover(faults.back()); }
 
 std::vector<std::string> RandomRound::kinds() const {
   std::set<std::string> names;
   for (const std::string& entry : faults) {
     names.insert(fault_name(entry));
   }
+  names.erase(std::string(fault::kRecover));
   return {names.begin(), names.end()};
 }
 
-RandomRound RandomRound::without(const std::string& kind) const {
+RandomRound RandomRound::without_kind(const std::string& kind) const {
   RandomRound fewer = *this;
-  std::erase_if(fewer.faults,
-                [&kind](const std::string& entry) { return fault_name(entry) == kind; });
+  fewer.faults.clear();
+  fewer.pairs.clear();
+  for (const std::string& entry : faults) {
+    const bool ends_nothing = is_recover(entry) && (fewer.faults.empty() || fewer.has_episodes());
+    if (fault_name(entry) != kind && !ends_nothing) {
+      fewer.faults.push_back(entry);
+    }
+  }
   return fewer;
+}
+
+RandomRound RandomRound::only_episode(int episode) const {
+  std::vector<std::string> own;
+  int number = 1;
+  for (const std::string& entry : faults) {
+    if (number == episode) {
+      own.push_back(entry);
+    }
+    number += is_recover(entry) ? 1 : 0;
+  }
+  RandomRound focused = *this;
+  focused.faults.clear();
+  focused.pairs.clear();
+  for (; number > 1; --number) {
+    std::ranges::copy(own, std::back_inserter(focused.faults));
+  }
+  return focused;
 }
 
 std::string RandomRound::text() const {
   const std::string load = rate > 0      ? report::offered_text(rate)
                            : clients > 0 ? report::count_text(clients) + " clients"
                                          : "your load";
-  return fmt::format("{} nodes, {}, check {}, {} fault{} ({})", nodes, load, check, faults.size(),
-                     faults.size() == 1 ? "" : "s", fmt::join(kinds(), ", "));
+  const auto episodes = std::ranges::count_if(faults, is_recover);
+  const auto count = episodes > 0 ? episodes : std::ssize(faults);
+  return fmt::format("{} node{}, {}, check {}, {} {}{}{}", nodes, nodes == 1 ? "" : "s", load,
+                     check, count, episodes > 0 ? "episode" : "fault", count == 1 ? "" : "s",
+                     pairs.empty() ? fmt::format(" ({})", fmt::join(kinds(), ", ")) : "");
 }
 
 RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::uint64_t number) {
-  constexpr std::array<std::uint32_t, 5> kRates{20, 500, 5000, 5000, 0};
-  constexpr std::uint32_t kHistoryClients = 16;  // More would make a history too long to check.
-  const bool alternates = !repertoire.storage_faults.empty();
-  const bool is_of_storage = alternates && number % 2 == 0;
-  // The general rounds of a seed are the same with and without storage rounds between them.
-  const std::uint64_t among_its_like = alternates ? (number + 1) / 2 : number;
-  Dice dice(scramble(scramble(is_of_storage ? ~seed : seed) + among_its_like));
-  const auto [nodes, possible] =
-      dice.one_of(is_of_storage ? repertoire.storage_faults : repertoire.faults);
-  RandomRound round{.nodes = nodes,
-                    .check = dice.one_of(repertoire.checks),
-                    .rate = dice.one_of(kRates),
-                    .has_frequent_snapshots = !dice.one_in(3)};
-  if (is_of_storage) {
-    round.check = repertoire.checks.front();  // A history misses a loss that is overwritten.
+  const auto place = static_cast<std::ptrdiff_t>((number - 1) % kLanes.size());
+  const Lane& lane = *(kLanes.begin() + place);
+  // Lanes of one sort go on where the one before has stopped.
+  const auto turn =
+      (number - 1) / kLanes.size() * static_cast<std::uint64_t>(std::ranges::count(kLanes, lane)) +
+      static_cast<std::uint64_t>(std::count(kLanes.begin(), kLanes.begin() + place, lane));
+  Dice dice(scramble(seed) + number);
+  RandomRound round{.check = lane.has_reads ? repertoire.checks.back() : repertoire.checks.front()};
+  const Entries possible = draw_settings(repertoire, lane, round, dice);
+  draw_load(repertoire, lane, round, dice);
+  const Entries general = of_rounds(possible, fault::Rounds::kGeneral);
+  const Entries storage = of_rounds(possible, fault::Rounds::kStorage);
+  const bool is_of_storage = general.empty() || (lane.is_of_storage && !storage.empty());
+  if (const auto deck = pairs_of(possible, is_of_storage); lane.has_episodes && !deck.empty()) {
+    const auto sort = static_cast<std::uint64_t>(std::ranges::find(kLanes, lane) - kLanes.begin());
+    round.pairs = deal(deck, repertoire, scramble(scramble(~seed) + sort), turn);
+    round.faults = draw_episodes(round.pairs, possible, repertoire, round.nodes, dice);
+    return round;
   }
-  if (round.rate == 0) {
-    round.clients =
-        round.check.starts_with("linearizable") ? kHistoryClients : repertoire.clients_max;
-  }
-  const std::vector<std::string> kinds =
-      is_of_storage
-          ? draw_storage_kinds(possible, repertoire.faults.at(nodes), among_its_like - 1, dice)
-          : draw_kinds(possible, dice);
-  round.faults = draw_schedule(repertoire, nodes, kinds, dice);
+  const Entries kinds =
+      is_of_storage ? draw_storage_kinds(storage, general, turn, dice) : draw_kinds(general, dice);
+  round.faults = draw_dense_schedule(repertoire, round.nodes, kinds,
+                                     std::ranges::count(general, "stop-leader") > 0, dice);
   return round;
 }
 

@@ -8,6 +8,7 @@
 
 #include "analysis/target.h"
 #include "base/exit_status.h"
+#include "base/machine_cpu.h"
 #include "experiment/search/capacity_search.h"
 #include "experiment/series/headroom.h"
 #include "measure/measurer.h"
@@ -62,6 +63,7 @@ struct Context {
     return std::chrono::steady_clock::now();
   };
   std::function<Headroom()> headroom = Headroom::read;
+  std::function<AllowedCpu()> cpu = [] { return allowed_cpu(); };
 };
 
 }  // namespace raftperf::experiment

@@ -16,8 +16,9 @@ constexpr std::uint64_t kAmpleBytes = std::uint64_t{8} << 30;
 
 void add_resources(const std::map<std::string, std::uint64_t>& free, const std::string& where,
                    Headroom& headroom) {
-  for (const auto& [key, name] :
-       {std::pair("memory", "memory"), {"shm", "space in /dev/shm"}, {"disk", "disk space"}}) {
+  for (const auto& [key, name] : {std::pair("memory", Headroom::kMemory),
+                                  {"shm", Headroom::kSharedMemory},
+                                  {"disk", "disk space"}}) {
     if (free.contains(key)) {
       headroom.free_bytes[name + where] = free.at(key);
     }

@@ -11,6 +11,9 @@ namespace raftperf::experiment {
 
 /// What is left of the resources that a long-lived cluster uses up.
 struct Headroom {
+  static constexpr const char* kMemory = "memory";
+  static constexpr const char* kSharedMemory = "space in /dev/shm";
+
   std::map<std::string, std::uint64_t> free_bytes;  ///< By resource; without what is unreadable.
 
   /// On this machine.

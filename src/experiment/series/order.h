@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -59,6 +60,10 @@ struct Order {
   std::vector<std::size_t> may_freeze{};
   /// Several take short turns. REQUIRES: then each `can_take_short_turns` and `reuses_nodes`.
   std::vector<RunRequest> runs{};
+  /// They run side by side, also with those of earlier orders. REQUIRES: no plan `reuses_nodes`.
+  std::vector<RunRequest> jobs{};
+  /// For so long at most, the runner waits for a job to end. `Series::last` then has that one.
+  std::optional<load::Duration> awaits_job{};
 };
 
 /// A command's method: it reads the results so far in its `Series`, and yields the next order.

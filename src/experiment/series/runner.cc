@@ -40,6 +40,13 @@ void Runner::carry_out(Order order) {
   if (!order.runs.empty()) {
     measure(std::move(order.runs));
   }
+  for (RunRequest& request : order.jobs) {
+    begin_job({.request = std::move(request)});
+  }
+  if (order.awaits_job) {
+    series_.last_.clear();
+    await_job(*order.awaits_job);
+  }
 }
 
 void Runner::measure(std::vector<RunRequest> requests) {

@@ -23,7 +23,7 @@ class Runner {
 
   /// Blocks.
   void carry_out(Order order);
-  /// Inspects and stops the clusters that are still up.
+  /// Awaits the jobs, and inspects and stops the clusters that are still up.
   void finish();
 
  private:
@@ -37,6 +37,11 @@ class Runner {
   struct FailedStart {
     RunRequest request;
     run::SessionError error;
+  };
+  struct Job {
+    RunRequest request;
+    int attempt = 1;
+    std::chrono::steady_clock::time_point begun{};
   };
   struct Tally {
     int failures = 0;
@@ -54,6 +59,12 @@ class Runner {
   void note_miss(const RunRequest& request, const run::SessionError& error);
   void note_findings(const RunRequest& request, RunReport& report);
   void give_up(const RunRequest& request, Ending::Reason reason, const std::string& why);
+
+  // runner_jobs.cc: runs side by side.
+  void begin_job(Job job);
+  /// Adds to `Series::last` if a job has ended for good.
+  void await_job(load::Duration at_most);
+  void await_all_jobs();
 
   // runner_clusters.cc: the clusters.
   void freeze_others(std::span<const Pending> pending);
@@ -84,7 +95,10 @@ class Runner {
   std::map<std::string, Tally> tallies_;               ///< By system.
   std::set<analysis::Conditions> started_;             ///< The set-ups that have served a run.
   std::map<analysis::Conditions, FailedStart>
-      failed_starts_;                          ///< By set-up; none is in `started_`.
+      failed_starts_;                ///< By set-up; none is in `started_`.
+  std::map<std::size_t, Job> jobs_;  ///< Those that run.
+  std::size_t jobs_begun_ = 0;
+  std::optional<std::size_t> shown_job_;       ///< The listener follows one at a time.
   std::set<std::filesystem::path> discarded_;  ///< Directories of failures.
 };
 

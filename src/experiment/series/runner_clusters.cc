@@ -15,6 +15,7 @@ Runner::~Runner() {
 }
 
 void Runner::finish() {
+  await_all_jobs();
   std::vector<std::size_t> up;
   up.reserve(last_on_cluster_.size());
   for (const auto& [cluster, last] : last_on_cluster_) {

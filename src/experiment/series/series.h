@@ -28,6 +28,7 @@ struct RunReport {
   load::Duration took{0};                   ///< Its last attempt; of runs in turns, an equal share.
   load::Duration wasted{0};                 ///< The earlier attempts.
   bool spent_cluster = false;  ///< It left its cluster unfit, which was therefore stopped.
+  std::string job{};           ///< The request's name, if it was one of `Order::jobs`.
 };
 
 /// Why a system gets no further runs.
@@ -63,8 +64,10 @@ class Series {
   [[nodiscard]] Listener& listener() const { return context_.listener; }
   [[nodiscard]] std::chrono::steady_clock::time_point now() const { return context_.now(); }
   [[nodiscard]] Headroom headroom() const { return context_.headroom(); }
+  [[nodiscard]] AllowedCpu cpu() const { return context_.cpu(); }
 
-  /// For each run of the last order that had any.
+  /// For each run of the last order that had any. Once `run` has returned, also for the jobs whose
+  /// end the strategy did not wait for.
   [[nodiscard]] const std::vector<RunReport>& last() const { return last_; }
   /// The table, with the rows of earlier sessions. REQUIRES: there is one.
   [[nodiscard]] const std::vector<analysis::SweepRow>& rows() const { return table_->rows(); }

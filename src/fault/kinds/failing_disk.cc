@@ -41,7 +41,7 @@ class FailingDisk : public Halt {
     healed_ = Clock::now();
     auto count = errors_.undo();
     if (count && *count > 0) {
-      await_reaction();
+      goes_on_ = await_reaction();
       log(cluster::EventCode::kFaultMet);
       injection_.confirmed = true;
     }
@@ -77,9 +77,11 @@ class FailingDisk : public Halt {
   }
 
   SupervisedFault errors_;
+  bool goes_on_ = false;  ///< Set by `end`: the node has taken part in writes since.
 
  private:
-  void await_reaction() const {
+  /// Returns whether the node goes on. One that reports no progress only has to keep running.
+  [[nodiscard]] bool await_reaction() const {
     const int node = targets_.front();
     std::uint64_t earlier = 0;
     for (; !exit_of(node) && !controls_.is_interrupted(); std::this_thread::sleep_for(kExitLook)) {
@@ -93,9 +95,10 @@ class FailingDisk : public Halt {
       if (applied > earlier ||
           waited >=
               (view.contact == cluster::NodeView::Contact::kAnswers ? kLateExit : kSlowShutdown)) {
-        return;
+        return applied > earlier || controls_.monitor == nullptr;
       }
     }
+    return false;
   }
 
   Clock::time_point begun_;
@@ -122,17 +125,33 @@ class DiskFull final : public FailingDisk {
   }
 };
 
+template <bool Once>
 class FailingSync final : public FailingDisk {
  public:
   using FailingDisk::FailingDisk;
 
-  Result<void> inject() override { return begin("fail-syncs"); }
+  Result<void> inject() override {
+    TRY_ASSIGN(retries_,
+               SupervisedFault::apply(controls_.nodes.keepers(), for_targets("count-retries")));
+    TRY(begin(Once ? "fail-one-sync" : "fail-syncs"));
+    if (Once) {
+      (void)await_sync(errors_);  // The healing counts it.
+    }
+    return {};
+  }
 
   Result<void> heal() override {
     TRY_ASSIGN(injection_.affected, end());
     injection_.evidence = failed_syncs_text(injection_.affected.value_or(0));
+    TRY_ASSIGN(const std::uint64_t retries, retries_.undo());
+    if (retries > 0 && goes_on_ && !exit_of(targets_.front())) {
+      log(cluster::EventCode::kSyncRetried);
+    }
     return restore_node();
   }
+
+ private:
+  SupervisedFault retries_;
 };
 
 /// Linux may drop the data of a failed sync. A power loss before the next good one has that effect.
@@ -198,7 +217,15 @@ extern const Kind kFailingSync{
     .may_stop_node = true,
     .tests = "failed syncs",
     .parse = last_until_the_end,
-    .make = make_effect<FailingSync>};
+    .make = make_effect<FailingSync<false>>};
+extern const Kind kOneFailedSync{
+    .needs = {.durable_log = true, .synced_path = true, .sync_delay = true},
+    .nature = cluster::FaultNature::kFailedSyncs,
+    .halts = true,
+    .may_stop_node = true,
+    .tests = "retried syncs",
+    .parse = last_a_second,
+    .make = make_effect<FailingSync<true>>};
 extern const Kind kLostSync{
     .needs = {.durable_log = true, .volatile_disk = true, .synced_path = true, .sync_delay = true},
     .nature = cluster::FaultNature::kFailedSyncs,

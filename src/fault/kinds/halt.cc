@@ -3,7 +3,12 @@
 // Faults that pause or kill a node's process.
 #include "fault/kinds/halt.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <thread>
+
+#include "base/random.h"
 
 namespace raftperf::fault {
 namespace {
@@ -59,6 +64,45 @@ Result<void> parse_kill(Fault& fault) {
 }
 
 }  // namespace
+
+Result<void> Halt::tear_unsynced() {
+  // The place in the schedule, so that the seed of a run gives each of its faults the same choice.
+  const auto place = static_cast<std::uint64_t>(fault_.at.count() + fault_.episode);
+  std::map<int, std::string> commands;
+  for (const int node : targets_) {
+    const std::uint64_t seed =
+        scramble(controls_.seed + scramble(place) + static_cast<std::uint64_t>(node));
+    commands[node] = fmt::format("tear {}", seed >> 1U);
+  }
+  TRY_ASSIGN(SupervisedFault torn, SupervisedFault::apply(controls_.nodes.keepers(), commands));
+  TRY_ASSIGN(const auto kept, torn.undo_each());
+  std::uint64_t all = 0;
+  for (const auto& [node, sectors] : kept) {
+    if (sectors > 0) {
+      log(cluster::EventCode::kWriteTorn, node, fmt::format("unsynced sectors kept: {}", sectors));
+    }
+    all += sectors;
+  }
+  injection_.evidence += fmt::format(", {} unsynced sector{} kept", all, all == 1 ? "" : "s");
+  return {};
+}
+
+Result<void> Halt::await_sync(const SupervisedFault& trap) const {
+  // Longer than the usual election timeouts, since the next sync may be that of a vote.
+  constexpr std::chrono::seconds kSyncPatience{3};
+  constexpr std::chrono::milliseconds kSyncLook{1};
+  const auto deadline = std::chrono::steady_clock::now() + kSyncPatience;
+  while (true) {
+    TRY_ASSIGN(const std::vector<int> arrived, trap.nodes_that_synced());
+    if (!arrived.empty()) {
+      return {};
+    }
+    if (std::chrono::steady_clock::now() >= deadline || controls_.is_interrupted()) {
+      return Error{fmt::format("no sync came within {} s", kSyncPatience.count())};
+    }
+    std::this_thread::sleep_for(kSyncLook);
+  }
+}
 
 Result<void> sync_disks(const Fault& /*fault*/, const Controls& controls) {
   TRY(SupervisedFault::apply_to_all(controls.nodes.keepers(), "sync"));

@@ -33,6 +33,11 @@ class Halt : public Effect {
     return {};
   }
 
+  /// Likewise, but some sectors of that data stay.
+  Result<void> tear_unsynced();
+  /// Waits up to 3 s until one of the targets has met the trap.
+  [[nodiscard]] Result<void> await_sync(const SupervisedFault& trap) const;
+
   Result<void> revive(Action action) {
     auto revived = act(action);
     (void)undo_supervised();  // Awaited, so that it cannot undo a later fault.

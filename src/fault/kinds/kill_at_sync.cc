@@ -12,15 +12,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Longer than the usual election timeouts, since the next sync may be that of a vote.
-constexpr auto kSyncPatience = 3s;
-constexpr auto kSyncLook = 1ms;
 // The node's other threads run on while its sync is held. In this time they send whatever they
 // would acknowledge too early, and the other targets reach their own sync.
 constexpr auto kHeldFor = 10ms;
 
 /// The targets complete `Completed` more syncs, and are killed before any further one.
-template <int Completed>
+template <int Completed, bool Tears = false>
 class KillAtSync final : public Halt {
  public:
   using Halt::Halt;
@@ -31,24 +28,17 @@ class KillAtSync final : public Halt {
                                       for_targets(fmt::format("hold-syncs {}", Completed))));
     auto killed = kill_at_sync(trap);
     (void)trap.undo();  // Awaited, so that it cannot hold a sync of the restart.
-    return killed && fault_.kind().needs.volatile_disk ? discard_unsynced() : killed;
+    if (!killed || !fault_.kind().needs.volatile_disk) {
+      return killed;
+    }
+    return Tears ? tear_unsynced() : discard_unsynced();
   }
 
   Result<void> heal() override { return revive(Action::kStart); }
 
  private:
   Result<void> kill_at_sync(const SupervisedFault& trap) {
-    const auto deadline = std::chrono::steady_clock::now() + kSyncPatience;
-    while (true) {
-      TRY_ASSIGN(const std::vector<int> arrived, trap.nodes_that_synced());
-      if (!arrived.empty()) {
-        break;
-      }
-      if (std::chrono::steady_clock::now() >= deadline || controls_.is_interrupted()) {
-        return Error{fmt::format("no sync came within {} s", kSyncPatience.count())};
-      }
-      std::this_thread::sleep_for(kSyncLook);
-    }
+    TRY(await_sync(trap));
     std::this_thread::sleep_for(kHeldFor);
     TRY_ASSIGN(const std::vector<int> arrived, trap.nodes_that_synced());
     injection_.action = "killed";
@@ -66,6 +56,8 @@ Result<void> restart_at_once(Fault& fault) {
 }
 
 constexpr Needs kTrappedSyncs{.durable_log = true, .synced_path = true, .sync_delay = true};
+constexpr Needs kCutAtSync{
+    .durable_log = true, .volatile_disk = true, .synced_path = true, .sync_delay = true};
 
 }  // namespace
 
@@ -81,13 +73,19 @@ extern const Kind kKillAfterSync{.needs = kTrappedSyncs,
                                  .tests = "crashes at a sync",
                                  .parse = restart_at_once,
                                  .make = make_effect<KillAtSync<1>>};
-extern const Kind kPowerLossAtSync{
-    .needs = {.durable_log = true, .volatile_disk = true, .synced_path = true, .sync_delay = true},
-    .halts = true,
-    .awaits_sync = true,
-    .tests = "replies before the sync",
-    .parse = restart_at_once,
-    .prepare = sync_disks,
-    .make = make_effect<KillAtSync<0>>};
+extern const Kind kPowerLossAtSync{.needs = kCutAtSync,
+                                   .halts = true,
+                                   .awaits_sync = true,
+                                   .tests = "replies before the sync",
+                                   .parse = restart_at_once,
+                                   .prepare = sync_disks,
+                                   .make = make_effect<KillAtSync<0>>};
+extern const Kind kTornWrite{.needs = kCutAtSync,
+                             .halts = true,
+                             .awaits_sync = true,
+                             .tests = "torn writes",
+                             .parse = restart_at_once,
+                             .prepare = sync_disks,
+                             .make = make_effect<KillAtSync<0, true>>};
 
 }  // namespace raftperf::fault

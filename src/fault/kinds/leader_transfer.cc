@@ -15,8 +15,11 @@ class LeaderTransfer final : public Effect {
   Result<void> inject() override {
     TRY_ASSIGN(auto probe, cluster::ClusterProbe::create(controls_.status, controls_.status_nodes));
     log(cluster::EventCode::kTransfer);
-    // A transfer that fails is a step too: clients may have waited for it.
-    const auto moved = probe.transfer_leader(targets_[0], kTransferPatience);
+    // A transfer that fails is a step too: clients may have waited for it. An episode gives it less
+    // time, since each new attempt would interrupt the recovery.
+    const auto moved = probe.transfer_leader(
+        targets_[0], std::chrono::ceil<std::chrono::milliseconds>(
+                         fault_.recovers_within ? *fault_.recovers_within / 4 : kTransferPatience));
     injection_.action = "moved";
     injection_.confirmed = moved.ok();
     injection_.evidence =

@@ -81,10 +81,16 @@ class UserProgram final : public Effect {
     const int leader =
         controls_.monitor == nullptr ? -1 : controls_.monitor->current_leader().leader;
     const bool is_known = leader >= 0 && leader < std::ssize(controls_.clients);
-    return {{"RAFTPERF_FAULT_NODES", net::to_string(controls_.clients)},
-            {"RAFTPERF_FAULT_LEADER", is_known ? std::to_string(leader) : ""},
-            {"RAFTPERF_FAULT_LEADER_ADDRESS",
-             is_known ? net::to_string(controls_.clients[static_cast<std::size_t>(leader)]) : ""}};
+    std::map<std::string, std::string> variables{
+        {"RAFTPERF_FAULT_NODES", net::to_string(controls_.clients)},
+        {"RAFTPERF_FAULT_LEADER", is_known ? std::to_string(leader) : ""},
+        {"RAFTPERF_FAULT_LEADER_ADDRESS",
+         is_known ? net::to_string(controls_.clients[static_cast<std::size_t>(leader)]) : ""}};
+    for (std::size_t node = 0; node < controls_.clients.size(); ++node) {
+      variables[fmt::format("RAFTPERF_FAULT_DATA_{}", node)] =
+          data_directory_of(controls_.nodes.keepers(), node);
+    }
+    return variables;
   }
 
   /// Records the call in `step`, and returns whether it succeeded.

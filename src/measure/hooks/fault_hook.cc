@@ -72,9 +72,8 @@ class FaultHook final : public SessionHook {
   explicit FaultHook(SessionState& state)
       : state_(state),
         is_condition_(lasts_throughout(state.plan.faults.schedule, state.load.schedule.measure)),
-        undisturbed_(is_condition_
-                         ? load::Duration::max()
-                         : std::ranges::min(state.plan.faults.schedule, {}, &fault::Fault::at).at) {
+        undisturbed_(is_condition_ ? load::Duration::max()
+                                   : state.plan.faults.schedule.front().at) {
     state.record.fault_is_condition = is_condition_;
   }
 
@@ -93,6 +92,10 @@ class FaultHook final : public SessionHook {
   }
 
   void window_started() override { injector_->window_started(); }
+
+  void served(load::TimePoint sent) override { injector_->served(sent); }
+
+  [[nodiscard]] bool ends_load() const override { return injector_->ends_load(); }
 
   /// Notes when the cluster commits. On the user's own cluster, other clients may be the reason.
   void sampled() override {
@@ -248,7 +251,8 @@ class FaultHook final : public SessionHook {
                                       : text;
                 },
             .peers = state_.running.peers,
-            .patience = plan.faults.patience};
+            .patience = plan.faults.patience,
+            .seed = plan.load.workload.salt};
   }
 
   SessionState& state_;

@@ -17,6 +17,7 @@ struct Raw {
   std::string nodes;
   std::string log = "memory";
   std::string sync = "off";
+  std::string sync_segments = "on";
   std::string follower_cache = "on";
   std::string election_timeout = "1s";
   std::string snapshot_interval = "30s";
@@ -27,6 +28,7 @@ struct Raw {
   unsigned max_entries_size = 1024;
   unsigned apply_batch = 32;
   unsigned threads = 9;
+  unsigned segment_size = 8U << 20U;
 };
 
 void declare(const Arguments& app, Raw& raw, Options& options) {
@@ -39,6 +41,9 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
   };
   add("--log", raw.log, "where entries are kept").one_of({"memory", "disk"});
   add("--sync", raw.sync, "fsync each append to a log on disk").one_of({"on", "off"});
+  add("--sync-segments", raw.sync_segments, "with --sync on, fsync a log file when it is closed")
+      .one_of({"on", "off"});
+  add("--segment-size", raw.segment_size, "bytes of a log file").in_range(1024, 1 << 30);
   add("--pipeline", raw.pipeline, "AppendEntries in flight to each follower").in_range(1, 1024);
   add("--follower-cache", raw.follower_cache,
       "followers keep an AppendEntries that overtook another")
@@ -82,7 +87,8 @@ Result<void> read_durations(const Raw& raw, Options& options) {
 Result<void> read_flags(const Raw& raw, Options& options) {
   options.flags = {
       {"raft_sync", options.sync ? "true" : "false"},
-      {"raft_sync_segments", options.sync ? "true" : "false"},
+      {"raft_sync_segments", options.sync && raw.sync_segments == "on" ? "true" : "false"},
+      {"raft_max_segment_size", std::to_string(raw.segment_size)},
       {"raft_max_parallel_append_entries_rpc_num", std::to_string(raw.pipeline)},
       {"raft_enable_append_entries_cache", raw.follower_cache == "on" ? "true" : "false"},
       {"raft_max_entries_size", std::to_string(raw.max_entries_size)},

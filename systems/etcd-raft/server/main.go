@@ -30,6 +30,8 @@ import (
 
 var (
 	heartbeat         = flag.Duration("heartbeat", 100*time.Millisecond, "between two heartbeats of the leader")
+	preVote           = flag.String("pre-vote", "on", "on or off: a node polls the others before it starts an election")
+	checkQuorum       = flag.String("check-quorum", "on", "on or off: a leader that has lost its quorum steps down")
 	inflightMessages  = flag.Int("inflight-messages", 512, "unanswered messages with entries to a follower")
 	messageSize       = flag.Uint64("message-size", 1<<20, "bytes of entries in one message to a follower")
 	snapshotThreshold = flag.Uint64("snapshot-threshold", 100000, "entries between two snapshots")
@@ -78,7 +80,8 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	// What the library has no default for is as in etcd.
 	n.RawNode, err = raft.NewRawNode(&raft.Config{
 		ID: id, Storage: n.memory, HeartbeatTick: 1, ElectionTick: int(options.ElectionTimeout / *heartbeat),
-		MaxSizePerMsg: *messageSize, MaxInflightMsgs: *inflightMessages, CheckQuorum: true, PreVote: true,
+		MaxSizePerMsg: *messageSize, MaxInflightMsgs: *inflightMessages,
+		CheckQuorum: *checkQuorum == "on", PreVote: *preVote == "on",
 		// A follower refuses what a client asks for.
 		DisableProposalForwarding: true,
 		// The library goes on sending, receiving and committing while the log is synced.

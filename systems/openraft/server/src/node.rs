@@ -12,7 +12,7 @@ use openraft::errors::ForwardToLeader;
 use openraft::impls::ProgressResponder;
 use openraft::type_config::alias::{OneshotReceiverOf, WatchReceiverOf};
 use openraft::{Config, RaftMetrics, ReadPolicy, ServerState, SnapshotPolicy};
-use raftperf_wire::{disk, NodeId, Operation, Refusal, Status, Stop, Written};
+use raftperf_wire::{disk, Durability, NodeId, Operation, Refusal, Status, Stop, Written};
 use tokio::net::TcpStream;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -207,15 +207,14 @@ fn config(options: &Options) -> Result<Config, String> {
         // Above it a follower counts as lagging; it must not be sooner than a purge.
         replication_lag_threshold: options.snapshot_threshold + options.snapshot_trailing,
         enable_elect: options.pin_leader == options::Pin::Off || options.common.node == 0,
-        enable_pre_vote: Some(true),
+        enable_pre_vote: Some(options.pre_vote),
         // A leader without a quorum pauses its heartbeats, so that another can be elected. This is
         // the shortest pause that the library allows.
-        quorum_loss_probe_interval: (options.pin_leader == options::Pin::Off)
+        quorum_loss_probe_interval: (options.check_quorum && options.pin_leader == options::Pin::Off)
             .then(|| 2 * milliseconds(options.election_timeout)),
-        // Without a log, a restarted node has an empty log.
-        allow_log_reversion: Some(true),
-        // The commit index is not stored, so a leader that resumed could serve stale reads.
-        enable_leader_restore: Some(false),
+        // Unless it is synced, a restarted node can have lost its log, or the end of it.
+        allow_log_reversion: Some(options.common.durability != Durability::Fsync),
+        enable_leader_restore: Some(options.leader_restore),
         ..Config::default()
     }
     .validate()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 use std::time::Duration;
 
+use clap::builder::BoolishValueParser;
+use clap::ArgAction::Set;
 use clap::{Parser, ValueEnum};
 
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
@@ -41,6 +43,15 @@ pub struct Options {
     /// How long followers wait for a silent leader
     #[arg(long, value_parser = humantime::parse_duration, default_value = "1s")]
     pub election_timeout: Duration,
+    /// A node polls the others before it starts an election
+    #[arg(long, value_parser = BoolishValueParser::new(), action = Set, default_value = "on")]
+    pub pre_vote: bool,
+    /// A leader that has lost its quorum pauses its heartbeats
+    #[arg(long, value_parser = BoolishValueParser::new(), action = Set, default_value = "on")]
+    pub check_quorum: bool,
+    /// A leader that restarts resumes its term without an election
+    #[arg(long, value_parser = BoolishValueParser::new(), action = Set, default_value = "off")]
+    pub leader_restore: bool,
     /// Entries in one message to a follower
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..), default_value = "300")]
     pub batch_max: u64,

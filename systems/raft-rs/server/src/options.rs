@@ -23,6 +23,12 @@ pub struct Options {
     /// Election timeout, randomised up to twice this
     #[arg(long, value_parser = humantime::parse_duration, default_value = "1s")]
     pub election_timeout: Duration,
+    /// A node polls the others before it starts an election
+    #[arg(long, value_parser = BoolishValueParser::new(), action = Set, default_value = "on")]
+    pub pre_vote: bool,
+    /// A leader that has lost its quorum steps down
+    #[arg(long, value_parser = BoolishValueParser::new(), action = Set, default_value = "on")]
+    pub check_quorum: bool,
     /// Messages with entries in flight to one follower
     #[arg(long, value_parser = value_parser!(u16).range(1..), default_value = "256")]
     pub inflight_messages: u16,
@@ -63,8 +69,8 @@ impl Options {
             max_size_per_msg: self.message_size,
             max_inflight_msgs: self.inflight_messages.into(),
             max_committed_size_per_ready: 16 << 20,
-            check_quorum: true,
-            pre_vote: true,
+            check_quorum: self.check_quorum,
+            pre_vote: self.pre_vote,
             batch_append: self.batch_append,
             skip_bcast_commit: self.skip_commit_broadcast,
             ..Config::default()

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// All times are in milliseconds.
+#include "experiment/random/dense_faults.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace raftperf::experiment {
+namespace {
+
+/// Pauses the leader, so that the next sync of its followers is that of a term or a vote. They
+/// restart at once, while the election may still go on.
+std::vector<std::string> during_election(const std::string& entry, std::int64_t at,
+                                         std::int64_t timeout, Dice& dice) {
+  std::vector<std::string> entries{fmt::format("stop-leader@{}ms+{}ms", at, 4 * timeout)};
+  for (auto left = dice.between(1, 2); left > 0; --left) {
+    entries.push_back(fmt::format("{}@{}ms+0ms", entry, at + timeout / 2));
+  }
+  return entries;
+}
+
+}  // namespace
+
+Entries draw_kinds(const Entries& possible, Dice& dice) {
+  // Most documented bugs of Raft need a change of the leader, so faults that force one weigh more.
+  constexpr std::size_t kElectionWeight = 5;
+  Entries urn;
+  for (const std::string& entry : possible) {
+    const bool forces_election = entry.ends_with("-leader");
+    urn.insert(urn.end(), forces_election ? kElectionWeight : 1, entry);
+  }
+  Entries kinds;
+  for (auto left = dice.one_in(3) ? 1 : dice.between(2, 5); left > 0 && !urn.empty(); --left) {
+    std::erase(urn, kinds.emplace_back(dice.one_of(urn)));
+  }
+  return kinds;
+}
+
+Entries draw_storage_kinds(const Entries& storage, const Entries& general, std::uint64_t turn,
+                           Dice& dice) {
+  std::vector<const fault::Kind*> all;
+  for (const std::string& entry : storage) {
+    if (const fault::Kind* kind = table_row(entry).kind; std::ranges::count(all, kind) == 0) {
+      all.push_back(kind);
+    }
+  }
+  const std::array chosen{all[2 * turn % all.size()], all[(2 * turn + 1) % all.size()]};
+  Entries kinds;
+  std::ranges::copy_if(storage, std::back_inserter(kinds), [&chosen](const std::string& entry) {
+    return std::ranges::count(chosen, table_row(entry).kind) > 0;
+  });
+  if (!general.empty() && dice.one_in(2)) {
+    kinds.push_back(dice.one_of(general));
+  }
+  return kinds;
+}
+
+std::vector<std::string> draw_dense_schedule(const Repertoire& repertoire, int nodes,
+                                             const Entries& kinds, bool may_pause, Dice& dice) {
+  const std::int64_t timeout = repertoire.election_timeout.count();
+  // The rest of the window is for faults that had to wait for a leader.
+  const std::int64_t end = repertoire.window.count() * 85 / 100;
+  std::vector<std::string> entries;
+  std::int64_t at = dice.between(timeout, 2 * timeout);
+  std::int64_t all_healed = 0;
+  while (entries.size() < fault::kFaultsMax) {
+    const std::string entry = draw_argument(dice.one_of(kinds), repertoire, nodes, dice).text;
+    const fault::Name& row = table_row(entry);
+    if (row.kind->awaits_sync && row.target == fault::Target::kFollower && may_pause &&
+        dice.one_in(2) && std::max(at, all_healed) + 5 * timeout <= end &&
+        entries.size() + 3 <= fault::kFaultsMax) {
+      at = std::max(at, all_healed + 1);
+      std::ranges::move(during_election(entry, at, timeout, dice), std::back_inserter(entries));
+      all_healed = at + 4 * timeout;
+      at = all_healed + dice.between(1, 3 * timeout) + repertoire.start_up.count();
+      continue;
+    }
+    const std::int64_t length = row.kind->heals ? dice.between(timeout / 2, 5 * timeout) : 0;
+    const bool hits_all =
+        row.target == fault::Target::kAll || row.target == fault::Target::kCluster;
+    at = hits_all ? std::max(at, all_healed + 1) : at;
+    if (at + length > end) {
+      break;
+    }
+    entries.push_back(
+        fmt::format("{}@{}ms{}", entry, at, row.kind->heals ? fmt::format("+{}ms", length) : ""));
+    all_healed = std::max(all_healed, at + length);
+    const bool overlaps_next = !hits_all && dice.one_in(3);
+    at += overlaps_next ? dice.between(1, length + 1) : length + dice.between(1, 3 * timeout);
+    at += row.kind->needs.durable_log ? repertoire.start_up.count() : 0;
+  }
+  return entries;
+}
+
+}  // namespace raftperf::experiment

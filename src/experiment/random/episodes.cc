@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// All times are in milliseconds.
+#include "experiment/random/episodes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace raftperf::experiment {
+namespace {
+
+constexpr std::int64_t kFaultsPerEpisode = 3;
+constexpr std::int64_t kTimeoutsPerEpisode = 8;  // On average, with the recovery.
+constexpr std::int64_t kTimeoutsToRecover = 30;
+// Longer than the judge lets one failing disk keep a cluster down.
+constexpr std::int64_t kLongHold = 6000;
+// Its node misses entries, and returns just before the event: that then meets a catch-up or a
+// snapshot.
+constexpr std::string_view kAbsence = "kill-follower";
+
+std::string timed(std::string_view fault, std::int64_t at, std::int64_t length) {
+  return fmt::format("{}@{}ms+{}ms", fault, at, length);
+}
+
+class EpisodeWriter {
+ public:
+  EpisodeWriter(const Entries& possible, const Repertoire& repertoire, int nodes, Dice& dice)
+      : repertoire_(repertoire),
+        timeout_(repertoire.election_timeout.count()),
+        nodes_(nodes),
+        allows_absence_(std::ranges::count(possible, kAbsence) > 0),
+        dice_(dice) {}
+
+  void write(const Pair& pair, std::vector<std::string>& entries) {
+    const DrawnFault condition = draw_argument(pair.condition, repertoire_, nodes_, dice_);
+    const DrawnFault event = draw_argument(pair.event, repertoire_, nodes_, dice_);
+    const std::int64_t start = entries.empty() ? 2 * timeout_ : 0;
+    const auto first = entries.size();
+    std::int64_t at = start + condition.delay_ms;
+    if (allows_absence_ && dice_.one_in(3)) {
+      const std::int64_t away = dice_.of_any_size(timeout_ / 2, 4 * timeout_);
+      entries.push_back(timed(kAbsence, at + timeout_ / 4, away));
+      at += timeout_ / 4 + away + repertoire_.start_up.count();
+    }
+    at += any_time();
+    const fault::Kind& strike = *table_row(pair.event).kind;
+    const bool may_be_instant =
+        !strike.heals || (strike.needs.durable_log && !strike.may_stop_node);
+    const std::int64_t length = may_be_instant && dice_.one_in(2) ? 0 : any_time();
+    entries.push_back(strike.heals ? timed(event.text, at, length)
+                                   : fmt::format("{}@{}ms", event.text, at));
+    const std::int64_t end = std::max(at + length, at + any_time());
+    std::int64_t held = dice_.between(at + 1, end) - start;
+    if (table_row(pair.condition).kind->may_stop_node && dice_.one_in(8) &&
+        repertoire_.window.count() > kLongHold) {
+      held = end + length + kLongHold;
+    }
+    entries.insert(entries.begin() + static_cast<std::ptrdiff_t>(first),
+                   timed(condition.text, start, held));
+    // TCP and many leaders double their delay with each failed attempt.
+    const std::int64_t limit =
+        std::max(kTimeoutsToRecover * timeout_, 3 * repertoire_.request_timeout.count()) +
+        2 * (end - start) + repertoire_.start_up.count();
+    entries.push_back(fmt::format("{}:{}ms", fault::kRecover, limit));
+  }
+
+ private:
+  std::int64_t any_time() { return dice_.of_any_size(timeout_ / 4, 4 * timeout_); }
+
+  const Repertoire& repertoire_;
+  const std::int64_t timeout_;
+  const int nodes_;
+  const bool allows_absence_;
+  Dice& dice_;
+};
+
+}  // namespace
+
+std::vector<Pair> pairs_of(const Entries& possible, bool of_storage) {
+  std::vector<Pair> pairs;
+  for (const std::string& condition : possible) {
+    const fault::Name& held = table_row(condition);
+    for (const std::string& event : possible) {
+      const fault::Name& strike = table_row(event);
+      const bool has_storage =
+          held.rounds == fault::Rounds::kStorage || strike.rounds == fault::Rounds::kStorage;
+      // A fault of all nodes cannot take one that another fault has halted.
+      const bool conflicts = held.kind->halts && strike.target == fault::Target::kAll;
+      if (held.part == fault::Part::kCondition && strike.part == fault::Part::kEvent &&
+          has_storage == of_storage && !conflicts) {
+        pairs.push_back({condition, event});
+      }
+    }
+  }
+  return pairs;
+}
+
+std::vector<Pair> deal(const std::vector<Pair>& deck, const Repertoire& repertoire,
+                       std::uint64_t seed, std::uint64_t turn) {
+  const auto count = static_cast<std::uint64_t>(std::clamp<std::int64_t>(
+      repertoire.window / (kTimeoutsPerEpisode * repertoire.election_timeout), 1,
+      static_cast<std::int64_t>(fault::kFaultsMax) / kFaultsPerEpisode));
+  std::vector<Pair> hand;
+  hand.reserve(count);
+  for (std::uint64_t card = turn * count; card < (turn + 1) * count; ++card) {
+    std::vector<Pair> shuffled = deck;
+    Dice(seed + card / deck.size()).shuffle(shuffled);
+    hand.push_back(shuffled[card % deck.size()]);
+  }
+  return hand;
+}
+
+std::vector<std::string> draw_episodes(const std::vector<Pair>& pairs, const Entries& possible,
+                                       const Repertoire& repertoire, int nodes, Dice& dice) {
+  EpisodeWriter writer(possible, repertoire, nodes, dice);
+  std::vector<std::string> entries;
+  for (const Pair& pair : pairs) {
+    writer.write(pair, entries);
+  }
+  return entries;
+}
+
+}  // namespace raftperf::experiment

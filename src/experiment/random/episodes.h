@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Rounds of episodes. Each holds one condition and strikes with one event, and the cluster must
+// serve again before the next.
+#pragma once
+
+#include <compare>
+
+#include "experiment/random/repertoire.h"
+
+namespace raftperf::experiment {
+
+struct Pair {
+  std::string condition;
+  std::string event;
+
+  friend auto operator<=>(const Pair&, const Pair&) = default;
+};
+
+/// The pairs that have a fault of storage, or those that have none.
+std::vector<Pair> pairs_of(const Entries& possible, bool of_storage);
+
+/// The pairs of a round. `turn` counts from 0, and no pair returns before all have been dealt.
+std::vector<Pair> deal(const std::vector<Pair>& deck, const Repertoire& repertoire,
+                       std::uint64_t seed, std::uint64_t turn);
+
+/// Entries of --fault, of which each episode's last is `recover`.
+std::vector<std::string> draw_episodes(const std::vector<Pair>& pairs, const Entries& possible,
+                                       const Repertoire& repertoire, int nodes, Dice& dice);
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/random/follow_up.h"
+
+#include <algorithm>
+
+namespace raftperf::experiment {
+namespace {
+
+constexpr std::uint64_t kRepeats = 4;
+
+std::size_t parts_of(const RandomRound& round) {
+  return round.kinds().size() + round.variations.size();
+}
+
+}  // namespace
+
+FollowUp::FollowUp(const RandomRound& failed, int episode, const Repertoire& repertoire)
+    : repertoire_(&repertoire), failed_(failed), smallest_(failed) {
+  if (episode > 0 && failed.pairs.size() > 1) {
+    focused_ = failed.only_episode(episode);
+  }
+  enqueue_repeats();
+}
+
+void FollowUp::enqueue(const RandomRound& round, std::uint64_t tries) {
+  if (!round.faults.empty()) {
+    queue_.insert(queue_.end(), tries, round);
+  }
+}
+
+void FollowUp::enqueue_repeats() {
+  for (std::uint64_t i = 0; i < kRepeats; ++i) {
+    enqueue(focused_ && i % 2 == 0 ? *focused_ : failed_, 1);
+  }
+}
+
+std::optional<RandomRound> FollowUp::next() {
+  while (queue_.empty() && under_way_ == 0 && phase_ != Phase::kDone) {
+    advance();
+  }
+  if (queue_.empty()) {
+    return std::nullopt;
+  }
+  ++under_way_;
+  RandomRound round = std::move(queue_.front());
+  queue_.pop_front();
+  return round;
+}
+
+bool FollowUp::count(const RandomRound& round, bool is_hit) {
+  auto known = std::ranges::find(rates_, round, &std::pair<RandomRound, HitRate>::first);
+  HitRate& rate =
+      known == rates_.end() ? rates_.emplace_back(round, HitRate()).second : known->second;
+  ++rate.tries;
+  rate.hits += is_hit ? 1 : 0;
+  if (is_hit && (phase_ == Phase::kDropEach || phase_ == Phase::kDropAll) && round != base_) {
+    std::erase(queue_, round);
+  }
+  if (!is_hit || parts_of(round) >= parts_of(smallest_)) {
+    return false;
+  }
+  smallest_ = round;
+  return true;
+}
+
+HitRate FollowUp::rate_of(const RandomRound& round) const {
+  const auto known = std::ranges::find(rates_, round, &std::pair<RandomRound, HitRate>::first);
+  return known == rates_.end() ? HitRate() : known->second;
+}
+
+RandomRound FollowUp::without_variation(RandomRound round, const std::string& name) const {
+  std::erase(round.variations, name);
+  if (repertoire_->variations.at(name).nodes > 0) {
+    round.nodes = repertoire_->sizes.back();
+  }
+  return round;
+}
+
+std::vector<std::string> FollowUp::needed() const {
+  std::vector<std::string> names;
+  for (const std::string& name : smallest_.variations) {
+    if (const HitRate rate = base_ ? rate_of(without_variation(*base_, name)) : HitRate();
+        rate.hits == 0 && rate.tries >= std::max<std::uint64_t>(1, tries_per_drop_)) {
+      names.push_back(name);
+    }
+  }
+  return names;
+}
+
+RandomRound FollowUp::without_spare_parts() const {
+  RandomRound fewest = base_.value();
+  for (const std::string& name : base_->variations) {
+    fewest = rate_of(without_variation(*base_, name)).hits > 0 ? without_variation(fewest, name)
+                                                               : fewest;
+  }
+  for (const std::string& kind : base_->kinds()) {
+    if (rate_of(base_->without_kind(kind)).hits > 0 && fewest.kinds().size() > 1) {
+      fewest = fewest.without_kind(kind);
+    }
+  }
+  return fewest;
+}
+
+void FollowUp::advance() {
+  const HitRate rate = rate_of(smallest_);
+  if (phase_ == Phase::kRepeat && rate.hits == 0) {
+    phase_ = Phase::kRepeatRare;
+    enqueue_repeats();
+  } else if (phase_ <= Phase::kRepeatRare && rate.hits > 0) {
+    phase_ = Phase::kDropEach;
+    base_ = smallest_;
+    // So many tries show a failure that is as frequent as before with a chance of at least 86 %.
+    tries_per_drop_ = (2 * rate.tries + rate.hits - 1) / rate.hits;
+    for (const std::string& name : smallest_.variations) {
+      enqueue(without_variation(smallest_, name), tries_per_drop_);
+    }
+    for (const std::string& kind : smallest_.kinds()) {
+      enqueue(smallest_.without_kind(kind), tries_per_drop_);
+    }
+  } else if (phase_ == Phase::kDropEach) {
+    phase_ = Phase::kDropAll;
+    const RandomRound fewest = without_spare_parts();
+    enqueue(fewest, parts_of(fewest) < parts_of(smallest_) ? tries_per_drop_ : 0);
+  } else if (phase_ == Phase::kDropAll) {
+    phase_ = Phase::kRateSmallest;
+    enqueue(smallest_, kRepeats - std::min(kRepeats, rate.tries));
+  } else {
+    phase_ = Phase::kDone;
+  }
+}
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/random/random_evidence.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "base/files.h"
+#include "config/log_pattern.h"
+
+namespace raftperf::experiment {
+namespace {
+
+/// A lower bound, since long logs are shortened and overlapping faults see the same snapshots.
+std::optional<std::uint64_t> installed_snapshots(const run::Plan& plan,
+                                                 const run::SessionResult& result) {
+  std::uint64_t count = 0;
+  const auto text = plan.log_patterns.find("snapshot_installed");
+  if (const auto pattern =
+          text == plan.log_patterns.end() ? Error{} : cluster::LogPattern::compile(text->second)) {
+    for (const std::filesystem::path& path : entries_of(result.folder / "logs")) {
+      std::ifstream log(path);
+      for (std::string line; std::getline(log, line);) {
+        count += pattern->match(line) ? 1U : 0U;
+      }
+    }
+    return count;
+  }
+  for (const record::FaultRecord& step : result.record.faults) {
+    count = std::max(count, step.returned ? step.returned->snapshots.value_or(0) : 0);
+  }
+  return plan.metrics.snapshots_installed.empty() ? std::nullopt : std::optional(count);
+}
+
+bool is_confirmed(const record::FaultRecord& step) { return step.confirmed && !step.healing; }
+
+}  // namespace
+
+std::uint64_t confirmed_faults(const record::RunRecord& record) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(record.faults, is_confirmed));
+}
+
+std::string doubt_about(const run::SessionResult& result) {
+  if (result.error) {
+    return result.error->message.substr(0, result.error->message.find('\n'));
+  }
+  for (const record::FindingRecord& reason : result.record.rig.reasons) {
+    if (reason.code == "port_taken") {
+      return fmt::format("{}; {}", result.record.verification.detail, reason.remedy);
+    }
+  }
+  if (result.record.safety.status != SafetyStatus::kOk) {
+    return "safety is undecided: " + result.record.safety.detail;
+  }
+  return confirmed_faults(result.record) == 0 ? "no fault took effect" : "";
+}
+
+void RandomEvidence::add(const RandomRound& round, const run::Plan& plan, const RunReport& report) {
+  const record::RunRecord& record = report.result.record;
+  ++rounds;
+  faults += confirmed_faults(record);
+  writes += record.verification.acknowledged;
+  has_history = has_history || plan.load.records_history();
+  std::set<std::pair<int, std::string>> happened;
+  for (const record::FaultRecord& step : record.faults) {
+    const auto planned = std::ranges::find(plan.faults.schedule, step.fault, &fault::Fault::text);
+    if (is_confirmed(step) && planned != plan.faults.schedule.end()) {
+      tested.insert(planned->kind().tests);
+      happened.emplace(step.episode, planned->name);
+    }
+  }
+  for (int episode = 1; const Pair& pair : round.pairs) {
+    if (happened.contains({episode, fault_name(pair.condition)}) &&
+        happened.contains({episode, fault_name(pair.event)})) {
+      ++episodes[pair];
+    }
+    ++episode;
+  }
+  for (const std::string& name : round.variations) {
+    ++variations[name];
+  }
+  if (!plan.status_protocol.is_untold()) {
+    elections =
+        elections.value_or(0) +
+        std::max(record.cluster.leader_changes, report.row ? report.row->elections.value_or(0) : 0);
+  }
+  if (const auto installed = installed_snapshots(plan, report.result)) {
+    snapshots = snapshots.value_or(0) + *installed;
+  }
+}
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/random/random_round.h"
+
+#include <fmt/ranges.h>
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "fault/schedule.h"
+
+namespace raftperf::experiment {
+namespace {
+
+using namespace std::chrono_literals;
+
+Repertoire repertoire_with(std::chrono::milliseconds timeout, std::chrono::milliseconds window) {
+  Repertoire repertoire{.faults = {{3, candidate_faults()}, {5, candidate_faults()}},
+                        .sizes = {3, 5},
+                        .checks = {"writes", "linearizable"},
+                        .election_timeout = timeout,
+                        .window = window};
+  std::erase(repertoire.faults[3], "quorum-loss");
+  std::erase(repertoire.faults[5], "chained");
+  return repertoire;
+}
+
+fault::Schedule schedule_of(const RandomRound& round) {
+  return fault::parse_schedule(fmt::to_string(fmt::join(round.faults, ","))).value();
+}
+
+TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
+  for (const Repertoire& repertoire :
+       {repertoire_with(100ms, 10s), repertoire_with(10ms, 1h), repertoire_with(1s, 10s)}) {
+    for (std::uint64_t seed = 0; seed < 200; ++seed) {
+      const RandomRound drawn = draw_round(repertoire, seed, 1 + seed % 16);
+      for (const RandomRound& round :
+           {drawn, drawn.without_kind(drawn.kinds().at(0)), drawn.only_episode(1)}) {
+        const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults, ",")));
+        ASSERT_TRUE(schedule) << schedule.error();
+        const auto valid = check_schedule(
+            *schedule, repertoire.window * (round.has_episodes() ? 3 : 1), round.nodes);
+        ASSERT_TRUE(valid) << valid.error();
+      }
+    }
+  }
+}
+
+TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheRepertoire) {
+  const Repertoire repertoire = repertoire_with(100ms, 10s);
+  std::set<std::string> kinds;
+  for (std::uint64_t number = 1; number <= 400; ++number) {
+    const RandomRound round = draw_round(repertoire, 7, number);
+    ASSERT_EQ(round, draw_round(repertoire, 7, number));
+    ASSERT_NE(round, draw_round(repertoire, 8, number));
+    std::ranges::copy(round.kinds(), std::inserter(kinds, kinds.end()));
+  }
+  EXPECT_EQ(kinds.size(), candidate_faults().size());
+}
+
+TEST(RandomRounds, DealEveryPairBeforeAnyReturns) {
+  const Repertoire repertoire = repertoire_with(100ms, 10s);
+  const std::vector<Pair> deck = pairs_of(repertoire.faults.at(3), false);
+  std::vector<Pair> dealt;
+  for (std::uint64_t turn = 0; dealt.size() < deck.size(); ++turn) {
+    std::ranges::copy(deal(deck, repertoire, 5, turn), std::back_inserter(dealt));
+  }
+  dealt.resize(deck.size());
+  EXPECT_TRUE(std::ranges::is_permutation(dealt, deck));
+  EXPECT_NE(dealt, deck);
+}
+
+TEST(RandomRounds, DrawDelaysFromFarBelowToAboveTheElectionTimeout) {
+  const Repertoire repertoire = repertoire_with(100ms, 10s);
+  Dice dice(1);
+  std::set<std::int64_t> delays;
+  for (int i = 0; i < 200; ++i) {
+    delays.insert(draw_argument("slow-leader:{delay}", repertoire, 3, dice).delay_ms);
+  }
+  EXPECT_LT(*delays.begin(), 10);
+  EXPECT_GT(*delays.rbegin(), 150);
+}
+
+TEST(RandomRounds, NeverCombineASettingWithWhatIsUnsafeForIt) {
+  Repertoire repertoire = repertoire_with(100ms, 10s);
+  repertoire.variations = {{"lease", {.knobs = {{"reads", "lease"}}, .unsafe_with = {"stop"}}},
+                           {"resume", {.knobs = {{"resume", "on"}}, .unsafe_with = {"reads"}}}};
+  std::set<std::vector<std::string>> seen;
+  for (std::uint64_t number = 1; number <= 400; ++number) {
+    RandomRound round = draw_round(repertoire, 3, number);
+    const bool pauses = std::ranges::any_of(
+        round.faults, [](const std::string& entry) { return entry.starts_with("stop-"); });
+    EXPECT_FALSE(std::ranges::count(round.variations, "lease") > 0 && pauses) << number;
+    EXPECT_FALSE(std::ranges::count(round.variations, "resume") > 0 && round.check != "writes");
+    std::ranges::sort(round.variations);
+    seen.insert(round.variations);
+  }
+  EXPECT_EQ(seen.size(), 4U);
+}
+
+TEST(RandomRounds, CutThePowerInRoundTwoAndSoonTryEveryStorageFault) {
+  const Repertoire repertoire = repertoire_with(100ms, 10s);
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    std::set<std::string_view> tested;
+    for (std::uint64_t number = 2; number <= 24; ++number) {
+      for (const fault::Fault& each : schedule_of(draw_round(repertoire, seed, number))) {
+        tested.insert(each.kind().tests);
+      }
+      EXPECT_TRUE(tested.contains("missing syncs")) << seed;
+    }
+    for (const char* name : {"ignored sync errors", "full disks", "failed syncs", "retried syncs",
+                             "torn writes", "crashes at a sync"}) {
+      EXPECT_TRUE(tested.contains(name)) << seed << name;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace raftperf::experiment

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What tells one failure of a search from another.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "conclude/conclusion.h"
+#include "config/system_descriptor.h"
+#include "record/run_record.h"
+
+namespace raftperf::experiment {
+
+struct Symptom {
+  /// What happened, with its proof: the operations of a history, or lines of a node's log.
+  conclude::Statement statement;
+  std::string finding;  ///< The statement's code, or "stale_read".
+  std::string gist{};   ///< Of a node's last words.
+  std::string known{};  ///< The title of the defect that it matches; empty if it is new.
+  int episode = 0;      ///< The last one that had begun by then; 0 if that is not known.
+
+  /// Whether the cluster only took too long, which other rounds may have caused.
+  [[nodiscard]] bool is_stall() const;
+  [[nodiscard]] bool is_like(const Symptom& other) const;
+};
+
+/// "safety_violated", the code of the system's first failure, or empty. The validity of the
+/// measurement plays no part.
+std::string failure_code(const record::RunRecord& record);
+
+/// The different ones of a run that failed. `knobs` are all that its nodes had.
+std::vector<Symptom> symptoms_of(
+    const record::RunRecord& record, const std::map<std::string, std::string>& knobs,
+    const std::map<std::string, cluster::SystemDescriptor::Defect>& defects);
+
+/// Whether the run's longest stall is put down to a machine that did not run the nodes.
+bool is_machine_to_blame(const record::RunRecord& record);
+
+}  // namespace raftperf::experiment

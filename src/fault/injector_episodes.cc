@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The part of the injector that ends an episode, and begins the next once the cluster serves again.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "fault/injector.h"
+#include "judge/account.h"
+
+namespace raftperf::fault {
+namespace {
+
+constexpr std::chrono::milliseconds kEpisodeLook{10};
+
+}  // namespace
+
+void Injector::conduct_episodes() {
+  for (int episode = 0;; ++episode) {
+    const auto first =
+        std::ranges::find(entries_, episode, [](const Entry& each) { return each.fault.episode; });
+    if (first != entries_.end() && !first->fault.recovers_within) {
+      return;  // These faults have the rest of the window.
+    }
+    if (first == entries_.end() || !await_healing(episode) || !await_recovery(first->fault)) {
+      ends_load_ = true;
+      return;
+    }
+    const std::scoped_lock lock(mutex_);
+    episode_starts_.push_back(Clock::now());
+    changed_.notify_all();
+  }
+}
+
+Injector::Clock::time_point Injector::last_chance_of(const Fault& fault,
+                                                     Clock::time_point begun) const {
+  if (!fault.recovers_within || fault.target() == Target::kEach) {
+    return Clock::time_point::max();
+  }
+  std::chrono::nanoseconds span{0};
+  for (const Entry& entry : entries_) {
+    if (const Fault& other = entry.fault; other.episode == fault.episode) {
+      span = std::max(span, other.at + other.length.value_or(std::chrono::nanoseconds{0}));
+    }
+  }
+  return begun + span + *fault.recovers_within;
+}
+
+bool Injector::await_healing(int episode) {
+  const auto is_under_way = [episode](const Entry& entry) {
+    return entry.fault.episode == episode && !entry.is_undone && !entry.finished;
+  };
+  while (std::ranges::any_of(entries_, is_under_way)) {
+    if (!wait_until(Clock::now() + kEpisodeLook)) {
+      return false;
+    }
+  }
+  return true;
+}
+
+bool Injector::do_nodes_answer(Clock::time_point since) const {
+  return std::ranges::all_of(node_views(), [since](const cluster::NodeView& view) {
+    return view.is_removed() ||
+           (view.contact == cluster::NodeView::Contact::kAnswers && view.asked > since);
+  });
+}
+
+bool Injector::await_recovery(const Fault& of_episode) {
+  const auto healed = Clock::now();
+  const auto is_catching_up = [&of_episode](const Entry& entry) {
+    return entry.fault.episode == of_episode.episode && !entry.finished;
+  };
+  // The limit runs only once the nodes are up, since a start has its own.
+  for (auto complete = healed; wait_until(Clock::now() + kEpisodeLook);) {
+    const auto now = Clock::now();
+    const judge::Account account = judge::account_of(
+        controls_.log.events(), {.nodes = controls_.clients.size(), .were_started = true});
+    if (!account.abandoned.empty() || std::ranges::any_of(account.nodes, [](const auto& node) {
+          return node.role != judge::NodeAccount::Role::kNoMember && !node.should_answer();
+        })) {
+      why_no_episode_ = "a node was down";
+      return false;
+    }
+    const bool is_starting =
+        controls_.monitor == nullptr
+            ? std::ranges::count(account.nodes, judge::NodeAccount::Process::kRestarting,
+                                 &judge::NodeAccount::process) > 0
+            : !do_nodes_answer(healed);
+    const bool serves = served_at_.load() > healed;
+    if (serves && !is_starting && std::ranges::none_of(entries_, is_catching_up)) {
+      return true;
+    }
+    complete = is_starting && now < healed + controls_.patience ? now : complete;
+    if (now < complete + *of_episode.recovers_within) {
+      continue;
+    }
+    why_no_episode_ = serves ? "a node had not caught up" : "the cluster had stalled";
+    if (!serves) {
+      std::vector<std::string_view> names;
+      for (const Entry& entry : entries_) {
+        if (entry.fault.episode == of_episode.episode) {
+          names.push_back(entry.fault.name);
+        }
+      }
+      controls_.log.record(
+          cluster::EventCode::kServiceAbandoned, std::nullopt,
+          fmt::format(
+              "the cluster acknowledged no write for {:.1f} s after the end of episode {} ({})",
+              std::chrono::duration<double>(now - healed).count(), of_episode.episode_number(),
+              fmt::join(names, ", ")));
+    }
+    return false;
+  }
+  return false;
+}
+
+}  // namespace raftperf::fault
