@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <map>
 #include <span>
 #include <sstream>
 
@@ -147,6 +148,16 @@ std::string gist_of(const std::vector<std::string>& explaining) {
     }
   }
   return gist;
+}
+
+std::string complaint_of(const std::vector<std::string>& explaining) {
+  std::map<std::string, std::size_t> counts;
+  for (const std::string& line : explaining) {
+    if (std::string gist = gist_of({line}); ++counts[gist] > kExplainingMax / 2) {
+      return gist;
+    }
+  }
+  return "";
 }
 
 }  // namespace raftperf::observe

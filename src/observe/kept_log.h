@@ -31,4 +31,7 @@ std::vector<std::string> explaining_lines(std::string_view log);
 /// Words with digits, such as times and indices, are left out.
 std::string gist_of(const std::vector<std::string>& explaining);
 
+/// Likewise for a node that runs on: the gist that most of those lines share, if there is one.
+std::string complaint_of(const std::vector<std::string>& explaining);
+
 }  // namespace raftperf::observe

@@ -61,7 +61,7 @@ Entries draw_storage_kinds(const Entries& storage, const Entries& general, std::
 std::vector<std::string> draw_dense_schedule(const Repertoire& repertoire, int nodes,
                                              const Entries& kinds, bool may_pause, Dice& dice) {
   const std::int64_t timeout = repertoire.election_timeout.count();
-  // The rest of the window is for faults that had to wait for a leader.
+  // The rest of the window is for the recovery, and for faults that had to wait for a leader.
   const std::int64_t end = repertoire.window.count() * 85 / 100;
   std::vector<std::string> entries;
   std::int64_t at = dice.between(timeout, 2 * timeout);
@@ -78,7 +78,7 @@ std::vector<std::string> draw_dense_schedule(const Repertoire& repertoire, int n
       at = all_healed + dice.between(1, 3 * timeout) + repertoire.start_up.count();
       continue;
     }
-    const std::int64_t length = row.kind->heals ? dice.between(timeout / 2, 5 * timeout) : 0;
+    const std::int64_t length = row.kind->heals ? dice.of_any_size(timeout / 2, 5 * timeout) : 0;
     const bool hits_all =
         row.target == fault::Target::kAll || row.target == fault::Target::kCluster;
     at = hits_all ? std::max(at, all_healed + 1) : at;
@@ -89,9 +89,10 @@ std::vector<std::string> draw_dense_schedule(const Repertoire& repertoire, int n
         fmt::format("{}@{}ms{}", entry, at, row.kind->heals ? fmt::format("+{}ms", length) : ""));
     all_healed = std::max(all_healed, at + length);
     const bool overlaps_next = !hits_all && dice.one_in(3);
-    at += overlaps_next ? dice.between(1, length + 1) : length + dice.between(1, 3 * timeout);
+    at += overlaps_next ? dice.between(1, length + 1) : length + dice.of_any_size(timeout / 8, 3 * timeout);
     at += row.kind->needs.durable_log ? repertoire.start_up.count() : 0;
   }
+  entries.push_back(recovery_after(end / 2, repertoire));
   return entries;
 }
 

@@ -12,7 +12,6 @@ namespace {
 
 constexpr std::int64_t kFaultsPerEpisode = 3;
 constexpr std::int64_t kTimeoutsPerEpisode = 8;  // On average, with the recovery.
-constexpr std::int64_t kTimeoutsToRecover = 30;
 // Longer than the judge lets one failing disk keep a cluster down.
 constexpr std::int64_t kLongHold = 6000;
 // Its node misses entries, and returns just before the event: that then meets a catch-up or a
@@ -58,11 +57,7 @@ class EpisodeWriter {
     }
     entries.insert(entries.begin() + static_cast<std::ptrdiff_t>(first),
                    timed(condition.text, start, held));
-    // TCP and many leaders double their delay with each failed attempt.
-    const std::int64_t limit =
-        std::max(kTimeoutsToRecover * timeout_, 3 * repertoire_.request_timeout.count()) +
-        2 * (end - start) + repertoire_.start_up.count();
-    entries.push_back(fmt::format("{}:{}ms", fault::kRecover, limit));
+    entries.push_back(recovery_after(end - start, repertoire_));
   }
 
  private:

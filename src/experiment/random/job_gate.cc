@@ -10,7 +10,7 @@ namespace raftperf::experiment {
 namespace {
 
 // With busier cores, the nodes would miss their heartbeats.
-constexpr double kBusyShareMax = 0.7;
+constexpr double kBusyShareMax = 0.8;
 constexpr double kReadEveryS = 0.4;  // In which a new round shows most of its cost.
 constexpr int kJobsPerCore = 8;
 // Of five nodes: preallocated logs, and the heaps of JVMs.

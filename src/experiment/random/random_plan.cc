@@ -282,9 +282,8 @@ std::string RandomPlan::settings_text(const std::vector<std::string>& variations
 
 Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& place) const {
   // The load ends with the last episode, which a slow recovery may put off.
-  constexpr int kWindowsOfEpisodes = 3;
-  const auto measure = std::min<milliseconds>(
-      repertoire.window * (round.has_episodes() ? kWindowsOfEpisodes : 1), std::chrono::hours{24});
+  constexpr int kWindows = 3;
+  const auto measure = std::min<milliseconds>(kWindows * repertoire.window, std::chrono::hours{24});
   std::map<std::string, std::string> drawn{
       {"cluster-size", std::to_string(round.nodes)},
       {"check", round.check},
@@ -299,14 +298,18 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
     drawn.emplace("profile", "uniform");  // Its ledger shows the most, over whichever protocol.
   }
   if (round.rate > 0 && !has_own_load(flags)) {
-    // Bursts make operations on one key overlap.
-    drawn.insert({{"rate", std::to_string(round.rate)}, {"burst", "4"}});
+    // Bursts make operations on one key overlap. They also save cores for other rounds, since a
+    // cluster's cost follows the number of its batches.
+    const std::uint32_t bursts_per_s = round.check == "writes" ? 100 : 250;
+    drawn.insert({{"rate", std::to_string(round.rate)},
+                  {"burst", std::to_string(std::max(4U, round.rate / bursts_per_s))}});
   } else if (round.clients > 0 && !has_own_load(flags)) {
     drawn.emplace("threads", std::to_string(round.clients));
   }
   Options options = flags;
   for (const auto& [option, value] : drawn) {
-    TRY(flags.given(option) || value.empty() ? Result<void>() : options.give(option, value));
+    const bool is_users = flags.given(option) && option != "measure";  // That gave the window.
+    TRY(is_users || value.empty() ? Result<void>() : options.give(option, value));
   }
   TRY_ASSIGN(run::Settings knobs, run::parse_settings(flags.text("set")));
   for (const std::string& each : round.variations) {

@@ -44,7 +44,8 @@ Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRoun
                       Dice& dice) {
   constexpr std::int64_t kPlainRound = 5;
   constexpr std::int64_t kOtherSize = 8;
-  round.nodes = dice.one_of(repertoire.sizes);
+  // A larger cluster costs more, and needs more faults before its quorum is at stake.
+  round.nodes = dice.one_in(3) ? repertoire.sizes.back() : repertoire.sizes.front();
   const bool is_plain = dice.one_in(kPlainRound);
   std::vector<std::string> names;
   for (const auto& [name, variation] : repertoire.variations) {
@@ -72,8 +73,8 @@ Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRoun
 
 void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& round, Dice& dice) {
   // An episode ends with a write, which a cluster that is nearly idle or saturated would delay.
-  constexpr std::array<std::uint32_t, 4> kEpisodeRates{500, 2000, 2000, 4000};
-  constexpr std::array<std::uint32_t, 10> kRates{20, 20, 500, 500, 2000, 2000, 2000, 5000, 5000, 0};
+  constexpr std::array<std::uint32_t, 4> kEpisodeRates{400, 400, 1000, 2000};
+  constexpr std::array<std::uint32_t, 10> kRates{20, 20, 200, 200, 400, 400, 1000, 2000, 5000, 0};
   constexpr std::uint32_t kHistoryClients = 16;  // More would make a history too long to check.
   constexpr std::uint32_t kBytesPerSecondMax = 4'000'000;
   constexpr std::uint32_t kValueMax = 16'384;
@@ -93,8 +94,6 @@ void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& roun
 
 }  // namespace
 
-bool RandomRound::has_episodes() const { return !faults.empty() && is_recover(faults.back()); }
-
 std::vector<std::string> RandomRound::kinds() const {
   std::set<std::string> names;
   for (const std::string& entry : faults) {
@@ -109,7 +108,8 @@ RandomRound RandomRound::without_kind(const std::string& kind) const {
   fewer.faults.clear();
   fewer.pairs.clear();
   for (const std::string& entry : faults) {
-    const bool ends_nothing = is_recover(entry) && (fewer.faults.empty() || fewer.has_episodes());
+    const bool ends_nothing = 
+ is_recover(entry) && (fewer.faults.empty() || is_recover(fewer.faults.back()));
     if (fault_name(entry) != kind && !ends_nothing) {
       fewer.faults.push_back(entry);
     }
@@ -140,9 +140,9 @@ std::string RandomRound::text() const {
                            : clients > 0 ? report::count_text(clients) + " clients"
                                          : "your load";
   const auto episodes = std::ranges::count_if(faults, is_recover);
-  const auto count = episodes > 0 ? episodes : std::ssize(faults);
+  const auto count = episodes > 1 ? episodes : std::ssize(faults) - episodes;
   return fmt::format("{} node{}, {}, check {}, {} {}{}{}", nodes, nodes == 1 ? "" : "s", load,
-                     check, count, episodes > 0 ? "episode" : "fault", count == 1 ? "" : "s",
+                     check, count, episodes > 1 ? "episode" : "fault", count == 1 ? "" : "s",
                      pairs.empty() ? fmt::format(" ({})", fmt::join(kinds(), ", ")) : "");
 }
 

@@ -19,10 +19,9 @@ struct RandomRound {
   std::uint32_t clients = 0;              ///< Of a closed loop.
   std::uint32_t value_size = 0;           ///< 0: that of the profile.
   std::vector<std::string> variations{};  ///< Of those that set one knob, the first wins.
-  std::vector<std::string> faults{};      ///< Entries of --fault.
+  std::vector<std::string> faults{};      ///< Entries of --fault; the last is `recover`.
   std::vector<Pair> pairs{};              ///< Of each episode, as the round was drawn.
 
-  [[nodiscard]] bool has_episodes() const;
   /// The names of the faults, sorted and without repetitions.
   [[nodiscard]] std::vector<std::string> kinds() const;
   [[nodiscard]] RandomRound without_kind(const std::string& kind) const;

@@ -38,7 +38,7 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
         const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults, ",")));
         ASSERT_TRUE(schedule) << schedule.error();
         const auto valid = check_schedule(
-            *schedule, repertoire.window * (round.has_episodes() ? 3 : 1), round.nodes);
+            *schedule, 3 * repertoire.window, round.nodes);
         ASSERT_TRUE(valid) << valid.error();
       }
     }

@@ -45,4 +45,14 @@ DrawnFault draw_argument(const std::string& entry, const Repertoire& repertoire,
           .delay_ms = table_row(entry).drawn == "{delay}" ? delay : 0};
 }
 
+std::string recovery_after(std::int64_t apart_ms, const Repertoire& repertoire) {
+  constexpr int kTimeoutsToRecover = 30;
+  const auto least =
+      std::max(kTimeoutsToRecover * repertoire.election_timeout, 3 * repertoire.request_timeout);
+  // TCP and many leaders double their delay with each failed attempt.
+  const auto limit = least + repertoire.start_up + std::chrono::milliseconds{2 * apart_ms};
+  return fmt::format("{}:{}ms", fault::kRecover,
+                     std::min<std::chrono::milliseconds>(limit, std::chrono::hours{24}).count());
+}
+
 }  // namespace raftperf::experiment

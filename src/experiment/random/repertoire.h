@@ -56,4 +56,7 @@ struct DrawnFault {
 DrawnFault draw_argument(const std::string& entry, const Repertoire& repertoire, int nodes,
                          Dice& dice);
 
+/// The entry `recover`, after faults that may have kept nodes apart for so long.
+std::string recovery_after(std::int64_t apart_ms, const Repertoire& repertoire);
+
 }  // namespace raftperf::experiment

@@ -94,6 +94,8 @@ std::vector<Symptom> symptoms_of(const record::RunRecord& record,
     Symptom symptom = symptom_with(failure.code, failure.detail, failure.log);
     if (failure.exit_status || failure.signal) {
       symptom.gist = observe::gist_of(failure.log);
+    } else if (!symptom.is_stall()) {
+      symptom.gist = observe::complaint_of(failure.log);
     }
     symptom.episode = episode_at(failure.at_s, record);
     // A cluster that has lost nodes stalls because of that.

@@ -17,7 +17,7 @@ struct Symptom {
   /// What happened, with its proof: the operations of a history, or lines of a node's log.
   conclude::Statement statement;
   std::string finding;  ///< The statement's code, or "stale_read".
-  std::string gist{};   ///< Of a node's last words.
+  std::string gist{};   ///< Of a node's last words, or of those that it repeats.
   std::string known{};  ///< The title of the defect that it matches; empty if it is new.
   int episode = 0;      ///< The last one that had begun by then; 0 if that is not known.
 
