@@ -99,7 +99,8 @@ bool Injector::await_recovery(const Fault& of_episode) {
     if (!serves) {
       std::vector<std::string_view> names;
       for (const Entry& entry : entries_) {
-        if (entry.fault.episode == of_episode.episode) {
+        if (entry.fault.episode == of_episode.episode &&
+            std::ranges::count(names, entry.fault.name) == 0) {
           names.push_back(entry.fault.name);
         }
       }

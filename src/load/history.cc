@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "load/history.h"
 
+#include <array>
 #include <limits>
 #include <numeric>
 #include <utility>
@@ -73,6 +74,16 @@ class History::Recorder final : public OperationHook {
       pending.entry.key = kNone;
       return;
     }
+    end_cross_read(pending);  // It may have been redirected.
+    if (operation.kind == OperationKind::kGet && latest_write_.key != kNone &&
+        operation.node != latest_write_.node &&
+        cross_reads_at(operation.node) < kConcurrentPerKey) {
+      ++cross_reads_at(operation.node);
+      pending.is_cross_read = true;
+      operation.key = history_.first_key_ + latest_write_.key;
+      pending.entry = invoked(operation, latest_write_.key);
+      return;
+    }
     Group& group = groups_[pending.group];
     // A set would hide that the value before it was lost, so an older one is left to the final
     // read.
@@ -105,14 +116,23 @@ class History::Recorder final : public OperationHook {
         (completion.outcome == Outcome::kUnknown || completion.reason == Reason::kApplyFailed);
     if (pending.entry.key != kNone && (completion.outcome == Outcome::kOk || may_have_written)) {
       entries_.push_back(returned(pending.entry, completion, sent, now));
-      group.note(entries_.back());
+      const HistoryEntry& entry = entries_.back();
+      if (!entry.unknown && (entry.kind == Kind::kWrite || entry.kind == Kind::kSwap)) {
+        latest_write_ = entry;
+      }
+      if (!pending.is_cross_read) {
+        group.note(entry);
+      }
     }
+    end_cross_read(pending);
   }
 
  private:
   struct Pending {
     HistoryEntry entry;
     std::uint32_t group = kNone;
+    /// It asks one node for what another has just acknowledged, which is the likeliest stale read.
+    bool is_cross_read = false;
   };
 
   struct Group {
@@ -150,6 +170,14 @@ class History::Recorder final : public OperationHook {
     }
   };
 
+  std::uint32_t& cross_reads_at(std::uint32_t node) noexcept {
+    return cross_reads_.at(node % cross_reads_.size());
+  }
+
+  void end_cross_read(Pending& pending) noexcept {
+    cross_reads_at(pending.entry.node) -= std::exchange(pending.is_cross_read, false) ? 1U : 0U;
+  }
+
   History& history_;
   std::vector<HistoryEntry>& entries_;
   std::size_t entries_max_;
@@ -157,6 +185,8 @@ class History::Recorder final : public OperationHook {
   std::vector<Group> groups_;
   std::vector<std::uint32_t> with_room_;
   TimePoint now_;
+  HistoryEntry latest_write_{.key = kNone};
+  std::array<std::uint32_t, 64> cross_reads_{};  ///< In flight, by node.
 };
 
 std::shared_ptr<OperationHook> History::add_worker(std::uint32_t slots, std::size_t entries_max) {

@@ -89,7 +89,8 @@ std::vector<std::string> draw_dense_schedule(const Repertoire& repertoire, int n
         fmt::format("{}@{}ms{}", entry, at, row.kind->heals ? fmt::format("+{}ms", length) : ""));
     all_healed = std::max(all_healed, at + length);
     const bool overlaps_next = !hits_all && dice.one_in(3);
-    at += overlaps_next ? dice.between(1, length + 1) : length + dice.of_any_size(timeout / 8, 3 * timeout);
+    at += overlaps_next ? dice.between(1, length + 1)
+                        : length + dice.of_any_size(timeout / 8, 3 * timeout);
     at += row.kind->needs.durable_log ? repertoire.start_up.count() : 0;
   }
   entries.push_back(recovery_after(end / 2, repertoire));

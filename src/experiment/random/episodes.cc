@@ -24,10 +24,11 @@ std::string timed(std::string_view fault, std::int64_t at, std::int64_t length) 
 
 class EpisodeWriter {
  public:
-  EpisodeWriter(const Entries& possible, const Repertoire& repertoire, int nodes, Dice& dice)
+  EpisodeWriter(const Entries& possible, const Repertoire& repertoire, Setting setting, Dice& dice)
       : repertoire_(repertoire),
         timeout_(repertoire.election_timeout.count()),
-        nodes_(nodes),
+        nodes_(setting.nodes),
+        episodes_per_absence_(setting.has_frequent_snapshots ? 2 : 6),
         allows_absence_(std::ranges::count(possible, kAbsence) > 0),
         dice_(dice) {}
 
@@ -37,7 +38,7 @@ class EpisodeWriter {
     const std::int64_t start = entries.empty() ? 2 * timeout_ : 0;
     const auto first = entries.size();
     std::int64_t at = start + condition.delay_ms;
-    if (allows_absence_ && dice_.one_in(3)) {
+    if (allows_absence_ && dice_.one_in(episodes_per_absence_)) {
       const std::int64_t away = dice_.of_any_size(timeout_ / 2, 4 * timeout_);
       entries.push_back(timed(kAbsence, at + timeout_ / 4, away));
       at += timeout_ / 4 + away + repertoire_.start_up.count();
@@ -49,7 +50,7 @@ class EpisodeWriter {
     const std::int64_t length = may_be_instant && dice_.one_in(2) ? 0 : any_time();
     entries.push_back(strike.heals ? timed(event.text, at, length)
                                    : fmt::format("{}@{}ms", event.text, at));
-    const std::int64_t end = std::max(at + length, at + any_time());
+    const std::int64_t end = at + std::max(length, any_time()) + timeout_;
     std::int64_t held = dice_.between(at + 1, end) - start;
     if (table_row(pair.condition).kind->may_stop_node && dice_.one_in(8) &&
         repertoire_.window.count() > kLongHold) {
@@ -66,6 +67,7 @@ class EpisodeWriter {
   const Repertoire& repertoire_;
   const std::int64_t timeout_;
   const int nodes_;
+  const int episodes_per_absence_;
   const bool allows_absence_;
   Dice& dice_;
 };
@@ -107,8 +109,8 @@ std::vector<Pair> deal(const std::vector<Pair>& deck, const Repertoire& repertoi
 }
 
 std::vector<std::string> draw_episodes(const std::vector<Pair>& pairs, const Entries& possible,
-                                       const Repertoire& repertoire, int nodes, Dice& dice) {
-  EpisodeWriter writer(possible, repertoire, nodes, dice);
+                                       const Repertoire& repertoire, Setting setting, Dice& dice) {
+  EpisodeWriter writer(possible, repertoire, setting, dice);
   std::vector<std::string> entries;
   for (const Pair& pair : pairs) {
     writer.write(pair, entries);

@@ -24,8 +24,13 @@ std::vector<Pair> pairs_of(const Entries& possible, bool of_storage);
 std::vector<Pair> deal(const std::vector<Pair>& deck, const Repertoire& repertoire,
                        std::uint64_t seed, std::uint64_t turn);
 
+struct Setting {
+  int nodes = 3;
+  bool has_frequent_snapshots = false;
+};
+
 /// Entries of --fault, of which each episode's last is `recover`.
 std::vector<std::string> draw_episodes(const std::vector<Pair>& pairs, const Entries& possible,
-                                       const Repertoire& repertoire, int nodes, Dice& dice);
+                                       const Repertoire& repertoire, Setting setting, Dice& dice);
 
 }  // namespace raftperf::experiment

@@ -34,6 +34,8 @@ constexpr std::array kLanes{Lane{.has_episodes = true, .has_reads = true},
 
 bool is_recover(const std::string& entry) { return fault_name(entry) == fault::kRecover; }
 
+bool kills(const Pair& pair) { return table_row(pair.event).kind->needs.durable_log; }
+
 Entries of_rounds(Entries entries, fault::Rounds rounds) {
   std::erase_if(entries, [rounds](const auto& entry) { return table_row(entry).rounds != rounds; });
   return entries;
@@ -48,8 +50,9 @@ Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRoun
   round.nodes = dice.one_in(3) ? repertoire.sizes.back() : repertoire.sizes.front();
   const bool is_plain = dice.one_in(kPlainRound);
   std::vector<std::string> names;
+  // A snapshot soon replaces a damaged part of the log, so rounds of storage have fewer.
   for (const auto& [name, variation] : repertoire.variations) {
-    const bool is_drawn = name == kFrequentSnapshots ? !dice.one_in(3)
+    const bool is_drawn = name == kFrequentSnapshots ? !dice.one_in(lane.is_of_storage ? 2 : 4)
                           : variation.nodes > 0      ? !lane.has_episodes && dice.one_in(kOtherSize)
                                                      : !is_plain && dice.one_in(2);
     if (is_drawn && !(round.check.starts_with("linearizable") &&
@@ -79,7 +82,10 @@ void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& roun
   constexpr std::uint32_t kBytesPerSecondMax = 4'000'000;
   constexpr std::uint32_t kValueMax = 16'384;
   const bool has_history = round.check.starts_with("linearizable");
-  round.rate = lane.has_episodes ? dice.one_of(kEpisodeRates) : dice.one_of(kRates);
+  constexpr std::array<std::uint32_t, 2> kRatesWithReads{1000, 2000};  // Leaders overlap briefly.
+  round.rate = !lane.has_episodes ? dice.one_of(kRates)
+               : has_history      ? dice.one_of(kRatesWithReads)
+                                  : dice.one_of(kEpisodeRates);
   if (round.rate == 0) {
     round.clients =
         has_history
@@ -108,8 +114,8 @@ RandomRound RandomRound::without_kind(const std::string& kind) const {
   fewer.faults.clear();
   fewer.pairs.clear();
   for (const std::string& entry : faults) {
-    const bool ends_nothing = 
- is_recover(entry) && (fewer.faults.empty() || is_recover(fewer.faults.back()));
+    const bool ends_nothing =
+        is_recover(entry) && (fewer.faults.empty() || is_recover(fewer.faults.back()));
     if (fault_name(entry) != kind && !ends_nothing) {
       fewer.faults.push_back(entry);
     }
@@ -160,10 +166,16 @@ RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::ui
   const Entries general = of_rounds(possible, fault::Rounds::kGeneral);
   const Entries storage = of_rounds(possible, fault::Rounds::kStorage);
   const bool is_of_storage = general.empty() || (lane.is_of_storage && !storage.empty());
-  if (const auto deck = pairs_of(possible, is_of_storage); lane.has_episodes && !deck.empty()) {
+  std::vector<Pair> deck = pairs_of(possible, is_of_storage);
+  if (lane.has_reads && !std::ranges::all_of(deck, kills)) {
+    std::erase_if(deck, kills);  // Only a former leader that still runs can serve a stale read.
+  }
+  if (lane.has_episodes && !deck.empty()) {
     const auto sort = static_cast<std::uint64_t>(std::ranges::find(kLanes, lane) - kLanes.begin());
     round.pairs = deal(deck, repertoire, scramble(scramble(~seed) + sort), turn);
-    round.faults = draw_episodes(round.pairs, possible, repertoire, round.nodes, dice);
+    const bool has_snapshots = std::ranges::count(round.variations, kFrequentSnapshots) > 0;
+    round.faults =
+        draw_episodes(round.pairs, possible, repertoire, {round.nodes, has_snapshots}, dice);
     return round;
   }
   const Entries kinds =

@@ -37,8 +37,7 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
            {drawn, drawn.without_kind(drawn.kinds().at(0)), drawn.only_episode(1)}) {
         const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults, ",")));
         ASSERT_TRUE(schedule) << schedule.error();
-        const auto valid = check_schedule(
-            *schedule, 3 * repertoire.window, round.nodes);
+        const auto valid = check_schedule(*schedule, 3 * repertoire.window, round.nodes);
         ASSERT_TRUE(valid) << valid.error();
       }
     }
