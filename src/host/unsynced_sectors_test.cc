@@ -21,7 +21,7 @@ class TornWrite : public ClusterTest {
     const FilesBeforeCut before = FilesBeforeCut::read(directory_).value();
     std::ofstream(log) << synced;
     restored_ = before.restore_some(seed).value();
-    return read_file(log).value();
+    return read_file(log);
   }
 
   std::uint64_t restored_ = 0;

@@ -124,6 +124,7 @@ void add_workload_and_faults(RunRecord& record) {
   record.faults[0].affected = 79;
   record.faults[0].id = 1;
   record.faults[0].is_instant = true;
+  record.faults[0].episode = 2;
   record.faults[0].nodes_with_snapshot = 2;
   record.flamegraphs = {{"leader", 1, "leader.folded", "perf", 1001, 80, true, "no symbols"}};
   record.findings = {{"changed", 2, 1, "us", "none", "result"}};
@@ -181,6 +182,8 @@ void add_objects_and_members(RunRecord& record) {
   record.faults.front().backlog_s = 4.5;
   record.faults.front().overloaded_s = 5.5;
   record.faults.front().reaction = kStoppedOnDisk;
+  record.linearizability.value().stale_read = "node1 returned no value";
+  record.linearizability->stale_read_at_s = 1.5;
   record.fault_is_condition = true;
   record.cluster.deciding_settings = {"threads sleep (idle=backoff)"};
   record.cluster.server_checksum = "0a1b2c3d";
@@ -397,7 +400,8 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/faults/0/overloaded_s" || pointer == "/faults/0/reaction" ||
          pointer == "/fault_is_condition" || pointer == "/cluster/deciding_settings" ||
          pointer == "/cluster/follower_lag" || pointer == "/target/p99_of" ||
-         pointer == "/target/given" || pointer.ends_with("_checksum");
+         pointer == "/target/given" || pointer.ends_with("_checksum") ||
+         pointer == "/faults/0/episode" || pointer.starts_with("/linearizability/stale_read");
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {
