@@ -40,5 +40,14 @@ TEST(SyncDelay, RefusesOnlyTheWriteOfAnEventLoop) {
   EXPECT_EQ(disk.delayed_calls(), 1U);
 }
 
+TEST(SyncTrap, ASingleFailureCountsWhileLaterSyncsAreDelayed) {
+  SyncTrap trap;
+  ASSERT_TRUE(trap.set(SyncTrap::Fate::kFailOnce, 0));
+  EXPECT_EQ(trap.meet(), SyncTrap::Fate::kFail);
+  EXPECT_EQ(trap.meet(), SyncTrap::Fate::kPass);
+  trap.begin_delay();
+  EXPECT_EQ(trap.met(), 1U);
+}
+
 }  // namespace
 }  // namespace raftperf::cluster

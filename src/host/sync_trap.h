@@ -51,7 +51,7 @@ class SyncTrap {
   /// Around the delay of a sync that was spared.
   void begin_delay() {
     const std::scoped_lock lock(mutex_);
-    ++delayed_;
+    delayed_ += fate_ == Fate::kFailOnce ? 0 : 1;  // Those that pass then follow the failure.
   }
   void end_delay() {
     const std::scoped_lock lock(mutex_);

@@ -28,7 +28,7 @@ class EpisodeWriter {
       : repertoire_(repertoire),
         timeout_(repertoire.election_timeout.count()),
         nodes_(setting.nodes),
-        episodes_per_absence_(setting.has_frequent_snapshots ? 2 : 6),
+        has_frequent_snapshots_(setting.has_frequent_snapshots),
         allows_absence_(std::ranges::count(possible, kAbsence) > 0),
         dice_(dice) {}
 
@@ -38,7 +38,9 @@ class EpisodeWriter {
     const std::int64_t start = entries.empty() ? 2 * timeout_ : 0;
     const auto first = entries.size();
     std::int64_t at = start + condition.delay_ms;
-    if (allows_absence_ && dice_.one_in(episodes_per_absence_)) {
+    // A follower's condition matters most while that follower catches up.
+    const bool hits_follower = table_row(pair.condition).target == fault::Target::kFollower;
+    if (allows_absence_ && dice_.one_in(hits_follower && has_frequent_snapshots_ ? 1 : 4)) {
       const std::int64_t away = dice_.of_any_size(timeout_ / 2, 4 * timeout_);
       entries.push_back(timed(kAbsence, at + timeout_ / 4, away));
       at += timeout_ / 4 + away + repertoire_.start_up.count();
@@ -47,7 +49,10 @@ class EpisodeWriter {
     const fault::Kind& strike = *table_row(pair.event).kind;
     const bool may_be_instant =
         !strike.heals || (strike.needs.durable_log && !strike.may_stop_node);
-    const std::int64_t length = may_be_instant && dice_.one_in(2) ? 0 : any_time();
+    // Either the node is back before the others have noticed, or they hold an election.
+    const std::int64_t length = !dice_.one_in(3) ? dice_.between(3 * timeout_ / 2, 4 * timeout_)
+                                : may_be_instant ? 0
+                                                 : dice_.of_any_size(timeout_ / 4, 2 * timeout_);
     entries.push_back(strike.heals ? timed(event.text, at, length)
                                    : fmt::format("{}@{}ms", event.text, at));
     const std::int64_t end = at + std::max(length, any_time()) + timeout_;
@@ -67,7 +72,7 @@ class EpisodeWriter {
   const Repertoire& repertoire_;
   const std::int64_t timeout_;
   const int nodes_;
-  const int episodes_per_absence_;
+  const bool has_frequent_snapshots_;
   const bool allows_absence_;
   Dice& dice_;
 };

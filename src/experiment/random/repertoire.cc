@@ -37,7 +37,9 @@ DrawnFault draw_argument(const std::string& entry, const Repertoire& repertoire,
                          Dice& dice) {
   constexpr std::int64_t kDelayMaxMs = 2000;  // The limit of --fault.
   const std::int64_t timeout = repertoire.election_timeout.count();
-  const std::int64_t delay = std::min(kDelayMaxMs, dice.of_any_size(timeout / 16, 2 * timeout));
+  // A link's delay matters from far below a lease on, and a disk's once it nears a timer.
+  const std::int64_t least = timeout / (table_row(entry).kind->needs.sync_delay ? 4 : 16);
+  const std::int64_t delay = std::min(kDelayMaxMs, dice.of_any_size(least, 2 * timeout));
   const std::int64_t loss = dice.of_any_size(5, 80);
   const std::int64_t node = dice.between(0, nodes - 1);
   return {.text = fmt::format(fmt::runtime(entry), fmt::arg("delay", fmt::format("{}ms", delay)),
