@@ -56,7 +56,7 @@ class EpisodeWriter {
     entries.push_back(strike.heals ? timed(event.text, at, length)
                                    : fmt::format("{}@{}ms", event.text, at));
     const std::int64_t end = at + std::max(length, any_time()) + timeout_;
-    std::int64_t held = dice_.between(at + 1, end) - start;
+    std::int64_t held = dice_.between(at + timeout_ / 2, end) - start;
     if (table_row(pair.condition).kind->may_stop_node && dice_.one_in(8) &&
         repertoire_.window.count() > kLongHold) {
       held = end + length + kLongHold;

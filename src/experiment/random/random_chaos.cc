@@ -228,9 +228,11 @@ class RandomChaos {
     const bool has_failed = report.outcome == run::RunOutcome::kSystemFailed;
     const bool counts = has_failed || (report.outcome != run::RunOutcome::kInterrupted &&
                                        !drops_write_check(result));
-    if (job.repeats != nullptr && !job.is_meant_alone) {
+    if (job.repeats != nullptr && job.is_meant_alone) {
+      job.repeats->found.tries_alone -= counts ? 0 : 1;
+    } else if (job.repeats != nullptr) {
       job.repeats->follow_up.end_try();
-    } else if (job.repeats == nullptr) {
+    } else {
       ++(counts ? outcome_.rounds : rounds_withdrawn_);
       outcome_.faults += counts ? confirmed_faults(result.record) : 0;
     }

@@ -113,7 +113,10 @@ conclude::Statement statement_on(const std::string& title, const RandomFinding& 
         fmt::format("{} {} in {}: {}{}", title, is_violation ? "VIOLATED SAFETY" : "FAILED",
                     round_text(found), statement.text, known);
   }
-  statement.text = leads ? statement.text : "";
+  if (!leads) {
+    statement.text.clear();
+    statement.advice.clear();
+  }
   return statement;
 }
 

@@ -72,7 +72,7 @@ TEST(RandomRounds, DrawDelaysFromFarBelowToAboveTheElectionTimeout) {
   const Repertoire repertoire = repertoire_with(100ms, 10s);
   Dice dice(1);
   std::set<std::int64_t> delays;
-  for (int i = 0; i < 200; ++i) {
+  for (int i = 0; i < 1000; ++i) {
     delays.insert(draw_argument("slow-leader:{delay}", repertoire, 3, dice).delay_ms);
   }
   EXPECT_LT(*delays.begin(), 10);

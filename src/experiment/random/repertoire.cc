@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace raftperf::experiment {
 
@@ -37,9 +38,15 @@ DrawnFault draw_argument(const std::string& entry, const Repertoire& repertoire,
                          Dice& dice) {
   constexpr std::int64_t kDelayMaxMs = 2000;  // The limit of --fault.
   const std::int64_t timeout = repertoire.election_timeout.count();
-  // A link's delay matters from far below a lease on, and a disk's once it nears a timer.
-  const std::int64_t least = timeout / (table_row(entry).kind->needs.sync_delay ? 4 : 16);
-  const std::int64_t delay = std::min(kDelayMaxMs, dice.of_any_size(least, 2 * timeout));
+  // A disk's delay matters once it nears a timer. A link's is most often a part of one, since a
+  // shorter delay changes little and a longer one is a partition.
+  const auto any_delay = [&](std::int64_t part) {
+    return dice.of_any_size(timeout / part, 2 * timeout);
+  };
+  std::array delays{any_delay(16), any_delay(16), any_delay(16)};
+  std::ranges::sort(delays);
+  const std::int64_t delay =
+      std::min(kDelayMaxMs, table_row(entry).kind->needs.sync_delay ? any_delay(4) : delays[1]);
   const std::int64_t loss = dice.of_any_size(5, 80);
   const std::int64_t node = dice.between(0, nodes - 1);
   return {.text = fmt::format(fmt::runtime(entry), fmt::arg("delay", fmt::format("{}ms", delay)),
