@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "config/secrets.h"
+#include "fault/kind.h"
 
 namespace raftperf::run {
 namespace {
@@ -82,7 +83,7 @@ judge::Limits limits_of(const Plan& plan) {
   load::Duration away{0};
   for (const fault::Fault& each : plan.faults.schedule) {
     const load::Duration rest = plan.load.schedule.measure - each.at;
-    away = std::max(away, std::min(rest, each.length.value_or(rest)));
+    away = each.kind().heals ? std::max(away, std::min(rest, each.length.value_or(rest))) : away;
   }
   judge::Limits limits{.restart_s = in_seconds(plan.faults.patience)};
   limits.standstill_s +=

@@ -28,8 +28,12 @@ class Dice {
     low = std::max<std::int64_t>(low, 1);
     high = std::max(high, low);
     const auto doublings = std::bit_width(static_cast<std::uint64_t>((high - 1) / low) | 1U);
-    const std::int64_t from = low << between(0, static_cast<std::int64_t>(doublings) - 1);
-    return between(from, std::min(2 * from, high));
+    while (true) {
+      const std::int64_t from = low << between(0, static_cast<std::int64_t>(doublings) - 1);
+      if (const std::int64_t size = between(from, 2 * from); size <= high) {
+        return size;
+      }
+    }
   }
   bool one_in(std::int64_t count) { return between(1, count) == 1; }
   template <typename Items>

@@ -82,7 +82,7 @@ void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& roun
   constexpr std::uint32_t kBytesPerSecondMax = 4'000'000;
   constexpr std::uint32_t kValueMax = 16'384;
   const bool has_history = round.check.starts_with("linearizable");
-  constexpr std::array<std::uint32_t, 2> kRatesWithReads{1000, 2000};  // Leaders overlap briefly.
+  constexpr std::array<std::uint32_t, 2> kRatesWithReads{2000, 4000};  // Leaders overlap briefly.
   round.rate = !lane.has_episodes ? dice.one_of(kRates)
                : has_history      ? dice.one_of(kRatesWithReads)
                                   : dice.one_of(kEpisodeRates);
