@@ -142,6 +142,12 @@ class RandomChaos {
       }
     }
     ++rounds_begun_;
+    const bool has_time_for_any =
+        elapsed() + plan_.repertoire.slowed().window + reserve() <= within_;
+    while (rounds_begun_ > 1 && !has_time_for_any && plan_.round(rounds_begun_).has_slow_timers) {
+      ++rounds_begun_;
+      ++rounds_withdrawn_;
+    }
     return {.round = plan_.round(rounds_begun_), .number = rounds_begun_};
   }
 
@@ -353,7 +359,7 @@ class RandomChaos {
   Order tidy_;                          ///< What the next order discards.
   std::map<std::string, std::filesystem::path> first_with_code_;
   std::uint64_t rounds_begun_ = 0;
-  std::uint64_t rounds_withdrawn_ = 0;  ///< They were interrupted, or had an impossible check.
+  std::uint64_t rounds_withdrawn_ = 0;  ///< Interrupted, too long, or with an impossible check.
   std::uint64_t tries_ = 0;             ///< Repetitions of any round.
   std::size_t case_turns_ = 0;
   std::size_t failures_seen_ = 0;

@@ -278,6 +278,19 @@ TEST_F(RandomHunt, TheUsersSettingsWinAndScaleTheFaults) {
   }
 }
 
+TEST_F(RandomHunt, EpisodesWithReadsHaveSlowerTimers) {
+  const RandomPlan plan = plan_random("libraft", options_, {.seed = 1}, place_).value();
+  const auto knobs_of = [&](std::uint64_t number) {
+    return plan.run_of(plan.round(number), place_).value().start.knobs;
+  };
+  EXPECT_EQ(knobs_of(2).at("election_timeout"), "100ms");
+  if (plan.round(1).check == "linearizable") {
+    EXPECT_EQ(knobs_of(1).at("election_timeout"), "400ms");
+    EXPECT_EQ(knobs_of(1).at("heartbeat"), "40ms");
+  }
+  EXPECT_EQ(plan.slow_elections.at("heartbeat"), "40ms");
+}
+
 TEST_F(RandomHunt, LeavesOutTheKindsThatTheUserNames) {
   const RandomPlan plan =
       plan_random("libraft", options_, {.without = {"kill", "stop-leader"}}, place_).value();

@@ -43,6 +43,25 @@ milliseconds election_timeout_of(const cluster::SystemDescriptor& system,
                                                                      (factor > 0 ? factor : 1)));
 }
 
+/// Empty unless the elections are very fast, and all their knobs are left to us and can be scaled.
+run::Settings slowed_knobs(const cluster::SystemDescriptor& system, const run::Settings& fast) {
+  if (fast.size() != system.elections.fast.size() || system.elections.timeout > milliseconds{200}) {
+    return {};
+  }
+  run::Settings slow;
+  for (const auto& [name, value] : fast) {
+    const ValueType::Kind kind = system.knobs.at(name).range.kind;
+    const auto number = number_of(kind, value);
+    if (!number) {
+      return {};
+    }
+    const std::int64_t scaled = *number * kSlowTimers;
+    slow[name] = kind == ValueType::Kind::kTime ? format_duration(load::Duration{scaled})
+                                                : std::to_string(scaled);
+  }
+  return cluster::resolve_knobs(system, slow) ? slow : run::Settings();
+}
+
 Result<void> plan_pace(const cluster::SystemDescriptor& system, RandomPlan& plan) {
   TRY_ASSIGN(const run::Settings given, run::parse_settings(plan.flags.text("set")));
   plan.fast_elections = system.elections.fast;
@@ -56,6 +75,8 @@ Result<void> plan_pace(const cluster::SystemDescriptor& system, RandomPlan& plan
     plan.fast_elections.erase(name);
   }
   Repertoire& repertoire = plan.repertoire;
+  plan.slow_elections = slowed_knobs(system, plan.fast_elections);
+  repertoire.has_slow_timers = !plan.slow_elections.empty() && !plan.flags.given("measure");
   const milliseconds timeout = repertoire.election_timeout = election_timeout_of(system, given);
   plan.runs_on_jvm = runs_on_jvm(system);
   repertoire.start_up = milliseconds{plan.runs_on_jvm ? 3000 : 0};
@@ -283,7 +304,9 @@ std::string RandomPlan::settings_text(const std::vector<std::string>& variations
 Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& place) const {
   // The load ends with the last episode, which a slow recovery may put off.
   constexpr int kWindows = 3;
-  const auto measure = std::min<milliseconds>(kWindows * repertoire.window, std::chrono::hours{24});
+  const auto measure = std::min<milliseconds>(
+      kWindows * (round.has_slow_timers ? repertoire.slowed() : repertoire).window,
+      std::chrono::hours{24});
   std::map<std::string, std::string> drawn{
       {"cluster-size", std::to_string(round.nodes)},
       {"check", round.check},
@@ -300,7 +323,7 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
   if (round.rate > 0 && !has_own_load(flags)) {
     // Bursts make operations on one key overlap. They also save cores for other rounds, since a
     // cluster's cost follows the number of its batches.
-    const std::uint32_t bursts_per_s = round.check == "writes" ? 100 : 250;
+    const std::uint32_t bursts_per_s = round.check == "writes" || round.has_slow_timers ? 100 : 250;
     drawn.insert({{"rate", std::to_string(round.rate)},
                   {"burst", std::to_string(std::max(4U, round.rate / bursts_per_s))}});
   } else if (round.clients > 0 && !has_own_load(flags)) {
@@ -316,7 +339,8 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
     const run::Settings& varied = repertoire.variations.at(each).knobs;
     knobs.insert(varied.begin(), varied.end());
   }
-  knobs.insert(fast_elections.begin(), fast_elections.end());
+  const run::Settings& timers = round.has_slow_timers ? slow_elections : fast_elections;
+  knobs.insert(timers.begin(), timers.end());
   TRY(options.give("set", run::to_text(knobs)));
   TRY_ASSIGN(run::Plan plan, run::make_plan(options, system, place));
   plan.stub_program.clear();    // Latency is not judged, so it needs no baseline.

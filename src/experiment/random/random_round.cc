@@ -30,7 +30,7 @@ constexpr std::array kLanes{Lane{.has_episodes = true, .has_reads = true},
                             Lane{.has_episodes = true},
                             Lane{.is_of_storage = true},
                             Lane{.has_episodes = true, .has_reads = true},
-                            Lane{.has_reads = true}};
+                            Lane{.has_episodes = true}};
 
 bool is_recover(const std::string& entry) { return fault_name(entry) == fault::kRecover; }
 
@@ -82,7 +82,7 @@ void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& roun
   constexpr std::uint32_t kBytesPerSecondMax = 4'000'000;
   constexpr std::uint32_t kValueMax = 16'384;
   const bool has_history = round.check.starts_with("linearizable");
-  constexpr std::array<std::uint32_t, 2> kRatesWithReads{2000, 4000};  // Leaders overlap briefly.
+  constexpr std::array<std::uint32_t, 2> kRatesWithReads{1000, 2000};  // Leaders overlap briefly.
   round.rate = !lane.has_episodes ? dice.one_of(kRates)
                : has_history      ? dice.one_of(kRatesWithReads)
                                   : dice.one_of(kEpisodeRates);
@@ -160,7 +160,8 @@ RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::ui
       (number - 1) / kLanes.size() * static_cast<std::uint64_t>(std::ranges::count(kLanes, lane)) +
       static_cast<std::uint64_t>(std::count(kLanes.begin(), kLanes.begin() + place, lane));
   Dice dice(scramble(seed) + number);
-  RandomRound round{.check = lane.has_reads ? repertoire.checks.back() : repertoire.checks.front()};
+  const bool has_reads = lane.has_reads || (lane == Lane() && turn % 2 == 1);
+  RandomRound round{.check = has_reads ? repertoire.checks.back() : repertoire.checks.front()};
   const Entries possible = draw_settings(repertoire, lane, round, dice);
   draw_load(repertoire, lane, round, dice);
   const Entries general = of_rounds(possible, fault::Rounds::kGeneral);
@@ -168,14 +169,20 @@ RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::ui
   const bool is_of_storage = general.empty() || (lane.is_of_storage && !storage.empty());
   std::vector<Pair> deck = pairs_of(possible, is_of_storage);
   if (lane.has_reads && !std::ranges::all_of(deck, kills)) {
-    std::erase_if(deck, kills);  // Only a former leader that still runs can serve a stale read.
+    // A stale read needs a former leader that still runs, and does not hear of its successor.
+    std::erase_if(deck, kills);
+    std::ranges::copy_if(std::vector(deck), std::back_inserter(deck), [](const Pair& pair) {
+      const fault::Name& condition = table_row(pair.condition);
+      return condition.target == fault::Target::kLeader && condition.kind->needs.network();
+    });
   }
   if (lane.has_episodes && !deck.empty()) {
     const auto sort = static_cast<std::uint64_t>(std::ranges::find(kLanes, lane) - kLanes.begin());
-    round.pairs = deal(deck, repertoire, scramble(scramble(~seed) + sort), turn);
+    round.has_slow_timers = repertoire.has_slow_timers && round.check.starts_with("linearizable");
+    const Repertoire paced = round.has_slow_timers ? repertoire.slowed() : repertoire;
+    round.pairs = deal(deck, paced, scramble(scramble(~seed) + sort), turn);
     const bool has_snapshots = std::ranges::count(round.variations, kFrequentSnapshots) > 0;
-    round.faults =
-        draw_episodes(round.pairs, possible, repertoire, {round.nodes, has_snapshots}, dice);
+    round.faults = draw_episodes(round.pairs, possible, paced, {round.nodes, has_snapshots}, dice);
     return round;
   }
   const Entries kinds =

@@ -15,9 +15,10 @@ namespace raftperf::experiment {
 struct RandomRound {
   int nodes = 3;
   std::string check{};
-  std::uint32_t rate = 0;                 ///< Per second; 0 in a closed loop.
-  std::uint32_t clients = 0;              ///< Of a closed loop.
-  std::uint32_t value_size = 0;           ///< 0: that of the profile.
+  std::uint32_t rate = 0;        ///< Per second; 0 in a closed loop.
+  std::uint32_t clients = 0;     ///< Of a closed loop.
+  std::uint32_t value_size = 0;  ///< 0: that of the profile.
+  bool has_slow_timers = false;
   std::vector<std::string> variations{};  ///< Of those that set one knob, the first wins.
   std::vector<std::string> faults{};      ///< Entries of --fault; the last is `recover`.
   std::vector<Pair> pairs{};              ///< Of each episode, as the round was drawn.

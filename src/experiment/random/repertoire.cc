@@ -8,6 +8,13 @@
 
 namespace raftperf::experiment {
 
+Repertoire Repertoire::slowed() const {
+  Repertoire slow = *this;
+  slow.election_timeout *= kSlowTimers;
+  slow.window = window * 5 / 2;
+  return slow;
+}
+
 Entries candidate_faults() {
   Entries entries;
   for (const fault::Name& row : fault::names()) {

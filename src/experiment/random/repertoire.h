@@ -22,6 +22,9 @@ using Variation = cluster::SystemDescriptor::Variation;
 
 /// The variation that `snapshots.frequent` gives.
 inline const std::string kFrequentSnapshots = "frequent-snapshots";
+/// Two leaders overlap for a part of an election timeout. With the shortest, a busy machine would
+/// take that long to serve a write, so the episodes with reads have timers that are so much slower.
+inline constexpr int kSlowTimers = 4;
 /// In `Variation::unsafe_with`.
 inline constexpr std::string_view kReads = "reads";
 
@@ -36,6 +39,10 @@ struct Repertoire {
   std::chrono::milliseconds window{10'000};
   std::uint32_t clients_max = 1000;
   bool has_large_values = false;  ///< A round that checks every write may choose their size.
+  bool has_slow_timers = false;   ///< The knobs of fast elections may be `kSlowTimers` as large.
+
+  /// For a round with those.
+  [[nodiscard]] Repertoire slowed() const;
 };
 
 /// The rows of the table of faults that rounds may have.
