@@ -170,6 +170,18 @@ TEST_F(RandomHunt, GoesOnAfterAKnownDefectAndLeadsWithWhatIsNew) {
   EXPECT_TRUE(has(text, (out_ / "1" / "repeat.toml").string())) << text;
 }
 
+TEST_F(RandomHunt, TellsStuckReplicasApartByTheirComplaintsAndTheirDisks) {
+  int runs = 0;
+  const RandomOutcome outcome = hunt(10min, [&](auto&, record::RunRecord& run) {
+    SimulatedMeasurer::fail(run, "replica_stuck");
+    run.failures.back().log.assign(3, ++runs % 3 == 0 ? "no entry 7" : "term mismatch");
+    if (runs % 3 == 1) {
+      run.cluster.events.push_back({.node = 1, .code = "fault_met", .detail = ""});
+    }
+  });
+  EXPECT_EQ(outcome.findings.size(), 3U);
+}
+
 TEST_F(RandomHunt, AKnownDefectKeepsItsExitStatus) {
   plan_.defects["loss"] = {.title = "upstream #8", .findings = {"safety_violated"}};
   const RandomOutcome outcome = hunt(1min, [](auto&, auto& run) {

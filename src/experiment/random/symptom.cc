@@ -76,7 +76,8 @@ bool Symptom::is_like(const Symptom& other) const {
   // One crash is the same whether it comes at a restart or later.
   return known == other.known &&
          (!known.empty() ? is_stall() == other.is_stall()
-                         : gist == other.gist && (!gist.empty() || finding == other.finding));
+                         : gist == other.gist && (!gist.empty() || finding == other.finding) &&
+                               follows_disk_errors == other.follows_disk_errors);
 }
 
 std::string failure_code(const record::RunRecord& record) {
@@ -96,6 +97,8 @@ std::vector<Symptom> symptoms_of(const record::RunRecord& record,
       symptom.gist = observe::gist_of(failure.log);
     } else if (!symptom.is_stall()) {
       symptom.gist = observe::complaint_of(failure.log);
+      symptom.follows_disk_errors =
+          std::ranges::count(record.cluster.events, "fault_met", &record::EventRecord::code) > 0;
     }
     symptom.episode = episode_at(failure.at_s, record);
     // A cluster that has lost nodes stalls because of that.

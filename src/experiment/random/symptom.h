@@ -19,7 +19,9 @@ struct Symptom {
   std::string finding;  ///< The statement's code, or "stale_read".
   std::string gist{};   ///< Of a node's last words, or of those that it repeats.
   std::string known{};  ///< The title of the defect that it matches; empty if it is new.
-  int episode = 0;      ///< The last one that had begun by then; 0 if that is not known.
+  /// Of a node that runs on, whose complaint may be the same for very different causes.
+  bool follows_disk_errors = false;
+  int episode = 0;  ///< The last one that had begun by then; 0 if that is not known.
 
   /// Whether the cluster only took too long, which other rounds may have caused.
   [[nodiscard]] bool is_stall() const;
