@@ -4,7 +4,7 @@
 //   node disk_server.mjs BEHAVIOUR ADDRESS DIRECTORY RUN_TOKEN
 // correct: replies after the sync, and exits on an error. fragile: the same, but it cannot start twice.
 // careless: ignores errors. early: replies before it writes. diskless: uses no file.
-// stubborn: repeats a failed sync. strict: exits if its file does not end with a whole record.
+// stubborn: repeats a failed sync. strict: exits if its file has anything but whole records.
 import fs from "node:fs";
 import http from "node:http";
 
@@ -12,8 +12,8 @@ const [behaviour, address, directory, token] = process.argv.slice(2);
 const [host, port] = address.split(":");
 const path = `${directory}/log`;
 if (behaviour === "fragile" && fs.existsSync(path)) process.exit(7);
-if (behaviour === "strict" && fs.existsSync(path) && !/(^|x;)$/.test(fs.readFileSync(path, "utf8"))) process.exit(1);
 const log = fs.openSync(path, "a");
+if (behaviour === "strict" && fs.readFileSync(path, "utf8").replaceAll(/\n\S+ x{9000};/g, "") !== "") process.exit(1);
 // After a power loss, zeros can follow the last complete record.
 const keys = new Set([...fs.readFileSync(path, "utf8").matchAll(/\n(\S+) x+;/g)].map(([, key]) => key));
 
