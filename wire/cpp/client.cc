@@ -30,7 +30,9 @@ Reply to_reply(const Frame& frame) {
         reply.node_status = get_node_status(frame.body);
       } else if (frame.kind == Kind::kAppliedWrites) {
         reply.page = as_text(frame.body);
-      } else if (frame.kind != Kind::kTransferLeader) {
+      } else if (frame.kind == Kind::kMembers) {
+        reply.members = Members::read(frame.body);
+      } else if (!frame.body.empty()) {
         reply.value = load<std::uint64_t>(frame.body.data());
       }
       break;
@@ -61,14 +63,14 @@ Result<Client> Client::connect(const net::Endpoint& endpoint, Timeout timeout) {
 
 Result<void> Client::say_hello(TimePoint deadline) {
   std::array<std::byte, kHelloRequestSize> body;
-  put(body.data(), HelloRequest{.version_max = kLedgerVersion});
+  put(body.data(), HelloRequest{.version_max = kMembersVersion});
   TRY_ASSIGN(const auto reply, exchange(Kind::kHello, body, deadline));
   if (reply.status != Status::kOk) {
     const auto text = reply.status == Status::kError ? as_text(reply.body) : std::string_view{};
     return give_up(fmt::format("hello was answered {}: {}", to_string(reply.status), text));
   }
   hello_ = get_hello_reply(reply.body);
-  if (hello_.version != kVersion && hello_.version != kLedgerVersion) {
+  if (hello_.version < kVersion || hello_.version > kMembersVersion) {
     return give_up(
         fmt::format("the server chose version {}, which was not offered", hello_.version));
   }
@@ -103,6 +105,13 @@ Result<Reply> Client::transfer_leader(std::int32_t node, Timeout timeout) {
 Result<Reply> Client::applied_writes(std::uint64_t stream, std::uint64_t from, Timeout timeout) {
   const std::array body{stream, from};
   return call(Kind::kAppliedWrites, std::as_bytes(std::span(body)), timeout);
+}
+
+Result<Reply> Client::members(Timeout timeout) { return call(Kind::kMembers, {}, timeout); }
+
+Result<Reply> Client::change_members(const Change& change, Timeout timeout) {
+  const std::vector<std::uint64_t> body = change.body();
+  return call(Kind::kChangeMembers, std::as_bytes(std::span(body)), timeout);
 }
 
 Result<Reply> Client::call(Kind kind, std::span<const std::byte> body, Timeout timeout) {

@@ -11,6 +11,7 @@
 #include "base/result.h"
 #include "net/socket.h"
 #include "wire/cpp/frame.h"
+#include "wire/cpp/members.h"
 
 namespace raftperf::wire {
 
@@ -23,6 +24,7 @@ struct Reply {
   std::string error_text;       ///< Of error.
   NodeStatus node_status;       ///< Of status.
   std::string page{};           ///< Of applied_writes.
+  Members members{};
 };
 
 /// A blocking client for control traffic, one request outstanding: status, readiness,
@@ -52,6 +54,9 @@ class Client {
   Result<Reply> transfer_leader(std::int32_t node, Timeout timeout);
   /// REQUIRES: the server speaks `kLedgerVersion`.
   Result<Reply> applied_writes(std::uint64_t stream, std::uint64_t from, Timeout timeout);
+  /// REQUIRES, as the next: the server speaks `kMembersVersion`.
+  Result<Reply> members(Timeout timeout);
+  Result<Reply> change_members(const Change& change, Timeout timeout);
 
  private:
   using TimePoint = std::chrono::steady_clock::time_point;

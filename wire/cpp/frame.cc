@@ -26,7 +26,10 @@ bool request_body_fits(Kind kind, std::size_t length) noexcept {
     case Kind::kGet:
       return length == 8;
     case Kind::kStatus:
+    case Kind::kMembers:
       return length == 0;
+    case Kind::kChangeMembers:
+      return length >= 16 && length <= 520 && length % 8 == 0;
     case Kind::kTransferLeader:
       return length == 4;
     case Kind::kAppliedWrites:
@@ -46,7 +49,10 @@ bool ok_reply_body_fits(Kind kind, std::size_t length) noexcept {
     case Kind::kStatus:
       return length == kNodeStatusSize;
     case Kind::kTransferLeader:
+    case Kind::kChangeMembers:
       return length == 0;
+    case Kind::kMembers:
+      return length % 16 == 8;
     case Kind::kAppliedWrites:
       return length >= 32 && length % 16 == 0;
   }
@@ -107,7 +113,7 @@ std::uint64_t hash(std::uint64_t kind, std::span<const std::byte> bytes) noexcep
 
 std::string_view to_string(Kind kind) noexcept {
   return enum_name(kind, {"unknown", "hello", "append", "compare_and_set", "get", "status",
-                          "transfer_leader", "applied_writes"});  // from 1
+                          "transfer_leader", "applied_writes", "members", "change_members"});  // from 1
 }
 
 std::string_view to_string(Status status) noexcept {
@@ -133,7 +139,7 @@ Parsed parse_frame(std::span<const std::byte> buffer) noexcept {
   }
   const bool is_reply = (kind_byte & 0x80U) != 0;
   const auto kind = static_cast<Kind>(kind_byte & 0x7FU);
-  if (kind < Kind::kHello || kind > Kind::kAppliedWrites) {
+  if (kind < Kind::kHello || kind > Kind::kChangeMembers) {
     return malformed("unknown kind");
   }
   if (status_byte > static_cast<std::uint8_t>(Status::kError)) {

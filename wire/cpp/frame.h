@@ -15,6 +15,8 @@ namespace raftperf::wire {
 inline constexpr std::uint16_t kVersion = 1;
 /// The version that adds the request applied_writes.
 inline constexpr std::uint16_t kLedgerVersion = 2;
+/// The version that adds the requests members and change_members.
+inline constexpr std::uint16_t kMembersVersion = 3;
 inline constexpr std::uint64_t kMagic = 0x4552495754464152;
 inline constexpr std::size_t kHeaderSize = 16;
 inline constexpr std::uint32_t kBodyLengthMax = 1U << 20U;
@@ -34,7 +36,16 @@ enum class Kind : std::uint8_t {
   kStatus = 5,
   kTransferLeader = 6,
   kAppliedWrites = 7,
+  kMembers = 8,
+  kChangeMembers = 9,
 };
+
+/// The first version that has it.
+constexpr std::uint16_t version_of(Kind kind) noexcept {
+  return kind < Kind::kAppliedWrites ? kVersion
+         : kind < Kind::kMembers     ? kLedgerVersion
+                                     : kMembersVersion;
+}
 
 enum class Status : std::uint8_t {
   kOk = 0,

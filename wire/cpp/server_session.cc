@@ -2,6 +2,7 @@
 #include "wire/cpp/server_session.h"
 
 #include <algorithm>
+#include <string>
 
 #include "base/check.h"
 
@@ -30,7 +31,7 @@ void append_value(std::vector<std::byte>& out, ReplyTo to, std::uint64_t value) 
 }
 
 void append_done(std::vector<std::byte>& out, ReplyTo to) {
-  CHECK(to.kind == Kind::kTransferLeader);
+  CHECK(to.kind == Kind::kTransferLeader || to.kind == Kind::kChangeMembers);
   append_frame(out, to, Status::kOk, 0);
 }
 
@@ -65,6 +66,14 @@ void append_applied_writes(std::vector<std::byte>& out, std::uint64_t correlatio
                            std::span<const std::uint64_t> page) {
   const ReplyTo to{.kind = Kind::kAppliedWrites, .correlation_id = correlation_id};
   std::ranges::copy(std::as_bytes(page), append_frame(out, to, Status::kOk, page.size_bytes()));
+}
+
+void append_members(std::vector<std::byte>& out, std::uint64_t correlation_id,
+                    const Members& members) {
+  const ReplyTo to{.kind = Kind::kMembers, .correlation_id = correlation_id};
+  const std::vector<std::uint64_t> words = members.body();
+  const auto body = std::as_bytes(std::span(words));
+  std::ranges::copy(body, append_frame(out, to, Status::kOk, body.size()));
 }
 
 void append_hello(std::vector<std::byte>& out, std::uint64_t correlation_id,
@@ -112,7 +121,7 @@ void ServerSession::greet(const Frame& frame, std::vector<std::byte>& out, Consu
     append_error(out, reply_to(frame),
                  identity_.version == kVersion
                      ? "no common version: this server speaks version 1"
-                     : "no common version: this server speaks versions 1 and 2");
+                     : "no common version: this server speaks versions 1 to " + std::to_string(identity_.version));
     closed_ = true;
     return;
   }

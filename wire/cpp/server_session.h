@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "wire/cpp/frame.h"
+#include "wire/cpp/members.h"
 
 namespace raftperf::wire {
 
@@ -29,7 +30,7 @@ inline ReplyTo reply_to(const Frame& request) noexcept {
 /// ok with a log index or a value. REQUIRES: kind append, compare_and_set or get.
 void append_value(std::vector<std::byte>& out, ReplyTo to, std::uint64_t value);
 
-/// ok without a body. REQUIRES: kind transfer_leader.
+/// ok without a body. REQUIRES: kind transfer_leader or change_members.
 void append_done(std::vector<std::byte>& out, ReplyTo to);
 
 /// mismatch with the value that stands. REQUIRES: kind compare_and_set.
@@ -47,6 +48,8 @@ void append_node_status(std::vector<std::byte>& out, std::uint64_t correlation_i
                         const NodeStatus& status);
 void append_applied_writes(std::vector<std::byte>& out, std::uint64_t correlation_id,
                            std::span<const std::uint64_t> page);
+void append_members(std::vector<std::byte>& out, std::uint64_t correlation_id,
+ const Members& members);
 void append_hello(std::vector<std::byte>& out, std::uint64_t correlation_id,
                   const HelloReply& hello);
 
@@ -98,7 +101,7 @@ class ServerSession {
         done.bytes += closed_ ? 0 : parsed.frame_size;
         continue;
       }
-      if (frame.kind == Kind::kAppliedWrites && identity_.version < kLedgerVersion) [[unlikely]] {
+      if (identity_.version < version_of(frame.kind)) [[unlikely]] {
         refuse(done, "unknown kind");
         break;
       }

@@ -11,7 +11,6 @@ import (
 )
 
 const (
-	versionMax   = 2
 	magic        = 0x4552495754464152
 	headerSize   = 16
 	bodyMax      = 1 << 20
@@ -28,6 +27,8 @@ const (
 	kindStatus
 	kindTransferLeader
 	kindAppliedWrites
+	kindMembers
+	kindChangeMembers
 )
 
 type replyStatus uint8
@@ -75,10 +76,21 @@ type request struct {
 	body []byte
 }
 
-// Of each kind but append, which has 1 or more.
+// Of each kind whose size is fixed.
 var requestBodySizes = [...]uint32{
 	kindHello: 12, kindCompareAndSet: 24, kindGet: 8, kindStatus: 0, kindTransferLeader: 4,
-	kindAppliedWrites: 16,
+	kindAppliedWrites: 16, kindMembers: 0,
+}
+
+func (k kind) takes(length uint32) bool {
+	switch k {
+	case kindAppend:
+		return length > 0
+	case kindChangeMembers:
+		return length >= 16 && length <= 520 && length%8 == 0
+	default:
+		return length == requestBodySizes[k]
+	}
 }
 
 // parse reads the first frame of input. Its size is 0 if it has not all come yet. An error says
@@ -96,12 +108,11 @@ func parse(input []byte, isFirst bool) (frame request, size int, err error) {
 		return frame, 0, errors.New("reserved field is not 0")
 	case frame.kind&0x80 != 0:
 		return frame, 0, errors.New("a reply from a client")
-	case frame.kind < kindHello || frame.kind > kindAppliedWrites:
+	case frame.kind < kindHello || frame.kind > kindChangeMembers:
 		return frame, 0, errors.New("unknown kind")
 	case input[5] != 0:
 		return frame, 0, errors.New("a request with a status")
-	case frame.kind == kindAppend && length == 0,
-		frame.kind != kindAppend && length != requestBodySizes[frame.kind]:
+	case !frame.kind.takes(length):
 		return frame, 0, errors.New("body length does not fit the kind")
 	case isFirst != (frame.kind == kindHello):
 		return frame, 0, errors.New("hello is the first frame and comes once")

@@ -25,6 +25,9 @@ func handOver(raft Raft, options Options, timeout time.Duration) {
 	deadline := time.Now().Add(timeout)
 	for step := 1; step < len(options.Nodes); step++ {
 		to := (options.Node + step) % len(options.Nodes)
+		if !votes(raft, to) {
+			continue
+		}
 		until := deadline
 		if step+1 < len(options.Nodes) {
 			until = time.Now().Add(time.Until(deadline) / 2)
@@ -40,6 +43,15 @@ func handOver(raft Raft, options Options, timeout time.Duration) {
 			}
 		}
 	}
+}
+
+func votes(raft Raft, node int) bool {
+	changing, ok := raft.(Reconfigurable)
+	if !ok {
+		return true
+	}
+	_, err := changing.Members().VoterAt(node)
+	return err == nil
 }
 
 func transferTo(raft Raft, to int) {

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -21,6 +22,10 @@ type Options struct {
 	Node  int
 	Nodes []string // host:port, at which the nodes reach each other
 	Dir   string   // is there, and empty at a node's first start
+
+	ID       uint64 // of this member, which is Node unless it joins
+	Joins    bool   // it must not found a cluster
+	Founders int    // the first of Nodes, which are the first members
 
 	ElectionTimeout time.Duration
 }
@@ -35,6 +40,12 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 	flag.StringVar(&options.Dir, "dir", "", "folder of this node's data")
 	flag.DurationVar(&options.ElectionTimeout, "election-timeout", time.Second,
 		"a follower that hears nothing this long stands for election")
+	flag.IntVar(&options.Founders, "founders", 0, "how many of --nodes are the first members; 0: all")
+	flag.Func("join-as", "id of this node as a new member", func(text string) (err error) {
+		options.ID, err = strconv.ParseUint(text, 10, 64)
+		options.Joins = true
+		return err
+	})
 	runToken := flag.Uint64("run-token", 0, "number that is repeated to clients")
 	pendingMax := flag.Int("pending-max", 4096, "requests without an answer above which clients are told busy")
 	drain := flag.Duration("drain-timeout", 2*time.Second, "how long SIGTERM waits for the open requests, and for a new leader")
@@ -44,6 +55,15 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 	if flag.NArg() > 0 || options.Node < 0 || options.Node >= len(options.Nodes) || *listen == "" || *nodes == "" ||
 		options.Dir == "" {
 		fail(2, errors.New("needs --listen, --dir, --nodes and a --node of them, and takes no other words; see --help"))
+	}
+	if options.Founders == 0 {
+		options.Founders = len(options.Nodes)
+	}
+	if !options.Joins {
+		options.ID = uint64(options.Node)
+	}
+	if NodeOf(options.ID) != options.Node || options.Founders < 0 || options.Founders > len(options.Nodes) {
+		fail(2, errors.New("--join-as must be --node plus a multiple of 1000, and --founders at most the number of --nodes"))
 	}
 	listener, err := net.Listen("tcp", *listen)
 	if err != nil {

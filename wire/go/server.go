@@ -149,6 +149,8 @@ func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
 		c.reply(append(appendHeader(c.output, frame.kind, frame.id, statusOK, len(page)), page...))
 	case kindTransferLeader:
 		s.transfer(c, frame, status)
+	case kindMembers, kindChangeMembers:
+		s.serveMembers(c, frame, status)
 	default:
 		if status.Role != Leader || s.isStopping {
 			c.reply(appendNotLeader(c.output, frame.kind, frame.id, s.hint(status)))
@@ -172,11 +174,15 @@ func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
 
 func (s *Server) greet(c *client, frame request) {
 	lowest, version := little.Uint16(frame.body[8:]), little.Uint16(frame.body[10:])
-	if version > versionMax {
-		version = versionMax
+	newest := uint16(2)
+	if _, ok := s.raft.(Reconfigurable); ok {
+		newest = 3
+	}
+	if version > newest {
+		version = newest
 	}
 	if version < lowest || version == 0 {
-		c.reply(appendError(c.output, frame.kind, frame.id, "no common version: this server speaks versions 1 and 2"))
+		c.reply(appendError(c.output, frame.kind, frame.id, fmt.Sprint("no common version: this server speaks versions 1 to ", newest)))
 		c.close()
 		return
 	}

@@ -65,6 +65,8 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
       .in_range(1, 16777216);
   add("--drain-timeout", raw.drain_timeout, "longest wait for open requests after SIGTERM");
   add("--flags", raw.flags, "more flags of braft and brpc: NAME=VALUE,...");
+  add("--founders", options.founders, "how many of --nodes are the first members; 0: all");
+  add("--join-as", options.join_as, "id of this node as a new member, which founds no cluster");
   add("--run-token", options.run_token, "number that the ready line and the status repeat");
 }
 
@@ -74,7 +76,8 @@ Result<void> read_nodes(const Raw& raw, Options& options) {
     return Error{fmt::format("--nodes: {}", nodes.error())};
   }
   options.nodes = *std::move(nodes);
-  return server::check_node(options.node, options.nodes.size());
+  TRY(server::check_node(options.node, options.nodes.size()));
+  return server::check_joining(options.node, options.join_as == Options::kFounder ? options.node : options.join_as, options.founders, options.nodes.size());
 }
 
 Result<void> read_durations(const Raw& raw, Options& options) {

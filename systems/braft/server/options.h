@@ -15,8 +15,12 @@ namespace raftperf::braft_server {
 
 /// What the server was told on its command line, checked.
 struct Options {
+  static constexpr std::uint64_t kFounder = ~std::uint64_t{0};
+
   std::uint32_t node = 0;
   std::vector<net::Endpoint> nodes;  ///< Where each node listens, for peers and clients.
+  std::size_t founders = 0;  ///< The first of `nodes`, which are the first members; 0: all.
+  std::uint64_t join_as = kFounder;  ///< The id of this node as a new member.
   std::string directory;
   bool log_on_disk = false;
   bool sync = false;  ///< Each append is on the medium before it counts.

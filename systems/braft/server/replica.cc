@@ -8,6 +8,7 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <string_view>
 #include <thread>
 #include <utility>
@@ -38,6 +39,20 @@ struct SnapshotJob {
     }
     return nullptr;
   }
+};
+
+/// Passes on how a request to braft has ended.
+class Notice final : public braft::Closure {
+ public:
+  explicit Notice(std::function<void(const butil::Status&)> on_end) : on_end_(std::move(on_end)) {}
+
+  void Run() override {
+    const std::unique_ptr<Notice> self(this);
+    on_end_(status());
+  }
+
+ private:
+  std::function<void(const butil::Status&)> on_end_;
 };
 
 wire::Role role_of(braft::State state) noexcept {
@@ -115,10 +130,14 @@ Result<void> Replica::start() {
     if (butil::hostname2endpoint(node.host.c_str(), node.port, &address) != 0) {
       return Error{fmt::format("{}: no IPv4 address, and braft speaks nothing else", node.host)};
     }
-    peers_.emplace_back(address);
+    addresses_.push_back(address);
   }
   braft::NodeOptions node;
-  node.initial_conf = braft::Configuration(peers_);
+  const bool joins = options_.join_as != Options::kFounder;
+  const std::size_t founders = options_.founders > 0 ? options_.founders : addresses_.size();
+  for (std::size_t founder = 0; founder < founders && !joins; ++founder) {
+    node.initial_conf.add_peer(peer_of(founder));
+  }
   node.election_timeout_ms = static_cast<int>(options_.election_timeout.count());
   node.snapshot_interval_s =
       static_cast<int>(std::chrono::ceil<std::chrono::seconds>(options_.snapshot_interval).count());
@@ -126,7 +145,7 @@ Result<void> Replica::start() {
   node.log_uri = options_.log_on_disk ? "local://" + options_.directory + "/log" : "memory://log";
   node.raft_meta_uri = "local://" + options_.directory + "/meta";
   node.snapshot_uri = "local://" + options_.directory + "/snapshot";
-  node_ = std::make_unique<braft::Node>(kGroup, peers_[options_.node]);
+  node_ = std::make_unique<braft::Node>(kGroup, peer_of(joins ? options_.join_as : options_.node));
   if (node_->init(node) != 0) {
     return Error{
         fmt::format("braft does not start in {}; its log lines say why", options_.directory)};
@@ -280,14 +299,65 @@ std::int32_t Replica::other_leader() {
   if (!started_) {
     return wire::kNoNode;
   }
-  const auto found = std::find(peers_.begin(), peers_.end(), node_->leader_id());
-  return found == peers_.end() || *found == peers_[options_.node]
-             ? wire::kNoNode
-             : static_cast<std::int32_t>(found - peers_.begin());
+  const int leader = node_of(node_->leader_id());
+  return std::cmp_equal(leader, options_.node) ? wire::kNoNode : leader;
 }
 
 bool Replica::transfer_leader(std::uint32_t node) {
-  return started_ && node < peers_.size() && node_->transfer_leadership_to(peers_[node]) == 0;
+  for (const std::uint64_t voter : members().voters) {
+    if (started_ && std::cmp_equal(wire::node_of_member(voter), node)) {
+      return node_->transfer_leadership_to(peer_of(voter)) == 0;
+    }
+  }
+  return false;
+}
+
+braft::PeerId Replica::peer_of(std::uint64_t member) const {
+  return {addresses_.at(member % wire::kIdsPerGeneration),
+          static_cast<int>(member / wire::kIdsPerGeneration)};
+}
+
+int Replica::node_of(const braft::PeerId& peer) const {
+  const auto found = std::find(addresses_.begin(), addresses_.end(), peer.addr);
+  return found == addresses_.end() ? wire::kNoNode : static_cast<int>(found - addresses_.begin());
+}
+
+void Replica::on_configuration_committed(const braft::Configuration& committed) {
+  std::ostringstream text;
+  text << committed;
+  fmt::print(stderr, "{{\"event\":\"members\",\"library\":\"{}\"}}\n", text.str());
+  const std::lock_guard lock(mutex_);
+  members_.voters.clear();
+  for (const braft::PeerId& peer : committed) {
+    if (const int node = node_of(peer); node != wire::kNoNode) {
+      members_.voters.insert(wire::member_id(node, static_cast<std::uint64_t>(peer.idx)));
+    }
+  }
+}
+
+wire::Members Replica::members() {
+  const std::lock_guard lock(mutex_);
+  return members_;
+}
+
+void Replica::change_members(const wire::Change& change,
+                             std::function<void(const butil::Status&)> on_end) {
+  using Action = wire::Change::Action;
+  if (!started_ || change.action == Action::kAddLearner) {
+    return on_end(started_ ? butil::Status(EINVAL, "braft has no learners") : butil::Status(EBUSY, "starting"));
+  }
+  auto* done = new Notice(std::move(on_end));
+  if (change.action == Action::kAddVoter) {
+    return node_->add_peer(peer_of(change.ids.front()), done);
+  }
+  if (change.action == Action::kRemove) {
+    return node_->remove_peer(peer_of(change.ids.front()), done);
+  }
+  braft::Configuration voters;
+  for (const std::uint64_t id : change.ids) {
+    voters.add_peer(peer_of(id));
+  }
+  node_->change_peers(voters, done);
 }
 
 Replica::Status Replica::status() {
@@ -296,10 +366,9 @@ Replica::Status Replica::status() {
   }
   braft::NodeStatus raft;
   node_->get_status(&raft);
-  const auto found = std::find(peers_.begin(), peers_.end(), raft.leader_id);
   const std::lock_guard lock(mutex_);
   return {.role = role_of(raft.state),
-          .leader = found == peers_.end() ? -1 : static_cast<int>(found - peers_.begin()),
+          .leader = node_of(raft.leader_id),
           .term = raft.term,
           .commit_index = raft.committed_index,
           .applied_index = raft.known_applied_index,

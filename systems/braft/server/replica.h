@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "systems/braft/server/options.h"
 #include "systems/braft/server/upstream.h"
+#include "wire/cpp/members.h"
 #include "wire/cpp/state.h"
 
 namespace raftperf::braft_server {
@@ -64,6 +65,11 @@ class Replica final : private braft::StateMachine {
   /// False if there is no such node or this one does not lead.
   bool transfer_leader(std::uint32_t node);
 
+  /// braft tells a follower only of committed changes, and not of their joint stage.
+  [[nodiscard]] wire::Members members();
+  /// `on_end` is called once, on any thread. braft lets a new member catch up before it counts.
+  void change_members(const wire::Change& change, std::function<void(const butil::Status&)> on_end);
+
   struct Status {
     wire::Role role = wire::Role::kUnavailable;
     int leader = -1;  ///< Index of a node.
@@ -82,6 +88,10 @@ class Replica final : private braft::StateMachine {
 
   void propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on_end,
                bool ends_inline = false);
+  /// braft tells peers at one address apart by an index, which is their generation.
+  [[nodiscard]] braft::PeerId peer_of(std::uint64_t member) const;
+  /// `wire::kNoNode` if it is at none of the addresses.
+  [[nodiscard]] int node_of(const braft::PeerId& peer) const;
   [[nodiscard]] Ending apply(std::span<const std::byte> entry);
 
   // braft::StateMachine, one call at a time.
@@ -90,10 +100,12 @@ class Replica final : private braft::StateMachine {
   int on_snapshot_load(braft::SnapshotReader* reader) override;
   void on_leader_start(std::int64_t term) override { leader_term_ = term; }
   void on_leader_stop(const butil::Status&) override { leader_term_ = -1; }
+  using braft::StateMachine::on_configuration_committed;
+  void on_configuration_committed(const braft::Configuration& committed) override;
   void on_error(const braft::Error& error) override;
 
   const Options options_;
-  std::vector<braft::PeerId> peers_;
+  std::vector<butil::EndPoint> addresses_;
   std::unique_ptr<braft::Node> node_;
   std::atomic<std::int64_t> leader_term_{-1};  ///< -1: this node does not lead.
   std::atomic<std::int64_t> under_way_{0};     ///< Proposals without an end.
@@ -103,6 +115,7 @@ class Replica final : private braft::StateMachine {
   std::uint64_t since_snapshot_ = 0;  ///< Entries; belongs to braft's calls.
   std::mutex mutex_;
   wire::State state_;  // GUARDED_BY(mutex_)
+  wire::Members members_;  // GUARDED_BY(mutex_)
 };
 
 }  // namespace raftperf::braft_server

@@ -147,7 +147,8 @@ class WireClient final : public wire::ThreadedConnection,
   static bool add_protocol(Replica& replica, const Options& options) {
     replica_ = &replica;
     pending_max_ = options.pending_max;
-    identity_ = {.version = wire::kLedgerVersion,
+    node_count_ = options.nodes.size();
+    identity_ = {.version = wire::kMembersVersion,
                  .node = static_cast<std::int32_t>(options.node),
                  .run_token = options.run_token};
     brpc::Protocol protocol{};
@@ -201,6 +202,11 @@ class WireClient final : public wire::ThreadedConnection,
       reply([&](Bytes& out) { wire::append_applied_writes(out, to.correlation_id, page); });
     } else if (request.kind == wire::Kind::kTransferLeader) {
       transfer(to, wire::load<std::uint32_t>(request.body.data()));
+    } else if (request.kind == wire::Kind::kMembers) {
+      const wire::Members members = replica_->members();
+      reply([&](Bytes& out) { wire::append_members(out, to.correlation_id, members); });
+    } else if (request.kind == wire::Kind::kChangeMembers) {
+      change_members(to, wire::Change::read(request.body, node_count_));
     } else if (replica_->under_way() >= pending_max_) {
       reply([to](Bytes& out) { wire::append_busy(out, to); });
     } else {
@@ -232,6 +238,26 @@ class WireClient final : public wire::ThreadedConnection,
     } else {
       answer(to, {.fate = Fate::kNotLeader});
     }
+  }
+
+  void change_members(wire::ReplyTo to, const Result<wire::Change>& change) {
+    if (!change) {
+      return reply([&](Bytes& out) { wire::append_error(out, to, change.error()); });
+    }
+    if (replica_->status().role != wire::Role::kLeader) {
+      return answer(to, {.fate = Fate::kNotLeader});
+    }
+    replica_->change_members(*change, [self = shared_from_this(), to](const butil::Status& ended) {
+      self->reply([&](Bytes& out) {
+        if (ended.ok()) {
+          wire::append_done(out, to);
+        } else if (ended.error_code() == EBUSY) {
+          wire::append_busy(out, to);
+        } else {
+          wire::append_error(out, to, ended.error_cstr());
+        }
+      });
+    });
   }
 
   void answer(wire::ReplyTo to, const Ending& ending) {
@@ -279,6 +305,7 @@ class WireClient final : public wire::ThreadedConnection,
 
   static inline Replica* replica_ = nullptr;
   static inline std::int64_t pending_max_ = 0;
+  static inline std::size_t node_count_ = 0;
   static inline wire::HelloReply identity_;
   brpc::SocketId socket_;
 };

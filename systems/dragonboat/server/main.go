@@ -39,6 +39,7 @@ func main() { wire.Run("dragonboat", start) }
 // node is the server's Raft. The library's ids are ours plus 1, and 0 stands for nobody.
 type node struct {
 	id        uint64
+	nodes     []string
 	server    *wire.Server
 	host      *dragonboat.NodeHost
 	session   *client.Session
@@ -57,7 +58,7 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	logger.GetLogger("transport").SetLevel(logger.WARNING)
 
 	n := &node{
-		id: uint64(options.Node + 1), server: server,
+		id: options.ID + 1, server: server, nodes: options.Nodes,
 		proposals: make(chan proposal, 1<<16),
 	}
 	n.term.Store(newTerm(0, 0))
@@ -74,16 +75,17 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	}
 	n.session = n.host.GetNoOPSession(group)
 	members := map[uint64]dragonboat.Target{}
-	for i, address := range options.Nodes {
-		members[uint64(i+1)] = address
+	for i := 0; i < options.Founders && !options.Joins; i++ {
+		members[uint64(i+1)] = options.Nodes[i]
 	}
 	entryCompression := config.NoCompression
 	if *compression == "on" {
 		entryCompression = config.Snappy
 	}
 	create := func(uint64, uint64) statemachine.IConcurrentStateMachine { return &stateMachine{node: n} }
-	err = n.host.StartConcurrentCluster(members, false, create, config.Config{
+	err = n.host.StartConcurrentCluster(members, options.Joins, create, config.Config{
 		ClusterID: group, NodeID: n.id, CheckQuorum: true, EntryCompressionType: entryCompression,
+		IsObserver: options.Joins, // until its log says that it has been promoted
 		HeartbeatRTT: 1, ElectionRTT: uint64((options.ElectionTimeout + tick - 1) / tick),
 		SnapshotEntries: *snapshotThreshold, CompactionOverhead: *snapshotTrailing,
 	})
@@ -99,7 +101,10 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 func (n *node) Status() wire.NodeStatus {
 	now := n.term.Load()
 	isSettled := now.isSettled.Load()
-	status := wire.NodeStatus{Leader: int(now.leader) - 1, Term: now.number, CommitIndex: n.committed.Load()}
+	status := wire.NodeStatus{Leader: wire.NoNode, Term: now.number, CommitIndex: n.committed.Load()}
+	if now.leader != 0 {
+		status.Leader = wire.NodeOf(now.leader - 1)
+	}
 	if now.leader == n.id {
 		status.Role = wire.Leader
 		if !isSettled {
@@ -125,5 +130,10 @@ func (n *node) Confirm() error {
 }
 
 func (n *node) TransferLeader(to int) error {
-	return n.host.RequestLeaderTransfer(group, uint64(to+1))
+	for id := range n.voters() {
+		if wire.NodeOf(id-1) == to {
+			return n.host.RequestLeaderTransfer(group, id)
+		}
+	}
+	return errors.New("that node is no voter")
 }

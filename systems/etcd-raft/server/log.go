@@ -47,6 +47,7 @@ func (n *node) openLog(dir string, logger *zap.Logger) error {
 	if err := n.restore(snapshot); err != nil {
 		return err
 	}
+	n.members = snapshot.Metadata.ConfState
 	state, entries, err := n.readLog(logDir, mark(snapshot), logger)
 	if err != nil {
 		return err

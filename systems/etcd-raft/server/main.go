@@ -32,6 +32,7 @@ var (
 	heartbeat         = flag.Duration("heartbeat", 100*time.Millisecond, "between two heartbeats of the leader")
 	preVote           = flag.String("pre-vote", "on", "on or off: a node polls the others before it starts an election")
 	checkQuorum       = flag.String("check-quorum", "on", "on or off: a leader that has lost its quorum steps down")
+	stepDown = flag.String("step-down-on-removal", "on", "on or off: a leader that no longer votes steps down")
 	inflightMessages  = flag.Int("inflight-messages", 512, "unanswered messages with entries to a follower")
 	messageSize       = flag.Uint64("message-size", 1<<20, "bytes of entries in one message to a follower")
 	snapshotThreshold = flag.Uint64("snapshot-threshold", 100000, "entries between two snapshots")
@@ -46,7 +47,12 @@ type node struct {
 	server  *wire.Server
 	calls   chan func()
 	status  atomic.Pointer[raft.BasicStatus]
-	members *raftpb.ConfState
+
+	members    *raftpb.ConfState // as far as they are applied
+	changedAt  uint64 // the index of their last change
+	isApplying bool
+	addresses  []string
+	newest     []uint64 // for each node, the highest id that it is known to have had
 
 	proposed  [][]byte // not yet with the library
 	reads     uint64
@@ -69,9 +75,10 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 		return nil, err
 	}
 	n := &node{server: server, calls: make(chan func(), 1024), memory: raft.NewMemoryStorage()}
-	id := uint64(options.Node + 1)
+	id := options.ID + 1
+	// A node that joins begins with them too, since the log does. It is not among them.
 	n.members = &raftpb.ConfState{}
-	for i := range options.Nodes {
+	for i := range options.Founders {
 		n.members.Voters = append(n.members.Voters, uint64(i+1))
 	}
 	if err := n.openLog(options.Dir, logger); err != nil {
@@ -79,9 +86,9 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	}
 	// What the library has no default for is as in etcd.
 	n.RawNode, err = raft.NewRawNode(&raft.Config{
-		ID: id, Storage: n.memory, HeartbeatTick: 1, ElectionTick: int(options.ElectionTimeout / *heartbeat),
+		ID: id, Storage: storage{n.memory, n}, HeartbeatTick: 1, ElectionTick: int(options.ElectionTimeout / *heartbeat),
 		MaxSizePerMsg: *messageSize, MaxInflightMsgs: *inflightMessages,
-		CheckQuorum: *checkQuorum == "on", PreVote: *preVote == "on",
+		CheckQuorum: *checkQuorum == "on", PreVote: *preVote == "on", StepDownOnRemoval: *stepDown == "on",
 		// A follower refuses what a client asks for.
 		DisableProposalForwarding: true,
 		// The library goes on sending, receiving and committing while the log is synced.
@@ -107,11 +114,9 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	if err := n.peers.Start(); err != nil {
 		return nil, err
 	}
-	for i, address := range options.Nodes {
-		if i != options.Node {
-			n.peers.AddPeer(types.ID(i+1), []string{"http://" + address})
-		}
-	}
+	n.addresses, n.newest = options.Nodes, make([]uint64, len(options.Nodes))
+	n.newest[options.Node] = math.MaxUint64
+	n.adopt(n.members)
 	go http.Serve(listener, n.peers.Handler())
 	n.writes.wake = make(chan struct{}, 1)
 	go n.writeLog()
@@ -161,6 +166,9 @@ func (n *node) handle(ready raft.Ready) error {
 	for _, message := range ready.Messages {
 		switch message.GetTo() {
 		case raft.LocalAppendThread:
+			if !raft.IsEmptySnap(message.Snapshot) {
+				n.adopt(message.Snapshot.Metadata.ConfState)
+			}
 			n.writes.push(write{message: message})
 		case raft.LocalApplyThread:
 			if err := n.apply(message); err != nil {
@@ -186,9 +194,15 @@ func (n *node) handle(ready raft.Ready) error {
 func (n *node) apply(message *raftpb.Message) error {
 	entries := make([]wire.Entry, len(message.Entries))
 	for i, entry := range message.Entries {
-		entries[i] = wire.Entry{Index: entry.GetIndex(), Data: entry.Data}
+		entries[i].Index = entry.GetIndex()
+		if entry.GetType() == raftpb.EntryNormal {
+			entries[i].Data = entry.Data
+		}
 	}
 	n.server.Apply(entries)
+	if err := n.applyChanges(message.Entries); err != nil {
+		return err
+	}
 	for _, response := range message.Responses {
 		if err := n.Step(response); err != nil {
 			return err
@@ -253,8 +267,7 @@ func (n *node) Status() wire.NodeStatus {
 	if status.RaftState == raft.StatePreCandidate {
 		role = wire.Candidate
 	}
-	// Its ids are ours plus 1, and 0 stands for nobody.
-	return wire.NodeStatus{Role: role, Leader: int(status.Lead) - 1, Term: status.GetTerm(), CommitIndex: status.GetCommit()}
+	return wire.NodeStatus{Role: role, Leader: nodeOf(status.Lead), Term: status.GetTerm(), CommitIndex: status.GetCommit()}
 }
 
 func (n *node) Propose(entries [][]byte) {
@@ -277,6 +290,9 @@ func (n *node) Confirm() error {
 }
 
 func (n *node) TransferLeader(to int) error {
-	n.calls <- func() { n.RawNode.TransferLeader(uint64(to + 1)) }
-	return nil
+	member, err := n.Members().VoterAt(to)
+	if err == nil {
+		n.calls <- func() { n.RawNode.TransferLeader(member + 1) }
+	}
+	return err
 }

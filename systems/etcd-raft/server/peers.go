@@ -12,7 +12,13 @@ import (
 // What the connections to the other nodes tell. The library ignores what it does not expect.
 
 func (n *node) Process(_ context.Context, message *raftpb.Message) error {
-	n.calls <- func() { _ = n.Step(message) }
+	if message.GetTo() != n.status.Load().ID { // It is for an earlier member at this address.
+		return nil
+	}
+	n.calls <- func() {
+		n.meet(message.GetFrom())
+		_ = n.Step(message)
+	}
 	return nil
 }
 

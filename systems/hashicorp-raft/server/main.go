@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -46,6 +45,8 @@ type node struct {
 	proposals   chan proposal
 	settledTerm atomic.Uint64
 	applied     []wire.Entry // of one batch
+	snapshots   raft.SnapshotStore
+	committed   atomic.Pointer[raft.Configuration] // the last that the state machine has seen
 }
 
 type store interface {
@@ -62,7 +63,7 @@ type proposal struct {
 // is blocked in Apply, and this server has only one goroutine per connection.
 func newConfig(options wire.Options, logger hclog.Logger) *raft.Config {
 	config := raft.DefaultConfig()
-	config.LocalID = id(options.Node)
+	config.LocalID = id(options.ID)
 	config.Logger = logger
 	config.HeartbeatTimeout, config.ElectionTimeout = options.ElectionTimeout, options.ElectionTimeout
 	config.LeaderLeaseTimeout = options.ElectionTimeout / 2
@@ -97,15 +98,17 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	if err != nil {
 		return nil, err
 	}
-	var members raft.Configuration
-	for i, address := range options.Nodes {
-		members.Servers = append(members.Servers, raft.Server{ID: id(i), Address: raft.ServerAddress(address)})
+	if !options.Joins {
+		var members raft.Configuration
+		for i, address := range options.Nodes[:options.Founders] {
+			members.Servers = append(members.Servers, raft.Server{ID: id(uint64(i)), Address: raft.ServerAddress(address)})
+		}
+		err = raft.BootstrapCluster(config, cache, log, snapshots, transport, members)
+		if err != nil && !errors.Is(err, raft.ErrCantBootstrap) { // which says that this is a restart
+			return nil, err
+		}
 	}
-	err = raft.BootstrapCluster(config, cache, log, snapshots, transport, members)
-	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) { // which says that this is a restart
-		return nil, err
-	}
-	n := &node{server: server, nodes: options.Nodes, proposals: make(chan proposal, 1024)}
+	n := &node{server: server, nodes: options.Nodes, proposals: make(chan proposal, 1024), snapshots: snapshots}
 	if n.Raft, err = raft.NewRaft(config, n, cache, log, snapshots, transport); err != nil {
 		return nil, err
 	}
@@ -113,8 +116,6 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	go n.settleAsLeader()
 	return n, nil
 }
-
-func id(node int) raft.ServerID { return raft.ServerID(strconv.Itoa(node)) }
 
 func openLog(dir string, logger hclog.Logger) (store, error) {
 	switch *logStore {
@@ -143,7 +144,7 @@ func (n *node) Status() wire.NodeStatus {
 		Term: n.CurrentTerm(), CommitIndex: n.CommitIndex(), Leader: wire.NoNode,
 	}
 	if _, id := n.LeaderWithID(); id != "" {
-		status.Leader, _ = strconv.Atoi(string(id))
+		status.Leader = wire.NodeOf(memberOf(id))
 	}
 	return status
 }
@@ -204,7 +205,11 @@ func (n *node) Confirm() error {
 }
 
 func (n *node) TransferLeader(to int) error {
-	return n.LeadershipTransferToServer(id(to), raft.ServerAddress(n.nodes[to])).Error()
+	member, err := n.Members().VoterAt(to)
+	if err != nil {
+		return err
+	}
+	return n.LeadershipTransferToServer(id(member), raft.ServerAddress(n.nodes[to])).Error()
 }
 
 // The state machine. ApplyBatch is called in place of Apply.
@@ -215,6 +220,9 @@ func (n *node) ApplyBatch(logs []*raft.Log) []interface{} {
 		entry := wire.Entry{Index: log.Index}
 		if log.Type == raft.LogCommand {
 			entry.Data = log.Data
+		} else if log.Type == raft.LogConfiguration {
+			members := raft.DecodeConfiguration(log.Data)
+			n.committed.Store(&members)
 		}
 		n.applied = append(n.applied, entry)
 	}
@@ -228,6 +236,9 @@ func (n *node) Snapshot() (raft.FSMSnapshot, error) { return snapshot(n.server.S
 
 func (n *node) Restore(from io.ReadCloser) error {
 	defer from.Close()
+	if stored, err := n.snapshots.List(); err == nil && len(stored) > 0 {
+		n.committed.Store(&stored[0].Configuration)
+	}
 	return n.server.RestoreFrom(from)
 }
 

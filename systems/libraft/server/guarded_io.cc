@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "wire/cpp/members.h"
 
 namespace raftperf::libraft {
 
@@ -31,8 +32,9 @@ void GuardedIo::install(unsigned server_count) noexcept {
 GuardedIo& GuardedIo::self_of(raft_io* io) noexcept { return *reinterpret_cast<Table*>(io)->self; }
 
 bool GuardedIo::is_addressed(const raft_message& message) const noexcept {
-  return message.server_address != nullptr && message.server_id >= 1 &&
-         message.server_id <= server_count_;
+  constexpr raft_id kIdMax = 100'000'000;
+  return message.server_address != nullptr && message.server_id >= 1 && message.server_id <= kIdMax &&
+         (message.server_id - 1) % wire::kIdsPerGeneration < server_count_;
 }
 
 int GuardedIo::send(raft_io* io, raft_io_send* request, const raft_message* message,

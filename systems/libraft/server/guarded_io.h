@@ -40,7 +40,7 @@ class GuardedIo {
   [[nodiscard]] raft_io* get() noexcept { return &table_.io; }
 
   /// Puts the guard in front. REQUIRES: the table is filled; called once, before
-  /// `raft_init`. Valid server ids are 1 to `server_count`.
+  /// `raft_init`. Valid ids belong to one of `server_count` nodes.
   void install(unsigned server_count) noexcept;
 
   /// How many messages were dropped.

@@ -35,9 +35,9 @@ class Handover {
       const auto now = std::chrono::steady_clock::now();
       until_ = until_.value_or(step_ + 1 < count ? now + (deadline_ - now) / 2 : deadline_);
       const std::size_t to = (static_cast<std::size_t>(options_.node) + step_) % count;
-      if (now < *until_ && net::connect_to(options_.nodes[to], kConnectTimeout)) {
-        (void)node_.transfer(static_cast<std::int32_t>(to));  // Refused once one is under way.
-        return false;
+      if (now < *until_ && net::connect_to(options_.nodes[to], kConnectTimeout) &&
+          node_.transfer(static_cast<std::int32_t>(to)) != RAFT_BADID) {
+        return false;  // It is also refused once one is under way.
       }
     }
     return true;

@@ -31,7 +31,7 @@ constexpr std::uint64_t kLingerMs = 300;
 
 Connection::Settings connection_settings(const Options& options) {
   Connection::Settings settings;
-  settings.identity.version = wire::kLedgerVersion;
+  settings.identity.version = wire::kMembersVersion;
   settings.identity.node = options.node;
   settings.identity.run_token = options.run_token;
   settings.output_max = options.output_max;
@@ -238,6 +238,12 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
       case wire::Kind::kTransferLeader:
         transfer(from, request);
         return;
+      case wire::Kind::kMembers:
+        wire::append_members(from.reply(), request.correlation_id, node_.membership().members());
+        return;
+      case wire::Kind::kChangeMembers:
+        change_members(from, request);
+        return;
       case wire::Kind::kAppend:
       case wire::Kind::kCompareAndSet:
       case wire::Kind::kGet:
@@ -296,10 +302,26 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
       case RAFT_BADID:
         wire::append_error(
             from.reply(), to,
-            fmt::format("node {} is not one of 0 to {}", target, options_.nodes.size() - 1));
+            fmt::format("node {} is not a voter in this cluster", target));
         return;
       default:
         wire::append_error(from.reply(), to, raft_strerror(code));
+    }
+  }
+
+  void change_members(Connection& from, const wire::Frame& request) {
+    const wire::ReplyTo to = wire::reply_to(request);
+    if (stage_ != Stage::kServing || !node_.is_leader()) {
+      return wire::append_not_leader(from.reply(), to, hint());
+    }
+    const auto change = wire::Change::read(request.body, options_.nodes.size());
+    const auto is_committed = change ? node_.membership().change(*change) : Error{change.error()};
+    if (!is_committed) {
+      wire::append_error(from.reply(), to, is_committed.error());
+    } else if (*is_committed) {
+      wire::append_done(from.reply(), to);
+    } else {
+      wire::append_busy(from.reply(), to);
     }
   }
 

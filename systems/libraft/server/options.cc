@@ -43,6 +43,8 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
   app.add_option("--listen", raw.listen, "where clients connect (127.0.0.1:9100 + node)");
   app.add_option("--dir", options.directory, "data directory, created if missing").required();
   app.add_flag("--bootstrap", options.bootstrap, "write the first configuration if DIR is empty");
+  app.add_option("--founders", options.founders, "how many of --nodes are the first members (all)");
+  app.add_option("--join-as", options.join_as, "id as a new member, which founds no cluster");
   app.add_option("--election-timeout", raw.election_timeout, "1s; randomised to twice that");
   app.add_option("--heartbeat", raw.heartbeat, "100ms; also the resolution of Raft timers");
   app.add_option("--pre-vote", raw.pre_vote, "on or off").one_of({"on", "off"});
@@ -117,7 +119,8 @@ Result<void> read_nodes(const Raw& raw, Options& options) {
     options.nodes.push_back(std::move(ipv4));
   }
   options.node = static_cast<std::uint16_t>(raw.node);
-  return server::check_node(raw.node, options.nodes.size());
+  TRY(server::check_node(raw.node, options.nodes.size()));
+  return server::check_joining(options.node, options.member(), options.founders, options.nodes.size());
 }
 
 Result<void> read_listen(const Raw& raw, Options& options) {

@@ -15,8 +15,12 @@ namespace raftperf::libraft {
 
 /// What the server was told on its command line, checked.
 struct Options {
+  static constexpr std::uint64_t kFounder = ~std::uint64_t{0};
+
   std::uint16_t node = 0;
   std::vector<net::Endpoint> nodes;  ///< Raft addresses of all, IPv4 literals.
+  std::size_t founders = 0;  ///< The first of `nodes`, which are the first members; 0: all.
+  std::uint64_t join_as = kFounder;  ///< The id of this node as a new member.
   net::Endpoint listen;              ///< Where clients connect.
   std::string directory;
   bool bootstrap = false;
@@ -34,6 +38,8 @@ struct Options {
   std::uint64_t run_token = 0;
   std::uint64_t incarnation = 0;
 
+  [[nodiscard]] bool joins() const { return join_as != kFounder; }
+  [[nodiscard]] std::uint64_t member() const { return joins() ? join_as : node; }
   /// `1.2.3.4:9200` of one node, as libraft names it.
   [[nodiscard]] std::string raft_address(std::size_t index) const;
 };

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstring>
 #include <limits>
 #include <utility>
@@ -14,9 +15,6 @@ namespace raftperf::libraft {
 namespace {
 
 constexpr std::uint64_t kSnapshotLineEveryMs = 50;
-
-raft_id id_of(std::size_t node) noexcept { return static_cast<raft_id>(node) + 1; }
-std::int32_t node_of(raft_id id) noexcept { return static_cast<std::int32_t>(id) - 1; }
 
 wire::Role role_of(int state) noexcept {
   switch (state) {
@@ -106,7 +104,7 @@ Result<void> RaftNode::open(const DataDirectory& directory) {
   }
   io_.install(static_cast<unsigned>(options_.nodes.size()));
   const std::string address = options_.raft_address(options_.node);
-  code = raft_init(&raft_, io_.get(), &fsm_, id_of(options_.node), address.c_str());
+  code = raft_init(&raft_, io_.get(), &fsm_, id_of(options_.member()), address.c_str());
   if (code != 0) {
     return error_of("raft_init", code);
   }
@@ -146,7 +144,7 @@ void RaftNode::batch_requests() {
 }
 
 Result<void> RaftNode::bootstrap(const DataDirectory& directory) {
-  if (directory.has_raft_data()) {
+  if (directory.has_raft_data() || options_.joins()) {
     return {};
   }
   if (!options_.bootstrap) {
@@ -156,7 +154,8 @@ Result<void> RaftNode::bootstrap(const DataDirectory& directory) {
   raft_configuration configuration;
   raft_configuration_init(&configuration);
   int code = 0;
-  for (std::size_t i = 0; i < options_.nodes.size() && code == 0; ++i) {
+  const std::size_t founders = options_.founders > 0 ? options_.founders : options_.nodes.size();
+  for (std::size_t i = 0; i < founders && code == 0; ++i) {
     code = raft_configuration_add(&configuration, id_of(i), options_.raft_address(i).c_str(),
                                   RAFT_VOTER);
   }
@@ -169,15 +168,16 @@ Result<void> RaftNode::bootstrap(const DataDirectory& directory) {
 
 Result<void> RaftNode::check_configuration(const DataDirectory& directory) const {
   const raft_configuration& found = raft_.configuration;
-  if (found.n == 0) {
+  if (found.n == 0 && !options_.joins()) {
     return Error{fmt::format("--dir: {} was never fully bootstrapped; remove it and begin anew",
                              directory.path())};
   }
-  bool same = found.n == options_.nodes.size();
+  bool same = true;
   std::string addresses;
   for (unsigned i = 0; i < found.n; ++i) {
     const raft_server& server = found.servers[i];
-    same = same && server.id == id_of(i) && server.address == options_.raft_address(i);
+    const auto node = static_cast<std::size_t>(node_of(server.id));
+    same = same && node < options_.nodes.size() && server.address == options_.raft_address(node);
     addresses += (i == 0 ? "" : ",") + std::string(server.address);
   }
   if (same) {
@@ -270,7 +270,9 @@ int RaftNode::transfer(std::int32_t to) {
   if (raft_.state != RAFT_LEADER) {
     return RAFT_NOTLEADER;
   }
-  if (to < 0 || static_cast<std::size_t>(to) >= options_.nodes.size()) {
+  const auto voters = membership_.members().voters;
+  const auto successor = std::ranges::find(voters, to, wire::node_of_member);
+  if (successor == voters.end()) {
     return RAFT_BADID;
   }
   if (raft_.transfer != nullptr) {
@@ -280,7 +282,7 @@ int RaftNode::transfer(std::int32_t to) {
     return 0;
   }
   events_.emit("transfer", {{"to", to}, {"term", raft_.current_term}});
-  return raft_transfer(&raft_, &transfer_, id_of(static_cast<std::size_t>(to)), nullptr);
+  return raft_transfer(&raft_, &transfer_, id_of(*successor), nullptr);
 }
 
 void RaftNode::watch() {

@@ -13,6 +13,7 @@
 #include "systems/libraft/server/data_directory.h"
 #include "systems/libraft/server/events.h"
 #include "systems/libraft/server/guarded_io.h"
+#include "systems/libraft/server/membership.h"
 #include "systems/libraft/server/options.h"
 #include "systems/libraft/server/proposals.h"
 #include "systems/libraft/server/raft_c.h"
@@ -25,7 +26,7 @@ namespace raftperf::libraft {
 /// One Raft server: libraft, its transport and log, and the replicated state.
 ///
 /// Everything happens on the loop's thread. A node is named here by its index from 0,
-/// in libraft by that plus 1.
+/// in libraft by `id_of`.
 class RaftNode final : public Log {
  public:
   class Owner {
@@ -65,6 +66,7 @@ class RaftNode final : public Log {
   [[nodiscard]] std::int32_t leader() const noexcept;
 
   [[nodiscard]] wire::NodeStatus status() const noexcept;
+  [[nodiscard]] Membership& membership() noexcept { return membership_; }
   [[nodiscard]] const StateMachine& state() const noexcept { return state_; }
   [[nodiscard]] const SyncCounter& syncs() const noexcept { return syncs_; }
 
@@ -109,6 +111,7 @@ class RaftNode final : public Log {
   raft_fsm fsm_{};
   raft raft_{};
   struct raft_transfer transfer_ {};
+  Membership membership_{raft_, options_};
   StateMachine state_;
 
   bool io_open_ = false;

@@ -16,6 +16,8 @@ const GET: u8 = 4;
 const STATUS: u8 = 5;
 const TRANSFER_LEADER: u8 = 6;
 const APPLIED_WRITES: u8 = 7;
+const MEMBERS: u8 = 8;
+const CHANGE_MEMBERS: u8 = 9;
 const IS_REPLY: u8 = 0x80;
 
 /// What a reply repeats of its request.
@@ -35,6 +37,9 @@ pub enum Request {
     TransferLeader(i32),
     /// The stream, and the first run that is wanted.
     AppliedWrites(u64, u64),
+    Members,
+    /// The action, and then its ids.
+    ChangeMembers(Vec<u64>),
 }
 
 /// Takes the next request off `input`: nothing if it is not whole yet, or why it is
@@ -83,7 +88,8 @@ fn check(length: usize, kind: u8, status: u8, reserved: u16) -> Result<(), &'sta
         APPEND => length > 0,
         COMPARE_AND_SET => length == 24,
         GET => length == 8,
-        STATUS => length == 0,
+        STATUS | MEMBERS => length == 0,
+        CHANGE_MEMBERS => (16..=520).contains(&length) && length.is_multiple_of(8),
         TRANSFER_LEADER => length == 4,
         APPLIED_WRITES => length == 16,
         _ => return Err("unknown kind"),
@@ -109,6 +115,10 @@ fn parse(kind: u8, mut body: Bytes) -> Result<Request, &'static str> {
         GET => Request::Get(body.get_u64_le()),
         TRANSFER_LEADER => Request::TransferLeader(body.get_i32_le()),
         APPLIED_WRITES => Request::AppliedWrites(body.get_u64_le(), body.get_u64_le()),
+        MEMBERS => Request::Members,
+        CHANGE_MEMBERS => {
+            Request::ChangeMembers((0..body.len() / 8).map(|_| body.get_u64_le()).collect())
+        }
         _ => Request::Status,
     })
 }
@@ -124,8 +134,9 @@ pub enum Reply<'a> {
     /// The value that a key has instead of the expected one.
     Mismatch(u64),
     Status(&'a Status),
-    AppliedWrites(&'a [u64]),
-    Started,
+    /// A page of the ledger, or the members.
+    Words(&'a [u64]),
+    Done,
     /// With the node that leads, if one is known.
     NotLeader(Option<NodeId>),
     Busy,
@@ -162,10 +173,10 @@ impl Reply<'_> {
             }
             Reply::Number(value) | Reply::Mismatch(value) => output.put_u64_le(*value),
             Reply::Status(status) => encode_status(status, output),
-            Reply::AppliedWrites(page) => page.iter().for_each(|word| output.put_u64_le(*word)),
+            Reply::Words(page) => page.iter().for_each(|word| output.put_u64_le(*word)),
             Reply::NotLeader(hint) => output.put_i32_le(index(*hint)),
             Reply::Error(text) => output.put_slice(&text.as_bytes()[..text.len().min(1024)]),
-            Reply::Started | Reply::Busy => {}
+            Reply::Done | Reply::Busy => {}
         }
     }
 }
@@ -226,7 +237,7 @@ mod tests {
             Request::Get(key) => assert_eq!(key, vector.number("key")),
             Request::TransferLeader(node) => assert_eq!(node, vector.number("node") as i32),
             Request::Status => assert_eq!(vector.text("kind"), "status"),
-            Request::AppliedWrites(..) => panic!("frames.txt has version 1 only"),
+            _ => panic!("frames.txt has version 1 only"),
         }
     }
 
@@ -264,7 +275,7 @@ mod tests {
             }),
             ("ok", "append") => encode(Reply::Number(vector.number("log_index"))),
             ("ok", "status") => encode(Reply::Status(&status(vector))),
-            ("ok", "transfer_leader") => encode(Reply::Started),
+            ("ok", "transfer_leader") => encode(Reply::Done),
             ("ok", _) => encode(Reply::Number(vector.number("value"))),
             ("mismatch", _) => encode(Reply::Mismatch(vector.number("value"))),
             ("not_leader", _) => encode(Reply::NotLeader(node(vector, "hint"))),

@@ -9,6 +9,7 @@ pub mod events;
 mod frame;
 mod handover;
 mod ledger;
+mod members;
 mod options;
 pub mod peers;
 mod raft;
@@ -19,6 +20,7 @@ mod state;
 mod vectors;
 
 pub use entries::Entries;
+pub use members::{node_of, Change, MemberId, Members};
 pub use options::{Durability, Options};
 pub use raft::{NodeId, Raft, Refusal, Role, Status, Written};
 pub use run::{fail, run, Stop};

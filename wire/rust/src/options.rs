@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use serde::Serialize;
 
-use crate::NodeId;
+use crate::{node_of, MemberId, NodeId};
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, ValueEnum)]
 #[serde(rename_all = "kebab-case")]
@@ -29,6 +29,12 @@ pub struct Options {
     /// Client addresses of all nodes, host:port,host:port,...
     #[arg(long, value_delimiter = ',', default_value = "127.0.0.1:21001")]
     pub nodes: Vec<String>,
+    /// How many of --nodes are the first members; all if it is not given
+    #[arg(long)]
+    pub founders: Option<usize>,
+    /// The id of this node as a new member, which founds no cluster
+    #[arg(long)]
+    pub join_as: Option<MemberId>,
     /// Where clients connect, host:port; this node's address in --nodes if it is not given
     #[arg(long)]
     pub listen: Option<String>,
@@ -53,6 +59,15 @@ pub struct Options {
 }
 
 impl Options {
+    pub fn member(&self) -> MemberId {
+        self.join_as.unwrap_or(self.node)
+    }
+
+    /// The client addresses of the first members.
+    pub fn first_members(&self) -> &[String] {
+        &self.nodes[..self.founders.unwrap_or(usize::MAX).clamp(1, self.nodes.len())]
+    }
+
     /// Where this node's clients connect. An error names the option and what is allowed.
     pub(crate) fn client_address(&self) -> Result<&str, String> {
         let own = usize::try_from(self.node).ok().and_then(|node| self.nodes.get(node));
@@ -60,6 +75,9 @@ impl Options {
             let last = self.nodes.len() - 1;
             format!("--node {} is not in --nodes; allowed: 0 to {last}", self.node)
         })?;
+        if node_of(self.member()) != self.node {
+            return Err("--join-as must be --node plus a multiple of 1000".into());
+        }
         let address = self.listen.as_ref().unwrap_or(own);
         split("--listen", address)?;
         Ok(address)

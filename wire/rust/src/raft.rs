@@ -7,7 +7,7 @@ use std::sync::Arc;
 use serde::Serialize;
 use tokio::net::TcpStream;
 
-use crate::{Compared, Operation, Stop};
+use crate::{Change, Compared, Members, Operation, Stop};
 
 /// A node's index in the cluster's list, from 0.
 pub type NodeId = u64;
@@ -81,6 +81,16 @@ pub trait Raft: Send + Sync + Sized + 'static {
     /// [`crate::State::applied_writes`] of this replica. Without it, a server speaks version 1.
     fn applied_writes(&self, _stream: u64, _from: u64) -> Option<Vec<u64>> {
         None
+    }
+
+    /// From memory. Without it, a server speaks version 2 at most.
+    fn members(&self) -> Option<Members> {
+        None
+    }
+
+    /// Called on a leader, again and again, until it returns true: the result is committed.
+    fn change_members(&self, _change: Change) -> impl Future<Output = Result<bool, String>> + Send {
+        async { Err("this server's members are fixed".into()) }
     }
 
     /// Starts a transfer, or says why `to` cannot lead. Called on a leader, for another node.

@@ -7,6 +7,7 @@ use std::mem;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use std::time::Duration;
 
 use bytes::{Buf, BytesMut};
 use serde_json::json;
@@ -15,13 +16,15 @@ use tokio::net::TcpStream;
 use tokio::task::{unconstrained, JoinSet};
 
 use crate::frame::{decode, Reply, Request, Tag};
-use crate::{events, Compared, NodeId, Operation, Raft, Refusal, Role, Stop, Written};
+use crate::{events, Change, Compared, NodeId, Operation, Raft, Refusal, Role, Stop, Written};
 
 const INPUT_BYTES: usize = 64 << 10;
 /// Requests without an answer above which a connection is told *busy*.
 const OPEN_MAX: usize = 1 << 16;
 /// Unsent bytes of replies above which a connection is not read.
 const OUTPUT_MAX: usize = 1 << 20;
+/// After so long the client is told *busy*, and the change goes on.
+const CHANGE_PATIENCE: Duration = Duration::from_millis(400);
 
 /// Each get with its key.
 type Gets = Vec<(Tag, u64)>;
@@ -147,7 +150,15 @@ impl<R: Raft> Session<R> {
                 Request::Hello(lowest, highest) => self.greet(tag, lowest, highest)?,
                 Request::AppliedWrites(stream, from) => {
                     let page = self.node.applied_writes(stream, from).ok_or("unknown kind")?;
-                    self.reply(tag, Reply::AppliedWrites(&page));
+                    self.reply(tag, Reply::Words(&page));
+                }
+                Request::Members => {
+                    let members = self.node.members().ok_or("unknown kind")?;
+                    self.reply(tag, Reply::Words(&members.words()));
+                }
+                Request::ChangeMembers(words) => {
+                    self.node.members().ok_or("unknown kind")?;
+                    self.change_members(tag, &words).await;
                 }
                 Request::Status => {
                     let status = self.node.status();
@@ -164,7 +175,11 @@ impl<R: Raft> Session<R> {
     }
 
     fn greet(&mut self, tag: Tag, lowest: u16, highest: u16) -> Result<(), Closed> {
-        let newest = if self.node.applied_writes(0, 0).is_some() { 2 } else { 1 };
+        let newest = match (self.node.applied_writes(0, 0), self.node.members()) {
+            (None, _) => 1,
+            (Some(_), None) => 2,
+            (Some(_), Some(_)) => 3,
+        };
         let version = highest.min(newest);
         if version < lowest.max(1) {
             self.reply(tag, Reply::Error(&format!("this server speaks up to version {newest}")));
@@ -205,8 +220,23 @@ impl<R: Raft> Session<R> {
             Err(_) => Err(format!("there is no node {to}")),
         };
         match started {
-            Ok(()) => self.reply(tag, Reply::Started),
+            Ok(()) => self.reply(tag, Reply::Done),
             Err(reason) => self.reply(tag, Reply::Error(&reason)),
+        }
+    }
+
+    async fn change_members(&mut self, tag: Tag, words: &[u64]) {
+        let status = self.node.status();
+        if status.role != Role::Leader {
+            return self.reply(tag, Reply::NotLeader(status.leader));
+        }
+        let (node, change) = (self.node.clone(), Change::read(words));
+        // On a task of its own, since a change that is dropped may stay half done.
+        let changing = tokio::spawn(async move { node.change_members(change?).await });
+        match tokio::time::timeout(CHANGE_PATIENCE, changing).await {
+            Ok(Ok(Ok(true))) => self.reply(tag, Reply::Done),
+            Ok(Ok(Err(reason))) => self.reply(tag, Reply::Error(&reason)),
+            _ => self.reply(tag, Reply::Busy),
         }
     }
 

@@ -48,8 +48,8 @@ pub async fn watch(raft: Raft) {
 pub async fn bootstrap(raft: Raft, peers: Peers, addresses: Vec<String>) {
     while !raft.is_initialized().await.unwrap_or(true) {
         let mut answers = Vec::new();
-        for address in &addresses[1..] {
-            answers.push(peers.is_initialized(address).await);
+        for (node, address) in (0..).zip(&addresses).skip(1) {
+            answers.push(peers.is_initialized(node, address).await);
         }
         if answers.contains(&Some(true)) {
             return;

@@ -4,6 +4,7 @@
 mod http;
 mod leadership;
 mod log_store;
+mod members;
 mod node;
 mod options;
 mod peers;

@@ -12,7 +12,7 @@ use openraft::errors::ForwardToLeader;
 use openraft::impls::ProgressResponder;
 use openraft::type_config::alias::{OneshotReceiverOf, WatchReceiverOf};
 use openraft::{Config, RaftMetrics, ReadPolicy, ServerState, SnapshotPolicy};
-use raftperf_wire::{disk, Durability, NodeId, Operation, Refusal, Status, Stop, Written};
+use raftperf_wire::{disk, node_of, Change, Durability, Members, NodeId, Operation, Refusal, Status, Stop, Written};
 use tokio::net::TcpStream;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -21,12 +21,14 @@ use crate::options::{self, Options, Protocol};
 use crate::peers::{self, Peers};
 use crate::state_machine::StateMachine;
 use crate::types::{Command, Raft, TypeConfig, WriteError, WriteResult};
-use crate::{http, leadership};
+use crate::{http, leadership, members};
 
 pub struct Node {
     pub id: NodeId,
     /// Where its clients connect.
     pub address: String,
+    /// Those of all nodes, including spare ones.
+    pub addresses: Vec<String>,
     pub raft: Raft,
     pub state: StateMachine,
     /// openraft's own view of itself; read without asking its task.
@@ -53,15 +55,17 @@ impl Node {
         let state = StateMachine::recover(&mut recovered);
         let peers = Peers::new(common.clone(), options.election_timeout);
         let log = LogStore::recover(recovered);
-        let raft = Raft::new(common.node, config, peers.clone(), log, state.clone())
+        let raft = Raft::new(common.member(), config, peers.clone(), log, state.clone())
             .await
             .map_err(|error| error.to_string())?;
         tokio::spawn(leadership::watch(raft.clone()));
-        if options.bootstrap && common.node == 0 {
-            tokio::spawn(leadership::bootstrap(raft.clone(), peers, common.nodes.clone()));
+        if options.bootstrap && common.node == 0 && common.join_as.is_none() {
+            let founders = common.first_members().to_vec();
+            tokio::spawn(leadership::bootstrap(raft.clone(), peers, founders));
         }
         Ok(Arc::new(Self {
-            id: common.node,
+            id: common.member(),
+            addresses: common.nodes.clone(),
             address: common.nodes[common.node as usize].clone(),
             metrics: raft.metrics(),
             raft,
@@ -120,7 +124,7 @@ impl Future for Proposal {
                 Written::Applied { index: response.log_id.index, compared: response.data.compared }
             }
             Some(Err(WriteError::ForwardToLeader(to))) => {
-                Written::Refused(Refusal::NotLeader(to.leader_id))
+                Written::Refused(Refusal::NotLeader(to.leader_id.map(node_of)))
             }
             _ => Written::Unknown,
         })
@@ -135,9 +139,9 @@ impl raftperf_wire::Raft for Node {
         let metrics = self.metrics.borrow_watched();
         let committed = metrics.local_committed.map_or(0, |id| id.index);
         Status {
-            node: self.id,
+            node: node_of(self.id),
             role: leadership::role(metrics.state),
-            leader: metrics.current_leader,
+            leader: metrics.current_leader.map(node_of),
             term: metrics.current_term,
             commit_index: committed.max(replica.applied_index), // The metrics may lag.
             run_token: self.run_token,
@@ -149,7 +153,7 @@ impl raftperf_wire::Raft for Node {
         let room = self.room.clone().try_acquire_owned().map_err(|_| Refusal::Busy)?;
         match self.submit(operation.into()).await {
             Ok(result) => Ok(Proposal { result, _room: room }),
-            Err(to) => Err(Refusal::NotLeader(to.leader_id)),
+            Err(to) => Err(Refusal::NotLeader(to.leader_id.map(node_of))),
         }
     }
 
@@ -157,7 +161,8 @@ impl raftperf_wire::Raft for Node {
         match self.raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
             Ok(_) => Ok(()),
             Err(error) => {
-                Err(Refusal::NotLeader(error.forward_to_leader().and_then(|to| to.leader_id)))
+                let leader = error.forward_to_leader().and_then(|to| to.leader_id);
+                Err(Refusal::NotLeader(leader.map(node_of)))
             }
         }
     }
@@ -170,15 +175,21 @@ impl raftperf_wire::Raft for Node {
         Some(self.state.applied_writes(stream, from))
     }
 
+    fn members(&self) -> Option<Members> {
+        Some(members::of(self))
+    }
+
+    async fn change_members(&self, change: Change) -> Result<bool, String> {
+        members::change(self, change).await
+    }
+
     async fn transfer_leader(&self, to: NodeId) -> Result<(), String> {
-        if !self.raft.voter_ids().any(|id| id == to) {
-            return Err(format!("node {to} is not a voter in this cluster"));
-        }
+        let to = members::of(self).voter_at(to)?;
         self.raft.trigger().transfer_leader(to).await.map_err(|error| error.to_string())
     }
 
     async fn serve_peer(self: Arc<Self>, stream: TcpStream) {
-        let _ = peers::serve(stream, &self.raft).await; // The peer notices, and connects again.
+        let _ = peers::serve(stream, self.id, &self.raft).await; // The peer notices, and connects again.
     }
 
     async fn serve_client(self: Arc<Self>, stream: TcpStream, stop: Stop) {

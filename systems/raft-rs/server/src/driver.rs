@@ -9,24 +9,28 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use protobuf::Message as _;
-use raft::eraftpb::{Entry, Message, MessageType};
-use raft::{Config, RawNode, SnapshotStatus, StateRole};
+use raft::eraftpb::{ConfChangeV2, ConfState, Entry, Message, MessageType};
+use raft::{Config, RawNode, SnapshotStatus, StateRole, INVALID_ID};
 use raftperf_wire::events::Roles;
 use raftperf_wire::peers::Outbox;
-use raftperf_wire::{Refusal, Role, Written};
-use tokio::sync::mpsc;
+use raftperf_wire::{events, fail, Change, Refusal, Role, Written};
+use serde_json::json;
+use tokio::sync::{mpsc, oneshot};
 use tokio::time::MissedTickBehavior;
 
-use crate::node::{node_id, Shared};
+use crate::members::{members_of, node_id, steps_between};
+use crate::node::Shared;
 use crate::options::Options;
 use crate::requests::{Reader, Reads, Writer, Writes};
-use crate::storage::{Id, Store};
+use crate::storage::{changes_members, Id, Store};
 
 pub enum Event {
     /// With the entry's data.
     Write(Bytes, Writer),
     Read(Reader),
     Transfer(u64),
+    /// Answered as `Raft::change_members` is.
+    Change(Change, oneshot::Sender<Result<bool, String>>),
     Message(Box<Message>),
     /// The `Ready` of this number and all before it are stored.
     Stored(u64),
@@ -58,6 +62,7 @@ pub struct Driver {
     last_snapshot: u64,
     snapshot_threshold: u64,
     snapshot_trailing: u64,
+    steps_down_on_removal: bool,
 }
 
 impl Driver {
@@ -92,6 +97,7 @@ impl Driver {
             last_snapshot: applied,
             snapshot_threshold: options.snapshot_threshold,
             snapshot_trailing: options.snapshot_trailing,
+            steps_down_on_removal: options.step_down_on_removal,
         })
     }
 
@@ -134,6 +140,9 @@ impl Driver {
             Event::Write(data, writer) => self.new_writes.push((data, writer)),
             Event::Read(reader) => self.reads.add(reader),
             Event::Transfer(to) => self.raw.transfer_leader(to),
+            Event::Change(change, client) => _ = client.send(self.propose_change(&change)),
+            // It is for an earlier member at this address.
+            Event::Message(message) if message.to != self.raw.raft.id => {}
             // An error is a message from a stranger, or one that must not come from the network.
             Event::Message(message) => _ = self.raw.step(*message),
             Event::Stored(number) => self.stored(number),
@@ -165,6 +174,27 @@ impl Driver {
         } else {
             writers.for_each(|writer| writer.end(Written::Refused(Refusal::NotLeader(hint))));
         }
+    }
+
+    /// The library ignores a proposal while an earlier change is not applied.
+    fn propose_change(&mut self, change: &Change) -> Result<bool, String> {
+        let before = members_of(&self.shared.lock().replica.members());
+        let after = before.after(change, self.outboxes.len())?;
+        if after != before && before.outgoing.is_empty() && self.leads() {
+            let steps = steps_between(&before, &after);
+            self.raw.propose_conf_change(Vec::new(), steps).map_err(|error| error.to_string())?;
+        }
+        Ok(after == before)
+    }
+
+    fn apply_change(&mut self, entry: &Entry) -> ConfState {
+        let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("a change");
+        let members = self.raw.apply_conf_change(&change).unwrap_or_else(|error| fail(error));
+        events::log("members", json!({ "library": format!("{:?}", self.raw.raft.prs().conf()) }));
+        if self.steps_down_on_removal && self.leads() && !self.raw.raft.promotable() {
+            self.raw.raft.become_follower(self.raw.raft.term, INVALID_ID);
+        }
+        members
     }
 
     /// Asks for one `ReadIndex` for all new reads. Returns whether it did.
@@ -213,6 +243,9 @@ impl Driver {
         messages.into_iter().for_each(|message| self.send(message));
         self.unstored.push_back(unstored);
         self.stored(if has_snapshot { number } else { 0 });
+        if let Some(change) = committed.iter().rfind(|entry| changes_members(entry)) {
+            self.raw.mut_store().save_commit(change.index).await;
+        }
         self.apply(committed);
     }
 
@@ -245,16 +278,26 @@ impl Driver {
 
     fn apply(&mut self, entries: Vec<Entry>) {
         let applied = {
-            let replica = &mut self.shared.lock().replica;
+            let shared = self.shared.clone();
+            let mut view = shared.lock();
             for entry in &entries {
+                if changes_members(entry) {
+                    drop(view); // The library may ask for a snapshot.
+                    let members = self.apply_change(entry);
+                    view = shared.lock();
+                    view.replica.set_members(&members);
+                }
+                let replica = &mut view.replica;
                 replica.applied = Id::of(entry);
-                let compared = match &entry.data[..] {
-                    [] => None, // A new leader's first entry.
-                    data => replica.state.apply(&postcard::from_bytes(data).expect("an operation")),
+                // A new leader's first entry is empty.
+                let compared = if changes_members(entry) || entry.data.is_empty() {
+                    None
+                } else {
+                    replica.state.apply(&postcard::from_bytes(&entry.data).expect("an operation"))
                 };
                 self.writes.applied(replica.applied, compared);
             }
-            replica.applied.index
+            view.replica.applied.index
         };
         self.raw.advance_apply_to(applied);
         self.reads.applied(applied);

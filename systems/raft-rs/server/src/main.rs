@@ -2,6 +2,7 @@
 //! raftperf-raft-rs-server: TiKV's raft-rs as a system under test. README.md says how to run it.
 
 mod driver;
+mod members;
 mod node;
 mod options;
 mod requests;

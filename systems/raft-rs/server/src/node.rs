@@ -9,23 +9,15 @@ use std::task::{Context, Poll};
 use protobuf::Message as _;
 use raft::eraftpb::Message;
 use raftperf_wire::peers::split;
-use raftperf_wire::{disk, NodeId, Operation, Raft, Refusal, Role, Status, Written};
+use raftperf_wire::{disk, Change, Members, NodeId, Operation, Raft, Refusal, Role, Status, Written};
 use tokio::net::TcpStream;
 use tokio::sync::{mpsc, oneshot, Semaphore};
 
 use crate::driver::{Driver, Event};
+use crate::members::{members_of, raft_id};
 use crate::options::Options;
 use crate::requests::Writer;
 use crate::storage::{Files, Replica, Store};
-
-/// raft-rs counts nodes from 1.
-pub fn raft_id(node: NodeId) -> u64 {
-    node + 1
-}
-
-pub fn node_id(raft_id: u64) -> Option<NodeId> {
-    raft_id.checked_sub(1)
-}
 
 /// What the driver changes and the connections read. A handle; its clones are the same.
 #[derive(Clone, Default)]
@@ -50,7 +42,6 @@ pub struct Node {
     shared: Shared,
     /// One permit for each further write that may be in flight.
     room: Arc<Semaphore>,
-    node_count: u64,
 }
 
 /// A write on its way through the log.
@@ -67,17 +58,16 @@ impl Future for Proposal {
 impl Node {
     pub async fn start(options: &Options) -> Result<Arc<Self>, String> {
         let common = &options.common;
-        let node_count = common.nodes.len() as u64;
         let shared = Shared::default();
         shared.lock().status =
             Status { node: common.node, run_token: common.run_token, ..Status::default() };
         let recovered = disk::open::<Files>(common, usize::MAX)?;
-        let store = Store::recover(recovered, node_count, shared.clone()).await;
+        let store = Store::recover(recovered, common.first_members().len(), shared.clone()).await;
         let (events, queue) = mpsc::unbounded_channel();
         let driver = Driver::new(options, store, shared.clone(), events.clone())?;
         tokio::spawn(driver.run(queue));
         let room = Arc::new(Semaphore::new(options.pending_max as usize));
-        Ok(Arc::new(Self { events, shared, room, node_count }))
+        Ok(Arc::new(Self { events, shared, room }))
     }
 
     fn send(&self, event: Event) {
@@ -131,10 +121,18 @@ impl Raft for Node {
         Some(self.shared.lock().replica.state.applied_writes(stream, from))
     }
 
+    fn members(&self) -> Option<Members> {
+        Some(members_of(&self.shared.lock().replica.members()))
+    }
+
+    async fn change_members(&self, change: Change) -> Result<bool, String> {
+        let (client, answer) = oneshot::channel();
+        self.send(Event::Change(change, client));
+        answer.await.unwrap_or(Ok(false))
+    }
+
     async fn transfer_leader(&self, to: NodeId) -> Result<(), String> {
-        if to >= self.node_count {
-            return Err(format!("node {to} is not one of 0 to {}", self.node_count - 1));
-        }
+        let to = self.members().unwrap_or_default().voter_at(to)?;
         self.send(Event::Transfer(raft_id(to)));
         Ok(())
     }

@@ -29,6 +29,9 @@ pub struct Options {
     /// A leader that has lost its quorum steps down
     #[arg(long, value_parser = BoolishValueParser::new(), action = Set, default_value = "on")]
     pub check_quorum: bool,
+    /// A leader that no longer votes steps down, which the library leaves to its user
+    #[arg(long, value_parser = BoolishValueParser::new(), action = Set, default_value = "on")]
+    pub step_down_on_removal: bool,
     /// Messages with entries in flight to one follower
     #[arg(long, value_parser = value_parser!(u16).range(1..), default_value = "256")]
     pub inflight_messages: u16,
@@ -63,7 +66,7 @@ impl Options {
             return Err("--heartbeat must be between 2ms and half of --election-timeout".into());
         }
         Ok(Config {
-            id: crate::node::raft_id(self.common.node),
+            id: crate::members::raft_id(self.common.member()),
             heartbeat_tick: HEARTBEAT_TICKS as usize,
             election_tick: (self.election_timeout.as_nanos() / self.tick().as_nanos()) as usize,
             max_size_per_msg: self.message_size,

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-//! The log in memory, written through to a write-ahead log if the node has one. The members are
-//! fixed, so every entry is a normal one.
+//! The log in memory, written through to a write-ahead log if the node has one.
 
 use bytes::Bytes;
 use protobuf::Message as _;
-use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
+use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot};
 use raft::{GetEntriesContext, RaftState, Storage, StorageError};
 use raftperf_wire::disk::{Disk, Format, Recovered};
 use raftperf_wire::{events, fail, Entries, State};
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinHandle;
 
-use crate::node::{raft_id, Shared};
+use crate::members::raft_id;
+use crate::node::Shared;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Id {
@@ -30,6 +30,22 @@ impl Id {
 pub struct Replica {
     pub applied: Id,
     pub state: State,
+    /// A `ConfState`, which serde cannot write.
+    members: Vec<u8>,
+}
+
+impl Replica {
+    pub fn members(&self) -> ConfState {
+        ConfState::parse_from_bytes(&self.members).unwrap_or_else(|error| fail(error))
+    }
+
+    pub fn set_members(&mut self, members: &ConfState) {
+        self.members = members.write_to_bytes().expect("it encodes");
+    }
+}
+
+pub fn changes_members(entry: &Entry) -> bool {
+    entry.entry_type == EntryType::EntryConfChangeV2
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -37,9 +53,10 @@ pub struct Files;
 
 impl Format for Files {
     type Id = Id;
-    type Entry = Bytes;
-    /// The term, and the node that got this one's vote in it, or 0.
-    type Vote = (u64, u64);
+    /// Whether it changes the members, and its data.
+    type Entry = (bool, Bytes);
+    /// The term, the node that got this one's vote in it or 0, and an index that is committed.
+    type Vote = (u64, u64, u64);
     type Snapshot = Replica;
 
     fn index(id: &Id) -> u64 {
@@ -53,8 +70,7 @@ impl Format for Files {
 
 pub struct Store {
     disk: Option<Disk<Files>>,
-    members: ConfState,
-    vote: (u64, u64),
+    vote: (u64, u64, u64),
     purged: Id,
     /// Without a gap, from the one after `purged`.
     entries: Entries<Entry>,
@@ -64,13 +80,20 @@ pub struct Store {
 
 impl Store {
     /// Also puts the recovered snapshot into `shared`.
-    pub async fn recover(recovered: Recovered<Files>, node_count: u64, shared: Shared) -> Self {
-        let entry = |(Id { term, index }, data)| Entry { term, index, data, ..Entry::default() };
+    pub async fn recover(mut recovered: Recovered<Files>, founders: usize, shared: Shared) -> Self {
+        let entry = |(Id { term, index }, (is_change, data))| {
+            let entry_type =
+                if is_change { EntryType::EntryConfChangeV2 } else { EntryType::EntryNormal };
+            Entry { term, index, entry_type, data, ..Entry::default() }
+        };
         let applied = recovered.snapshot.applied;
+        if applied.index == 0 {
+            // A node that joins begins with them too, since the log does. It is not among them.
+            recovered.snapshot.set_members(&ConfState::from(((0..founders as u64).map(raft_id), [])));
+        }
         shared.lock().replica = recovered.snapshot;
         let mut store = Self {
             disk: recovered.disk,
-            members: ConfState::from(((0..node_count).map(raft_id), [])),
             vote: recovered.vote.unwrap_or_default(),
             purged: recovered.purged.unwrap_or_default(),
             entries: recovered.entries.into_iter().map(entry).collect(),
@@ -98,7 +121,7 @@ impl Store {
             if let Some(replaced) = self.entries.get(kept) {
                 disk.wal.truncate(replaced.index).await;
             }
-            let records = entries.iter().map(|entry| (Id::of(entry), entry.data.clone()));
+            let records = entries.iter().map(|entry| (Id::of(entry), (changes_members(entry), entry.data.clone())));
             disk.wal.append(records.collect(), done).await;
         }
         self.entries.truncate(kept);
@@ -108,7 +131,15 @@ impl Store {
 
     /// The commit index is not stored: a restarted node learns it from its leader.
     pub async fn save_vote(&mut self, hard_state: &HardState) {
-        let vote = (hard_state.term, hard_state.vote);
+        self.replace_vote((hard_state.term, hard_state.vote, self.vote.2)).await;
+    }
+
+    /// For a change of the members: a node that forgot two of them could form a quorum of its own.
+    pub async fn save_commit(&mut self, index: u64) {
+        self.replace_vote((self.vote.0, self.vote.1, self.vote.2.max(index))).await;
+    }
+
+    async fn replace_vote(&mut self, vote: (u64, u64, u64)) {
         if let (Some(disk), true) = (&self.disk, vote != self.vote) {
             disk.wal.save_vote(vote).await;
         }
@@ -178,10 +209,11 @@ impl Store {
 
 impl Storage for Store {
     fn initial_state(&self) -> raft::Result<RaftState> {
-        let (term, vote) = self.vote;
-        let commit = self.shared.lock().replica.applied.index;
+        let (term, vote, commit) = self.vote;
+        let replica = &self.shared.lock().replica;
+        let commit = commit.max(replica.applied.index);
         let hard_state = HardState { term, vote, commit, ..HardState::default() };
-        Ok(RaftState::new(hard_state, self.members.clone()))
+        Ok(RaftState::new(hard_state, replica.members()))
     }
 
     fn entries(
@@ -230,7 +262,7 @@ impl Storage for Store {
         let mut snapshot = Snapshot { data, ..Snapshot::default() };
         let metadata = snapshot.mut_metadata();
         (metadata.term, metadata.index) = (replica.applied.term, replica.applied.index);
-        metadata.set_conf_state(self.members.clone());
+        metadata.set_conf_state(replica.members());
         Ok(snapshot)
     }
 }

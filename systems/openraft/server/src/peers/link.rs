@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use futures_util::{Stream, StreamExt};
 use raftperf_wire::peers::{connect, Reader, Writer};
+use raftperf_wire::MemberId;
 use tokio::time::{sleep_until, Instant};
 
 use super::{push, receive, Reply, Request};
@@ -16,6 +17,7 @@ const BACKLOG_MAX: usize = 1 << 20;
 /// A connection to one peer. Opened by the first request, and again by the first one after it was
 /// lost. A caller may give up at any point; the connection stays.
 pub struct Link {
+    target: MemberId,
     address: String,
     /// How long a peer that owes a reply may be silent.
     pub patience: Duration,
@@ -32,8 +34,8 @@ struct Connection {
 }
 
 impl Link {
-    pub fn new(address: String, patience: Duration) -> Self {
-        Self { address, patience, connection: None }
+    pub fn new(target: MemberId, address: String, patience: Duration) -> Self {
+        Self { target, address, patience, connection: None }
     }
 
     pub(super) async fn call(&mut self, request: Request) -> io::Result<Reply> {
@@ -47,7 +49,8 @@ impl Link {
         let connection = match &mut self.connection {
             Some(connection) => connection,
             none => {
-                let (reader, writer) = connect(&self.address, self.patience).await?;
+                let (reader, mut writer) = connect(&self.address, self.patience).await?;
+                push(&mut writer, &self.target);
                 let silent_since = Instant::now();
                 none.insert(Connection {
                     reader,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //! What nodes say to each other, in postcard's format, on a port of its own.
 //!
-//! A connection stays open. Its requests are pipelined, and each gets one reply, in order.
+//! A connection begins with the id of the member that it is for, and stays open. Its requests are
+//! pipelined, and each gets one reply, in order.
 
 mod link;
 mod network;

@@ -44,8 +44,8 @@ impl Peers {
     }
 
     /// `None` if the node does not answer.
-    pub async fn is_initialized(&self, address: &str) -> Option<bool> {
-        match self.link(address).call(Request::IsInitialized).await {
+    pub async fn is_initialized(&self, node: NodeId, address: &str) -> Option<bool> {
+        match self.link(node, address).call(Request::IsInitialized).await {
             Ok(Reply::IsInitialized(is_initialized)) => Some(is_initialized),
             _ => None,
         }
@@ -53,17 +53,17 @@ impl Peers {
 
     /// Members are known by the address that clients use, as in upstream's example. One that has
     /// no port stays as it is: connecting to it says what is wrong.
-    fn link(&self, address: &str) -> Link {
+    fn link(&self, target: NodeId, address: &str) -> Link {
         let address = self.options.raft_address(address).unwrap_or_else(|_| address.to_owned());
-        Link::new(address, self.patience)
+        Link::new(target, address, self.patience)
     }
 }
 
 impl RaftNetworkFactory<TypeConfig> for Peers {
     type Network = Link;
 
-    async fn new_client(&mut self, _target: NodeId, node: &BasicNode) -> Link {
-        self.link(&node.addr)
+    async fn new_client(&mut self, target: NodeId, node: &BasicNode) -> Link {
+        self.link(target, &node.addr)
     }
 }
 

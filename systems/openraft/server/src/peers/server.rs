@@ -9,6 +9,7 @@ use std::error::Error;
 use futures_util::stream::{FuturesOrdered, StreamExt};
 use openraft::raft::StreamAppendError;
 use raftperf_wire::peers::split;
+use raftperf_wire::MemberId;
 use tokio::net::TcpStream;
 use tokio::task::unconstrained;
 
@@ -21,8 +22,11 @@ const OPEN_MAX: usize = 1 << 14;
 type Ended = Box<dyn Error + Send + Sync>;
 
 /// Answers one peer until it closes the connection, or until this node's raft has stopped.
-pub async fn serve(stream: TcpStream, raft: &Raft) -> Result<(), Ended> {
+pub async fn serve(stream: TcpStream, own: MemberId, raft: &Raft) -> Result<(), Ended> {
     let (mut reader, mut writer) = split(stream);
+    if receive::<MemberId>(&mut reader).await? != own {
+        return Err("the peer wants another member at this address".into());
+    }
     let mut open = FuturesOrdered::new();
     loop {
         let is_flushed = writer.backlog() == 0;

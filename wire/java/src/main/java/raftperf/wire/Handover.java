@@ -26,6 +26,9 @@ final class Handover {
     long deadline = System.nanoTime() + options.drainTimeout().toNanos();
     for (int step = 1; step < options.nodes().size(); step++) {
       int to = (options.node() + step) % options.nodes().size();
+      if (raft instanceof Reconfigurable library && library.members().voterAt(to) == null) {
+        continue;
+      }
       long now = System.nanoTime();
       long until = step + 1 < options.nodes().size() ? now + (deadline - now) / 2 : deadline;
       for (int poll = 0; until - System.nanoTime() > 0; poll++) {

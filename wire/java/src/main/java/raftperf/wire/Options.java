@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The options of every server.
@@ -13,9 +14,11 @@ import java.util.List;
  * @param nodes the addresses at which the nodes reach each other
  * @param dir exists when the library starts, and is empty at a node's first start
  * @param pendingMax requests in flight above which clients are told busy
+ * @param founders how many of the nodes are the first members
+ * @param joinAs the id of this node as a new member, which founds no cluster; null for a founder
  */
 public record Options(int node, List<Address> nodes, Address listen, Path dir, long runToken,
-    int pendingMax, Duration drainTimeout) {
+    int pendingMax, Duration drainTimeout, int founders, Integer joinAs) {
   // As in the other kits.
   private static final int PENDING_MAX = 4096;
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
@@ -48,11 +51,27 @@ public record Options(int node, List<Address> nodes, Address listen, Path dir, l
       int place = Integer.parseInt(text);
       return place >= 0 && place < nodes.size() ? place : null;
     });
+    int founders = flags.count("--founders", 1).orElse(nodes.size());
+    Integer joinAs = flags.count("--join-as", 0).orElse(null);
+    if (founders > nodes.size() || (joinAs != null && Members.nodeOf(joinAs) != node)) {
+      throw new IllegalArgumentException("--join-as must be --node plus a multiple of 1000, and "
+          + "--founders at most the number of --nodes");
+    }
     return new Options(node, nodes, flags.get("--listen", "HOST:PORT for clients", Address::parse),
         flags.get("--dir", "a directory for this node's data", Path::of),
         flags.get("--run-token", "a number of 64 bits", Long::parseUnsignedLong),
         flags.count("--pending-max", 1).orElse(PENDING_MAX),
-        flags.duration("--drain-timeout").orElse(DRAIN_TIMEOUT));
+        flags.duration("--drain-timeout").orElse(DRAIN_TIMEOUT), founders, joinAs);
+  }
+
+  /** This member's id. */
+  public long member() {
+    return joinAs == null ? node : joinAs;
+  }
+
+  /** The ids with which a new node begins: none if it joins. */
+  public List<Long> firstMembers() {
+    return LongStream.range(0, joinAs == null ? founders : 0).boxed().toList();
   }
 
   /** This node's among the nodes. */

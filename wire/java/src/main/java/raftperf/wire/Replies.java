@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import raftperf.wire.Request.Kind;
 
 /** Encoded replies that are not sent yet. Not thread-safe. */
 final class Replies {
-  static final int VERSION_MAX = 2;
   private static final int ERROR_TEXT_MAX = 1024;
 
   /** In the protocol's order. */
@@ -64,6 +64,14 @@ final class Replies {
 
   void appliedWrites(long id, byte[] page) {
     header(Kind.APPLIED_WRITES, id, Outcome.OK, page.length).put(page);
+  }
+
+  void members(long id, Members members) {
+    Set<Long> all = members.all();
+    ByteBuffer body = header(Kind.MEMBERS, id, Outcome.OK, Long.BYTES * (1 + 2 * all.size()))
+        .putLong(members.isUncommitted() ? 1 : 0);
+    all.forEach(each -> body.putLong(each).putLong(
+        (members.voters().contains(each) ? 1 : 0) + (members.outgoing().contains(each) ? 2 : 0)));
   }
 
   private ByteBuffer header(Kind kind, long id, Outcome outcome, int length) {

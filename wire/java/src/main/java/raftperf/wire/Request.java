@@ -16,7 +16,7 @@ record Request(Kind kind, long id, ByteBuffer body) {
   /** In the protocol's order, from 1. */
   enum Kind {
     HELLO(12, 12), APPEND(1, BODY_MAX), COMPARE_AND_SET(24, 24), GET(8, 8), STATUS(0, 0),
-    TRANSFER_LEADER(4, 4), APPLIED_WRITES(16, 16);
+    TRANSFER_LEADER(4, 4), APPLIED_WRITES(16, 16), MEMBERS(0, 0), CHANGE_MEMBERS(16, 520);
 
     private static final Kind[] ALL = values();
     private final int bodyMin;
@@ -50,7 +50,8 @@ record Request(Kind kind, long id, ByteBuffer body) {
     require(code >= 1 && code <= Kind.ALL.length, "unknown kind");
     require(input.get(start + 5) == 0, "a request with a status");
     Kind kind = Kind.ALL[code - 1];
-    require(length >= kind.bodyMin && length <= kind.bodyMax, "body length does not fit the kind");
+    require(length >= kind.bodyMin && length <= kind.bodyMax
+        && (kind != Kind.CHANGE_MEMBERS || length % Long.BYTES == 0), "body length does not fit the kind");
     require(isFirst == (kind == Kind.HELLO), "hello is the first frame and comes once");
     if (input.remaining() < HEADER_SIZE + length) {
       return null;

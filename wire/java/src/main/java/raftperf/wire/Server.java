@@ -178,6 +178,8 @@ public final class Server {
         reportStatus(from, request.id());
       } else if (request.kind() == Kind.APPLIED_WRITES) {
         reportAppliedWrites(from, request);
+      } else if (request.kind() == Kind.MEMBERS || request.kind() == Kind.CHANGE_MEMBERS) {
+        MemberRequests.answer(from, request, raft, options, hint);
       } else if (!isLeader) {
         from.reply(replies -> replies.notLeader(request.kind(), request.id(), hint));
       } else if (request.kind() == Kind.TRANSFER_LEADER) {
@@ -194,9 +196,10 @@ public final class Server {
 
   private boolean greet(Connection from, Request hello) {
     int lowest = Short.toUnsignedInt(hello.body().getShort(8));
-    int version = Math.min(Short.toUnsignedInt(hello.body().getShort(10)), Replies.VERSION_MAX);
+    int newest = raft instanceof Reconfigurable ? 3 : 2;
+    int version = Math.min(Short.toUnsignedInt(hello.body().getShort(10)), newest);
     if (version < Math.max(lowest, 1)) {
-      String text = "no common version: this server speaks versions 1 and 2";
+      String text = "no common version: this server speaks versions 1 to " + newest;
       from.reply(replies -> replies.error(Kind.HELLO, hello.id(), text));
       from.close();
       return false;

@@ -2,13 +2,15 @@
 package raftperf.ratis;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -18,26 +20,30 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import raftperf.wire.Change;
 import raftperf.wire.Events;
+import raftperf.wire.Members;
 import raftperf.wire.Options;
 import raftperf.wire.Program;
-import raftperf.wire.Raft;
+import raftperf.wire.Reconfigurable;
 import raftperf.wire.Server;
 import raftperf.wire.Threads;
 
 /** raftperf-ratis-server: Apache Ratis behind the wire protocol. */
-public final class RatisNode implements Raft {
+public final class RatisNode implements Reconfigurable {
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(0, 1));
 
   private final Server server;
   private final Machine machine;
   private final boolean readsUseLog;
-  private final List<RaftPeerId> peers;
+  private final List<Options.Address> addresses;
   private final RaftServer raft;
   private final RaftServer.Division division;
   private final RaftClientAsynchronousProtocol submissions;
@@ -55,14 +61,10 @@ public final class RatisNode implements Raft {
     this.server = server;
     machine = new Machine(server);
     readsUseLog = settings.readsUseLog();
-    List<RaftPeer> members = IntStream.range(0, options.nodes().size())
-        .mapToObj(i -> RaftPeer.newBuilder()
-            .setId("n" + i).setAddress(options.nodes().get(i).toString()).build())
-        .toList();
-    peers = members.stream().map(RaftPeer::getId).toList();
+    addresses = options.nodes();
     raft = RaftServer.newBuilder()
-        .setServerId(peers.get(options.node()))
-        .setGroup(RaftGroup.valueOf(GROUP, members))
+        .setServerId(peer(options.member()).getId())
+        .setGroup(RaftGroup.valueOf(GROUP, peers(options.firstMembers())))
         .setOption(RaftStorage.StartupOption.RECOVER)
         .setProperties(settings.properties(options))
         .setStateMachine(machine)
@@ -83,8 +85,9 @@ public final class RatisNode implements Raft {
     }
     Role role = isLeader() ? Role.LEADER : info.isFollower() ? Role.FOLLOWER : Role.CANDIDATE;
     RaftPeerId leader = info.getLeaderId();
-    return new Status(role, leader == null ? NO_NODE : peers.indexOf(leader), info.getCurrentTerm(),
-        division.getRaftLog().getLastCommittedIndex(), info.getLastAppliedIndex());
+    return new Status(role, leader == null ? NO_NODE : Members.nodeOf(member(leader)),
+        info.getCurrentTerm(), division.getRaftLog().getLastCommittedIndex(),
+        info.getLastAppliedIndex());
   }
 
   @Override
@@ -143,9 +146,14 @@ public final class RatisNode implements Raft {
   @Override
   public void transferLeader(int to) {
     long defaultTimeout = 0;
+    Long successor = members().voterAt(to);
+    if (successor == null) {
+      logFailedTransfer(to, "that node is no voter");
+      return;
+    }
     try {
       raft.transferLeadershipAsync(new TransferLeadershipRequest(client, raft.getId(), GROUP,
-          lastCall.incrementAndGet(), peers.get(to), defaultTimeout))
+          lastCall.incrementAndGet(), peer(successor).getId(), defaultTimeout))
           .whenComplete((reply, error) -> {
             if (error != null || !reply.isSuccess()) {
               logFailedTransfer(to, error == null ? reply.getException() : error);
@@ -156,7 +164,51 @@ public final class RatisNode implements Raft {
     }
   }
 
-  private static void logFailedTransfer(int to, Throwable reason) {
+  private RaftPeer peer(long member) {
+    return RaftPeer.newBuilder()
+        .setId("n" + member).setAddress(addresses.get(Members.nodeOf(member)).toString()).build();
+  }
+
+  private List<RaftPeer> peers(Collection<Long> members) {
+    return members.stream().map(this::peer).toList();
+  }
+
+  private static long member(RaftPeerId id) {
+    return Long.parseLong(id.toString().substring(1));
+  }
+
+  private static Set<Long> idsOf(Collection<RaftPeer> peers) {
+    return peers.stream().map(each -> member(each.getId())).collect(Collectors.toSet());
+  }
+
+  @Override
+  public Members members() {
+    if (!division.getInfo().isAlive()) {
+      return new Members(Set.of(), Set.of(), Set.of(), false);
+    }
+    RaftConfiguration latest = division.getRaftConf();
+    return new Members(idsOf(latest.getCurrentPeers()), idsOf(latest.getPreviousPeers()), Set.of(),
+        latest.getLogEntryIndex() > division.getRaftLog().getLastCommittedIndex());
+  }
+
+  /** The library lets a new member catch up before it counts. */
+  @Override
+  public Future<Boolean> change(Change change) {
+    if (change.action() == Change.Action.ADD_LEARNER) {
+      throw new IllegalArgumentException("this server has no learners");
+    }
+    List<RaftPeer> voters = peers(change.votersAfter(members().voters()));
+    try {
+      return raft.setConfigurationAsync(new SetConfigurationRequest(
+          client, raft.getId(), GROUP, lastCall.incrementAndGet(), voters))
+          .thenCompose(reply -> reply.isSuccess() ? CompletableFuture.completedFuture(true)
+              : CompletableFuture.failedFuture(reply.getException()));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static void logFailedTransfer(int to, Object reason) {
     Events.log("transfer_failed", "to", to, "reason", reason);
   }
 }

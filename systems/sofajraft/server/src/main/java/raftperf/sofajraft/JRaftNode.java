@@ -17,23 +17,28 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Collectors;
 import org.apache.commons.io.FileUtils;
 import org.rocksdb.NativeLibraryLoader;
+import raftperf.wire.Change;
 import raftperf.wire.Events;
+import raftperf.wire.Members;
 import raftperf.wire.Options;
 import raftperf.wire.Program;
-import raftperf.wire.Raft;
+import raftperf.wire.Reconfigurable;
 import raftperf.wire.Server;
 
 /** raftperf-sofajraft-server: SOFAJRaft behind the wire protocol. */
-public final class JRaftNode implements Raft {
+public final class JRaftNode implements Reconfigurable {
   private final Server server;
   private final Machine machine;
-  private final List<PeerId> peers;
+  private final List<Options.Address> addresses;
   private final Node node;
 
   public static void main(String[] arguments) throws InterruptedException {
@@ -44,16 +49,16 @@ public final class JRaftNode implements Raft {
     this.server = server;
     machine = new Machine(server, knobs);
     NodeOptions settings = knobs.node();
-    peers = options.nodes().stream().map(each -> new PeerId(each.host(), each.port())).toList();
+    addresses = options.nodes();
     settings.setFsm(machine);
-    settings.setInitialConf(new Configuration(peers));
+    settings.setInitialConf(configuration(options.firstMembers()));
     settings.setLogUri(options.dir().resolve("log").toString());
     settings.setRaftMetaUri(options.dir().resolve("meta").toString());
     settings.setSnapshotUri(options.dir().resolve("snapshot").toString());
     loadRocksDb();
     knobs.registerLogOptions();
     node = new RaftGroupService(
-        "raftperf", peers.get(options.node()), settings, rpcServer(options.address())).start();
+        "raftperf", peer(options.member()), settings, rpcServer(options.address())).start();
     machine.setNode(node);
   }
 
@@ -90,7 +95,7 @@ public final class JRaftNode implements Raft {
     };
     PeerId leader = node.getLeaderId();
     try {
-      return new Status(role, leader == null ? NO_NODE : peers.indexOf(leader), machine.term(),
+      return new Status(role, leader == null ? NO_NODE : nodeOf(leader), machine.term(),
           node.getLastCommittedIndex(), node.getLastAppliedLogIndex());
     } catch (IllegalStateException e) { // it has just failed
       return Status.UNAVAILABLE;
@@ -147,9 +152,53 @@ public final class JRaftNode implements Raft {
 
   @Override
   public void transferLeader(int to) {
-    var status = node.transferLeadershipTo(peers.get(to));
+    Long successor = members().voterAt(to);
+    var status = successor == null ? new com.alipay.sofa.jraft.Status(RaftError.EINVAL, "no voter")
+        : node.transferLeadershipTo(peer(successor));
     if (!status.isOk()) {
       Events.log("transfer_failed", "to", to, "reason", status);
     }
+  }
+
+  /** The library tells peers at one address apart by an index, which is their generation. */
+  private PeerId peer(long member) {
+    Options.Address address = addresses.get(Members.nodeOf(member));
+    return new PeerId(address.host(), address.port(), (int) (member / Members.IDS_PER_GENERATION));
+  }
+
+  private int nodeOf(PeerId peer) {
+    return addresses.indexOf(new Options.Address(peer.getIp(), peer.getPort()));
+  }
+
+  private Configuration configuration(Collection<Long> members) {
+    return new Configuration(members.stream().map(this::peer).toList());
+  }
+
+  private Set<Long> idsOf(List<PeerId> peers) {
+    return peers.stream().map(each -> nodeOf(each) + Members.IDS_PER_GENERATION * each.getIdx())
+        .collect(Collectors.toSet());
+  }
+
+  /** The library tells a follower only of committed changes, and not of their joint stage. */
+  @Override
+  public Members members() {
+    return new Members(idsOf(machine.voters()), Set.of(), Set.of(), false);
+  }
+
+  /** The library lets a new member catch up before it counts. */
+  @Override
+  public Future<Boolean> change(Change change) {
+    if (change.action() == Change.Action.ADD_LEARNER) {
+      throw new IllegalArgumentException("this server has no learners");
+    }
+    CompletableFuture<Boolean> changed = new CompletableFuture<>();
+    node.changePeers(configuration(change.votersAfter(idsOf(node.listPeers()))), status -> {
+      if (status.isOk() || status.getRaftError() == RaftError.EBUSY) {
+        changed.complete(status.isOk());
+      } else {
+        changed.completeExceptionally(new IOException(status.toString()));
+      }
+    });
+    return changed;
   }
 }
