@@ -144,11 +144,7 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views,
   if (members > cluster::count_voters(views) + learners) {
     return "members that --nodes does not name were not checked";
   }
-  std::size_t confirming = 0;
-  for (std::size_t i = 0; i < views.size(); ++i) {
-    confirming += views[i].is_voter() && is_caught_up(standings[i]) ? 1U : 0U;
-  }
-  if (confirming * 2 <= members - learners) {
+  if (cluster::beyond_majority(views, [&](std::size_t i) { return is_caught_up(standings[i]); }) < 0) {
     return "no majority confirmed the writes";
   }
   const auto behind = std::ranges::find(standings, Standing::kBehind);
@@ -242,6 +238,7 @@ std::vector<NodeView> Verification::look() {
       views[node] = {.contact = Contact::kGone, .last = {}};
     }
     views[node].membership = followed_[node].membership;
+    views[node].votes = followed_[node].votes;
   }
   return views;
 }

@@ -47,6 +47,21 @@ std::size_t count_voters(std::span<const NodeView> nodes) {
   return static_cast<std::size_t>(std::ranges::count_if(nodes, &NodeView::is_voter));
 }
 
+std::ptrdiff_t beyond_majority(std::span<const NodeView> nodes, const std::function<bool(std::size_t)>& counts) {
+  auto least = std::ssize(nodes);
+  for (const Votes set : {kIncoming, kOutgoing}) {
+    std::ptrdiff_t voters = 0;
+    std::ptrdiff_t counted = 0;
+    for (std::size_t node = 0; node < nodes.size(); ++node) {
+      const bool votes = nodes[node].is_voter() && (nodes[node].votes & set) != 0;
+      voters += votes ? 1 : 0;
+      counted += votes && counts(node) ? 1 : 0;
+    }
+    least = std::min(least, counted - (voters / 2 + 1));
+  }
+  return least;
+}
+
 NodeView ask(StatusProbe& probe, StatusProbe::Timeout timeout, std::string& problem) {
   const auto asked = Clock::now();
   const auto status = probe.status(timeout);
@@ -72,10 +87,9 @@ LeaderView decide_leader(std::span<const NodeView> nodes) {
       }
     }
   }
-  const auto beyond = std::ranges::count_if(nodes, [&](const NodeView& node) {
-    return usable(node) && node.is_voter() && node.last->term > best.term;
-  });
-  const bool deposed = static_cast<std::size_t>(beyond) * 2 > count_voters(nodes);
+  const bool deposed = beyond_majority(nodes, [&](std::size_t i) {
+    return usable(nodes[i]) && nodes[i].last->term > best.term;
+  }) >= 0;
   if (best.leader < 0 || deposed) {
     return LeaderView{.leader = -1, .term = highest_term};
   }

@@ -192,14 +192,16 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
   std::vector<Json> jobs;
   for (int node = 0; node < nodes(); ++node) {
     SystemDescriptor system = system_;
-    const ClusterLayout layout = layout_->first(std::max(members(), node + 1));
+    const bool tells_of_spares = spares_ > 0 && !system.join.spare_arguments.empty();
+    const ClusterLayout layout = layout_->first(tells_of_spares ? nodes() : std::max(members(), node + 1));
     StartContext context{.system = system,
                          .layout = layout,
                          .executable = find_executable(system_, place_.build).executable,
                          .build = fs::absolute(place_.build),
                          .durability = durability,
                          .knobs = knobs,
-                         .run_token = run_token};
+                         .run_token = run_token,
+ .founders = tells_of_spares ? members() : 0};
     if (!is_here()) {
       const std::string folder = remote_folder((*facts_)[machine_of(node)]);
       system.folder = fmt::format("{}/systems/{}", folder, system_.name);

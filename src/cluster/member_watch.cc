@@ -4,28 +4,30 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <condition_variable>
 #include <mutex>
 #include <utility>
 
 #include "cluster/advertised_member.h"
+#include "cluster/member_lists.h"
 
 namespace raftperf::cluster {
 namespace {
-
-using Membership = NodeView::Membership;
 
 constexpr std::chrono::milliseconds kListTimeout{500};
 
 }  // namespace
 
-MemberWatch::MemberWatch(StatusSource source, Monitor& monitor, EventLog& log,
+MemberWatch::MemberWatch(StatusSource source, const Endpoints& spares, Monitor& monitor, EventLog& log,
                          std::chrono::milliseconds interval, Listener listener)
     : source_(std::move(source)),
+      planned_(monitor.addresses()),
       monitor_(monitor),
       log_(log),
       listener_(std::move(listener)),
       serving_(monitor.addresses()) {
+  planned_.insert(planned_.end(), spares.begin(), spares.end());
   look();
   thread_ = std::jthread([this, interval](const std::stop_token& stop) {
     std::mutex mutex;
@@ -42,7 +44,9 @@ std::vector<Member> MemberWatch::ask_for_list(const std::vector<NodeView>& views
     const bool can_tell = view.contact == NodeView::Contact::kAnswers && view.is_voter();
     return can_tell ? view.last->applied_index : 0;
   };
-  const auto furthest = std::ranges::max_element(views, {}, progress);
+  const auto furthest = std::ranges::max_element(views, {}, [&progress](const NodeView& view) {
+    return std::pair(progress(view), view.last && view.last->role == NodeStatus::Role::kLeader);
+  });
   if (progress(*furthest) == 0 || progress(*furthest) < listed_at_) {
     return {};
   }
@@ -60,6 +64,15 @@ std::vector<Member> MemberWatch::ask_for_list(const std::vector<NodeView>& views
 }
 
 int MemberWatch::find_node(const Member& member, const std::vector<NodeView>& views) {
+  if (member.node >= 0) {
+    for (auto next = monitor_.addresses().size(); std::cmp_less_equal(next, member.node); ++next) {
+      if (next >= planned_.size() || !monitor_.add_node(planned_[next])) {
+        return -1;
+      }
+      monitor_.set_removed(static_cast<int>(next));  // Until it is listed.
+    }
+    return member.node;
+  }
   std::uint64_t cluster_id = 0;
   for (std::size_t node = 0; node < views.size(); ++node) {
     if (const auto& status = views[node].last) {
@@ -82,6 +95,23 @@ int MemberWatch::find_node(const Member& member, const std::vector<NodeView>& vi
   return added ? *added : -1;
 }
 
+void MemberWatch::note_member(int node, const Member& member, bool is_new) {
+  const NodeView before = monitor_.set_member(node, member);
+  is_new = is_new || before.is_removed();
+  const Votes votes = member.is_learner ? kNoVote : member.votes;
+  const Votes earlier = before.is_voter() ? before.votes : kNoVote;
+  if (!is_new && (votes == earlier || !before.listed_id)) {
+    return;
+  }
+  constexpr std::array kStandings{", a learner", ", an incoming voter", ", an outgoing voter", ""};
+  log_.record({.time = {},
+               .node = node,
+               .code = is_new ? EventCode::kMemberAdded
+                       : (votes & ~earlier) != 0 ? EventCode::kMemberPromoted : EventCode::kMemberDemoted,
+               .detail = fmt::format("member {}{}", id_text(member.id, source_), kStandings.at(votes)),
+               .votes = votes});
+}
+
 void MemberWatch::look() {
   const std::vector<NodeView> views = monitor_.nodes();
   const bool is_first = listed_at_ == 0;
@@ -93,8 +123,8 @@ void MemberWatch::look() {
     if (std::ranges::count(members, known.first, &Member::id) > 0) {
       return false;
     }
-    log_.record(EventCode::kMemberRemoved, known.second, fmt::format("member {:x}", known.first));
-    monitor_.set_membership(known.second, Membership::kRemoved);
+    log_.record(EventCode::kMemberRemoved, known.second, "member " + id_text(known.first, source_));
+    monitor_.set_removed(known.second);
     return true;
   });
   for (const Member& member : members) {
@@ -107,18 +137,7 @@ void MemberWatch::look() {
       continue;
     }
     nodes_[member.id] = node;
-    const Membership now = member.is_learner ? Membership::kLearner : Membership::kVoter;
-    const bool has_changed = monitor_.set_membership(node, now) != now;
-    if (!is_known && !is_first && !first_voters_.contains(member.id)) {
-      log_.record({.time = {},
-                   .node = node,
-                   .code = EventCode::kMemberAdded,
-                   .detail = fmt::format("member {:x}{}", member.id,
-                                         member.is_learner ? ", a learner" : ""),
-                   .is_learner = member.is_learner});
-    } else if (is_known && has_changed) {
-      log_.record(EventCode::kMemberPromoted, node, fmt::format("member {:x}", member.id));
-    }
+    note_member(node, member, !is_known && !is_first && !first_voters_.contains(member.id));
   }
   Endpoints serving = monitor_.addresses();
   const std::vector<NodeView> latest = monitor_.nodes();

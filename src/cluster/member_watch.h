@@ -20,8 +20,8 @@ class MemberWatch {
   /// Gets each node's address, or one without a host if it serves no clients. On this thread.
   using Listener = std::function<void(const Endpoints& serving)>;
 
-  /// Starts a thread. `monitor` and `log` must outlive it.
-  MemberWatch(StatusSource source, Monitor& monitor, EventLog& log,
+  /// Starts a thread. `monitor` and `log` must outlive it. `spares` follow the monitor's nodes.
+  MemberWatch(StatusSource source, const Endpoints& spares, Monitor& monitor, EventLog& log,
               std::chrono::milliseconds interval, Listener listener);
 
  private:
@@ -31,7 +31,10 @@ class MemberWatch {
   /// -1 if it is none of the nodes, and cannot be reached yet.
   int find_node(const Member& member, const std::vector<NodeView>& views);
 
+  void note_member(int node, const Member& member, bool is_new);
+
   const StatusSource source_;
+  Endpoints planned_;  ///< Of the first nodes and the spare ones.
   Monitor& monitor_;
   EventLog& log_;
   const Listener listener_;

@@ -132,16 +132,25 @@ Result<int> Monitor::add_node(const net::Endpoint& address) {
   return static_cast<int>(node);
 }
 
-NodeView::Membership Monitor::set_membership(int node, NodeView::Membership membership) {
+void Monitor::set_removed(int node) {
   const std::scoped_lock lock(mutex_);
   const auto index = static_cast<std::size_t>(node);
-  const NodeView::Membership before = std::exchange(views_.at(index).membership, membership);
-  if (Silence* silence = views_[index].is_removed() ? lasting_silence(index) : nullptr) {
+  views_.at(index).membership = NodeView::Membership::kRemoved;
+  if (Silence* silence = lasting_silence(index)) {
     silence->until = Clock::now();
     if (*silence->until - silence->from < kRemovalNoticedWithin) {
       silences_.erase(silences_.begin() + (silence - silences_.data()));
     }
   }
+}
+
+NodeView Monitor::set_member(int node, const Member& member) {
+  const std::scoped_lock lock(mutex_);
+  NodeView& view = views_.at(static_cast<std::size_t>(node));
+  NodeView before = view;
+  view.membership = member.is_learner ? NodeView::Membership::kLearner : NodeView::Membership::kVoter;
+  view.listed_id = member.id;
+  view.votes = member.votes;
   return before;
 }
 

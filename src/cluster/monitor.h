@@ -92,8 +92,10 @@ class Monitor {
 
   /// Watches one more node, at first as a learner, and returns its index. One thread at a time.
   Result<int> add_node(const net::Endpoint& address);
-  /// Returns what it was before. A removed node is still asked, but its silence is no event.
-  NodeView::Membership set_membership(int node, NodeView::Membership membership);
+  /// The node is still asked, but its silence is no event.
+  void set_removed(int node);
+  /// Takes its entry in the cluster's list, and returns what was known before.
+  NodeView set_member(int node, const Member& member);
 
   /// In the order in which they were noticed. One shorter than the timeout may be missing.
   [[nodiscard]] std::vector<Silence> silences() const;

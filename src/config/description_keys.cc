@@ -177,8 +177,10 @@ constexpr auto kLogPatternKeys = std::to_array<DescriptionKey>({
 constexpr auto kJoinKeys = std::to_array<DescriptionKey>({
     {"port", "required", "the name of the port at which the other members reach it"},
     {"args", "",
-     "arguments that follow all others of the start command; `{members}` is the member list, as "
-     "the status probe spells it"},
+     "arguments that follow all others of the start command; `{member}` is the new id, and `{members}` is etcd's member list"},
+    {"spare_args", "", "arguments for every node of a run with `add-learner`. With them, `{nodes.PORT}` ends with the nodes that will be added, and `{founders}` counts the others"},
+    {"learners", "`true`", "`false` if a new member is started first and then added as a voter, because the system lets it catch up by itself"},
+    {"joint", "`false`", "whether one request can set all voters"},
 });
 
 constexpr auto kElectionKeys = std::to_array<DescriptionKey>({
@@ -420,8 +422,8 @@ departs from it, its other log stores, small files and buffers, more threads, an
      .remarks = ""},
     {.path = "join",
      .introduction = R"md(
-For [replacing or adding a member](FAULTS.md#replacing-a-member). The node is started with an empty
-data directory. The status probe must be able to add, promote and remove members, as etcd's is.
+For [changing the members](FAULTS.md#changing-the-members). A node that joins is started with an empty
+data directory. The server must speak etcd's protocol, or [version 3](../wire/SPEC.md#8-members) of the wire protocol.
 )md",
      .keys = kJoinKeys,
      .remarks = ""},

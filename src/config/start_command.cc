@@ -139,6 +139,10 @@ Result<StartCommand> start_command(const StartContext& context, int node,
   std::vector<std::string> templates = system.command;
   const auto& more = system.durability.at(context.durability).arguments;
   templates.insert(templates.end(), more.begin(), more.end());
+  if (context.founders > 0) {
+    values["founders"] = std::to_string(context.founders);
+    std::ranges::copy(system.join.spare_arguments, std::back_inserter(templates));
+  }
   for (const std::string& text : templates) {
     TRY_ASSIGN(start.arguments.emplace_back(), expand_placeholders(text, values));
   }
@@ -163,7 +167,7 @@ Result<StartCommand> start_command(const StartContext& context, int node,
     TRY_ASSIGN(start.environment[name], expand_placeholders(text, values));
   }
   if (!system.join.port.empty()) {
-    values["members"] = "{members}";
+    values.insert({{"member", "{member}"}, {"members", "{members}"}});
     start.to_join = start.arguments;
     for (const std::string& text : system.join.arguments) {
       TRY_ASSIGN(start.to_join.emplace_back(), expand_placeholders(text, values));

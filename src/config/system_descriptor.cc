@@ -382,17 +382,23 @@ void read_join(TomlReader& top, SystemDescriptor& system) {
     return;
   }
   system.join = {.port = table->required_text("port", "a name of [ports], e.g. \"raft\""),
-                 .arguments = table->texts("args")};
+                 .arguments = table->texts("args"),
+  .spare_arguments = table->texts("spare_args"),
+  .has_learners = table->one_of("learners", {"true", "false"}, "true") == "true",
+  .has_joint_changes = table->one_of("joint", {"true", "false"}, "false") == "true"};
   if (!system.ports.contains(system.join.port)) {
     table->fail("port", "must be a name of [ports]");
   }
-  Placeholders known = start_placeholders(system);
-  known["members"] = "";
-  for (const std::string& argument : system.join.arguments) {
-    if (const auto expanded = expand_placeholders(argument, known); !expanded) {
-      table->fail("args", expanded.error());
+  const auto check = [&](const char* key, const std::vector<std::string>& arguments, Placeholders known) {
+    known.merge(start_placeholders(system));
+    for (const std::string& argument : arguments) {
+      if (const auto expanded = expand_placeholders(argument, known); !expanded) {
+        table->fail(key, expanded.error());
+      }
     }
-  }
+  };
+  check("args", system.join.arguments, {{"member", ""}, {"members", ""}});
+  check("spare_args", system.join.spare_arguments, {{"founders", ""}});
   finish_table(*table, "join");
 }
 

@@ -120,6 +120,9 @@ struct SystemDescriptor {
   struct Join {
     std::string port;  ///< At which the other members reach it; empty: it cannot join.
     std::vector<std::string> arguments;  ///< They follow all others.
+    std::vector<std::string> spare_arguments{};  ///< For every node, if it is told of the spare ones.
+    bool has_learners = true;
+    bool has_joint_changes = false;
   };
   /// What the system cannot do, by its own design or by a defect.
   struct Limitation {
@@ -286,6 +289,7 @@ struct StartContext {
   std::string durability;                    ///< A class of the system.
   std::map<std::string, std::string> knobs;  ///< Resolved: every knob with its value.
   std::uint64_t run_token = 0;               ///< Written as a decimal number.
+  int founders = 0;  ///< The first of the layout's nodes, if the others are spare; otherwise 0.
 };
 
 /// How one node is started.

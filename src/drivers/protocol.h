@@ -41,6 +41,15 @@ struct RequestSyntax {
   Result<void> (*check)(const std::string& key, const std::string& value, OperationKind operation);
 };
 
+/// Whether a protocol's probes list and change the members.
+enum class MemberControl : std::uint8_t {
+  kNone,
+  /// Only the leader takes a change. The list names nodes, so it shows no member that others add.
+  kAtLeader,
+  /// Any member takes a change, and promotes no learner that lags. The list has addresses.
+  kAnywhere,
+};
+
 /// All that the rest of raftperf knows about a protocol. Each is defined in its own directory and
 /// listed in protocols.inc.
 struct Protocol {
@@ -71,7 +80,7 @@ struct Protocol {
   /// For mixes and watches; null: it has neither.
   Result<std::unique_ptr<ObjectStore>> (*make_store)(const cluster::StatusSource&,
                                                      const net::Endpoint& member) = nullptr;
-  bool changes_members = false;       ///< Its probes list, add, promote and remove members.
+  MemberControl member_control = MemberControl::kNone;
   bool counts_by_prefix = false;      ///< Its operation count covers the run's prefix only.
   bool always_reports_state = false;  ///< Every server of this protocol responds to the probe.
   /// Keys of `[leader]` that configure the probe, and the validation of one of them.

@@ -46,15 +46,27 @@ struct NodeStatus {
   bool has_ledger = false;  ///< It lists the appends that it applied (wire/SPEC.md section 7).
 };
 
+/// The sets of voters that a member is in, as bits. Outside a joint change the two are the same.
+enum Votes : std::uint8_t { kNoVote = 0, kIncoming = 1, kOutgoing = 2, kBothVotes = 3 };
+
 /// An entry of the cluster's own list.
 struct Member {
   std::uint64_t id = 0;
   std::string address;  ///< For clients; empty until it has started.
   bool is_learner = false;
+  Votes votes = kBothVotes;  ///< Of one that is no learner.
+  int node = -1;             ///< Its index, if the list says so.
 };
 
 /// One client address for each voter.
 std::vector<std::string> voter_addresses(const std::vector<Member>& members);
+
+/// A node that is to become a member.
+struct Joiner {
+  int node = 0;
+  std::string peer;      ///< The address at which the other members reach it.
+  std::uint64_t id = 0;  ///< Never used before. A cluster may choose another.
+};
 
 /// A learner that the cluster has accepted.
 struct Admitted {
@@ -121,18 +133,21 @@ class StatusProbe {
     return std::optional<Storage>();
   }
 
-  /// As far as this node has applied changes; empty if unknown.
+  /// Empty if this node knows no list that is committed.
   virtual std::vector<Member> members(Timeout /*timeout*/) { return {}; }
 
-  // Only with `Protocol::changes_members`. Each is done if it has been done before.
+  // Only with `Protocol::member_control`. Each is done if it has been done before.
 
-  /// `peer` is the address at which the other members reach node number `node`.
-  virtual Result<Admitted> add_learner(int /*node*/, const std::string& /*peer*/,
-                                       Timeout /*timeout*/) {
+  virtual Result<Admitted> add_learner(const Joiner& /*joiner*/, Timeout /*timeout*/) {
     return unsupported();
   }
+  /// Where there are no learners, this also adds the member.
   virtual Result<void> promote(std::uint64_t /*id*/, Timeout /*timeout*/) { return unsupported(); }
   virtual Result<void> remove_member(std::uint64_t /*id*/, Timeout /*timeout*/) {
+    return unsupported();
+  }
+  /// The other members become learners, or are removed where there are none.
+  virtual Result<void> set_voters(const std::vector<std::uint64_t>& /*ids*/, Timeout /*timeout*/) {
     return unsupported();
   }
   /// One linearizable read, from this node alone.

@@ -43,6 +43,7 @@ struct Controls {
   std::vector<std::string> peers{};  ///< RunningNodes::peers.
   std::chrono::nanoseconds patience = FaultPlan().patience;
   std::uint64_t seed = 0;
+  bool has_learners = true;
 };
 
 /// An injection, a healing, or a step of a procedure.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "cluster/member_lists.h"
 #include "fault/injector.h"
 #include "judge/account.h"
 
@@ -71,6 +72,7 @@ bool Injector::await_recovery(const Fault& of_episode) {
   const auto is_catching_up = [&of_episode](const Entry& entry) {
     return entry.fault.episode == of_episode.episode && !entry.finished;
   };
+  const auto changes_members = [](const Entry& entry) { return entry.fault.kind().needs.membership; };
   // The limit runs only once the nodes are up, since a start has its own.
   for (auto complete = healed; wait_until(Clock::now() + kEpisodeLook);) {
     const auto now = Clock::now();
@@ -89,7 +91,9 @@ bool Injector::await_recovery(const Fault& of_episode) {
             : !do_nodes_answer(healed);
     const bool serves = served_at_.load() > healed;
     if (serves && !is_starting && std::ranges::none_of(entries_, is_catching_up)) {
-      return true;
+      why_no_episode_ = "the nodes disagreed on the members";
+      return std::ranges::none_of(entries_, changes_members) ||
+             cluster::compare_member_lists(controls_.status, *controls_.monitor, controls_.log);
     }
     complete = is_starting && now < healed + controls_.patience ? now : complete;
     if (now < complete + *of_episode.recovers_within) {

@@ -31,7 +31,7 @@ Targets choose_by_target(const Fault& fault, const Candidates& candidates) {
     }
   }
   if (free.empty() ||
-      ((target == Target::kAll || target == Target::kEach) && std::ssize(free) < nodes)) {
+      ((target == Target::kAll || target == Target::kEach) && std::ssize(free) < nodes - candidates.removed)) {
     return std::nullopt;
   }
   if (target == Target::kAll) {

@@ -34,6 +34,7 @@ struct Needs {
   bool program = false;          ///< The argument, if there is one, names a program.
   bool membership = false;  ///< Members can be removed and added. One such fault runs at a time.
   bool spare_node = false;  ///< A further node waits to join.
+  bool joint_change = false;  ///< One request can set all voters.
   int cluster_size = 0;     ///< The default of --cluster-size, unless it is 0.
 
   [[nodiscard]] constexpr bool network() const { return packet_filter || link_delay; }
@@ -46,6 +47,7 @@ struct Candidates {
   /// Whether no other fault has taken the node, and it has a supervisor or, for a kind that needs
   /// none, responds.
   std::function<bool(int)> is_free;
+  int removed = 0;  ///< Of `nodes`, those that are no members.
   std::span<const int> done;  ///< For `Target::kEach`: the nodes that have had their turn.
 };
 
@@ -86,6 +88,7 @@ enum class Rounds : std::uint8_t {
   kNone,
   kGeneral,
   kStorage,
+  kMembers,
 };
 
 /// What a fault can be in an episode of those rounds.
@@ -103,7 +106,7 @@ struct Name {
   std::string_view example{};  ///< Of the argument; empty if it takes none.
   Rounds rounds = Rounds::kNone;
   Part part = Part::kNone;
-  /// Its argument in those rounds, where `{delay}`, `{loss}` and `{node}` are drawn each time. Rows
+  /// Its argument in those rounds, where `{delay}`, `{loss}`, `{voters}` and `{node}` are drawn each time. Rows
   /// with `{node}` are for systems that do not report their leader.
   std::string_view drawn{};
 };

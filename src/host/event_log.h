@@ -42,6 +42,8 @@ enum class EventCode : std::uint8_t {
   kServiceAbandoned,  ///< We no longer wait for it after an episode.
   kWriteTorn,         ///< A part of the node's unsynced data has outlasted a power loss.
   kSyncRetried,       ///< The node repeated a failed sync without writing anew, and then went on.
+  kMemberDemoted,     ///< It has left a set of voters, and is still a member.
+  kMembersDiffer,     ///< Between the node and its leader.
 };
 
 /// What a fault does while it is in force.
@@ -84,7 +86,8 @@ struct Event {
   EventOrigin origin = EventOrigin::kUnplanned;
   NodeExit exit{};  ///< Of kNodeExited.
   FaultTag fault{};
-  bool is_learner = false;  ///< Of kMemberAdded.
+  /// Of a member that was added, promoted or demoted: the bits of `Votes`.
+  std::uint8_t votes = 3;
 };
 
 /// What happened to a cluster, in the order in which it was noticed. Thread-safe. Never

@@ -133,16 +133,21 @@ class Keeper {
     return {};
   }
 
-  Result<void> join(std::string_view members) {
-    constexpr std::string_view kPlaceholder = "{members}";
+  /// `order` is the new member's id, a space and the member list.
+  Result<void> join(std::string_view order) {
+    const std::string_view id = order.substr(0, order.find(' '));
+    const std::array<std::pair<std::string_view, std::string_view>, 2> values{
+        {{"{member}", id}, {"{members}", order.substr(std::min(id.size() + 1, order.size()))}}};
     if (process_ || spec_.join_command.empty() || spec_.data.empty()) {
       return Error{process_ ? "already running" : "this server cannot join a cluster"};
     }
     JobSpec changed = spec_;
     changed.command = spec_.join_command;
     for (std::string& word : changed.command) {
-      if (const std::size_t at = word.find(kPlaceholder); at != std::string::npos) {
-        word.replace(at, kPlaceholder.size(), members);
+      for (const auto& [placeholder, value] : values) {
+        if (const std::size_t at = word.find(placeholder); at != std::string::npos) {
+          word.replace(at, placeholder.size(), value);
+        }
       }
     }
     for (const fs::path& entry : entries_of(spec_.faults.server_directory(spec_.data))) {

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace raftperf::judge {
 namespace {
@@ -78,6 +79,7 @@ class Accountant {
       case EventCode::kRejoinAbandoned:
       case EventCode::kChangeAbandoned:
       case EventCode::kServiceAbandoned:
+      case EventCode::kMembersDiffer:
         account_.abandoned.push_back({event.code, event.node, at_s, event.detail});
         return;
       case EventCode::kFaultStop:
@@ -128,7 +130,7 @@ class Accountant {
         }
         break;
       case EventCode::kMemberAdded:
-        node.role = event.is_learner ? Role::kLearner : Role::kVoter;
+        take_votes(event, node);
         node.process = node.process == Process::kEnded ? Process::kRunning : node.process;
         [[fallthrough]];  // The list has its address only once it has started.
       case EventCode::kReachable:
@@ -145,7 +147,8 @@ class Accountant {
         node.retried_sync_s = node.retried_sync_s.value_or(at_s);
         break;
       case EventCode::kMemberPromoted:
-        node.role = Role::kVoter;
+      case EventCode::kMemberDemoted:
+        take_votes(event, node);
         break;
       case EventCode::kMemberRemoved:
         node.role = Role::kNoMember;
@@ -154,6 +157,11 @@ class Accountant {
       default:
         break;
     }
+  }
+
+  static void take_votes(const Event& event, NodeAccount& node) {
+    node.votes = event.votes;
+    node.role = event.votes == 0 ? Role::kLearner : Role::kVoter;
   }
 
   void take_exit(const Event& event, double at_s, NodeAccount& node) {
@@ -225,13 +233,15 @@ std::vector<int> Account::survivors() const {
 }
 
 bool Account::is_meant_to_serve() const {
-  const auto voters = std::ranges::count(nodes, NodeAccount::Role::kVoter, &NodeAccount::role);
-  return 2 * std::ranges::count_if(nodes,
-                                   [](const NodeAccount& node) {
-                                     return node.role == NodeAccount::Role::kVoter &&
-                                            node.should_be_up();
-                                   }) >
-         voters;
+  return std::ranges::all_of(std::array{1, 2}, [this](int set) {
+    int surplus = 0;
+    for (const NodeAccount& node : nodes) {
+      if (node.role == NodeAccount::Role::kVoter && (node.votes & set) != 0) {
+        surplus += node.should_be_up() ? 1 : -1;
+      }
+    }
+    return surplus > 0;
+  });
 }
 
 Account account_of(std::span<const Event> events, const Layout& layout) {

@@ -51,6 +51,7 @@ struct NodeAccount {
 
   Process process = Process::kRunning;
   Role role = Role::kVoter;
+  std::uint8_t votes = 3;  ///< Of a voter, as in `cluster::Event`.
   double restarted_s = 0;
   bool has_torn_write = false;  ///< And has not answered since.
   std::optional<double> retried_sync_s{};
@@ -72,7 +73,7 @@ struct FaultAccount {
   std::map<int, double> met_until_s{};
 };
 
-/// A step of a fault that raftperf gave up.
+/// A step of a fault that raftperf gave up, or its wait for the nodes to agree on the members.
 struct AbandonedStep {
   cluster::EventCode code = cluster::EventCode::kHealingAbandoned;
   std::optional<int> node;
@@ -89,7 +90,7 @@ struct Account {
 
   /// The nodes that have got errors from their disk, and have run on ever since.
   [[nodiscard]] std::vector<int> survivors() const;
-  /// False if raftperf itself keeps half of the voters down, or found them so.
+  /// False if raftperf itself keeps half of a set of voters down, or found them so.
   [[nodiscard]] bool is_meant_to_serve() const;
 };
 

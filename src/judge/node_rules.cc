@@ -68,6 +68,10 @@ Rulings does_not_join(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kChangeAbandoned);
 }
 
+Rulings differs_on_members(const Case& run) {
+  return abandoned_steps(run.account, cluster::EventCode::kMembersDiffer);
+}
+
 Rulings is_not_healed(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kHealingAbandoned);
 }

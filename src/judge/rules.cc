@@ -33,6 +33,8 @@ constexpr std::array kRules{
     Rule{"restart_failed", kCause, does_not_rejoin},
     // A change of the members began, and was not completed.
     Rule{"join_failed", kCause, does_not_join},
+    // A member had applied as much as its leader, and kept another list of the members.
+    Rule{"members_differ", kCause, differs_on_members},
     // A fault could not be undone. That is no failure of the system, but it explains what follows.
     Rule{"heal_failed", kCause, is_not_healed},
     // A node took a second sync for proof that the data of a failed one were stored.

@@ -63,6 +63,7 @@ Rulings outlasts_sigterm(const Case& run);
 Rulings hangs_at_restart(const Case& run);
 Rulings does_not_rejoin(const Case& run);
 Rulings does_not_join(const Case& run);
+Rulings differs_on_members(const Case& run);
 Rulings is_not_healed(const Case& run);
 Rulings stalls_after_episode(const Case& run);
 Rulings retries_sync(const Case& run);

@@ -121,11 +121,26 @@ Result<void> check_transfer(const Plan& plan) {
              : Result<void>();
 }
 
+/// Why the members of this system cannot be changed; empty if they can.
+std::string why_members_are_fixed(const Plan& plan) {
+  if (plan.servers && plan.servers->limitations.contains("members")) {
+    return plan.servers->limitations.at("members").reason;
+  }
+  if (!plan.servers || plan.servers->join.port.empty()) {
+    return plan.servers && plan.servers->is_library
+               ? "its description has no [join]"
+               : "use --fault exec:PROGRAM, after which only the first members are checked";
+  }
+  const auto control = drivers::protocol_named(plan.status_protocol.protocol).member_control;
+  return control == drivers::MemberControl::kNone ? "that needs the wire protocol, as in --profile uniform" : "";
+}
+
 Result<void> check_membership(const Fault& entry, Plan& plan) {
-  if (!plan.servers || plan.servers->join.port.empty() ||
-      !drivers::protocol_named(plan.status_protocol.protocol).changes_members) {
-    return Error{fmt::format("raftperf cannot change the members of {}; use --fault exec:PROGRAM",
-                             plan.system)};
+  if (const std::string reason = why_members_are_fixed(plan); !reason.empty()) {
+    return Error{fmt::format("raftperf cannot change the members of {}: {}", plan.system, reason)};
+  }
+  if (entry.kind().needs.joint_change && !plan.servers->join.has_joint_changes) {
+    return Error{plan.system + " changes one member at a time; use remove-follower or add-learner"};
   }
   if (!plan.starts_nodes || plan.status_protocol.via_proxy) {
     return Error{"needs a cluster started for this run, and no --send-to given"};

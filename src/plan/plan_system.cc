@@ -16,6 +16,7 @@
 #include "drivers/sim/sim_driver.h"
 #include "fault/schedule.h"
 #include "plan/plan_access.h"
+#include "fault/kind.h"
 #include "plan/plan_conditions.h"
 #include "plan/plan_nodes.h"
 #include "plan/plan_placement.h"
@@ -197,6 +198,21 @@ bool upgrades_nodes(const Options& options) {
          });
 }
 
+bool wants_uniform_profile(const Options& options, const cluster::SystemDescriptor& system) {
+  const auto uniform = system.profiles.find("uniform");
+  if (uniform == system.profiles.end()) {
+    return false;
+  }
+  // The ledger of this profile shows the most, but a check must not change the protocol.
+  if (uniform->second.started_protocol.empty()) {
+    return options.given("check") && options.text("check") == "writes";
+  }
+  // Of a library's protocols, only that one can change the members.
+  const auto schedule = fault::parse_schedule(options.text("fault"));
+  return schedule && !system.join.port.empty() && fault::needs(*schedule, &fault::Needs::membership) &&
+         !options.text("check").starts_with("linearizable");
+}
+
 }  // namespace
 
 Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
@@ -216,10 +232,7 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
       // The catalogue does not know of the one system that is no folder.
       return Error{descriptor.error() + did_you_mean(system, std::array{kSim})};
     }
-    // The ledger of this profile shows the most, but a check must not change the protocol.
-    if (const auto uniform = descriptor->profiles.find("uniform");
-        options.given("check") && options.text("check") == "writes" &&
-        uniform != descriptor->profiles.end() && uniform->second.started_protocol.empty()) {
+    if (wants_uniform_profile(options, *descriptor)) {
       options.set_default("profile", "uniform", "system");
       plan.profile = options.text("profile");
     }

@@ -18,7 +18,7 @@ struct ReturnRecord {
   std::optional<double> p99_before_us{};     ///< The median before the run's first fault.
 };
 
-/// How a new member joined. Until it served reads, it took the step's `catch_up_s`.
+/// How a new member joined. Until it had caught up, it took the step's `catch_up_s`.
 struct JoinRecord {
   double promoted_s = 0;  ///< Since it was added.
   double exposed_s = 0;   ///< Until then, in which one more failure would have cost the quorum.

@@ -81,7 +81,7 @@ std::vector<Cell> step_row(const record::RunRecord& record, const record::FaultR
 std::string join_text(const record::FaultRecord& fault, int members) {
   const record::JoinRecord joined = fault.joined.value_or(record::JoinRecord());
   return fmt::format(
-      "promoted after {:.2f} s, served reads after {:.2f} s; {}", joined.promoted_s,
+      "voted after {:.2f} s, caught up after {:.2f} s; {}", joined.promoted_s,
       fault.catch_up_s.value_or(0),
       members == 2 ? "a cluster of two tolerates no failure at any time"
       : joined.exposed_s > 0

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/units.h"
+#include "wire/cpp/members.h"
 
 namespace raftperf::server {
 
@@ -47,6 +48,13 @@ Result<void> check_node(std::int64_t node, std::size_t nodes) {
                              nodes, nodes - 1)};
   }
   return {};
+}
+
+Result<void> check_joining(std::uint64_t node, std::uint64_t member, std::size_t founders, std::size_t nodes) {
+  if (member % wire::kIdsPerGeneration != node) {
+    return Error{"--join-as: it must be --node plus a multiple of 1000"};
+  }
+  return founders <= nodes ? Result<void>() : Error{"--founders: --nodes lists fewer"};
 }
 
 }  // namespace raftperf::server

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Every shipped system passes the admission checks, and a server with a fault does not.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <fstream>
+#include <regex>
 
 #include "config/system_descriptor.h"
 #include "host/volatile_disk.h"
@@ -81,6 +84,19 @@ std::vector<std::string> consensus_systems() {
   return names;
 }
 
+/// How a library's own text names the member with this id as a voter.
+std::string witness_of(const std::string& system, int id) {
+  const std::map<std::string, std::string> patterns{
+      {"braft", R"("library":"[^"]*:2[,"])"},
+      {"dragonboat", fmt::format("applied ADD ccid [^\\n]*n0{}", id + 1)},
+      {"etcd-raft", fmt::format(R"(switched to configuration voters=\([0-9 ]*{}\))", id + 1)},
+      {"hashicorp-raft", fmt::format(R"(\{{Suffrage:Voter ID:{} )", id)},
+      {"raft-rs", fmt::format(R"(voters: \[?[0-9, ]*{})", id + 1)},
+      {"ratis", fmt::format(R"(set configuration[^\n]*n{}\|)", id)},
+      {"sofajraft", R"("library":"[^"]*:2[,"])"}};
+  return patterns.contains(system) ? patterns.at(system) : fmt::format(R"("library":"[^"]*{})", id);
+}
+
 class Admission : public AdmissionTest, public ::testing::WithParamInterface<std::string> {
  protected:
   void SetUp() override {
@@ -139,6 +155,33 @@ TEST_P(Admission, PowerLoss) {
     GTEST_SKIP() << possible.error();
   }
   expect_declared({"power-loss"});
+}
+
+TEST_P(Admission, ReplacesAFollowerAndTheLeader) {
+  const auto system = cluster::find_system(".", GetParam()).value();
+  const Extras extras{.environment = {{"JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"}}, .shell = path_setup};
+  // etcd refuses for five seconds after each start, and has tests of its own.
+  const bool is_etcd = !system.is_library && !system.join.port.empty();
+  ended = start({"run", GetParam(), "--profile", "uniform", "--check", "writes", "--rate", "200", "--warmup", "0", "--measure", "5m", "--out", out(), "--fault",
+                 std::string("replace-follower@1s,recover:1m") + (is_etcd ? "" : ",replace-leader@0s,recover:1m")}, extras).wait(kAdmissionTime);
+  if (system.join.port.empty()) {
+    EXPECT_EQ(ended.status, 2);
+    EXPECT_TRUE(has(ended.err, "cannot change the members")) << ended.err;
+    EXPECT_EQ(has(ended.err, "exec:"), !system.is_library) << ended.err;
+    return;
+  }
+  const record::RunRecord record = read_record();
+  EXPECT_TRUE(record.failures.empty()) << output();
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk) << output();
+  EXPECT_TRUE(has(record.safety.detail, "on 3 nodes")) << output();
+  EXPECT_EQ(std::ranges::count(record.faults, "promoted", &record::FaultRecord::action), is_etcd ? 1 : 2) << output();
+  // The second fault gives its member generation 2.
+  const auto node = record.faults.at(record.faults.size() - 1).nodes.at(0);
+  std::string logs;
+  for (const auto& log : std::filesystem::directory_iterator(out() / "logs")) {
+    logs += read_file(log.path());
+  }
+  EXPECT_TRUE(is_etcd || std::regex_search(logs, std::regex(witness_of(GetParam(), 2000 + node)))) << logs;
 }
 
 INSTANTIATE_TEST_SUITE_P(Of, Admission, ::testing::ValuesIn(consensus_systems()),

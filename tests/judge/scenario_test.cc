@@ -74,6 +74,7 @@ void tell_event(double at_s, std::istream& line, Story& story) {
                                           {"removed", Code::kMemberRemoved},
                                           {"added", Code::kMemberAdded},
                                           {"torn", Code::kWriteTorn},
+{"differs", Code::kMembersDiffer},
                                           {"retries-sync", Code::kSyncRetried},
                                           {"not-served", Code::kServiceAbandoned},
                                           {"not-healed", Code::kHealingAbandoned},
@@ -85,6 +86,9 @@ void tell_event(double at_s, std::istream& line, Story& story) {
   } else if (verb == "exits" || verb == "obeys") {
     const int node = number_of(line);
     story.add_exit(at_s, node, exit_of(line), verb == "obeys");
+  } else if (verb == "demoted") {
+    cluster::Event& event = story.add(at_s, Code::kMemberDemoted, number_of(line));
+    event.votes = static_cast<std::uint8_t>(number_of(line));
   } else if (codes.contains(verb)) {
     cluster::Event& event = story.add(
         at_s, codes.at(verb), verb == "not-served" ? std::nullopt : std::optional(number_of(line)));

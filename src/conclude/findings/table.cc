@@ -50,6 +50,8 @@ constexpr Definition kDefinitions[] = {
     {"join_failed", kSystem, kFailure, kReplacesCluster, "a member was not replaced or added",
      {{{kExternal, "read the servers' own logs around that time"},
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
+    {"members_differ", kSystem, kFailure, kReplacesCluster, "the nodes disagree on the members",
+     {{{kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
     {"not_recovered", kSystem, kFailure, kReplacesCluster, "the cluster did not recover",
      {{{kExternal, "read the servers' own logs around that time"},
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},

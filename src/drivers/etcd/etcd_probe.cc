@@ -158,8 +158,8 @@ class EtcdProbe final : public StatusProbe {
     return listed ? *std::move(listed) : std::vector<Member>();
   }
 
-  Result<Admitted> add_learner(int node, const std::string& peer, Timeout timeout) override {
-    return drivers::etcd::add_learner(client_, fmt::format("node{}", node), "http://" + peer,
+  Result<Admitted> add_learner(const Joiner& joiner, Timeout timeout) override {
+    return drivers::etcd::add_learner(client_, fmt::format("node{}", joiner.node), "http://" + joiner.peer,
                                       timeout);
   }
 

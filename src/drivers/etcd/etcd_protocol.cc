@@ -11,7 +11,7 @@ extern constexpr Protocol kEtcdProtocol{.name = "etcd",
                                         .parse_addresses = parse_urls,
                                         .confine_keys = confine_grpc_keys,
                                         .make_store = make_etcd_store,
-                                        .changes_members = true,
+                                        .member_control = MemberControl::kAnywhere,
                                         .counts_by_prefix = true,
                                         .always_reports_state = true};
 

@@ -243,6 +243,6 @@ class WireDriver final : public MultiplexedDriver {
 }  // namespace
 
 const DriverFactory kWireDriver{
-    .protocol = "wire", .create = WireDriver::create, .key_value = true};
+    .protocol = "wire", .create = WireDriver::create, .key_value = true, .follows_members = true};
 
 }  // namespace raftperf::drivers

@@ -63,7 +63,54 @@ class WireProbe final : public StatusProbe {
     });
   }
 
+  std::vector<Member> members(Timeout timeout) override {
+    const auto reply = ensure_changeable(timeout) ? client_->members(timeout) : Error{};
+    std::vector<Member> all;
+    if (!reply || reply->members.is_uncommitted) {
+      return all;
+    }
+    const wire::Members& list = reply->members;
+    for (const std::uint64_t id : list.all()) {
+      const auto votes = static_cast<Votes>(kIncoming * list.voters.count(id) + kOutgoing * list.outgoing.count(id));
+      all.push_back({.id = id, .address = "", .is_learner = votes == kNoVote,
+                     .votes = list.outgoing.empty() ? kBothVotes : votes,
+                     .node = wire::node_of_member(id)});
+    }
+    return all;
+  }
+
+  Result<Admitted> add_learner(const Joiner& joiner, Timeout timeout) override {
+    TRY(change({Action::kAddLearner, {joiner.id}}, timeout));
+    return Admitted{.id = joiner.id, .members = ""};
+  }
+
+  Result<void> promote(std::uint64_t id, Timeout timeout) override {
+    return change({Action::kAddVoter, {id}}, timeout);
+  }
+
+  Result<void> remove_member(std::uint64_t id, Timeout timeout) override {
+    return change({Action::kRemove, {id}}, timeout);
+  }
+
+  Result<void> set_voters(const std::vector<std::uint64_t>& ids, Timeout timeout) override {
+    return change({Action::kSetVoters, ids}, timeout);
+  }
+
  private:
+  using Action = wire::Change::Action;
+
+  Result<void> ensure_changeable(Timeout timeout) {
+    TRY(ensure_connected(timeout));
+    return client_->hello().version >= wire::kMembersVersion
+               ? Result<void>() : Error{"it does not speak version 3 of the wire protocol"};
+  }
+
+  Result<void> change(const wire::Change& change, Timeout timeout) {
+    TRY(ensure_changeable(timeout));
+    TRY_ASSIGN(const wire::Reply reply, client_->change_members(change, timeout));
+    return check_ok("change_members", reply);
+  }
+
   Result<void> ensure_connected(Timeout timeout) {
     if (!client_ || !client_->is_open()) {
       client_.reset();

@@ -13,6 +13,7 @@ extern constexpr Protocol kWireProtocol{.name = "wire",
                                         .identity_size = wire::kIdentitySize,
                                         .has_registers = true,
                                         .is_for_measuring = true,
-                                        .client_cpu_us = 0.44};
+                                        .client_cpu_us = 0.44,
+ .member_control = MemberControl::kAtLeader};
 
 }  // namespace raftperf::drivers

@@ -18,6 +18,9 @@ constexpr std::int64_t kLongHold = 6000;
 // snapshot.
 constexpr std::string_view kAbsence = "kill-follower";
 
+constexpr std::string_view kRestore = "restore-members";
+constexpr std::uint64_t kChangesMax = 10;
+
 std::string timed(std::string_view fault, std::int64_t at, std::int64_t length) {
   return fmt::format("{}@{}ms+{}ms", fault, at, length);
 }
@@ -29,10 +32,14 @@ class EpisodeWriter {
         timeout_(repertoire.election_timeout.count()),
         nodes_(setting.nodes),
         has_frequent_snapshots_(setting.has_frequent_snapshots),
+        possible_(possible),
         allows_absence_(std::ranges::count(possible, kAbsence) > 0),
         dice_(dice) {}
 
   void write(const Pair& pair, std::vector<std::string>& entries) {
+    if (table_row(pair.event).rounds == fault::Rounds::kMembers) {
+      return write_change(pair, entries);
+    }
     const DrawnFault condition = draw_argument(pair.condition, repertoire_, nodes_, dice_);
     const DrawnFault event = draw_argument(pair.event, repertoire_, nodes_, dice_);
     const std::int64_t start = entries.empty() ? 2 * timeout_ : 0;
@@ -67,30 +74,51 @@ class EpisodeWriter {
   }
 
  private:
+  /// The change comes before the leader can have noticed the condition, which often outlasts an
+  /// election. Then a node crashes, or nothing happens.
+  void write_change(const Pair& pair, std::vector<std::string>& entries) {
+    std::int64_t at = entries.empty() ? 2 * timeout_ : 0;
+    std::int64_t held = 0;
+    if (!pair.condition.empty()) {
+      const std::int64_t lead = dice_.of_any_size(timeout_ / 10, timeout_);
+      held = lead + dice_.of_any_size(timeout_, 8 * timeout_);
+      entries.push_back(timed(draw_argument(pair.condition, repertoire_, nodes_, dice_).text, at, held));
+      at += lead;
+    }
+    entries.push_back(fmt::format("{}@{}ms", draw_argument(pair.event, repertoire_, nodes_, dice_).text, at));
+    const std::string crash = dice_.one_in(3) ? "kill-follower" : "kill-leader";
+    if (held > 0 && dice_.one_in(2) && std::ranges::count(possible_, crash) > 0) {
+      at += dice_.of_any_size(timeout_ / 10, timeout_);
+      entries.push_back(timed(crash, at, dice_.one_in(2) ? 0 : any_time()));
+    }
+    entries.push_back(recovery_after(held, repertoire_));
+  }
+
   std::int64_t any_time() { return dice_.of_any_size(timeout_ / 4, 4 * timeout_); }
 
   const Repertoire& repertoire_;
   const std::int64_t timeout_;
   const int nodes_;
   const bool has_frequent_snapshots_;
+  const Entries& possible_;
   const bool allows_absence_;
   Dice& dice_;
 };
 
 }  // namespace
 
-std::vector<Pair> pairs_of(const Entries& possible, bool of_storage) {
+std::vector<Pair> pairs_of(const Entries& possible, fault::Rounds sort) {
   std::vector<Pair> pairs;
   for (const std::string& condition : possible) {
     const fault::Name& held = table_row(condition);
     for (const std::string& event : possible) {
       const fault::Name& strike = table_row(event);
-      const bool has_storage =
-          held.rounds == fault::Rounds::kStorage || strike.rounds == fault::Rounds::kStorage;
+      const bool is_of_sort = std::max(held.rounds, strike.rounds) == sort &&
+          (sort != fault::Rounds::kMembers || held.rounds == fault::Rounds::kGeneral);
       // A fault of all nodes cannot take one that another fault has halted.
       const bool conflicts = held.kind->halts && strike.target == fault::Target::kAll;
       if (held.part == fault::Part::kCondition && strike.part == fault::Part::kEvent &&
-          has_storage == of_storage && !conflicts) {
+          is_of_sort && !conflicts) {
         pairs.push_back({condition, event});
       }
     }
@@ -105,7 +133,13 @@ std::vector<Pair> deal(const std::vector<Pair>& deck, const Repertoire& repertoi
       static_cast<std::int64_t>(fault::kFaultsMax) / kFaultsPerEpisode));
   std::vector<Pair> hand;
   hand.reserve(count);
-  for (std::uint64_t card = turn * count; card < (turn + 1) * count; ++card) {
+  // The members are restored after each change, so that the next finds them all.
+  const bool restores = table_row(deck.front().event).rounds == fault::Rounds::kMembers;
+  const std::uint64_t cards = restores ? std::min(count, kChangesMax) : count;
+  for (std::uint64_t card = turn * cards; card < (turn + 1) * cards; ++card) {
+    if (restores && !hand.empty()) {
+      hand.push_back({.condition = "", .event = std::string(kRestore)});
+    }
     std::vector<Pair> shuffled = deck;
     Dice(seed + card / deck.size()).shuffle(shuffled);
     hand.push_back(shuffled[card % deck.size()]);

@@ -10,6 +10,7 @@
 
 namespace raftperf::experiment {
 
+/// An episode that only restores the members has no condition.
 struct Pair {
   std::string condition;
   std::string event;
@@ -17,8 +18,8 @@ struct Pair {
   friend auto operator<=>(const Pair&, const Pair&) = default;
 };
 
-/// The pairs that have a fault of storage, or those that have none.
-std::vector<Pair> pairs_of(const Entries& possible, bool of_storage);
+/// Those of one sort of round. A change of the members meets no fault of storage.
+std::vector<Pair> pairs_of(const Entries& possible, fault::Rounds sort);
 
 /// The pairs of a round. `turn` counts from 0, and no pair returns before all have been dealt.
 std::vector<Pair> deal(const std::vector<Pair>& deck, const Repertoire& repertoire,

@@ -16,7 +16,8 @@ std::size_t parts_of(const RandomRound& round) {
 
 FollowUp::FollowUp(const RandomRound& failed, int episode, const Repertoire& repertoire)
     : repertoire_(&repertoire), failed_(failed), smallest_(failed) {
-  if (episode > 0 && failed.pairs.size() > 1) {
+  // A change of the members depends on the episodes before it.
+  if (episode > 0 && failed.pairs.size() > 1 && !failed.pairs[1].condition.empty()) {
     focused_ = failed.only_episode(episode);
   }
   enqueue_repeats();

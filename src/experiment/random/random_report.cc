@@ -45,8 +45,8 @@ std::string evidence_text(const RandomEvidence& evidence) {
 std::set<Pair> possible_pairs(const Repertoire& repertoire) {
   std::set<Pair> all;
   for (const int size : repertoire.sizes) {
-    for (const bool of_storage : {false, true}) {
-      const auto pairs = pairs_of(repertoire.faults.at(size), of_storage);
+    for (const auto sort : {fault::Rounds::kGeneral, fault::Rounds::kStorage, fault::Rounds::kMembers}) {
+      const auto pairs = pairs_of(repertoire.faults.at(size), sort);
       all.insert(pairs.begin(), pairs.end());
     }
   }
@@ -79,7 +79,7 @@ std::vector<std::string> not_tested(const RandomPlan& plan, const RandomEvidence
     }
   }
   classes.insert(classes.end(),
-                 {"other settings", "corrupt files", "clock jumps", "membership changes",
+                 {"other settings", "corrupt files", "clock jumps",
                   "stalls that end with their fault, or need longer than a round"});
   return classes;
 }

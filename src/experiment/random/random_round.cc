@@ -19,17 +19,20 @@ struct Lane {
   bool has_episodes = false;
   bool is_of_storage = false;
   bool has_reads = false;  ///< A history misses a loss that is overwritten, so storage has none.
+  bool changes_members = false;
 
   friend bool operator==(const Lane&, const Lane&) = default;
 };
 
 constexpr std::array kLanes{Lane{.has_episodes = true, .has_reads = true},
                             Lane{.is_of_storage = true},
+                            Lane{.has_episodes = true, .changes_members = true},
                             Lane{},
                             Lane{.has_episodes = true, .is_of_storage = true},
                             Lane{.has_episodes = true},
                             Lane{.is_of_storage = true},
                             Lane{.has_episodes = true, .has_reads = true},
+                            Lane{.has_episodes = true, .changes_members = true},
                             Lane{.has_episodes = true}};
 
 bool is_recover(const std::string& entry) { return fault_name(entry) == fault::kRecover; }
@@ -48,6 +51,9 @@ Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRoun
   constexpr std::int64_t kOtherSize = 8;
   // A larger cluster costs more, and needs more faults before its quorum is at stake.
   round.nodes = dice.one_in(3) ? repertoire.sizes.back() : repertoire.sizes.front();
+  if (lane.changes_members && !repertoire.member_sizes.empty()) {
+    round.nodes = dice.one_of(repertoire.member_sizes);
+  }
   const bool is_plain = dice.one_in(kPlainRound);
   std::vector<std::string> names;
   // A snapshot soon replaces a damaged part of the log, so rounds of storage have fewer.
@@ -167,7 +173,10 @@ RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::ui
   const Entries general = of_rounds(possible, fault::Rounds::kGeneral);
   const Entries storage = of_rounds(possible, fault::Rounds::kStorage);
   const bool is_of_storage = general.empty() || (lane.is_of_storage && !storage.empty());
-  std::vector<Pair> deck = pairs_of(possible, is_of_storage);
+  std::vector<Pair> deck = pairs_of(possible, fault::Rounds::kMembers);
+  if (!lane.changes_members || deck.empty()) {
+    deck = pairs_of(possible, is_of_storage ? fault::Rounds::kStorage : fault::Rounds::kGeneral);
+  }
   if (lane.has_reads && !std::ranges::all_of(deck, kills)) {
     // A stale read needs a former leader that still runs, and does not hear of its successor.
     std::erase_if(deck, kills);

@@ -58,7 +58,7 @@ TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheRepertoire) {
 
 TEST(RandomRounds, DealEveryPairBeforeAnyReturns) {
   const Repertoire repertoire = repertoire_with(100ms, 10s);
-  const std::vector<Pair> deck = pairs_of(repertoire.faults.at(3), false);
+  const std::vector<Pair> deck = pairs_of(repertoire.faults.at(3), fault::Rounds::kGeneral);
   std::vector<Pair> dealt;
   for (std::uint64_t turn = 0; dealt.size() < deck.size(); ++turn) {
     std::ranges::copy(deal(deck, repertoire, 5, turn), std::back_inserter(dealt));
@@ -66,6 +66,24 @@ TEST(RandomRounds, DealEveryPairBeforeAnyReturns) {
   dealt.resize(deck.size());
   EXPECT_TRUE(std::ranges::is_permutation(dealt, deck));
   EXPECT_NE(dealt, deck);
+}
+
+TEST(RandomRounds, ChangeTheMembersOnceInAnEpisodeAndRestoreThemInTheNext) {
+  Repertoire repertoire = repertoire_with(100ms, 10s);
+  repertoire.faults[2] = {"isolate-leader", "kill-leader", "remove-leader", "restore-members"};
+  repertoire.member_sizes = {2};
+  const RandomRound round = draw_round(repertoire, 1, 3);
+  EXPECT_EQ(round.nodes, 2);
+  std::map<int, std::string> episodes;
+  for (const fault::Fault& each : schedule_of(round)) {
+    episodes[each.episode] += each.name + " ";
+  }
+  std::map<int, std::set<std::string>> sorts;
+  for (const auto& [number, names] : episodes) {
+    sorts[number % 2].insert(names);
+  }
+  EXPECT_EQ(sorts[0], (std::set<std::string>{"isolate-leader remove-leader ", "isolate-leader remove-leader kill-leader "}));
+  EXPECT_EQ(sorts[1], std::set<std::string>{"restore-members "});
 }
 
 TEST(RandomRounds, DrawDelaysFromFarBelowToAboveTheElectionTimeout) {
@@ -100,7 +118,7 @@ TEST(RandomRounds, CutThePowerInRoundTwoAndSoonTryEveryStorageFault) {
   const Repertoire repertoire = repertoire_with(100ms, 10s);
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     std::set<std::string_view> tested;
-    for (std::uint64_t number = 2; number <= 24; ++number) {
+    for (std::uint64_t number = 2; number <= 30; ++number) {
       for (const fault::Fault& each : schedule_of(draw_round(repertoire, seed, number))) {
         tested.insert(each.kind().tests);
       }

@@ -13,16 +13,17 @@ extern const Kind kCut, kChained, kQuorumLoss, kConstrainedElection;            
 extern const Kind kSlowLink, kSlowDisk;                                           // delay.cc
 extern const Kind kLeaderTransfer;           // leader_transfer.cc
 extern const Kind kRollingRestart;           // rolling_restart.cc
-extern const Kind kReplacement, kNewMember;  // membership.cc
+extern const Kind kReplacement, kNewMember, kRemoval, kNewVoters, kRestoration;  // membership.cc
 extern const Kind kUserProgram;              // user_program.cc
 
 namespace {
 
 constexpr Rounds kGeneral = Rounds::kGeneral;
 constexpr Rounds kStorage = Rounds::kStorage;
+constexpr Rounds kMembers = Rounds::kMembers;
 constexpr Part kCondition = Part::kCondition;
 constexpr Part kEvent = Part::kEvent;
-// Changes of the members and rolling restarts take longer than a round.
+// Rolling restarts take longer than a round.
 constexpr std::array kNames{
     Name{"kill-leader", &kKill, Target::kLeader, "", kGeneral, kEvent},
     Name{"kill-follower", &kKill, Target::kFollower, "", kGeneral, kEvent},
@@ -81,8 +82,12 @@ constexpr std::array kNames{
     Name{"slow-disk-follower", &kSlowDisk, Target::kFollower, "10ms", kGeneral, kCondition,
          "{delay}"},
     Name{"slow-disk-all", &kSlowDisk, Target::kAll, "10ms"},
-    Name{"replace-follower", &kReplacement, Target::kFollower},
-    Name{"replace-leader", &kReplacement, Target::kLeader, "transfer"},
+    Name{"replace-follower", &kReplacement, Target::kFollower, "", kMembers, kEvent},
+    Name{"replace-leader", &kReplacement, Target::kLeader, "transfer", kMembers, kEvent},
+Name{"remove-follower", &kRemoval, Target::kFollower, "", kMembers, kEvent},
+Name{"remove-leader", &kRemoval, Target::kLeader, "", kMembers, kEvent},
+Name{"voters", &kNewVoters, Target::kCluster, "0+2", kMembers, kEvent, "{voters}"},
+Name{"restore-members", &kRestoration, Target::kCluster, "", kMembers},
     Name{"add-learner", &kNewMember, Target::kCluster},
     Name{"exec", &kUserProgram, Target::kCluster, "./event.sh"},
 };

@@ -252,7 +252,8 @@ class FaultHook final : public SessionHook {
                 },
             .peers = state_.running.peers,
             .patience = plan.faults.patience,
-            .seed = plan.load.workload.salt};
+            .seed = plan.load.workload.salt,
+ .has_learners = !plan.servers || plan.servers->join.has_learners};
   }
 
   SessionState& state_;

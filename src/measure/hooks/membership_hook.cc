@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/hooks/membership_hook.h"
 
+#include <algorithm>
 #include <optional>
 
+#include "cluster/member_lists.h"
 #include "cluster/member_watch.h"
 #include "drivers/protocol.h"
+#include "fault/kind.h"
 
 namespace raftperf::run {
 namespace {
@@ -13,6 +16,10 @@ constexpr std::uint32_t kSpareNodes = 3;  // Further ones are monitored and veri
 // With faults, it bounds the error of the times of a replacement.
 constexpr std::chrono::milliseconds kListEveryWithFaults{50};
 constexpr std::chrono::milliseconds kListEvery{500};
+
+bool changes_members(const Plan& plan) {
+  return fault::needs(plan.faults.schedule, &fault::Needs::membership);
+}
 
 class MembershipHook final : public SessionHook {
  public:
@@ -24,7 +31,7 @@ class MembershipHook final : public SessionHook {
     }
     state_.load.spare_nodes = kSpareNodes;
     watch_.emplace(
-        state_.plan.status_protocol, *state_.monitor, state_.events,
+        state_.plan.status_protocol, state_.running.spares, *state_.monitor, state_.events,
         state_.plan.faults.schedule.empty() ? kListEvery : kListEveryWithFaults,
         [this](const cluster::Endpoints& serving) { state_.load_signals->tell_members(serving); });
     return {};
@@ -33,6 +40,10 @@ class MembershipHook final : public SessionHook {
   void after_load(const RunResult& /*result*/, load::Surroundings& /*surroundings*/) override {
     if (!watch_) {
       return;
+    }
+    if (changes_members(state_.plan) && !state_.signals.stopping() &&
+        std::ranges::count(state_.events.events(), cluster::EventCode::kMembersDiffer, &cluster::Event::code) == 0) {
+      (void)cluster::compare_member_lists(state_.plan.status_protocol, *state_.monitor, state_.events);
     }
     watch_.reset();
     state_.load_signals->tell_members({});
@@ -55,8 +66,9 @@ std::unique_ptr<SessionHook> make_membership_hook(SessionState& state) {
   const Plan& plan = state.plan;
   // Nobody else changes a cluster that exists for this run only.
   const bool can_change = !plan.starts_nodes || !plan.faults.schedule.empty();
-  return can_change && !plan.status_protocol.via_proxy &&
-                 drivers::protocol_named(plan.status_protocol.protocol).changes_members
+  const auto control = drivers::protocol_named(plan.status_protocol.protocol).member_control;
+  const bool is_followed = control == drivers::MemberControl::kAnywhere ? can_change : changes_members(plan);
+  return is_followed && !plan.status_protocol.via_proxy
              ? std::make_unique<MembershipHook>(state)
              : nullptr;
 }

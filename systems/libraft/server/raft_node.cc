@@ -2,6 +2,7 @@
 #include "systems/libraft/server/raft_node.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstring>
@@ -299,6 +300,9 @@ void RaftNode::watch() {
     events_.emit(
         "role",
         {{"role", wire::to_string(role_of(now.role))}, {"term", now.term}, {"leader", now.leader}});
+  }
+  if (std::exchange(was_changing_, raft_.configuration_uncommitted_index != 0) && !was_changing_) [[unlikely]] {
+    events_.emit("members", {{"library", fmt::to_string(fmt::join(membership_.members().voters, " "))}});
   }
   if (io_.dropped() != dropped_seen_) [[unlikely]] {
     dropped_seen_ = io_.dropped();

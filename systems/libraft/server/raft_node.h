@@ -118,6 +118,7 @@ class RaftNode final : public Log {
   bool raft_open_ = false;
   bool started_ = false;
   bool closing_ = false;
+  bool was_changing_ = false;  ///< Its members, at the last `watch`.
   Seen seen_;
   std::uint64_t barrier_term_ = 0;
   std::uint64_t dropped_seen_ = 0;

@@ -20,6 +20,11 @@ impl Roles {
     }
 }
 
+/// The library has taken on a configuration, which it spells in its own way.
+pub fn members(configuration: &impl std::fmt::Debug) {
+    log("members", json!({ "library": format!("{configuration:?}") }));
+}
+
 /// The node copies its state for a snapshot.
 pub fn snapshot(index: u64) {
     log("snapshot", json!({ "index": index }));

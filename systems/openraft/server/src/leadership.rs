@@ -7,7 +7,7 @@ use std::time::Duration;
 use openraft::async_runtime::WatchReceiver;
 use openraft::{BasicNode, ServerState};
 use raftperf_wire::events::Roles;
-use raftperf_wire::{fail, NodeId, Role};
+use raftperf_wire::{events, fail, NodeId, Role};
 
 use crate::peers::Peers;
 use crate::types::Raft;
@@ -23,15 +23,20 @@ pub fn role(state: ServerState) -> Role {
     }
 }
 
-/// Logs each change of this node's role, term or leader, and ends the process if openraft fails.
+/// Logs each change of this node's role, term, leader or voters, and ends the process if openraft
+/// fails.
 pub async fn watch(raft: Raft) {
     // These metrics change rarely, and their channel closes when openraft's task ends.
     let mut metrics = raft.server_metrics();
     let mut roles = Roles::default();
+    let mut members = None;
     loop {
         {
             let now = metrics.borrow_and_update();
             roles.observe(role(now.state), now.vote.leader_id.term, now.current_leader);
+            if members.replace(now.membership_config.clone()).as_ref() != Some(&now.membership_config) {
+                events::members(now.membership_config.get_joint_config());
+            }
         }
         if metrics.changed().await.is_err() {
             break;

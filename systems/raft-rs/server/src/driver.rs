@@ -14,7 +14,6 @@ use raft::{Config, RawNode, SnapshotStatus, StateRole, INVALID_ID};
 use raftperf_wire::events::Roles;
 use raftperf_wire::peers::Outbox;
 use raftperf_wire::{events, fail, Change, Refusal, Role, Written};
-use serde_json::json;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::MissedTickBehavior;
 
@@ -190,7 +189,7 @@ impl Driver {
     fn apply_change(&mut self, entry: &Entry) -> ConfState {
         let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("a change");
         let members = self.raw.apply_conf_change(&change).unwrap_or_else(|error| fail(error));
-        events::log("members", json!({ "library": format!("{:?}", self.raw.raft.prs().conf()) }));
+        events::members(&members);
         if self.steps_down_on_removal && self.leads() && !self.raw.raft.promotable() {
             self.raw.raft.become_follower(self.raw.raft.term, INVALID_ID);
         }

@@ -19,7 +19,7 @@ class MembersTest {
 
   @Test
   void listsAndChangesAreThoseOfTheVectors() throws IOException {
-    for (Vector v : Vector.select("members.txt", each -> true)) {
+    for (Vector v : Vector.read("members.txt")) {
       Replies replies = new Replies();
       replies.members(7, new Members(
           ids(v, "voters"), ids(v, "outgoing"), ids(v, "learners"), v.is("uncommitted", "1")));

@@ -31,7 +31,8 @@ class ServerTest implements Raft {
   private static final int PENDING_MAX = 100;
   private static final Options.Address ADDRESS = new Options.Address("127.0.0.1", 0);
   private static final Options OPTIONS = new Options(
-      0, Collections.nCopies(3, ADDRESS), ADDRESS, Path.of(""), 42, PENDING_MAX, Duration.ZERO);
+      0, Collections.nCopies(3, ADDRESS), ADDRESS, Path.of(""), 42, PENDING_MAX, Duration.ZERO, 3,
+      null);
 
   private final Server server = new Server(OPTIONS);
   private final BlockingQueue<byte[]> proposed = new LinkedBlockingQueue<>();
