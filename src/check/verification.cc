@@ -144,7 +144,8 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views,
   if (members > cluster::count_voters(views) + learners) {
     return "members that --nodes does not name were not checked";
   }
-  if (cluster::beyond_majority(views, [&](std::size_t i) { return is_caught_up(standings[i]); }) < 0) {
+  if (cluster::beyond_majority(views, [&](std::size_t i) { return is_caught_up(standings[i]); }) <
+      0) {
     return "no majority confirmed the writes";
   }
   const auto behind = std::ranges::find(standings, Standing::kBehind);

@@ -47,7 +47,8 @@ std::size_t count_voters(std::span<const NodeView> nodes) {
   return static_cast<std::size_t>(std::ranges::count_if(nodes, &NodeView::is_voter));
 }
 
-std::ptrdiff_t beyond_majority(std::span<const NodeView> nodes, const std::function<bool(std::size_t)>& counts) {
+std::ptrdiff_t beyond_majority(std::span<const NodeView> nodes,
+                               const std::function<bool(std::size_t)>& counts) {
   auto least = std::ssize(nodes);
   for (const Votes set : {kIncoming, kOutgoing}) {
     std::ptrdiff_t voters = 0;
@@ -88,8 +89,8 @@ LeaderView decide_leader(std::span<const NodeView> nodes) {
     }
   }
   const bool deposed = beyond_majority(nodes, [&](std::size_t i) {
-    return usable(nodes[i]) && nodes[i].last->term > best.term;
-  }) >= 0;
+                         return usable(nodes[i]) && nodes[i].last->term > best.term;
+                       }) >= 0;
   if (best.leader < 0 || deposed) {
     return LeaderView{.leader = -1, .term = highest_term};
   }

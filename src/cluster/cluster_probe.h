@@ -39,8 +39,8 @@ struct NodeView {
   std::chrono::steady_clock::time_point asked{};  ///< When `last` was requested.
   Membership membership = Membership::kVoter;
   std::chrono::steady_clock::time_point answered{};  ///< When `last` arrived.
-  std::optional<std::uint64_t> listed_id{};  ///< Its id in the last list that had it.
-  Votes votes = kBothVotes;                  ///< Of a voter.
+  std::optional<std::uint64_t> listed_id{};          ///< Its id in the last list that had it.
+  Votes votes = kBothVotes;                          ///< Of a voter.
 
   [[nodiscard]] bool is_voter() const noexcept { return membership == Membership::kVoter; }
   [[nodiscard]] bool is_removed() const noexcept { return membership == Membership::kRemoved; }
@@ -49,9 +49,10 @@ struct NodeView {
 /// Only these count for a majority.
 std::size_t count_voters(std::span<const NodeView> nodes);
 
-/// How many more than a majority of the voters `count`; negative if fewer. During a joint change, it
-/// is the lower figure of the two sets.
-std::ptrdiff_t beyond_majority(std::span<const NodeView> nodes, const std::function<bool(std::size_t)>& counts);
+/// How many more than a majority of the voters `count`; negative if fewer. During a joint change,
+/// it is the lower figure of the two sets.
+std::ptrdiff_t beyond_majority(std::span<const NodeView> nodes,
+                               const std::function<bool(std::size_t)>& counts);
 
 /// Who leads a cluster of these nodes.
 ///

@@ -193,7 +193,8 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
   for (int node = 0; node < nodes(); ++node) {
     SystemDescriptor system = system_;
     const bool tells_of_spares = spares_ > 0 && !system.join.spare_arguments.empty();
-    const ClusterLayout layout = layout_->first(tells_of_spares ? nodes() : std::max(members(), node + 1));
+    const ClusterLayout layout =
+        layout_->first(tells_of_spares ? nodes() : std::max(members(), node + 1));
     StartContext context{.system = system,
                          .layout = layout,
                          .executable = find_executable(system_, place_.build).executable,
@@ -201,7 +202,7 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
                          .durability = durability,
                          .knobs = knobs,
                          .run_token = run_token,
- .founders = tells_of_spares ? members() : 0};
+                         .founders = tells_of_spares ? members() : 0};
     if (!is_here()) {
       const std::string folder = remote_folder((*facts_)[machine_of(node)]);
       system.folder = fmt::format("{}/systems/{}", folder, system_.name);

@@ -22,7 +22,8 @@ std::string list_text(StatusProbe& probe, const StatusSource& source) {
   constexpr std::array kStandings{" (learner)", " (incoming)", " (outgoing)", ""};
   std::map<std::uint64_t, std::string> by_id;
   for (const Member& member : probe.members(kListWithin)) {
-    by_id[member.id] = id_text(member.id, source) + kStandings.at(member.is_learner ? kNoVote : member.votes);
+    by_id[member.id] =
+        id_text(member.id, source) + kStandings.at(member.is_learner ? kNoVote : member.votes);
   }
   std::string text;
   for (const auto& [id, entry] : by_id) {
@@ -34,8 +35,10 @@ std::string list_text(StatusProbe& probe, const StatusSource& source) {
 }  // namespace
 
 std::string id_text(std::uint64_t member, const StatusSource& source) {
-  return drivers::protocol_named(source.protocol).member_control == drivers::MemberControl::kAnywhere
-             ? fmt::format("{:x}", member) : std::to_string(member);
+  return drivers::protocol_named(source.protocol).member_control ==
+                 drivers::MemberControl::kAnywhere
+             ? fmt::format("{:x}", member)
+             : std::to_string(member);
 }
 
 bool compare_member_lists(const StatusSource& source, const Monitor& monitor, EventLog& log) {
@@ -68,9 +71,11 @@ bool compare_member_lists(const StatusSource& source, const Monitor& monitor, Ev
       is_open = is_open || own != agreed;
       if (own == agreed || own.empty() || !goal || view.last->applied_index < *goal) {
         differs_since.erase(node);
-      } else if (Clock::now() >= differs_since.try_emplace(node, Clock::now()).first->second + kAgreeWithin) {
+      } else if (Clock::now() >=
+                 differs_since.try_emplace(node, Clock::now()).first->second + kAgreeWithin) {
         log.record(EventCode::kMembersDiffer, static_cast<int>(node),
-                   fmt::format("node{} and its leader have applied the same log, but node{} has the members {}, and node{} has {}",
+                   fmt::format("node{} and its leader have applied the same log, but node{} has "
+                               "the members {}, and node{} has {}",
                                node, node, own, leader, agreed));
         return false;
       }

@@ -19,8 +19,8 @@ constexpr std::chrono::milliseconds kListTimeout{500};
 
 }  // namespace
 
-MemberWatch::MemberWatch(StatusSource source, const Endpoints& spares, Monitor& monitor, EventLog& log,
-                         std::chrono::milliseconds interval, Listener listener)
+MemberWatch::MemberWatch(StatusSource source, const Endpoints& spares, Monitor& monitor,
+                         EventLog& log, std::chrono::milliseconds interval, Listener listener)
     : source_(std::move(source)),
       planned_(monitor.addresses()),
       monitor_(monitor),
@@ -104,12 +104,14 @@ void MemberWatch::note_member(int node, const Member& member, bool is_new) {
     return;
   }
   constexpr std::array kStandings{", a learner", ", an incoming voter", ", an outgoing voter", ""};
-  log_.record({.time = {},
-               .node = node,
-               .code = is_new ? EventCode::kMemberAdded
-                       : (votes & ~earlier) != 0 ? EventCode::kMemberPromoted : EventCode::kMemberDemoted,
-               .detail = fmt::format("member {}{}", id_text(member.id, source_), kStandings.at(votes)),
-               .votes = votes});
+  log_.record(
+      {.time = {},
+       .node = node,
+       .code = is_new                    ? EventCode::kMemberAdded
+               : (votes & ~earlier) != 0 ? EventCode::kMemberPromoted
+                                         : EventCode::kMemberDemoted,
+       .detail = fmt::format("member {}{}", id_text(member.id, source_), kStandings.at(votes)),
+       .votes = votes});
 }
 
 void MemberWatch::look() {

@@ -148,7 +148,8 @@ NodeView Monitor::set_member(int node, const Member& member) {
   const std::scoped_lock lock(mutex_);
   NodeView& view = views_.at(static_cast<std::size_t>(node));
   NodeView before = view;
-  view.membership = member.is_learner ? NodeView::Membership::kLearner : NodeView::Membership::kVoter;
+  view.membership =
+      member.is_learner ? NodeView::Membership::kLearner : NodeView::Membership::kVoter;
   view.listed_id = member.id;
   view.votes = member.votes;
   return before;

@@ -177,9 +177,14 @@ constexpr auto kLogPatternKeys = std::to_array<DescriptionKey>({
 constexpr auto kJoinKeys = std::to_array<DescriptionKey>({
     {"port", "required", "the name of the port at which the other members reach it"},
     {"args", "",
-     "arguments that follow all others of the start command; `{member}` is the new id, and `{members}` is etcd's member list"},
-    {"spare_args", "", "arguments for every node of a run with `add-learner`. With them, `{nodes.PORT}` ends with the nodes that will be added, and `{founders}` counts the others"},
-    {"learners", "`true`", "`false` if a new member is started first and then added as a voter, because the system lets it catch up by itself"},
+     "arguments that follow all others of the start command; `{member}` is the new id, and "
+     "`{members}` is etcd's member list"},
+    {"spare_args", "",
+     "arguments for every node of a run with `add-learner`. With them, `{nodes.PORT}` ends with "
+     "the nodes that will be added, and `{founders}` counts the others"},
+    {"learners", "`true`",
+     "`false` if a new member is started first and then added as a voter, because the system lets "
+     "it catch up by itself"},
     {"joint", "`false`", "whether one request can set all voters"},
 });
 

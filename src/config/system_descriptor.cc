@@ -383,13 +383,14 @@ void read_join(TomlReader& top, SystemDescriptor& system) {
   }
   system.join = {.port = table->required_text("port", "a name of [ports], e.g. \"raft\""),
                  .arguments = table->texts("args"),
-  .spare_arguments = table->texts("spare_args"),
-  .has_learners = table->one_of("learners", {"true", "false"}, "true") == "true",
-  .has_joint_changes = table->one_of("joint", {"true", "false"}, "false") == "true"};
+                 .spare_arguments = table->texts("spare_args"),
+                 .has_learners = table->one_of("learners", {"true", "false"}, "true") == "true",
+                 .has_joint_changes = table->one_of("joint", {"true", "false"}, "false") == "true"};
   if (!system.ports.contains(system.join.port)) {
     table->fail("port", "must be a name of [ports]");
   }
-  const auto check = [&](const char* key, const std::vector<std::string>& arguments, Placeholders known) {
+  const auto check = [&](const char* key, const std::vector<std::string>& arguments,
+                         Placeholders known) {
     known.merge(start_placeholders(system));
     for (const std::string& argument : arguments) {
       if (const auto expanded = expand_placeholders(argument, known); !expanded) {

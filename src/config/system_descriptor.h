@@ -120,7 +120,8 @@ struct SystemDescriptor {
   struct Join {
     std::string port;  ///< At which the other members reach it; empty: it cannot join.
     std::vector<std::string> arguments;  ///< They follow all others.
-    std::vector<std::string> spare_arguments{};  ///< For every node, if it is told of the spare ones.
+    std::vector<std::string>
+        spare_arguments{};  ///< For every node, if it is told of the spare ones.
     bool has_learners = true;
     bool has_joint_changes = false;
   };

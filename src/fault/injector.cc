@@ -289,7 +289,8 @@ bool Injector::claim(Entry& entry) {
             ? i < keepers.size() && keepers[i]
             : i < views.size() && views[i].contact == cluster::NodeView::Contact::kAnswers;
     const bool takes_learners = fault.target() == Target::kAll || fault.target() == Target::kNode;
-    const bool is_member = i >= views.size() || (takes_learners ? !views[i].is_removed() : views[i].is_voter());
+    const bool is_member =
+        i >= views.size() || (takes_learners ? !views[i].is_removed() : views[i].is_voter());
     return is_there && is_member && (same == leader || node == same) && !is_taken(node, fault);
   };
   const std::scoped_lock lock(mutex_);
@@ -305,11 +306,15 @@ bool Injector::claim(Entry& entry) {
         fmt::format("another change of the {} had not ended", of_members ? "members" : "leader");
     return false;
   }
-  Targets targets = fault.kind().choose(fault, {.leader = leader,
-                                                .nodes = static_cast<int>(node_count()),
-                                                .is_free = is_free,
-.removed = fault.target() == Target::kAll ? static_cast<int>(std::ranges::count_if(views, &cluster::NodeView::is_removed)) : 0,
-                                                .done = entry.visited});
+  Targets targets =
+      fault.kind().choose(fault, {.leader = leader,
+                                  .nodes = static_cast<int>(node_count()),
+                                  .is_free = is_free,
+                                  .removed = fault.target() == Target::kAll
+                                                 ? static_cast<int>(std::ranges::count_if(
+                                                       views, &cluster::NodeView::is_removed))
+                                                 : 0,
+                                  .done = entry.visited});
   if (!targets) {
     return false;
   }

@@ -72,7 +72,9 @@ bool Injector::await_recovery(const Fault& of_episode) {
   const auto is_catching_up = [&of_episode](const Entry& entry) {
     return entry.fault.episode == of_episode.episode && !entry.finished;
   };
-  const auto changes_members = [](const Entry& entry) { return entry.fault.kind().needs.membership; };
+  const auto changes_members = [](const Entry& entry) {
+    return entry.fault.kind().needs.membership;
+  };
   // The limit runs only once the nodes are up, since a start has its own.
   for (auto complete = healed; wait_until(Clock::now() + kEpisodeLook);) {
     const auto now = Clock::now();

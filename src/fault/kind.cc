@@ -30,8 +30,8 @@ Targets choose_by_target(const Fault& fault, const Candidates& candidates) {
       free.push_back((leader + i) % nodes);
     }
   }
-  if (free.empty() ||
-      ((target == Target::kAll || target == Target::kEach) && std::ssize(free) < nodes - candidates.removed)) {
+  if (free.empty() || ((target == Target::kAll || target == Target::kEach) &&
+                       std::ssize(free) < nodes - candidates.removed)) {
     return std::nullopt;
   }
   if (target == Target::kAll) {

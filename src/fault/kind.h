@@ -32,10 +32,10 @@ struct Needs {
   bool sync_delay = false;       ///< Disk syncs can be delayed, failed or held.
   bool leader_transfer = false;  ///< The system can be asked for another leader.
   bool program = false;          ///< The argument, if there is one, names a program.
-  bool membership = false;  ///< Members can be removed and added. One such fault runs at a time.
-  bool spare_node = false;  ///< A further node waits to join.
+  bool membership = false;    ///< Members can be removed and added. One such fault runs at a time.
+  bool spare_node = false;    ///< A further node waits to join.
   bool joint_change = false;  ///< One request can set all voters.
-  int cluster_size = 0;     ///< The default of --cluster-size, unless it is 0.
+  int cluster_size = 0;       ///< The default of --cluster-size, unless it is 0.
 
   [[nodiscard]] constexpr bool network() const { return packet_filter || link_delay; }
 };
@@ -47,7 +47,7 @@ struct Candidates {
   /// Whether no other fault has taken the node, and it has a supervisor or, for a kind that needs
   /// none, responds.
   std::function<bool(int)> is_free;
-  int removed = 0;  ///< Of `nodes`, those that are no members.
+  int removed = 0;            ///< Of `nodes`, those that are no members.
   std::span<const int> done;  ///< For `Target::kEach`: the nodes that have had their turn.
 };
 
@@ -106,8 +106,8 @@ struct Name {
   std::string_view example{};  ///< Of the argument; empty if it takes none.
   Rounds rounds = Rounds::kNone;
   Part part = Part::kNone;
-  /// Its argument in those rounds, where `{delay}`, `{loss}`, `{voters}` and `{node}` are drawn each time. Rows
-  /// with `{node}` are for systems that do not report their leader.
+  /// Its argument in those rounds, where `{delay}`, `{loss}`, `{voters}` and `{node}` are drawn
+  /// each time. Rows with `{node}` are for systems that do not report their leader.
   std::string_view drawn{};
 };
 

@@ -15,7 +15,7 @@ std::string_view to_string(EventCode code) noexcept {
              "fault_injected",   "fault_healed",     "fault_terminate",   "member_removed",
              "member_added",     "member_promoted",  "fault_met",         "healing_abandoned",
              "rejoin_abandoned", "change_abandoned", "service_abandoned", "write_torn",
-             "sync_retried", "member_demoted", "members_differ"});
+             "sync_retried",     "member_demoted",   "members_differ"});
 }
 
 std::string_view to_string(FaultNature nature) noexcept {

@@ -125,7 +125,9 @@ std::size_t WriteCheck::follow_members() {
   const std::size_t unnamed =
       state_.members.size() - std::min(state_.members.size(), state_.first_nodes());
   const auto views = state_.monitor ? state_.monitor->nodes() : std::vector<cluster::NodeView>();
-  if (state_.record.cluster.joined.empty() && std::ranges::all_of(views, [](const auto& view) { return view.is_voter() && view.votes == cluster::kBothVotes; })) {
+  if (state_.record.cluster.joined.empty() && std::ranges::all_of(views, [](const auto& view) {
+        return view.is_voter() && view.votes == cluster::kBothVotes;
+      })) {
     return unnamed + state_.first_nodes();
   }
   verification_->follow(views, state_.monitor->addresses());

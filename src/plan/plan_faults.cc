@@ -132,7 +132,9 @@ std::string why_members_are_fixed(const Plan& plan) {
                : "use --fault exec:PROGRAM, after which only the first members are checked";
   }
   const auto control = drivers::protocol_named(plan.status_protocol.protocol).member_control;
-  return control == drivers::MemberControl::kNone ? "that needs the wire protocol, as in --profile uniform" : "";
+  return control == drivers::MemberControl::kNone
+             ? "that needs the wire protocol, as in --profile uniform"
+             : "";
 }
 
 Result<void> check_membership(const Fault& entry, Plan& plan) {

@@ -14,9 +14,9 @@
 #include "drivers/driver.h"
 #include "drivers/protocol.h"
 #include "drivers/sim/sim_driver.h"
+#include "fault/kind.h"
 #include "fault/schedule.h"
 #include "plan/plan_access.h"
-#include "fault/kind.h"
 #include "plan/plan_conditions.h"
 #include "plan/plan_nodes.h"
 #include "plan/plan_placement.h"
@@ -209,7 +209,8 @@ bool wants_uniform_profile(const Options& options, const cluster::SystemDescript
   }
   // Of a library's protocols, only that one can change the members.
   const auto schedule = fault::parse_schedule(options.text("fault"));
-  return schedule && !system.join.port.empty() && fault::needs(*schedule, &fault::Needs::membership) &&
+  return schedule && !system.join.port.empty() &&
+         fault::needs(*schedule, &fault::Needs::membership) &&
          !options.text("check").starts_with("linearizable");
 }
 

@@ -50,6 +50,7 @@ struct FaultRecord {
   std::optional<double> catch_up_s;      ///< Healing only; none: not reached, or unknown.
   std::string catch_up_unknown{};        ///< Why it cannot be observed; empty if it can.
   bool outage_ended_by_timeout = false;  ///< As `OutageRecord::ended_by_timeout`, for the longest.
+  bool is_instant = false;  ///< The step neither begins nor ends a fault that is in force.
   /// Injection only, with its healing: stable, recovers or stays_down.
   std::string outcome{};
   std::optional<ReturnRecord> returned{};  ///< Healing only, of a fault that kept a node away.
@@ -67,8 +68,7 @@ struct FaultRecord {
   double overloaded_s = 0;
   std::string reaction{};  ///< Injection only: what a node did about its failing disk.
   int id = 0;              ///< Shared by the steps and events of one injection; 0 in older records.
-  bool is_instant = false;  ///< The step neither begins nor ends a fault that is in force.
-  int episode = 0;          ///< From 1; 0 if the fault is in none.
+  int episode = 0;         ///< From 1; 0 if the fault is in none.
 
   /// Whether it came after a window of this length, so that no load measured its effect.
   [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }

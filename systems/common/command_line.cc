@@ -50,7 +50,8 @@ Result<void> check_node(std::int64_t node, std::size_t nodes) {
   return {};
 }
 
-Result<void> check_joining(std::uint64_t node, std::uint64_t member, std::size_t founders, std::size_t nodes) {
+Result<void> check_joining(std::uint64_t node, std::uint64_t member, std::size_t founders,
+                           std::size_t nodes) {
   if (member % wire::kIdsPerGeneration != node) {
     return Error{"--join-as: it must be --node plus a multiple of 1000"};
   }

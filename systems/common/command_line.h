@@ -38,6 +38,7 @@ Result<void> read_durations(std::initializer_list<DurationOption> options);
 Result<void> check_node(std::int64_t node, std::size_t nodes);
 
 /// Whether --join-as and --founders fit the node and the list.
-Result<void> check_joining(std::uint64_t node, std::uint64_t member, std::size_t founders, std::size_t nodes);
+Result<void> check_joining(std::uint64_t node, std::uint64_t member, std::size_t founders,
+                           std::size_t nodes);
 
 }  // namespace raftperf::server

@@ -159,11 +159,16 @@ TEST_P(Admission, PowerLoss) {
 
 TEST_P(Admission, ReplacesAFollowerAndTheLeader) {
   const auto system = cluster::find_system(".", GetParam()).value();
-  const Extras extras{.environment = {{"JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"}}, .shell = path_setup};
+  const Extras extras{.environment = {{"JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"}},
+                      .shell = path_setup};
   // etcd refuses for five seconds after each start, and has tests of its own.
   const bool is_etcd = !system.is_library && !system.join.port.empty();
-  ended = start({"run", GetParam(), "--profile", "uniform", "--check", "writes", "--rate", "200", "--warmup", "0", "--measure", "5m", "--out", out(), "--fault",
-                 std::string("replace-follower@1s,recover:1m") + (is_etcd ? "" : ",replace-leader@0s,recover:1m")}, extras).wait(kAdmissionTime);
+  ended = start({"run", GetParam(), "--profile", "uniform", "--check", "writes", "--rate", "200",
+                 "--warmup", "0", "--measure", "5m", "--out", out(), "--fault",
+                 std::string("replace-follower@1s,recover:1m") +
+                     (is_etcd ? "" : ",replace-leader@0s,recover:1m")},
+                extras)
+              .wait(kAdmissionTime);
   if (system.join.port.empty()) {
     EXPECT_EQ(ended.status, 2);
     EXPECT_TRUE(has(ended.err, "cannot change the members")) << ended.err;
@@ -174,14 +179,17 @@ TEST_P(Admission, ReplacesAFollowerAndTheLeader) {
   EXPECT_TRUE(record.failures.empty()) << output();
   EXPECT_EQ(record.safety.status, SafetyStatus::kOk) << output();
   EXPECT_TRUE(has(record.safety.detail, "on 3 nodes")) << output();
-  EXPECT_EQ(std::ranges::count(record.faults, "promoted", &record::FaultRecord::action), is_etcd ? 1 : 2) << output();
+  EXPECT_EQ(std::ranges::count(record.faults, "promoted", &record::FaultRecord::action),
+            is_etcd ? 1 : 2)
+      << output();
   // The second fault gives its member generation 2.
   const auto node = record.faults.at(record.faults.size() - 1).nodes.at(0);
   std::string logs;
   for (const auto& log : std::filesystem::directory_iterator(out() / "logs")) {
     logs += read_file(log.path());
   }
-  EXPECT_TRUE(is_etcd || std::regex_search(logs, std::regex(witness_of(GetParam(), 2000 + node)))) << logs;
+  EXPECT_TRUE(is_etcd || std::regex_search(logs, std::regex(witness_of(GetParam(), 2000 + node))))
+      << logs;
 }
 
 INSTANTIATE_TEST_SUITE_P(Of, Admission, ::testing::ValuesIn(consensus_systems()),

@@ -74,7 +74,7 @@ void tell_event(double at_s, std::istream& line, Story& story) {
                                           {"removed", Code::kMemberRemoved},
                                           {"added", Code::kMemberAdded},
                                           {"torn", Code::kWriteTorn},
-{"differs", Code::kMembersDiffer},
+                                          {"differs", Code::kMembersDiffer},
                                           {"retries-sync", Code::kSyncRetried},
                                           {"not-served", Code::kServiceAbandoned},
                                           {"not-healed", Code::kHealingAbandoned},

@@ -112,8 +112,9 @@ std::uint64_t hash(std::uint64_t kind, std::span<const std::byte> bytes) noexcep
 }  // namespace
 
 std::string_view to_string(Kind kind) noexcept {
-  return enum_name(kind, {"unknown", "hello", "append", "compare_and_set", "get", "status",
-                          "transfer_leader", "applied_writes", "members", "change_members"});  // from 1
+  return enum_name(
+      kind, {"unknown", "hello", "append", "compare_and_set", "get", "status", "transfer_leader",
+             "applied_writes", "members", "change_members"});  // from 1
 }
 
 std::string_view to_string(Status status) noexcept {

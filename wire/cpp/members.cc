@@ -59,7 +59,8 @@ Result<Change> Change::read(std::span<const std::byte> body, std::size_t nodes) 
     return Error{"no such action with this number of ids"};
   }
   Change change{static_cast<Action>(words.front()), {words.begin() + 1, words.end()}};
-  if (std::ranges::any_of(change.ids, [nodes](auto id) { return id % kIdsPerGeneration >= nodes; })) {
+  if (std::ranges::any_of(change.ids,
+                          [nodes](auto id) { return id % kIdsPerGeneration >= nodes; })) {
     return Error{"an id names no node"};
   }
   return change;

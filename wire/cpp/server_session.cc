@@ -121,7 +121,8 @@ void ServerSession::greet(const Frame& frame, std::vector<std::byte>& out, Consu
     append_error(out, reply_to(frame),
                  identity_.version == kVersion
                      ? "no common version: this server speaks version 1"
-                     : "no common version: this server speaks versions 1 to " + std::to_string(identity_.version));
+                     : "no common version: this server speaks versions 1 to " +
+                           std::to_string(identity_.version));
     closed_ = true;
     return;
   }

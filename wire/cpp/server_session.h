@@ -49,7 +49,7 @@ void append_node_status(std::vector<std::byte>& out, std::uint64_t correlation_i
 void append_applied_writes(std::vector<std::byte>& out, std::uint64_t correlation_id,
                            std::span<const std::uint64_t> page);
 void append_members(std::vector<std::byte>& out, std::uint64_t correlation_id,
- const Members& members);
+                    const Members& members);
 void append_hello(std::vector<std::byte>& out, std::uint64_t correlation_id,
                   const HelloReply& hello);
 

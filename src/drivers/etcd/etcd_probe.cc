@@ -159,8 +159,8 @@ class EtcdProbe final : public StatusProbe {
   }
 
   Result<Admitted> add_learner(const Joiner& joiner, Timeout timeout) override {
-    return drivers::etcd::add_learner(client_, fmt::format("node{}", joiner.node), "http://" + joiner.peer,
-                                      timeout);
+    return drivers::etcd::add_learner(client_, fmt::format("node{}", joiner.node),
+                                      "http://" + joiner.peer, timeout);
   }
 
   Result<void> promote(std::uint64_t id, Timeout timeout) override {

@@ -71,8 +71,11 @@ class WireProbe final : public StatusProbe {
     }
     const wire::Members& list = reply->members;
     for (const std::uint64_t id : list.all()) {
-      const auto votes = static_cast<Votes>(kIncoming * list.voters.count(id) + kOutgoing * list.outgoing.count(id));
-      all.push_back({.id = id, .address = "", .is_learner = votes == kNoVote,
+      const auto votes = static_cast<Votes>(kIncoming * list.voters.count(id) +
+                                            kOutgoing * list.outgoing.count(id));
+      all.push_back({.id = id,
+                     .address = "",
+                     .is_learner = votes == kNoVote,
                      .votes = list.outgoing.empty() ? kBothVotes : votes,
                      .node = wire::node_of_member(id)});
     }
@@ -102,7 +105,8 @@ class WireProbe final : public StatusProbe {
   Result<void> ensure_changeable(Timeout timeout) {
     TRY(ensure_connected(timeout));
     return client_->hello().version >= wire::kMembersVersion
-               ? Result<void>() : Error{"it does not speak version 3 of the wire protocol"};
+               ? Result<void>()
+               : Error{"it does not speak version 3 of the wire protocol"};
   }
 
   Result<void> change(const wire::Change& change, Timeout timeout) {

@@ -82,10 +82,12 @@ class EpisodeWriter {
     if (!pair.condition.empty()) {
       const std::int64_t lead = dice_.of_any_size(timeout_ / 10, timeout_);
       held = lead + dice_.of_any_size(timeout_, 8 * timeout_);
-      entries.push_back(timed(draw_argument(pair.condition, repertoire_, nodes_, dice_).text, at, held));
+      entries.push_back(
+          timed(draw_argument(pair.condition, repertoire_, nodes_, dice_).text, at, held));
       at += lead;
     }
-    entries.push_back(fmt::format("{}@{}ms", draw_argument(pair.event, repertoire_, nodes_, dice_).text, at));
+    entries.push_back(
+        fmt::format("{}@{}ms", draw_argument(pair.event, repertoire_, nodes_, dice_).text, at));
     const std::string crash = dice_.one_in(3) ? "kill-follower" : "kill-leader";
     if (held > 0 && dice_.one_in(2) && std::ranges::count(possible_, crash) > 0) {
       at += dice_.of_any_size(timeout_ / 10, timeout_);
@@ -113,7 +115,8 @@ std::vector<Pair> pairs_of(const Entries& possible, fault::Rounds sort) {
     const fault::Name& held = table_row(condition);
     for (const std::string& event : possible) {
       const fault::Name& strike = table_row(event);
-      const bool is_of_sort = std::max(held.rounds, strike.rounds) == sort &&
+      const bool is_of_sort =
+          std::max(held.rounds, strike.rounds) == sort &&
           (sort != fault::Rounds::kMembers || held.rounds == fault::Rounds::kGeneral);
       // A fault of all nodes cannot take one that another fault has halted.
       const bool conflicts = held.kind->halts && strike.target == fault::Target::kAll;

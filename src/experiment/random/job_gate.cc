@@ -12,13 +12,13 @@ namespace {
 // With busier cores, the nodes would miss their heartbeats.
 constexpr double kBusyShareMax = 0.8;
 constexpr double kReadEveryS = 0.4;  // In which a new round shows most of its cost.
-constexpr int kJobsPerCore = 8;
+constexpr std::uint64_t kJobsPerCore = 8;
 // Of five nodes: preallocated logs, and the heaps of JVMs.
 constexpr std::uint64_t kLogBytes = std::uint64_t{768} << 20U;
 constexpr std::uint64_t kHeapBytes = std::uint64_t{4} << 30U;
 
 std::size_t jobs_borne(int cores, bool runs_on_jvm, const Headroom& headroom) {
-  auto jobs = static_cast<std::uint64_t>(kJobsPerCore * cores);
+  auto jobs = kJobsPerCore * static_cast<std::uint64_t>(cores);
   if (const auto quota = cpu_quota()) {  // The machine's idle cores then say nothing.
     jobs = std::min(jobs, static_cast<std::uint64_t>(std::ceil(2 * quota->cores)));
   }

@@ -45,7 +45,8 @@ std::string evidence_text(const RandomEvidence& evidence) {
 std::set<Pair> possible_pairs(const Repertoire& repertoire) {
   std::set<Pair> all;
   for (const int size : repertoire.sizes) {
-    for (const auto sort : {fault::Rounds::kGeneral, fault::Rounds::kStorage, fault::Rounds::kMembers}) {
+    for (const auto sort :
+         {fault::Rounds::kGeneral, fault::Rounds::kStorage, fault::Rounds::kMembers}) {
       const auto pairs = pairs_of(repertoire.faults.at(size), sort);
       all.insert(pairs.begin(), pairs.end());
     }
@@ -78,9 +79,8 @@ std::vector<std::string> not_tested(const RandomPlan& plan, const RandomEvidence
       classes.push_back(printable_text(name));
     }
   }
-  classes.insert(classes.end(),
-                 {"other settings", "corrupt files", "clock jumps",
-                  "stalls that end with their fault, or need longer than a round"});
+  classes.insert(classes.end(), {"other settings", "corrupt files", "clock jumps",
+                                 "stalls that end with their fault, or need longer than a round"});
   return classes;
 }
 

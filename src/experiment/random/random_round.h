@@ -34,8 +34,8 @@ struct RandomRound {
   friend bool operator==(const RandomRound&, const RandomRound&) = default;
 };
 
-/// Rounds of episodes and dense ones alternate, with faults of storage, changes of the members or neither. `number`
-/// counts from 1. REQUIRES: a window of at least ten election timeouts.
+/// Rounds of episodes and dense ones alternate, with faults of storage, changes of the members or
+/// neither. `number` counts from 1. REQUIRES: a window of at least ten election timeouts.
 RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::uint64_t number);
 
 }  // namespace raftperf::experiment

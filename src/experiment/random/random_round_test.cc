@@ -82,7 +82,8 @@ TEST(RandomRounds, ChangeTheMembersOnceInAnEpisodeAndRestoreThemInTheNext) {
   for (const auto& [number, names] : episodes) {
     sorts[number % 2].insert(names);
   }
-  EXPECT_EQ(sorts[0], (std::set<std::string>{"isolate-leader remove-leader ", "isolate-leader remove-leader kill-leader "}));
+  EXPECT_EQ(sorts[0], (std::set<std::string>{"isolate-leader remove-leader ",
+                                             "isolate-leader remove-leader kill-leader "}));
   EXPECT_EQ(sorts[1], std::set<std::string>{"restore-members "});
 }
 

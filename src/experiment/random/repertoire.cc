@@ -58,10 +58,12 @@ DrawnFault draw_argument(const std::string& entry, const Repertoire& repertoire,
   const std::int64_t node = dice.between(0, nodes - 1);
   std::string voters;
   for (auto each = 0; each < nodes && table_row(entry).drawn == "{voters}"; ++each) {
-    voters += each == node || dice.one_in(2) ? fmt::format("{}{}", voters.empty() ? "" : "+", each) : "";
+    voters +=
+        each == node || dice.one_in(2) ? fmt::format("{}{}", voters.empty() ? "" : "+", each) : "";
   }
   return {.text = fmt::format(fmt::runtime(entry), fmt::arg("delay", fmt::format("{}ms", delay)),
-                              fmt::arg("loss", fmt::format("{}%", loss)), fmt::arg("node", node), fmt::arg("voters", voters)),
+                              fmt::arg("loss", fmt::format("{}%", loss)), fmt::arg("node", node),
+                              fmt::arg("voters", voters)),
           .delay_ms = table_row(entry).drawn == "{delay}" ? delay : 0};
 }
 

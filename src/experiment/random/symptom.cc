@@ -15,8 +15,8 @@ namespace {
 
 using Defect = cluster::SystemDescriptor::Defect;
 
-constexpr std::array<std::string_view, 6> kStalls{"stalled", "not_recovered", "stayed_down",
-                                                  "stopped_serving", "start_failed", "join_failed"};
+constexpr std::array<std::string_view, 6> kStalls{
+    "stalled", "not_recovered", "stayed_down", "stopped_serving", "start_failed", "join_failed"};
 
 int episode_at(double at_s, const record::RunRecord& record) {
   int episode = 0;

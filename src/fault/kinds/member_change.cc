@@ -36,8 +36,9 @@ double seconds_since(std::chrono::steady_clock::time_point time) {
 
 NodeView MemberChange::view_of(int node) const {
   const std::vector<NodeView> all = views();
-  return node >= 0 && node < std::ssize(all) ? all[static_cast<std::size_t>(node)]
-                                : NodeView{.last = {}, .membership = NodeView::Membership::kRemoved};
+  return node >= 0 && node < std::ssize(all)
+             ? all[static_cast<std::size_t>(node)]
+             : NodeView{.last = {}, .membership = NodeView::Membership::kRemoved};
 }
 
 Result<std::uint64_t> MemberChange::id_of(int node) {
@@ -60,11 +61,14 @@ Result<int> MemberChange::other_voter() const {
 }
 
 bool MemberChange::is_taken_anywhere() const {
-  return drivers::protocol_named(controls_.status.protocol).member_control == drivers::MemberControl::kAnywhere;
+  return drivers::protocol_named(controls_.status.protocol).member_control ==
+         drivers::MemberControl::kAnywhere;
 }
 
 Result<void> MemberChange::send(const Request& request) const {
-  TRY_ASSIGN(const int node, is_taken_anywhere() ? other_voter() : Result<int>(controls_.monitor->current_leader().leader));
+  TRY_ASSIGN(const int node, is_taken_anywhere()
+                                 ? other_voter()
+                                 : Result<int>(controls_.monitor->current_leader().leader));
   if (node < 0) {
     return Error{"no leader is known"};
   }
@@ -94,13 +98,15 @@ Result<void> MemberChange::repeat(std::string_view what, const Attempt& attempt)
 Result<void> MemberChange::insist(std::string_view what, const Request& request) {
   attempt_ = Step::now(controls_.monitor);
   return repeat(what, [&] {
-    // etcd refuses for seconds after a member has connected, whereas a leader that is busy has begun.
+    // etcd refuses for seconds after a member has connected, whereas a leader that is busy has
+    // begun.
     attempt_ = is_taken_anywhere() ? Step::now(controls_.monitor) : attempt_;
     return send(request);
   });
 }
 
-Result<void> MemberChange::request_once(std::string action, const Request& request, const std::function<bool()>& is_listed) {
+Result<void> MemberChange::request_once(std::string action, const Request& request,
+                                        const std::function<bool()>& is_listed) {
   const cluster::LeaderView first = controls_.monitor->current_leader();
   const auto deadline = Clock::now() + fault_.recovers_within.value_or(controls_.patience);
   const auto is_late = [&] { return Clock::now() >= deadline || controls_.is_overdue(); };
@@ -116,19 +122,22 @@ Result<void> MemberChange::request_once(std::string action, const Request& reque
     }
     attempt_ = is_taken_anywhere() ? Step::now(controls_.monitor) : attempt_;
   }
-  for (auto led_since = Clock::now(); !is_listed() && !is_late() && (done || Clock::now() < led_since + kListedWithin);
+  for (auto led_since = Clock::now();
+       !is_listed() && !is_late() && (done || Clock::now() < led_since + kListedWithin);
        std::this_thread::sleep_for(kChangePause)) {
     led_since = controls_.monitor->current_leader().leader < 0 ? Clock::now() : led_since;
   }
   const bool is_done = done || is_listed();
-  note(is_done ? std::move(action) : "requested", is_done ? "" : "its leader was lost before the change was seen to commit");
+  note(is_done ? std::move(action) : "requested",
+       is_done ? "" : "its leader was lost before the change was seen to commit");
   steps_.back().is_event = true;
   return {};
 }
 
 Result<void> MemberChange::carry_out(const Attempt& procedure) {
   const std::jthread sampler([this](const std::stop_token& stop) {
-    for (auto before = Clock::now(); !stop.stop_requested(); std::this_thread::sleep_for(kExposureLook)) {
+    for (auto before = Clock::now(); !stop.stop_requested();
+         std::this_thread::sleep_for(kExposureLook)) {
       const auto since = Clock::now() - std::exchange(before, Clock::now());
       exposed_ += tolerance_of(views()) <= 0 ? since.count() : 0;
     }
@@ -143,8 +152,10 @@ Result<void> MemberChange::carry_out(const Attempt& procedure) {
 
 Result<std::uint64_t> MemberChange::add() {
   // The number of a fault rises through a run, so no attempt repeats the id of another.
-  const std::uint64_t generation = view_of(node_).listed_id.value_or(0) / wire::kIdsPerGeneration + static_cast<std::uint64_t>(id_);
-  const cluster::Joiner joiner{.node = node_, .peer = controls_.peers.at(static_cast<std::size_t>(node_)),
+  const std::uint64_t generation = view_of(node_).listed_id.value_or(0) / wire::kIdsPerGeneration +
+                                   static_cast<std::uint64_t>(id_);
+  const cluster::Joiner joiner{.node = node_,
+                               .peer = controls_.peers.at(static_cast<std::size_t>(node_)),
                                .id = wire::member_id(node_, generation)};
   cluster::Admitted member{.id = joiner.id, .members = ""};
   attempt_ = Step::now(controls_.monitor);
@@ -159,7 +170,8 @@ Result<std::uint64_t> MemberChange::add() {
   note("added", "");
   steps_.back().record.healing = true;
   steps_.back().is_event = is_first;
-  TRY(controls_.nodes.act(node_, cluster::NodeControl::Action::kJoin, fmt::format("{} {}", member.id, member.members)));
+  TRY(controls_.nodes.act(node_, cluster::NodeControl::Action::kJoin,
+                          fmt::format("{} {}", member.id, member.members)));
   started_ = Clock::now();
   return member.id;
 }
@@ -176,13 +188,15 @@ Result<void> MemberChange::await_catch_up() {
     if (!own.last || own.asked < since) {
       return Error{"the new member does not respond"};
     }
-    return goal && own.last->applied_index >= *goal ? Result<void>() : Error{"the new member is behind"};
+    return goal && own.last->applied_index >= *goal ? Result<void>()
+                                                    : Error{"the new member is behind"};
   });
 }
 
 Result<void> MemberChange::promote(std::uint64_t id) {
   TRY(controls_.has_learners && !is_taken_anywhere() ? await_catch_up() : Result<void>());
-  TRY(insist("promotion", [&](cluster::StatusProbe& probe) { return probe.promote(id, kChangeTimeout); }));
+  TRY(insist("promotion",
+             [&](cluster::StatusProbe& probe) { return probe.promote(id, kChangeTimeout); }));
   attempt_ = is_taken_anywhere() ? attempt_ : Step::now(controls_.monitor);
   note("promoted", "");
   return {};
@@ -194,8 +208,9 @@ Result<void> MemberChange::admit() {
   const std::size_t added = steps_.size() - 1;
   const Clock::time_point began = steps_[added].time;
   TRY(promote(id));
-  const record::JoinRecord joined{.promoted_s = seconds_since(began),
-                                  .exposed_s = std::chrono::duration<double>(Clock::duration(exposed_.exchange(0))).count()};
+  const record::JoinRecord joined{
+      .promoted_s = seconds_since(began),
+      .exposed_s = std::chrono::duration<double>(Clock::duration(exposed_.exchange(0))).count()};
   if (is_taken_anywhere()) {
     const net::Endpoint& address = controls_.snapshots.clients.at(static_cast<std::size_t>(node_));
     TRY_ASSIGN(const auto probes, cluster::make_probes(controls_.status, {address}));
@@ -216,15 +231,16 @@ Result<void> MemberChange::admit() {
 }
 
 void MemberChange::note(std::string action, std::string evidence) {
-  log(cluster::EventCode::kFaultInjected, node_ < 0 ? std::nullopt : std::optional(node_), fault_.text + ": " + action);
+  log(cluster::EventCode::kFaultInjected, node_ < 0 ? std::nullopt : std::optional(node_),
+      fault_.text + ": " + action);
   steps_.push_back(attempt_);
   steps_.back().record = {.fault = fault_.text,
                           .nodes = node_ < 0 ? std::vector<int>() : std::vector{node_},
                           .confirmed = true,
                           .evidence = std::move(evidence),
+                          .is_instant = true,
                           .action = std::move(action),
                           .id = id_,
-                          .is_instant = true,
                           .episode = fault_.episode_number()};
 }
 

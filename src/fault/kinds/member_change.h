@@ -32,7 +32,8 @@ class MemberChange : public Effect {
   Result<void> insist(std::string_view what, const Request& request);
   /// Repeats a request only while the present leader leads, and adds a step. `is_listed` says
   /// whether the cluster's list shows the result. An Error means that the leader refused.
-  Result<void> request_once(std::string action, const Request& request, const std::function<bool()>& is_listed);
+  Result<void> request_once(std::string action, const Request& request,
+                            const std::function<bool()>& is_listed);
 
   /// Runs a procedure. Once it has a step, its Error is a failure of the system.
   Result<void> carry_out(const Attempt& procedure);

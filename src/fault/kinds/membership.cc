@@ -76,7 +76,9 @@ class Removal final : public MemberChange {
       return Error{"it was the only voter"};
     }
     TRY_ASSIGN(const std::uint64_t id, id_of(node_));
-    return request_once("removed", [&](cluster::StatusProbe& probe) { return probe.remove_member(id, kChangeTimeout); },
+    return request_once(
+        "removed",
+        [&](cluster::StatusProbe& probe) { return probe.remove_member(id, kChangeTimeout); },
         [this] { return view_of(node_).is_removed(); });
   }
 };
@@ -109,14 +111,19 @@ class NewVoters final : public MemberChange {
       TRY_ASSIGN(ids.emplace_back(), id_of(node));
     }
     const auto is_listed = [&] {
-      return std::ranges::all_of(views(), [&wanted, node = 0](const cluster::NodeView& view) mutable {
-        return wanted.contains(node++) ? view.is_voter() && view.votes == cluster::kBothVotes : !view.is_voter();
-      });
+      return std::ranges::all_of(
+          views(), [&wanted, node = 0](const cluster::NodeView& view) mutable {
+            return wanted.contains(node++) ? view.is_voter() && view.votes == cluster::kBothVotes
+                                           : !view.is_voter();
+          });
     };
     if (is_listed()) {
       return Error{"those were the voters already"};
     }
-    return request_once("changed", [&](cluster::StatusProbe& probe) { return probe.set_voters(ids, kChangeTimeout); }, is_listed);
+    return request_once(
+        "changed",
+        [&](cluster::StatusProbe& probe) { return probe.set_voters(ids, kChangeTimeout); },
+        is_listed);
   }
 };
 
@@ -125,21 +132,24 @@ class Restoration final : public MemberChange {
   using MemberChange::MemberChange;
 
   Result<void> inject() override {
-    TRY(carry_out([this]() -> Result<void> {
-      for (node_ = 0; node_ < std::ssize(controls_.clients); ++node_) {
-        const cluster::NodeView view = view_of(node_);
-        if (view.is_removed()) {
-          TRY(admit());
-        } else if (!view.is_voter() || view.votes != cluster::kBothVotes) {
-          TRY(promote(view.listed_id.value_or(0)));
-          TRY(repeat("promotion", [this]() -> Result<void> {
-            return view_of(node_).is_voter() ? Result<void>() : Error{"it is not listed as a voter"};
-          }));
-        }
-      }
-      return {};
-    }));
+    TRY(carry_out([this] { return restore(); }));
     return steps_.empty() ? Error{"all nodes were voters"} : Result<void>();
+  }
+
+ private:
+  Result<void> restore() {
+    for (node_ = 0; node_ < std::ssize(controls_.clients); ++node_) {
+      const cluster::NodeView view = view_of(node_);
+      if (view.is_removed()) {
+        TRY(admit());
+      } else if (!view.is_voter() || view.votes != cluster::kBothVotes) {
+        TRY(promote(view.listed_id.value_or(0)));
+        TRY(repeat("promotion", [this]() -> Result<void> {
+          return view_of(node_).is_voter() ? Result<void>() : Error{"it is not listed as a voter"};
+        }));
+      }
+    }
+    return {};
   }
 };
 
@@ -154,12 +164,15 @@ Result<void> check_removal(const Fault& /*fault*/, int nodes) {
 }
 
 Result<void> parse_voters(Fault& fault) {
-  return nodes_in(fault.argument).empty() ? Error{"expected different nodes after ':', joined by '+'"} : Result<void>();
+  return nodes_in(fault.argument).empty()
+             ? Error{"expected different nodes after ':', joined by '+'"}
+             : Result<void>();
 }
 
 Result<void> check_voters(const Fault& fault, int nodes) {
   const int last = *nodes_in(fault.argument).rbegin();
-  return last < nodes ? Result<void>() : Error{fmt::format("there is no node{}; raise --cluster-size", last)};
+  return last < nodes ? Result<void>()
+                      : Error{fmt::format("there is no node{}; raise --cluster-size", last)};
 }
 
 constexpr std::string_view kChanges = "membership changes";
@@ -186,6 +199,7 @@ extern const Kind kNewVoters{.needs = {.membership = true, .joint_change = true}
                              .parse = parse_voters,
                              .check = check_voters,
                              .make = make_effect<NewVoters>};
-extern const Kind kRestoration{.needs = {.membership = true}, .heals = false, .make = make_effect<Restoration>};
+extern const Kind kRestoration{
+    .needs = {.membership = true}, .heals = false, .make = make_effect<Restoration>};
 
 }  // namespace raftperf::fault

@@ -11,10 +11,10 @@ extern const Kind kDiskFull, kFailingSync, kOneFailedSync, kLostSync;           
 extern const Kind kPacketDrop;                                                    // packet_drop.cc
 extern const Kind kCut, kChained, kQuorumLoss, kConstrainedElection;              // partition.cc
 extern const Kind kSlowLink, kSlowDisk;                                           // delay.cc
-extern const Kind kLeaderTransfer;           // leader_transfer.cc
-extern const Kind kRollingRestart;           // rolling_restart.cc
+extern const Kind kLeaderTransfer;  // leader_transfer.cc
+extern const Kind kRollingRestart;  // rolling_restart.cc
 extern const Kind kReplacement, kNewMember, kRemoval, kNewVoters, kRestoration;  // membership.cc
-extern const Kind kUserProgram;              // user_program.cc
+extern const Kind kUserProgram;                                                  // user_program.cc
 
 namespace {
 
@@ -84,10 +84,10 @@ constexpr std::array kNames{
     Name{"slow-disk-all", &kSlowDisk, Target::kAll, "10ms"},
     Name{"replace-follower", &kReplacement, Target::kFollower, "", kMembers, kEvent},
     Name{"replace-leader", &kReplacement, Target::kLeader, "transfer", kMembers, kEvent},
-Name{"remove-follower", &kRemoval, Target::kFollower, "", kMembers, kEvent},
-Name{"remove-leader", &kRemoval, Target::kLeader, "", kMembers, kEvent},
-Name{"voters", &kNewVoters, Target::kCluster, "0+2", kMembers, kEvent, "{voters}"},
-Name{"restore-members", &kRestoration, Target::kCluster, "", kMembers},
+    Name{"remove-follower", &kRemoval, Target::kFollower, "", kMembers, kEvent},
+    Name{"remove-leader", &kRemoval, Target::kLeader, "", kMembers, kEvent},
+    Name{"voters", &kNewVoters, Target::kCluster, "0+2", kMembers, kEvent, "{voters}"},
+    Name{"restore-members", &kRestoration, Target::kCluster, "", kMembers},
     Name{"add-learner", &kNewMember, Target::kCluster},
     Name{"exec", &kUserProgram, Target::kCluster, "./event.sh"},
 };

@@ -42,8 +42,10 @@ class MembershipHook final : public SessionHook {
       return;
     }
     if (changes_members(state_.plan) && !state_.signals.stopping() &&
-        std::ranges::count(state_.events.events(), cluster::EventCode::kMembersDiffer, &cluster::Event::code) == 0) {
-      (void)cluster::compare_member_lists(state_.plan.status_protocol, *state_.monitor, state_.events);
+        std::ranges::count(state_.events.events(), cluster::EventCode::kMembersDiffer,
+                           &cluster::Event::code) == 0) {
+      (void)cluster::compare_member_lists(state_.plan.status_protocol, *state_.monitor,
+                                          state_.events);
     }
     watch_.reset();
     state_.load_signals->tell_members({});
@@ -67,10 +69,10 @@ std::unique_ptr<SessionHook> make_membership_hook(SessionState& state) {
   // Nobody else changes a cluster that exists for this run only.
   const bool can_change = !plan.starts_nodes || !plan.faults.schedule.empty();
   const auto control = drivers::protocol_named(plan.status_protocol.protocol).member_control;
-  const bool is_followed = control == drivers::MemberControl::kAnywhere ? can_change : changes_members(plan);
-  return is_followed && !plan.status_protocol.via_proxy
-             ? std::make_unique<MembershipHook>(state)
-             : nullptr;
+  const bool is_followed =
+      control == drivers::MemberControl::kAnywhere ? can_change : changes_members(plan);
+  return is_followed && !plan.status_protocol.via_proxy ? std::make_unique<MembershipHook>(state)
+                                                        : nullptr;
 }
 
 }  // namespace raftperf::run

@@ -77,7 +77,9 @@ Result<void> read_nodes(const Raw& raw, Options& options) {
   }
   options.nodes = *std::move(nodes);
   TRY(server::check_node(options.node, options.nodes.size()));
-  return server::check_joining(options.node, options.join_as == Options::kFounder ? options.node : options.join_as, options.founders, options.nodes.size());
+  return server::check_joining(
+      options.node, options.join_as == Options::kFounder ? options.node : options.join_as,
+      options.founders, options.nodes.size());
 }
 
 Result<void> read_durations(const Raw& raw, Options& options) {

@@ -19,7 +19,7 @@ struct Options {
 
   std::uint32_t node = 0;
   std::vector<net::Endpoint> nodes;  ///< Where each node listens, for peers and clients.
-  std::size_t founders = 0;  ///< The first of `nodes`, which are the first members; 0: all.
+  std::size_t founders = 0;          ///< The first of `nodes`, which are the first members; 0: all.
   std::uint64_t join_as = kFounder;  ///< The id of this node as a new member.
   std::string directory;
   bool log_on_disk = false;

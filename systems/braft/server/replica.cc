@@ -344,7 +344,8 @@ void Replica::change_members(const wire::Change& change,
                              std::function<void(const butil::Status&)> on_end) {
   using Action = wire::Change::Action;
   if (!started_ || change.action == Action::kAddLearner) {
-    return on_end(started_ ? butil::Status(EINVAL, "braft has no learners") : butil::Status(EBUSY, "starting"));
+    return on_end(started_ ? butil::Status(EINVAL, "braft has no learners")
+                           : butil::Status(EBUSY, "starting"));
   }
   auto* done = new Notice(std::move(on_end));
   if (change.action == Action::kAddVoter) {

@@ -114,7 +114,7 @@ class Replica final : private braft::StateMachine {
   std::vector<std::byte> gathered_;   ///< An entry that lies in several blocks.
   std::uint64_t since_snapshot_ = 0;  ///< Entries; belongs to braft's calls.
   std::mutex mutex_;
-  wire::State state_;  // GUARDED_BY(mutex_)
+  wire::State state_;      // GUARDED_BY(mutex_)
   wire::Members members_;  // GUARDED_BY(mutex_)
 };
 

@@ -85,7 +85,7 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	create := func(uint64, uint64) statemachine.IConcurrentStateMachine { return &stateMachine{node: n} }
 	err = n.host.StartConcurrentCluster(members, options.Joins, create, config.Config{
 		ClusterID: group, NodeID: n.id, CheckQuorum: true, EntryCompressionType: entryCompression,
-		IsObserver: options.Joins, // until its log says that it has been promoted
+		IsObserver:   options.Joins, // until its log says that it has been promoted
 		HeartbeatRTT: 1, ElectionRTT: uint64((options.ElectionTimeout + tick - 1) / tick),
 		SnapshotEntries: *snapshotThreshold, CompactionOverhead: *snapshotTrailing,
 	})

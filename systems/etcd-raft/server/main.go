@@ -32,7 +32,7 @@ var (
 	heartbeat         = flag.Duration("heartbeat", 100*time.Millisecond, "between two heartbeats of the leader")
 	preVote           = flag.String("pre-vote", "on", "on or off: a node polls the others before it starts an election")
 	checkQuorum       = flag.String("check-quorum", "on", "on or off: a leader that has lost its quorum steps down")
-	stepDown = flag.String("step-down-on-removal", "on", "on or off: a leader that no longer votes steps down")
+	stepDown          = flag.String("step-down-on-removal", "on", "on or off: a leader that no longer votes steps down")
 	inflightMessages  = flag.Int("inflight-messages", 512, "unanswered messages with entries to a follower")
 	messageSize       = flag.Uint64("message-size", 1<<20, "bytes of entries in one message to a follower")
 	snapshotThreshold = flag.Uint64("snapshot-threshold", 100000, "entries between two snapshots")
@@ -44,12 +44,12 @@ func main() { wire.Run("etcd-raft", start) }
 // node owns the library. All that happens to it is a call, made by one goroutine.
 type node struct {
 	*raft.RawNode
-	server  *wire.Server
-	calls   chan func()
-	status  atomic.Pointer[raft.BasicStatus]
+	server *wire.Server
+	calls  chan func()
+	status atomic.Pointer[raft.BasicStatus]
 
 	members    *raftpb.ConfState // as far as they are applied
-	changedAt  uint64 // the index of their last change
+	changedAt  uint64            // the index of their last change
 	isApplying bool
 	addresses  []string
 	newest     []uint64 // for each node, the highest id that it is known to have had

@@ -33,7 +33,8 @@ GuardedIo& GuardedIo::self_of(raft_io* io) noexcept { return *reinterpret_cast<T
 
 bool GuardedIo::is_addressed(const raft_message& message) const noexcept {
   constexpr raft_id kIdMax = 100'000'000;
-  return message.server_address != nullptr && message.server_id >= 1 && message.server_id <= kIdMax &&
+  return message.server_address != nullptr && message.server_id >= 1 &&
+         message.server_id <= kIdMax &&
          (message.server_id - 1) % wire::kIdsPerGeneration < server_count_;
 }
 

@@ -300,9 +300,8 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
         wire::append_busy(from.reply(), to);
         return;
       case RAFT_BADID:
-        wire::append_error(
-            from.reply(), to,
-            fmt::format("node {} is not a voter in this cluster", target));
+        wire::append_error(from.reply(), to,
+                           fmt::format("node {} is not a voter in this cluster", target));
         return;
       default:
         wire::append_error(from.reply(), to, raft_strerror(code));

@@ -120,7 +120,8 @@ Result<void> read_nodes(const Raw& raw, Options& options) {
   }
   options.node = static_cast<std::uint16_t>(raw.node);
   TRY(server::check_node(raw.node, options.nodes.size()));
-  return server::check_joining(options.node, options.member(), options.founders, options.nodes.size());
+  return server::check_joining(options.node, options.member(), options.founders,
+                               options.nodes.size());
 }
 
 Result<void> read_listen(const Raw& raw, Options& options) {

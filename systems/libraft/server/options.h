@@ -19,7 +19,7 @@ struct Options {
 
   std::uint16_t node = 0;
   std::vector<net::Endpoint> nodes;  ///< Raft addresses of all, IPv4 literals.
-  std::size_t founders = 0;  ///< The first of `nodes`, which are the first members; 0: all.
+  std::size_t founders = 0;          ///< The first of `nodes`, which are the first members; 0: all.
   std::uint64_t join_as = kFounder;  ///< The id of this node as a new member.
   net::Endpoint listen;              ///< Where clients connect.
   std::string directory;

@@ -301,8 +301,10 @@ void RaftNode::watch() {
         "role",
         {{"role", wire::to_string(role_of(now.role))}, {"term", now.term}, {"leader", now.leader}});
   }
-  if (std::exchange(was_changing_, raft_.configuration_uncommitted_index != 0) && !was_changing_) [[unlikely]] {
-    events_.emit("members", {{"library", fmt::to_string(fmt::join(membership_.members().voters, " "))}});
+  if (std::exchange(was_changing_, raft_.configuration_uncommitted_index != 0) && !was_changing_)
+      [[unlikely]] {
+    events_.emit("members",
+                 {{"library", fmt::to_string(fmt::join(membership_.members().voters, " "))}});
   }
   if (io_.dropped() != dropped_seen_) [[unlikely]] {
     dropped_seen_ = io_.dropped();

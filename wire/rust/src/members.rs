@@ -91,7 +91,8 @@ mod tests {
     #[test]
     fn lists_and_changes_are_those_of_the_vectors() {
         for vector in vectors::read("members.txt") {
-            let ids = |field| vector.text(field).split(' ').filter_map(|id| id.parse().ok()).collect();
+            let ids =
+                |field| vector.text(field).split(' ').filter_map(|id| id.parse().ok()).collect();
             let members = Members {
                 voters: ids("voters"),
                 outgoing: ids("outgoing"),

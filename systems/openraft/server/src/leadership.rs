@@ -34,7 +34,9 @@ pub async fn watch(raft: Raft) {
         {
             let now = metrics.borrow_and_update();
             roles.observe(role(now.state), now.vote.leader_id.term, now.current_leader);
-            if members.replace(now.membership_config.clone()).as_ref() != Some(&now.membership_config) {
+            if members.replace(now.membership_config.clone()).as_ref()
+                != Some(&now.membership_config)
+            {
                 events::members(now.membership_config.get_joint_config());
             }
         }

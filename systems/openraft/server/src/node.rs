@@ -12,7 +12,9 @@ use openraft::errors::ForwardToLeader;
 use openraft::impls::ProgressResponder;
 use openraft::type_config::alias::{OneshotReceiverOf, WatchReceiverOf};
 use openraft::{Config, RaftMetrics, ReadPolicy, ServerState, SnapshotPolicy};
-use raftperf_wire::{disk, node_of, Change, Durability, Members, NodeId, Operation, Refusal, Status, Stop, Written};
+use raftperf_wire::{
+    disk, node_of, Change, Durability, Members, NodeId, Operation, Refusal, Status, Stop, Written,
+};
 use tokio::net::TcpStream;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -221,7 +223,8 @@ fn config(options: &Options) -> Result<Config, String> {
         enable_pre_vote: Some(options.pre_vote),
         // A leader without a quorum pauses its heartbeats, so that another can be elected. This is
         // the shortest pause that the library allows.
-        quorum_loss_probe_interval: (options.check_quorum && options.pin_leader == options::Pin::Off)
+        quorum_loss_probe_interval: (options.check_quorum
+            && options.pin_leader == options::Pin::Off)
             .then(|| 2 * milliseconds(options.election_timeout)),
         // Unless it is synced, a restarted node can have lost its log, or the end of it.
         allow_log_reversion: Some(options.common.durability != Durability::Fsync),

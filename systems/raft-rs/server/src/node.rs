@@ -9,7 +9,9 @@ use std::task::{Context, Poll};
 use protobuf::Message as _;
 use raft::eraftpb::Message;
 use raftperf_wire::peers::split;
-use raftperf_wire::{disk, Change, Members, NodeId, Operation, Raft, Refusal, Role, Status, Written};
+use raftperf_wire::{
+    disk, Change, Members, NodeId, Operation, Raft, Refusal, Role, Status, Written,
+};
 use tokio::net::TcpStream;
 use tokio::sync::{mpsc, oneshot, Semaphore};
 

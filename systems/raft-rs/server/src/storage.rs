@@ -89,7 +89,9 @@ impl Store {
         let applied = recovered.snapshot.applied;
         if applied.index == 0 {
             // A node that joins begins with them too, since the log does. It is not among them.
-            recovered.snapshot.set_members(&ConfState::from(((0..founders as u64).map(raft_id), [])));
+            recovered
+                .snapshot
+                .set_members(&ConfState::from(((0..founders as u64).map(raft_id), [])));
         }
         shared.lock().replica = recovered.snapshot;
         let mut store = Self {
@@ -121,7 +123,9 @@ impl Store {
             if let Some(replaced) = self.entries.get(kept) {
                 disk.wal.truncate(replaced.index).await;
             }
-            let records = entries.iter().map(|entry| (Id::of(entry), (changes_members(entry), entry.data.clone())));
+            let records = entries
+                .iter()
+                .map(|entry| (Id::of(entry), (changes_members(entry), entry.data.clone())));
             disk.wal.append(records.collect(), done).await;
         }
         self.entries.truncate(kept);
