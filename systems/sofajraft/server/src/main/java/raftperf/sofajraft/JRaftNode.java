@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
@@ -14,6 +16,7 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -179,10 +182,20 @@ public final class JRaftNode implements Reconfigurable {
         .collect(Collectors.toSet());
   }
 
-  /** The library tells a follower only of committed changes, and not of their joint stage. */
+  /** The configuration by which this node counts votes. */
   @Override
   public Members members() {
-    return new Members(idsOf(machine.voters()), Set.of(), Set.of(), false);
+    ConfigurationEntry latest;
+    try {
+      // The public methods tell neither the outgoing voters nor whether the list is committed.
+      Method getter = NodeImpl.class.getDeclaredMethod("getConf");
+      getter.setAccessible(true);
+      latest = (ConfigurationEntry) getter.invoke(node);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+    return new Members(idsOf(latest.getConf().listPeers()), idsOf(latest.getOldConf().listPeers()),
+        Set.of(), latest.getId().getIndex() > status().commitIndex());
   }
 
   /** The library lets a new member catch up before it counts. */
@@ -194,6 +207,7 @@ public final class JRaftNode implements Reconfigurable {
     CompletableFuture<Boolean> changed = new CompletableFuture<>();
     node.changePeers(configuration(change.votersAfter(idsOf(node.listPeers()))), status -> {
       if (status.isOk() || status.getRaftError() == RaftError.EBUSY) {
+        Events.log("members", "library", ((NodeImpl) node).getCurrentConf());
         changed.complete(status.isOk());
       } else {
         changed.completeExceptionally(new IOException(status.toString()));

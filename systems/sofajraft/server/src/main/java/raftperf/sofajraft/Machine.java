@@ -5,10 +5,8 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -16,7 +14,6 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Executor;
 import raftperf.wire.Durable;
 import raftperf.wire.Events;
@@ -33,7 +30,6 @@ final class Machine extends StateMachineAdapter {
   private volatile Node node; // null until the library has started
   private volatile long term;
   private volatile boolean isLeading;
-  private volatile List<PeerId> voters = List.of();
   private int sinceSnapshot;
 
   Machine(Server server, Settings settings) {
@@ -95,17 +91,6 @@ final class Machine extends StateMachineAdapter {
       Events.log("restore_failed", "reason", e);
       return false;
     }
-  }
-
-  /** As far as their changes are applied. */
-  List<PeerId> voters() {
-    return voters;
-  }
-
-  @Override
-  public void onConfigurationCommitted(Configuration members) {
-    voters = members.listPeers();
-    Events.log("members", "library", members);
   }
 
   @Override
