@@ -141,8 +141,8 @@ Injector::Outcome Injector::settle(const cluster::Interrupted& interrupted,
     bool is_told = !waiting;
     while (entry.done.valid() && entry.done.wait_for(kStep) != std::future_status::ready) {
       interrupted_ = interrupted();
-      giving_up_ =
-          interrupted_ || Clock::now() >= load_end + controls_.patience / kCatchUpsPerPatience;
+      giving_up_ = interrupted_ || has_stalled_ ||
+                   Clock::now() >= load_end + controls_.patience / kCatchUpsPerPatience;
       if (!is_told && Clock::now() >= load_end + kSlowHealing && is_active(entry)) {
         is_told = true;
         waiting(entry.fault.text);

@@ -89,6 +89,7 @@ class Injector {
   void conduct_episodes();
   /// Both are false if no further episode can follow.
   bool await_healing(int episode);
+  bool is_changing_members(const Entry& entry);
   bool await_recovery(const Fault& of_episode);
   [[nodiscard]] bool do_nodes_answer(Clock::time_point since) const;
   /// From when a fault no longer waits for a target. REQUIRES: its episode has begun.
@@ -137,6 +138,7 @@ class Injector {
   std::atomic<bool> ends_load_ = false;
   std::list<Entry> entries_;
   std::future<void> conductor_;
+  bool has_stalled_ = false;  ///< After an episode. Set by `conductor_`.
   std::string why_no_episode_ = "the run ended first; raise --measure";  ///< Set by `conductor_`.
 };
 

@@ -48,9 +48,15 @@ Injector::Clock::time_point Injector::last_chance_of(const Fault& fault,
   return begun + span + *fault.recovers_within;
 }
 
+bool Injector::is_changing_members(const Entry& entry) {
+  const std::scoped_lock lock(mutex_);
+  return entry.fault.kind().needs.membership && entry.state == State::kActive && !entry.finished;
+}
+
 bool Injector::await_healing(int episode) {
-  const auto is_under_way = [episode](const Entry& entry) {
-    return entry.fault.episode == episode && !entry.is_undone && !entry.finished;
+  const auto is_under_way = [this, episode](const Entry& entry) {
+    return entry.fault.episode == episode && !entry.is_undone && !entry.finished &&
+           !is_changing_members(entry);
   };
   while (std::ranges::any_of(entries_, is_under_way)) {
     if (!wait_until(Clock::now() + kEpisodeLook)) {
@@ -68,7 +74,7 @@ bool Injector::do_nodes_answer(Clock::time_point since) const {
 }
 
 bool Injector::await_recovery(const Fault& of_episode) {
-  const auto healed = Clock::now();
+  auto healed = Clock::now();
   const auto is_catching_up = [&of_episode](const Entry& entry) {
     return entry.fault.episode == of_episode.episode && !entry.finished;
   };
@@ -78,11 +84,18 @@ bool Injector::await_recovery(const Fault& of_episode) {
   // The limit runs only once the nodes are up, since a start has its own.
   for (auto complete = healed; wait_until(Clock::now() + kEpisodeLook);) {
     const auto now = Clock::now();
+    // A change of the members may take long, but only while the cluster serves.
+    const bool is_changing = std::ranges::any_of(
+        entries_, [this](const Entry& entry) { return is_changing_members(entry); });
+    if (is_changing && served_at_.load() > healed) {
+      healed = complete = now;
+    }
     const judge::Account account = judge::account_of(
         controls_.log.events(), {.nodes = controls_.clients.size(), .were_started = true});
-    if (!account.abandoned.empty() || std::ranges::any_of(account.nodes, [](const auto& node) {
+    if (!account.abandoned.empty() ||
+        (!is_changing && std::ranges::any_of(account.nodes, [](const auto& node) {
           return node.role != judge::NodeAccount::Role::kNoMember && !node.should_answer();
-        })) {
+        }))) {
       why_no_episode_ = "a node was down";
       return false;
     }
@@ -102,6 +115,7 @@ bool Injector::await_recovery(const Fault& of_episode) {
       continue;
     }
     why_no_episode_ = serves ? "a node had not caught up" : "the cluster had stalled";
+    has_stalled_ = !serves;
     if (!serves) {
       std::vector<std::string_view> names;
       for (const Entry& entry : entries_) {

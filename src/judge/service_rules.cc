@@ -87,7 +87,9 @@ Answer outlook_of(const Case& run, const Look& look) {
   if (2 * alive <= voters_in(run.account)) {
     return Answer::kFailed;
   }
-  const double fair_s = step_s ? *step_s + limits.restart_s : load.length_s;
+  // An episode has a limit of its own.
+  const double fair_s =
+      step_s && stalls_after_episode(run).empty() ? *step_s + limits.restart_s : load.length_s;
   if (look.can_serve) {
     // Without a fault, a leader that serves nobody is overloaded or refuses the load.
     const bool is_stuck =
@@ -139,10 +141,13 @@ Rulings does_not_recover(const Case& run) {
     return {};
   }
   const LoadEvidence& load = run.evidence.load;
+  const Rulings stalls = stalls_after_episode(run);
   return {{.answer = answer,
            .at_s = look->at_s,  // So that it follows the exits that caused it.
-           .detail = fmt::format("the cluster lost service at {:.1f} s and did not recover",
-                                 load.no_service_since_s.value_or(load.length_s))}};
+           .detail = !stalls.empty()
+                         ? stalls.front().detail + ", and did not recover"
+                         : fmt::format("the cluster lost service at {:.1f} s and did not recover",
+                                       load.no_service_since_s.value_or(load.length_s))}};
 }
 
 Rulings refuses_requests(const Case& run) {

@@ -244,19 +244,13 @@ Result<void> plan_possible_faults(const std::vector<std::string>& without, const
   Repertoire& repertoire = plan.repertoire;
   repertoire.sizes =
       plan.flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5};
-  repertoire.member_sizes =
-      plan.flags.given("cluster-size") ? repertoire.sizes : std::vector{2, 3, 3, 5};
-  std::set<int> sizes(repertoire.member_sizes.begin(), repertoire.member_sizes.end());
+  std::set<int> sizes(repertoire.sizes.begin(), repertoire.sizes.end());
   for (const auto& [name, variation] : repertoire.variations) {
     sizes.insert(variation.nodes > 0 ? variation.nodes : repertoire.sizes.front());
   }
   ByReason by_reason;
   repertoire.faults = possible_of(candidates_for(plain, without), sizes, place, plan, by_reason);
   std::erase_if(repertoire.sizes, [&](int size) { return !repertoire.faults.contains(size); });
-  std::erase_if(repertoire.member_sizes, [&](int size) {
-    return !repertoire.faults.contains(size) ||
-           pairs_of(repertoire.faults.at(size), fault::Rounds::kMembers).empty();
-  });
   std::erase_if(repertoire.variations, [&repertoire](const auto& each) {
     return each.second.nodes > 0 && !repertoire.faults.contains(each.second.nodes);
   });

@@ -44,23 +44,30 @@ Entries of_rounds(Entries entries, fault::Rounds rounds) {
   return entries;
 }
 
+/// Another size takes some of the dense rounds, and of those that change the members.
+bool draws_size(int nodes, const Repertoire& repertoire, const Lane& lane, Dice& dice) {
+  constexpr std::int64_t kDenseRound = 8;
+  if (lane.changes_members) {
+    return !pairs_of(repertoire.faults.at(nodes), fault::Rounds::kMembers).empty() &&
+           dice.one_in(3);
+  }
+  return !lane.has_episodes && dice.one_in(kDenseRound);
+}
+
 /// Sets the variations and the size, and returns the faults that they allow.
 Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRound& round,
                       Dice& dice) {
   constexpr std::int64_t kPlainRound = 5;
-  constexpr std::int64_t kOtherSize = 8;
   // A larger cluster costs more, and needs more faults before its quorum is at stake.
   round.nodes = dice.one_in(3) ? repertoire.sizes.back() : repertoire.sizes.front();
-  if (lane.changes_members && !repertoire.member_sizes.empty()) {
-    round.nodes = dice.one_of(repertoire.member_sizes);
-  }
   const bool is_plain = dice.one_in(kPlainRound);
   std::vector<std::string> names;
   // A snapshot soon replaces a damaged part of the log, so rounds of storage have fewer.
   for (const auto& [name, variation] : repertoire.variations) {
     const bool is_drawn = name == kFrequentSnapshots ? !dice.one_in(lane.is_of_storage ? 2 : 4)
-                          : variation.nodes > 0      ? !lane.has_episodes && dice.one_in(kOtherSize)
-                                                     : !is_plain && dice.one_in(2);
+                          : variation.nodes > 0
+                              ? draws_size(variation.nodes, repertoire, lane, dice)
+                              : !is_plain && dice.one_in(2);
     if (is_drawn && !(round.check.starts_with("linearizable") &&
                       std::ranges::count(variation.unsafe_with, kReads) > 0)) {
       names.push_back(name);

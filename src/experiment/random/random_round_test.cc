@@ -71,7 +71,7 @@ TEST(RandomRounds, DealEveryPairBeforeAnyReturns) {
 TEST(RandomRounds, ChangeTheMembersOnceInAnEpisodeAndRestoreThemInTheNext) {
   Repertoire repertoire = repertoire_with(100ms, 10s);
   repertoire.faults[2] = {"isolate-leader", "kill-leader", "remove-leader", "restore-members"};
-  repertoire.member_sizes = {2};
+  repertoire.sizes = {2};
   const RandomRound round = draw_round(repertoire, 1, 3);
   EXPECT_EQ(round.nodes, 2);
   std::map<int, std::string> episodes;

@@ -29,9 +29,8 @@ inline constexpr int kSlowTimers = 4;
 inline constexpr std::string_view kReads = "reads";
 
 struct Repertoire {
-  std::map<int, Entries> faults{};  ///< By the size of the cluster. None is empty.
-  std::vector<int> sizes{3};        ///< Those that need no variation.
-  std::vector<int> member_sizes{};  ///< For rounds that change the members; empty: there are none.
+  std::map<int, Entries> faults{};    ///< By the size of the cluster. None is empty.
+  std::vector<int> sizes{3};          ///< Those that need no variation.
   std::vector<std::string> checks{};  ///< Values of --check; "writes" is the first.
   std::map<std::string, Variation> variations{};
   std::chrono::milliseconds election_timeout{1000};

@@ -77,7 +77,8 @@ bool Symptom::is_like(const Symptom& other) const {
   return known == other.known &&
          (!known.empty() ? is_stall() == other.is_stall()
                          : gist == other.gist && (!gist.empty() || finding == other.finding) &&
-                               follows_disk_errors == other.follows_disk_errors);
+                               follows_disk_errors == other.follows_disk_errors &&
+                               follows_change == other.follows_change);
 }
 
 std::string failure_code(const record::RunRecord& record) {
@@ -99,6 +100,12 @@ std::vector<Symptom> symptoms_of(const record::RunRecord& record,
       symptom.gist = observe::complaint_of(failure.log);
       symptom.follows_disk_errors =
           std::ranges::count(record.cluster.events, "fault_met", &record::EventRecord::code) > 0;
+    } else {
+      symptom.follows_change =
+          std::ranges::any_of(record.faults, [](const record::FaultRecord& step) {
+            return step.action == "removed" || step.action == "changed" ||
+                   step.action == "requested";
+          });
     }
     symptom.episode = episode_at(failure.at_s, record);
     // A cluster that has lost nodes stalls because of that.

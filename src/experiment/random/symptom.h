@@ -21,7 +21,8 @@ struct Symptom {
   std::string known{};  ///< The title of the defect that it matches; empty if it is new.
   /// Of a node that runs on, whose complaint may be the same for very different causes.
   bool follows_disk_errors = false;
-  int episode = 0;  ///< The last one that had begun by then; 0 if that is not known.
+  bool follows_change = false;  ///< A stall in a run that changed the members.
+  int episode = 0;              ///< The last one that had begun by then; 0 if that is not known.
 
   /// Whether the cluster only took too long, which other rounds may have caused.
   [[nodiscard]] bool is_stall() const;

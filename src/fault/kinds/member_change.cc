@@ -84,7 +84,8 @@ Result<void> MemberChange::repeat(std::string_view what, const Attempt& attempt)
       return done;
     }
     const std::vector<NodeView> all = views();
-    const bool is_joining = started_ && Clock::now() < *started_ + controls_.patience;
+    const bool is_joining = started_ && Clock::now() < *started_ + controls_.patience &&
+                            controls_.monitor->current_leader().leader >= 0;
     if (controls_.is_overdue() && tolerance_of(all) < 0) {
       return Error{fmt::format("the quorum was lost: {} of {} voters responded",
                                std::ranges::count_if(all, responds), cluster::count_voters(all))};
