@@ -17,6 +17,12 @@ namespace {
 
 constexpr std::chrono::milliseconds kListTimeout{500};
 
+/// In some libraries, a leader that becomes a learner goes on leading.
+bool takes_part(const NodeView& view) {
+  return view.is_voter() ||
+         (!view.is_removed() && view.last && view.last->role == NodeStatus::Role::kLeader);
+}
+
 }  // namespace
 
 MemberWatch::MemberWatch(StatusSource source, const Endpoints& spares, Monitor& monitor,
@@ -41,7 +47,7 @@ MemberWatch::MemberWatch(StatusSource source, const Endpoints& spares, Monitor& 
 
 std::vector<Member> MemberWatch::ask_for_list(const std::vector<NodeView>& views) {
   const auto progress = [](const NodeView& view) {
-    const bool can_tell = view.contact == NodeView::Contact::kAnswers && view.is_voter();
+    const bool can_tell = view.contact == NodeView::Contact::kAnswers && takes_part(view);
     return can_tell ? view.last->applied_index : 0;
   };
   const auto furthest = std::ranges::max_element(views, {}, [&progress](const NodeView& view) {
@@ -144,7 +150,7 @@ void MemberWatch::look() {
   Endpoints serving = monitor_.addresses();
   const std::vector<NodeView> latest = monitor_.nodes();
   for (std::size_t node = 0; node < serving.size(); ++node) {
-    serving[node] = latest[node].is_voter() ? serving[node] : net::Endpoint();
+    serving[node] = takes_part(latest[node]) ? serving[node] : net::Endpoint();
   }
   if (serving != serving_) {
     listener_(serving_ = std::move(serving));

@@ -288,7 +288,8 @@ bool Injector::claim(Entry& entry) {
         fault.kind().needs.supervisors
             ? i < keepers.size() && keepers[i]
             : i < views.size() && views[i].contact == cluster::NodeView::Contact::kAnswers;
-    const bool takes_learners = fault.target() == Target::kAll || fault.target() == Target::kNode;
+    const bool takes_learners =
+        node == leader || fault.target() == Target::kAll || fault.target() == Target::kNode;
     const bool is_member =
         i >= views.size() || (takes_learners ? !views[i].is_removed() : views[i].is_voter());
     return is_there && is_member && (same == leader || node == same) && !is_taken(node, fault);

@@ -92,10 +92,12 @@ bool Injector::await_recovery(const Fault& of_episode) {
     }
     const judge::Account account = judge::account_of(
         controls_.log.events(), {.nodes = controls_.clients.size(), .were_started = true});
-    if (!account.abandoned.empty() ||
-        (!is_changing && std::ranges::any_of(account.nodes, [](const auto& node) {
-          return node.role != judge::NodeAccount::Role::kNoMember && !node.should_answer();
-        }))) {
+    const auto is_down = [is_changing](const judge::NodeAccount& node) {
+      // A change ends a node's process before it starts the new member there.
+      return node.role != judge::NodeAccount::Role::kNoMember && !node.should_answer() &&
+             !(is_changing && node.process == judge::NodeAccount::Process::kEnded);
+    };
+    if (!account.abandoned.empty() || std::ranges::any_of(account.nodes, is_down)) {
       why_no_episode_ = "a node was down";
       return false;
     }

@@ -31,6 +31,9 @@ inline constexpr int kBacklogRecordedSince = 9;
 inline constexpr std::string_view kStoppedOnDisk = "stopped";
 inline constexpr std::string_view kKeptRunning = "kept_running";
 
+/// The `FaultRecord::action` of an operation that found its result in place.
+inline constexpr std::string_view kNothingToDo = "unchanged";
+
 /// One injection or healing of a fault, and its effect on the clients.
 struct FaultRecord {
   std::string fault;  ///< Its entry of --fault: "isolate-leader@2s+4s".

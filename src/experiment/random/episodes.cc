@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace raftperf::experiment {
 namespace {
@@ -19,10 +20,18 @@ constexpr std::int64_t kLongHold = 6000;
 constexpr std::string_view kAbsence = "kill-follower";
 
 constexpr std::string_view kRestore = "restore-members";
+constexpr std::string_view kSlowLeader = "slow-leader";
+constexpr std::array<std::string_view, 4> kCrashes{"kill-leader", "kill-leader", "kill-follower",
+                                                   "restart-all"};
 constexpr std::uint64_t kChangesMax = 10;
 
 std::string timed(std::string_view fault, std::int64_t at, std::int64_t length) {
   return fmt::format("{}@{}ms+{}ms", fault, at, length);
+}
+
+/// A fault of all nodes cannot take one that another fault has halted.
+bool conflict(const std::string& condition, const std::string& event) {
+  return table_row(condition).kind->halts && table_row(event).target == fault::Target::kAll;
 }
 
 class EpisodeWriter {
@@ -74,26 +83,41 @@ class EpisodeWriter {
   }
 
  private:
-  /// The change comes before the leader can have noticed the condition, which often outlasts an
-  /// election. Then a node crashes, or nothing happens.
+  /// Either the change comes before the leader can have noticed the condition, or a slow link draws
+  /// it out, and the condition begins at one of its steps. Then nodes crash, or nothing happens.
   void write_change(const Pair& pair, std::vector<std::string>& entries) {
-    std::int64_t at = entries.empty() ? 2 * timeout_ : 0;
-    std::int64_t held = 0;
-    if (!pair.condition.empty()) {
-      const std::int64_t lead = dice_.of_any_size(timeout_ / 10, timeout_);
-      held = lead + dice_.of_any_size(timeout_, 8 * timeout_);
-      entries.push_back(
-          timed(draw_argument(pair.condition, repertoire_, nodes_, dice_).text, at, held));
-      at += lead;
+    const std::int64_t start = entries.empty() ? 2 * timeout_ : 0;
+    const std::string change = draw_argument(pair.event, repertoire_, nodes_, dice_).text;
+    if (pair.condition.empty()) {
+      entries.push_back(fmt::format("{}@{}ms", change, start));
+      entries.push_back(recovery_after(0, repertoire_));
+      return;
     }
-    entries.push_back(
-        fmt::format("{}@{}ms", draw_argument(pair.event, repertoire_, nodes_, dice_).text, at));
-    const std::string crash = dice_.one_in(3) ? "kill-follower" : "kill-leader";
-    if (held > 0 && dice_.one_in(2) && std::ranges::count(possible_, crash) > 0) {
-      at += dice_.of_any_size(timeout_ / 10, timeout_);
+    const std::string crash(dice_.one_of(kCrashes));
+    // No fault targets an isolated leader, but the one that has taken the change should crash.
+    const DrawnFault condition = pair.condition == "isolate-leader" && crash == "kill-leader"
+                                     ? DrawnFault{.text = "cut:leader-all"}
+                                     : draw_argument(pair.condition, repertoire_, nodes_, dice_);
+    const auto slow = std::ranges::find(possible_, kSlowLeader, fault_name);
+    const bool interrupts = condition.delay_ms == 0 && slow != possible_.end() && dice_.one_in(2);
+    const DrawnFault first =
+        interrupts ? draw_argument(*slow, repertoire_, nodes_, dice_) : condition;
+    const std::int64_t begun = start + dice_.of_any_size(timeout_ / 10, timeout_);
+    // A joint change takes two round trips.
+    const std::int64_t during = begun + dice_.between(0, 2 * first.delay_ms);
+    const std::int64_t end = during + dice_.of_any_size(2 * timeout_, 8 * timeout_);
+    entries.push_back(timed(first.text, start, end - start));
+    entries.push_back(fmt::format("{}@{}ms", change, begun));
+    if (interrupts) {
+      entries.push_back(timed(condition.text, during, end - during));
+    }
+    if (!dice_.one_in(4) && std::ranges::count(possible_, crash) > 0 &&
+        !conflict(pair.condition, crash)) {
+      const std::int64_t at =
+          during + (condition.delay_ms > 0 ? 0 : dice_.of_any_size(timeout_ / 10, timeout_));
       entries.push_back(timed(crash, at, dice_.one_in(2) ? 0 : any_time()));
     }
-    entries.push_back(recovery_after(held, repertoire_));
+    entries.push_back(recovery_after(end - start, repertoire_));
   }
 
   std::int64_t any_time() { return dice_.of_any_size(timeout_ / 4, 4 * timeout_); }
@@ -118,10 +142,8 @@ std::vector<Pair> pairs_of(const Entries& possible, fault::Rounds sort) {
       const bool is_of_sort =
           std::max(held.rounds, strike.rounds) == sort &&
           (sort != fault::Rounds::kMembers || held.rounds == fault::Rounds::kGeneral);
-      // A fault of all nodes cannot take one that another fault has halted.
-      const bool conflicts = held.kind->halts && strike.target == fault::Target::kAll;
       if (held.part == fault::Part::kCondition && strike.part == fault::Part::kEvent &&
-          is_of_sort && !conflicts) {
+          is_of_sort && !conflict(condition, event)) {
         pairs.push_back({condition, event});
       }
     }

@@ -33,12 +33,20 @@ std::optional<std::uint64_t> installed_snapshots(const run::Plan& plan,
   return plan.metrics.snapshots_installed.empty() ? std::nullopt : std::optional(count);
 }
 
-bool is_confirmed(const record::FaultRecord& step) { return step.confirmed && !step.healing; }
+bool is_confirmed(const record::FaultRecord& step) {
+  return step.confirmed && !step.healing && step.action != record::kNothingToDo;
+}
 
 }  // namespace
 
 std::uint64_t confirmed_faults(const record::RunRecord& record) {
-  return static_cast<std::uint64_t>(std::ranges::count_if(record.faults, is_confirmed));
+  std::set<int> injections;  // A change of the members has several steps.
+  for (const record::FaultRecord& step : record.faults) {
+    if (is_confirmed(step)) {
+      injections.insert(step.id);
+    }
+  }
+  return injections.size();
 }
 
 std::string doubt_about(const run::SessionResult& result) {
@@ -71,8 +79,13 @@ void RandomEvidence::add(const RandomRound& round, const run::Plan& plan, const 
     }
   }
   for (int episode = 1; const Pair& pair : round.pairs) {
-    if (happened.contains({episode, fault_name(pair.condition)}) &&
-        happened.contains({episode, fault_name(pair.event)})) {
+    const auto is_missed = [&](const fault::Fault& each) {
+      const bool is_needed =
+          each.name == fault_name(pair.event) || table_row(each.text).part != fault::Part::kEvent;
+      return each.episode_number() == episode && is_needed &&
+             !happened.contains({episode, each.name});
+    };
+    if (!pair.condition.empty() && std::ranges::none_of(plan.faults.schedule, is_missed)) {
       ++episodes[pair];
     }
     ++episode;

@@ -96,9 +96,11 @@ void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& roun
   constexpr std::uint32_t kValueMax = 16'384;
   const bool has_history = round.check.starts_with("linearizable");
   constexpr std::array<std::uint32_t, 2> kRatesWithReads{1000, 2000};  // Leaders overlap briefly.
-  round.rate = !lane.has_episodes ? dice.one_of(kRates)
-               : has_history      ? dice.one_of(kRatesWithReads)
-                                  : dice.one_of(kEpisodeRates);
+  constexpr std::array<std::uint32_t, 4> kRatesWithChanges{200, 200, 400, 1000};
+  round.rate = !lane.has_episodes     ? dice.one_of(kRates)
+               : lane.changes_members ? dice.one_of(kRatesWithChanges)
+               : has_history          ? dice.one_of(kRatesWithReads)
+                                      : dice.one_of(kEpisodeRates);
   if (round.rate == 0) {
     round.clients =
         has_history
@@ -187,6 +189,9 @@ RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::ui
   if (lane.has_reads && !std::ranges::all_of(deck, kills)) {
     // A stale read needs a former leader that still runs, and does not hear of its successor.
     std::erase_if(deck, kills);
+  }
+  if (lane.has_reads || lane.changes_members) {
+    // Both depend on what the leader hears from the others.
     std::ranges::copy_if(std::vector(deck), std::back_inserter(deck), [](const Pair& pair) {
       const fault::Name& condition = table_row(pair.condition);
       return condition.target == fault::Target::kLeader && condition.kind->needs.network();

@@ -78,13 +78,32 @@ TEST(RandomRounds, ChangeTheMembersOnceInAnEpisodeAndRestoreThemInTheNext) {
   for (const fault::Fault& each : schedule_of(round)) {
     episodes[each.episode] += each.name + " ";
   }
-  std::map<int, std::set<std::string>> sorts;
+  ASSERT_GT(episodes.size(), 4U);
+  const std::set<std::string> changes{"isolate-leader remove-leader ", "cut remove-leader ",
+                                      "cut remove-leader kill-leader "};
   for (const auto& [number, names] : episodes) {
-    sorts[number % 2].insert(names);
+    EXPECT_TRUE(number % 2 == 0 ? changes.contains(names) : names == "restore-members ") << names;
   }
-  EXPECT_EQ(sorts[0], (std::set<std::string>{"isolate-leader remove-leader ",
-                                             "isolate-leader remove-leader kill-leader "}));
-  EXPECT_EQ(sorts[1], std::set<std::string>{"restore-members "});
+}
+
+TEST(RandomRounds, InterruptAChangeThatASlowLinkDrawsOut) {
+  Repertoire repertoire = repertoire_with(100ms, 10s);
+  repertoire.faults[2] = {"slow-leader:{delay}", "cut-link",    "stop-follower",  "kill-leader",
+                          "remove-leader",       "restart-all", "restore-members"};
+  repertoire.sizes = {2};
+  std::set<std::string> shapes;
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    std::map<int, std::string> episodes;
+    for (const fault::Fault& each : schedule_of(draw_round(repertoire, seed, 3))) {
+      episodes[each.episode] += each.name + " ";
+    }
+    for (const auto& [number, names] : episodes) {
+      shapes.insert(names);
+    }
+  }
+  EXPECT_TRUE(shapes.contains("slow-leader remove-leader cut-link kill-leader "));
+  EXPECT_TRUE(shapes.contains("cut-link remove-leader restart-all "));
+  EXPECT_FALSE(shapes.contains("stop-follower remove-leader restart-all "));
 }
 
 TEST(RandomRounds, DrawDelaysFromFarBelowToAboveTheElectionTimeout) {

@@ -132,8 +132,13 @@ class Restoration final : public MemberChange {
   using MemberChange::MemberChange;
 
   Result<void> inject() override {
+    attempt_ = Step::now(controls_.monitor);
     TRY(carry_out([this] { return restore(); }));
-    return steps_.empty() ? Error{"all nodes were voters"} : Result<void>();
+    if (steps_.empty()) {
+      node_ = -1;
+      note(std::string(record::kNothingToDo), "all nodes were voters");
+    }
+    return {};
   }
 
  private:
@@ -171,6 +176,9 @@ Result<void> parse_voters(Fault& fault) {
 
 Result<void> check_voters(const Fault& fault, int nodes) {
   const int last = *nodes_in(fault.argument).rbegin();
+  if (nodes == 1) {
+    return Error{"a cluster of one node has no other voters; raise --cluster-size"};
+  }
   return last < nodes ? Result<void>()
                       : Error{fmt::format("there is no node{}; raise --cluster-size", last)};
 }
