@@ -28,7 +28,7 @@ std::vector<std::string> similar_name_notes(const std::vector<SweepRow>& rows) {
     }
     std::map<std::string, std::vector<std::string>> spellings;
     for (const std::string& name : names) {
-      std::string key = look_alike_key(name);
+      std::string key = ascii_lower(name);
       key.erase(key.find_last_not_of('.') + 1);
       spellings[key].push_back(name);
     }

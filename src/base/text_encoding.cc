@@ -4,92 +4,58 @@
 #include <iconv.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cctype>
-#include <clocale>
+#include <cerrno>
 #include <cstdint>
+#include <cstring>
 
 namespace raftperf {
-namespace {
 
-/// None if the text is not valid in `from`, or this machine lacks the conversion.
-std::optional<std::string> convert(std::string text, const char* from, const char* to) {
-  constexpr std::size_t kGrowthMax = 3;
+Converted convert_text(std::string_view bytes, const char* from, const char* to) {
+  Converted result;
   iconv_t converter = ::iconv_open(to, from);
-  if (reinterpret_cast<std::intptr_t>(converter) == -1) {
-    return std::nullopt;
+  if (std::bit_cast<std::intptr_t>(converter) == -1) {
+    return result;
   }
-  std::string result(kGrowthMax * text.size(), '\0');
-  char* input = text.data();
-  char* output = result.data();
-  std::size_t input_left = text.size();
-  std::size_t room = result.size();
-  (void)::iconv(converter, &input, &input_left, &output, &room);
+  char* input = std::bit_cast<char*>(bytes.data());  // iconv does not write to it.
+  std::size_t left = bytes.size();
+  std::array<char, 4096> buffer{};
+  for (bool has_more = left > 0; has_more;) {
+    char* output = buffer.data();
+    std::size_t room = buffer.size();
+    (void)::iconv(converter, &input, &left, &output, &room);
+    has_more = left > 0 && errno == E2BIG;
+    result.text.append(buffer.data(), output);
+  }
   ::iconv_close(converter);
-  result.resize(result.size() - room);
-  return input_left == 0 ? std::optional(std::move(result)) : std::nullopt;
+  result.used = bytes.size() - left;
+  return result;
 }
-
-bool is_ascii(char c) { return static_cast<unsigned char>(c) < 0x80; }
-
-/// Empty for a combining accent; none for a character without an ASCII form.
-std::optional<std::string> transliterate(std::string_view character) {
-  // The tables are part of a locale, and the process runs in "C".
-  static const locale_t unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  const locale_t before = ::uselocale(unicode);
-  auto ascii = convert(std::string(character), "UTF-8", "ASCII//TRANSLIT");
-  ::uselocale(before);
-  return ascii == "?" ? std::nullopt : std::move(ascii);
-}
-
-}  // namespace
 
 std::optional<Utf8Character> multibyte_character(std::string_view text) {
-  const auto byte = [text](std::size_t i) -> char32_t {
-    return static_cast<unsigned char>(text[i]);
-  };
-  if (text.empty() || byte(0) < 0xC2 || byte(0) > 0xF4) {
+  constexpr std::size_t kLongest = 4;
+  constexpr char32_t kLastCode = 0x10FFFF;
+  if (text.empty() || static_cast<unsigned char>(text.front()) < 0x80) {
     return std::nullopt;
   }
-  const std::size_t size = byte(0) >= 0xF0 ? 4 : byte(0) >= 0xE0 ? 3 : 2;
-  char32_t code = byte(0) & (0xFFU >> (size + 1));
-  for (std::size_t i = 1; i < size; ++i) {
-    if (i >= text.size() || (byte(i) & 0xC0U) != 0x80U) {
-      return std::nullopt;
+  for (std::size_t size = 2; size <= std::min(kLongest, text.size()); ++size) {
+    if (const Converted wide = convert_text(text.substr(0, size), "UTF-8", "WCHAR_T");
+        wide.used == size) {
+      char32_t code = 0;
+      std::memcpy(&code, wide.text.data(), sizeof code);
+      return code <= kLastCode ? std::optional(Utf8Character{code, size}) : std::nullopt;
     }
-    code = code << 6U | (byte(i) & 0x3FU);
   }
-  return Utf8Character{.code = code, .size = size};
+  return std::nullopt;
 }
 
-std::string from_windows_1252(std::string text) {
-  const auto first = std::ranges::find_if_not(text, is_ascii);
-  if (first == text.end() || text.find('\0') != std::string::npos) {
-    return text;
-  }
-  for (auto at = first; at != text.end(); ++at) {
-    if (multibyte_character({at, text.end()})) {
-      return text;  // Damaged UTF-8.
-    }
-  }
-  return convert(text, "CP1252", "UTF-8").value_or(text);
-}
-
-std::string look_alike_key(std::string_view name) {
-  std::string key;
-  while (!name.empty()) {
-    if (name.starts_with("\x1B[")) {  // A terminal's colour code ends with an m.
-      name.remove_prefix(std::min(name.find('m'), name.size() - 1) + 1);
-      continue;
-    }
-    const auto character = multibyte_character(name);
-    const std::string bytes(name.substr(0, character ? character->size : 1));
-    key += character ? transliterate(bytes).value_or(bytes) : bytes;
-    name.remove_prefix(bytes.size());
-  }
-  std::erase_if(key, [](unsigned char c) { return c < ' '; });
-  std::ranges::transform(key, key.begin(),
+std::string ascii_lower(std::string_view text) {
+  std::string lower(text);
+  std::ranges::transform(lower, lower.begin(),
                          [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return key;
+  return lower;
 }
 
 }  // namespace raftperf

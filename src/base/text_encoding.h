@@ -3,19 +3,20 @@
 // Conversions by the C library's iconv.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace raftperf {
 
-/// Converts text that has bytes beyond ASCII, but no UTF-8 character, from the encoding in which
-/// spreadsheets on western Windows save CSV. Any other text is returned unchanged.
-std::string from_windows_1252(std::string text);
+struct Converted {
+  std::string text;
+  std::size_t used = 0;  ///< The bytes before the first that is not valid.
+};
 
-/// A key that is equal for names that look alike: ASCII in lower case, without accents and
-/// invisible characters. A character that has no ASCII form stays.
-std::string look_alike_key(std::string_view name);
+/// `from` and `to` are iconv's names of encodings.
+Converted convert_text(std::string_view bytes, const char* from, const char* to);
 
 struct Utf8Character {
   char32_t code = 0;
@@ -23,5 +24,7 @@ struct Utf8Character {
 };
 /// The character of several bytes at the start of `text`; none for ASCII and invalid bytes.
 std::optional<Utf8Character> multibyte_character(std::string_view text);
+
+std::string ascii_lower(std::string_view text);
 
 }  // namespace raftperf

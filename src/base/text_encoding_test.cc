@@ -8,19 +8,18 @@
 namespace raftperf {
 namespace {
 
-TEST(TextEncoding, NamesThatLookAlikeShareAKey) {
-  EXPECT_EQ(look_alike_key("Caf\u00E9"), "cafe");
-  EXPECT_EQ(look_alike_key("cafe\u0301"), "cafe");
-  EXPECT_EQ(look_alike_key("\uFF45\uFF54\uFF43\uFF44"), "etcd");
-  EXPECT_EQ(look_alike_key("et\u200Bcd"), "etcd");
-  EXPECT_EQ(look_alike_key("\x1B[32met\tcd\x1B[0m"), "etcd");
-  EXPECT_NE(look_alike_key("\u7532"), look_alike_key("\u4E59"));
+TEST(TextEncoding, ConvertsUpToTheFirstInvalidByte) {
+  const std::string text = std::string(10'000, 'a') + "\u00E9";
+  const Converted converted = convert_text(text + "\xE9 b", "UTF-8", "UTF-16LE");
+  EXPECT_EQ(converted.used, text.size());
+  EXPECT_EQ(convert_text(converted.text, "UTF-16LE", "UTF-8").text, text);
 }
 
-TEST(TextEncoding, OnlyTextWithoutUtf8IsTakenForWindows1252) {
-  EXPECT_EQ(from_windows_1252("caf\xE9 \x80"), "caf\u00E9 \u20AC");
-  for (const char* other : {"cafe", "caf\u00E9", "caf\u00E9 \xE9", "\x81"}) {
-    EXPECT_EQ(from_windows_1252(other), other);
+TEST(TextEncoding, OnlyValidUtf8IsACharacter) {
+  EXPECT_EQ(multibyte_character("\U0001F600a").value().code, U'\U0001F600');
+  EXPECT_EQ(multibyte_character("\u00E9\u00E9").value().size, 2U);
+  for (const char* bytes : {"a", "\xC0\x80", "\xED\xA0\x80", "\xF4\x90\x80\x80", "\xE2\x82"}) {
+    EXPECT_FALSE(multibyte_character(bytes)) << bytes;
   }
 }
 

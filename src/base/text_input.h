@@ -27,8 +27,7 @@ inline constexpr TextLimits kArrivalLimits{.bytes = 256 * kMebibyte, .lines = 25
 /// For JSON and TOML, whose libraries recurse once per level.
 inline constexpr std::size_t kNestingMax = 64;
 
-/// Converts UTF-16 to UTF-8 and CR-only line ends to LF, and removes a byte order mark and a final
-/// Ctrl-Z. CRLF and bytes that are not valid UTF-8 stay.
+/// Removes a byte order mark, and converts what that marks as UTF-16. All other bytes stay.
 Result<std::string> decode_text(std::string bytes, const TextLimits& limits);
 
 /// Reads and decodes a file or pipe, stopping at the size limit. An error starts with the path.

@@ -72,7 +72,7 @@ void read_head(TomlReader& top, SystemDescriptor& system) {
   system.nodes = top.text("nodes", "");
   system.protocol = top.required_text("protocol", "a client protocol, e.g. \"wire\"");
   // Any other unknown name may be that of a plug-in.
-  const auto& meant = drivers::protocol_named(look_alike_key(strip_blanks(system.protocol))).name;
+  const auto& meant = drivers::protocol_named(ascii_lower(strip_blanks(system.protocol))).name;
   if (!meant.empty() && meant != system.protocol) {
     top.fail("protocol",
              fmt::format("{} is not known; did you mean '{}'?", in_quotes(system.protocol), meant));

@@ -164,7 +164,7 @@ TEST_F(InventoryTest, MakeSyntaxIsRead) {
 }
 
 TEST_F(InventoryTest, LineEndsAndEncodingsDoNotMatter) {
-  const std::string classic = "# mine\r\rNODE1=a\rOUT=b\r";
+  const std::string classic = "# mine\r\n\r\nNODE1=a\r\nOUT=b\r\n";
   std::string little = "\xFF\xFE";
   std::string big = "\xFE\xFF";
   for (const char c : classic) {

@@ -245,7 +245,8 @@ SummaryBuilder::SummaryBuilder(const ArrivalSchedule* schedule, Window window, D
     summary_.offered = options.rate;
   }
   if (options.recorded) {
-    summary_.busiest = options.highest_rate();
+    summary_.busiest = MicroHertz{
+        options.recorded->busiest(options.warmup, options.warmup + options.measure) * MicroHertz::kPerHertz};
   }
   for (const LoadStep& step : schedule->steps()) {
     summary_.steps.emplace_back(step, range_max);

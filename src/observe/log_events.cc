@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/date_time.h"
 #include "base/units.h"
 #include "host/node_log.h"
 
@@ -29,35 +30,8 @@ load::Duration fraction_of(std::string_view digits) {
 
 /// "2024-05-01T12:00:00.123+02:00" at the start of the text.
 std::optional<load::Duration> calendar_time(std::string_view text) {
-  constexpr std::string_view kShape = "0000-00-00T00:00:00.0";
-  const auto fits = [](char shape, char c) {
-    return shape == '0' ? kDigits.find(c) != std::string_view::npos
-                        : c == shape || (shape == 'T' && c == ' ') || (shape == '.' && c == ',');
-  };
-  if (!std::ranges::equal(kShape, text.substr(0, kShape.size()), fits)) {
-    return std::nullopt;
-  }
-  const auto number = [&text](std::size_t from, std::size_t size) {
-    return parse_digits<unsigned>(digits_at(text, from).substr(0, size)).value_or(0);
-  };
-  const std::chrono::year_month_day date{std::chrono::year(static_cast<int>(number(0, 4))),
-                                         std::chrono::month(number(5, 2)),
-                                         std::chrono::day(number(8, 2))};
-  if (!date.ok() || number(0, 4) < 1970 || number(0, 4) > 2200) {
-    return std::nullopt;
-  }
-  const std::string_view fraction = digits_at(text, 20);
-  const load::Duration time = std::chrono::sys_days(date).time_since_epoch() +
-                              std::chrono::hours(number(11, 2)) +
-                              std::chrono::minutes(number(14, 2)) +
-                              std::chrono::seconds(number(17, 2)) + fraction_of(fraction);
-  text.remove_prefix(20 + fraction.size());
-  if (!text.starts_with('+') && !text.starts_with('-')) {
-    return time;
-  }
-  const bool has_colon = text.size() > 3 && text[3] == ':';
-  const std::chrono::minutes zone(60 * number(1, 2) + number(has_colon ? 4 : 3, 2));
-  return text.starts_with('+') ? time - zone : time + zone;
+  const auto time = date_time_at(text);
+  return time && time->has_fraction ? std::optional(time->since_1970) : std::nullopt;
 }
 
 /// "1714564800.123" or "1714564800123" at the start of the text.

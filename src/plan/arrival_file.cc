@@ -2,6 +2,7 @@
 #include "plan/arrival_file.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -12,9 +13,7 @@
 #include "base/prefixed.h"
 #include "base/text_input.h"
 #include "base/units.h"
-#include "plan/rate_series.h"
-#include "plan/timestamp.h"
-#include "plan/trace_table.h"
+#include "plan/trace_layout.h"
 
 namespace raftperf::run {
 namespace {
@@ -27,7 +26,7 @@ constexpr std::string_view kDigits = "0123456789";
 double seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
 
 /// "18:17:03,250" has a decimal comma, or a second column.
-bool may_have_decimal_comma(const Cells& row, const TimeColumn& column) {
+bool may_have_decimal_comma(const Cells& row, const TraceColumn& column) {
   const std::size_t last = column.clock.value_or(column.index);
   if (last + 1 >= row.size() || row[last].size() < 3 || row[last][row[last].size() - 3] != ':') {
     return false;
@@ -48,22 +47,12 @@ struct Times {
   bool are_gaps = false;  ///< In the file; `due` has their sums.
 };
 
-/// Whether the last offset is the sum of the others, which identifies a total whatever its label.
-bool ends_with_sum(const std::vector<load::Duration>& due) {
-  constexpr double kRounding = 1e-3;
-  double sum = 0;
-  std::for_each(due.begin(), due.end() - 1, [&sum](auto each) { sum += seconds(each); });
-  // In "0, 1, 2, 3" the last is a sum too.
-  return due.size() > 3 && due.back() / 3 > due[due.size() - 2] &&
-         std::abs(seconds(due.back()) - sum) < kRounding * sum;
-}
-
 /// Whether a cell is empty, a number or a word.
 int kind_of_cell(const std::string& cell) {
   return cell.empty() ? 0 : cell.find_first_not_of(kDigits) == std::string::npos ? 1 : 2;
 }
 
-Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cells& first_row,
+Result<Times> read_times(TraceTable& table, const TraceColumn& column, const Cells& first_row,
                          const std::string& file) {
   Times times;
   std::size_t odd_rows = 0;  // Whose first cell is empty, or a word among numbers.
@@ -77,9 +66,12 @@ Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cell
     const auto mistake = [&](std::string_view what) {
       return Error{fmt::format("{}:{}: {} {}", file, table.line_number(), in_quotes(cell), what)};
     };
-    const auto time = parse_timestamp(cell, column.unit);
+    const auto time = column.time_of(*row);
     if (!time) {
       return mistake("is not a time; examples: 0.25, 1700000000.25, 2026-01-31 18:17:03.25");
+    }
+    if (time->lacks_seconds) {
+      return mistake("has no seconds; save the times with them");
     }
     times.first = times.due.empty() ? *time : times.first;
     if (time->is_absolute != times.first.is_absolute) {
@@ -94,18 +86,7 @@ Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cell
     is_last_odd = column.index > 0 && kind_of_cell(row->front()) != kind_of_cell(first_row.front());
     odd_rows += is_last_odd ? 1 : 0;
   }
-  if (times.due.empty() || times.first.is_absolute) {
-    return times;
-  }
-  if (column.has_unknown_unit) {
-    return Error{
-        fmt::format("{}: the unit of column {} is not known; add it, as in --arrival-unit ms", file,
-                    column.name)};
-  }
-  if (ends_with_sum(times.due)) {
-    times.due.pop_back();
-    ++times.totals;
-  } else if (is_last_odd && odd_rows == 1) {
+  if (!times.first.is_absolute && is_last_odd && odd_rows == 1) {
     return Error{
         fmt::format("{}:{}: this row may be a total or an arrival; delete it, or fill in its first "
                     "column like the others",
@@ -115,13 +96,8 @@ Result<Times> read_times(TraceTable& table, const TimeColumn& column, const Cell
 }
 
 /// Each row has the time since the row before, so the first is that long after the start.
-Result<Times> read_gaps(TraceTable& table, const TimeColumn& column, const Cells& first_row,
+Result<Times> read_gaps(TraceTable& table, const TraceColumn& column, const Cells& first_row,
                         const std::string& file) {
-  if (column.has_unknown_unit) {
-    return Error{
-        fmt::format("{}: the unit of column {} is not known; add it, as in --arrival-unit ms", file,
-                    column.name)};
-  }
   Times times{.first = {.unit = column.unit.value_or(1s)}, .are_gaps = true};
   for (auto row = table.next(); row; row = table.next()) {
     const auto gap = parse_timestamp(column.cell_of(*row), times.first.unit);
@@ -138,32 +114,8 @@ Result<Times> read_gaps(TraceTable& table, const TimeColumn& column, const Cells
   return times;
 }
 
-/// Whether the time is a date to which a zone could be appended.
-bool lacks_its_zone(const TimeColumn& column, const Cells& row) {
-  return parse_timestamp(column.cell_of(row) + "+01:00").has_value();
-}
-
-/// Whether a column has several offsets from UTC.
-bool has_zone_column(TraceTable table) {
-  const auto is_zone = [](const std::string& cell) {
-    return cell.size() == 6 && (cell[0] == '+' || cell[0] == '-') && cell[3] == ':';
-  };
-  const auto first = table.next();
-  if (!first || std::ranges::none_of(*first, is_zone)) {
-    return false;
-  }
-  const TimeColumn zones{
-      .index = static_cast<std::size_t>(std::ranges::find_if(*first, is_zone) - first->begin())};
-  for (auto row = table.next(); row; row = table.next()) {
-    if (is_zone(zones.cell_of(*row)) && zones.cell_of(*row) != zones.cell_of(*first)) {
-      return true;
-    }
-  }
-  return false;
-}
-
 /// Refuses times that can be read, but hardly mean what they say. REQUIRES: they are in order.
-Result<void> check_plausible(const Times& times, const TimeColumn& column, const TraceForm& form) {
+Result<void> check_plausible(const Times& times, const TraceColumn& column, const TraceForm& form) {
   const load::Duration first = times.due.front();
   const load::Duration span = times.due.back() - first;
   if (times.due.size() == 1 || times.are_gaps) {
@@ -193,13 +145,14 @@ Result<void> check_plausible(const Times& times, const TimeColumn& column, const
 }
 
 std::string unit_text(load::Duration unit) {
+  const std::string length = format_duration(unit);
   return unit == 1min    ? "minutes"
          : unit == 1h    ? "hours"
          : unit == kTick ? "ticks"
-                         : format_duration(unit).substr(1);
+                         : length.substr(length.starts_with('1') && length[1] > '9' ? 1 : 0);
 }
 
-std::string reading_of(const Times& times, const TimeColumn& column) {
+std::string reading_of(const Times& times, const TraceColumn& column) {
   const char* kind = times.are_gaps            ? "gaps in "
                      : times.first.is_absolute ? "Unix times in "
                                                : "offsets in ";
@@ -207,23 +160,8 @@ std::string reading_of(const Times& times, const TimeColumn& column) {
                      times.due.size() == 1 ? "" : "s",
                      report::number_text(seconds(times.due.back())),
                      times.first.unit == 0s ? "dates" : kind + unit_text(times.first.unit),
-                     column.name.empty() ? "" : ", from column " + column.name,
+                     column.name.empty() ? "" : ", from column " + column.label(),
                      times.totals == 0 ? "" : ", without the totals");
-}
-
-Result<TimeColumn> column_of(const Cells& header, const std::vector<Cells>& sample,
-                             const TraceForm& form) {
-  const bool has_several = std::max(header.size(), sample.front().size()) > 1;
-  if (form.meaning == TraceForm::Meaning::kGaps && form.column.empty() && has_several) {
-    return Error{"cannot tell which column has the gaps; name it with --arrival-column"};
-  }
-  TRY_ASSIGN(TimeColumn column, form.column.empty() ? find_time_column(header, sample)
-                                                    : column_named(form.column, header, sample));
-  if (form.unit) {
-    column.unit = form.unit;
-    column.has_unknown_unit = false;
-  }
-  return column;
 }
 
 /// `times` begin at 0.
@@ -240,10 +178,9 @@ Result<void> speed_up(std::vector<load::Duration>& times, double speed, const st
 }
 
 /// A table in which each row is one operation.
-Result<Arrivals> read_operations(TraceTable table, const std::vector<Cells>& sample,
-                                 const TraceForm& form, double speed, const std::string& file) {
-  TRY_ASSIGN(const TimeColumn column,
-             prefixed(file + ": ", column_of(table.header(), sample, form)));
+Result<Arrivals> read_operations(TraceTable table, const TraceColumn& column, const TraceForm& form,
+                                 double speed, const std::string& file) {
+  const std::vector<Cells> sample = sample_of(table);
   if (table.separator() == ',' && table.header().size() < sample.front().size() &&
       std::ranges::all_of(sample,
                           [&](const Cells& row) { return may_have_decimal_comma(row, column); })) {
@@ -267,26 +204,48 @@ Result<Arrivals> read_operations(TraceTable table, const std::vector<Cells>& sam
   return Arrivals{.due = load::Recording(std::move(due)), .reading = std::move(reading)};
 }
 
-Result<Arrivals> read_rates(const TraceTable& table, const RateColumns& columns,
-                            const TraceForm& form, double speed, const std::string& file) {
-  const load::Duration per = form.unit.value_or(columns.rates.unit.value_or(1s));
-  TRY_ASSIGN(RateSeries series, read_rate_series(table, columns, per, file));
+/// "rates per minute, from column 'rpm'"
+std::string series_text(const SeriesLayout& layout) {
+  std::vector<std::string> columns;
+  for (const TraceColumn& column : layout.values) {
+    const load::Duration per = column.unit.value_or(1s);
+    const std::string kind = layout.meaning == TraceForm::Meaning::kCounts    ? "counts"
+                             : layout.meaning == TraceForm::Meaning::kCounter ? "a counter"
+                             : per == 1s   ? "rates per second"
+                             : per == 1min ? "rates per minute"
+                                           : "rates per " + format_duration(per);
+    columns.push_back(fmt::format("{}, from column {}", kind, column.label()));
+  }
+  return fmt::format("{}{}", fmt::join(columns, ", plus "),
+                     layout.series ? ", summed over column " + layout.series->label() : "");
+}
+
+Result<Arrivals> read_series(const TraceTable& table, const SeriesLayout& layout, double speed,
+                             const std::string& file) {
+  TRY_ASSIGN(RateSeries series, read_rate_series(table, layout, file));
+  if (speed * series.highest_per_s > kSeriesRateMax) {
+    return Error{file + ": that is more than any client can send; lower --speed"};
+  }
   const auto per_s = [](double rate) {
-    return report::count_text(static_cast<std::uint64_t>(std::ceil(rate))) + "/s";
+    constexpr double kRounding = 1e-6;
+    return report::count_text(static_cast<std::uint64_t>(std::ceil(rate - kRounding))) + "/s";
   };
   std::string reading = fmt::format(
-      "{} arrivals in {} s, up to {}: {} rates per {}, from column {}{}",
-      report::count_text(series.before.back()), report::number_text(seconds(series.edges.back())),
-      per_s(series.highest_per_s), report::count_text(series.edges.size() - 1),
-      per == 1s     ? "second"
-      : per == 1min ? "minute"
-      : per == 1h   ? "hour"
-                    : unit_text(per),
-      columns.rates.name,
+      "{} arrivals in {} s, up to {}: {}{}", report::count_text(series.before.back()),
+      report::number_text(seconds(series.edges.back())), per_s(series.highest_per_s),
+      series_text(layout),
       speed == 1 ? "" : "; --speed makes that up to " + per_s(speed * series.highest_per_s));
   TRY(speed_up(series.edges, speed, file));
   return Arrivals{.due = load::Recording(std::move(series.edges), std::move(series.before)),
                   .reading = std::move(reading)};
+}
+
+/// Whether a cell may be a date that depends on the order of day and month, as 01/02/2026 does.
+bool needs_day_order(const Cells& row) {
+  return std::ranges::any_of(row, [](const std::string& cell) {
+    const std::size_t mark = cell.find_first_not_of(kDigits);
+    return mark > 0 && mark <= 2 && (cell[mark] == '/' || cell[mark] == '-');
+  });
 }
 
 }  // namespace
@@ -302,18 +261,24 @@ Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed,
     return Error{fmt::format(
         "{}: empty file; expected one timestamp per line, in seconds; example: 0.25", name)};
   }
-  TRY_ASSIGN(const auto rates,
-             prefixed(name + ": ", find_rate_columns(table.header(), sample, form)));
-  const auto times =
-      rates ? Result(rates->times.value_or(TimeColumn())) : column_of(table.header(), sample, form);
-  if (times && lacks_its_zone(*times, sample.front()) && has_zone_column(table)) {
-    return Error{
-        name +
-        ": its offsets from UTC change, but have a column of their own; append them to the "
-        "times, as in 2026-01-31 18:17:03+01:00"};
+  const auto read = [&](bool is_day_first) -> Result<Arrivals> {
+    TRY_ASSIGN(const TraceLayout layout, prefixed(name + ": ", layout_of(table, form, is_day_first)));
+    const auto* series = std::get_if<SeriesLayout>(&layout);
+    return series != nullptr ? read_series(table, *series, speed, name)
+                             : read_operations(table, std::get<TraceColumn>(layout), form, speed, name);
+  };
+  Result<Arrivals> month_first = read(false);
+  if (!needs_day_order(sample.front())) {
+    return month_first;
   }
-  return rates ? read_rates(table, *rates, form, speed, name)
-               : read_operations(table, sample, form, speed, name);
+  Result<Arrivals> day_first = read(true);
+  if (month_first && day_first && month_first->due.edges() != day_first->due.edges()) {
+    return Error{name + ": its dates may begin with the day or the month; write them as 2026-01-31"};
+  }
+  const bool is_day_first = std::ranges::any_of(sample.front(), [](const std::string& cell) {
+    return !parse_timestamp(cell) && is_timestamp(cell);
+  });
+  return day_first || is_day_first ? std::move(day_first) : std::move(month_first);
 }
 
 }  // namespace raftperf::run

@@ -60,18 +60,33 @@ Result<void> plan_mode(Options& options, RunPlan& plan) {
                                   stray->name)};
 }
 
-TraceForm trace_form_of(const Options& options) {
-  using enum TraceForm::Meaning;
-  TraceForm form{.column = options.text("arrival-column")};
-  if (const std::string& meaning = options.text("arrival-as"); !meaning.empty()) {
-    form.meaning = meaning == "times" ? kTimes : meaning == "gaps" ? kGaps : kRates;
+Result<TraceForm> trace_form_of(const Options& options) {
+  constexpr std::array<std::string_view, 5> kMeanings{"times", "gaps", "rates", "counts", "counter"};
+  const std::string& unit = options.text("arrival-unit");
+  TraceForm form{.column = options.text("arrival-column"),
+                 .unit = parse_time_unit(unit),
+                 .time = options.text("arrival-time"),
+                 .series = options.text("arrival-series")};
+  if (options.has_value("arrival-as")) {
+    form.meaning = static_cast<TraceForm::Meaning>(
+        std::ranges::find(kMeanings, options.text("arrival-as")) - kMeanings.begin());
   }
-  if (const std::string& unit = options.text("arrival-unit"); !unit.empty()) {
-    form.unit = unit == "ticks" ? kTick
-                : unit == "min" ? std::chrono::minutes{1}
-                                : parse_duration("1" + unit).value();
+  if (!unit.empty() && !form.unit) {
+    return Error{fmt::format(
+        "--arrival-unit {}: expected d, h, min, s, ms, us, ns or ticks, or a multiple such as 5min",
+        in_quotes(unit))};
   }
   return form;
+}
+
+/// Empty if the run lasts for all of the recording.
+std::string cut_text(const load::ScheduleOptions& schedule) {
+  const load::Duration end = schedule.warmup + schedule.measure;
+  const std::uint64_t sent = schedule.recorded->count_before(end);
+  return sent == schedule.recorded->size()
+             ? ""
+             : fmt::format("; the run ends after {} of them, up to {}/s", report::count_text(sent),
+                           report::count_text(schedule.recorded->busiest({}, end)));
 }
 
 /// Recorded instants take the place of a rate. Unless it is asked for there is no warm-up, and the
@@ -84,7 +99,8 @@ Result<std::string> plan_recording(Options& options, const std::string& file,
     return Error{
         fmt::format("--speed {}: must be a number above 0; example: 100", options.text("speed"))};
   }
-  auto arrivals = read_arrivals(file, speed, trace_form_of(options));
+  TRY_ASSIGN(const TraceForm form, trace_form_of(options));
+  auto arrivals = read_arrivals(file, speed, form);
   if (!arrivals) {
     return Error{fmt::format("--arrival {}{}", arrivals.error(), did_you_mean(file, kPatterns))};
   }
@@ -123,7 +139,7 @@ void warn_of_other_reading(const std::string& rate) {
 /// When operations are due, in an open loop.
 Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
   const std::string file = recording_of(options);
-  for (const char* name : {"speed", "arrival-as", "arrival-column", "arrival-unit"}) {
+  for (const char* name : {"speed", "arrival-as", "arrival-column", "arrival-unit", "arrival-time", "arrival-series"}) {
     if (file.empty() && options.given(name)) {
       return Error{
           fmt::format("--{0} needs a file of arrivals; example: --arrival trace.csv --{0} {1}",
@@ -148,7 +164,7 @@ Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
                  load::ArrivalSchedule::create(schedule)));
   }
   if (!reading.empty()) {
-    say(stderr, "{}: {}\n", file, reading);
+    say(stderr, "{}: {}{}\n", file, reading, cut_text(schedule));
   }
   return {};
 }

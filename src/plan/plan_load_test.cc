@@ -78,16 +78,11 @@ TEST_F(ArrivalFile, FindsTheColumnAndItsUnit) {
         table_of("", "{0},{1} {2}"),
         table_of("id,offset", "{0},{3}"),
         table_of("id,time", "170000000{0},{3}"),
-        table_of("x,op", "{3},put"),
         table_of("", "{3},"),
         table_of("op,time\n# a comment", "\"two\nlines\",{3}"),
-        table_of("", "{3};{0}"),
         table_of("time_ms", "{4}"),
         table_of("op;elapsedMicros", "put;{4}000"),
         table_of("time [ns]", "{4}000000"),
-        table_of("start,time", "{1} {2},0.004"),
-        table_of("end_at,start_at", "{1} 19:00:0{0},{1} {2}"),
-        table_of("time,logged_at", "{3},{1} {2}"),
         table_of("date,time,op", "{1},{2},put"),
         table_of("timestamp,2xx,5xx", "{1} {2},1,0"),
         table_of("sep=;\ntimestamp;a,b,c", "{1} {2};put"),
@@ -105,11 +100,10 @@ TEST_F(ArrivalFile, SaysWhatItRead) {
             "3 arrivals in 2 s: offsets in ms, from column 'time_ms', without the totals");
 }
 
-TEST_F(ArrivalFile, KnowsATotalByItsValueAndAUnitByItsSymbol) {
+TEST_F(ArrivalFile, KnowsATotalByItsLabelAndAUnitByItsSymbol) {
   const std::string rows = "id,time\n1,0\n2,1\n3,2\n4,3\n5,4\n6,5\n7,6\n";
   for (const auto& [text, start] :
-       {std::pair(rows + ",21\n", "7 arrivals in 6 s"),
-        {rows + "Summe,21\n", "7 arrivals in 6 s"},
+       {std::pair(rows + "Sum,21\n", "7 arrivals in 6 s"),
         {rows + "8,22\n", "8 arrivals in 22 s"},
         {"0\n1\n2\n3\n", "4 arrivals in 3 s"},
         {"0\n#BURST!\n1\n2\n3\n", "4 arrivals in 3 s"},
@@ -130,7 +124,9 @@ TEST_F(ArrivalFile, RefusesWhatIsAmbiguous) {
         {table_of("time (jiffies)", "{4}"), "the unit of column 'time (jiffies)' is not known"},
         {"time,op\n#DIV/0!,put\n1,put\n2,put\n", "'#DIV/0!' is not a time"},
         {"0\n#N/A\n2\n", "'#N/A' is not a time"},
-        {table_of("time_days,op", "{3},put"), "is not known"},
+        {table_of("time_days", "{3}"), "is not known"},
+        {table_of("start,time", "{1} {2},0.004"), "'start' or 'time'"},
+        {table_of("id,time", "{0},{3}") + ",2.25\n", "may be a total or an arrival"},
         {table_of("id,time", "{0},{3}") + "Max,2\n", "may be a total or an arrival"},
         {table_of("timestamp", "1768330000"), "all its times are the same"},
         {table_of("time", "46035.7618{0}"), "start only at 46036 s"},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A trace whose rows are rates, as a dashboard exports them.
+// A trace whose rows are rates, counts or readings of a counter, as a dashboard exports them.
 #pragma once
 
 #include <optional>
@@ -13,16 +13,16 @@
 
 namespace raftperf::run {
 
-struct RateColumns {
-  TimeColumn rates;
-  std::optional<TimeColumn> times;  ///< None: each row is one second.
-};
+inline constexpr double kSeriesRateMax = 1e9;  ///< Per second.
 
-/// The columns of a series, or none if each row is an operation. An Error names the option that
-/// tells two readings apart. `sample` are the first rows. REQUIRES: there is one.
-Result<std::optional<RateColumns>> find_rate_columns(const Cells& header,
-                                                     const std::vector<Cells>& sample,
-                                                     const TraceForm& form);
+struct SeriesLayout {
+  TraceForm::Meaning meaning = TraceForm::Meaning::kRates;
+  TraceColumns values{};                ///< The unit of each is the time per which it counts.
+  std::optional<TraceColumn> times{};   ///< None: each row lasts `row_length`.
+  std::optional<TraceColumn> series{};  ///< Names the series of each row.
+  load::Duration row_length = std::chrono::seconds(1);
+  bool allows_holes = true;
+};
 
 /// As `load::Recording` takes them.
 struct RateSeries {
@@ -31,9 +31,9 @@ struct RateSeries {
   double highest_per_s = 0;
 };
 
-/// Each rate holds until the next row's time, and the last for the usual distance of two rows.
-/// `per` is the time in which a rate counts. An error names `file`.
-Result<RateSeries> read_rate_series(TraceTable table, const RateColumns& columns,
-                                    load::Duration per, const std::string& file);
+/// The sum of all its series. Each value holds until the next row of its series, and the last for
+/// the usual distance of two rows. An error names `file`.
+Result<RateSeries> read_rate_series(TraceTable table, const SeriesLayout& layout,
+                                    const std::string& file);
 
 }  // namespace raftperf::run

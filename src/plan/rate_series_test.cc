@@ -50,12 +50,12 @@ class TraceForms : public testing::Test {
 TEST_F(TraceForms, ADashboardsExportIsReplayedAsRates) {
   const auto arrivals = read(series_of(R"("Time","puts/s")", "{0},{1}"), {}, 2).value();
   EXPECT_EQ(arrivals.reading,
-            "7,500 arrivals in 3 s, up to 4,800/s: 3 rates per second, from column 'puts/s'; "
+            "7,500 arrivals in 3 s, up to 4,800/s: rates per second, from column 'puts/s'; "
             "--speed makes that up to 9,600/s");
   EXPECT_EQ(arrivals.due.count_before(500ms), 1200U);
   EXPECT_EQ(arrivals.due.end(), 1500ms);
   for (const std::string& text :
-       {series_of("time,latency_ms,throughput,memory_mb", "{0},2.5,{1},80"),
+       {series_of("time,REQ/S,", "{0},{1},"),
         series_of("Requests per second;timestamp", "{1},0;{0}") + "Total;7500\n",
         std::string("second,qps\n0,1200\n1,1500\n2,4800\n"),
         std::string("ts,rps\n1700000002,4800\n1700000001,1500\n1700000000,1200\n")}) {
@@ -79,7 +79,7 @@ TEST_F(TraceForms, ADayOfRatesTakesMemoryOnlyForItsRows) {
   const load::Recording due = read(text).value().due;
   EXPECT_EQ(due.size(), 43'200'000'000U);
   EXPECT_EQ(due.edges().size(), 86'401U);
-  EXPECT_EQ(due.busiest(), 500'000U);
+  EXPECT_EQ(due.busiest(0s, 24h), 500'000U);
 }
 
 TEST_F(TraceForms, TwoReadingsAreRefusedWithTheOptionThatChoosesOne) {
@@ -92,7 +92,7 @@ TEST_F(TraceForms, TwoReadingsAreRefusedWithTheOptionThatChoosesOne) {
   };
   for (const Case& each :
        std::vector<Case>{{series_of("Time,Value", "{0},{1}"),
-                          "--arrival-as rates --arrival-column 'Value'",
+                          "counts or counter with --arrival-column 'Value'",
                           {.meaning = Meaning::kRates},
                           "7,500 arrivals in 3 s"},
                          {series_of("Time,bytes", "{0},{1}"),
@@ -111,9 +111,9 @@ TEST_F(TraceForms, TwoReadingsAreRefusedWithTheOptionThatChoosesOne) {
                           "--arrival-column",
                           {.column = "time_ms"},
                           "3 arrivals in 0.02 s"},
-                         {"time_delta_ms,op\n10,put\n10,put\n10,put\n",
+                         {"gap,op\n10,put\n10,put\n10,put\n",
                           "--arrival-as gaps",
-                          {.meaning = Meaning::kGaps, .column = "1"},
+                          {.meaning = Meaning::kGaps, .column = "1", .unit = 1ms},
                           "3 arrivals in 0.03 s: gaps in ms"},
                          {"30\n10\n20\n",
                           "--arrival-as gaps",
@@ -139,8 +139,11 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
         {start + "5,1,200\n", "too many cells"},
         {start + "soon,10\n", "'soon' is not a time"},
         {start + "4,10\n", "two rows have the same time"},
-        {"time,node,rps\n0,a,5\n0,b,5\n0,c,5\n1,a,5\n1,b,5\n1,c,5\n", "have the same time"},
+        {"time,node,rps\n0,a,5\n0,b,5\n0,c,5\n1,a,5\n1,b,5\n1,c,5\n", "may be a rate"},
         {"value,time\n5,0\n7,1\n9,2\n", "may be a rate"},
+        {start + "400,10\n", "no row follows for 6m36s"},
+        {"time\trps\n0\t1.200\n1\t1.500\n", "group thousands"},
+        {"timestamp,tz\n2026-03-04 23:59:59.0,UTC\n2026-03-05 00:59:59.1,CET\n", "offsets from UTC"},
         {"time;rps\n0;1.200\n1;1.500\n", "group thousands"},
         {"time,rps\n0,0\n1,0\n", "add up to no operation"},
         {"timestamp,tz\n2026-03-04 23:59:59.0,+00:00\n2026-03-05 00:59:59.1,+01:00\n",
@@ -149,6 +152,43 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
     EXPECT_NE(outcome_of(text).find(words), std::string::npos) << outcome_of(text);
   }
   EXPECT_NE(outcome_of(start, {.column = "rsp"}).find("did you mean 'rps'"), std::string::npos);
+  EXPECT_FALSE(read(start, {}, 1e18).ok());
+}
+
+TEST_F(TraceForms, OnlyAListedNameGivesAUnit) {
+  for (const char* name : {"rpm", "count", "requests per 5 min", "requests/day", "puts_total",
+                           "requests/s (5 min avg)", "min req/s", "operations (5 min avg)"}) {
+    EXPECT_NE(outcome_of(series_of(std::string("time,") + name, "{0},{1}"), {.meaning = Meaning::kRates})
+                  .find("--arrival-unit"),
+              std::string::npos)
+        << name;
+  }
+  EXPECT_EQ(read(series_of("time,Requests Per Minute", "{0},{1}")).value().due.size(), 125U);
+}
+
+TEST_F(TraceForms, ATableThatMayBeALogOrASeriesIsNeitherByDefault) {
+  for (const std::string& text :
+       {series_of("timestamp,bytes,throughput", "{0},200,{1}"), series_of("timestamp,path,qps", "{0},/a,{1}"),
+        series_of("Series;Time;Value", "put;{0};{1}\nget;{0};{1}"),
+        std::string("timestamp,value\n1772445600.0,100\n1772445600.5,100\n1772445601.0,100\n"),
+        std::string("time,puts\n0,100\n7,200\n20,400\n"),
+        std::string("tv_sec,tv_usec\n1772445600,0\n1772445600,500000\n1772445601,0\n")}) {
+    EXPECT_NE(outcome_of(text).find("may be a rate, a count or one operation"), std::string::npos)
+        << text << outcome_of(text);
+  }
+}
+
+TEST_F(TraceForms, ACounterMustNotFall) {
+  EXPECT_NE(outcome_of("time,total\n0,10\n1,30\n2,5\n", {.meaning = Meaning::kCounter})
+                .find(":4: the counter falls"),
+            std::string::npos);
+}
+
+TEST_F(TraceForms, DayAndMonthMayComeInEitherOrderIfTheLoadIsTheSame) {
+  EXPECT_EQ(read("time,qps\n31/01/2026 23:59:00,1\n01/02/2026 00:00:00,2\n").value().due.size(), 180U);
+  EXPECT_NE(read("time,qps\n01/02/2026 23:59,1\n02/02/2026 00:00,2\n", {}, 1000).error().find("day or the month"),
+            std::string::npos);
+  EXPECT_NE(outcome_of("1/2/2026 10:00\n1/2/2026 10:01\n").find("has no seconds"), std::string::npos);
 }
 
 }  // namespace

@@ -1,47 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which column of a trace holds its times, and in which unit.
+// The columns of a trace, and which of them holds its times.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
+#include "plan/timestamp.h"
 
 namespace raftperf::run {
 
 using Cells = std::vector<std::string>;
 
-struct TimeColumn {
+struct TraceColumn {
   std::size_t index = 0;
+  std::string name{};                  ///< Empty without a header.
   std::optional<std::size_t> clock{};  ///< Holds the time of day, where `index` has only the date.
-  std::optional<std::chrono::nanoseconds> unit{};  ///< That its name gives.
-  std::string name{};  ///< Quoted, or its number; empty for a plain list.
-  bool has_unknown_unit = false;
+  std::optional<std::chrono::nanoseconds> unit{};
+  bool is_day_first = false;
 
   /// Empty if the row lacks it.
   [[nodiscard]] std::string cell_of(const Cells& row) const;
+  [[nodiscard]] std::optional<Timestamp> time_of(const Cells& row) const {
+    return parse_timestamp(cell_of(row), unit, is_day_first);
+  }
+  /// "'time_ms'", or its number if it has no name.
+  [[nodiscard]] std::string label() const;
+  /// An error if it holds offsets, and neither its name nor `option` has given their unit.
+  [[nodiscard]] Result<void> check_unit(const Cells& row, std::string_view option) const;
 };
+using TraceColumns = std::vector<TraceColumn>;
 
-/// Whether a column of this name is likely to hold times.
-bool names_time(const std::string& name);
+/// Those with a cell in one of `rows`. A date and a time of day are one column.
+TraceColumns columns_in(const Cells& header, const std::vector<Cells>& rows);
 
-/// Whether this name says, and says only, that a column holds operations per second.
-bool names_rate(const std::string& name);
+/// By its name, or its number from 1. An error names `option`.
+Result<TraceColumn> column_named(const std::string& name, const TraceColumns& columns,
+                                 std::string_view option);
 
-/// "'time_ms'", or the column's number if it has no name.
-std::string column_name(const Cells& header, std::size_t index);
-
-/// The column with this name, or this number from 1.
-Result<TimeColumn> column_named(const std::string& name, const Cells& header,
-                                const std::vector<Cells>& rows);
-
-/// By the header, which may be empty, and the first rows. Where no column holds times, it is the
-/// one that should, so that reading it names the mistake. An Error if there is more than one
-/// reading. REQUIRES: a row.
-Result<TimeColumn> find_time_column(const Cells& header, const std::vector<Cells>& rows);
+/// An error names `option` unless exactly one column can be meant. REQUIRES: a column.
+Result<TraceColumn> find_time_column(const TraceColumns& columns, const Cells& first_row,
+                                     std::string_view option);
 
 }  // namespace raftperf::run

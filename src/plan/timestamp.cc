@@ -2,11 +2,11 @@
 #include "plan/timestamp.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
-#include <cstdlib>
-#include <ctime>
-#include <string_view>
 
+#include "base/date_time.h"
+#include "base/text_encoding.h"
 #include "base/units.h"
 
 namespace raftperf::run {
@@ -42,43 +42,53 @@ std::optional<Timestamp> from_number(double number, std::optional<std::chrono::n
                    .unit = std::chrono::nanoseconds{std::llround(unit_ns)}};
 }
 
-std::optional<Timestamp> from_date(std::string text) {
-  constexpr std::size_t kDateSize = 10;
-  if (text.size() > kDateSize && text[kDateSize] == 'T') {
-    text[kDateSize] = ' ';
-  }
-  std::tm time{};
-  const char* rest = ::strptime(text.c_str(), "%Y-%m-%d %H:%M:%S", &time);
-  if (rest == nullptr) {
-    return std::nullopt;
-  }
-  std::string_view decimals = rest;
-  decimals = decimals.substr(0, *rest == '.' ? decimals.find_first_not_of("0123456789", 1) : 0);
-  const double fraction = parse_digits<double>("0" + std::string(decimals)).value_or(0);
-  const char* zone = rest + decimals.size();
-  std::tm offset{};
-  if (*zone != '\0' && std::string_view(zone) != " UTC") {
-    const char* end = ::strptime(zone, " %z", &offset);
-    if (end == nullptr || *end != '\0') {
-      return std::nullopt;
+std::optional<Timestamp> from_date(const std::string& text, bool is_day_first) {
+  const std::array<const char*, 12> formats{kIsoDate,
+                                            is_day_first ? "%d/%m/%Y" : "%m/%d/%Y",
+                                            is_day_first ? "%d/%m/%y" : "%m/%d/%y",
+                                            is_day_first ? "%d-%m-%Y" : "%m-%d-%Y",
+                                            "%Y/%m/%d",
+                                            "%d.%m.%Y",
+                                            "%d.%m.%y",
+                                            "%d %b %Y",
+                                            "%d-%b-%Y",
+                                            "%d-%b-%y",
+                                            "%d/%b/%Y",
+                                            "%b %d, %Y"};
+  for (const char* format : formats) {
+    if (const auto time = date_time_at(text, format); time && time->size == text.size()) {
+      return Timestamp{
+          .value = time->since_1970, .is_absolute = true, .lacks_seconds = !time->has_seconds};
     }
   }
-  const std::int64_t seconds = ::timegm(&time) - offset.tm_gmtoff;
-  if (seconds < 0 || static_cast<double>(seconds) > kUnixSecondsMax) {
-    return std::nullopt;
-  }
-  return Timestamp{.value = std::chrono::seconds{seconds} +
-                            std::chrono::nanoseconds{std::llround(fraction * kNanosPerSecond)},
-                   .is_absolute = true};
+  return std::nullopt;
 }
 
 }  // namespace
 
-std::optional<Timestamp> parse_timestamp(std::string text,
-                                         std::optional<std::chrono::nanoseconds> unit) {
-  std::ranges::replace(text, ',', '.');
-  const auto number = parse_digits<double>(text);
-  return number ? from_number(*number, unit) : from_date(std::move(text));
+std::optional<Timestamp> parse_timestamp(const std::string& text,
+                                         std::optional<std::chrono::nanoseconds> unit,
+                                         bool is_day_first) {
+  std::string digits = text;
+  std::ranges::replace(digits, ',', '.');
+  const auto number = parse_digits<double>(digits);
+  return number ? from_number(*number, unit) : from_date(text, is_day_first);
+}
+
+bool is_timestamp(const std::string& text) {
+  return parse_timestamp(text) || from_date(text, true);
+}
+
+std::optional<std::chrono::nanoseconds> parse_time_unit(std::string_view text) {
+  std::string unit = ascii_lower(text);
+  if (unit == "ticks") {
+    return kTick;
+  }
+  const std::size_t symbol = unit.find_first_not_of("0123456789.");
+  unit.resize(unit.size() - (unit.ends_with("min") ? 2 : 0));
+  const auto length = parse_duration((symbol == 0 ? "1" : "") + unit);
+  return length && length->count() > 0 && symbol != std::string::npos ? std::optional(*length)
+                                                                      : std::nullopt;
 }
 
 }  // namespace raftperf::run

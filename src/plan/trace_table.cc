@@ -7,14 +7,15 @@
 #include <string>
 #include <vector>
 
+#include "base/text_encoding.h"
 #include "base/text_input.h"
 #include "base/units.h"
+#include "plan/column_names.h"
 #include "plan/timestamp.h"
 
 namespace raftperf::run {
 namespace {
 
-constexpr char kNoSeparator = '\x1f';
 constexpr std::size_t kTitleLinesMax = 20;
 
 /// A spreadsheet's error is a missing value and no comment.
@@ -82,8 +83,10 @@ std::vector<Start> starts_of(std::string_view text) {
 }
 
 bool is_time(const std::string& cell) {
-  return parse_timestamp(cell) || parse_timestamp(cell + " 00:00:00");
+  return is_timestamp(cell) || is_timestamp(cell + " 00:00:00");
 }
+
+bool names_time(const std::string& cell) { return time_name(cell).has_value(); }
 
 bool looks_numeric(const std::string& cell) {
   return cell.find_first_of("0123456789+-.") == 0 || parse_digits<double>(cell);
@@ -142,8 +145,7 @@ bool is_total(const Cells& row, const Cells& first_row) {
   if (row.front().empty() || std::isalpha(static_cast<unsigned char>(row.front()[0])) == 0) {
     return false;
   }
-  std::string label = row.front().substr(0, row.front().find(':'));
-  std::ranges::transform(label, label.begin(), [](unsigned char c) { return std::tolower(c); });
+  const std::string label = ascii_lower(row.front().substr(0, row.front().find(':')));
   return std::ranges::count(kTotals, label) > 0 ||
          (std::ranges::count(kOthers, label) > 0 &&
           first_row.front().find_first_of("0123456789") == 0);

@@ -12,6 +12,8 @@
 
 namespace raftperf::run {
 
+inline constexpr char kNoSeparator = '\x1f';  ///< Of a single column.
+
 /// A copy reads on from the same place.
 class TraceTable {
  public:

@@ -7,7 +7,6 @@
 #include <cmath>
 
 #include "base/escape.h"
-#include "base/text_encoding.h"
 #include "base/text_input.h"
 #include "base/units.h"
 #include "config/secrets.h"
@@ -382,7 +381,6 @@ Result<SweepTable> read_sweep_csv(std::string_view file) {
   TRY_ASSIGN(std::string text, decode_text(std::string(file), kTableLimits));
   const bool had_final_newline = text.ends_with('\n');
   text += had_final_newline ? "" : "\n";
-  text = from_windows_1252(std::move(text));
   TRY_ASSIGN(CsvLines lines, find_header(text));
   TRY(check_utf8(text));
   auto header = lines.next();

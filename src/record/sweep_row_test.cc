@@ -205,7 +205,7 @@ std::string utf16(const std::string& ascii) {
 TEST(SweepCsv, OtherEncodingsAndSeparatorsChangeNothing) {
   const std::string text = std::string(kHeader) + "braft,10000,9997,620,918,10,30,10\n";
   EXPECT_EQ(rows_of(utf16(text)), std::vector{small_row()});
-  EXPECT_EQ(rows_of(utf16(text).substr(2)), std::vector{small_row()}) << "without a mark";
+  EXPECT_FALSE(read_sweep_csv(utf16(text).substr(2)).ok()) << "without a mark";
   std::string big_endian = utf16(text);
   for (std::size_t i = 0; i < big_endian.size(); i += 2) {
     std::swap(big_endian[i], big_endian[i + 1]);
@@ -233,11 +233,7 @@ TEST(SweepCsv, WhatPeopleAddToATableChangesNothing) {
                                   "System,OFFERED_PER_S" + header.substr(20) + row}) {
     EXPECT_EQ(rows_of(text), std::vector{small_row()}) << text;
   }
-  std::string old = header + row;
-  std::replace(old.begin(), old.end(), '\n', '\r');
-  EXPECT_EQ(rows_of(old), std::vector{small_row()});
-  EXPECT_EQ(rows_of(header + "caf\xE9,1,1,1,1,1,1,1\n").at(0).system, "caf\u00E9");
-  EXPECT_EQ(error_of(header + "caf\xE9 \u00E9,1,1,1,1,1,1,1\n"),
+  EXPECT_EQ(error_of(header + "caf\xE9,1,1,1,1,1,1,1\n"),
             "line 2: unknown text encoding; save the file as UTF-8");
 }
 

@@ -22,6 +22,7 @@
 #include "base/json_input.h"
 #include "base/json_text.h"
 #include "base/superseded.h"
+#include "base/date_time.h"
 #include "base/text_input.h"
 #include "config/secrets.h"
 #include "record/csv_lines.h"
@@ -36,15 +37,9 @@ using analysis::SweepRow;
 
 /// Since 1970, of "2026-12-01T14:36:57.123Z".
 std::optional<double> seconds_of(const std::string& utc) {
-  std::tm time{};
-  double seconds = 0;
-  if (std::sscanf(utc.c_str(), "%d-%d-%dT%d:%d:%lfZ", &time.tm_year, &time.tm_mon, &time.tm_mday,
-                  &time.tm_hour, &time.tm_min, &seconds) != 6) {
-    return std::nullopt;
-  }
-  time.tm_year -= 1900;
-  time.tm_mon -= 1;
-  return static_cast<double>(::timegm(&time)) + seconds;
+  const auto time = date_time_at(utc);
+  return time ? std::optional(std::chrono::duration<double>(time->since_1970).count())
+              : std::nullopt;
 }
 
 bool has_extension(const fs::path& path, const char* extension) {

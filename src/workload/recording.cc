@@ -11,12 +11,17 @@ namespace raftperf::load {
 Recording::Recording(std::vector<Duration> instants) : Recording(std::move(instants), {}) {}
 
 Recording::Recording(std::vector<Duration> edges, std::vector<std::uint64_t> before)
-    : edges_(std::move(edges)), before_(std::move(before)) {
-  for (std::uint64_t k = 0; k < size();) {
-    const std::uint64_t next = count_before((at(k) / kIntervalLength + 1) * kIntervalLength);
-    busiest_ = std::max(busiest_, next - k);
+    : edges_(std::move(edges)), before_(std::move(before)) {}
+
+std::uint64_t Recording::busiest(Duration from, Duration to) const noexcept {
+  std::uint64_t most = 0;
+  for (std::uint64_t k = count_before(from); k < size() && at(k) < to;) {
+    const Duration end = from + ((at(k) - from) / kIntervalLength + 1) * kIntervalLength;
+    const std::uint64_t next = count_before(std::min(end, to));
+    most = std::max(most, next - k);
     k = next;
   }
+  return most;
 }
 
 Duration Recording::at(std::uint64_t k) const noexcept {

@@ -30,8 +30,8 @@ class Recording {
   [[nodiscard]] Duration end() const noexcept {
     return edges_.back() + Duration{before_.empty() ? 1 : 0};
   }
-  /// The most operations in one of the recorder's intervals.
-  [[nodiscard]] std::uint64_t busiest() const noexcept { return busiest_; }
+  /// The most operations in one of the recorder's intervals, which begin at `from`, before `to`.
+  [[nodiscard]] std::uint64_t busiest(Duration from, Duration to) const noexcept;
 
   [[nodiscard]] const std::vector<Duration>& edges() const noexcept { return edges_; }
   [[nodiscard]] const std::vector<std::uint64_t>& before() const noexcept { return before_; }
@@ -39,7 +39,6 @@ class Recording {
  private:
   std::vector<Duration> edges_;
   std::vector<std::uint64_t> before_;
-  std::uint64_t busiest_ = 0;
 };
 
 }  // namespace raftperf::load

@@ -19,8 +19,11 @@ TEST(Recording, SpacesTheOperationsOfEachRowEvenly) {
       EXPECT_EQ(series.count_before(time), listed.count_before(time));
     }
   }
-  EXPECT_EQ(series.busiest(), 4U);
-  EXPECT_EQ(listed.busiest(), 4U);
+  EXPECT_EQ(series.busiest({}, Duration::max()), 4U);
+  EXPECT_EQ(listed.busiest({}, Duration::max()), 4U);
+  const Recording late_peak({0s, 3s, 4s}, {0, 900, 900'900});
+  EXPECT_EQ(late_peak.busiest(0s, 3s), 300U);
+  EXPECT_EQ(late_peak.busiest(1s, 4s), 900'000U);
   EXPECT_EQ(series.end(), 5s);
 }
 

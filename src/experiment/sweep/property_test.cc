@@ -49,7 +49,7 @@ std::string awkward_text() {
 
 /// The same ASCII text with other line ends or in another encoding.
 std::string saved(const std::string& text) {
-  const std::string line_end = one_of({"\n", "\r\n", "\r"});
+  const std::string line_end = one_of({"\n", "\r\n"});
   const std::string mark = one_of({"", "\xEF\xBB\xBF", "\xFF\xFE", "\xFE\xFF"});
   std::string bytes = mark;
   for (const char original : text) {

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "base/date_time.h"
+
+#include <gtest/gtest.h>
+
+namespace raftperf {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(DateTime, IsReadWithItsFractionAndZone) {
+  for (const char* text : {"2023-11-14T22:13:20.25Z", "2023-11-14 22:13:20,250 UTC",
+                           "2023-11-15 00:13:20.25+02:00", "2023-11-14 05:13:20.25 PM -0500"}) {
+    const DateTime time = date_time_at(std::string(text) + " started").value();
+    EXPECT_EQ(time.since_1970, 1'700'000'000'250ms) << text;
+    EXPECT_EQ(time.size, std::string_view(text).size()) << text;
+  }
+  EXPECT_EQ(date_time_at("2 Jan 1970 12:01 am", "%d %b %Y").value().since_1970, 24h + 1min);
+}
+
+TEST(DateTime, MustExist) {
+  for (const char* text : {"2023-02-30 10:00:00", "2023-02-03", "23-02-03 10:00:00", ""}) {
+    EXPECT_FALSE(date_time_at(text)) << text;
+  }
+}
+
+}  // namespace
+}  // namespace raftperf
