@@ -43,6 +43,9 @@ Bound bound_of(const Trials& failed, const InFlightDemand& demand, bool is_distu
     if (each.row->rig_reasons.has("machine_pauses") || each.row->rig_reasons.has("quota_pauses")) {
       return false;  // It was late because its machine stood still.
     }
+    if (each.row->bottleneck_code == "stalls") {
+      return false;  // A stall of the system caused the miss, and may have delayed the client too.
+    }
     // A busy client that kept its schedule did not cause the latency.
     const bool was_late = each.row->rig_reasons.any_means(conclude::InSearch::kOnlyWorse);
     return each.row->rig == RigStatus::kInvalid ||

@@ -20,6 +20,23 @@ double slope_between(const DelayedMedian& low, const DelayedMedian& high) {
   return (high.median_ms.value() - low.median_ms.value()) / (high.delay_ms - low.delay_ms);
 }
 
+/// What `delay_ms` adds to the first median of the line; none if a median is missing.
+std::optional<double> rise_along(const std::vector<DelayedMedian>& line,
+                                 std::optional<double> delay_ms) {
+  if (!delay_ms) {
+    return 0;
+  }
+  if (line.size() < 2 ||
+      !std::ranges::all_of(line, [](const auto& each) { return each.median_ms.has_value(); })) {
+    return std::nullopt;
+  }
+  const auto high = std::ranges::lower_bound(line.begin() + 1, line.end() - 1, *delay_ms, {},
+                                             &DelayedMedian::delay_ms);
+  const DelayedMedian& from = *delay_ms > line.back().delay_ms ? line.front() : *(high - 1);
+  return high->median_ms.value() - line.front().median_ms.value() +
+         std::max(0.0, slope_between(from, *high)) * (*delay_ms - high->delay_ms);
+}
+
 }  // namespace
 
 std::optional<int> WaitCount::whole() const {
@@ -48,8 +65,14 @@ WaitCount count_waits(std::vector<DelayedMedian> medians) {
   if (most - least > std::max(kCountTolerance, kRelativeTolerance * overall) ||
       overall < -kCountTolerance) {
     waits.why_not = fmt::format(
-        "the median does not grow in proportion to the delay (by {:.1f} times, and then by {:.1f})",
-        slopes.front(), slopes.back());
+        "the median does not grow evenly: delays of {:g}, {:g} and {:g} ms gave {:.1f}, {:.1f} and "
+        "{:.1f} ms",
+        line[0].delay_ms, line[1].delay_ms, line.back().delay_ms, line[0].median_ms.value(),
+        line[1].median_ms.value(), line.back().median_ms.value());
+  } else if (overall < 1 - kCountTolerance && line.back().median_ms >= line.back().delay_ms) {
+    waits.why_not =
+        fmt::format("an operation takes {:.0f} ms in any case, which can hide a delay of {:g} ms",
+                    line.front().median_ms.value(), line.back().delay_ms);
   } else {
     waits.count = std::max(0.0, overall);
   }
@@ -68,7 +91,7 @@ std::optional<double> Explanation::regions_ms() const {
 
 std::optional<LatencyParts> Explanation::parts() const {
   const bool has_network = !loaded.round_trips.medians.empty();
-  if (!loaded.syncs.count || (has_network && !loaded.round_trips.count)) {
+  if (!loaded.syncs.count || !predicted_ms({}, {}) || (has_network && !loaded.round_trips.count)) {
     return std::nullopt;
   }
   const DelayedMedian& shortest = loaded.syncs.medians.front();
@@ -83,6 +106,17 @@ std::optional<LatencyParts> Explanation::parts() const {
                       .rest_ms = std::max(0.0, median - network - disk)};
 }
 
+std::optional<double> Explanation::predicted_ms(std::optional<double> rtt_ms,
+                                                std::optional<double> sync_ms) const {
+  const auto network = rise_along(loaded.round_trips.medians, rtt_ms);
+  const auto disk = rise_along(loaded.syncs.medians, sync_ms);
+  const auto base =
+      loaded.syncs.medians.empty() ? std::nullopt : loaded.syncs.medians.front().median_ms;
+  return base && network && disk
+             ? std::optional(std::max(undelayed_ms.value_or(0), *base + *network + *disk))
+             : std::nullopt;
+}
+
 bool Explanation::queues_for_network() const {
   const auto zones = zones_ms();
   const auto regions = regions_ms();
@@ -94,7 +128,7 @@ bool Explanation::queues_for_network() const {
 }
 
 bool Explanation::knobs_decide() const {
-  constexpr double kShareLeftMax = 0.9;
+  constexpr double kShareLeftMax = 0.75;
   return knobs && regions_ms() && knobs->median_ms < kShareLeftMax * *regions_ms();
 }
 

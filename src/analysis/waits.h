@@ -27,7 +27,8 @@ struct WaitCount {
   [[nodiscard]] std::optional<int> whole() const;
 };
 
-/// The slope of the medians, if they lie on a line. REQUIRES: at least three, by rising delay.
+/// The slope of the medians, if they lie on a line that can show a wait. REQUIRES: at least three,
+/// by rising delay.
 WaitCount count_waits(std::vector<DelayedMedian> medians);
 
 struct Waits {
@@ -58,15 +59,21 @@ struct Explanation {
   std::optional<KnobTrial> knobs{};
   std::vector<std::string> deciding_settings{};  ///< As in the record.
   bool is_disturbed = false;  ///< A median is from a run in which the hypervisor took CPU time.
+  std::string first_write{};  ///< As in `record::SyncTimeRecord`, and so is the next.
+  bool has_unseen_syncs = false;
+  std::optional<bool> waits_for_leader_disk{};  ///< None if it was not, or could not be, told.
 
   // The medians under load in the deployments, which are the ends of the line of round trips.
   [[nodiscard]] std::optional<double> zones_ms() const;
   [[nodiscard]] std::optional<double> regions_ms() const;
   /// Of the median under load with the shortest delays. None unless each delay has its count.
   [[nodiscard]] std::optional<LatencyParts> parts() const;
+  /// The median under load with other delays, along the lines that were measured.
+  [[nodiscard]] std::optional<double> predicted_ms(std::optional<double> rtt_ms,
+                                                   std::optional<double> sync_ms) const;
   /// Whether load makes an operation wait longer for the network than its round trips explain.
   [[nodiscard]] bool queues_for_network() const;
-  /// Whether `knobs` lowered the median across regions by more than runs differ.
+  /// Whether `knobs` lowered the median across regions by a quarter.
   [[nodiscard]] bool knobs_decide() const;
 };
 

@@ -41,7 +41,8 @@ std::optional<DateTime> date_time_at(std::string_view text, const char* date_for
   const std::chrono::year_month_day date{std::chrono::year(1900 + time.tm_year),
                                          std::chrono::month(static_cast<unsigned>(time.tm_mon + 1)),
                                          std::chrono::day(static_cast<unsigned>(time.tm_mday))};
-  if (!date.ok() || date.year() < std::chrono::year(1970) || date.year() > std::chrono::year(2200)) {
+  if (!date.ok() || date.year() < std::chrono::year(1970) ||
+      date.year() > std::chrono::year(2200)) {
     return std::nullopt;
   }
   found.since_1970 += std::chrono::sys_days(date).time_since_epoch() +

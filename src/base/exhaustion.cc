@@ -11,7 +11,8 @@
 namespace raftperf {
 namespace {
 
-constexpr const char* kNoThreadFix = "use fewer --workers, or raise the limits of ulimit -u and -v";
+constexpr const char* kNoThreadFix =
+    "use fewer --workers or repetitions in --fault, or raise the limits of ulimit -u and -v";
 
 std::terminate_handler default_termination = nullptr;
 

@@ -11,6 +11,7 @@
 #include "cli/options.h"
 #include "conclude/statements.h"
 #include "report/closed_loop.h"
+#include "report/explanation.h"
 #include "report/printed.h"
 #include "report/report.h"
 #include "report/run_conclusion.h"
@@ -57,6 +58,19 @@ class AnalyzeCommand final : public Command {
   Result<int> execute(const Place& /*place*/) override {
     TRY(check_bound(p99_over_p50_max_));
     TRY_ASSIGN(const auto given, read_given_target(target_));
+    TRY_ASSIGN(const auto explained, report::stored_explanation(paths_));
+    if (explained) {
+      const report::Document document = explanation_document(*explained);
+      say(stdout, "{}",
+          json_ ? json_text(explanation_json(*explained)) + "\n"
+                : printed(document, markdown_ ? report::Format::kMarkdown : report::Format::kText));
+      return document.status;
+    }
+    return analyze_runs(given);
+  }
+
+ private:
+  [[nodiscard]] Result<int> analyze_runs(const analysis::Target& given) const {
     TRY_ASSIGN(const auto inputs, report::read_inputs(paths_));
     const report::Subject subject(inputs, target_for(given, inputs.rows), p99_over_p50_max_);
     const analysis::Findings& findings = subject.findings;
@@ -102,7 +116,6 @@ class AnalyzeCommand final : public Command {
     return kDone;
   }
 
- private:
   std::vector<fs::path> paths_;
   Options target_{is_target};
   double p99_over_p50_max_ = analysis::kP99OverP50Max;

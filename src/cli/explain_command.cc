@@ -18,13 +18,26 @@
 namespace raftperf::cli {
 namespace {
 
-/// The command chooses the delays and the loop itself, and starts its clusters here.
+/// The command chooses the delays and the loop itself, and starts its clusters here. `--rtt` and
+/// `--sync-time` only ask for a prediction.
 bool suits_explain(const OptionSpec& spec) {
-  constexpr std::array<std::string_view, 16> kNames{
+  constexpr std::array<std::string_view, 18> kNames{
       "rate",         "reads",   "warmup",       "measure",      "keys",      "key-size",
       "value-size",   "profile", "max-inflight", "cluster-size", "port-base", "executable",
-      "server-flags", "set",     "seed",         "out"};
+      "server-flags", "set",     "seed",         "out",          "rtt",       "sync-time"};
   return std::ranges::count(kNames, spec.name) > 0;
+}
+
+Result<std::optional<double>> delay_to_predict(const Options& options, const char* name) {
+  if (!options.has_value(name)) {
+    return std::optional<double>();
+  }
+  const auto time = parse_duration(options.text(name));
+  if (!time || *time > std::chrono::milliseconds(400)) {
+    return Error{fmt::format("--{} {}: expected one time from 0 to 400ms; example: 2ms", name,
+                             in_quotes(options.text(name)))};
+  }
+  return std::optional(std::chrono::duration<double, std::milli>(*time).count());
 }
 
 /// `raftperf explain SYSTEM...`: the round trips and syncs that an operation waits for.
@@ -41,12 +54,15 @@ class ExplainCommand final : public Command {
     options_.add_to(arguments());
     arguments().add_examples(
         {"raftperf explain hashicorp-raft raft-rs   # why is one slower?",
-         "raftperf explain etcd --reads 100%        # what does a read cost?"});
+         "raftperf explain etcd --reads 100%        # what does a read cost?",
+         "raftperf explain etcd --rtt 2ms --sync-time 6ms   # p50 on my machines?"});
   }
 
   Result<int> execute(const Place& place) override {
     TRY(options_.resolve());
     TRY(prefixed("--rate ", check_one_load(*record::find_option("rate"), options_.text("rate"))));
+    TRY_ASSIGN(const auto rtt_ms, delay_to_predict(options_, "rtt"));
+    TRY_ASSIGN(const auto sync_ms, delay_to_predict(options_, "sync-time"));
     TRY_ASSIGN(const auto plan, experiment::plan_explain(systems_, options_, place));
     const Output output = json_ ? Output::kJson : markdown_ ? Output::kMarkdown : Output::kText;
     Console console(place, output, Console::Shows::kProblems);
@@ -68,7 +84,9 @@ class ExplainCommand final : public Command {
                      : reads == 100 ? "read"
                                     : "request",
         .rate_per_s = static_cast<double>(parse_rate(options_.text("rate")).value()) / 1e6,
-        .why_no_network = plan.why_no_network};
+        .why_no_network = plan.why_no_network,
+        .rtt_ms = rtt_ms,
+        .sync_ms = sync_ms};
     const auto stored = store(explained, out, place);
     if (!stored) {
       explained.statements.push_back(conclude::statement("not_written", stored.error()));
@@ -89,7 +107,6 @@ class ExplainCommand final : public Command {
                                    const std::filesystem::path& out, const Place& place) const {
     TRY(write_file(out / "explain.json", json_text(explanation_json(explained)) + "\n"));
     report::Document document = explanation_document(explained);
-    document.title = fmt::format("What a {} waits for", explained.operation);
     document.directory = out;
     std::vector<std::string> words{"raftperf", "explain"};
     words.insert(words.end(), systems_.begin(), systems_.end());

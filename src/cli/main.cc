@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <poll.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -69,13 +71,14 @@ void rename_endpoints(std::vector<std::string>& words) {
   }
 }
 
-/// A result that could not be written is no success.
+/// A result that could not be written is no success, unless its reader wanted no more.
 int with_output(int status) {
   const bool written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
-  if (written || status != kDone) {
+  pollfd output{.fd = STDOUT_FILENO, .events = 0, .revents = 0};
+  if (written || status != kDone || ::poll(&output, 1, 0) > 0) {
     return status;
   }
-  say(stderr, "raftperf: standard output could not be written (full disk or closed pipe)\n");
+  say(stderr, "raftperf: standard output could not be written; check that its disk has room\n");
   return kInvalid;
 }
 
@@ -124,6 +127,10 @@ int main(int argc, char** argv) {
         0, point == nullptr ? std::string_view::npos : std::strtoul(point, nullptr, 10));
     say(stdout, "{}", fmt::join(completions(app, Place::find(), typed), "\n"));
     return kDone;
+  }
+  if (!words.empty() && words.front() == "help") {
+    words.erase(words.begin());
+    words.emplace_back("--help");
   }
   export_dotenv_variables(words);
   warn_of_unknown_variables();

@@ -9,6 +9,7 @@
 #include "base/text_input.h"
 #include "base/units.h"
 #include "host/shell_text.h"
+#include "report/explanation.h"
 #include "report/figure_names.h"
 #include "report/markdown_page.h"
 #include "report/printed.h"
@@ -71,9 +72,11 @@ bool holds_other_file(const fs::path& path) {
 Result<WrittenReport> write_report(const Place& place, const std::vector<fs::path>& paths,
                                    const fs::path& output, const TargetOf& target_of_rows,
                                    double bound) {
-  TRY_ASSIGN(const auto inputs, report::read_inputs(paths));
+  TRY_ASSIGN(const auto explained, report::stored_explanation(paths));
+  TRY_ASSIGN(const auto inputs, explained ? report::Inputs() : report::read_inputs(paths));
   const analysis::Target target = target_of_rows(inputs.rows);
-  report::Document document = report::make_report(inputs, target, bound);
+  report::Document document =
+      explained ? explanation_document(*explained) : report::make_report(inputs, target, bound);
   name_figures(document);
   document.directory = output.parent_path();
   document.command = command_of(paths, output, target, bound);
@@ -84,6 +87,12 @@ Result<WrittenReport> write_report(const Place& place, const std::vector<fs::pat
 
 Result<report::Document> read_study(const std::vector<fs::path>& paths,
                                     const TargetOf& target_of_rows, double bound) {
+  TRY_ASSIGN(const auto explained, report::stored_explanation(paths));
+  if (explained) {
+    report::Document document = explanation_document(*explained);
+    name_figures(document);
+    return document;
+  }
   std::vector<report::Experiment> experiments;
   for (const fs::path& path : paths) {
     TRY_ASSIGN(auto inputs, report::read_inputs({path}));

@@ -13,7 +13,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using Contact = NodeView::Contact;
 
-constexpr std::chrono::milliseconds kRequestTimeout{500};
+constexpr std::chrono::milliseconds kRequestTimeout{1500};
 constexpr std::chrono::milliseconds kLookInterval{20};
 
 bool usable(const NodeView& node) {

@@ -13,8 +13,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kAskTimeout{1000};    // Of one node.
-constexpr milliseconds kCommitTimeout{500};  // The same, while it starts.
+constexpr milliseconds kAskTimeout{1500};  // Of one node.
 
 Json view_json(const NodeView& view, const std::string& problem) {
   if (view.contact != NodeView::Contact::kAnswers || !view.last) {
@@ -48,7 +47,7 @@ Result<Json> await_commit(ClusterProbe& probe, std::uint64_t run_token, millisec
                           const Interrupted& interrupted) {
   const auto deadline = Clock::now() + timeout;
   while (true) {
-    const std::vector<NodeView> views = probe.look(kCommitTimeout);
+    const std::vector<NodeView> views = probe.look(kAskTimeout);
     std::string problem;
     for (std::size_t node = 0; node < views.size(); ++node) {
       const auto& last = views[node].last;
@@ -66,7 +65,7 @@ Result<Json> await_commit(ClusterProbe& probe, std::uint64_t run_token, millisec
       problem = "no leader is known";
     }
     if (problem.empty()) {
-      const auto written = probe.write(kCommitTimeout);
+      const auto written = probe.write(kAskTimeout);
       if (written) {
         return Json{{"committed", true}};
       }

@@ -211,6 +211,7 @@ constexpr auto kDefectKeys = std::to_array<DescriptionKey>({
     {"log", "", "a POSIX extended regular expression for a line that the failure quotes"},
     {"faults", "", "a list of kinds of fault, of which the run had one"},
     {"set", "", "a table of knobs that the run had"},
+    {"nodes", "", "the number of nodes with which the cluster began"},
 });
 
 constexpr auto kSnapshotKeys = std::to_array<DescriptionKey>({

@@ -55,6 +55,7 @@ void read_defects(TomlReader& top, const TomlReader::Mistakes& mistakes, SystemD
     defect.title = table.text("title", name);
     defect.findings = table.texts("findings");
     defect.log = table.text("log", "");
+    defect.nodes = static_cast<int>(table.integer("nodes", kNodes).value_or(0));
     defect.faults = table.texts("faults");
     defect.knobs = read_knob_values(table, "set", mistakes, system);
     if (defect.findings.empty() && !table.has("log")) {

@@ -114,6 +114,7 @@ struct SystemDescriptor {
     std::string log{};                  ///< Matches a line that the failure quotes.
     std::vector<std::string> faults{};  ///< The run had one of these kinds.
     std::map<std::string, std::string> knobs{};
+    int nodes = 0;  ///< That the cluster began with; 0: any number.
   };
 
   /// How a node without data is started as a new member.

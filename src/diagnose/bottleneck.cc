@@ -27,6 +27,8 @@ constexpr double kDiskNamedFrom = 0.01;
 constexpr double kSlowSyncS = 0.005;
 // An operation waits for the sync in progress and its own, on the leader and on a follower.
 constexpr double kSyncsPerLatencyMax = 4;
+// In the tail, it also waits for the round trip in progress.
+constexpr double kRoundTripsPerLatencyMax = 2;
 constexpr double kSyncingShare = 0.6;
 constexpr double kLongRoundTripS = 0.001;
 constexpr load::Quantile kUnqueued{"p1", "p1", 1, 100};
@@ -115,35 +117,15 @@ std::optional<std::size_t> slowest_needed(const std::vector<std::optional<double
   return leads == nodes.end() ? *middle : *leads;
 }
 
-std::optional<Bottleneck> slow_disk(double p50_s, const Surroundings& surroundings,
-                                    const record::RunRecord& record,
-                                    const SteadyEvidence& evidence) {
-  std::vector<std::optional<double>> means_us;
-  means_us.reserve(record.cost.size());
-  for (const record::NodeCostRecord& node : record.cost) {
-    means_us.push_back(node.sync_mean_us);
-  }
-  if (const auto node = slowest_needed(means_us, surroundings.leader)) {
-    const double mean_s = means_us[*node].value_or(0) / 1e6;
-    if (mean_s < kSlowSyncS || kSyncsPerLatencyMax * mean_s < p50_s) {
-      return std::nullopt;
-    }
-    return Bottleneck{"disk", fmt::format("a slow disk: a log sync of node{} took {} on average, "
-                                          "and p50 was {}",
-                                          *node, time_text(mean_s), time_text(p50_s))};
-  }
-  const auto node = slowest_needed(evidence.sync_shares, surroundings.leader);
-  const double share = node ? evidence.sync_shares[*node].value_or(0) : 0;
-  if (!node || p50_s < kSlowSyncS || share < kSyncingShare) {
-    return std::nullopt;
-  }
-  return Bottleneck{"disk", fmt::format("a slow disk: node{} was waiting for a sync in {} of the "
-                                        "samples, and p50 was {}",
-                                        *node, percent(share), time_text(p50_s))};
-}
+/// The round trips that every operation waits for.
+struct Distance {
+  double majority_s = 0;
+  double client_s = 0;
 
-std::optional<Bottleneck> long_round_trip(double p50_s, const record::RunRecord& record,
-                                          const SteadyEvidence& evidence) {
+  [[nodiscard]] double total_s() const { return majority_s + client_s; }
+};
+
+Distance distance_in(const record::RunRecord& record, const SteadyEvidence& evidence) {
   std::vector<double> links_s;
   const int leader = record.cluster.leader_at_start.value_or(0);
   const record::NetworkRecord network = record.network.value_or(record::NetworkRecord{});
@@ -153,16 +135,69 @@ std::optional<Bottleneck> long_round_trip(double p50_s, const record::RunRecord&
     }
   }
   std::ranges::sort(links_s);
-  const double majority_s = links_s.empty() ? 0 : links_s[(links_s.size() - 1) / 2];
-  const double client_s = seconds_of(evidence.round_trip.value_or(load::Duration{0}));
-  if (majority_s + client_s < std::max(kLongRoundTripS, p50_s / 2)) {
+  return {.majority_s = links_s.empty() ? 0 : links_s[(links_s.size() - 1) / 2],
+          .client_s = seconds_of(evidence.round_trip.value_or(load::Duration{0}))};
+}
+
+/// A cause is named only if it can explain most of the median, and of p99.
+struct Latency {
+  double p50_s = 0;
+  double p99_s = 0;
+};
+
+std::optional<Bottleneck> slow_disk(Latency latency, const Surroundings& surroundings,
+                                    const record::RunRecord& record,
+                                    const SteadyEvidence& evidence) {
+  const auto [p50_s, p99_s] = latency;
+  const double beside_network_s =
+      p50_s - kRoundTripsPerLatencyMax * distance_in(record, evidence).total_s();
+  std::vector<std::optional<double>> means_us;
+  means_us.reserve(record.cost.size());
+  for (const record::NodeCostRecord& node : record.cost) {
+    means_us.push_back(node.sync_mean_us);
+  }
+  if (const auto node = slowest_needed(means_us, surroundings.leader)) {
+    const double mean_s = means_us[*node].value_or(0) / 1e6;
+    if (mean_s < kSlowSyncS || kSyncsPerLatencyMax * mean_s < std::max(p50_s, p99_s / 2)) {
+      return std::nullopt;
+    }
+    return Bottleneck{"disk", fmt::format("a slow disk: a log sync of node{} took {} on average, "
+                                          "and p50 was {}",
+                                          *node, time_text(mean_s), time_text(p50_s))};
+  }
+  // A log that syncs all the time may do so beside a longer wait.
+  const auto emulated_us = record.sync_time && record.durability != "fsync"
+                               ? record.sync_time->measured_us
+                               : std::nullopt;
+  const double explained_s =
+      emulated_us ? 2 * kSyncsPerLatencyMax * *emulated_us / 1e6 : 2 * beside_network_s;
+  const auto node = slowest_needed(evidence.sync_shares, surroundings.leader);
+  const double share = node ? evidence.sync_shares[*node].value_or(0) : 0;
+  if (!node || p50_s < kSlowSyncS || share < kSyncingShare ||
+      explained_s < std::max(p50_s, p99_s / 2)) {
     return std::nullopt;
   }
-  return Bottleneck{
-      "round_trip",
-      fmt::format("a round trip from {} takes {}, and p50 was {}",
-                  client_s > majority_s ? "the client to the leader" : "the leader to a majority",
-                  time_text(std::max(client_s, majority_s)), time_text(p50_s))};
+  return Bottleneck{"disk", fmt::format("a slow disk: node{} was waiting for a sync in {} of the "
+                                        "samples, and p50 was {}",
+                                        *node, percent(share), time_text(p50_s))};
+}
+
+std::optional<Bottleneck> long_round_trip(Latency latency, Distance distance) {
+  const double total_s = distance.total_s();
+  if (latency.p50_s <= 0 || total_s < std::max(kLongRoundTripS, latency.p50_s / 2) ||
+      kRoundTripsPerLatencyMax * total_s < latency.p99_s / 2) {
+    return std::nullopt;
+  }
+  const double least_s = total_s / 10;
+  const char* path = distance.majority_s < least_s ? "from the client to the leader"
+                     : distance.client_s < least_s
+                         ? "to the majority"
+                         : "from the client through the leader to the majority";
+  const int decimals = latency.p50_s < 0.01 ? 1 : 0;
+  return Bottleneck{"round_trip",
+                    fmt::format("{:.{}f} of the {:.{}f} ms of p50 are one round trip {}",
+                                1e3 * std::min(total_s, latency.p50_s), decimals,
+                                1e3 * latency.p50_s, decimals, path)};
 }
 
 /// A closed loop queues by design.
@@ -269,20 +304,27 @@ std::optional<Bottleneck> find_bottleneck(const Summary& summary, const Surround
   if (!resource) {
     resource = used_up_client(summary);
   }
+  const load::Duration p50 = summary.histograms.response.at(load::kP50).value_or(load::Duration{0});
+  const double p50_s = seconds_of(p50);
+  const Latency latency{p50_s,
+                        seconds_of(summary.histograms.response.at(load::kP99).value_or(p50))};
+  const std::string limit = tight_limit(summary, p50_s);
+  const auto distant = long_round_trip(latency, distance_in(record, evidence));
+  const bool is_stalled = record.stalls && stalls_decide(summary, *record.stalls);
+  if (distant && !is_stalled) {
+    return limit.empty() ? distant : Bottleneck{"in_flight", limit};
+  }
   // A paused machine makes its cores look busy, and its threads look starved.
   if (std::ranges::any_of(record.rig.reasons, conclude::is_machine_pause,
                           &record::FindingRecord::code)) {
     return Bottleneck{"machine", pause_words(record.pauses)};
   }
-  if (record.stalls && stalls_decide(summary, *record.stalls)) {
+  if (is_stalled) {
     return of_stalls(*record.stalls, resource);
   }
-  const load::Duration p50 = summary.histograms.response.at(load::kP50).value_or(load::Duration{0});
-  const double p50_s = seconds_of(p50);
-  const std::string limit = tight_limit(summary, p50_s);
-  auto saturated = slow_disk(p50_s, surroundings, record, evidence);
+  auto saturated = slow_disk(latency, surroundings, record, evidence);
   saturated = saturated ? saturated : resource;
-  if (!limit.empty() && (!saturated || long_round_trip(p50_s, record, evidence))) {
+  if (!limit.empty() && !saturated) {
     return Bottleneck{"in_flight", limit};
   }
   if (saturated) {
@@ -292,10 +334,8 @@ std::optional<Bottleneck> find_bottleneck(const Summary& summary, const Surround
   if (surroundings.leader_changes_unplanned > 0) {
     return std::nullopt;  // It waited for a leader.
   }
-  for (const auto& found : {long_round_trip(p50_s, record, evidence), long_queue(summary, p50)}) {
-    if (found && p50_s > 0) {
-      return found;
-    }
+  if (auto queue = long_queue(summary, p50); queue && p50_s > 0) {
+    return queue;
   }
   if (!index) {
     return std::nullopt;

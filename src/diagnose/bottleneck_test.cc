@@ -68,7 +68,8 @@ TEST(Bottleneck, IsALowInFlightLimitThatTheLatencyFills) {
   EXPECT_TRUE(
       bottleneck(surroundings, summary, {}, {.round_trip = 2ms}).starts_with("in_flight: "));
   summary.slots = 40;
-  EXPECT_TRUE(bottleneck(surroundings, summary, {}, {.round_trip = 2ms}).starts_with("cores: "));
+  EXPECT_TRUE(
+      bottleneck(surroundings, summary, {}, {.round_trip = 2ms}).starts_with("round_trip: "));
 }
 
 TEST(Bottleneck, IsTheCoresWhereAThreadWaitsForThem) {
@@ -175,12 +176,33 @@ TEST(Bottleneck, IsARoundTripThatIsMostOfTheLatency) {
   record.network = {.links = {{.from = 0, .to = 1, .measured_rtt_us = 30'000},
                               {.from = 0, .to = 2, .measured_rtt_us = 90'000},
                               {.from = 1, .to = 2, .measured_rtt_us = 100}}};
-  EXPECT_EQ(
-      bottleneck(three_nodes(), good(31ms), record),
-      "round_trip: a round trip from the leader to a majority takes 30 ms, and p50 was 31 ms");
+  EXPECT_EQ(bottleneck(three_nodes(), good(31ms), record),
+            "round_trip: 30 of the 31 ms of p50 are one round trip to the majority");
   EXPECT_TRUE(bottleneck(three_nodes(), good(200ms), record).starts_with("none: "));
   EXPECT_TRUE(bottleneck({}, good(31ms), {}, {.round_trip = 25ms})
-                  .starts_with("round_trip: a round trip from the client to the leader"));
+                  .ends_with("one round trip from the client to the leader"));
+}
+
+TEST(Bottleneck, IsNeitherABusyLogNorABusyMachineWhereDistanceExplainsTheLatency) {
+  record::RunRecord record;
+  record.network = {.links = {{.from = 0, .to = 1, .measured_rtt_us = 30'000},
+                              {.from = 0, .to = 2, .measured_rtt_us = 30'000}}};
+  const SteadyEvidence syncing{.sync_shares = {0.9, 0.9, 0.8}};
+  Surroundings busy = three_nodes();
+  busy.nodes[1]->machine_busy_share = 1;
+  EXPECT_TRUE(bottleneck(busy, good(32ms), record, syncing).starts_with("round_trip: "));
+  EXPECT_TRUE(bottleneck(three_nodes(), good(65ms), record, syncing).starts_with("none: "));
+  record.network.reset();
+  record.sync_time = {.requested_us = 1000, .measured_us = 1100};
+  EXPECT_TRUE(bottleneck(three_nodes(), good(65ms), record, syncing).starts_with("none: "));
+}
+
+TEST(Bottleneck, IsNoRoundTripThatIsLittleOfTheTail) {
+  Summary summary = good(3ms);
+  for (int i = 0; i < 50; ++i) {
+    summary.histograms.response.record(40ms);
+  }
+  EXPECT_TRUE(bottleneck(three_nodes(), summary, {}, {.round_trip = 2ms}).starts_with("none: "));
 }
 
 }  // namespace

@@ -25,6 +25,8 @@ struct Service {
     bool within_target = false;
     std::optional<double> p99_us{};
     bool has_no_backlog = false;
+    std::uint64_t scheduled = 0;
+    std::optional<double> p50_us{};
   };
 
   double length_s = 0;

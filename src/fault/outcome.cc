@@ -2,6 +2,8 @@
 #include "fault/outcome.h"
 
 #include <algorithm>
+#include <cmath>
+#include <map>
 
 namespace raftperf::fault {
 namespace {
@@ -42,6 +44,38 @@ std::vector<double> p99s_between(const Service& service, double from_s, double t
   return values;
 }
 
+/// Of the seconds whose middle is in this span. Its median is that of their medians, each weighted
+/// by its successful operations.
+std::optional<record::PhaseRecord> phase_between(const Service& service, double from_s,
+                                                 double to_s) {
+  record::PhaseRecord phase;
+  std::map<double, double> succeeded_by_p50;
+  double scheduled = 0;
+  double failed = 0;
+  for (const Service::Second& second : service.seconds) {
+    if (second.start_s + 0.5 >= from_s && second.start_s + 0.5 < to_s && second.scheduled > 0) {
+      const auto own_scheduled = static_cast<double>(second.scheduled);
+      const auto own_failed = static_cast<double>(second.failed);
+      scheduled += own_scheduled;
+      failed += own_failed;
+      phase.worst_failed_share = std::max(phase.worst_failed_share, own_failed / own_scheduled);
+      if (second.p50_us) {
+        succeeded_by_p50[*second.p50_us] += own_scheduled - own_failed;
+      }
+    }
+  }
+  if (scheduled == 0) {
+    return std::nullopt;
+  }
+  phase.failed_share = failed / scheduled;
+  double faster = 0;
+  for (const auto& [p50_us, succeeded] : succeeded_by_p50) {
+    phase.p50_us = 2 * faster <= scheduled - failed ? p50_us : phase.p50_us;
+    faster += succeeded;
+  }
+  return phase;
+}
+
 }  // namespace
 
 void judge_outcomes(const Service& service, std::vector<FaultRecord>& steps) {
@@ -51,6 +85,11 @@ void judge_outcomes(const Service& service, std::vector<FaultRecord>& steps) {
         return later.healing && later.id == step->id;
       });
       step->outcome = outcome_of(service, *step, healing == steps.end() ? nullptr : &*healing);
+      // An operation has no healing, and lasts until the next step.
+      const auto end = step->is_instant ? step + 1 : healing;
+      step->before = phase_between(service, 0, std::floor(steps.front().at_s));
+      step->during =
+          phase_between(service, step->at_s, end == steps.end() ? service.length_s : end->at_s);
     }
     auto& returned = step->returned;
     if (!returned || !step->catch_up_unknown.empty()) {

@@ -11,8 +11,8 @@
 namespace raftperf::fault {
 namespace {
 
-// Status probes and the first write take up to three round trips, within a timeout of 500 ms.
-constexpr std::chrono::milliseconds kRoundTripMax{150};
+// Status probes and the first write take up to three round trips, within a timeout of 1.5 s.
+constexpr std::chrono::milliseconds kRoundTripMax{400};
 
 Error invalid_rtt(const std::string& problem) {
   return Error{problem + " (examples: 0.4ms or 0.4ms,0-2:30ms,1-2:30ms)"};

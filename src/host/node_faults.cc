@@ -134,6 +134,9 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
   if ((verb == "fail-syncs" || verb == "hold-syncs") && amount >= 0 && syncs_) {
     return trap_syncs(verb == "fail-syncs" ? SyncTrap::Fate::kFail : SyncTrap::Fate::kHold, amount);
   }
+  if (verb == "unseen-syncs" && syncs_) {
+    return Undo([this] { return std::uint64_t{syncs_->has_unseen_syncs() ? 1U : 0U}; });
+  }
   if (verb == "fail-one-sync" && syncs_) {
     return trap_syncs(SyncTrap::Fate::kFailOnce, 0);
   }

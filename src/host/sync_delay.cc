@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "host/sync_delay.h"
 
+#include <fcntl.h>
 #include <linux/aio_abi.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -39,16 +41,49 @@ bool can_continue_calls(int listener) {
   return ::ioctl(listener, seccomp::kSend, &response) != 0 && errno == ENOENT;
 }
 
+// The same on every architecture; glibc 2.28 lacks its name.
+constexpr std::uint32_t kIoUringSetup = 425;
+
+/// A system call, which is intercepted if one of `flags` is set in its `argument`, or always.
+struct Intercepted {
+  std::uint32_t number = 0;
+  std::uint32_t argument = 0;
+  std::uint32_t flags = 0;
+};
+constexpr std::array<Intercepted, 9> kIntercepted{{{SYS_fsync},
+                                                   {SYS_fdatasync},
+                                                   {SYS_syncfs},
+                                                   {SYS_sync},
+                                                   {SYS_io_submit},
+                                                   {SYS_msync, 2, MS_SYNC},
+                                                   {SYS_pwritev2, 5, RWF_DSYNC | RWF_SYNC},
+                                                   {SYS_openat, 2, O_DSYNC},  // Part of O_SYNC.
+                                                   {kIoUringSetup}}};
+
+std::vector<sock_filter> filter_code() {
+  constexpr sock_filter kAllow{BPF_RET, 0, 0, SECCOMP_RET_ALLOW};
+  constexpr sock_filter kNotify{BPF_RET, 0, 0, seccomp::kNotifyUser};
+  std::vector<sock_filter> code{{BPF_LD | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)}};
+  for (const auto& [number, argument, flags] : kIntercepted) {
+    const auto low_half =
+        static_cast<std::uint32_t>(offsetof(seccomp_data, args) + sizeof(std::uint64_t) * argument);
+    if (flags == 0) {
+      code.insert(code.end(), {{BPF_JMP | BPF_JEQ, 0, 1, number}, kNotify});
+    } else {
+      code.insert(code.end(), {{BPF_JMP | BPF_JEQ, 0, 4, number},
+                               {BPF_LD | BPF_ABS, 0, 0, low_half},
+                               {BPF_JMP | BPF_JSET, 0, 1, flags},
+                               kNotify,
+                               kAllow});
+    }
+  }
+  code.push_back(kAllow);
+  return code;
+}
+
 /// Applies to the calling thread and its future children.
 Result<FileDescriptor> install_filter() {
-  constexpr std::uint16_t kIfEqual = BPF_JMP | BPF_JEQ;
-  std::array<sock_filter, 7> code{{{BPF_LD | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)},
-                                   {kIfEqual, 4, 0, SYS_fsync},
-                                   {kIfEqual, 3, 0, SYS_fdatasync},
-                                   {kIfEqual, 2, 0, SYS_msync},
-                                   {kIfEqual, 1, 0, SYS_io_submit},
-                                   {BPF_RET, 0, 0, SECCOMP_RET_ALLOW},
-                                   {BPF_RET, 0, 0, seccomp::kNotifyUser}}};
+  std::vector<sock_filter> code = filter_code();
   const sock_fprog program{.len = static_cast<unsigned short>(code.size()), .filter = code.data()};
   (void)::prctl(PR_SET_NO_NEW_PRIVS, 1UL, 0UL, 0UL, 0UL);
   for (const unsigned long flag : {kWaitKillable, 0UL}) {
@@ -60,6 +95,11 @@ Result<FileDescriptor> install_filter() {
         break;
       }
       return owned;
+    }
+    if (errno == EBUSY) {
+      return Error{
+          "disk syncs cannot be delayed, because another program already intercepts system calls "
+          "here; on WSL 2, turn mirrored networking off"};
     }
   }
   return system_error("delaying disk syncs needs seccomp user notification (Linux 5.5)");
@@ -80,6 +120,23 @@ bool must_not_block(const seccomp::Notification& call) {
   return call.data.nr == SYS_io_submit && read_from(call, call.data.args[2], first) &&
          read_from(call, first, request) && (request.aio_rw_flags & RWF_NOWAIT) != 0 &&
          (request.aio_flags & IOCB_FLAG_RESFD) != 0;
+}
+
+/// Whether an io_submit has only reads and polls.
+bool submits_no_write(const seccomp::Notification& call) {
+  constexpr std::uint64_t kLookedAtMax = 256;
+  for (std::uint64_t i = 0; i < std::min<std::uint64_t>(call.data.args[1], kLookedAtMax); ++i) {
+    std::uint64_t address = 0;
+    iocb request{};
+    if (!read_from(call, call.data.args[2] + i * sizeof address, address) ||
+        !read_from(call, address, request) ||
+        std::ranges::count(
+            std::array{IOCB_CMD_PWRITE, IOCB_CMD_PWRITEV, IOCB_CMD_FSYNC, IOCB_CMD_FDSYNC},
+            request.aio_lio_opcode) > 0) {
+      return false;
+    }
+  }
+  return true;
 }
 
 /// Fails the call with `error`; with 0 the kernel executes it.
@@ -141,6 +198,12 @@ void SyncDelay::receive(Calls& calls) {
   if (::ioctl(calls.listener, seccomp::kReceive, &call) != 0) {
     return;
   }
+  const bool hides_syncs = call.data.nr == SYS_openat || call.data.nr == kIoUringSetup;
+  if (hides_syncs || (call.data.nr == SYS_io_submit && submits_no_write(call))) {
+    may_hide_syncs_ = may_hide_syncs_ || hides_syncs;
+    return respond(calls.listener, call.id, 0);
+  }
+  submits_writes_ = submits_writes_ || call.data.nr == SYS_io_submit;
   const std::chrono::nanoseconds delay(delay_ns_.load());
   if ((delay.count() > 0 || trap_.is_set()) && must_not_block(call)) {
     // As from a congested disk: the program retries off its event loop, and waits there.

@@ -13,7 +13,7 @@
 
 namespace raftperf::cluster {
 
-/// Delays a program's disk syncs by seccomp user notification: fsync, fdatasync, msync, and
+/// Delays a program's disk syncs by seccomp user notification. They include the writes of
 /// io_submit, through which some systems do synchronous direct writes. Needs no privilege.
 class SyncDelay {
  public:
@@ -33,6 +33,8 @@ class SyncDelay {
   [[nodiscard]] std::uint64_t held_ns() const { return held_ns_; }
   /// The calls that `FailedSyncs` has taken for retries.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }
+  /// Whether it has set up io_uring, or opened a file with O_DSYNC that io_submit does not explain.
+  [[nodiscard]] bool has_unseen_syncs() const { return may_hide_syncs_ && !submits_writes_; }
   /// Decides about each call before it is delayed.
   [[nodiscard]] SyncTrap& trap() { return trap_; }
 
@@ -48,6 +50,8 @@ class SyncDelay {
   std::atomic<std::uint64_t> delayed_ = 0;
   std::atomic<std::uint64_t> held_ns_ = 0;
   std::atomic<std::uint64_t> retries_ = 0;
+  std::atomic<bool> may_hide_syncs_ = false;
+  std::atomic<bool> submits_writes_ = false;
   SyncTrap trap_;
   FileDescriptor stopping_;
   std::thread thread_;

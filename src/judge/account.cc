@@ -180,9 +180,8 @@ class Accountant {
       }
       return;
     }
-    const bool is_starting = node.process == Process::kRestarting;
-    const bool refuses = is_starting && node.has_torn_write && event.exit.may_be_deliberate();
-    if (is_starting) {
+    const bool refuses = node.has_torn_write && event.exit.may_be_deliberate();
+    if (refuses || node.process == Process::kRestarting) {
       exit.occasion =
           refuses ? ExitAccount::Occasion::kAfterTornWrite : ExitAccount::Occasion::kAtRestart;
     }

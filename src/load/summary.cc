@@ -245,8 +245,9 @@ SummaryBuilder::SummaryBuilder(const ArrivalSchedule* schedule, Window window, D
     summary_.offered = options.rate;
   }
   if (options.recorded) {
-    summary_.busiest = MicroHertz{
-        options.recorded->busiest(options.warmup, options.warmup + options.measure) * MicroHertz::kPerHertz};
+    summary_.busiest =
+        MicroHertz{options.recorded->busiest(options.warmup, options.warmup + options.measure) *
+                   MicroHertz::kPerHertz};
   }
   for (const LoadStep& step : schedule->steps()) {
     summary_.steps.emplace_back(step, range_max);

@@ -139,7 +139,9 @@ std::string Footprint::remove_keys(const record::RunRecord& record) {
     std::string left =
         fmt::format("the keys below {} could not be deleted: {}", prefix_,
                     record::without_credentials(removed.error(), plan_.driver.settings));
-    callbacks_.notice(left);
+    if (!options_.starts_nodes) {  // Otherwise they go with the cluster.
+      callbacks_.notice(left);
+    }
     return left;
   }
   return options_.is_external && writes.unknown > 0

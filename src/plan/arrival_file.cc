@@ -211,8 +211,8 @@ std::string series_text(const SeriesLayout& layout) {
     const load::Duration per = column.unit.value_or(1s);
     const std::string kind = layout.meaning == TraceForm::Meaning::kCounts    ? "counts"
                              : layout.meaning == TraceForm::Meaning::kCounter ? "a counter"
-                             : per == 1s   ? "rates per second"
-                             : per == 1min ? "rates per minute"
+                             : per == 1s                                      ? "rates per second"
+                             : per == 1min                                    ? "rates per minute"
                                            : "rates per " + format_duration(per);
     columns.push_back(fmt::format("{}, from column {}", kind, column.label()));
   }
@@ -262,10 +262,12 @@ Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed,
         "{}: empty file; expected one timestamp per line, in seconds; example: 0.25", name)};
   }
   const auto read = [&](bool is_day_first) -> Result<Arrivals> {
-    TRY_ASSIGN(const TraceLayout layout, prefixed(name + ": ", layout_of(table, form, is_day_first)));
+    TRY_ASSIGN(const TraceLayout layout,
+               prefixed(name + ": ", layout_of(table, form, is_day_first)));
     const auto* series = std::get_if<SeriesLayout>(&layout);
-    return series != nullptr ? read_series(table, *series, speed, name)
-                             : read_operations(table, std::get<TraceColumn>(layout), form, speed, name);
+    return series != nullptr
+               ? read_series(table, *series, speed, name)
+               : read_operations(table, std::get<TraceColumn>(layout), form, speed, name);
   };
   Result<Arrivals> month_first = read(false);
   if (!needs_day_order(sample.front())) {
@@ -273,7 +275,8 @@ Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed,
   }
   Result<Arrivals> day_first = read(true);
   if (month_first && day_first && month_first->due.edges() != day_first->due.edges()) {
-    return Error{name + ": its dates may begin with the day or the month; write them as 2026-01-31"};
+    return Error{name +
+                 ": its dates may begin with the day or the month; write them as 2026-01-31"};
   }
   const bool is_day_first = std::ranges::any_of(sample.front(), [](const std::string& cell) {
     return !parse_timestamp(cell) && is_timestamp(cell);

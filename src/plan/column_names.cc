@@ -63,8 +63,9 @@ std::string column_words(const std::string& name) {
 
 std::optional<TimeName> time_name(const std::string& name) {
   const auto [first, rest] = split_name(name);
-  const bool is_known = is_among(first, {"timestamp", "time", "datetime", "date", "ts", "t", "offset",
-                                         "elapsed", "arrival", "second", "seconds", "gap"});
+  const bool is_known =
+      is_among(first, {"timestamp", "time", "datetime", "date", "ts", "t", "offset", "elapsed",
+                       "arrival", "second", "seconds", "gap"});
   if (!is_known || (!rest.empty() && !unit_called(rest))) {
     return std::nullopt;
   }

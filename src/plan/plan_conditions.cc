@@ -10,6 +10,19 @@
 #include "host/sync_delay.h"
 
 namespace raftperf::run {
+namespace {
+
+/// None if the system has no such knob.
+std::optional<std::chrono::nanoseconds> election_timeout_of(const Plan& plan) {
+  const auto knobs =
+      plan.servers ? cluster::resolve_knobs(*plan.servers, plan.start.knobs) : Error{};
+  const auto timeout = knobs && knobs->contains("election_timeout")
+                           ? parse_duration(knobs->at("election_timeout"))
+                           : Error{};
+  return timeout ? std::optional(*timeout) : std::nullopt;
+}
+
+}  // namespace
 
 void plan_deployment(Options& options) {
   if (const record::Deployment deployment = record::deployment_named(options.text("deployment"));
@@ -64,6 +77,10 @@ Result<void> plan_sync_time(const Options& options, Plan& plan) {
     return Error{prefix + "expected 0, or a time from 100us to 2s (example: 1ms)"};
   }
   TRY(prefixed(prefix, check_sync_delay(plan)));
+  if (const auto timeout = election_timeout_of(plan); timeout && *time >= *timeout) {
+    return Error{fmt::format("{}{} is no shorter than the election timeout of {}; example: 1ms",
+                             prefix, format_duration(*time), format_duration(*timeout))};
+  }
   plan.faults.sync_time = *time;
   plan.start.faults.sync_delay = *time > 0s;
   return {};

@@ -42,6 +42,11 @@ TEST(Conditions, ASyncTimeIsRefusedWhereItCannotHold) {
     EXPECT_TRUE(error_of(time, Plan()).ends_with("(example: 1ms)")) << time;
   }
   EXPECT_TRUE(error_of("1ms", Plan()).ends_with("omit --nodes"));
+  Plan plan;
+  plan.starts_nodes = true;
+  plan.servers = cluster::find_system(".", "libraft").value();
+  plan.start.knobs = {{"election_timeout", "300ms"}, {"heartbeat", "30ms"}};
+  EXPECT_NE(error_of("1", plan).find("election timeout of 300ms"), std::string::npos);
 }
 
 }  // namespace

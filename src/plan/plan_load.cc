@@ -11,6 +11,7 @@
 
 #include "base/nearest.h"
 #include "base/number_lists.h"
+#include "base/numbers.h"
 #include "base/say.h"
 #include "base/text_input.h"
 #include "base/units.h"
@@ -61,7 +62,8 @@ Result<void> plan_mode(Options& options, RunPlan& plan) {
 }
 
 Result<TraceForm> trace_form_of(const Options& options) {
-  constexpr std::array<std::string_view, 5> kMeanings{"times", "gaps", "rates", "counts", "counter"};
+  constexpr std::array<std::string_view, 5> kMeanings{"times", "gaps", "rates", "counts",
+                                                      "counter"};
   const std::string& unit = options.text("arrival-unit");
   TraceForm form{.column = options.text("arrival-column"),
                  .unit = parse_time_unit(unit),
@@ -139,7 +141,8 @@ void warn_of_other_reading(const std::string& rate) {
 /// When operations are due, in an open loop.
 Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
   const std::string file = recording_of(options);
-  for (const char* name : {"speed", "arrival-as", "arrival-column", "arrival-unit", "arrival-time", "arrival-series"}) {
+  for (const char* name : {"speed", "arrival-as", "arrival-column", "arrival-unit", "arrival-time",
+                           "arrival-series"}) {
     if (file.empty() && options.given(name)) {
       return Error{
           fmt::format("--{0} needs a file of arrivals; example: --arrival trace.csv --{0} {1}",

@@ -34,10 +34,10 @@ class GroupingDoubts {
     if (at == std::string::npos) {
       return;
     }
-    const bool is_decimal = cell[at] == '.' ? separator == ',' || separator == kNoSeparator
-                                            : separator == ';';
-    std::string& doubt = by_mark_.try_emplace(cell[at], fmt::format("{}: {}", line, in_quotes(cell)))
-                             .first->second;
+    const bool is_decimal =
+        cell[at] == '.' ? separator == ',' || separator == kNoSeparator : separator == ';';
+    std::string& doubt =
+        by_mark_.try_emplace(cell[at], fmt::format("{}: {}", line, in_quotes(cell))).first->second;
     if (is_decimal || at == 0 || at > 3 || cell.size() != at + 4 || cell.front() == '0') {
       doubt.clear();
     }
@@ -46,7 +46,8 @@ class GroupingDoubts {
   [[nodiscard]] Result<void> check() const {
     for (const auto& [mark, doubt] : by_mark_) {
       if (!doubt.empty()) {
-        return Error{doubt + " may have a decimal mark or group thousands; save it without grouping"};
+        return Error{doubt +
+                     " may have a decimal mark or group thousands; save it without grouping"};
       }
     }
     return {};
@@ -72,7 +73,8 @@ Result<SeriesRows> read_series_rows(TraceTable& table, const SeriesLayout& layou
           fmt::format("{}: {} {}", table.line_number(), in_quotes(column.cell_of(*row)), what)};
     };
     if (row->size() > width && !row->back().empty()) {
-      return mistake(layout.values.front(), "stands in a row with too many cells; quote or remove commas");
+      return mistake(layout.values.front(),
+                     "stands in a row with too many cells; quote or remove commas");
     }
     const auto time = layout.times ? layout.times->time_of(*row) : std::nullopt;
     if (layout.times && (!time || !first_time || time->is_absolute != first_time->is_absolute)) {
@@ -99,7 +101,8 @@ Result<SeriesRows> read_series_rows(TraceTable& table, const SeriesLayout& layou
   return all;
 }
 
-/// Adds by how much one series changes the rate per second, and when. An error begins with the line.
+/// Adds by how much one series changes the rate per second, and when. An error begins with the
+/// line.
 Result<void> add_changes(std::vector<SeriesRow>& rows, const SeriesLayout& layout,
                          std::map<load::Duration, long double>& changes) {
   constexpr int kHoleFrom = 10;  // Times the usual distance.
@@ -123,8 +126,9 @@ Result<void> add_changes(std::vector<SeriesRow>& rows, const SeriesLayout& layou
     const double per_s =
         layout.meaning == TraceForm::Meaning::kRates ? amount : amount / in_seconds(length);
     if (amount < 0) {
-      return Error{fmt::format("{}: the counter falls; split the file there, or use --arrival-as rates or counts",
-                               rows[i + 1].line)};
+      return Error{fmt::format(
+          "{}: the counter falls; split the file there, or use --arrival-as rates or counts",
+          rows[i + 1].line)};
     }
     if (per_s > kSeriesRateMax) {
       return Error{fmt::format("{}: that is more than any client can send", rows[i].line)};
@@ -155,7 +159,8 @@ Result<RateSeries> read_rate_series(TraceTable table, const SeriesLayout& layout
   long double due = 0;
   for (const auto& [time, change] : changes) {
     const load::Duration edge = time - changes.begin()->first;
-    due += series.edges.empty() ? 0 : std::max(0.0L, per_s) * in_seconds(edge - series.edges.back());
+    due +=
+        series.edges.empty() ? 0 : std::max(0.0L, per_s) * in_seconds(edge - series.edges.back());
     series.edges.push_back(edge);
     series.before.push_back(static_cast<std::uint64_t>(std::min(std::round(due), 1e18L)));
     per_s += change;

@@ -143,7 +143,8 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
         {"value,time\n5,0\n7,1\n9,2\n", "may be a rate"},
         {start + "400,10\n", "no row follows for 6m36s"},
         {"time\trps\n0\t1.200\n1\t1.500\n", "group thousands"},
-        {"timestamp,tz\n2026-03-04 23:59:59.0,UTC\n2026-03-05 00:59:59.1,CET\n", "offsets from UTC"},
+        {"timestamp,tz\n2026-03-04 23:59:59.0,UTC\n2026-03-05 00:59:59.1,CET\n",
+         "offsets from UTC"},
         {"time;rps\n0;1.200\n1;1.500\n", "group thousands"},
         {"time,rps\n0,0\n1,0\n", "add up to no operation"},
         {"timestamp,tz\n2026-03-04 23:59:59.0,+00:00\n2026-03-05 00:59:59.1,+01:00\n",
@@ -158,9 +159,10 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
 TEST_F(TraceForms, OnlyAListedNameGivesAUnit) {
   for (const char* name : {"rpm", "count", "requests per 5 min", "requests/day", "puts_total",
                            "requests/s (5 min avg)", "min req/s", "operations (5 min avg)"}) {
-    EXPECT_NE(outcome_of(series_of(std::string("time,") + name, "{0},{1}"), {.meaning = Meaning::kRates})
-                  .find("--arrival-unit"),
-              std::string::npos)
+    EXPECT_NE(
+        outcome_of(series_of(std::string("time,") + name, "{0},{1}"), {.meaning = Meaning::kRates})
+            .find("--arrival-unit"),
+        std::string::npos)
         << name;
   }
   EXPECT_EQ(read(series_of("time,Requests Per Minute", "{0},{1}")).value().due.size(), 125U);
@@ -168,7 +170,8 @@ TEST_F(TraceForms, OnlyAListedNameGivesAUnit) {
 
 TEST_F(TraceForms, ATableThatMayBeALogOrASeriesIsNeitherByDefault) {
   for (const std::string& text :
-       {series_of("timestamp,bytes,throughput", "{0},200,{1}"), series_of("timestamp,path,qps", "{0},/a,{1}"),
+       {series_of("timestamp,bytes,throughput", "{0},200,{1}"),
+        series_of("timestamp,path,qps", "{0},/a,{1}"),
         series_of("Series;Time;Value", "put;{0};{1}\nget;{0};{1}"),
         std::string("timestamp,value\n1772445600.0,100\n1772445600.5,100\n1772445601.0,100\n"),
         std::string("time,puts\n0,100\n7,200\n20,400\n"),
@@ -185,10 +188,14 @@ TEST_F(TraceForms, ACounterMustNotFall) {
 }
 
 TEST_F(TraceForms, DayAndMonthMayComeInEitherOrderIfTheLoadIsTheSame) {
-  EXPECT_EQ(read("time,qps\n31/01/2026 23:59:00,1\n01/02/2026 00:00:00,2\n").value().due.size(), 180U);
-  EXPECT_NE(read("time,qps\n01/02/2026 23:59,1\n02/02/2026 00:00,2\n", {}, 1000).error().find("day or the month"),
+  EXPECT_EQ(read("time,qps\n31/01/2026 23:59:00,1\n01/02/2026 00:00:00,2\n").value().due.size(),
+            180U);
+  EXPECT_NE(read("time,qps\n01/02/2026 23:59,1\n02/02/2026 00:00,2\n", {}, 1000)
+                .error()
+                .find("day or the month"),
             std::string::npos);
-  EXPECT_NE(outcome_of("1/2/2026 10:00\n1/2/2026 10:01\n").find("has no seconds"), std::string::npos);
+  EXPECT_NE(outcome_of("1/2/2026 10:00\n1/2/2026 10:01\n").find("has no seconds"),
+            std::string::npos);
 }
 
 }  // namespace

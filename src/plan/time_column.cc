@@ -103,8 +103,8 @@ Result<TraceColumn> find_time_column(const TraceColumns& columns, const Cells& f
                              found[0].label(), found[1].label(), option)};
   }
   if (found.empty() && columns.size() > 1) {
-    return Error{fmt::format("cannot tell which column has the times; give its name or number with {}",
-                             option)};
+    return Error{fmt::format(
+        "cannot tell which column has the times; give its name or number with {}", option)};
   }
   return found.empty() ? columns.front() : found.front();
 }

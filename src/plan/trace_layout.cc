@@ -58,7 +58,8 @@ Result<void> check_zones(TraceTable table, const TraceColumns& columns, const Tr
     const std::string words = column_words(each.name);
     const std::string cell = each.cell_of(first);
     return words == "tz" || words == "timezone" || words == "time zone" ||
-           (cell.find_first_of("+-") == 0 && cell.size() > 4 && is_timestamp("2000-01-01 00:00:00" + cell));
+           (cell.find_first_of("+-") == 0 && cell.size() > 4 &&
+            is_timestamp("2000-01-01 00:00:00" + cell));
   });
   if (zones == columns.end() || !is_timestamp(times.cell_of(first) + "+01:00")) {
     return {};
@@ -76,7 +77,10 @@ Result<void> check_zones(TraceTable table, const TraceColumns& columns, const Tr
 class LayoutFinder {
  public:
   LayoutFinder(const TraceTable& table, const TraceForm& form, bool is_day_first)
-      : table_(table), form_(form), sample_(sample_of(table)), columns_(columns_in(table.header(), sample_)) {
+      : table_(table),
+        form_(form),
+        sample_(sample_of(table)),
+        columns_(columns_in(table.header(), sample_)) {
     for (TraceColumn& column : columns_) {
       column.is_day_first = is_day_first;
     }
@@ -95,7 +99,8 @@ class LayoutFinder {
       return named ? series(*named) : Error{named.error()};
     }
     if (!form_.time.empty() || !form_.series.empty()) {
-      return Error{"--arrival-time and --arrival-series need --arrival-as rates, counts or counter"};
+      return Error{
+          "--arrival-time and --arrival-series need --arrival-as rates, counts or counter"};
     }
     return operations();
   }
@@ -127,9 +132,10 @@ class LayoutFinder {
   }
 
   [[nodiscard]] Result<TraceLayout> operations() const {
-    TRY_ASSIGN(TraceColumn times, form_.column.empty()
-                                      ? find_time_column(columns_, sample_.front(), "--arrival-column")
-                                      : column_named(form_.column, columns_, "--arrival-column"));
+    TRY_ASSIGN(TraceColumn times,
+               form_.column.empty()
+                   ? find_time_column(columns_, sample_.front(), "--arrival-column")
+                   : column_named(form_.column, columns_, "--arrival-column"));
     const TraceColumns quantities = form_.meaning ? TraceColumns() : quantities_beside(times);
     const auto rates = std::ranges::find_if(
         quantities, [](const TraceColumn& each) { return rate_unit_of(each.name).has_value(); });
@@ -146,15 +152,17 @@ class LayoutFinder {
     if (form_.meaning != Meaning::kGaps && time_name(times.name).value_or(TimeName()).is_gap) {
       return Error{fmt::format("column {} has no times; add --arrival-as gaps", times.label())};
     }
-    TRY(times.check_unit(sample_.front(), form_.meaning ? "--arrival-unit ms"
-                                                        : "--arrival-unit ms, with --arrival-as "
-                                                          "gaps, rates or counts unless they are times"));
+    TRY(times.check_unit(sample_.front(), form_.meaning
+                                              ? "--arrival-unit ms"
+                                              : "--arrival-unit ms, with --arrival-as "
+                                                "gaps, rates or counts unless they are times"));
     TRY(check_zones(table_, columns_, times));
     return TraceLayout(times);
   }
 
   /// `taken` are the columns that have another meaning.
-  [[nodiscard]] Result<std::optional<TraceColumn>> times_of_series(const TraceColumns& taken) const {
+  [[nodiscard]] Result<std::optional<TraceColumn>> times_of_series(
+      const TraceColumns& taken) const {
     TraceColumns others = columns_;
     std::erase_if(others, [&taken](const TraceColumn& each) {
       return std::ranges::count(taken, each.index, &TraceColumn::index) > 0;
@@ -167,7 +175,8 @@ class LayoutFinder {
         colon == std::string::npos ? std::nullopt : parse_time_unit(form_.time.substr(colon + 1));
     TRY_ASSIGN(TraceColumn times,
                form_.time.empty() ? find_time_column(others, sample_.front(), "--arrival-time")
-                                  : column_named(unit ? form_.time.substr(0, colon) : form_.time, others, "--arrival-time"));
+                                  : column_named(unit ? form_.time.substr(0, colon) : form_.time,
+                                                 others, "--arrival-time"));
     times.unit = unit ? unit : times.unit;
     TRY(times.check_unit(sample_.front(), fmt::format("--arrival-time {}:ms", times.index + 1)));
     TRY(check_zones(table_, columns_, times));

@@ -22,7 +22,8 @@ class WrittenLoad {
   explicit WrittenLoad(unsigned seed) : random_(seed) {
     for (int row = 0; row < kRows; ++row) {
       rates_.push_back({pick({10, 30, 250, 1200}), pick({0, 20, 400})});
-      before.push_back(before.back() + static_cast<std::uint64_t>(step_s_ * (rates_.back()[0] + rates_.back()[1])));
+      before.push_back(before.back() +
+                       static_cast<std::uint64_t>(step_s_ * (rates_.back()[0] + rates_.back()[1])));
     }
     write();
   }
@@ -56,7 +57,8 @@ class WrittenLoad {
     const bool is_counter = meaning_ == Meaning::kCounter;
     for (int i = is_counter ? 0 : row; i < row + (is_counter ? 0 : 1); ++i) {
       for (std::size_t each = first; each <= last; ++each) {
-        value += rates_.at(static_cast<std::size_t>(i)).at(each) * (meaning_ == Meaning::kRates ? per_s_ : step_s_);
+        value += rates_.at(static_cast<std::size_t>(i)).at(each) *
+                 (meaning_ == Meaning::kRates ? per_s_ : step_s_);
       }
     }
     return std::to_string(value);
@@ -66,7 +68,8 @@ class WrittenLoad {
     std::string line;
     for (const std::string& cell : cells) {
       const bool is_quoted = quotes_ || cell.find(separator_) != std::string::npos;
-      line += fmt::format("{0}{1}{2}{1}", line.empty() ? "" : separator_, is_quoted ? "\"" : "", cell);
+      line +=
+          fmt::format("{0}{1}{2}{1}", line.empty() ? "" : separator_, is_quoted ? "\"" : "", cell);
     }
     text += line + line_end_ + pick({"", "", "", line_end_});
   }
@@ -95,8 +98,9 @@ class WrittenLoad {
         add_line({"put", time_of(row), value_of(row, 0, 0)});
         add_line({"get", time_of(row), value_of(row, 1, 1)});
       } else {
-        add_line(shape_ == Shape::kSum ? Row{time_of(row), value_of(row, 0, 1)}
-                                       : Row{time_of(row), value_of(row, 0, 0), value_of(row, 1, 1)});
+        add_line(shape_ == Shape::kSum
+                     ? Row{time_of(row), value_of(row, 0, 1)}
+                     : Row{time_of(row), value_of(row, 0, 0), value_of(row, 1, 1)});
       }
     }
   }
@@ -125,7 +129,8 @@ TEST(TraceLayouts, AKnownLoadIsReplayedRightlyOrRefusedWithTheOptionsThatDescrib
     ASSERT_TRUE(described.ok()) << load.text << described.error();
     ASSERT_EQ(described->due.before(), load.before) << load.text;
     const auto unaided = read_arrivals(file);
-    ASSERT_EQ(unaided.ok(), load.has_one_reading) << load.text << (unaided ? unaided->reading : unaided.error());
+    ASSERT_EQ(unaided.ok(), load.has_one_reading)
+        << load.text << (unaided ? unaided->reading : unaided.error());
     ASSERT_TRUE(unaided ? unaided->due.before() == load.before
                         : unaided.error().find("--arrival-") != std::string::npos)
         << load.text;

@@ -24,6 +24,13 @@ struct JoinRecord {
   double exposed_s = 0;   ///< Until then, in which one more failure would have cost the quorum.
 };
 
+/// What ordinary requests met in some seconds of the window.
+struct PhaseRecord {
+  std::optional<double> p50_us{};  ///< None: nothing succeeded.
+  double failed_share = 0;
+  double worst_failed_share = 0;  ///< Of one second.
+};
+
 /// The first measurement version that has `FaultRecord::backlog_s`.
 inline constexpr int kBacklogRecordedSince = 9;
 
@@ -72,6 +79,9 @@ struct FaultRecord {
   std::string reaction{};  ///< Injection only: what a node did about its failing disk.
   int id = 0;              ///< Shared by the steps and events of one injection; 0 in older records.
   int episode = 0;         ///< From 1; 0 if the fault is in none.
+  std::optional<PhaseRecord> before{};  ///< Injection only: before the run's first fault.
+  std::optional<PhaseRecord> during{};  ///< Injection only; none if it covers no second's middle.
+  bool knows_elections = true;          ///< Otherwise `elections` is 0 because none could be seen.
 
   /// Whether it came after a window of this length, so that no load measured its effect.
   [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }
@@ -112,7 +122,15 @@ struct SyncTimeRecord {
   double requested_us = 0;
   std::optional<double> measured_us;  ///< The mean delay; none without a sync.
   std::uint64_t syncs = 0;            ///< Of all nodes.
+  /// Of the write that was tried before the load; empty if an earlier run of the cluster tried it.
+  std::string first_write{};
+  bool has_unseen_syncs = false;  ///< A node has used O_SYNC, O_DSYNC or io_uring.
 };
+
+/// The values of `SyncTimeRecord::first_write`.
+inline constexpr std::string_view kWaitedForSync = "waited";
+inline constexpr std::string_view kAnsweredBeforeSync = "answered_early";
+inline constexpr std::string_view kMadeNoSync = "not_synced";
 
 /// The emulated network between the nodes.
 struct NetworkRecord {

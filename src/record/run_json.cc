@@ -430,6 +430,12 @@ void list(const Fields& fields, ReturnRecord& returned) {
   fields("p99_before_us", returned.p99_before_us);
 }
 
+void list(const Fields& fields, PhaseRecord& phase) {
+  fields("p50_us", phase.p50_us);
+  fields("failed_share", phase.failed_share);
+  fields("worst_failed_share", phase.worst_failed_share);
+}
+
 void list(const Fields& fields, FaultRecord& fault) {
   fields("fault", fault.fault);
   fields("healing", fault.healing);
@@ -460,6 +466,9 @@ void list(const Fields& fields, FaultRecord& fault) {
   fields.later("id", fault.id);
   fields.later("instant", fault.is_instant);
   fields.later("episode", fault.episode);
+  fields.later("before", fault.before);
+  fields.later("during", fault.during);
+  fields.later("knows_elections", fault.knows_elections);
 }
 
 void list(const Fields& fields, LinkRecord& link) {
@@ -473,6 +482,8 @@ void list(const Fields& fields, SyncTimeRecord& sync_time) {
   fields("requested_us", sync_time.requested_us);
   fields("measured_us", sync_time.measured_us);
   fields("syncs", sync_time.syncs);
+  fields.later("first_write", sync_time.first_write);
+  fields.later("unseen_syncs", sync_time.has_unseen_syncs);
 }
 
 void list(const Fields& fields, RelayRecord& relay) {

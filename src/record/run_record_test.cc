@@ -401,7 +401,10 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/fault_is_condition" || pointer == "/cluster/deciding_settings" ||
          pointer == "/cluster/follower_lag" || pointer == "/target/p99_of" ||
          pointer == "/target/given" || pointer.ends_with("_checksum") ||
-         pointer == "/faults/0/episode" || pointer.starts_with("/linearizability/stale_read");
+         pointer == "/faults/0/before" || pointer == "/faults/0/during" ||
+         pointer == "/faults/0/knows_elections" || pointer == "/sync_time/first_write" ||
+         pointer == "/sync_time/unseen_syncs" || pointer == "/faults/0/episode" ||
+         pointer.starts_with("/linearizability/stale_read");
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

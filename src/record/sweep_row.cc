@@ -138,7 +138,9 @@ void take_faults(const std::vector<record::FaultRecord>& faults, SweepRow& row) 
     row.fault_outage_s = std::max(row.fault_outage_s.value_or(0), fault.outage_s);
     row.recovery_s = std::max(row.recovery_s, fault.recovery_s);
     row.catch_up_s = std::max(row.catch_up_s, fault.catch_up_s);
-    row.elections = row.elections.value_or(0) + fault.elections;
+    if (fault.knows_elections) {
+      row.elections = row.elections.value_or(0) + fault.elections;
+    }
     unavailable = unavailable || fault.outage_open;
     if (fault.healing && !fault.catch_up_s && fault.catch_up_unknown.empty()) {
       row.catch_up = "not_reached";

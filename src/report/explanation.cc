@@ -7,8 +7,8 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "base/json_text.h"
 #include "base/numbers.h"
+#include "record/fault_record.h"
 #include "report/answer.h"
 #include "report/printed.h"
 
@@ -33,14 +33,12 @@ std::string milliseconds_text(std::optional<double> ms) {
   return ms ? fmt::format("{:.1f}", *ms) : "-";
 }
 
-/// "2 syncs", "no round trip" or "an unknown number of syncs"; empty if no count was tried.
+/// "2 syncs" or "an unknown number of syncs"; empty if no count was tried.
 std::string counted_waits(const WaitCount& waits, std::string_view noun) {
   if (!waits.count) {
     return waits.why_not.empty() ? "" : fmt::format("an unknown number of {}s", noun);
   }
-  return waits.whole() == 0
-             ? fmt::format("no {}", noun)
-             : fmt::format("{} {}{}", idle_count_text(waits), noun, waits.whole() == 1 ? "" : "s");
+  return fmt::format("{} {}{}", idle_count_text(waits), noun, waits.whole() == 1 ? "" : "s");
 }
 
 std::string waits_sentence(const Explained& explained) {
@@ -72,6 +70,42 @@ std::string waits_sentence(const Explained& explained) {
          : explained.systems.empty()
              ? ""
              : fmt::format("What a {} waits for could not be counted.", explained.operation);
+}
+
+/// Empty unless the user has named delays.
+std::string prediction_sentence(const Explained& explained) {
+  std::vector<std::string> delays;
+  for (const auto& [name, ms] :
+       {std::pair("round trips", explained.rtt_ms), {"syncs", explained.sync_ms}}) {
+    if (ms) {
+      delays.push_back(fmt::format("{} of {:g} ms", name, *ms));
+    }
+  }
+  std::vector<std::string> medians;
+  for (const Explanation& each : explained.systems) {
+    const auto ms = each.predicted_ms(explained.rtt_ms, explained.sync_ms);
+    medians.push_back((ms ? fmt::format("about {:.1f} ms", *ms) : "unknown") +
+                      (explained.systems.size() > 1 ? " in " + each.system : ""));
+  }
+  return delays.empty() || medians.empty()
+             ? ""
+             : fmt::format(" With {}, p50 at {} would be {}.", listed(delays),
+                           offered_text(explained.rate_per_s), listed(medians));
+}
+
+/// Empty unless a write is known not to wait for its sync.
+std::string loss_sentence(const Explained& explained) {
+  std::vector<std::string> systems;
+  for (const Explanation& each : explained.systems) {
+    if (explained.operation == "write" && !each.has_unseen_syncs &&
+        (each.first_write == record::kMadeNoSync ||
+         each.first_write == record::kAnsweredBeforeSync)) {
+      systems.push_back(each.system);
+    }
+  }
+  return systems.empty()
+             ? ""
+             : fmt::format(" {} can lose acknowledged writes at a power loss.", listed(systems));
 }
 
 Table waits_table(const Explained& explained) {
@@ -117,10 +151,15 @@ std::vector<std::string> notes_on(const Explanation& each, const Explained& expl
                                 milliseconds_text(each.regions_ms()),
                                 milliseconds_text(each.knobs->median_ms)));
   }
-  if (explained.operation == "write" && each.idle.syncs.whole() == 0) {
+  if (each.has_unseen_syncs && each.idle.syncs.count) {
     notes.push_back(each.system +
-                    " acknowledges a write before it is synced, or syncs its log in a way that "
-                    "escapes the delay");
+                    " also uses O_SYNC, O_DSYNC or io_uring, whose syncs are not counted");
+  }
+  if (each.waits_for_leader_disk) {
+    notes.push_back(each.system +
+                    (*each.waits_for_leader_disk
+                         ? " waits for the leader's own disk, so one slow disk can slow every write"
+                         : " waits for any majority of the disks, so one slow disk costs little"));
   }
   for (const std::string& setting : each.deciding_settings) {
     notes.push_back(fmt::format("{}: {}", each.system, setting));
@@ -150,12 +189,19 @@ Figures waits_figures(const Explained& explained) {
   record::Json bars = record::Json::array();
   record::Json lines = record::Json::array();
   std::vector<std::string> without_bar;
+  std::string undivided;
   for (const Explanation& each : explained.systems) {
     if (const auto parts = each.parts()) {
       bars.push_back({{"label", each.system},
                       {"network", 1e3 * parts->network_ms},
                       {"disk", 1e3 * parts->disk_ms},
                       {"rest", 1e3 * parts->rest_ms}});
+    } else if (const auto whole_ms = each.predicted_ms({}, {})) {
+      bars.push_back({{"label", each.system}, {"undivided", 1e3 * *whole_ms}});
+      const WaitCount& missing =
+          each.loaded.syncs.count ? each.loaded.round_trips : each.loaded.syncs;
+      undivided +=
+          fmt::format(" The bar of {} is not divided, because {}.", each.system, missing.why_not);
     } else {
       without_bar.push_back(each.system);
     }
@@ -182,10 +228,10 @@ Figures waits_figures(const Explained& explained) {
          .caption =
              load +
              (explained.why_no_network.empty() ? ", with round trips of 0.4 ms and" : ", with") +
-             " syncs of 1 ms." +
+             " syncs of 1 ms." + undivided +
              (without_bar.empty()
                   ? ""
-                  : " The waits of " + listed(without_bar) + " could not be counted."),
+                  : " The median of " + listed(without_bar) + " could not be measured."),
          .kind = "waits",
          .data = {{"rows", bars}}});
   }
@@ -200,24 +246,15 @@ Figures waits_figures(const Explained& explained) {
   return figures;
 }
 
-record::Json wait_count_json(const WaitCount& waits) {
-  record::Json medians = record::Json::array();
-  for (const analysis::DelayedMedian& each : waits.medians) {
-    medians.push_back({{"delay_ms", each.delay_ms}, {"p50_ms", optional_json(each.median_ms)}});
-  }
-  return {{"count", optional_json(waits.count)}, {"why_not", waits.why_not}, {"medians", medians}};
-}
-
-record::Json waits_json(const analysis::Waits& waits) {
-  return {{"round_trips", wait_count_json(waits.round_trips)},
-          {"syncs", wait_count_json(waits.syncs)}};
-}
-
 }  // namespace
 
+conclude::Conclusion conclusion_on(const Explained& explained) {
+  return conclusion_of(explained.statements, waits_sentence(explained) + loss_sentence(explained) +
+                                                 prediction_sentence(explained));
+}
+
 Document explanation_document(const Explained& explained) {
-  const conclude::Conclusion conclusion =
-      conclusion_of(explained.statements, waits_sentence(explained));
+  const conclude::Conclusion conclusion = conclusion_on(explained);
   std::vector<Section> sections;
   if (!explained.systems.empty()) {
     sections.push_back({.id = "waits", .blocks = waits_blocks(explained)});
@@ -226,42 +263,9 @@ Document explanation_document(const Explained& explained) {
     }
   }
   Document document = concluding(conclusion, std::move(sections));
+  document.title = fmt::format("What a {} waits for", explained.operation);
   document.status = conclusion.status;
   return document;
-}
-
-record::Json explanation_json(const Explained& explained) {
-  using record::Json;
-  const conclude::Conclusion conclusion =
-      conclusion_of(explained.statements, waits_sentence(explained));
-  Json systems = Json::array();
-  for (const Explanation& each : explained.systems) {
-    const auto parts = each.parts();
-    systems.push_back({{"system", each.system},
-                       {"title", each.title},
-                       {"disturbed", each.is_disturbed},
-                       {"idle", waits_json(each.idle)},
-                       {"loaded", waits_json(each.loaded)},
-                       {"p50_ms",
-                        {{"no_delays", optional_json(each.undelayed_ms)},
-                         {"zones", optional_json(each.zones_ms())},
-                         {"regions", optional_json(each.regions_ms())}}},
-                       {"parts_ms", parts ? Json{{"network", parts->network_ms},
-                                                 {"disk", parts->disk_ms},
-                                                 {"rest", parts->rest_ms}}
-                                          : Json()},
-                       {"distant", each.knobs ? Json{{"set", each.knobs->settings},
-                                                     {"p50_ms", each.knobs->median_ms},
-                                                     {"decides", each.knobs_decide()}}
-                                              : Json()}});
-  }
-  return {
-      {"conclusion",
-       {{"headline", conclusion.headline}, {"exit_status", static_cast<int>(conclusion.status)}}},
-      {"operation", explained.operation},
-      {"rate_per_s", explained.rate_per_s},
-      {"why_no_network", explained.why_no_network},
-      {"systems", systems}};
 }
 
 }  // namespace raftperf::report

@@ -43,9 +43,12 @@ Blocks fault_digest(const record::RunRecord& record) {
   if (unconfirmed > 0) {
     parts.push_back(fmt::format("{} NOT CONFIRMED", unconfirmed));
   }
-  return field("faults",
-               {fmt::format("{}; {} election{} (--verbose lists each fault)",
-                            fmt::join(parts, ", "), elections, elections == 1 ? "" : "s")});
+  const bool is_known = std::ranges::any_of(record.faults, &record::FaultRecord::knows_elections);
+  return field(
+      "faults",
+      {fmt::format("{}; {} (--verbose lists each fault)", fmt::join(parts, ", "),
+                   is_known ? fmt::format("{} election{}", elections, elections == 1 ? "" : "s")
+                            : "elections unknown")});
 }
 
 }  // namespace raftperf::report

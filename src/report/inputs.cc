@@ -19,10 +19,10 @@
 #include <tuple>
 
 #include "analysis/target.h"
+#include "base/date_time.h"
 #include "base/json_input.h"
 #include "base/json_text.h"
 #include "base/superseded.h"
-#include "base/date_time.h"
 #include "base/text_input.h"
 #include "config/secrets.h"
 #include "record/csv_lines.h"

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "base/escape.h"
 #include "base/numbers.h"
@@ -48,6 +49,27 @@ double shortest_outage_s(const record::RunRecord& record) {
   // An outage can raise the median far above the usual latency.
   const auto p50_ns = record.window.outage ? std::nullopt : record.response.at(load::kP50);
   return load::outage_bound_s(record.window.offered_per_s, burst, p50_ns);
+}
+
+std::string fault_phase_text(const record::RunRecord& record) {
+  constexpr double kRiseWorthTelling = 2;
+  std::string text;
+  double rise = kRiseWorthTelling;
+  double failed = 0;
+  for (const record::FaultRecord& step : record.faults) {
+    const record::PhaseRecord during = step.during.value_or(record::PhaseRecord());
+    const double before_us = step.before.value_or(record::PhaseRecord()).p50_us.value_or(0);
+    failed = std::max(failed, during.worst_failed_share);
+    if (before_us > 0 && during.p50_us >= rise * before_us) {
+      rise = during.p50_us.value_or(0) / before_us;
+      text = fmt::format(", p50 rose from {} to {} during the fault",
+                         latency_text(std::llround(1000 * before_us)),
+                         latency_text(std::llround(1000 * rise * before_us)));
+    }
+  }
+  return failed > 0 && !record.window.outage
+             ? fmt::format("{}, up to {} failed in one second", text, percent_text(failed))
+             : text;
 }
 
 std::string fault_cost_text(const record::RunRecord& record) {

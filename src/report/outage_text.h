@@ -20,6 +20,9 @@ std::string outage_text(const record::RunRecord& record);
 /// latency of 3.8 s".
 std::string fault_cost_text(const record::RunRecord& record);
 
+/// Continues that with what an outage does not show: a higher median, or failures among successes.
+std::string fault_phase_text(const record::RunRecord& record);
+
 /// The shortest outage that the run could have shown.
 double shortest_outage_s(const record::RunRecord& record);
 

@@ -144,7 +144,8 @@ std::string fault_sentence(const RunRecord& record, const RunVerdict& verdict) {
   const std::string latency = record.fault_is_condition ? latency_words(record) : "";
   return fmt::format("{} at {} with {}: {}{}{}, and {} failed{}", record.system,
                      offered_words(record), brief_schedule_text(record), latency,
-                     latency.empty() ? "" : ", ", fault_cost_text(record),
+                     latency.empty() ? "" : ", ",
+                     fault_cost_text(record) + fault_phase_text(record),
                      percent_text(failed_share(record.books)), target);
 }
 

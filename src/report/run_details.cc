@@ -72,7 +72,7 @@ std::vector<Cell> step_row(const record::RunRecord& record, const record::FaultR
                                     : is_overloaded ? "overloaded"
                                                     : "over target",
                                     Tone::kDoubt),
-          count_text(fault.elections),
+          fault.knows_elections ? count_text(fault.elections) : "-",
           is_late ? "-" : count_text(fault.failed),
           step_catch_up_cell(fault)};
 }
@@ -87,6 +87,21 @@ std::string join_text(const record::FaultRecord& fault, int members) {
       : joined.exposed_s > 0
           ? fmt::format("no further failure could be tolerated for {:.2f} s", joined.exposed_s)
           : "a further failure could be tolerated throughout");
+}
+
+/// "p50 2.4 ms before, 63 ms during; failed: none before, 7.0 % during"
+std::string phases_text(const std::optional<record::PhaseRecord>& before,
+                        const record::PhaseRecord& during) {
+  const auto both = [&](const auto& text_of) {
+    return (before ? text_of(*before) + " before, " : "") + text_of(during) + " during";
+  };
+  const auto p50 = [](const record::PhaseRecord& phase) {
+    return phase.p50_us ? latency_text(std::llround(*phase.p50_us * 1000)) : "-";
+  };
+  const auto failed = [](const record::PhaseRecord& phase) {
+    return phase.failed_share > 0 ? percent_text(phase.failed_share) : "none";
+  };
+  return fmt::format("p50 {}; failed: {}", both(p50), both(failed));
 }
 
 std::string return_text(const record::ReturnRecord& returned) {
@@ -219,6 +234,9 @@ Table fault_table(const record::RunRecord& record) {
       add_note("NOT CONFIRMED: " + fault.evidence);
     } else if (!fault.action.empty() && !fault.evidence.empty()) {
       add_note("  " + fault.evidence);
+    }
+    if (fault.during) {
+      add_note(phases_text(fault.before, *fault.during));
     }
     if (fault.outage_ended_by_timeout) {
       add_note(kTimeoutBound);

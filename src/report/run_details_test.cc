@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "report/answer.h"
+#include "report/outage_text.h"
 #include "report/terminal.h"
 
 namespace raftperf::report {
@@ -21,6 +22,20 @@ record::RunRecord plain() {
   record.response.quantiles.fill(1'000'000);
   record.response.count = 5000;
   return record;
+}
+
+TEST(FaultTable, SaysWhatOrdinaryRequestsMetAndThatElectionsAreUnknown) {
+  record::RunRecord record = plain();
+  record.faults = {{.fault = "kill-node:1@3s+5s", .at_s = 3, .nodes = {1}, .confirmed = true}};
+  record.faults[0].before = {.p50_us = 2400};
+  record.faults[0].during = {.p50_us = 63'000, .failed_share = 0.07, .worst_failed_share = 0.35};
+  record.faults[0].knows_elections = false;
+  const Table table = fault_table(record);
+  EXPECT_EQ(table.rows.at(1).at(4).text, "-");
+  EXPECT_EQ(table.rows.at(2).at(0).text,
+            "  p50 2.4 ms before, 63 ms during; failed: none before, 7.00 % during");
+  EXPECT_EQ(fault_phase_text(record),
+            ", p50 rose from 2.4 ms to 63 ms during the fault, up to 35.0 % failed in one second");
 }
 
 record::RunRecord partitioned() {

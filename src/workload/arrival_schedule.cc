@@ -61,7 +61,8 @@ void ScheduleOptions::offer(const Rates& rates) {
 }
 
 MicroHertz ScheduleOptions::highest_rate() const noexcept {
-  MicroHertz highest = recorded ? MicroHertz{recorded->busiest({}, warmup + measure) * MicroHertz::kPerHertz} : rate;
+  MicroHertz highest =
+      recorded ? MicroHertz{recorded->busiest({}, warmup + measure) * MicroHertz::kPerHertz} : rate;
   for (const RateChange& change : changes) {
     highest.count = std::max({highest.count, change.from.count, change.to.count});
   }

@@ -350,6 +350,18 @@ TEST_F(BadOutput, AFullStandardOutputIsNoSuccess) {
   }
 }
 
+TEST_F(BadOutput, AReaderThatLeavesEndsOnlyTheOutput) {
+  const Ended ended = run({"run", "sim", "--warmup", "0s", "--measure", "1200ms", "--out", out()},
+                          {.shell = "mkfifo pipe && { : <pipe & } && exec >pipe"});
+  EXPECT_EQ(ended.err.find("standard output"), std::string::npos) << ended.err;
+  EXPECT_GT(read_record().books.ok, 0U);
+}
+
+TEST_F(BadOutput, HelpIsACommandToo) {
+  EXPECT_EQ(run({"help"}).out, run({"--help"}).out);
+  EXPECT_EQ(run({"help", "chaos"}).out, run({"chaos", "--help"}).out);
+}
+
 TEST_F(BadOutput, AFullStandardErrorEndsNoRun) {
   const Ended ended =
       run({"run", "sim", "--warmup", "0s", "--measure", "1200ms", "--out", out(), "--json"},

@@ -33,6 +33,7 @@ constexpr DelaySteps kIdleSyncSteps{record::kDeployments[0].sync_time, "10ms", "
 constexpr DelaySteps kLoadedSyncSteps{kIdleSyncSteps.front(), "5ms", "10ms"};
 constexpr DelaySteps kRoundTripSteps{record::kDeployments[0].rtt, "15ms",
                                      record::kDeployments[1].rtt};
+constexpr double kSlowLeaderDiskMs = 20;
 constexpr std::uint64_t kSamplesMin = 5;
 constexpr int kIdleSamples = 9;
 // Of one system. A hypervisor takes CPU time in spells of several seconds, and each run lasts two.
@@ -44,6 +45,8 @@ struct Delays {
   std::string_view rtt = kRoundTripSteps.front();
   std::string_view sync_time = kIdleSyncSteps.front();
   run::Settings knobs{};
+  bool has_slow_leader_disk = false;
+  double usual_ms = 0;  ///< The median under load with the shortest delays, once it is known.
 };
 
 double milliseconds_of(std::string_view time) {
@@ -54,7 +57,8 @@ double milliseconds_of(std::string_view time) {
 /// The time between two requests of the idle load. A single client that sent them back to back
 /// would also wait for what its previous request left to do, such as the sync of a commit index.
 double idle_gap_ms(const Delays& delays) {
-  return 20 + 8 * milliseconds_of(delays.sync_time) + 4 * milliseconds_of(delays.rtt);
+  return 20 + 2 * delays.usual_ms + (delays.has_slow_leader_disk ? 4 * kSlowLeaderDiskMs : 0) +
+         8 * milliseconds_of(delays.sync_time) + 4 * milliseconds_of(delays.rtt);
 }
 
 /// `is_first`: it starts its cluster, and so needs a full warm-up.
@@ -71,6 +75,10 @@ Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& sy
     TRY(options.give("rtt", std::string(delays.rtt)));
   }
   TRY(options.give("sync-time", std::string(delays.sync_time)));
+  if (delays.has_slow_leader_disk) {
+    TRY(options.give("fault", fmt::format("slow-disk-leader:{:g}ms@0s", kSlowLeaderDiskMs)));
+    TRY(options.give("check", "off"));
+  }
   if (!delays.knobs.empty()) {
     TRY_ASSIGN(run::Settings knobs, run::parse_settings(options.text("set")));
     knobs.insert(delays.knobs.begin(), delays.knobs.end());
@@ -131,6 +139,19 @@ bool is_disturbed(const RunReport& report) {
          report.row->rig_reasons.has("steal");
 }
 
+/// Whether a write made a sync says more than the medians do.
+void correct_for_first_write(analysis::Explanation& explanation) {
+  if (explanation.first_write != record::kMadeNoSync) {
+    return;
+  }
+  for (analysis::WaitCount* syncs : {&explanation.idle.syncs, &explanation.loaded.syncs}) {
+    syncs->count = explanation.has_unseen_syncs ? std::nullopt : std::optional(0.0);
+    syncs->why_not = explanation.has_unseen_syncs
+                         ? "it uses O_SYNC, O_DSYNC or io_uring, whose syncs cannot be delayed"
+                         : "";
+  }
+}
+
 class ExplainStrategy {
  public:
   ExplainStrategy(const ExplainPlan& plan, const Series& series, const cluster::Notice& step)
@@ -180,6 +201,14 @@ class ExplainStrategy {
   Strategy explain(analysis::Explanation& explanation) {
     co_yield measure_lines(true, explanation.loaded);  // First, so that it warms the servers up.
     co_yield measure_lines(false, explanation.idle);
+    correct_for_first_write(explanation);
+    if (explanation.idle.syncs.whole() > 0 && plan_.options.count("cluster-size") > 2) {
+      co_yield measure({.has_slow_leader_disk = true});
+      if (const auto usual_ms = explanation.idle.syncs.medians.front().median_ms;
+          usual_ms && last_.median_ms) {
+        explanation.waits_for_leader_disk = *last_.median_ms - *usual_ms > kSlowLeaderDiskMs / 2;
+      }
+    }
     const Delays none{.is_loaded = true, .rtt = "0", .sync_time = "0"};
     if (series_.cluster(0).is_up) {  // A network that is created without delays cannot get any.
       co_yield measure(none);
@@ -236,6 +265,7 @@ class ExplainStrategy {
 
   Strategy measure_once(Delays delays, std::string suffix) {
     analysis::Explanation& explanation = explanations_.back();
+    delays.usual_ms = explanation.predicted_ms({}, {}).value_or(0);
     const auto planned =
         plan_delayed(plan_, argument_, delays, !series_.cluster(0).is_up, series_.place());
     const auto on_new = plan_delayed(plan_, argument_, delays, true, series_.place());
@@ -249,7 +279,10 @@ class ExplainStrategy {
         .name = fmt::format("{}-{}{}-sync-{}{}{}", explanation.system,
                             delays.is_loaded ? "loaded" : "idle",
                             has_network ? fmt::format("-rtt-{}", delays.rtt) : "", delays.sync_time,
-                            delays.knobs.empty() ? "" : "-distant", suffix),
+                            delays.has_slow_leader_disk ? "-slow-leader"
+                            : delays.knobs.empty()      ? ""
+                                                        : "-distant",
+                            suffix),
         .on_new_cluster = [plan = *on_new] { return plan; }};
     if (series_.ending_of(request.plan.system) == nullptr) {
       step_(request.name);
@@ -257,6 +290,11 @@ class ExplainStrategy {
     co_yield to_measure(std::move(request));
     const RunReport& report = series_.last().front();
     last_ = median_of(report, delays);
+    if (const auto& syncs = report.result.record.sync_time) {
+      explanation.first_write =
+          syncs->first_write.empty() ? explanation.first_write : syncs->first_write;
+      explanation.has_unseen_syncs = explanation.has_unseen_syncs || syncs->has_unseen_syncs;
+    }
     if (report.row && explanation.title.empty()) {
       explanation.title =
           printable_text(analysis::with_version(explanation.system, report.row->conditions()));
@@ -290,6 +328,8 @@ Result<ExplainPlan> plan_explain(const std::vector<std::string>& systems, const 
                                  const Place& place) {
   (void)cluster::acquire_namespace_privilege();
   ExplainPlan plan{.options = options};
+  plan.options.reset("rtt");  // Those of a prediction.
+  plan.options.reset("sync-time");
   TRY_ASSIGN(plan.systems, distinct_systems(systems, place));
   if (const auto able = fault::EmulatedNetwork::check(); !able) {
     plan.why_no_network = able.error();

@@ -31,6 +31,7 @@ class Explain : public ExperimentTest {
           plan.faults.round_trips ? Milliseconds(plan.faults.round_trips->at({0, 1})).count() : 0;
       result.record.response.quantiles.fill(
           std::llround(1e6 * latency(rtt, Milliseconds(plan.faults.sync_time).count(), plan)));
+      result.record.sync_time = syncs_;
       if (runs_with_steal_-- > 0) {
         result.record.rig.reasons.push_back({.code = "steal"});
         *result.record.response.quantiles[0] += 5'000'000;
@@ -48,6 +49,7 @@ class Explain : public ExperimentTest {
     return plan.load.schedule.rate.per_second() == 1000;
   }
 
+  record::SyncTimeRecord syncs_{.measured_us = {}, .first_write = "waited"};
   int runs_with_steal_ = 0;  ///< The first ones.
 };
 
@@ -121,7 +123,7 @@ TEST_F(Explain, TheHeadlineDoesNotPassOverAMissingCount) {
             "A write waits for 1 round trip and an unknown number of syncs in libraft.");
 }
 
-TEST_F(Explain, TheChartNamesASystemForWhichItHasNoBar) {
+TEST_F(Explain, AMedianThatCannotBeDividedGetsAWholeBar) {
   report::Explained explained = explain([](double rtt, double sync, auto&) { return rtt + sync; });
   explained.systems.push_back(explained.systems.at(0));
   explained.systems.back().system = "other";
@@ -134,7 +136,50 @@ TEST_F(Explain, TheChartNamesASystemForWhichItHasNoBar) {
       }
     }
   }
-  EXPECT_NE(captions.find("The waits of other could not be counted."), std::string::npos);
+  EXPECT_NE(captions.find("The bar of other is not divided, because "), std::string::npos);
+}
+
+TEST_F(Explain, AServerThatDoesNotSyncIsWarnedOfUnlessItsSyncsMayHaveEscaped) {
+  const Latency latency = [](double rtt, double, auto&) { return 100 + rtt; };
+  syncs_.first_write = "not_synced";
+  EXPECT_EQ(explanation_document(explain(latency)).standfirst,
+            "A write waits for 1 round trip and 0 syncs in libraft. libraft can lose acknowledged "
+            "writes at a power loss.");
+  syncs_.has_unseen_syncs = true;
+  EXPECT_EQ(explanation_document(explain(latency)).standfirst,
+            "A write waits for 1 round trip and an unknown number of syncs in libraft.");
+}
+
+TEST_F(Explain, ATimerThatHidesTheDelayGivesNoCountAndNoAccusation) {
+  const report::Document document = explanation_document(
+      explain([](double rtt, double sync, auto&) { return rtt + std::max(25.0, sync); }));
+  EXPECT_EQ(document.standfirst,
+            "A write waits for 1 round trip and an unknown number of syncs in libraft.");
+  EXPECT_NE(printed(document).find("hide"), std::string::npos);
+}
+
+TEST_F(Explain, TellsWhetherAWriteWaitsForTheLeadersOwnDisk) {
+  for (const bool waits : {true, false}) {
+    const auto explained = explain([waits](double rtt, double sync, const run::Plan& plan) {
+      return rtt + sync + (waits && !plan.faults.schedule.empty() ? 20 : 0);
+    });
+    EXPECT_EQ(explained.systems.at(0).waits_for_leader_disk, waits);
+  }
+}
+
+TEST_F(Explain, PredictsOtherDelaysAndOpensAsItWasStored) {
+  report::Explained explained =
+      explain([](double rtt, double sync, auto&) { return 0.8 + rtt + 1.5 * sync; });
+  explained.rtt_ms = 70;
+  explained.sync_ms = 6;
+  const report::Document document = explanation_document(explained);
+  EXPECT_TRUE(document.standfirst.ends_with(
+      "With round trips of 70 ms and syncs of 6 ms, p50 at 1,000/s would be about 79.8 ms."))
+      << document.standfirst;
+  const std::vector<std::filesystem::path> file{
+      write("explain.json", explanation_json(explained).dump())};
+  EXPECT_EQ(explanation_json(report::stored_explanation(file).value().value()),
+            explanation_json(explained));
 }
 
 TEST_F(Explain, NamesAKnobOnlyIfItsOtherValueLoweredTheMedian) {

@@ -99,7 +99,7 @@ class EpisodeWriter {
                                      ? DrawnFault{.text = "cut:leader-all"}
                                      : draw_argument(pair.condition, repertoire_, nodes_, dice_);
     const auto slow = std::ranges::find(possible_, kSlowLeader, fault_name);
-    const bool interrupts = condition.delay_ms == 0 && slow != possible_.end() && dice_.one_in(2);
+    const bool interrupts = condition.delay_ms == 0 && slow != possible_.end() && !dice_.one_in(3);
     const DrawnFault first =
         interrupts ? draw_argument(*slow, repertoire_, nodes_, dice_) : condition;
     const std::int64_t begun = start + dice_.of_any_size(timeout_ / 10, timeout_);

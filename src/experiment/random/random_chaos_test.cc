@@ -192,6 +192,14 @@ TEST_F(RandomHunt, AKnownDefectKeepsItsExitStatus) {
   EXPECT_EQ(document.standfirst, "libraft VIOLATED SAFETY in round 1: lost (known: upstream #8).");
 }
 
+TEST_F(RandomHunt, ADefectOfOneSizeIsNotKnownInAnother) {
+  plan_.defects["loss"] = {.title = "upstream #8", .findings = {"safety_violated"}, .nodes = 7};
+  const RandomOutcome outcome = hunt(1min, [](auto&, auto& run) {
+    run.safety = {SafetyStatus::kViolated, "lost"};
+  });
+  EXPECT_FALSE(has(text_of(outcome), "upstream #8"));
+}
+
 TEST_F(RandomHunt, SpendsAtMostAThirdOfItsTimeOnRepetitions) {
   std::string word;
   load::Duration repeating{0};

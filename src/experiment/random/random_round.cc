@@ -49,7 +49,7 @@ bool draws_size(int nodes, const Repertoire& repertoire, const Lane& lane, Dice&
   constexpr std::int64_t kDenseRound = 8;
   if (lane.changes_members) {
     return !pairs_of(repertoire.faults.at(nodes), fault::Rounds::kMembers).empty() &&
-           dice.one_in(3);
+           dice.one_in(2);
   }
   return !lane.has_episodes && dice.one_in(kDenseRound);
 }

@@ -63,6 +63,7 @@ bool matches(const Defect& defect, const Symptom& symptom, const record::RunReco
     });
   };
   return (defect.findings.empty() || std::ranges::count(defect.findings, symptom.finding) > 0) &&
+         (defect.nodes == 0 || record.option("cluster_size") == std::to_string(defect.nodes)) &&
          (defect.log.empty() || is_in_log()) &&
          (defect.faults.empty() || std::ranges::any_of(defect.faults, was_injected)) &&
          std::ranges::includes(knobs, defect.knobs);

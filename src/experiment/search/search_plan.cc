@@ -222,8 +222,9 @@ Result<SearchPlan> plan_search(const std::string& system, const Options& options
   TRY(run::check_timed_parts(options, open.session));
   const load::Duration least = kRunsMin * sweep::Timetable().expected(system, closed.length());
   if (plan.within < least) {
-    return Error{fmt::format("--within {}: {} runs alone take {}; example: 10m",
-                             format_duration(plan.within), kRunsMin, sweep::rough_text(least))};
+    return Error{fmt::format("--within {}: {} runs alone take more time; give at least {}",
+                             format_duration(plan.within), kRunsMin,
+                             format_duration(std::chrono::ceil<std::chrono::seconds>(least)))};
   }
   return plan;
 }

@@ -41,8 +41,10 @@ fault::Service service_of(const load::Summary& summary, load::Duration p99_targe
            .failed = second.failed,
            .within_target = second.p99 && *second.p99 <= p99_target && is_served,
            .has_no_backlog = second.p50 && is_served &&
-                             (*second.p50 <= p99_target || *second.p50 / 2 <= best_p50)});
-      if (second.p99) {
+                             (*second.p50 <= p99_target || *second.p50 / 2 <= best_p50),
+           .scheduled = second.scheduled});
+      if (second.p50 && second.p99) {
+        service.seconds.back().p50_us = 1e6 * seconds(*second.p50);
         service.seconds.back().p99_us = 1e6 * seconds(*second.p99);
       }
     }
@@ -156,6 +158,7 @@ class FaultHook final : public SessionHook {
       records.push_back(step->record);
       records.back().at_s = at_s;
       records.back().elections = changes - std::min(changes, step->elections);
+      records.back().knows_elections = records.back().elections > 0 || sees_terms();
     }
     fault::attribute_impact(service, records);
     fault::judge_outcomes(service, records);
@@ -166,6 +169,12 @@ class FaultHook final : public SessionHook {
   }
 
  private:
+  [[nodiscard]] bool sees_terms() const {
+    return state_.monitor && std::ranges::any_of(state_.monitor->nodes(), [](const auto& node) {
+             return node.last && node.last->term > 0;
+           });
+  }
+
   [[nodiscard]] std::vector<double> commits_since(load::TimePoint start) const {
     std::vector<double> times(commits_.size());
     std::ranges::transform(commits_, times.begin(),

@@ -34,7 +34,12 @@ class SyncTimeHook final : public SessionHook {
 
   void after_load(const RunResult& result, load::Surroundings& surroundings) override {
     const load::Duration requested = state_.plan.faults.sync_time;
-    record::SyncTimeRecord& measured = state_.record.sync_time.emplace();
+    auto& kept = state_.record.sync_time;
+    record::SyncTimeRecord& measured = kept ? *kept : kept.emplace();
+    if (auto asked = SupervisedFault::apply_to_all(state_.running.keepers, "unseen-syncs")) {
+      const auto nodes = asked->undo();
+      measured.has_unseen_syncs = nodes && *nodes > 0;
+    }
     measured.requested_us = std::chrono::duration<double, std::micro>(requested).count();
     const auto count = count_.value().undo();
     if (const auto held_ns = held_.value().undo(); count && held_ns && *count > 0) {
@@ -79,7 +84,10 @@ Result<void> confirm_sync_time(SessionState& state, const std::function<Result<v
     std::this_thread::sleep_for(kBackgroundSyncWithin);
   }
   TRY_ASSIGN(const std::uint64_t delayed, longer.undo());
-  if (delayed > 0 && (has_waited || faults.allows_unawaited_syncs)) {
+  if ((delayed > 0 && has_waited) || faults.allows_unawaited_syncs) {
+    state.record.sync_time.emplace().first_write = delayed == 0 ? record::kMadeNoSync
+                                                   : has_waited ? record::kWaitedForSync
+                                                                : record::kAnsweredBeforeSync;
     return {};
   }
   state.refuse();

@@ -67,7 +67,7 @@ const figures = (() => {
   // What a click can hide: {label, colour}; none where a chart has one line.
   function keys({ kind, data }) {
     if (kind === "timeline") return runCharts.nodesOf(data);
-    if (kind === "waits") return waitCharts.keys;
+    if (kind === "waits") return waitCharts.keys.filter(({ label }) => data.rows.some((row) => label in row));
     if (isMultiple({ kind, data }) || !Array.isArray(data.series)) return [];
     if (kind === "percentiles") {
       return data.series.map(({ label }, i) => {

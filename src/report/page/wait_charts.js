@@ -8,18 +8,19 @@ const waitCharts = (() => {
   "use strict";
   const { text, colour } = parts;
 
-  /** @type {{label: "network" | "disk" | "rest", colour: string}[]} */
+  /** @type {{label: "network" | "disk" | "rest" | "undivided", colour: string}[]} */
   const kParts = [{ label: "network", colour: colour("series-1") }, { label: "disk", colour: colour("series-2") },
-                  { label: "rest", colour: colour("rule") }];
+                  { label: "rest", colour: colour("rule") }, { label: "undivided", colour: colour("series-3") }];
   const kDeployments = ["no delays", "zones", "regions"];
 
   /**
    * A bar for each row, the shortest first.
-   * @param {{rows: {label: string, network: number, disk: number, rest: number}[]}} data
+   * @param {{rows: {label: string, network?: number, disk?: number, rest?: number, undivided?: number}[]}} data
    * @param {{width: number, left: number}} size
    */
   function waits(data, size) {
-    const rows = data.rows.map((row) => ({ ...row, total: row.network + row.disk + row.rest }))
+    const rows = data.rows.map((row) => ({ network: 0, disk: 0, rest: 0, undivided: 0, ...row }))
+      .map((row) => ({ ...row, total: row.network + row.disk + row.rest + row.undivided }))
       .sort((a, b) => a.total - b.total).map((row, id) => ({ ...row, id, figure: `${(row.total / 1e3).toFixed(1)} ms` }));
     const pieces = rows.flatMap((row) => kParts.map(({ label }, i) => {
       const from = kParts.slice(0, i).reduce((sum, earlier) => sum + row[earlier.label], 0);
