@@ -7,6 +7,8 @@
 namespace raftperf::cluster {
 namespace {
 
+constexpr TomlReader::Range kClusterSizes{1, 9};
+
 void read_elections(TomlReader& top, const TomlReader::Mistakes& mistakes,
                     SystemDescriptor& system) {
   auto table = top.table("elections");
@@ -25,7 +27,6 @@ void read_elections(TomlReader& top, const TomlReader::Mistakes& mistakes,
 
 void read_variations(TomlReader& top, const TomlReader::Mistakes& mistakes,
                      SystemDescriptor& system) {
-  constexpr TomlReader::Range kNodes{1, 9};
   auto all = top.table("vary");
   if (!all) {
     return;
@@ -34,7 +35,7 @@ void read_variations(TomlReader& top, const TomlReader::Mistakes& mistakes,
     TomlReader table = *all->table(name);
     SystemDescriptor::Variation& variation = system.variations[name];
     variation.knobs = read_knob_values(table, "set", mistakes, system);
-    variation.nodes = static_cast<int>(table.integer("nodes", kNodes).value_or(0));
+    variation.nodes = static_cast<int>(table.integer("nodes", kClusterSizes).value_or(0));
     variation.unsafe_with = table.texts("unsafe_with");
     if (!table.has("set") && !table.has("nodes")) {
       all->fail(name, "varies nothing; give it `set` or `nodes`");
@@ -55,7 +56,7 @@ void read_defects(TomlReader& top, const TomlReader::Mistakes& mistakes, SystemD
     defect.title = table.text("title", name);
     defect.findings = table.texts("findings");
     defect.log = table.text("log", "");
-    defect.nodes = static_cast<int>(table.integer("nodes", kNodes).value_or(0));
+    defect.nodes = static_cast<int>(table.integer("nodes", kClusterSizes).value_or(0));
     defect.faults = table.texts("faults");
     defect.knobs = read_knob_values(table, "set", mistakes, system);
     if (defect.findings.empty() && !table.has("log")) {

@@ -91,8 +91,8 @@ Result<TraceColumn> find_time_column(const TraceColumns& columns, const Cells& f
   }
   if (found.empty()) {
     // Beside other numbers, one that is no Unix time may as well be an id.
-    const TraceColumns numbers =
-        columns_where(columns, [&first_row](const auto& each) { return each.time_of(first_row); });
+    const TraceColumns numbers = columns_where(
+        columns, [&first_row](const auto& each) { return each.time_of(first_row).has_value(); });
     found = columns_where(numbers, [&](const TraceColumn& each) {
       return each.time_of(first_row).value().is_absolute ||
              (numbers.size() == 1 && each.name.empty());

@@ -130,7 +130,7 @@ Table waits_table(const Explained& explained) {
   return table;
 }
 
-std::vector<std::string> notes_on(const Explanation& each, const Explained& explained) {
+std::vector<std::string> notes_on(const Explanation& each) {
   std::vector<std::string> notes;
   for (const auto& [name, waits] : {std::pair("round trips when idle", &each.idle.round_trips),
                                     {"syncs when idle", &each.idle.syncs},
@@ -179,7 +179,7 @@ Blocks waits_blocks(const Explained& explained) {
     notes.lines.push_back("round trips were not counted: " + explained.why_no_network);
   }
   for (const Explanation& each : explained.systems) {
-    std::ranges::move(notes_on(each, explained), std::back_inserter(notes.lines));
+    std::ranges::move(notes_on(each), std::back_inserter(notes.lines));
   }
   return {{waits_table(explained)}, {std::move(notes)}};
 }

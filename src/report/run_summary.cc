@@ -378,7 +378,7 @@ Blocks sync_time(const RunRecord& record) {
   if (!record.sync_time) {
     return {};
   }
-  const auto& [requested_us, measured_us, syncs] = *record.sync_time;
+  const auto& [requested_us, measured_us, syncs, first_write, has_unseen_syncs] = *record.sync_time;
   const auto text = [](double us) { return latency_text(std::llround(1e3 * us)); };
   return field("sync time", {text(requested_us) + " requested",
                              measured_us ? fmt::format("{} measured in {} syncs",
