@@ -141,7 +141,7 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
         {start + "4,10\n", "two rows have the same time"},
         {"time,node,rps\n0,a,5\n0,b,5\n0,c,5\n1,a,5\n1,b,5\n1,c,5\n", "may be a rate"},
         {"value,time\n5,0\n7,1\n9,2\n", "may be a rate"},
-        {start + "400,10\n", "no row follows for 6m36s"},
+        {start + "400,10\n", "no row follows for 396s"},
         {"time\trps\n0\t1.200\n1\t1.500\n", "group thousands"},
         {"timestamp,tz\n2026-03-04 23:59:59.0,UTC\n2026-03-05 00:59:59.1,CET\n",
          "offsets from UTC"},

@@ -45,8 +45,10 @@ std::string waits_sentence(const Explained& explained) {
   constexpr std::size_t kNamedMax = 3;
   std::vector<std::pair<std::string, std::vector<std::string>>> groups;
   for (const Explanation& each : explained.systems) {
-    std::vector<std::string> waits{counted_waits(each.idle.round_trips, "round trip"),
-                                   counted_waits(each.idle.syncs, "sync")};
+    std::vector<std::string> waits{
+        counted_waits(each.idle.round_trips, "round trip"),
+        (each.has_unseen_syncs && each.idle.syncs.count ? "at least " : "") +
+            counted_waits(each.idle.syncs, "sync")};
     std::erase(waits, "");
     const std::string text = listed(waits);
     const auto same =

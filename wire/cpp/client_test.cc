@@ -101,6 +101,8 @@ void answer_each_kind(const Frame& frame, Bytes& out) {
           : append_error(out, reply_to(frame), "no such node");
       break;
     case Kind::kAppliedWrites:
+    case Kind::kMembers:
+    case Kind::kChangeMembers:
     case Kind::kHello:
       FAIL();
   }

@@ -91,6 +91,8 @@ Bytes encode_request(const TestVector& vector, Kind kind) {
       break;
     case Kind::kAppliedWrites:
     case Kind::kStatus:
+    case Kind::kMembers:
+    case Kind::kChangeMembers:  // Its vectors are those of members_test.cc.
       break;
     case Kind::kTransferLeader:
       append_integer(body, vector.node("node"));
