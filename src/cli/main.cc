@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <poll.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -71,11 +69,9 @@ void rename_endpoints(std::vector<std::string>& words) {
   }
 }
 
-/// A result that could not be written is no success, unless its reader wanted no more.
+/// A result that could not be written is no success.
 int with_output(int status) {
-  const bool written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
-  pollfd output{.fd = STDOUT_FILENO, .events = 0, .revents = 0};
-  if (written || status != kDone || ::poll(&output, 1, 0) > 0) {
+  if (!is_output_lost() || status != kDone) {
     return status;
   }
   say(stderr, "raftperf: standard output could not be written; check that its disk has room\n");

@@ -3,6 +3,8 @@
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
 
 #include <ctime>
 
@@ -46,6 +48,11 @@ Result<void> check_bound(double p99_over_p50_max) {
   return p99_over_p50_max >= 1 && p99_over_p50_max <= 1000
              ? Result<void>()
              : Error{fmt::format("--bound {}: from 1 to 1000; example: 3", p99_over_p50_max)};
+}
+
+bool is_output_lost() {
+  pollfd output{.fd = STDOUT_FILENO, .events = 0, .revents = 0};
+  return (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) && ::poll(&output, 1, 0) == 0;
 }
 
 std::string dated_name(const std::string& what) {

@@ -30,6 +30,9 @@ bool is_target(const OptionSpec& spec);
 void add_bound(const Arguments& arguments, double& p99_over_p50_max);
 Result<void> check_bound(double p99_over_p50_max);
 
+/// Flushes standard output. A reader that has closed its pipe wanted no more, and loses nothing.
+bool is_output_lost();
+
 /// UTC-`what`.
 std::string dated_name(const std::string& what);
 

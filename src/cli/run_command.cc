@@ -35,7 +35,7 @@ conclude::Statements statements_of(const run::SessionResult& result) {
   return statements;
 }
 
-/// Prints; a full or closed output must not pass for success.
+/// Prints; a full output must not pass for success.
 /// After `--progress json` nothing but JSON stands on standard output, an object a line.
 bool print_result(const run::SessionResult& result, const Options& options,
                   const analysis::Target& target, Output output, report::Detail detail,
@@ -52,7 +52,7 @@ bool print_result(const run::SessionResult& result, const Options& options,
         with_client_line ? report::client_line(result.record) : "", "record",
         result.folder.string(), result.trouble.empty() ? "" : ": " + result.trouble);
   }
-  if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
+  if (is_output_lost()) {
     say(stderr, "raftperf: standard output: {}; the record is in {}\n", std::strerror(errno),
         result.folder.string());
     return false;

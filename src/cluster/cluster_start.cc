@@ -29,6 +29,10 @@ using std::chrono::milliseconds;
 constexpr int kNodesMax = 99;
 constexpr milliseconds kFirstCommitTimeout = 1s;  // Of one look whether the nodes still run.
 
+std::string utc_now_text() {
+  return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)));
+}
+
 Error refusal(const Json& job, const JobSpec& spec, const char* where) {
   const int pid = job.value("pid", -1);
   if (!spec.is_server()) {
@@ -184,8 +188,7 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
   TRY_ASSIGN(const auto knobs, resolve_knobs(system_, options.knobs));
   const std::string server = server_checksum(system_, place_.build, !is_here());
   const std::uint64_t run_token = run_token_.value_or(0);
-  // The run token is no secret: the nodes tell it to any client.
-  const std::string word = token_text(new_run_token());
+  const std::string word = token_text(new_run_token());  // Nodes tell the run token to any client.
   const DataMedium medium = system_.durability.at(durability).medium;
   // Here several clusters may run, each for a run of its own.
   name_ = system_.name + (is_here() && options.is_for_one_run ? "-" + token_text(run_token) : "");
@@ -244,8 +247,7 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
                                  {"description", system_.checksum},
                                  {"version", built_version(system_, place_.build)},
                                  {"server_flags", system_.choice.flags},
-                                 {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}",
-                                                             fmt::gmtime(std::time(nullptr)))}},
+                                 {"started_utc", utc_now_text()}},
                        .executable = context.executable,
                        .join_command = std::move(command.to_join)};
     jobs.push_back(to_json(with_fault_support(spec, node, options)));

@@ -125,6 +125,8 @@ void add_workload_and_faults(RunRecord& record) {
   record.faults[0].id = 1;
   record.faults[0].is_instant = true;
   record.faults[0].episode = 2;
+  record.faults[0].before = {2400, 0.25, 0.5};
+  record.faults[0].during = {63'000, 0.125, 0.75};
   record.faults[0].nodes_with_snapshot = 2;
   record.flamegraphs = {{"leader", 1, "leader.folded", "perf", 1001, 80, true, "no symbols"}};
   record.findings = {{"changed", 2, 1, "us", "none", "result"}};
@@ -143,7 +145,7 @@ void add_workload_and_faults(RunRecord& record) {
                   10,
                   MemberLatencyRecord{11, 12, 13, 14},
                   {{"sync", "the server does not count"}}}};
-  record.sync_time = {1000, 1062.5, 77};
+  record.sync_time = {1000, 1062.5, 77, "waited", true};
   record.network = {"relay", {{1, 2, 70.5, 71.5}}, RelayRecord{72.5, 0.5, 73, 74, 75.5, 76.5}};
 }
 

@@ -103,7 +103,7 @@ std::vector<std::string> node_event_parts(const record::RunRecord& record) {
   constexpr std::size_t kShown = 6;
   std::vector<std::string> parts;
   for (const record::EventRecord& event : record.cluster.events) {
-    if (event.code == "silent" || event.code == "load_moved") {
+    if (event.code == "silent" || event.code == "load_moved" || event.code == "damage_refused") {
       parts.push_back(printable_text(event.detail));
     }
   }

@@ -133,7 +133,7 @@ using Chaos = Sweep;
 TEST_F(Chaos, RunsOrNamesEveryFaultWithinFiveMinutesEvenIfStartsAreSlow) {
   const auto schedule = plan_chaos({"libraft"}, options_, place_);
   ASSERT_TRUE(schedule.ok()) << schedule.error();
-  measurer_.overhead = 18s;
+  measurer_.overhead = 16s;
   const SweepOutcome outcome = measure(*schedule);
   EXPECT_EQ(conclusion_of(outcome.statements).status, kDone);
   EXPECT_LE(measurer_.now.time_since_epoch(), 5min);

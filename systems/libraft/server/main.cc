@@ -301,7 +301,8 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
         return;
       case RAFT_BADID:
         wire::append_error(from.reply(), to,
-                           fmt::format("node {} is not a voter in this cluster", target));
+                           fmt::format("node {} is not one of 0 to {}, or no voter", target,
+                                       options_.nodes.size() - 1));
         return;
       default:
         wire::append_error(from.reply(), to, raft_strerror(code));

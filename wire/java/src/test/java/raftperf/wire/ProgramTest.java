@@ -36,8 +36,8 @@ class ProgramTest {
         mistake("--pending-max 0"));
     assertEquals("--drain-timeout 2: expected a duration, such as 500ms",
         mistake("--drain-timeout 2"));
-    assertEquals("--x: unknown option; there are --nodes, --node, --listen, --dir, --run-token, "
-        + "--pending-max, --drain-timeout", mistake("--x 1"));
+    assertEquals("--x: unknown option; there are --nodes, --node, --founders, --join-as, --listen, "
+        + "--dir, --run-token, --pending-max, --drain-timeout", mistake("--x 1"));
     assertEquals("--dir: expected --NAME VALUE; the system's system.toml lists the options",
         mistake("--dir"));
   }
