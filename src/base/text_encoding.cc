@@ -19,7 +19,8 @@ Converted convert_text(std::string_view bytes, const char* from, const char* to)
   if (std::bit_cast<std::intptr_t>(converter) == -1) {
     return result;
   }
-  char* input = std::bit_cast<char*>(bytes.data());  // iconv does not write to it.
+  std::string copy(bytes);  // iconv takes no pointer to constant bytes.
+  char* input = copy.data();
   std::size_t left = bytes.size();
   std::array<char, 4096> buffer{};
   for (bool has_more = left > 0; has_more;) {

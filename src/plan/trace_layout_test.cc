@@ -48,7 +48,7 @@ class WrittenLoad {
     std::tm parts{};
     std::array<char, 64> date{};
     (void)std::strftime(date.data(), date.size(), dates_, ::gmtime_r(&time, &parts));
-    return *dates_ == '\0' ? std::to_string(1000 * row * step_s_) : date.data();
+    return *dates_ == '\0' ? std::to_string(step_s_ * row * 1000) : date.data();
   }
 
   /// Of the series from `first` to `last`, together.

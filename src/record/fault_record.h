@@ -60,7 +60,8 @@ struct FaultRecord {
   std::optional<double> catch_up_s;      ///< Healing only; none: not reached, or unknown.
   std::string catch_up_unknown{};        ///< Why it cannot be observed; empty if it can.
   bool outage_ended_by_timeout = false;  ///< As `OutageRecord::ended_by_timeout`, for the longest.
-  bool is_instant = false;  ///< The step neither begins nor ends a fault that is in force.
+  bool is_instant = false;      ///< The step neither begins nor ends a fault that is in force.
+  bool knows_elections = true;  ///< Otherwise `elections` is 0 because none could be seen.
   /// Injection only, with its healing: stable, recovers or stays_down.
   std::string outcome{};
   std::optional<ReturnRecord> returned{};  ///< Healing only, of a fault that kept a node away.
@@ -81,7 +82,6 @@ struct FaultRecord {
   int episode = 0;         ///< From 1; 0 if the fault is in none.
   std::optional<PhaseRecord> before{};  ///< Injection only: before the run's first fault.
   std::optional<PhaseRecord> during{};  ///< Injection only; none if it covers no second's middle.
-  bool knows_elections = true;          ///< Otherwise `elections` is 0 because none could be seen.
 
   /// Whether it came after a window of this length, so that no load measured its effect.
   [[nodiscard]] bool is_after(double window_s) const { return window_s > 0 && at_s >= window_s; }

@@ -87,9 +87,9 @@ std::vector<std::string> consensus_systems() {
 /// How a library's own text names the member with this id as a voter.
 std::string witness_of(const std::string& system, int id) {
   const std::map<std::string, std::string> patterns{
-      {"braft", R"("library":"[^"]*:2[,"])"},
+      {"braft", R"("library":"[^"]*:2:0[,"])"},
       {"dragonboat", fmt::format("applied ADD ccid [^\\n]*n0{}", id + 1)},
-      {"etcd-raft", fmt::format(R"(switched to configuration voters=\([0-9 ]*{}\))", id + 1)},
+      {"etcd-raft", fmt::format(R"(switched to configuration voters=\([0-9a-f ]*{:x}\))", id + 1)},
       {"hashicorp-raft", fmt::format(R"(\{{Suffrage:Voter ID:{} )", id)},
       {"raft-rs", fmt::format(R"(voters: \[?[0-9, ]*{})", id + 1)},
       {"ratis", fmt::format(R"(set configuration[^\n]*n{}\|)", id)},

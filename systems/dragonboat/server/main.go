@@ -54,7 +54,6 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	}
 	tick := heartbeat.Truncate(time.Millisecond)
 	logger.GetLogger("raft").SetLevel(logger.ERROR)
-	logger.GetLogger("rsm").SetLevel(logger.WARNING)
 	logger.GetLogger("transport").SetLevel(logger.WARNING)
 
 	n := &node{
