@@ -91,6 +91,9 @@ class Injector {
   bool await_healing(int episode);
   bool is_changing_members(const Entry& entry);
   bool await_recovery(const Fault& of_episode);
+  /// By the node that is furthest; 0 if none counts them.
+  [[nodiscard]] std::uint64_t applied_operations() const;
+  void report_stall(const Fault& of_episode, Clock::duration length);
   [[nodiscard]] bool do_nodes_answer(Clock::time_point since) const;
   /// From when a fault no longer waits for a target. REQUIRES: its episode has begun.
   [[nodiscard]] Clock::time_point last_chance_of(const Fault& fault, Clock::time_point begun) const;

@@ -73,6 +73,29 @@ bool Injector::do_nodes_answer(Clock::time_point since) const {
   });
 }
 
+std::uint64_t Injector::applied_operations() const {
+  std::uint64_t most = 0;
+  for (const cluster::NodeView& view : node_views()) {
+    most = std::max(most, view.last ? view.last->operation_count.value_or(0) : 0);
+  }
+  return most;
+}
+
+void Injector::report_stall(const Fault& of_episode, Clock::duration length) {
+  std::vector<std::string_view> names;
+  for (const Entry& entry : entries_) {
+    if (entry.fault.episode == of_episode.episode &&
+        std::ranges::count(names, entry.fault.name) == 0) {
+      names.push_back(entry.fault.name);
+    }
+  }
+  controls_.log.record(
+      cluster::EventCode::kServiceAbandoned, std::nullopt,
+      fmt::format("the cluster acknowledged no write for {:.1f} s after the end of episode {} ({})",
+                  std::chrono::duration<double>(length).count(), of_episode.episode_number(),
+                  fmt::join(names, ", ")));
+}
+
 bool Injector::await_recovery(const Fault& of_episode) {
   auto healed = Clock::now();
   const auto is_catching_up = [&of_episode](const Entry& entry) {
@@ -81,6 +104,7 @@ bool Injector::await_recovery(const Fault& of_episode) {
   const auto changes_members = [](const Entry& entry) {
     return entry.fault.kind().needs.membership;
   };
+  std::uint64_t applied_halfway = 0;
   // The limit runs only once the nodes are up, since a start has its own.
   for (auto complete = healed; wait_until(Clock::now() + kEpisodeLook);) {
     const auto now = Clock::now();
@@ -113,25 +137,19 @@ bool Injector::await_recovery(const Fault& of_episode) {
              cluster::compare_member_lists(controls_.status, *controls_.monitor, controls_.log);
     }
     complete = is_starting && now < healed + controls_.patience ? now : complete;
+    if (now < complete + *of_episode.recovers_within / 2) {
+      applied_halfway = applied_operations();
+    }
     if (now < complete + *of_episode.recovers_within) {
       continue;
     }
-    why_no_episode_ = serves ? "a node had not caught up" : "the cluster had stalled";
-    has_stalled_ = !serves;
-    if (!serves) {
-      std::vector<std::string_view> names;
-      for (const Entry& entry : entries_) {
-        if (entry.fault.episode == of_episode.episode &&
-            std::ranges::count(names, entry.fault.name) == 0) {
-          names.push_back(entry.fault.name);
-        }
-      }
-      controls_.log.record(
-          cluster::EventCode::kServiceAbandoned, std::nullopt,
-          fmt::format(
-              "the cluster acknowledged no write for {:.1f} s after the end of episode {} ({})",
-              std::chrono::duration<double>(now - healed).count(), of_episode.episode_number(),
-              fmt::join(names, ", ")));
+    // A backlog can make every reply too late, although the cluster commits.
+    has_stalled_ = !serves && applied_operations() <= applied_halfway;
+    why_no_episode_ = serves         ? "a node had not caught up"
+                      : has_stalled_ ? "the cluster had stalled"
+                                     : "the cluster was overloaded";
+    if (has_stalled_) {
+      report_stall(of_episode, now - healed);
     }
     return false;
   }

@@ -105,7 +105,8 @@ class EpisodeWriter {
     const std::int64_t begun = start + dice_.of_any_size(timeout_ / 10, timeout_);
     // A joint change takes two round trips.
     const std::int64_t during = begun + dice_.between(0, 2 * first.delay_ms);
-    const std::int64_t end = during + dice_.of_any_size(2 * timeout_, 8 * timeout_);
+    // The others have time for an election, and to move on.
+    const std::int64_t end = during + dice_.between(3 * timeout_, 8 * timeout_);
     entries.push_back(timed(first.text, start, end - start));
     entries.push_back(fmt::format("{}@{}ms", change, begun));
     if (interrupts) {

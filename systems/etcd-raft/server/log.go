@@ -28,6 +28,7 @@ func (n *node) openLog(dir string, logger *zap.Logger) error {
 		return err
 	}
 	n.snapshots = snap.New(logger, snapshotDir)
+	wal.SegmentSizeBytes = *segmentSize
 	if !wal.Exist(logDir) {
 		if err := n.createLog(logDir, logger); err != nil {
 			return err

@@ -35,6 +35,7 @@ var (
 	stepDown          = flag.String("step-down-on-removal", "on", "on or off: a leader that no longer votes steps down")
 	inflightMessages  = flag.Int("inflight-messages", 512, "unanswered messages with entries to a follower")
 	messageSize       = flag.Uint64("message-size", 1<<20, "bytes of entries in one message to a follower")
+	segmentSize       = flag.Int64("segment-size", wal.SegmentSizeBytes, "bytes of a log file")
 	snapshotThreshold = flag.Uint64("snapshot-threshold", 100000, "entries between two snapshots")
 	snapshotTrailing  = flag.Uint64("snapshot-trailing", 5000, "entries kept for followers that lag")
 )
