@@ -21,6 +21,9 @@ std::string too_large(const TextLimits& limits) {
 }
 
 Result<void> check_lines(std::string_view text, const TextLimits& limits) {
+  if (text.find('\n') == std::string_view::npos && text.find('\r') < text.size() - 1) {
+    return Error{"its lines end with CR; save the file with LF or CRLF"};
+  }
   for (std::size_t at = 0, number = 1; at < text.size(); ++number) {
     const std::size_t end = std::min(text.find('\n', at), text.size());
     if (end - at > limits.line_bytes) {

@@ -154,6 +154,13 @@ Result<RateSeries> read_rate_series(TraceTable table, const SeriesLayout& layout
   for (auto& [key, rows] : all) {
     TRY(prefixed(file + ":", add_changes(rows, layout, changes)));
   }
+  constexpr std::chrono::hours kOffsetsMax{24 * 365};
+  if (const load::Duration first = changes.empty() ? 0s : changes.begin()->first;
+      first > 1h && first < kOffsetsMax && changes.rbegin()->first - first < first / 1000) {
+    return Error{file +
+                 ": its times may be a spreadsheet's serial dates; save them as 2026-01-31 "
+                 "18:17:03, or count them from 0"};
+  }
   RateSeries series;
   long double per_s = 0;
   long double due = 0;

@@ -51,7 +51,8 @@ TraceColumns columns_in(const Cells& header, const std::vector<Cells>& rows) {
     if (clock != first.end() && is_timestamp(column.cell_of(first) + " " + *clock)) {
       column.clock = static_cast<std::size_t>(clock - first.begin());
     }
-    if (std::ranges::any_of(rows, [&](const Cells& row) { return !column.cell_of(row).empty(); })) {
+    if (rate_unit_of(column.name) ||
+        std::ranges::any_of(rows, [&](const Cells& row) { return !column.cell_of(row).empty(); })) {
       all.push_back(std::move(column));
     }
   }

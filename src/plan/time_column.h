@@ -36,7 +36,7 @@ struct TraceColumn {
 };
 using TraceColumns = std::vector<TraceColumn>;
 
-/// Those with a cell in one of `rows`. A date and a time of day are one column.
+/// Those with a cell in `rows` or a rate's name. A date and a time of day are one column.
 TraceColumns columns_in(const Cells& header, const std::vector<Cells>& rows);
 
 /// By its name, or its number from 1. An error names `option`.
