@@ -112,9 +112,9 @@ std::optional<double> Explanation::predicted_ms(std::optional<double> rtt_ms,
   const auto disk = rise_along(loaded.syncs.medians, sync_ms);
   const auto base =
       loaded.syncs.medians.empty() ? std::nullopt : loaded.syncs.medians.front().median_ms;
-  return base && network && disk
-             ? std::optional(std::max(undelayed_ms.value_or(0), *base + *network + *disk))
-             : std::nullopt;
+  return base && network && disk ? std::optional(std::max(std::min(*base, undelayed_ms.value_or(0)),
+                                                          *base + *network + *disk))
+                                 : std::nullopt;
 }
 
 bool Explanation::queues_for_network() const {

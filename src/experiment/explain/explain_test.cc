@@ -128,6 +128,8 @@ TEST_F(Explain, AMedianThatCannotBeDividedGetsAWholeBar) {
   explained.systems.push_back(explained.systems.at(0));
   explained.systems.back().system = "other";
   explained.systems.back().loaded.syncs.count.reset();
+  explained.systems.back().undelayed_ms = 2;
+  EXPECT_NEAR(explained.systems.back().predicted_ms({}, {}).value(), 1.4, 1e-6);
   std::string captions;
   for (const report::Section& section : explanation_document(explained).sections) {
     for (const report::Block& block : section.blocks) {
