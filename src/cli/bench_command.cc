@@ -37,7 +37,7 @@ class BenchCommand final : public Command {
                                   "--on", "--set", "--out", "--json", "--markdown", "--verbose"});
     arguments().add_examples(
         {"raftperf bench                               # libraft",
-         "raftperf bench libraft openraft etcd         # which one is fastest?",
+         "raftperf bench libraft openraft etcd-raft    # which one is fastest?",
          "raftperf bench openraft --durability fsync   # with a durable log"});
   }
 
