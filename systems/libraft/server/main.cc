@@ -135,8 +135,7 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
   }
 
   void turn() {
-    const bool is_calm = stage_ == Stage::kServing && !node_.failure();
-    if (is_calm && proposals_.batch_is_empty() && clients_.are_flushed()) {
+    if (stage_ == Stage::kServing && proposals_.batch_is_empty() && clients_.are_flushed()) {
       return;  // Most turns: the loop woke for the log or for a peer.
     }
     do {
@@ -146,10 +145,6 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
       }
       clients_.flush();  // Reads on where a client was paused, which may propose again.
     } while (!proposals_.batch_is_empty());
-    if (node_.failure() && stage_ != Stage::kClosing && stage_ != Stage::kClosed) {
-      events_.emit("failed", {{"reason", *node_.failure()}});
-      ::_exit(1);  // The library can crash while it closes after a failed write.
-    }
   }
 
   void start_timer(std::uint64_t timeout_ms) {

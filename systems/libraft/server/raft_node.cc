@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
@@ -215,7 +216,7 @@ int RaftNode::propose(std::span<const raft_buffer> entries) {
   batch_->begin();
   submit_each(entries);
   if (const int code = batch_->flush(); code != 0) {
-    fail(fmt::format("the log could not be written: {}", raft_strerror(code)));
+    fail_write(code);
   }
   return 0;
 }
@@ -223,7 +224,7 @@ int RaftNode::propose(std::span<const raft_buffer> entries) {
 // Despite its documentation, raft_apply of 0.22 ignores every entry but the first.
 void RaftNode::submit_each(std::span<const raft_buffer> entries) {
   for (const raft_buffer& entry : entries) {
-    if (failure_ || closing_) {
+    if (closing_) {
       raft_free(entry.base);
     } else if (const int code = submit({&entry, 1}); code != 0) {
       // Earlier entries may still commit, so the batch cannot be refused. The library may have
@@ -261,10 +262,6 @@ void RaftNode::proposal_done(ApplyRequest* request, int status) {
     return;  // Once for all its entries; each is answered by `apply_entry`.
   }
   owner_.leadership_lost();
-  if (status != RAFT_LEADERSHIPLOST && status != RAFT_SHUTDOWN && status != RAFT_CANCELED) {
-    // libraft would go on as leader with a log that differs from its followers'.
-    fail(fmt::format("the log could not be written: {}: {}", raft_strerror(status), raft_.errmsg));
-  }
 }
 
 int RaftNode::transfer(std::int32_t to) {
@@ -405,10 +402,15 @@ int RaftNode::restore_snapshot(raft_buffer& buffer) {
   return 0;
 }
 
-void RaftNode::fail(std::string why) {
-  if (!failure_) {
-    failure_ = std::move(why);
+void RaftNode::fail(const std::string& why) const {
+  if (!closing_) {
+    events_.emit("failed", {{"reason", why}});
+    ::_exit(1);
   }
+}
+
+void RaftNode::fail_write(int code) {
+  fail(fmt::format("the log could not be written: {}: {}", raft_strerror(code), io_.get()->errmsg));
 }
 
 }  // namespace raftperf::libraft

@@ -70,9 +70,6 @@ class RaftNode final : public Log {
   [[nodiscard]] const StateMachine& state() const noexcept { return state_; }
   [[nodiscard]] const SyncCounter& syncs() const noexcept { return syncs_; }
 
-  /// Why this node can no longer work (a disk error, a foreign entry), if it cannot.
-  [[nodiscard]] const std::optional<std::string>& failure() const noexcept { return failure_; }
-
  private:
   struct ApplyRequest;
   struct BarrierRequest;
@@ -92,7 +89,9 @@ class RaftNode final : public Log {
   int submit(std::span<const raft_buffer> entries);
   void submit_each(std::span<const raft_buffer> entries);
   void add_barrier();
-  void fail(std::string why);
+  /// Ends the process, unless it is closing: libraft 0.15 diverges or crashes if it goes on.
+  void fail(const std::string& why) const;
+  void fail_write(int code);
 
   int apply_entry(const raft_buffer& entry);
   int take_snapshot(raft_buffer** buffers, unsigned* count);
@@ -105,7 +104,7 @@ class RaftNode final : public Log {
   uv_loop_t* loop_;
   NoDelayTransport transport_;
   GuardedIo io_;
-  SyncCounter syncs_;
+  SyncCounter syncs_{[this](int code) { fail_write(code); }};
   SyncCounter::Append append_ = nullptr;  ///< The library's own.
   std::optional<BatchedIo> batch_;        ///< Only if `raft_apply` takes single entries.
   raft_fsm fsm_{};
@@ -124,7 +123,6 @@ class RaftNode final : public Log {
   std::uint64_t dropped_seen_ = 0;
   std::uint64_t snapshots_ = 0;
   std::uint64_t snapshot_said_ms_ = 0;
-  std::optional<std::string> failure_;
   std::vector<std::unique_ptr<ApplyRequest>> idle_requests_;
 };
 

@@ -26,6 +26,8 @@ int SyncCounter::append(Append inner, raft_io* io, raft_io_append* request,
   const int code = inner(io, &wrapped->own, entries, count, &SyncCounter::appended);
   if (code == 0) {
     [[maybe_unused]] const Request* owned_by_callback = wrapped.release();
+  } else if (code != RAFT_TOOBIG) {
+    failed_(code);
   }
   return code;
 }
@@ -39,6 +41,8 @@ void SyncCounter::appended(raft_io_append* own, int status) {
       ++self.syncs_;
       self.time_ += Clock::now() - std::max(request->at, self.idle_since_);
     }
+  } else if (status != RAFT_CANCELED) {
+    self.failed_(status);
   }
   if (request->theirs->cb != nullptr) {
     request->theirs->cb(request->theirs, status);

@@ -3,7 +3,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <utility>
 
 #include "systems/libraft/server/raft_c.h"
 
@@ -19,6 +21,9 @@ class SyncCounter {
  public:
   using Append = decltype(raft_io::append);
 
+  /// `failed` gets the code of each failed write, before the library learns of it.
+  explicit SyncCounter(std::function<void(int)> failed) : failed_(std::move(failed)) {}
+
   /// `raft_io::append`, where `inner` is the library's own.
   int append(Append inner, raft_io* io, raft_io_append* request, const raft_entry* entries,
              unsigned count, raft_io_append_cb done);
@@ -33,6 +38,7 @@ class SyncCounter {
 
   static void appended(raft_io_append* own, int status);
 
+  std::function<void(int)> failed_;
   std::uint64_t syncs_ = 0;
   std::uint64_t entries_ = 0;
   Clock::duration time_{0};
