@@ -26,7 +26,8 @@ Heard after_append(int refusal, int status) {
   raft_io_append request{};
   request.data = &heard;
   const int code = counter.append(
-      [](raft_io* own, raft_io_append* append, const raft_entry*, unsigned, raft_io_append_cb done) {
+      [](raft_io* own, raft_io_append* append, const raft_entry*, unsigned,
+         raft_io_append_cb done) {
         auto& fake = *static_cast<Disk*>(own->impl);
         append->cb = done;
         fake.pending = append;
