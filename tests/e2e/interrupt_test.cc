@@ -25,12 +25,14 @@ class Interrupt : public LibraftTest {
   };
 
   /// A long run that has come to its measurement.
-  Running start_long_run(const Words& more = {}) {
-    Process tool = start(run_libraft(
-        Words{"--mode", "open", "--rate", "500", "--warmup", "500ms", "--measure", "120s"} + more));
-    auto nodes = nodes_of(tool, 3);
+  Running start_long_run(std::size_t cluster_size = 3, const Words& more = {}) {
+    Process tool =
+        start(run_libraft(Words{"--cluster-size", std::to_string(cluster_size), "--mode", "open",
+                                "--rate", "500", "--warmup", "500ms", "--measure", "120s"} +
+                          more));
+    auto nodes = nodes_of(tool, cluster_size);
     auto data = data_directories(servers());
-    EXPECT_EQ(data.size(), 3U);
+    EXPECT_EQ(data.size(), cluster_size);
     EXPECT_TRUE(tool.says(" s at qps=", 60s)) << tool.err();
     return {.tool = std::move(tool), .nodes = std::move(nodes), .data = std::move(data)};
   }
@@ -46,7 +48,7 @@ class Interrupt : public LibraftTest {
   }
 
   void expect_interrupted_record(const Ended& ended) const {
-    EXPECT_EQ(ended.status, kInterrupted) << ended.err;
+    EXPECT_EQ(ended.status, kInterrupted) << ended.out << ended.err;
     const auto record = read_record();
     EXPECT_TRUE(record.window.interrupted);
     EXPECT_GT(record.books.scheduled, 0U);
@@ -81,7 +83,8 @@ INSTANTIATE_TEST_SUITE_P(Signals, OtherSignal, ::testing::Values(SIGTERM, SIGHUP
 
 TEST_F(Interrupt, TwiceDoesNotWaitForAnswers) {
   // A leader that is stopped answers nothing: the drain would last its whole 60 s.
-  Running running = start_long_run({"--timeout", "60s"});
+  // It has no peers, because libraft can crash at SIGTERM while a deposed leader truncates its log.
+  Running running = start_long_run(1, {"--timeout", "60s"});
   ASSERT_TRUE(pause_with_requests_in_flight(running.nodes.front().pid));
   running.tool.send_signal_to_group(SIGINT);
   ASSERT_TRUE(eventually([&] { return !has_pending_signal(running.tool.pid(), SIGINT); }, kLong));
