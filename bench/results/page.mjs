@@ -68,20 +68,23 @@ function tablesOf(program, part, measurements) {
   /** @type {string[]} */
   const tables = searches.length > 0 ? randomParagraphs(searches) : [];
   const scores = [];
+  /** @type {Map<string, string[]>} The rows of partial partitions, by their table's head. */
+  const outcomes = new Map();
   for (const { folder } of measurements.filter((each) => !each.searches)) {
     const analysis = JSON.parse(outputOf(program, ["analyze", folder, "--json"]));
     const { answer, scorecard, safety_violations: violations } = analysis;
     const printed = outputOf(program, ["analyze", folder, "--markdown"]);
-    const partitions = /^Partial partitions\n\n((?:\|.*\n)+)/m.exec(printed)?.[1];
+    const [, head, partitions] = /^Partial partitions\n\n((?:\|.*\n){2})((?:\|.*\n)+)/m.exec(printed) ?? [];
     const [headline] = printed.split("\n");
     const tableNamesFailure = !partitions && scorecard.some((/** @type {any} */ each) => each.failure);
     const tableNamesViolation = !partitions && scorecard.some((/** @type {any} */ each) => each.safety === "violated");
     if ((violations.length > 0 && !tableNamesViolation) || (headline.includes(" FAILED: ") && !tableNamesFailure)) tables.push(headline);
-    if (partitions) tables.push(partitions);
+    if (partitions) outcomes.set(head, [...outcomes.get(head) ?? [], ...partitions.split(/^/m)]);
     else if (scorecard.length > 0) scores.push(...scorecard);
     else if (LATENCY_PARTS.includes(part) && analysis.series.length > 0) tables.push(latencyTable(analysis));
     else tables.push(answer.systems.length > 0 ? comparisonTable(answer) : printed);
   }
+  for (const [head, rows] of outcomes) tables.push(head + rows.sort().join(""));
   return scores.length > 0 ? [...tables, (SCORE_TABLES[part] ?? crashTable)(scores)] : tables;
 }
 
