@@ -207,8 +207,10 @@ const parts = (() => {
   }
   const short = (us) =>
     us >= 1e6 ? `${us / 1e6} s` : us >= 1e3 ? `${us / 1e3} ms` : `${us} µs`;
+  // The `limit` of a name that has `width` px. Outside a browser, Vega overestimates its width.
+  const nameLimit = (width) => (globalThis.document ? 1 : 1.5) * width;
 
   return { text, colour, logDomain, logAxis, linearAxis, rateLabel, microsLabel,
            config, shown, coloured, places, spread, labels, invisible, tooltip, strips, stripsAround,
-           target, targetAbove, left: kLeft };
+           target, targetAbove, nameLimit, left: kLeft };
 })();

@@ -353,7 +353,7 @@ const rateCharts = (() => {
         { mark: { type: "text", align: "left", x: 4, dy: -9, fontWeight: 600 },
           encoding: { y, text: { field: "figure" } } },
         { mark: { type: "text", align: "left", x: 1 - size.left, dy: 7, fontSize: 13,
-                  limit: (globalThis.document ? 1 : kEstimate) * (size.left - 8) },
+                  limit: parts.nameLimit(size.left - 8) },
           encoding: { y, text: { field: "label" } } },
         { mark: parts.invisible, encoding: { x: axis, y, ...parts.tooltip } },
       ],

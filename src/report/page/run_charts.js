@@ -271,7 +271,7 @@ const runCharts = (() => {
           encoding: { x, y, text: { field: "name" } } },
         { data: { values: rows },
           mark: { type: "text", align: "left", x: 1 - size.left, dy: beside ? 0 : -16, fontSize: 12.5,
-                  limit: (globalThis.document ? 1 : 1.5) * (beside ? size.left - 8 : size.width + size.left) },
+                  limit: parts.nameLimit(beside ? size.left - 8 : size.width + size.left) },
           encoding: { y, text: { field: "label" } } },
         { mark: parts.invisible, encoding: { x, y, ...parts.tooltip } },
       ],

@@ -35,7 +35,7 @@ const waitCharts = (() => {
           encoding: { x, x2: { field: "to" }, y, color: parts.coloured(kParts), ...parts.tooltip } },
         { data: { values: rows }, mark: { type: "text", align: "left", dx: 5, fontWeight: 600 },
           encoding: { x: { ...x, field: "total" }, y, text: { field: "figure" } } },
-        { data: { values: rows }, mark: { type: "text", align: "left", x: 1 - size.left, fontSize: 13, limit: size.left - 8 },
+        { data: { values: rows }, mark: { type: "text", align: "left", x: 1 - size.left, fontSize: 13, limit: parts.nameLimit(size.left - 8) },
           encoding: { y, text: { field: "label" } } },
       ],
     };
