@@ -16,7 +16,7 @@ import { comparisonTable, crashTable, membersTable } from "./tables.mjs";
 /** @typedef {import("./store.mjs").Measurement} Measurement */
 
 /** @type {Record<string, RegExp>} The charts of a part, by the names that `report --charts` gives them. */
-const CHARTS = { libraries: /^ranking/, original: /^latency/ };
+const CHARTS = { libraries: /^ranking/, original: /^latency/, waits: /^waits/ };
 
 const LATENCY_PARTS = ["deployments", "original"];
 
@@ -34,8 +34,6 @@ function outputOf(program, args) {
 
 /** @param {string} program @param {Measurement} measurement @returns {[string, string][]} The path and content of each. */
 function chartsOf(program, { part, folder }) {
-  const stored = path.join(folder, "waits.svg");
-  if (part === "waits" && fs.existsSync(stored)) return [[stored, fs.readFileSync(stored, "utf8")]];
   if (!CHARTS[part]) return [];
   const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "raftperf-charts-"));
   try {

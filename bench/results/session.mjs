@@ -81,7 +81,7 @@ function saveSearches({ program, folder, directory }, part, args, keys) {
     versions: Object.fromEntries(searches.map((each) => [each.system, each.version])), searches });
 }
 
-/** The chart and the printed text are stored too, since only `explain` itself can make them.
+/** The printed text is stored too, since the README quotes it.
  * @param {Settings} settings @param {Command} command @param {string[]} args @param {string} out @returns {number} The exit status. */
 function measureWaits({ program, folder, options }, { part, env }, args, out) {
   fs.rmSync(out, { recursive: true, force: true });
@@ -90,9 +90,8 @@ function measureWaits({ program, folder, options }, { part, env }, args, out) {
   const { commit, versions } = buildsIn(out);
   if (!contentOf(path.join(out, "explain.json")) || Object.keys(versions).length === 0) return status || 1;
   replaceFile(path.join(out, "explain.txt"), stdout.replaceAll(out, "results/explain"));
-  const drawn = execute([process.execPath, path.join(path.dirname(program), "report-page/write_charts.mjs"), path.join(out, "report.html"), out]);
   save(folder, part, [out], { ...originOf(program, args, env), commit, versions });
-  return status || drawn.status;
+  return status;
 }
 
 /** @param {Settings} settings @param {Command} command @param {string[]} args @param {string} out @returns {number} The exit status. */

@@ -17,7 +17,7 @@ import path from "node:path";
  */
 
 const ORIGIN = { raftperf: String, date: String, os: String, method: String };
-const KEPT = ["sweep.csv", "figures.json", "explain.json", "explain.txt", "waits.svg", "study.md", "study-charts"];
+const KEPT = ["sweep.csv", "figures.json", "explain.json", "explain.txt", "study.md", "study-charts"];
 
 /** @param {any} value @param {Record<string, {name: string}>} types @param {string} [prefix] @returns {void} */
 function expectFields(value, types, prefix = "") {

@@ -58,7 +58,7 @@ class Bench extends Sandbox {
   }
 
   generateFrom(source, target) {
-    fs.cpSync(ROOT + source, `${this.path}/${target}`, { recursive: true, filter: (file) => !/(?<!waits)\.svg$/.test(file) });
+    fs.cpSync(ROOT + source, `${this.path}/${target}`, { recursive: true, filter: (file) => !file.endsWith(".svg") });
     assert.deepEqual(this.run(MAIN, { RAFTPERF }), { status: 0, output: "" });
     return this.read();
   }
@@ -104,17 +104,22 @@ test("the README's output of explain is from the stored one", () => {
 
 test("the waits are stored with their chart and the JVM's options, and a missing count has its reason", () => {
   const box = new Bench();
-  const counts = (syncs) => ({ round_trips: { count: 1.02, why_not: "" }, syncs: { count: syncs, why_not: syncs ? "" : "no line" } });
-  const explained = { conclusion: { exit_status: 0 }, rate_per_s: 200, systems: [
-    { title: "slow", idle: counts(1.96), loaded: counts(null), p50_ms: { zones: 6.04 } },
-    { title: "fast", idle: counts(1), loaded: counts(1.5), p50_ms: { zones: 2 } }] };
-  box.write("raftperf", FAKE.replace(/\[ "\$SAFETY" = ok \]$/, () =>
-    `rm "$out/sweep.csv"; echo '${JSON.stringify(explained)}' >"$out/explain.json"; echo "$JAVA_TOOL_OPTIONS in $out"`));
-  box.write("report-page/write_charts.mjs", 'import fs from "node:fs"; fs.writeFileSync(`${process.argv[3]}/waits.svg`, "<svg/>");');
+  const explained = JSON.parse(fileOfProject("docs/results/amd-epyc-2-cores/waits/explain.json"));
+  const system = (title, syncs, loadedSyncs, zones) => {
+    const made = { ...structuredClone(explained.systems[0]), title, system: title };
+    made.idle.round_trips.count = made.loaded.round_trips.count = 1.02;
+    made.idle.syncs.count = syncs;
+    Object.assign(made.loaded.syncs, { count: loadedSyncs, why_not: loadedSyncs ? "" : "no line" });
+    made.p50_ms.zones = zones;
+    return made;
+  };
+  box.write("explain.json", JSON.stringify({ ...explained, systems: [system("slow", 1.96, null, 6.04), system("fast", 1, 1.5, 2)] }));
+  box.write("raftperf", FAKE.replace(/\[ "\$SAFETY" = ok \]$/, () => 'rm "$out/sweep.csv"; cp explain.json "$out"; echo "$JAVA_TOOL_OPTIONS in $out"'));
   const { status, output } = box.measure("etcd --sections waits");
   assert.equal(status, 0, output);
   assert.match(box.read(), /^\| fast \| 1\.0 \| 1\.0 \| 1\.0 \| 1\.5 \| 2\.0 \|\n\| slow \| 1\.0 \| 2\.0 \| 1\.0 \| - \| 6\.0 \|\n\n- slow: no line\.$/m);
   assert.match(box.read(), /\(results\/mine\/waits\/waits\.svg\)/);
+  for (const name of ["fast", "slow"]) assert.ok(box.read("docs/results/mine/waits/waits.svg").includes(`>${name}<`), name);
   assert.match(box.read(), /^\| \[waits\].*with `JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1` \|$/m);
   assert.equal(box.read("docs/results/mine/waits/explain.txt"), "-XX:TieredStopAtLevel=1 in results/explain\n");
 
