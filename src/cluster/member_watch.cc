@@ -23,7 +23,22 @@ bool takes_part(const NodeView& view) {
          (!view.is_removed() && view.last && view.last->role == NodeStatus::Role::kLeader);
 }
 
+/// 0 for a node that cannot tell the members.
+std::uint64_t progress(const NodeView& view) {
+  const bool can_tell = view.contact == NodeView::Contact::kAnswers && takes_part(view);
+  return can_tell ? view.last->applied_index : 0;
+}
+
 }  // namespace
+
+std::size_t node_to_list_members(std::span<const NodeView> views) {
+  // A follower that was asked a moment later seems to be ahead, and its list may be wrong.
+  if (const auto leader = static_cast<std::size_t>(decide_leader(views).leader);
+      leader < views.size() && progress(views[leader]) > 0) {
+    return leader;
+  }
+  return static_cast<std::size_t>(std::ranges::max_element(views, {}, progress) - views.begin());
+}
 
 MemberWatch::MemberWatch(StatusSource source, const Endpoints& spares, Monitor& monitor,
                          EventLog& log, std::chrono::milliseconds interval, Listener listener)
@@ -46,17 +61,11 @@ MemberWatch::MemberWatch(StatusSource source, const Endpoints& spares, Monitor& 
 }
 
 std::vector<Member> MemberWatch::ask_for_list(const std::vector<NodeView>& views) {
-  const auto progress = [](const NodeView& view) {
-    const bool can_tell = view.contact == NodeView::Contact::kAnswers && takes_part(view);
-    return can_tell ? view.last->applied_index : 0;
-  };
-  const auto furthest = std::ranges::max_element(views, {}, [&progress](const NodeView& view) {
-    return std::pair(progress(view), view.last && view.last->role == NodeStatus::Role::kLeader);
-  });
-  if (progress(*furthest) == 0 || progress(*furthest) < listed_at_) {
+  const std::size_t node = node_to_list_members(views);
+  const std::uint64_t applied = progress(views[node]);
+  if (applied == 0 || applied < listed_at_) {
     return {};
   }
-  const auto node = static_cast<std::size_t>(furthest - views.begin());
   if (!probes_.contains(node)) {
     auto made = make_probes(source_, {monitor_.addresses()[node]});
     if (!made) {
@@ -65,7 +74,7 @@ std::vector<Member> MemberWatch::ask_for_list(const std::vector<NodeView>& views
     probes_[node] = *std::move(made);
   }
   std::vector<Member> members = probes_.at(node).front()->members(kListTimeout);
-  listed_at_ = members.empty() ? listed_at_ : progress(*furthest);
+  listed_at_ = members.empty() ? listed_at_ : applied;
   return members;
 }
 

@@ -6,12 +6,16 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <thread>
 #include <vector>
 
 #include "cluster/monitor.h"
 
 namespace raftperf::cluster {
+
+/// The leader if it answers, and otherwise the member that has applied most. REQUIRES: a node.
+std::size_t node_to_list_members(std::span<const NodeView> views);
 
 /// Keeps a monitor's nodes in step with the cluster's own member list. A member that joins at the
 /// address of a removed one is that node again; any other becomes a further node.
