@@ -22,6 +22,13 @@ bool follows_disk_error(const Account& account, const ExitAccount& exit) {
   });
 }
 
+/// Whether any fault that began before this exit gave the node an error, however long ago.
+bool has_met_disk_error(const Account& account, const ExitAccount& exit) {
+  return std::ranges::any_of(account.faults, [&exit](const FaultAccount& fault) {
+    return fault.met_until_s.contains(exit.node) && fault.in_force.from_s <= exit.at_s;
+  });
+}
+
 bool is_under(cluster::FaultNature nature, const Account& account, const ExitAccount& exit) {
   return std::ranges::any_of(account.faults, [&](const FaultAccount& fault) {
     return fault.tag.nature == nature && fault.in_force.contains(exit.at_s) &&
@@ -39,7 +46,8 @@ Ruling ruling_on(const Account& account, const ExitAccount& exit) {
              exit.how.may_be_deliberate()) {
     ruling.answer = Answer::kUndecided;  // An allocation that fails as a whole leaves no trace.
     when += ", but nothing shows that it met its full disk";
-  } else if (is_under(cluster::FaultNature::kFailedSyncs, account, exit)) {
+  } else if (is_under(cluster::FaultNature::kFailedSyncs, account, exit) &&
+             !has_met_disk_error(account, exit)) {
     when = "before any of its syncs had failed";
   }
   ruling.detail = fmt::format("node{} {}{} {}", exit.node,
