@@ -18,7 +18,8 @@ namespace raftperf::libraft {
 ///
 /// For each entry that a leader has stored, the library counts the votes of all uncommitted ones,
 /// which takes quadratic time for a batch. So a stored entry is reported only once its predecessor
-/// in the batch has committed. It could not commit any sooner.
+/// in the batch has committed. It could not commit any sooner, except during a change of the
+/// members: a leader that becomes the only voter counts its votes again only at such a report.
 class BatchedIo {
  public:
   /// Copies the functions of `io` that do the work, so the caller may replace them afterwards.
@@ -42,7 +43,7 @@ class BatchedIo {
     while (!stored_.empty()) {
       const Stored next = stored_.front();
       if (next.has_predecessor && !is_closing_ && node.state == RAFT_LEADER &&
-          node.commit_index < node.last_stored) {
+          node.configuration_uncommitted_index == 0 && node.commit_index < node.last_stored) {
         return;
       }
       stored_.pop_front();

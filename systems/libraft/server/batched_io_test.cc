@@ -115,6 +115,12 @@ TEST_F(StoredBatch, IsReportedWholeToADeposedLeader) {
   EXPECT_EQ(node.last_stored, 4U);
 }
 
+TEST_F(StoredBatch, IsReportedWholeDuringAChangeOfTheMembers) {
+  node.configuration_uncommitted_index = 4;
+  batch.report_stored();
+  EXPECT_EQ(node.last_stored, 4U);
+}
+
 TEST_F(StoredBatch, IsReportedWholeBeforeTheNodeCloses) {
   batch.close();
   EXPECT_EQ(node.last_stored, 4U);
