@@ -189,6 +189,7 @@ void take_safety(const Rows& all, const Rows& faulted, FaultScore& score) {
                                                       : faulted.front();
   score.safety = worst->safety;
   score.safety_detail = worst->safety_detail;
+  score.not_checked = worst->not_checked;
   std::uint64_t lost = 0;
   for (const SweepRow* row : all) {
     lost += row->missing.value_or(0);
@@ -301,6 +302,7 @@ Json to_json(const Scorecard& card) {
          {"not_caught_up", score.not_caught_up},
          {"catch_up_unknown", score.catch_up_unknown},
          {"deciding_settings", score.deciding_settings},
+         {"not_checked", score.not_checked},
          {"with_snapshot", score.with_snapshot},
          {"stopped_on_disk", score.stopped_on_disk},
          {"kept_running", score.kept_running},

@@ -66,6 +66,7 @@ struct FaultScore {
   std::optional<std::uint64_t> missing;  ///< None if unknown outcomes may hide a loss.
 
   SafetyStatus safety = SafetyStatus::kNone;  ///< The worst verdict.
+  std::string not_checked;                    ///< What a verdict of `ok` does not cover.
   std::string safety_detail;
 
   /// The timed runs by how they ended; see `kEndings`. Older runs do not say.

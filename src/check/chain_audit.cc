@@ -41,15 +41,17 @@ std::string ChainAudit::loss_text() const {
       breaks_ == 1 ? "" : fmt::format(", the first of {} such cases", report::count_text(breaks_)));
 }
 
-record::SafetyRecord ChainAudit::judge(record::VerificationRecord& record,
-                                       const record::SafetyEvidence& evidence, bool is_shared,
-                                       const std::string& problem) const {
-  record::SafetyRecord totals = record::judge_safety(record, evidence);
+record::CheckRecord ChainAudit::judge(record::VerificationRecord& record,
+                                      const record::SafetyEvidence& evidence, bool is_shared,
+                                      const std::string& problem) const {
+  record::CheckRecord totals = record::check_counts(record, evidence);
   if (totals.status == SafetyStatus::kViolated) {
     return totals;
   }
   const auto undecided = [&record](const std::string& reason) {
-    return record::SafetyRecord{.detail = fmt::format("{} ({})", reason, record.detail)};
+    return record::CheckRecord{.name = "chains",
+                               .status = SafetyStatus::kUndecided,
+                               .detail = fmt::format("{} ({})", reason, record.detail)};
   };
   if (is_broken()) {
     if (is_shared && (!record.applied || *record.applied > record.acknowledged + record.unknown)) {
@@ -59,7 +61,7 @@ record::SafetyRecord ChainAudit::judge(record::VerificationRecord& record,
     record.missing = breaks_;
     record.violations.push_back({.kind = "lost", .count = breaks_});
     record.detail = "lost acknowledged writes: " + loss_text();
-    return {.status = SafetyStatus::kViolated, .detail = record.detail};
+    return {.name = "chains", .status = SafetyStatus::kViolated, .detail = record.detail};
   }
   if (record.acknowledged == 0) {
     return undecided("no write was acknowledged");
@@ -71,9 +73,13 @@ record::SafetyRecord ChainAudit::judge(record::VerificationRecord& record,
     return undecided(evidence.unconfirmed);
   }
   record.checked_writes = record.acknowledged;
-  return {.status = SafetyStatus::kOk,
+  return {.name = "chains",
+          .status = SafetyStatus::kOk,
           .detail = fmt::format("none of {} acknowledged writes was lost; {}",
-                                report::count_text(record.acknowledged), record.detail)};
+                                report::count_text(record.acknowledged), record.detail),
+          .writes = record.acknowledged,
+          .values = record.acknowledged,
+          .nodes = evidence.replicas};
 }
 
 }  // namespace raftperf::run

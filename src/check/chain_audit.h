@@ -29,9 +29,9 @@ class ChainAudit {
 
   /// Adds the result to the totals in `record`, and gives the verdict of both. `is_shared`: other
   /// clients can reach the cluster. `problem` says why some keys were not read.
-  record::SafetyRecord judge(record::VerificationRecord& record,
-                             const record::SafetyEvidence& evidence, bool is_shared,
-                             const std::string& problem) const;
+  record::CheckRecord judge(record::VerificationRecord& record,
+                            const record::SafetyEvidence& evidence, bool is_shared,
+                            const std::string& problem) const;
 
  private:
   [[nodiscard]] std::string loss_text() const;

@@ -13,7 +13,7 @@ class ChainVerdict : public testing::Test {
     audit_.add({.ends = {{.key = 3, .value = 30, .open = {31}}, {.key = 5, .value = 50}}}, {});
   }
 
-  record::SafetyRecord judge(bool is_shared = false) {
+  record::CheckRecord judge(bool is_shared = false) {
     return audit_.judge(counts_, evidence_, is_shared, "no read succeeded");
   }
 
@@ -41,7 +41,7 @@ TEST_F(ChainVerdict, IsOkOnlyOnceEveryKeyWasReadAndTheReplicasAgree) {
 
 TEST_F(ChainVerdict, FindsTheLossOfAKeysLastWrite) {
   audit_.read(5, 49);
-  const record::SafetyRecord safety = judge(true);
+  const record::CheckRecord safety = judge(true);
   EXPECT_EQ(safety.status, SafetyStatus::kViolated);
   EXPECT_EQ(safety.detail,
             "lost acknowledged writes: key 5 no longer had its acknowledged value after the load");

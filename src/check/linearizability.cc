@@ -98,22 +98,4 @@ HistoryVerdict check_history(const load::History& history, const CheckRequest& r
   return verdict;
 }
 
-record::SafetyRecord combine_safety(const record::SafetyRecord& counts,
-                                    const record::SafetyEvidence& evidence,
-                                    const HistoryVerdict& history) {
-  if (history.result.status == SafetyStatus::kViolated &&
-      counts.status != SafetyStatus::kViolated) {
-    return {.status = SafetyStatus::kViolated, .detail = history.detail};
-  }
-  if (history.result.status == SafetyStatus::kOk && counts.status != SafetyStatus::kViolated &&
-      !evidence.unconfirmed.empty()) {
-    return {.status = SafetyStatus::kUndecided,
-            .detail = fmt::format("{}; however, {}", history.detail, evidence.unconfirmed)};
-  }
-  return {
-      .status = counts.status == SafetyStatus::kViolated ? counts.status : history.result.status,
-      .detail =
-          fmt::format("{}; write count {}: {}", history.detail, counts.status, counts.detail)};
-}
-
 }  // namespace raftperf::run

@@ -7,7 +7,6 @@
 #include "host/process.h"
 #include "load/history.h"
 #include "record/run_record.h"
-#include "record/safety.h"
 
 namespace raftperf::run {
 
@@ -33,11 +32,5 @@ struct HistoryVerdict {
 
 /// Blocks. Anything that prevents the check makes the verdict undecided.
 HistoryVerdict check_history(const load::History& history, const CheckRequest& request);
-
-/// A violation found by either check stands. Otherwise the history decides, since it settles the
-/// writes of unknown outcome that the counts cannot. It says nothing about the replicas.
-record::SafetyRecord combine_safety(const record::SafetyRecord& counts,
-                                    const record::SafetyEvidence& evidence,
-                                    const HistoryVerdict& history);
 
 }  // namespace raftperf::run

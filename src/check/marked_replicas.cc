@@ -36,7 +36,7 @@ cluster::NodeView MarkedReplicas::view_of(std::size_t node, std::chrono::millise
     const bool is_silent = std::chrono::steady_clock::now() >= asked + timeout;
     return {.contact = is_silent ? Contact::kSilent : Contact::kGone, .last = {}};
   }
-  const NumberSet numbers = list->numbers.distinct();
+  const NumberSet numbers = intersection(list->numbers.distinct(), {markers().numbers});
   const std::uint64_t end = numbers.empty() ? 0 : numbers.back().end;
   cluster::NodeStatus status;
   status.role = cluster::NodeStatus::Role::kFollower;

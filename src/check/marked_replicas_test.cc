@@ -34,13 +34,12 @@ class AuditByMarkers : public ::testing::Test {
             },
         .nodes = 3,
         .first_marker = 100};
-    record::RunRecord run;
-    run.verification.acknowledged = 10;
+    record::VerificationRecord found{.acknowledged = 10};
     Verification verification = Verification::begin(cluster::kUntoldState, {});
     verification.use_markers(cluster);
     verification.set_patience(patience_);
-    evidence_ = verification.audit({.run = {{.numbers = {10, 20}, .marks = {{10}}}}}, {}, run, 3);
-    return record::judge_safety(run.verification, evidence_);
+    evidence_ = verification.audit({.run = {{.numbers = {10, 20}, .marks = {{10}}}}}, {}, found, 3);
+    return record::judge_safety({record::check_counts(found, evidence_)}, {});
   }
 
   std::vector<std::set<std::uint64_t>> keys_{3, {10, 11, 12, 13, 14, 15, 16, 17, 18, 19}};
@@ -52,6 +51,14 @@ class AuditByMarkers : public ::testing::Test {
 
 TEST_F(AuditByMarkers, PassesCompleteLists) {
   EXPECT_EQ(audit().detail, "all 10 acknowledged writes are on 3 nodes");
+}
+
+TEST_F(AuditByMarkers, TakesNoOtherKeyForAMarker) {
+  keys_[2].insert(5000);
+  applying_ = 2;
+  EXPECT_EQ(audit().status, SafetyStatus::kViolated) << "nobody sent that write";
+  ASSERT_EQ(evidence_.stuck.size(), 1U);
+  EXPECT_EQ(evidence_.stuck[0].node, 2);
 }
 
 TEST_F(AuditByMarkers, AReplicaWithTheMarkerHasLostWhatItLacks) {

@@ -116,6 +116,17 @@ std::string position_of(const cluster::NodeStatus& status, std::uint64_t of_lead
                      report::count_text(of_leader));
 }
 
+/// Why some members cannot be asked at all; empty if each can.
+std::string_view unreachable_members(const std::vector<NodeView>& views, std::size_t members) {
+  const auto learners = static_cast<std::size_t>(
+      std::ranges::count(views, NodeView::Membership::kLearner, &NodeView::membership));
+  return std::ranges::any_of(views, is_behind_proxy)
+             ? "with --send-to given the members are not checked individually"
+         : members > cluster::count_voters(views) + learners
+             ? "members that --nodes does not name were not checked"
+             : "";
+}
+
 bool reports_no_count(const NodeView& view) {
   return view.last && view.last->role == cluster::NodeStatus::Role::kLeader &&
          !view.last->operation_count;
@@ -136,13 +147,8 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views,
   if (differ(views)) {
     return "the replicas were still changing";
   }
-  if (std::ranges::any_of(views, is_behind_proxy)) {
-    return "with --send-to given the members are not checked individually";
-  }
-  const auto learners = static_cast<std::size_t>(
-      std::ranges::count(views, NodeView::Membership::kLearner, &NodeView::membership));
-  if (members > cluster::count_voters(views) + learners) {
-    return "members that --nodes does not name were not checked";
+  if (const std::string_view reason = unreachable_members(views, members); !reason.empty()) {
+    return std::string(reason);
   }
   if (cluster::beyond_majority(views, [&](std::size_t i) { return is_caught_up(standings[i]); }) <
       0) {
@@ -154,8 +160,8 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views,
              : fmt::format("node{} had not caught up", behind - standings.begin());
 }
 
-Verification Verification::begin(cluster::StatusSource source,
-                                 const std::vector<net::Endpoint>& nodes) {
+Verification Verification::after_load(cluster::StatusSource source,
+                                      const std::vector<net::Endpoint>& nodes) {
   Verification verification;
   if (source.is_untold()) {
     verification.problem_ = "the nodes do not report a write count";
@@ -169,6 +175,16 @@ Verification Verification::begin(cluster::StatusSource source,
     return verification;
   }
   verification.probe_.emplace(*std::move(probe));
+  verification.views_before_.resize(nodes.size());
+  return verification;
+}
+
+Verification Verification::begin(cluster::StatusSource source,
+                                 const std::vector<net::Endpoint>& nodes) {
+  Verification verification = after_load(std::move(source), nodes);
+  if (!verification.probe_) {
+    return verification;
+  }
   // A leader that was moved here a moment ago may not have applied all it committed.
   const auto start = Clock::now();
   for (bool is_first = true;; is_first = false) {
@@ -289,7 +305,8 @@ record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
                                                     std::size_t members) const {
   record::SafetyEvidence evidence{
       .unconfirmed = unconfirmed_replicas(state.views, state.standings, members),
-      .stuck = stuck_in(state)};
+      .stuck = stuck_in(state),
+      .lacks_addresses = !unreachable_members(state.views, members).empty()};
   std::string difference;
   std::string lag;
   if (state.replicas_differ) {
@@ -302,6 +319,9 @@ record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
     const int node = static_cast<int>(i);
     const Standing standing = state.standings[i];
     const auto& status = state.views[i].last;
+    if (is_caught_up(standing) && !is_behind_proxy(state.views[i])) {
+      evidence.replicas.push_back(node);
+    }
     if (status && standing == Standing::kDiverged) {
       record.differing_nodes.push_back(node);
       difference = fmt::format("at log index {}, node{} has applied {}", status->applied_index,

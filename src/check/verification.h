@@ -43,6 +43,10 @@ class Verification {
   /// nodes tell their state. Blocks for a few seconds at most.
   static Verification begin(cluster::StatusSource source, const std::vector<net::Endpoint>& nodes);
 
+  /// For an `audit` of writes that have been made already. Does not block.
+  static Verification after_load(cluster::StatusSource source,
+                                 const std::vector<net::Endpoint>& nodes);
+
   /// Before the run on a cluster that others may use: an Error says that its count does not come to
   /// rest within a few seconds.
   Result<void> expect_rest();
@@ -60,13 +64,10 @@ class Verification {
   /// every node that responds has a ledger.
   std::optional<std::uint64_t> streams_begun();
 
-  /// Whether the nodes reported a write count before the run.
-  [[nodiscard]] bool has_count() const noexcept { return applied_before_.has_value(); }
-
   /// In place of `finish`, for identified writes: checks each on each replica. `commit` makes the
   /// leader commit one more write; if it is empty, the status probe does.
   record::SafetyEvidence audit(const SentStream& sent, const std::function<Result<void>()>& commit,
-                               record::RunRecord& run, std::size_t members);
+                               record::VerificationRecord& record, std::size_t members);
 
   /// Before any of them, if the members have changed: `views` and `nodes` include those that
   /// joined.
@@ -94,7 +95,8 @@ class Verification {
   enum class Awaited : std::uint8_t { kLeader, kAllReplicas };
   struct Lists {
     std::vector<ReplicaWrites> replicas;
-    std::string problem;  ///< Of a node whose list is missing.
+    std::string problem;      ///< Of a node whose list is missing.
+    bool has_failed = false;  ///< The node is to blame for that.
   };
 
   /// A removed node counts as gone.
@@ -114,14 +116,16 @@ class Verification {
                                         std::size_t members) const;
   Lists read_lists(const FinalState& state, const SentStream& sent);
   record::SafetyEvidence judge_lists(const FinalState& state, const Lists& lists,
-                                     const SentStream& sent, record::RunRecord& run,
+                                     const SentStream& sent, record::VerificationRecord& record,
                                      std::size_t members) const;
   /// None if the replicas were still changing.
   std::optional<record::SafetyEvidence> audit_state(const FinalState& state, SentStream sent,
-                                                    bool has_written, record::RunRecord& run,
+                                                    bool has_written,
+                                                    record::VerificationRecord& record,
                                                     std::size_t members);
-  /// After the lists have passed: compares the leader's contents with what was sent.
-  void judge_contents(const FinalState& state, const Lists& lists, const SentStream& sent,
+  /// After the lists have passed: compares the leader's contents with what was sent. Returns
+  /// whether they are known to be the same.
+  bool judge_contents(const FinalState& state, const Lists& lists, const SentStream& sent,
                       record::VerificationRecord& record);
   /// Whether no node of `state` that was caught up has applied a write since.
   bool is_at_rest(const FinalState& state);

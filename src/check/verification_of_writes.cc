@@ -71,6 +71,7 @@ Verification::Lists Verification::read_lists(const FinalState& state, const Sent
     if (!list) {
       lists.problem =
           fmt::format("node{} did not list its writes: {}", node, cluster::printable(list.error()));
+      lists.has_failed = true;
     } else if (list->streams_begun > sent.streams_before + wire::kStreamsKept) {
       lists.problem = fmt::format("other runs have displaced this one from node{}'s ledger", node);
     } else {
@@ -95,8 +96,8 @@ bool Verification::is_at_rest(const FinalState& state) {
 
 record::SafetyEvidence Verification::audit(const SentStream& sent,
                                            const std::function<Result<void>()>& commit,
-                                           record::RunRecord& run, std::size_t members) {
-  record::VerificationRecord& record = run.verification;
+                                           record::VerificationRecord& record,
+                                           std::size_t members) {
   if (!probe_ && !markers_) {
     return not_audited(record, problem_);
   }
@@ -138,7 +139,7 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
     if (!state.applied || cluster::decide_leader(state.views) != committing) {
       continue;
     }
-    if (auto evidence = audit_state(state, sent, has_written, run, members)) {
+    if (auto evidence = audit_state(state, sent, has_written, record, members)) {
       return *std::move(evidence);
     }
     state.is_converged = false;
@@ -149,9 +150,8 @@ record::SafetyEvidence Verification::audit(const SentStream& sent,
 
 std::optional<record::SafetyEvidence> Verification::audit_state(const FinalState& state,
                                                                 SentStream sent, bool has_written,
-                                                                record::RunRecord& run,
+                                                                record::VerificationRecord& record,
                                                                 std::size_t members) {
-  record::VerificationRecord& record = run.verification;
   const Lists lists = read_lists(state, sent);
   // Writes of unknown outcome may have arrived while the lists were read.
   if (!(lists.problem.empty() && have_equal_lists(lists.replicas)) && !is_at_rest(state)) {
@@ -161,7 +161,7 @@ std::optional<record::SafetyEvidence> Verification::audit_state(const FinalState
     sent.warm_up.push_back(markers_->markers());  // Like those writes, they are not counted.
   }
   const record::VerificationRecord before = record;
-  record::SafetyEvidence evidence = judge_lists(state, lists, sent, run, members);
+  record::SafetyEvidence evidence = judge_lists(state, lists, sent, record, members);
   if (markers_ && record.status == VerificationStatus::kFailed) {
     std::this_thread::sleep_for(kListsAtRest);
     if (!is_at_rest(state)) {
@@ -177,20 +177,20 @@ std::optional<record::SafetyEvidence> Verification::audit_state(const FinalState
     if (applied < expected && is_at_rest(state)) {
       note_earlier_loss(expected - applied, record);
     } else {
-      judge_contents(state, lists, sent, record);
+      evidence.has_sent_contents = judge_contents(state, lists, sent, record);
     }
   }
   return evidence;
 }
 
-void Verification::judge_contents(const FinalState& state, const Lists& lists,
+bool Verification::judge_contents(const FinalState& state, const Lists& lists,
                                   const SentStream& sent, record::VerificationRecord& record) {
   const int leader = cluster::decide_leader(state.views).leader;
   const auto replica = std::ranges::find(lists.replicas, leader, &ReplicaWrites::node);
   const bool knows_probe = probe_writes_ == 0 || source_.protocol == "wire";
   if (sent.payload_size == 0 || replica == lists.replicas.end() || leader_before_.leader < 0 ||
       !knows_probe || !is_at_rest(state)) {
-    return;
+    return false;
   }
   const auto& before = views_before_[static_cast<std::size_t>(leader_before_.leader)].last;
   const auto& after = state.views[static_cast<std::size_t>(leader)].last;
@@ -211,14 +211,15 @@ void Verification::judge_contents(const FinalState& state, const Lists& lists,
     record.status = VerificationStatus::kFailed;
     record.detail = "the nodes agree with each other, but applied other contents than were sent";
   }
+  return is_intact == true;
 }
 
 record::SafetyEvidence Verification::judge_lists(const FinalState& state, const Lists& lists,
-                                                 const SentStream& sent, record::RunRecord& run,
+                                                 const SentStream& sent,
+                                                 record::VerificationRecord& record,
                                                  std::size_t members) const {
-  record::VerificationRecord& record = run.verification;
   if (std::ranges::any_of(lists.replicas, &ReplicaWrites::is_caught_up)) {
-    audit_writes(sent, lists.replicas, run.faults, record);
+    audit_writes(sent, lists.replicas, record);
     record.replicas_differ = std::ranges::any_of(record.violations, [](const auto& violation) {
       return violation.kind == "diverged" || violation.kind == "reordered";
     });
@@ -227,6 +228,7 @@ record::SafetyEvidence Verification::judge_lists(const FinalState& state, const 
   }
   record::SafetyEvidence evidence = judge_replicas(state, record, members);
   evidence.unconfirmed = lists.problem.empty() ? evidence.unconfirmed : lists.problem;
+  evidence.has_list_failed = lists.has_failed;
   return evidence;
 }
 

@@ -77,14 +77,17 @@ const ReplicaWrites& most_common(std::span<const ReplicaWrites> replicas) {
   });
 }
 
-Offences offences_of(const ReplicaWrites& replica, const WriteOutcomes& outcomes,
-                     const NumberSet& common) {
+Offences offences_of(const ReplicaWrites& replica, const SentStream& sent,
+                     const WriteOutcomes& outcomes, const NumberSet& common) {
   const NumberSet applied = replica.applied.numbers.distinct();
   const auto lacking = [&](const NumberSet& expected) {
     return replica.is_caught_up ? difference(expected, applied) : NumberSet();
   };
-  return {lacking(outcomes.acknowledged), replica.applied.numbers.repeated(),
-          intersection(applied, outcomes.refused), difference(applied, outcomes.sent),
+  const NumberSet others = difference(applied, outcomes.sent);
+  const NumberSet repeated = difference(replica.applied.numbers.repeated(), sent.rewritten);
+  return {lacking(outcomes.acknowledged),
+          sent.has_other_keys ? difference(repeated, others) : repeated,
+          intersection(applied, outcomes.refused), sent.has_other_keys ? NumberSet() : others,
           intersection(union_of(joined(difference(applied, common), lacking(common))),
                        outcomes.unknown)};
 }
@@ -130,11 +133,10 @@ std::string nodes_text(const std::vector<int>& nodes) {
 
 class WriteAudit {
  public:
-  WriteAudit(const SentStream& sent, std::span<const ReplicaWrites> replicas,
-             std::span<const record::FaultRecord> faults)
-      : sent_(sent), replicas_(replicas), faults_(faults) {
+  WriteAudit(const SentStream& sent, std::span<const ReplicaWrites> replicas)
+      : sent_(sent), replicas_(replicas) {
     for (const ReplicaWrites& replica : replicas) {
-      offences_.push_back(offences_of(replica, outcomes_, common_numbers_));
+      offences_.push_back(offences_of(replica, sent_, outcomes_, common_numbers_));
     }
     for (std::size_t kind = 0; kind < kViolationWords.size(); ++kind) {
       find_violations(kind);
@@ -193,7 +195,7 @@ class WriteAudit {
     const bool is_one = violation.count == 1;
     std::string when = words.kind == "unsent" ? "" : ", sent during the warm-up";
     if (const double at_s = violation.sent_at_s.value_or(-1); violation.sent_at_s) {
-      violation.nearest_fault = nearest_fault(at_s, faults_);
+      violation.nearest_fault = nearest_fault(at_s, sent_.faults);
       when = at_s < 0 ? when : fmt::format(", sent {} {:.2f} s", is_one ? "at" : "from", at_s);
       when += (violation.nearest_fault.empty() ? "" : ", ") + violation.nearest_fault;
     }
@@ -230,7 +232,6 @@ class WriteAudit {
 
   const SentStream& sent_;
   std::span<const ReplicaWrites> replicas_;
-  std::span<const record::FaultRecord> faults_;
   const WriteOutcomes warm_up_ = outcomes_of(sent_.warm_up);
   const WriteOutcomes outcomes_ = outcomes_of(sent_.run, warm_up_);
   const ReplicaWrites& common_ = most_common(replicas_);
@@ -243,14 +244,14 @@ class WriteAudit {
 }  // namespace
 
 void audit_writes(const SentStream& sent, std::span<const ReplicaWrites> replicas,
-                  std::span<const record::FaultRecord> faults, record::VerificationRecord& record) {
+                  record::VerificationRecord& record) {
   CHECK(std::ranges::any_of(replicas, &ReplicaWrites::is_caught_up));
-  WriteAudit(sent, replicas, faults).describe(record);
+  WriteAudit(sent, replicas).describe(record);
   CHECK(record.status == VerificationStatus::kFailed || record.missing == 0U);
 }
 
-std::uint64_t count_acknowledged(const std::vector<load::SentWrites>& workers) {
-  return size_of(outcomes_of(workers).acknowledged);
+NumberSet acknowledged_writes(const std::vector<load::SentWrites>& workers) {
+  return outcomes_of(workers).acknowledged;
 }
 
 }  // namespace raftperf::run

@@ -22,6 +22,9 @@ struct SentStream {
   load::Duration window_start{0};  ///< Since the start of the run's load.
   /// Of each payload, if the replicas' checksum covers exactly these bytes; otherwise 0.
   std::uint32_t payload_size = 0;
+  std::vector<record::FaultRecord> faults{};  ///< That were injected meanwhile.
+  NumberSet rewritten{};                      ///< Keys that were written more than once.
+  bool has_other_keys = false;                ///< The lists may have keys of other loads.
 };
 
 struct ReplicaWrites {
@@ -34,9 +37,9 @@ struct ReplicaWrites {
 /// outcome at most once. Sets the record's status, detail, counts and violations.
 /// REQUIRES: a replica is caught up, and none applied a write while the lists were read.
 void audit_writes(const SentStream& sent, std::span<const ReplicaWrites> replicas,
-                  std::span<const record::FaultRecord> faults, record::VerificationRecord& record);
+                  record::VerificationRecord& record);
 
 /// The writes that the audit takes for acknowledged: those neither refused nor of unknown outcome.
-std::uint64_t count_acknowledged(const std::vector<load::SentWrites>& workers);
+NumberSet acknowledged_writes(const std::vector<load::SentWrites>& workers);
 
 }  // namespace raftperf::run

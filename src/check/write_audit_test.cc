@@ -37,8 +37,11 @@ std::string audited(const std::vector<ReplicaWrites>& replicas) {
   faults[0].nodes = {1};
   faults[0].confirmed = true;
   record::VerificationRecord record;
-  audit_writes({.warm_up = {{.numbers = {0, 10}}}, .run = {numberer.sent()}, .window_start = 1s},
-               replicas, faults, record);
+  audit_writes({.warm_up = {{.numbers = {0, 10}}},
+                .run = {numberer.sent()},
+                .window_start = 1s,
+                .faults = faults},
+               replicas, record);
   return record.detail;
 }
 

@@ -84,20 +84,29 @@ std::string safety_clause(const SweepRow& row) {
   return detail.substr(0, is_in_brackets ? open : end);
 }
 
-/// Names each system once.
-void add_unchecked(const std::vector<SweepRow>& rows, Statements& statements) {
+/// The systems that have this finding, each once.
+std::string systems_with(const std::vector<SweepRow>& rows, std::string_view code) {
   std::vector<std::string> systems;
-  std::string way;
   for (const SweepRow& row : rows) {
-    if (row.findings.has("data_unchecked") && std::ranges::count(systems, row.system) == 0) {
+    if (row.findings.has(code) && std::ranges::count(systems, row.system) == 0) {
       systems.push_back(row.system);
-      way = way.empty() ? safety_clause(row) : way;
     }
   }
-  if (!systems.empty()) {
-    statements.push_back(
-        statement("data_unchecked", printable_text(fmt::format("The data of {} was not checked: {}",
-                                                               fmt::join(systems, " and "), way))));
+  return printable_text(fmt::format("{}", fmt::join(systems, " and ")));
+}
+
+void add_unchecked(const std::vector<SweepRow>& rows, Statements& statements) {
+  const auto first = std::ranges::find_if(
+      rows, [](const SweepRow& row) { return row.findings.has("data_unchecked"); });
+  if (first != rows.end()) {
+    statements.push_back(statement(
+        "data_unchecked",
+        fmt::format("The data of {} was not checked: {}", systems_with(rows, "data_unchecked"),
+                    printable_text(safety_clause(*first)))));
+  } else if (const std::string systems = systems_with(rows, "data_sampled"); !systems.empty()) {
+    statements.push_back(statement(
+        "data_sampled",
+        fmt::format("The data of {} was checked only by writes after the load", systems)));
   }
 }
 

@@ -260,6 +260,12 @@ constexpr auto kHttpKeys = std::to_array<DescriptionKey>({
      "for the check of every write: a GET request that returns the keys below `{prefix}` in the "
      "node's own "
      "copy, with or without that prefix, as a JSON array of strings"},
+    {"local_read_path", "",
+     "in place of `read_path`, a read that each node answers from its own copy, so that the values "
+     "of followers are checked"},
+    {"encodes_values", "`false`",
+     "`true` if reads return values in another form, such as base64; contents are then not "
+     "checked"},
     {"ledger", "`false`",
      "`true` if the servers record the identity with which each `{value}` begins ([how]"
      "(ADDING_A_SYSTEM.md#the-status-document))"},

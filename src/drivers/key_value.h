@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <cctype>
 #include <functional>
 #include <string_view>
 
@@ -43,8 +44,12 @@ inline Result<void> check_identifiable(const DriverConfig& config, std::uint32_t
   return {};
 }
 
-/// For `DriverConfig::digests_values`.
+/// For `DriverConfig::digests_values`. The rest of a reply may follow the value's `size` bytes, but
+/// letters and digits that continue it count as part of it.
 inline std::uint64_t digest_of(std::string_view value, std::size_t size) noexcept {
+  while (size < value.size() && std::isalnum(static_cast<unsigned char>(value[size])) != 0) {
+    ++size;
+  }
   return std::hash<std::string_view>()(value.substr(0, size));
 }
 

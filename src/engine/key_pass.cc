@@ -33,13 +33,15 @@ class KeyQueue final : public load::OperationHook {
     if (pending) {
       operation.key = pending->key;
     } else if (retries_.empty()) {
-      operation.key = std::exchange(next_, next_ + pass_.stride);
+      operation.key = pass_.key_at ? pass_.key_at(next_) : next_;
+      ++next_;
     } else {
       operation.key = retries_.back();
       retries_.pop_back();
     }
     operation.expected = 0;
     operation.stream = pass_.tag;
+    operation.value = pass_.tag != 0 ? operation.key : operation.value;
     pending = operation;
   }
 
@@ -61,6 +63,8 @@ class KeyQueue final : public load::OperationHook {
     }
     pending.reset();
   }
+
+  [[nodiscard]] std::uint64_t begun() const { return next_ - pass_.first; }
 
   std::uint64_t finished = 0;
   std::uint64_t failed = 0;
@@ -98,6 +102,7 @@ Result<void> drive(load::Worker& worker, drivers::Driver& driver, const KeyQueue
   load::TimePoint retry_at = start;
   load::TimePoint report_at = start + 1s;
   std::uint64_t retries = 0;
+  std::uint64_t count = pass.count;
   worker.start(start);
   while (!(pass.outlasts_stop ? signals.abandoning() : signals.stopping())) {
     const load::TimePoint now = clock.now();
@@ -107,9 +112,10 @@ Result<void> drive(load::Worker& worker, drivers::Driver& driver, const KeyQueue
       recycler.collect();
     }
     const std::uint64_t before = queue.finished;
-    worker.limit_operations(std::min(pass.count, before + worker.table().capacity()) + retries);
+    count = now < pass.until ? count : std::min(count, std::max<std::uint64_t>(1, queue.begun()));
+    worker.limit_operations(std::min(count, before + worker.table().capacity()) + retries);
     const load::TimePoint next = turn(worker, driver, 0s);
-    if (queue.finished == pass.count) {
+    if (queue.finished >= count) {
       return {};
     }
     if (now - std::max(start, queue.last_success) > pass.patience) {

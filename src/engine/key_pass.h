@@ -13,11 +13,14 @@ namespace raftperf::run {
 struct KeyPass {
   std::uint64_t first = 0;
   std::uint64_t count = 0;
-  std::uint64_t stride = 1;  ///< From one key to the next.
+  /// If set, the key at each position from `first` on. Otherwise the position is the key.
+  std::function<std::uint64_t(std::uint64_t)> key_at{};
   bool read = false;
-  std::uint64_t tag = 0;  ///< If not 0, the first word of every payload.
+  std::uint64_t tag = 0;  ///< If not 0, the first word of every payload, and the key is the second.
   load::Duration patience = std::chrono::seconds{10};  ///< The longest time without a success.
   bool outlasts_stop = false;  ///< Only a second signal ends it, as for a check after the load.
+  /// No further key is begun after this time.
+  load::TimePoint until = load::TimePoint::max();
   /// Called for each success, with the times of request and response.
   std::function<void(const load::Operation&, const load::Completion&, load::TimePoint,
                      load::TimePoint)>

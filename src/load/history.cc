@@ -85,10 +85,11 @@ class History::Recorder final : public OperationHook {
       return;
     }
     Group& group = groups_[pending.group];
-    // A set would hide that the value before it was lost, so an older one is left to the final
-    // read.
-    if (operation.kind == OperationKind::kSet && group.value != 0 &&
-        now_ - group.written_at > kOverwriteWithin) {
+    // A set would hide that the value before it was lost. So a value that no read has returned,
+    // or an older one, is left to the final read.
+    if (operation.kind == OperationKind::kSet &&
+        ((group.unread != 0 && group.unread != operation.value) ||
+         (group.value != 0 && now_ - group.written_at > kOverwriteWithin))) {
       group.leave_key();
     }
     if (group.key == kNone) {
@@ -98,6 +99,7 @@ class History::Recorder final : public OperationHook {
     const std::uint32_t key = looks_back ? group.retired : group.key;
     operation.key = history_.first_key_ + key;
     operation.expected = group.value;
+    group.unread = operation.kind == OperationKind::kSet ? operation.value : group.unread;
     pending.entry = invoked(operation, key);
   }
 
@@ -120,6 +122,10 @@ class History::Recorder final : public OperationHook {
       if (!entry.unknown && (entry.kind == Kind::kWrite || entry.kind == Kind::kSwap)) {
         latest_write_ = entry;
       }
+      if (entry.kind == Kind::kRead && entry.observed == group.value &&
+          entry.observed == group.unread) {
+        group.unread = 0;
+      }
       if (!pending.is_cross_read) {
         group.note(entry);
       }
@@ -136,8 +142,9 @@ class History::Recorder final : public OperationHook {
   };
 
   struct Group {
-    std::uint64_t value = 0;  ///< The last one known of `key`.
-    TimePoint written_at;     ///< When that was acknowledged.
+    std::uint64_t value = 0;   ///< The last one known of `key`.
+    TimePoint written_at;      ///< When that was acknowledged.
+    std::uint64_t unread = 0;  ///< The value of the last set of `key`, until a read returns it.
     std::uint32_t key = kNone;
     std::uint32_t operations = 0;
     std::uint32_t in_flight = 0;
@@ -165,7 +172,7 @@ class History::Recorder final : public OperationHook {
 
     void leave_key() noexcept {
       key = kNone;
-      value = 0;
+      value = unread = 0;
       operations = 0;
     }
   };

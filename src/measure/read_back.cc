@@ -1,110 +1,277 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/read_back.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <thread>
 
-#include "base/numbers.h"
+#include "check/value_audit.h"
+#include "config/secrets.h"
 #include "drivers/http/http_message.h"
 #include "drivers/key_value.h"
 #include "drivers/protocol.h"
+#include "measure/replica_access.h"
+#include "measure/single_requests.h"
+#include "plan/plan_workload.h"
 
 namespace raftperf::run {
 namespace {
 
-constexpr std::uint64_t kValuesReadMax = 1000;
-constexpr std::uint64_t kBytesReadMax = 64U << 20U;
+using ReadClock = std::chrono::steady_clock;
 
-struct ValueSample {
-  std::uint64_t intact = 0;
-  std::vector<std::uint64_t> changed{};  ///< The numbers of those writes.
+constexpr std::chrono::seconds kReadTimeWhenInterrupted{3};
+/// For a follower whose reads the system definition does not promise.
+constexpr std::chrono::seconds kFollowerPatience{1};
+constexpr std::chrono::milliseconds kMarkerPollInterval{20};
+constexpr const char* kNoMarker = "a write that was made after the load did not appear";
+
+class ValueReader {
+ public:
+  ValueReader(SessionState& state, RunPlan plan, const ExpectedKeys& expected,
+              std::vector<int> caught_up)
+      : state_(state),
+        plan_(at_leader(state, std::move(plan))),
+        expected_(expected),
+        caught_up_(std::move(caught_up)) {
+    plan_.driver.digests_values = true;
+  }
+
+  record::CheckRecord check() {
+    const std::vector<int> members = members_to_read();
+    const auto deadline = ReadClock::now() + (state_.signals.stopping() ? kReadTimeWhenInterrupted
+                                                                        : plan_.check_timeout);
+    // Each pass may use its share of the time that remains.
+    const auto until = [deadline](std::size_t passes) {
+      const auto now = ReadClock::now();
+      return now + (deadline - now) / static_cast<int>(passes);
+    };
+    std::vector passes{read_as_client(until(members.size() + 1))};
+    for (std::size_t i = 0; i < members.size() && passes.front().has_passed(); ++i) {
+      if (auto pass = read_member(members[i], until(members.size() - i))) {
+        passes.push_back(*std::move(pass));
+      }
+    }
+    return judge_values(audit_, passes, state_.record.verification);
+  }
+
+ private:
+  [[nodiscard]] int client_node() const { return std::max(0, plan_.leader); }
+  [[nodiscard]] bool has_local_path() const {
+    return plan_.driver.settings.contains("local_read_path");
+  }
+  [[nodiscard]] bool is_caught_up(int node) const {
+    return std::ranges::count(caught_up_, node) > 0;
+  }
+
+  [[nodiscard]] load::Duration read_patience() const {
+    return std::max<load::Duration>(patience_.standstill / 2, 2 * plan_.timeout);
+  }
+
+  [[nodiscard]] std::vector<int> members_to_read() const {
+    std::vector<int> members;
+    const auto views = state_.monitor ? state_.monitor->nodes() : std::vector<cluster::NodeView>();
+    for (int node = 0; node < std::ssize(plan_.driver.nodes); ++node) {
+      const auto index = static_cast<std::size_t>(node);
+      const bool runs = caught_up_.empty()
+                            ? patience_.should_answer(index) &&
+                                  (index >= views.size() ||
+                                   views[index].contact != cluster::NodeView::Contact::kGone)
+                            : is_caught_up(node);
+      if (runs && plan_.send_to != load::SendTo::kGiven &&
+          (node != client_node() || has_local_path())) {
+        members.push_back(node);
+      }
+    }
+    return members;
+  }
+
+  [[nodiscard]] bool is_intact(std::uint64_t key, const std::array<std::uint64_t, 2>& values,
+                               std::uint64_t digest) const {
+    load::Operation write{.value_size = plan_.workload.value_size, .key = key};
+    write.stream = expected_.sent().id;
+    std::string payload(write.value_size, '\0');
+    return !audit_.compares_contents || std::ranges::any_of(values, [&](std::uint64_t value) {
+      write.value = value;
+      if (audit_.is_templated) {
+        drivers::write_letters(write, payload.data(), payload.size());
+      } else {
+        load::write_payload(write, std::as_writable_bytes(std::span(payload)));
+      }
+      return drivers::digest_of(payload, payload.size()) == digest;
+    });
+  }
+
+  [[nodiscard]] std::string redacted(const std::string& error) const {
+    return record::server_line(record::without_credentials(error, plan_.driver.settings));
+  }
+
+  /// With `pass.node`, replies of other nodes do not count.
+  void read_keys(const RunPlan& plan, ReadClock::time_point until, ValuePass& pass) const {
+    const auto done = [&](const load::Operation& read, const load::Completion& found,
+                          load::TimePoint /*sent*/, load::TimePoint /*now*/) {
+      const int node = static_cast<int>(read.node);
+      pass.owner = node == pass.owner ? node : -1;
+      if (pass.node >= 0 && node != pass.node) {
+        pass.problem = "it stopped serving reads";
+      } else if (found.missing) {
+        pass.missing.push_back(read.key);
+      } else if (is_intact(read.key, expected_.values_of(read.key), found.value)) {
+        ++pass.intact;
+      } else {
+        pass.changed.push_back(read.key);
+      }
+    };
+    const auto visited =
+        visit_keys(plan, *state_.factory, state_.signals,
+                   {.count = expected_.size(),
+                    .key_at = [this](std::uint64_t position) { return expected_.key_at(position); },
+                    .read = true,
+                    .patience = read_patience(),
+                    .outlasts_stop = true,
+                    .until = until,
+                    .done = done});
+    if (!visited) {
+      pass.problem = redacted(visited.error());
+    }
+  }
+
+  /// Reads the marker once. None if no further attempt should be made.
+  using MarkerRead = std::function<std::optional<load::Completion>()>;
+
+  /// Whether `read` comes to return a key that was written after all others. The copy that it reads
+  /// from has then caught up.
+  bool returns_marker(const MarkerRead& read, load::Duration patience) {
+    const std::uint64_t key = plan_.numbering.first;
+    if (!std::exchange(has_marker_, true)) {  // If this fails, no node returns it.
+      (void)visit_keys(
+          plan_, *state_.factory, state_.signals,
+          {.first = key, .count = 1, .tag = expected_.sent().id, .outlasts_stop = true});
+    }
+    // Otherwise an earlier run may have left a marker under the same key.
+    const bool is_key_new = state_.nodes_are_new || plan_.history || !caught_up_.empty();
+    const auto deadline =
+        ReadClock::now() + (state_.signals.stopping() ? kFollowerPatience : patience);
+    for (auto found = read(); found; found = read()) {
+      if (found->outcome == load::Outcome::kOk && !found->missing &&
+          (is_key_new || is_intact(key, {key, key}, found->value))) {
+        return true;
+      }
+      if (ReadClock::now() >= deadline || state_.signals.abandoning()) {
+        break;
+      }
+      std::this_thread::sleep_for(kMarkerPollInterval);
+    }
+    return false;
+  }
+
+  ValuePass read_as_client(ReadClock::time_point until) {
+    ValuePass pass{.owner = reads_own_copy_ ? client_node() : -1};
+    const MarkerRead read = [&] {
+      std::optional<load::Completion> reply;
+      const auto keep = [&reply](const load::Operation& /*read*/, const load::Completion& found,
+                                 load::TimePoint /*sent*/,
+                                 load::TimePoint /*now*/) { reply = found; };
+      const auto visited = visit_keys(plan_, *state_.factory, state_.signals,
+                                      {.first = plan_.numbering.first,
+                                       .count = 1,
+                                       .read = true,
+                                       .patience = read_patience(),
+                                       .outlasts_stop = true,
+                                       .done = keep});
+      pass.problem = visited ? "" : redacted(visited.error());
+      return reply;
+    };
+    if (!is_caught_up(client_node()) && !returns_marker(read, read_patience()) &&
+        state_.plan.reads_may_be_stale && pass.problem.empty()) {
+      pass.problem = kNoMarker;
+    }
+    if (pass.problem.empty()) {
+      read_keys(plan_, until, pass);
+    }
+    return pass;
+  }
+
+  /// Unlike a pass over keys, this follows no redirect.
+  [[nodiscard]] load::Completion read_marker_at(const RunPlan& plan) const {
+    drivers::DriverConfig config = driver_config(plan);
+    config.reads = true;
+    config.connections = config.in_flight_max = 1;
+    const Signals uninterrupted;
+    SingleRequests requests(config, uninterrupted);
+    return requests.connect(*state_.factory)
+               ? requests.send({.kind = OperationKind::kGet,
+                                .node = static_cast<std::uint32_t>(plan.leader),
+                                .value_size = config.value_size,
+                                .key = plan.numbering.first},
+                               plan.timeout)
+               : load::Completion{.outcome = load::Outcome::kRejected};
+  }
+
+  /// None if the node does not serve reads, and need not.
+  std::optional<ValuePass> read_member(int node, ReadClock::time_point until) {
+    RunPlan plan = plan_;
+    plan.leader = node;
+    if (has_local_path()) {
+      plan.driver.settings["read_path"] = plan_.driver.settings.at("local_read_path");
+    }
+    const bool must_serve = reads_own_copy_ || has_local_path();
+    const MarkerRead read = [&] {
+      const load::Completion found = read_marker_at(plan);
+      return must_serve || found.outcome == load::Outcome::kOk ? std::optional(found)
+                                                               : std::nullopt;
+    };
+    ValuePass pass{.node = node, .owner = must_serve ? node : -1};
+    if ((must_serve && is_caught_up(node)) ||
+        returns_marker(read, must_serve ? patience_.standstill : kFollowerPatience)) {
+      read_keys(plan, until, pass);
+    } else if (must_serve) {
+      pass.problem = kNoMarker;
+    } else {
+      return std::nullopt;
+    }
+    return pass;
+  }
+
+  SessionState& state_;
+  RunPlan plan_;
+  const ExpectedKeys& expected_;
+  std::vector<int> caught_up_;
+  const Patience patience_ = patience_of(state_);
+  const ValueAudit audit_{
+      .keys = expected_.size(),
+      .compares_contents = can_compare_contents(state_),
+      .is_templated = drivers::protocol_named(state_.plan.protocol).is_templated()};
+  const bool reads_own_copy_ =
+      drivers::protocol_named(state_.plan.status_protocol.protocol).reads_own_copy &&
+      !state_.plan.status_protocol.via_proxy;
+  bool has_marker_ = false;
 };
-
-/// At most `count` of the numbers, evenly spread.
-KeyPass spread_over(NumberRun numbers, std::uint64_t count) {
-  const std::uint64_t all = numbers.end - numbers.first;
-  std::uint64_t stride = (all + count - 1) / count;
-  while (stride % 2 == 0 || stride % 5 == 0) {  // Or it could miss every tenth write.
-    ++stride;
-  }
-  return {.first = numbers.first,
-          .count = (all + stride - 1) / stride,
-          .stride = stride,
-          .read = true,
-          .outlasts_stop = true};
-}
-
-std::uint64_t digest_of_write(const load::Operation& write, bool is_text) {
-  std::string value(write.value_size, '\0');
-  if (is_text) {
-    drivers::write_letters(write, value.data(), value.size());
-  } else {
-    load::write_payload(write, std::as_writable_bytes(std::span(value)));
-  }
-  return drivers::digest_of(value, value.size());
-}
-
-void judge_sample(const ValueSample& sample, bool is_templated,
-                  record::VerificationRecord& record) {
-  const std::size_t end = std::min(record.detail.find(';'), record.detail.size());
-  if (sample.changed.empty()) {
-    record.detail.insert(end, sample.intact == 0
-                                  ? ""
-                                  : fmt::format(", and {} read back as they were sent",
-                                                report::count_text(sample.intact)));
-  } else if (sample.intact == 0 && is_templated) {  // The description may store another form.
-    record.detail += "; contents not checked, since no read returns {value}";
-  } else {
-    const std::string first = std::to_string(std::ranges::min(sample.changed));
-    record.violations.push_back(
-        {.kind = "corrupted", .nodes = {}, .count = sample.changed.size(), .numbers = first});
-    record.status = VerificationStatus::kFailed;
-    record.detail =
-        fmt::format("{} of {} values that were read back differ from what was sent, first no. {}",
-                    sample.changed.size(), sample.changed.size() + sample.intact, first);
-  }
-}
 
 }  // namespace
 
-void read_back(RunPlan plan, const SentStream& sent, std::string_view protocol,
-               const drivers::DriverFactory& factory, const Signals& signals,
-               record::VerificationRecord& record) {
-  const std::uint32_t size = plan.workload.value_size;
-  if (size == 0 || sent.run.empty()) {
-    return;
-  }
-  plan.driver.digests_values = true;
-  const bool is_templated = drivers::protocol_named(protocol).is_templated();
-  const std::uint64_t for_each_worker =
-      std::max<std::uint64_t>(1, std::min(kValuesReadMax, kBytesReadMax / size) / sent.run.size());
-  ValueSample sample;
-  for (const load::SentWrites& worker : sent.run) {
-    if (worker.numbers.first == worker.numbers.end) {
-      continue;
-    }
-    KeyPass pass = spread_over(worker.numbers, for_each_worker);
-    pass.done = [&](const load::Operation& read, const load::Completion& found, load::TimePoint,
-                    load::TimePoint) {
-      load::Operation write;
-      write.value_size = size;
-      write.value = read.key;
-      write.stream = sent.id;
-      if (found.missing) {  // The lists have shown that it may be.
-        return;
-      }
-      if (found.value == digest_of_write(write, is_templated)) {
-        ++sample.intact;
-      } else {
-        sample.changed.push_back(read.key);
-      }
-    };
-    if (!visit_keys(plan, factory, signals, pass)) {
-      break;  // As for a description without reads.
-    }
-  }
-  judge_sample(sample, is_templated, record);
+bool can_read_keys(const SessionState& state) {
+  const drivers::Protocol& protocol = drivers::protocol_named(state.plan.protocol);
+  const bool has_read =
+      protocol.is_templated()
+          ? state.load.driver.settings.contains(std::string(protocol.requests->read_key))
+          : protocol.reads_own_copy;
+  // A cache may keep an old answer for ever.
+  const bool may_be_cached =
+      state.plan.reads_may_be_stale && state.load.send_to == load::SendTo::kGiven;
+  return state.load.workload.kind == OperationKind::kSet && has_read && !may_be_cached;
+}
+
+bool can_compare_contents(const SessionState& state) {
+  const drivers::SettingMap& settings = state.load.driver.settings;
+  const auto encodes = settings.find("encodes_values");
+  const bool names_value = state.plan.protocol != "grpc" || settings.contains("read_value");
+  return (encodes == settings.end() || encodes->second != "true") && names_value &&
+         has_payload(state.load, *state.factory);
+}
+
+record::CheckRecord read_back(SessionState& state, RunPlan plan, const ExpectedKeys& expected,
+                              const std::vector<int>& caught_up) {
+  return expected.size() == 0 ? record::CheckRecord{.name = "values"}
+                              : ValueReader(state, std::move(plan), expected, caught_up).check();
 }
 
 }  // namespace raftperf::run

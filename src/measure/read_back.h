@@ -1,17 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads a sample of a store's values back, and compares them with what was sent.
+// Reads a store's values back from each node, and compares them with what was sent.
 #pragma once
 
-#include "check/write_audit.h"
-#include "engine/key_pass.h"
+#include <vector>
+
+#include "check/expected_keys.h"
+#include "measure/session_state.h"
 
 namespace raftperf::run {
 
-/// After the lists of keys have passed: completes `record` with the verdict on the contents, if the
-/// protocol can read them. REQUIRES: `plan` has a key for each write. Blocks.
-void read_back(RunPlan plan, const SentStream& sent, std::string_view protocol,
-               const drivers::DriverFactory& factory, const Signals& signals,
-               record::VerificationRecord& record);
+/// Whether the profile has a read for the keys that it sets.
+bool can_read_keys(const SessionState& state);
+/// Whether that read should return the bytes that were sent.
+bool can_compare_contents(const SessionState& state);
+
+/// Reads as a client does, and then from each other node that serves reads. `caught_up` are the
+/// nodes whose lists have all these keys. The first number of `plan` must be an unused key. Adds
+/// any violation to the record. Blocks for up to `--check-timeout`, and for reads that fail.
+/// REQUIRES: `can_read_keys`.
+record::CheckRecord read_back(SessionState& state, RunPlan plan, const ExpectedKeys& expected,
+                              const std::vector<int>& caught_up);
 
 }  // namespace raftperf::run

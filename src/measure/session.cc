@@ -13,11 +13,13 @@
 #include "engine/load_in_turns.h"
 #include "measure/baseline.h"
 #include "measure/cluster_lease.h"
+#include "measure/data_verdict.h"
 #include "measure/descriptor_limit.h"
 #include "measure/footprint.h"
 #include "measure/frozen_nodes.h"
 #include "measure/idle_wait.h"
 #include "measure/inquiry.h"
+#include "measure/key_check.h"
 #include "measure/measured_cluster.h"
 #include "measure/node_logs.h"
 #include "measure/room.h"
@@ -380,6 +382,18 @@ class Session final : public SessionInTurns {
     return std::move(result.run);
   }
 
+  void check_data(const RunResult& result, load::Surroundings& surroundings) {
+    std::vector<record::CheckRecord> checks = writes_.finish(result);
+    call_hooks(&SessionHook::after_verification, result, surroundings);
+    for (const auto& hook : hooks_) {
+      if (auto check = hook->check_data(result, surroundings)) {
+        checks.push_back(*std::move(check));
+      }
+    }
+    std::ranges::move(check_keys(state_, footprint_, checks), std::back_inserter(checks));
+    judge_data(std::move(checks), state_, surroundings);
+  }
+
   load::Surroundings observe(const RunResult& result) {
     load::Surroundings surroundings;
     surroundings.core_of_its_own = state_.load.core_of_its_own;
@@ -393,8 +407,7 @@ class Session final : public SessionInTurns {
     describe_clients(state_, clients_, surroundings);
     state_.window_start = result.start + result.summary.window.start;
     call_hooks(&SessionHook::after_load, result, surroundings);
-    writes_.finish(result, surroundings);
-    call_hooks(&SessionHook::after_verification, result, surroundings);
+    check_data(result, surroundings);
     describe_events(state_, result);
     note_excused(consult_judge(state_), state_.record);
     if (const auto refusals = std::ranges::count(state_.record.cluster.events, "damage_refused",
@@ -415,13 +428,6 @@ class Session final : public SessionInTurns {
     const load::Surroundings surroundings = observe(result);
     state_.record.take(result.summary, judge_rig(result.summary, surroundings),
                        judge_load(result.summary, surroundings));
-    if (state_.history && judge::find_port_conflict(state_.events.events()).empty()) {
-      state_.record.safety =
-          combine_safety(state_.record.safety, writes_.evidence(), *state_.history);
-    }
-    for (const record::SafetyRecord& check : state_.checks) {
-      state_.record.safety = record::combine(state_.record.safety, check);
-    }
     CHECK(state_.record.safety.status != SafetyStatus::kOk ||
           (surroundings.acknowledged_missing == 0 && !surroundings.replicas_differ));
     state_.record.window.interrupted = result.summary.interrupted && state_.signals.stopping();

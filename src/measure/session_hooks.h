@@ -45,6 +45,11 @@ class SessionHook {
   /// The writes are verified, and the run's keys still exist.
   virtual void after_verification(const RunResult& /*result*/,
                                   load::Surroundings& /*surroundings*/) {}
+  /// Checks the data, and returns what was compared. None if this hook has no check.
+  virtual std::optional<record::CheckRecord> check_data(const RunResult& /*result*/,
+                                                        load::Surroundings& /*surroundings*/) {
+    return std::nullopt;
+  }
   /// The verdicts are set, and the rest of the record is complete.
   virtual void describe(const RunResult& /*result*/) {}
   /// In place of the stages after an Error. If the judge then finds a failure of the system, the

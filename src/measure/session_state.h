@@ -9,7 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "check/linearizability.h"
 #include "cluster/monitor.h"
 #include "engine/loaded_clock.h"
 #include "host/keeper.h"
@@ -46,11 +45,6 @@ struct SessionState {
   SessionFailure error_kind = SessionFailure::kCluster;  ///< Of the next Error.
   bool log_may_explain = false;      ///< That error, since the leader did not say what is wrong.
   std::uint64_t changes_before = 0;  ///< Leader changes before the load.
-  std::optional<HistoryVerdict> history{};     ///< Of a requested check; the session combines it.
-  std::vector<record::SafetyRecord> checks{};  ///< Likewise, of any other.
-  /// Replaces the count of writes, for a load whose deletions leave nothing to count. It is given
-  /// what comparing the nodes showed, and sets the record's `verification` and `safety`.
-  std::function<void(const record::SafetyEvidence&)> check_stored{};
   record::RunRecord record{};
   judge::Evidence evidence{};
   std::optional<load::TimePoint> window_start{};  ///< Known once the load is over.

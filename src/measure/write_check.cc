@@ -9,9 +9,9 @@
 #include "check/chain_audit.h"
 #include "config/secrets.h"
 #include "drivers/protocol.h"
-#include "fault/kind.h"
 #include "measure/inquiry.h"
 #include "measure/read_back.h"
+#include "measure/replica_access.h"
 #include "plan/plan_write_check.h"
 #include "plan/run_keys.h"
 #include "wire/cpp/ledger.h"
@@ -25,15 +25,14 @@ bool WriteCheck::follows_own_load() const {
 
 /// Whether another client's writes would be counted as this run's.
 bool WriteCheck::needs_sole_use() const {
-  return !state_.plan.starts_nodes && !footprint_.has_prefix() && why_not_verified().empty();
+  return !state_.plan.starts_nodes && !footprint_.has_prefix() && why_not_counted().empty();
 }
 
-std::string_view WriteCheck::why_not_verified() const {
-  return state_.client_lost               ? "skipped: a client process failed"
-         : !state_.plan.verify            ? "switched off"
-         : !state_.has_cluster            ? "there is no cluster"
-         : footprint_.counts_other_keys() ? "the profile's keys do not start with raftperf/"
-                                          : "";
+std::string_view WriteCheck::why_not_counted() const {
+  const std::string_view reason = why_not_verified(state_);
+  return reason.empty() && footprint_.counts_other_keys()
+             ? "the profile's keys do not start with raftperf/"
+             : reason;
 }
 
 Verification WriteCheck::begin_verification() const {
@@ -48,8 +47,7 @@ Result<void> WriteCheck::admit() const {
 }
 
 Result<void> WriteCheck::prepare() {
-  const WriteProof proof =
-      why_not_verified().empty() ? write_proof(state_.plan) : WriteProof::kNone;
+  const WriteProof proof = why_not_counted().empty() ? write_proof(state_.plan) : WriteProof::kNone;
   const bool is_planned = state_.load.check == HistoryCheck::kWrites;
   std::optional<std::uint64_t> streams_before;
   if (state_.load.has_key_per_write()) {
@@ -106,13 +104,13 @@ Result<RunResult> WriteCheck::execute_warm_up(const RunPlan& step, const Signals
 }
 
 void WriteCheck::rehearse() const {
-  if (why_not_verified().empty()) {
+  if (why_not_counted().empty()) {
     (void)begin_verification().streams_begun();
   }
 }
 
 Result<void> WriteCheck::begin() {
-  if (why_not_verified().empty()) {
+  if (why_not_counted().empty()) {
     verification_ = begin_verification();
     if (needs_sole_use() && follows_own_load() && !state_.plan.reuses_nodes) {
       TRY(verification_->expect_rest());
@@ -121,71 +119,18 @@ Result<void> WriteCheck::begin() {
   return {};
 }
 
-std::size_t WriteCheck::follow_members() {
-  const std::size_t unnamed =
-      state_.members.size() - std::min(state_.members.size(), state_.first_nodes());
-  const auto views = state_.monitor ? state_.monitor->nodes() : std::vector<cluster::NodeView>();
-  if (state_.record.cluster.joined.empty() && std::ranges::all_of(views, [](const auto& view) {
-        return view.is_voter() && view.votes == cluster::kBothVotes;
-      })) {
-    return unnamed + state_.first_nodes();
-  }
-  verification_->follow(views, state_.monitor->addresses());
-  return unnamed + views.size() -
-         static_cast<std::size_t>(std::ranges::count_if(views, &cluster::NodeView::is_removed));
-}
-
-Patience WriteCheck::patience() const {
-  const std::chrono::duration<double> standstill{state_.evidence.limits.standstill_s};
-  return {
-      .standstill = std::chrono::ceil<std::chrono::milliseconds>(standstill),
-      .follows_partition = fault::needs(state_.plan.faults.schedule, &fault::Needs::packet_filter),
-      .should_answer =
-          [this](std::size_t node) {
-            // One that has failed already is not waited for again.
-            const judge::Account account = account_of(state_);
-            return node < account.nodes.size() && account.nodes[node].should_answer() &&
-                   std::ranges::none_of(state_.record.failures, [node](const auto& failure) {
-                     return failure.node == static_cast<int>(node) && !failure.log_range;
-                   });
-          },
-      .are_supervised = state_.running.keepers.any(),
-      .is_interrupted = [this] { return state_.signals.stopping(); },
-      .announce = state_.callbacks.step};
-}
-
-/// The status probe of a store may have no way to write.
-Result<void> WriteCheck::commit_key() const {
-  return visit_at_leader({.count = 1, .outlasts_stop = true});
-}
-
-RunPlan WriteCheck::at_leader(RunPlan plan) const {
-  if (state_.monitor) {
-    const int leader = state_.monitor->current_leader().leader;
-    plan.leader = leader < std::ssize(plan.driver.nodes) ? leader : load::kNoNode;
-  }
-  return plan;
-}
-
-Result<void> WriteCheck::visit_at_leader(const KeyPass& pass) const {
-  const RunPlan plan = at_leader(state_.load);
-  const auto done = visit_keys(plan, *state_.factory, state_.signals, pass);
-  return done ? Result<void>()
-              : Error{record::without_credentials(done.error(), plan.driver.settings)};
-}
-
-record::SafetyRecord WriteCheck::audit_chains(const RunResult& result) {
+record::CheckRecord WriteCheck::audit_chains(const RunResult& result) {
   ChainAudit audit;
   for (const WorkerReport& worker : result.workers) {
     audit.add(worker.totals->chains, result.summary.window.start);
   }
   record::VerificationRecord& counts = state_.record.verification;
-  record::SafetyRecord totals = record::judge_safety(counts, evidence_);
+  record::CheckRecord totals = record::check_counts(counts, evidence_);
   // A run without a fault or a check sends nothing beyond its load.
   const bool is_worth_reading =
-      state_.load.check == HistoryCheck::kWrites
-          ? totals.status != SafetyStatus::kViolated
-          : totals.status == SafetyStatus::kUndecided && !state_.plan.faults.schedule.empty();
+      totals.status != SafetyStatus::kViolated &&
+      (state_.load.check == HistoryCheck::kWrites ||
+       (totals.status != SafetyStatus::kOk && !state_.plan.faults.schedule.empty()));
   const bool has_leader = counts.applied || evidence_.unconfirmed.empty();
   std::string problem;
   if (!audit.is_broken() && audit.key_count() > 0) {
@@ -201,69 +146,11 @@ record::SafetyRecord WriteCheck::audit_chains(const RunResult& result) {
                                         load::TimePoint, load::TimePoint) {
                          audit.read(read.key, found.missing ? 0 : found.value);
                        }};
-    if (const auto read = visit_at_leader(pass); !read) {
+    if (const auto read = visit_at_leader(state_, state_.load, pass); !read) {
       problem = "the final read failed: " + record::server_line(read.error());
     }
   }
   return audit.judge(counts, evidence_, !state_.plan.starts_nodes, problem);
-}
-
-/// An undecided verdict fails a check that was planned, and is otherwise stated where it matters.
-void WriteCheck::report_undecided(load::Surroundings& surroundings) {
-  const record::VerificationRecord& counts = state_.record.verification;
-  record::SafetyRecord& safety = state_.record.safety;
-  // A taken port makes the run INVALID, and that finding has the advice.
-  const bool is_undecided = safety.status == SafetyStatus::kUndecided &&
-                            judge::find_port_conflict(state_.events.events()).empty();
-  // By default the count is taken where it can be; only an explicit request makes it a check.
-  const bool was_requested = std::ranges::any_of(state_.plan.options, [](const auto& option) {
-    return option.name == "verify" && option.source != "default" && option.source != "system";
-  });
-  if ((state_.plan.verify && was_requested && counts.status == VerificationStatus::kNotDone) ||
-      (state_.load.check == HistoryCheck::kWrites && is_undecided)) {
-    surroundings.observed.push_back({"check_unfinished", 1});
-    return;
-  }
-  // The summary of an experiment has no line for the safety of each run.
-  const bool matters =
-      !state_.plan.faults.schedule.empty() || (state_.plan.is_in_experiment && state_.plan.verify &&
-                                               verification_ && !verification_->has_count());
-  if (is_undecided && matters && state_.load.check == HistoryCheck::kOff && !state_.check_stored &&
-      counts.acknowledged > 0 && !state_.plan.way_to_check.empty()) {
-    const std::string cause =
-        stream_ || follows_chains_
-            ? "the check of every write did not finish"
-            : fmt::format("{}, but {}",
-                          counts.applied ? "the totals cannot decide" : "no totals were compared",
-                          state_.plan.way_to_check);
-    safety.detail = fmt::format("{}; {}", cause, safety.detail);
-    surroundings.observed.push_back({"data_unchecked", 1});
-  }
-}
-
-ListedCluster WriteCheck::listed_cluster(std::uint64_t stream) {
-  const RunPlan plan = numbered(state_.load);
-  auto made = cluster::make_probes(key_source(footprint_.status_protocol(), state_.plan.protocol),
-                                   plan.driver.nodes);
-  CHECK(made.ok());  // The footprint has made the same.
-  const auto probes = std::make_shared<cluster::Probes>(*std::move(made));
-  return {.list =
-              [probes, stream](std::size_t node, std::chrono::milliseconds timeout) {
-                return (*probes)[node]->applied_writes(stream, timeout);
-              },
-          .write = [this, plan](std::uint64_t number) -> Result<void> {
-            TRY(visit_keys(plan, *state_.factory, state_.signals,
-                           {.first = number, .count = 1, .outlasts_stop = true}));
-            return {};
-          },
-          .nodes = probes->size(),
-          .first_marker = plan.numbering.first};
-}
-
-void WriteCheck::note_stuck(std::vector<record::StuckReplica> stuck) {
-  state_.evidence.stuck = std::move(stuck);
-  state_.evidence.stuck_at_s = state_.window_time(state_.clock.now());
-  consult_judge(state_);
 }
 
 void WriteCheck::restart_survivors() {
@@ -271,81 +158,95 @@ void WriteCheck::restart_survivors() {
   if (survivors.empty() || is_impaired(state_.record)) {
     return;
   }
-  note_stuck(verification_->await_replicas());  // A restart would cure that.
+  note_stuck(verification_->await_replicas(), state_);  // A restart would cure that.
   if (!is_impaired(state_.record) && !state_.signals.stopping()) {
     restart_nodes(survivors, state_);
-    verification_->set_patience(patience());
+    verification_->set_patience(patience_of(state_));
   }
 }
 
 record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
   if (stream_ && state_.plan.status_protocol.is_untold()) {
-    verification_->use_markers(listed_cluster(stream_->id));
+    verification_->use_markers(
+        listed_cluster(state_, footprint_.status_protocol(), numbered(state_.load)));
   }
-  verification_->set_patience(patience());
-  const std::size_t members = follow_members();
+  const std::size_t members = follow_members(state_, *verification_);
   restart_survivors();
+  record::VerificationRecord& record = state_.record.verification;
   if (!stream_) {
-    return state_.check_stored
-               ? verification_->compare_replicas(state_.record.verification, members)
-               : verification_->finish(state_.record.verification, members);
+    return state_.load.workload.mix.empty() ? verification_->finish(record, members)
+                                            : verification_->compare_replicas(record, members);
   }
   for (const WorkerReport& worker : result.workers) {
     stream_->run.push_back(worker.totals->writes);
   }
   // The workers count each acknowledgement, whereas the audit infers them from the failures.
-  CHECK(count_acknowledged(stream_->run) == result.summary.acknowledged);
+  CHECK(size_of(acknowledged_writes(stream_->run)) == result.summary.acknowledged);
   stream_->window_start = result.summary.window.start;
-  if (!state_.load.has_key_per_write()) {
-    return verification_->audit(*stream_, {}, state_.record, members);
-  }
-  record::SafetyEvidence evidence = verification_->audit(
-      *stream_, [this] { return commit_key(); }, state_.record, members);
-  if (state_.record.verification.status == VerificationStatus::kPassed &&
-      !is_impaired(state_.record)) {
-    read_back(at_leader(numbered(state_.load)), *stream_, state_.plan.protocol, *state_.factory,
-              state_.signals, state_.record.verification);
-  }
-  return evidence;
+  stream_->faults = state_.record.faults;
+  return verification_->audit(
+      *stream_, state_.load.has_key_per_write() ? key_committer(state_, state_.load) : nullptr,
+      record, members);
 }
 
-void WriteCheck::finish(const RunResult& result, load::Surroundings& surroundings) {
-  state_.record.verification.acknowledged = result.summary.acknowledged;
-  state_.record.verification.unknown = result.summary.unknown;
+record::CheckRecord WriteCheck::judge(const RunResult& result) {
+  const record::VerificationRecord& record = state_.record.verification;
+  if (!state_.load.workload.mix.empty()) {  // Its deletions leave nothing to count.
+    const bool is_known = evidence_.replicas_differ || evidence_.unconfirmed.empty();
+    return {.name = "replicas",
+            .status = evidence_.replicas_differ ? SafetyStatus::kViolated
+                      : is_known                ? SafetyStatus::kOk
+                                                : SafetyStatus::kUndecided,
+            .detail = is_known ? record.detail : evidence_.unconfirmed,
+            .nodes = evidence_.replicas};
+  }
+  return follows_chains_ ? audit_chains(result) : record::check_counts(record, evidence_);
+}
+
+bool WriteCheck::should_decide() const {
+  // By default the count is taken where it can be; only an explicit request makes it a check.
+  const bool was_requested = state_.plan.verify && is_option_given(state_.plan, "verify");
+  return (was_requested && state_.record.verification.status == VerificationStatus::kNotDone) ||
+         state_.load.check == HistoryCheck::kWrites ||
+         (state_.load.records_history() && !evidence_.unconfirmed.empty() &&
+          !evidence_.lacks_addresses);
+}
+
+std::vector<record::CheckRecord> WriteCheck::finish(const RunResult& result) {
+  record::VerificationRecord& record = state_.record.verification;
+  record.acknowledged = result.summary.acknowledged;
+  record.unknown = result.summary.unknown;
   const std::string conflict = judge::find_port_conflict(state_.events.events());
-  const bool reads_back = verification_ && state_.check_stored && conflict.empty();
-  if (!conflict.empty()) {
-    state_.record.verification.status = VerificationStatus::kNotDone;
-    state_.record.verification.detail = evidence_.unconfirmed = conflict;
-  } else if (verification_ && !state_.client_lost) {
+  const bool can_verify = conflict.empty() && verification_ && !state_.client_lost;
+  if (can_verify) {
     evidence_ = verify(result);
-    for (std::string* text : {&evidence_.unconfirmed, &state_.record.verification.detail}) {
+    for (std::string* text : {&evidence_.unconfirmed, &record.detail}) {
       *text = record::without_credentials(*text, state_.load.driver.settings);
     }
     if (!is_impaired(state_.record)) {
-      note_stuck(evidence_.stuck);
+      note_stuck(evidence_.stuck, state_);
     }
   } else {
-    state_.record.verification.status = VerificationStatus::kNotDone;
-    state_.record.verification.detail = why_not_verified();
+    record.status = VerificationStatus::kNotDone;
+    record.detail = conflict.empty() ? std::string(why_not_counted()) : conflict;
   }
-  if (const std::string doubt = conflict.empty() ? doubt_of(state_) : ""; !doubt.empty()) {
+  if (const std::string doubt = conflict.empty() ? doubt_of(state_) : conflict; !doubt.empty()) {
     evidence_.unconfirmed = doubt;
   }
   // A write of earlier load that timed out can be applied at any later time.
   evidence_.sole_writer =
       (state_.is_fresh_cluster() || state_.nodes_are_new || footprint_.has_prefix()) &&
       !state_.wrote_before && !state_.record.auto_warmup && !state_.record.cluster.idle_p50_ns;
-  if (reads_back) {
-    state_.check_stored(evidence_);
-  } else if (follows_chains_ && verification_ && conflict.empty() && !state_.client_lost) {
-    state_.record.safety = audit_chains(result);
-  } else {
-    state_.record.safety = record::judge_safety(state_.record.verification, evidence_);
+  std::vector checks{can_verify ? judge(result) : record::check_counts(record, evidence_)};
+  const SafetyStatus status = checks.front().status;
+  const bool is_open = status != SafetyStatus::kOk && status != SafetyStatus::kViolated;
+  checks.front().has_failed = checks.front().has_failed || (is_open && should_decide());
+  if (stream_ && state_.load.has_key_per_write() && can_read_keys(state_) &&
+      record.status == VerificationStatus::kPassed) {
+    checks.push_back(read_back(state_, numbered(state_.load), ExpectedKeys::of_writes(*stream_),
+                               evidence_.replicas));
   }
-  report_undecided(surroundings);
-  surroundings.replicas_differ = evidence_.replicas_differ;
-  surroundings.acknowledged_missing = state_.record.verification.missing.value_or(0);
+  return checks;
 }
 
 }  // namespace raftperf::run

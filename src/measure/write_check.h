@@ -5,7 +5,6 @@
 #include <string_view>
 
 #include "check/verification.h"
-#include "engine/key_pass.h"
 #include "measure/footprint.h"
 #include "measure/session_state.h"
 
@@ -31,29 +30,21 @@ class WriteCheck {
   void rehearse() const;
   /// Reads the counts just before the load.
   Result<void> begin();
-  /// Sets the record's `verification` and `safety`.
-  void finish(const RunResult& result, load::Surroundings& surroundings);
-  /// What `finish` found out beside the counts.
-  [[nodiscard]] const record::SafetyEvidence& evidence() const noexcept { return evidence_; }
+  /// Sets the record's `verification`, and returns what was compared.
+  std::vector<record::CheckRecord> finish(const RunResult& result);
 
  private:
   [[nodiscard]] bool follows_own_load() const;
   [[nodiscard]] bool needs_sole_use() const;
-  [[nodiscard]] std::string_view why_not_verified() const;
+  [[nodiscard]] std::string_view why_not_counted() const;
   [[nodiscard]] Verification begin_verification() const;
-  /// Tells the verification who the members are now, and returns their number.
-  std::size_t follow_members();
-  [[nodiscard]] Patience patience() const;
-  [[nodiscard]] ListedCluster listed_cluster(std::uint64_t stream);
-  void note_stuck(std::vector<record::StuckReplica> stuck);
   /// A node that has run on with a failing disk may have in memory what it could not store.
   void restart_survivors();
   record::SafetyEvidence verify(const RunResult& result);
-  [[nodiscard]] RunPlan at_leader(RunPlan plan) const;
-  [[nodiscard]] Result<void> commit_key() const;
-  [[nodiscard]] Result<void> visit_at_leader(const KeyPass& pass) const;
-  record::SafetyRecord audit_chains(const RunResult& result);
-  void report_undecided(load::Surroundings& surroundings);
+  record::CheckRecord judge(const RunResult& result);
+  record::CheckRecord audit_chains(const RunResult& result);
+  /// Whether the options and the cluster should have allowed this check to decide.
+  [[nodiscard]] bool should_decide() const;
 
   SessionState& state_;
   const Footprint& footprint_;

@@ -48,7 +48,6 @@ Result<RunPlan> with_history(const Options& options, const std::string& model, c
   TRY(find_checker(plan.plugin_dir));
   load.check =
       model == "linearizable" ? HistoryCheck::kLinearizable : HistoryCheck::kLinearizableWrites;
-  load.check_timeout = options.duration("check-timeout");
   return load;
 }
 
@@ -91,6 +90,7 @@ std::string_view key_option(const Options& options) {
 }
 
 Result<void> plan_check(Options& options, const drivers::DriverFactory* factory, Plan& plan) {
+  plan.load.check_timeout = options.duration("check-timeout");
   if (!plan.servers->is_floor) {
     plan.way_to_check = way_to_check_writes(options, plan);
   }

@@ -234,9 +234,22 @@ void list(const Fields& fields, JudgementRecord<Status>& judgement) {
   }
 }
 
+void list(const Fields& fields, CheckRecord& check) {
+  fields("name", check.name);
+  fields("status", check.status);
+  fields("detail", check.detail);
+  fields("writes", check.writes);
+  fields("values", check.values);
+  fields("nodes", check.nodes);
+  fields("sample", check.is_sample);
+  fields("failed", check.has_failed);
+}
+
 void list(const Fields& fields, SafetyRecord& safety) {
   fields("status", safety.status);
   fields("detail", safety.detail);
+  fields.later("checks", safety.checks);
+  fields.later("not_checked", safety.not_checked);
 }
 
 void list(const Fields& fields, AutoWarmupRecord& warmup) {

@@ -237,10 +237,25 @@ struct VerificationRecord {
   std::vector<int> lagging_nodes{};  ///< Running, but behind when the wait for them ended.
 };
 
+/// What one check of the data compared, and what it found.
+struct CheckRecord {
+  std::string name;  ///< docs/RECORD_FORMAT.md lists the names.
+  /// kNone: the check found no violation, but could not have ruled one out. Another check may.
+  SafetyStatus status = SafetyStatus::kNone;
+  std::string detail{};
+  std::uint64_t writes = 0;  ///< Acknowledged writes whose loss it rules out.
+  std::uint64_t values = 0;  ///< Writes whose contents it compared with what was sent.
+  std::vector<int> nodes{};  ///< The replicas whose own copy it compared.
+  bool is_sample = false;    ///< Its writes were made after the measured load.
+  bool has_failed = false;   ///< It should have been able to decide, and was not.
+};
+
 /// Whether the cluster kept its acknowledged writes, independent of the measurement's validity.
 struct SafetyRecord {
   SafetyStatus status = SafetyStatus::kUndecided;
   std::string detail;
+  std::vector<CheckRecord> checks{};
+  std::string not_checked{};  ///< What an `ok` does not cover; empty if it covers everything.
 };
 
 /// The verdict of `--workload check-perf`.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "record/run_record.h"
 
@@ -19,13 +20,26 @@ struct SafetyEvidence {
   std::string unconfirmed{};     ///< Why the replicas are not known to agree; empty if they are.
   std::vector<StuckReplica> stuck{};
   std::uint64_t unidentified = 0;  ///< Writes applied during the run beside its identified ones.
+  std::vector<int> replicas{};     ///< Those that had caught up, and were compared.
+  bool has_sent_contents = false;  ///< The replicas' checksum is that of the payloads as sent.
+  bool has_list_failed = false;    ///< A node gave no usable list of its writes.
+  /// `unconfirmed` is about members that raftperf has no address of.
+  bool lacks_addresses = false;
 };
 
-/// `ok` only if the counts leave no room for a lost write, `violated` only if they prove a fault.
-SafetyRecord judge_safety(const VerificationRecord& counts, const SafetyEvidence& evidence);
+/// The check of the counts in `counts`, which are totals or the result of comparing each write. It
+/// passes only if they leave no room for a lost write, and is violated only if they prove a fault.
+CheckRecord check_counts(const VerificationRecord& counts, const SafetyEvidence& evidence);
 
-/// The worse of two checks' verdicts, or both where they agree.
-SafetyRecord combine(const SafetyRecord& first, const SafetyRecord& second);
+/// What there was to check.
+struct CheckedRun {
+  std::size_t replicas = 1;
+  bool has_payload = false;
+};
+
+/// The only source of a verdict. It is `ok` only if no check is violated or undecided, and one has
+/// ruled out the loss of acknowledged writes. What no check has covered is then named.
+SafetyRecord judge_safety(std::vector<CheckRecord> checks, const CheckedRun& run);
 
 /// The verdict for a record written before it had the field `safety`.
 SafetyRecord derive_safety(const RunRecord& record);

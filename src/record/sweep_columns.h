@@ -218,6 +218,7 @@ inline constexpr std::array kColumns{
     Column{"knobs", &SweepRow::knobs},
     Column{"drift_check", &SweepRow::drift_check},
     Column{"exposed_s", &SweepRow::exposed_s},
+    Column{"not_checked", &SweepRow::not_checked, "/safety/not_checked"},
     // New columns go here.
     Column{"busy_cores", &SweepRow::busy_cores},
     Column{"sliced_per_s", &SweepRow::sliced_per_s},

@@ -99,6 +99,7 @@ struct SweepRow : Conditions {
 
   SafetyStatus safety = SafetyStatus::kNone;
   std::string safety_detail;    ///< The reason for `safety`.
+  std::string not_checked;      ///< What a verdict of `ok` does not cover.
   std::string bottleneck_code;  ///< As `load::Bottleneck::code`.
   std::string auto_warmup;      ///< settled or unsettled; empty with a fixed warm-up.
   std::string trial;            ///< The run's purpose in a capacity search; empty outside one.

@@ -272,6 +272,12 @@ std::vector<std::string> scorecard_notes(const Scorecard& card) {
       notes.push_back(fmt::format("{}, {}: {}", score.label, schedule_text(score.fault), text));
     }
   }
+  for (const FaultScore& score : card) {
+    const std::string text = fmt::format("{}: not checked: {}", score.label, score.not_checked);
+    if (!score.not_checked.empty() && std::ranges::count(notes, text) == 0) {
+      notes.push_back(text);
+    }
+  }
   notes.emplace_back(
       "outage: longest time without service, median (range); recovery: median time until p99 met "
       "the target again; failed/run: mean number of failed operations");

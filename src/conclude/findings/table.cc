@@ -203,6 +203,7 @@ constexpr Definition kDefinitions[] = {
      {{{kAlways, "run both builds with --flamegraph; `compare` lists the functions that grew"}}}},
     {"within_margin", kSystem, kResult, kCounts, "the new build is not worse by more than --margin"},
     {"data_unchecked", kSetUp, kResult, kCounts, "nothing could show whether data was lost"},
+    {"data_sampled", kSetUp, kResult, kCounts, "only writes after the measured load could be checked"},
     {"client_limit", kSetUp, kResult, kCounts, "a curve ends at the rate that the client can offer"},
     {"stale_read", kSystem, kResult, kCounts, "a read was stale, which the check allows"},
     {"sent_twice", kSystem, kResult, kCounts, "requests got no response, and were sent again",

@@ -13,6 +13,7 @@ extern constexpr Protocol kEtcdProtocol{.name = "etcd",
                                         .make_store = make_etcd_store,
                                         .member_control = MemberControl::kAnywhere,
                                         .counts_by_prefix = true,
+                                        .reads_own_copy = true,
                                         .always_reports_state = true};
 
 }  // namespace raftperf::drivers

@@ -29,6 +29,10 @@ Result<void> check_http_key(const std::string& key, const std::string& value,
                             OperationKind operation) {
   SettingMap settings{{"path", "/"}, {"value", "="}};
   settings[key] = value;
+  if (key == "local_read_path") {  // It takes that one's place.
+    TRY(HttpProfile::read(settings, operation));
+    settings["read_path"] = value;
+  }
   TRY_ASSIGN(const HttpProfile profile, HttpProfile::read(settings, operation));
   TRY(RequestTemplate::create(profile, {}, operation));
   TRY(RequestTemplate::create(profile.for_gets(), {}, OperationKind::kGet));

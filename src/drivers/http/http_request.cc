@@ -104,6 +104,12 @@ Result<void> check_prefixed_path(const char* key, const std::string& path, std::
   return {};
 }
 
+Result<void> check_switch(std::string_view key, const std::string& value) {
+  return value == "true" || value == "false"
+             ? Result<void>()
+             : Error{fmt::format("http: {} '{}': true or false", key, value)};
+}
+
 void apply_prefix(HttpProfile& profile, const std::string& prefix) {
   for (std::string* text : {&profile.path, &profile.body, &profile.read_path, &profile.read_body}) {
     if (text->find(kPrefixPlaceholder) != std::string::npos) {
@@ -186,7 +192,9 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
   std::string prefix = "raftperf/";
   std::string delete_path;
   std::string list_path;
+  std::string local_read_path;
   std::string ledger = "false";
+  std::string encodes_values = "false";
   profile.write = operation;
   profile.read_missing.text = "404";
   TRY(read_keys("http", settings,
@@ -201,6 +209,8 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
                  {"prefix", &prefix},
                  {"delete_path", &delete_path},
                  {"list_path", &list_path},
+                 {"local_read_path", &local_read_path},
+                 {"encodes_values", &encodes_values},
                  {"ledger", &ledger},
                  {"content_type", &profile.content_type},
                  {"headers", &headers},
@@ -215,8 +225,10 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
                  {"leader_first_id", &first_id}}));
   TRY(check_prefixed_path("delete_path", delete_path, "deleted"));
   TRY(check_prefixed_path("list_path", list_path, "listed"));
-  if (ledger != "true" && ledger != "false") {
-    return Error{fmt::format("http: ledger '{}': true or false", ledger)};
+  TRY(check_switch("ledger", ledger));
+  TRY(check_switch("encodes_values", encodes_values));
+  if (!local_read_path.empty()) {
+    TRY(check_path("local_read_path", local_read_path));
   }
   apply_prefix(profile, prefix);
   if (!settings.contains("read_ok")) {

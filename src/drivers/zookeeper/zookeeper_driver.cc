@@ -414,7 +414,8 @@ class ZookeeperDriver final : public TcpDriver {
                                   .missing = result == ZNONODE || size <= 0};
       if (const DriverConfig& config = request.driver->config_;
           !completion.missing && config.digests_values) {
-        completion.value = digest_of({value, static_cast<std::size_t>(size)}, config.value_size);
+        completion.value =
+            digest_of({value, static_cast<std::size_t>(size)}, static_cast<std::size_t>(size));
       } else if (!completion.missing && static_cast<std::size_t>(size) >= sizeof completion.value) {
         std::memcpy(&completion.value, value, sizeof completion.value);
       }

@@ -39,6 +39,7 @@ extern constexpr Protocol kZookeeperProtocol{.name = "zookeeper",
                                              .client_cpu_us = 23,
                                              .confine_keys = set_parent,
                                              .counts_by_prefix = true,
+                                             .reads_own_copy = true,
                                              .always_reports_state = true};
 
 }  // namespace raftperf::drivers

@@ -24,33 +24,38 @@ Result<void> compare_all(const SessionState& state, load::Objects& objects) {
 
 }  // namespace
 
-void check_objects(SessionState& state, load::Objects& objects,
-                   const record::SafetyEvidence& replicas) {
-  record::VerificationRecord& record = state.record.verification;
+record::CheckRecord check_objects(SessionState& state, load::Objects& objects) {
   const auto read = compare_all(state, objects);
   const load::Objects::Comparison found = objects.comparison();
-  if (found.wrong > 0 || replicas.replicas_differ) {
+  record::CheckRecord check{.name = "objects"};
+  record::VerificationRecord& record = state.record.verification;
+  if (found.wrong > 0) {
+    check.status = SafetyStatus::kViolated;
+    check.detail = fmt::format("{} objects are wrong: {}", found.wrong, found.example);
     record.status = VerificationStatus::kFailed;
     record.missing = found.wrong;
-    record.detail = found.wrong > 0
-                        ? fmt::format("{} objects are wrong: {}", found.wrong, found.example)
-                        : record.detail;
-    state.record.safety = {.status = SafetyStatus::kViolated, .detail = record.detail};
+    record.detail = check.detail;
   } else if (!read) {
-    record.status = VerificationStatus::kNotDone;
-    record.detail = "the objects could not be read: " +
-                    record::without_credentials(read.error(), state.load.driver.settings);
-    state.record.safety = {.detail = "not checked: " + record.detail};
+    check.status = SafetyStatus::kUndecided;
+    check.detail = "the objects could not be read: " +
+                   record::without_credentials(read.error(), state.load.driver.settings);
+    check.has_failed = true;
+    if (!record.replicas_differ) {
+      record.status = VerificationStatus::kNotDone;
+      record.detail = check.detail;
+    }
   } else {
-    record.status = VerificationStatus::kPassed;
+    check.status = SafetyStatus::kOk;
+    check.detail =
+        fmt::format("all {} objects are as acknowledged", report::count_text(found.compared));
+    check.writes = found.compared;
     record.missing = 0;
-    record.detail =
-        fmt::format("all {} objects are as acknowledged; {}", report::count_text(found.compared),
-                    replicas.unconfirmed.empty() ? record.detail : replicas.unconfirmed);
-    state.record.safety = {
-        .status = replicas.unconfirmed.empty() ? SafetyStatus::kOk : SafetyStatus::kUndecided,
-        .detail = record.detail};
+    if (!record.replicas_differ) {
+      record.status = VerificationStatus::kPassed;
+      record.detail = fmt::format("{}; {}", check.detail, record.detail);
+    }
   }
+  return check;
 }
 
 }  // namespace raftperf::run

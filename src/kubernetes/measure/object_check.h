@@ -8,9 +8,7 @@
 namespace raftperf::run {
 
 /// The write check of a mix, whose deletions leave nothing to count: compares the revision of every
-/// object with the last one that was acknowledged. `replicas` is what comparing the nodes showed.
-/// Sets the record's `verification` and `safety`.
-void check_objects(SessionState& state, load::Objects& objects,
-                   const record::SafetyEvidence& replicas);
+/// object with the last one that was acknowledged. Completes the record's `verification`.
+record::CheckRecord check_objects(SessionState& state, load::Objects& objects);
 
 }  // namespace raftperf::run

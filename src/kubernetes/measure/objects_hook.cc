@@ -10,6 +10,7 @@
 #include "kubernetes/measure/preload_progress.h"
 #include "kubernetes/measure/stores.h"
 #include "kubernetes/record/sizing.h"
+#include "measure/replica_access.h"
 
 namespace raftperf::run {
 namespace {
@@ -28,6 +29,13 @@ class ObjectsHook final : public SessionHook {
     if (const auto eviction = analysis::find_eviction(state_.record)) {
       surroundings.observed.push_back(*eviction);
     }
+  }
+
+  std::optional<record::CheckRecord> check_data(const RunResult& /*result*/,
+                                                load::Surroundings& /*surroundings*/) override {
+    return why_not_verified(state_).empty()
+               ? std::optional(check_objects(state_, *shared_->objects))
+               : std::nullopt;
   }
 
  private:
@@ -52,9 +60,6 @@ class ObjectsHook final : public SessionHook {
       if (!worker.workload.mix.empty()) {
         worker.hook = load::Objects::hook(objects, worker.slots);
       }
-    };
-    state_.check_stored = [&state = state_, objects](const record::SafetyEvidence& replicas) {
-      check_objects(state, *objects, replicas);
     };
     return {};
   }

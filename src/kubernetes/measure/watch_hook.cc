@@ -24,7 +24,7 @@ constexpr double kWatcherBusyPercentMax = 80;
 
 double to_seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
 
-record::SafetyRecord verdict_of(const record::WatchRecord& watch, const std::string& problem) {
+record::CheckRecord verdict_of(const record::WatchRecord& watch, const std::string& problem) {
   std::vector<std::string> defects;
   defects.reserve(watch.violations.size());
   for (const record::WatchViolationRecord& each : watch.violations) {
@@ -32,18 +32,18 @@ record::SafetyRecord verdict_of(const record::WatchRecord& watch, const std::str
                                      : each.example);
   }
   if (!defects.empty()) {
-    return {SafetyStatus::kViolated, fmt::format("{}", fmt::join(defects, "; "))};
+    return {"watches", SafetyStatus::kViolated, fmt::format("{}", fmt::join(defects, "; "))};
   }
   if (watch.undelivered > 0) {
-    return {.detail = fmt::format("{} watch events did not arrive{}",
-                                  report::count_text(watch.undelivered),
-                                  problem.empty() ? "" : " (" + problem + ")")};
+    return {"watches", SafetyStatus::kUndecided,
+            fmt::format("{} watch events did not arrive{}", report::count_text(watch.undelivered),
+                        problem.empty() ? "" : " (" + problem + ")")};
   }
   if (watch.matched == 0) {
-    return {.detail = "the watchers received no event"};
+    return {"watches", SafetyStatus::kUndecided, "the watchers received no event"};
   }
   return {
-      SafetyStatus::kOk,
+      "watches", SafetyStatus::kOk,
       fmt::format("{} watch events are ordered, unique and complete{}{}",
                   report::count_text(watch.matched),
                   watch.compacted > 0 ? ", apart from those that were compacted first" : "",
@@ -99,12 +99,15 @@ class WatchHook final : public SessionHook {
                               during(to_seconds(from - start), to_seconds(to - start))});
     }
     outputs_.write("watch.csv", lag_csv(lag.seconds()));
-    state_.checks.push_back(verdict_of(watch, redacted(watchers_->effort().last_problem)));
-    if (state_.checks.back().status == SafetyStatus::kUndecided && !result.summary.interrupted) {
-      surroundings.observed.push_back({"check_unfinished", 1});
-    }
+    check_ = verdict_of(watch, redacted(watchers_->effort().last_problem));
+    check_.has_failed = check_.status == SafetyStatus::kUndecided && !result.summary.interrupted;
     judge_watchers(surroundings);
     watchers_.reset();
+  }
+
+  std::optional<record::CheckRecord> check_data(const RunResult& /*result*/,
+                                                load::Surroundings& /*surroundings*/) override {
+    return check_;
   }
 
  private:
@@ -213,6 +216,7 @@ class WatchHook final : public SessionHook {
   }
 
   SessionState& state_;
+  record::CheckRecord check_;
   SharedObjects shared_;
   SessionOutputs& outputs_;
   std::optional<Watchers> watchers_;

@@ -10,6 +10,7 @@
 #include "check/linearizability.h"
 #include "config/secrets.h"
 #include "engine/key_pass.h"
+#include "measure/replica_access.h"
 
 namespace raftperf::run {
 namespace {
@@ -30,7 +31,8 @@ class HistoryHook final : public SessionHook {
     surroundings.misses_expected = true;
   }
 
-  void after_verification(const RunResult& result, load::Surroundings& surroundings) override {
+  std::optional<record::CheckRecord> check_data(const RunResult& result,
+                                                load::Surroundings& surroundings) override {
     state_.callbacks.step("checking the history for linearizability");
     CheckRequest request{.build = state_.plan.plugin_dir,
                          .results = state_.folder,
@@ -48,14 +50,20 @@ class HistoryHook final : public SessionHook {
       verdict = check_history(*state_.load.history, request);
     }
     state_.record.linearizability = verdict.result;
-    state_.history = verdict;
     if (verdict.has_stale_read) {
       surroundings.observed.push_back({"stale_read", 1});
     }
-    if (verdict.result.status == SafetyStatus::kUndecided) {
-      surroundings.observed.push_back(
-          {verdict.has_timed_out ? "check_timed_out" : "check_unfinished", 1});
+    if (verdict.has_timed_out) {
+      surroundings.observed.push_back({"check_timed_out", 1});
     }
+    // The history settles the writes of unknown outcome, but says nothing about the replicas.
+    const SafetyStatus status = verdict.result.status;
+    return record::CheckRecord{
+        .name = "history",
+        .status = status,
+        .detail = verdict.detail,
+        .writes = status == SafetyStatus::kOk ? result.summary.acknowledged : 0,
+        .has_failed = status == SafetyStatus::kUndecided};
   }
 
  private:
@@ -76,11 +84,7 @@ class HistoryHook final : public SessionHook {
     if (summary.acknowledged == 0) {
       return "no write was acknowledged";
     }
-    RunPlan plan = state_.load;
-    if (state_.monitor) {
-      const int leader = state_.monitor->current_leader().leader;
-      plan.leader = leader < std::ssize(plan.driver.nodes) ? leader : load::kNoNode;
-    }
+    const RunPlan plan = at_leader(state_, state_.load);
     KeyPass pass{.first = plan.history->first_key(),
                  .count = plan.history->keys(),
                  .read = true,
@@ -109,11 +113,15 @@ class NoReadsHook final : public SessionHook {
  public:
   explicit NoReadsHook(SessionState& state) : state_(state) {}
 
-  void after_verification(const RunResult&, load::Surroundings& surroundings) override {
-    state_.history = {
-        .detail = fmt::format("linearizability not checked, because profile {} of {} has no reads",
-                              state_.plan.profile, state_.plan.system)};
+  std::optional<record::CheckRecord> check_data(const RunResult& /*result*/,
+                                                load::Surroundings& surroundings) override {
     surroundings.observed.push_back({"check_unsupported", 1});
+    return record::CheckRecord{
+        .name = "history",
+        .status = SafetyStatus::kUndecided,
+        .detail = fmt::format("linearizability not checked, because profile {} of {} has no reads",
+                              state_.plan.profile, state_.plan.system),
+        .has_failed = true};
   }
 
  private:

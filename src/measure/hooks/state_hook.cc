@@ -29,11 +29,9 @@ class StateHook final : public SessionHook {
     return loaded ? loaded : Error{"cannot load --state-size: " + redacted(loaded.error())};
   }
 
-  void after_verification(const RunResult& /*result*/,
-                          load::Surroundings& /*surroundings*/) override {
-    if (state_.plan.verify) {
-      state_.checks.push_back(check_state());
-    }
+  std::optional<record::CheckRecord> check_data(const RunResult& /*result*/,
+                                                load::Surroundings& /*surroundings*/) override {
+    return state_.plan.verify ? std::optional(check_state()) : std::nullopt;
   }
 
   std::string clean_up() override {
@@ -94,32 +92,49 @@ class StateHook final : public SessionHook {
                : Result<void>();
   }
 
-  /// A state that could not be checked is named, and leaves the verdict to the run's own writes.
-  [[nodiscard]] record::SafetyRecord check_state() const {
+  /// Where the nodes cannot count the values, the verdict is left to the run's own writes.
+  [[nodiscard]] record::CheckRecord check_state() const {
     constexpr std::chrono::seconds kCountTimeout{10};
+    record::CheckRecord check{.name = "state",
+                              .detail = "the values of --state-size were not checked"};
     const auto probes = counter_ && state_.monitor
                             ? cluster::make_probes(*counter_, state_.monitor->addresses())
                             : Error{};
-    const std::vector<cluster::NodeView> views =
-        probes ? state_.monitor->nodes() : std::vector<cluster::NodeView>();
-    std::size_t holders = 0;
-    for (std::size_t i = 0; i < views.size() && i < probes->size(); ++i) {
-      const auto status = views[i].contact == cluster::NodeView::Contact::kAnswers
-                              ? (*probes)[i]->status(kCountTimeout)
-                              : Error{};
-      const std::uint64_t count = status ? status->operation_count.value_or(0) : 0;
-      // A follower may still be catching up.
-      if (status && status->role == cluster::NodeStatus::Role::kLeader && count < values_) {
-        return {SafetyStatus::kViolated,
-                fmt::format("node{} holds {} of the {} values of --state-size", i,
-                            report::count_text(count), report::count_text(values_))};
-      }
-      holders += count >= values_ ? 1 : 0;
+    if (!probes) {
+      return check;
     }
-    return {SafetyStatus::kOk,
-            holders == 0 ? "the values of --state-size were not checked"
-                         : fmt::format("the values of --state-size are complete on {} node{}",
-                                       holders, holders == 1 ? "" : "s")};
+    const std::vector<cluster::NodeView> views = state_.monitor->nodes();
+    const record::VerificationRecord& writes = state_.record.verification;
+    for (std::size_t i = 0; i < views.size() && i < probes->size(); ++i) {
+      const int node = static_cast<int>(i);
+      const auto status =
+          views[i].contact == cluster::NodeView::Contact::kAnswers && !views[i].is_removed()
+              ? (*probes)[i]->status(kCountTimeout)
+              : Error{};
+      if (!status) {
+        continue;
+      }
+      const std::uint64_t count = status->operation_count.value_or(0);
+      const bool is_caught_up = status->role == cluster::NodeStatus::Role::kLeader ||
+                                (writes.applied && writes.acknowledged > 0 &&
+                                 std::ranges::count(writes.lagging_nodes, node) == 0);
+      if (count >= values_) {
+        check.nodes.push_back(node);
+      } else if (is_caught_up) {
+        check.status = SafetyStatus::kViolated;
+        check.detail = fmt::format("node{} holds {} of the {} values of --state-size", i,
+                                   report::count_text(count), report::count_text(values_));
+        return check;
+      }
+    }
+    const std::size_t holders = check.nodes.size();
+    check.has_failed = holders == 0;
+    check.status = check.has_failed ? SafetyStatus::kUndecided : SafetyStatus::kOk;
+    check.detail = check.has_failed
+                       ? "no node counted the values of --state-size"
+                       : fmt::format("the values of --state-size are complete on {} node{}",
+                                     holders, holders == 1 ? "" : "s");
+    return check;
   }
 
   [[nodiscard]] std::string redacted(const std::string& text) const {

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "check/expected_keys.h"
+
+#include <algorithm>
+#include <limits>
+#include <numeric>
+
+namespace raftperf::run {
+namespace {
+
+/// The sets of one key of a history. They never overlap, and none follows one of unknown outcome.
+struct KeyWrites {
+  std::array<std::uint64_t, 2> values{};  ///< The last acknowledged one, and the unknown one.
+  std::int64_t last_call_ns = std::numeric_limits<std::int64_t>::min();  ///< Of the first of these.
+  std::uint32_t count = 0;
+
+  void add(const load::HistoryEntry& entry) {
+    ++count;
+    if (entry.unknown) {
+      values[1] = entry.written;
+    } else if (entry.call_ns >= last_call_ns) {
+      values[0] = entry.written;
+      last_call_ns = entry.call_ns;
+    }
+  }
+};
+
+}  // namespace
+
+ExpectedKeys::ExpectedKeys(SentStream sent)
+    : sent_(std::move(sent)), keys_(acknowledged_writes(sent_.run)) {
+  for (const NumberRun& run : keys_) {
+    ends_.push_back(size() + run.end - run.first);
+  }
+  // Steps of the golden ratio spread evenly, and one without a common divisor visits every key.
+  stride_ = std::max<std::uint64_t>(1, size() * 618 / 1000);
+  while (std::gcd(stride_, size()) > 1) {
+    ++stride_;
+  }
+}
+
+ExpectedKeys ExpectedKeys::of_writes(SentStream sent) { return ExpectedKeys(std::move(sent)); }
+
+ExpectedKeys ExpectedKeys::of_history(const load::History& history, load::TimePoint origin) {
+  std::vector<KeyWrites> keys(history.keys());
+  for (const std::vector<load::HistoryEntry>& part : history.parts()) {
+    for (const load::HistoryEntry& entry : part) {
+      if (entry.kind == load::HistoryEntry::Kind::kWrite) {
+        keys.at(entry.key).add(entry);
+      }
+    }
+  }
+  const std::uint64_t first = history.first_key();
+  load::SentWrites writes{.numbers = {first, first + keys.size()}, .marks = {{first}}};
+  NumberRuns open;
+  NumberRuns rewritten;
+  std::vector<std::array<std::uint64_t, 2>> values;
+  for (std::uint64_t number = first; const KeyWrites& key : keys) {
+    const auto [acknowledged, unknown] = key.values;
+    values.push_back({acknowledged, unknown == 0 ? acknowledged : unknown});
+    if (acknowledged == 0) {
+      open.add(number);
+    } else {
+      writes.marks.push_back(
+          {number, load::Duration(key.last_call_ns) - origin.time_since_epoch()});
+    }
+    if (key.count > 1) {
+      rewritten.add(number);
+    }
+    ++number;
+  }
+  writes.unknown = open.distinct();
+  ExpectedKeys expected(
+      {.run = {writes}, .rewritten = rewritten.distinct(), .has_other_keys = true});
+  expected.values_ = std::move(values);
+  return expected;
+}
+
+std::uint64_t ExpectedKeys::key_at(std::uint64_t position) const {
+  const std::uint64_t index = position * stride_ % size();
+  const auto end = std::ranges::upper_bound(ends_, index);
+  return keys_.at(static_cast<std::size_t>(end - ends_.begin())).end - (*end - index);
+}
+
+std::array<std::uint64_t, 2> ExpectedKeys::values_of(std::uint64_t key) const {
+  return values_.empty() ? std::array{key, key} : values_.at(key - sent_.run.front().numbers.first);
+}
+
+}  // namespace raftperf::run
