@@ -292,7 +292,7 @@ TEST_F(LocalClusterTest, OneThatStaysIsFoundStoppedAndForgotten) {
   EXPECT_EQ(cluster.running()->missing.size(), 1U);
   const auto started = cluster.start_node(1);
   ASSERT_TRUE(started.ok()) << started.error();
-  EXPECT_FALSE(cluster.start_node(1).ok()) << "it runs";
+  expect_in(cluster.start_node(1).error(), "is already running; stop it first");
   expect_in(*cluster.logs(5)[2], "=== node2\n");
   cluster.stop();
   EXPECT_TRUE(processes().empty());

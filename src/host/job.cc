@@ -452,6 +452,11 @@ Result<Json> Jobs::order(const std::string& name, const std::string& order,
   if (!spec || !keeper) {
     return Error{fmt::format("{} was never started", name)};
   }
+  // The supervisor would report success, and no new ready line would follow.
+  if (const auto program = job.process("program");
+      order == "start" && program && is_running(*program)) {
+    return Error{fmt::format("{} is already running; stop it first", name)};
+  }
   const std::uint64_t log_offset = size_of(job.log());
   TRY_ASSIGN(const auto answer,
              ask_keeper(*keeper, spec->word + " " + order, spec->grace + kKillPatience));
