@@ -27,23 +27,48 @@ class TornWrite : public ClusterTest {
   std::uint64_t restored_ = 0;
 };
 
-TEST_F(TornWrite, KeepsWholeSectorsOfWhatWasLostAndAllThatWasSynced) {
+/// A letter for each piece of `log`: n if it has the new bytes, o for the old, and ? for a mixture.
+std::string pieces_of(const std::string& log, const std::string& written, std::string old,
+                      std::size_t size) {
+  old.resize(written.size());
+  std::string letters;
+  for (std::size_t at = 0; at < log.size(); at += size) {
+    const std::string piece = log.substr(at, size);
+    letters += piece == written.substr(at, size)   ? 'n'
+               : old.substr(at).starts_with(piece) ? 'o'
+                                                   : '?';
+  }
+  return letters;
+}
+
+TEST_F(TornWrite, TearsAppendedDataByBlocksAndMayEndItInZeros) {
+  constexpr std::size_t kBlock = FilesBeforeCut::kBlockBytes;
   const std::string synced(700, 's');
-  const std::string written = synced + std::string(8 * kSector, 'u');
+  const std::string written = synced + std::string(3 * kBlock, 'u');
   std::set<std::string> outcomes;
-  for (std::uint64_t seed = 0; seed < 40; ++seed) {
-    std::string log = after_cut(written, synced, seed);
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    const std::string log = after_cut(written, synced, seed);
     EXPECT_EQ(log, after_cut(written, synced, seed));
     EXPECT_TRUE(log.starts_with(synced));
-    std::string old = synced;
-    old.resize(written.size());
-    log.resize(written.size());
-    std::string sectors;
-    for (std::size_t at = kSector; at < log.size(); at += kSector) {
-      const bool is_new = log.compare(at, kSector, written, at, kSector) == 0;
-      ASSERT_TRUE(is_new || log.compare(at, kSector, old, at, kSector) == 0) << seed;
-      sectors += is_new ? 'n' : 'o';
-    }
+    EXPECT_EQ(restored_ > 0, log != synced) << seed;
+    const std::string blocks = pieces_of(log, written, synced, kBlock);
+    EXPECT_EQ(blocks.find('?'), std::string::npos) << seed << blocks;
+    outcomes.insert(blocks);
+  }
+  for (const char* expected : {"n", "nn", "non", "oooo", "nnoo"}) {
+    EXPECT_TRUE(outcomes.contains(expected)) << expected;
+  }
+}
+
+TEST_F(TornWrite, TearsOverwrittenDataBySectors) {
+  const std::string synced(8 * kSector, 's');
+  const std::string written(8 * kSector, 'u');
+  std::set<std::string> outcomes;
+  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+    const std::string sectors =
+        pieces_of(after_cut(written, synced, seed), written, synced, kSector);
+    EXPECT_EQ(sectors.size(), 8U);
+    EXPECT_EQ(sectors.find('?'), std::string::npos) << seed << sectors;
     EXPECT_EQ(static_cast<std::uint64_t>(std::ranges::count(sectors, 'n')), restored_);
     outcomes.insert(sectors);
   }

@@ -54,8 +54,9 @@ Result<void> VolatileDisk::create() const {
 }
 
 Result<void> VolatileDisk::attach() const {
-  TRY(output_of(
-      {"mount", "-n", "-t", "ext4", "-o", "loop,noinit_itable", image(), mount_point(directory_)}));
+  // With auto_da_alloc, ext4 flushes a file that replaces another, and so hides a missing sync.
+  TRY(output_of({"mount", "-n", "-t", "ext4", "-o", "loop,noinit_itable,noauto_da_alloc", image(),
+                 mount_point(directory_)}));
   return {};
 }
 

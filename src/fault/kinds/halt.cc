@@ -79,11 +79,13 @@ Result<void> Halt::tear_unsynced() {
   std::uint64_t all = 0;
   for (const auto& [node, sectors] : kept) {
     if (sectors > 0) {
-      log(cluster::EventCode::kWriteTorn, node, fmt::format("unsynced sectors kept: {}", sectors));
+      log(cluster::EventCode::kWriteTorn, node,
+          fmt::format("unsynced sectors kept or zeroed: {}", sectors));
     }
     all += sectors;
   }
-  injection_.evidence += fmt::format(", {} unsynced sector{} kept", all, all == 1 ? "" : "s");
+  injection_.evidence +=
+      fmt::format(", {} unsynced sector{} kept or zeroed", all, all == 1 ? "" : "s");
   return {};
 }
 
