@@ -118,7 +118,16 @@ void Injector::become(Entry& entry, State state, std::string reason) {
 }
 
 std::size_t Injector::turns_of(const Entry& entry) const {
-  return entry.fault.target() == Target::kEach ? node_count() : 1;
+  if (entry.fault.target() != Target::kEach) {
+    return 1;
+  }
+  const std::vector<cluster::NodeView> views = node_views();
+  std::size_t turns = 0;
+  for (std::size_t node = 0; node < node_count(); ++node) {
+    const bool is_member = node >= views.size() || !views[node].is_removed();
+    turns += is_member || std::ranges::count(entry.visited, static_cast<int>(node)) > 0 ? 1U : 0U;
+  }
+  return turns;
 }
 
 Injector::Outcome Injector::settle(const cluster::Interrupted& interrupted,
@@ -163,6 +172,13 @@ void Injector::report(const Entry& entry, Outcome& outcome) const {
   outcome.steps.insert(outcome.steps.end(), entry.steps.begin(), entry.steps.end());
   if (entry.state != State::kPending && entry.state != State::kFailedToStart) {
     return;
+  }
+  const judge::Account account = judge::account_of(
+      controls_.log.events(), {.nodes = controls_.clients.size(), .were_started = true});
+  if (entry.effect && std::ranges::any_of(account.abandoned, [&](const judge::AbandonedStep& step) {
+        return step.fault_id == entry.effect->injection().id && !step.was_prevented;
+      })) {
+    return;  // That failure is the result.
   }
   const bool is_named = entries_.size() > 1 || !entry.steps.empty();
   const std::string progress =
@@ -223,13 +239,17 @@ bool Injector::take_turn(Entry& entry, Clock::time_point due, Clock::time_point 
   } while (!claim(entry));
   entry.snapshots = watch_snapshots(fault, *entry.effect, controls_);
   Step step = Step::now(controls_.monitor);
-  if (const auto injected = entry.effect->inject(); !injected) {
-    entry.effect->withdraw();
+  const auto injected = entry.effect->inject();
+  const std::vector<Step>& procedure = entry.effect->steps();
+  entry.steps.insert(entry.steps.end(), procedure.begin(), procedure.end());
+  if (!injected) {
+    if (procedure.empty()) {
+      entry.effect->withdraw();
+    }
     become(entry, State::kFailedToStart, injected.error());
     return false;
   }
-  if (const std::vector<Step>& procedure = entry.effect->steps(); !procedure.empty()) {
-    entry.steps.insert(entry.steps.end(), procedure.begin(), procedure.end());
+  if (!procedure.empty()) {
     step = procedure.back();
   } else {
     step.record = entry.effect->injection();
@@ -282,16 +302,17 @@ bool Injector::claim(Entry& entry) {
   const int same = has_follower && entry.previous != nullptr && !entry.previous->visited.empty()
                        ? entry.previous->visited.back()
                        : leader;
+  const bool takes_all = fault.target() == Target::kAll || fault.target() == Target::kEach;
   const auto is_free = [&](int node) {
     const auto i = static_cast<std::size_t>(node);
     const bool is_there =
         fault.kind().needs.supervisors
             ? i < keepers.size() && keepers[i]
             : i < views.size() && views[i].contact == cluster::NodeView::Contact::kAnswers;
-    const bool takes_learners =
-        node == leader || fault.target() == Target::kAll || fault.target() == Target::kNode;
-    const bool is_member =
-        i >= views.size() || (takes_learners ? !views[i].is_removed() : views[i].is_voter());
+    const bool takes_learners = node == leader || takes_all || fault.target() == Target::kNode;
+    const bool is_member = i >= views.size() ? i < controls_.clients.size()
+                           : takes_learners  ? !views[i].is_removed()
+                                             : views[i].is_voter();
     return is_there && is_member && (same == leader || node == same) && !is_taken(node, fault);
   };
   const std::scoped_lock lock(mutex_);
@@ -307,15 +328,13 @@ bool Injector::claim(Entry& entry) {
         fmt::format("another change of the {} had not ended", of_members ? "members" : "leader");
     return false;
   }
-  Targets targets =
-      fault.kind().choose(fault, {.leader = leader,
-                                  .nodes = static_cast<int>(node_count()),
-                                  .is_free = is_free,
-                                  .removed = fault.target() == Target::kAll
-                                                 ? static_cast<int>(std::ranges::count_if(
-                                                       views, &cluster::NodeView::is_removed))
-                                                 : 0,
-                                  .done = entry.visited});
+  Targets targets = fault.kind().choose(
+      fault,
+      {.leader = leader,
+       .nodes = static_cast<int>(node_count()),
+       .is_free = is_free,
+       .removed = static_cast<int>(std::ranges::count_if(views, &cluster::NodeView::is_removed)),
+       .done = entry.visited});
   if (!targets) {
     return false;
   }

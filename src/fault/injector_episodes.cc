@@ -15,6 +15,25 @@ namespace {
 
 constexpr std::chrono::milliseconds kEpisodeLook{10};
 
+/// The account's times count from now. During a membership change, raftperf ends a node's process
+/// before it starts the new member there, and a member may exit before its removal is noticed.
+bool is_a_node_down(const judge::Account& account, bool is_changing) {
+  const double noticed_s = -std::chrono::duration<double>(cluster::kRemovalNoticedWithin).count();
+  for (int number = 0; number < std::ssize(account.nodes); ++number) {
+    const judge::NodeAccount& node = account.nodes[static_cast<std::size_t>(number)];
+    const bool may_be_leaving =
+        node.process == judge::NodeAccount::Process::kEnded ||
+        std::ranges::any_of(account.exits, [&](const judge::ExitAccount& exit) {
+          return exit.node == number && exit.at_s > noticed_s;
+        });
+    if (node.role != judge::NodeAccount::Role::kNoMember && !node.should_answer() &&
+        !(is_changing && may_be_leaving)) {
+      return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 void Injector::conduct_episodes() {
@@ -115,13 +134,9 @@ bool Injector::await_recovery(const Fault& of_episode) {
       healed = complete = now;
     }
     const judge::Account account = judge::account_of(
-        controls_.log.events(), {.nodes = controls_.clients.size(), .were_started = true});
-    const auto is_down = [is_changing](const judge::NodeAccount& node) {
-      // A change ends a node's process before it starts the new member there.
-      return node.role != judge::NodeAccount::Role::kNoMember && !node.should_answer() &&
-             !(is_changing && node.process == judge::NodeAccount::Process::kEnded);
-    };
-    if (!account.abandoned.empty() || std::ranges::any_of(account.nodes, is_down)) {
+        controls_.log.events(),
+        {.nodes = controls_.clients.size(), .window_start = now, .were_started = true});
+    if (!account.abandoned.empty() || is_a_node_down(account, is_changing)) {
       why_no_episode_ = "a node was down";
       return false;
     }

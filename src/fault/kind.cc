@@ -40,7 +40,7 @@ Targets choose_by_target(const Fault& fault, const Candidates& candidates) {
   }
   if (target == Target::kEach) {
     std::erase_if(free, [&](int node) { return std::ranges::count(candidates.done, node) > 0; });
-    return std::vector{free.at(0)};
+    return free.empty() ? std::nullopt : Targets(std::vector{free.front()});
   }
   if (target == Target::kLeader) {
     return free.back() == leader ? Targets(std::vector{leader}) : std::nullopt;

@@ -183,6 +183,7 @@ Result<void> check_schedule(const Schedule& schedule, std::chrono::nanoseconds w
     if (fault->kind().check != nullptr) {
       TRY(fault->kind().check(*fault, nodes));
     }
+    nodes += fault->kind().needs.spare_node ? 1 : 0;
     for (auto earlier = schedule.begin(); earlier != fault; ++earlier) {
       if (conflict(*earlier, *fault)) {
         return Error{fmt::format("{} overlaps {}; let the first end before the second starts",

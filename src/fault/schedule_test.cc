@@ -29,6 +29,14 @@ TEST(Schedule, IsSortedAndHasAmounts) {
   EXPECT_EQ(schedule[2].length, 0s);
 }
 
+TEST(Schedule, CountsTheMembersThatEarlierFaultsAdd) {
+  EXPECT_EQ(problem_of("add-learner@1s,remove-leader@2s", 1), "");
+  EXPECT_EQ(problem_of("add-learner@1s,voters:3@2s,kill-node:3@3s"), "");
+  EXPECT_EQ(problem_of("add-learner@1s,voters:4@2s"), "there is no node4; raise --cluster-size");
+  EXPECT_EQ(problem_of("add-learner@2s,remove-leader@1s", 1),
+            "the only member cannot be removed; use add-learner");
+}
+
 TEST(Schedule, RecoverEndsAnEpisodeWhoseSuccessorCountsItsOwnTime) {
   const Schedule schedule = *parse_schedule(
       "transfer-leader@2s,cut-link@1s+2s,recover:3s,restart-all@0s,recover,kill-leader@1s");

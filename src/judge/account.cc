@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 
 namespace raftperf::judge {
 namespace {
@@ -12,8 +13,47 @@ namespace {
 using cluster::Event;
 using cluster::EventCode;
 
-bool can_vote(const NodeAccount& node) {
-  return node.role == NodeAccount::Role::kVoter && node.process == NodeAccount::Process::kRunning;
+bool is_absent_voter(const NodeAccount& node) {
+  return node.role == NodeAccount::Role::kVoter && node.process != NodeAccount::Process::kRunning;
+}
+
+/// Whether a process ended by a signal or with the status of a panic, and not in order.
+bool is_crash_or_panic(const cluster::NodeExit& exit) {
+  return exit.is_crash_at_stop() || exit.fatal_signal() == SIGKILL;
+}
+
+/// Whether `holds(voters, counted)` is true of both sets of voters, which differ in a joint change.
+template <typename Counts, typename Holds>
+bool for_both_sets(const Account& account, const Counts& counts, const Holds& holds) {
+  return std::ranges::all_of(std::array{1, 2}, [&](int set) {
+    int voters = 0;
+    int counted = 0;
+    for (const NodeAccount& node : account.nodes) {
+      if (node.role == NodeAccount::Role::kVoter && (node.votes & set) != 0) {
+        ++voters;
+        counted += counts(node) ? 1 : 0;
+      }
+    }
+    return holds(voters, counted);
+  });
+}
+
+bool is_majority(int voters, int counted) { return 2 * counted > voters; }
+
+bool has_spare_voter(const Account& account) {
+  return for_both_sets(
+      account, [](const NodeAccount&) { return true; },
+      [](int voters, int) { return is_majority(voters, voters - 1); });
+}
+
+/// Opens a span if `holds` has become true, and closes it if it has become false.
+void track(std::vector<Span>& spans, bool holds, double at_s) {
+  const bool is_open = !spans.empty() && spans.back().until_s == kOpenEnd;
+  if (holds && !is_open) {
+    spans.push_back({.from_s = at_s});
+  } else if (!holds && is_open) {
+    spans.back().until_s = at_s;
+  }
 }
 
 class Accountant {
@@ -24,6 +64,7 @@ class Accountant {
         account_{.nodes = std::vector<NodeAccount>(layout.nodes)} {}
 
   Account read() && {
+    track(account_.without_spare_voter, !has_spare_voter(account_), -kOpenEnd);
     for (const Event& event : events_) {
       const double at_s = std::chrono::duration<double>(event.time - layout_.window_start).count();
       take_step(event, at_s);
@@ -31,14 +72,10 @@ class Accountant {
         continue;
       }
       NodeAccount& node = node_of(*event.node);
-      const bool could_vote = can_vote(node);
       take_order(event, at_s, node);
       take_observation(event, at_s, node);
-      if (could_vote && !can_vote(node)) {
-        node.absences.push_back({.from_s = at_s});
-      } else if (!could_vote && can_vote(node) && !node.absences.empty()) {
-        node.absences.back().until_s = at_s;
-      }
+      track(node.absences, is_absent_voter(node), at_s);
+      track(account_.without_spare_voter, !has_spare_voter(account_), at_s);
     }
     return std::move(account_);
   }
@@ -46,6 +83,7 @@ class Accountant {
  private:
   using Process = NodeAccount::Process;
   using Role = NodeAccount::Role;
+  using Damage = NodeAccount::Damage;
 
   NodeAccount& node_of(int number) {
     const auto index = static_cast<std::size_t>(number);
@@ -80,7 +118,13 @@ class Accountant {
       case EventCode::kChangeAbandoned:
       case EventCode::kServiceAbandoned:
       case EventCode::kMembersDiffer:
-        account_.abandoned.push_back({event.code, event.node, at_s, event.detail});
+        take_abandoned(event, at_s);
+        return;
+      case EventCode::kMemberRemoved:
+      case EventCode::kMemberAdded:
+      case EventCode::kMemberPromoted:
+      case EventCode::kMemberDemoted:
+        account_.membership_changes_s.push_back(at_s);
         return;
       case EventCode::kFaultStop:
       case EventCode::kFaultContinue:
@@ -98,9 +142,25 @@ class Accountant {
     account_.last_step_s = at_s;
   }
 
+  void take_abandoned(const Event& event, double at_s) {
+    const NodeAccount* node = event.node ? &node_of(*event.node) : nullptr;
+    const bool is_kept_down =
+        node != nullptr && node->role != Role::kNoMember && !node->should_be_up();
+    account_.abandoned.push_back({.code = event.code,
+                                  .node = event.node,
+                                  .at_s = at_s,
+                                  .reason = event.detail,
+                                  .fault_id = event.fault.id,
+                                  .was_prevented = is_kept_down || !account_.is_meant_to_serve()});
+  }
+
   /// What raftperf did to the node.
   void take_order(const Event& event, double at_s, NodeAccount& node) {
     const bool has_process = node.process != Process::kEnded && node.process != Process::kExited;
+    if (node.damage == Damage::kAnswered &&
+        (event.code == EventCode::kFaultKill || event.code == EventCode::kFaultTerminate)) {
+      node.damage = Damage::kNone;
+    }
     if (event.code == EventCode::kFaultStop && node.process == Process::kRunning) {
       node.process = Process::kPaused;
     } else if (event.code == EventCode::kFaultContinue && node.process == Process::kPaused) {
@@ -113,6 +173,7 @@ class Accountant {
     } else if (event.code == EventCode::kNodeStarted && !has_process) {
       node.process = Process::kRestarting;
       node.restarted_s = at_s;
+      node.damage = node.damage == Damage::kRefused ? Damage::kTorn : node.damage;
     }
   }
 
@@ -137,11 +198,11 @@ class Accountant {
         node.silent_since_s.reset();
         if (node.process == Process::kRestarting || node.process == Process::kOff) {
           node.process = Process::kRunning;
-          node.has_torn_write = false;
+          node.damage = node.damage == Damage::kTorn ? Damage::kAnswered : node.damage;
         }
         break;
       case EventCode::kWriteTorn:
-        node.has_torn_write = true;
+        node.damage = Damage::kTorn;
         break;
       case EventCode::kSyncRetried:
         node.retried_sync_s = node.retried_sync_s.value_or(at_s);
@@ -152,6 +213,7 @@ class Accountant {
         break;
       case EventCode::kMemberRemoved:
         node.role = Role::kNoMember;
+        node.damage = Damage::kNone;  // Its successor starts without those files.
         node.silent_since_s.reset();
         break;
       default:
@@ -170,7 +232,7 @@ class Accountant {
                      .manner = cluster::manner_of_exit(event.detail),
                      .how = event.exit};
     const auto terminated = terminated_s_.extract(exit.node);
-    if (event.origin == cluster::EventOrigin::kPlanned || follows_removal(event)) {
+    if (event.origin == cluster::EventOrigin::kPlanned) {
       // News of a kill may arrive after the restart has begun.
       node.process = node.process == Process::kRestarting ? node.process : Process::kEnded;
       if (terminated) {
@@ -180,7 +242,13 @@ class Accountant {
       }
       return;
     }
-    const bool refuses = node.has_torn_write && event.exit.may_be_deliberate();
+    if (!is_crash_or_panic(event.exit) && follows_removal(event)) {
+      node.process = Process::kEnded;
+      return;
+    }
+    const bool refuses = node.damage != Damage::kNone && event.exit.status &&
+                         !event.exit.is_crash() && !is_crash_or_panic(event.exit);
+    node.damage = refuses ? Damage::kRefused : Damage::kNone;
     if (refuses || node.process == Process::kRestarting) {
       exit.occasion =
           refuses ? ExitAccount::Occasion::kAfterTornWrite : ExitAccount::Occasion::kAtRestart;
@@ -191,17 +259,26 @@ class Accountant {
     }
   }
 
-  /// Whether the node stopped because it was no longer a member.
+  /// Whether the process that exited was a removed member. A start after the removal may be that
+  /// member's again, by another fault; if it is a successor's, the exit keeps it from joining.
   [[nodiscard]] bool follows_removal(const Event& exit) const {
     bool is_removed = false;
+    bool was_started_since = false;
     for (const Event& event : events_) {
-      if (event.node != exit.node || event.time > exit.time + cluster::kRemovalNoticedWithin) {
+      if (event.node != exit.node) {
         continue;
       }
-      if (event.code == EventCode::kMemberRemoved) {
+      if (event.code == EventCode::kMemberRemoved &&
+          event.time <= exit.time + cluster::kRemovalNoticedWithin) {
         is_removed = true;
-      } else if (event.code == EventCode::kNodeStarted && event.time <= exit.time) {
-        is_removed = false;
+        was_started_since = false;
+      } else if (event.time <= exit.time) {
+        was_started_since = was_started_since || event.code == EventCode::kNodeStarted;
+        is_removed = is_removed && event.code != EventCode::kMemberAdded;
+      } else if (event.code == EventCode::kNodeStarted) {
+        was_started_since = false;  // What follows concerns a later process.
+      } else if (event.code == EventCode::kChangeAbandoned && was_started_since) {
+        return false;
       }
     }
     return is_removed;
@@ -232,15 +309,18 @@ std::vector<int> Account::survivors() const {
 }
 
 bool Account::is_meant_to_serve() const {
-  return std::ranges::all_of(std::array{1, 2}, [this](int set) {
-    int surplus = 0;
-    for (const NodeAccount& node : nodes) {
-      if (node.role == NodeAccount::Role::kVoter && (node.votes & set) != 0) {
-        surplus += node.should_be_up() ? 1 : -1;
-      }
-    }
-    return surplus > 0;
-  });
+  return for_both_sets(
+      *this, [](const NodeAccount& node) { return node.should_be_up(); }, is_majority);
+}
+
+bool Account::has_lost_majority_to_refusals() const {
+  return !for_both_sets(
+      *this, [](const NodeAccount& node) { return node.damage == NodeAccount::Damage::kRefused; },
+      [this](int voters, int refused) {
+        // If a membership change has made the number of voters even, a tie is the schedule's doing.
+        return membership_changes_s.empty() ? is_majority(voters, voters - refused)
+                                            : !is_majority(voters, refused);
+      });
 }
 
 Account account_of(std::span<const Event> events, const Layout& layout) {

@@ -48,15 +48,23 @@ struct NodeAccount {
     kOff,         ///< It was down before the load, and raftperf did not start it.
   };
   enum class Role : std::uint8_t { kVoter, kLearner, kNoMember };
+  /// What became of a torn write in the node's files. In every state but kNone, an orderly exit is
+  /// a refusal of those files, because a server may answer before it has read them.
+  enum class Damage : std::uint8_t {
+    kNone,
+    kTorn,      ///< No process has answered on those files yet.
+    kAnswered,  ///< The present process has. Its successor can no longer refuse them.
+    kRefused,   ///< The latest process exited in order.
+  };
 
   Process process = Process::kRunning;
   Role role = Role::kVoter;
   std::uint8_t votes = 3;  ///< Of a voter, as in `cluster::Event`.
   double restarted_s = 0;
-  bool has_torn_write = false;  ///< And has not answered since.
+  Damage damage = Damage::kNone;
   std::optional<double> retried_sync_s{};
   std::optional<double> silent_since_s{};
-  std::vector<Span> absences{};  ///< The times in which it could not vote.
+  std::vector<Span> absences{};  ///< The times in which it was a voter and did not run.
 
   [[nodiscard]] bool should_be_up() const {
     return role != Role::kNoMember && process != Process::kEnded && process != Process::kOff;
@@ -79,6 +87,9 @@ struct AbandonedStep {
   std::optional<int> node;
   double at_s = 0;
   std::string reason;
+  int fault_id = 0;  ///< 0 for the wait or the comparison after an episode or the load.
+  /// At that time raftperf kept down the node, or half of a set of voters.
+  bool was_prevented = false;
 };
 
 struct Account {
@@ -86,12 +97,17 @@ struct Account {
   std::vector<FaultAccount> faults{};
   std::vector<ExitAccount> exits{};
   std::vector<AbandonedStep> abandoned{};
+  /// The times in which a set of voters had fewer than three, and so could spare none.
+  std::vector<Span> without_spare_voter{};
+  std::vector<double> membership_changes_s{};
   std::optional<double> last_step_s{};  ///< Of any fault, or of a restart.
 
   /// The nodes that have got errors from their disk, and have run on ever since.
   [[nodiscard]] std::vector<int> survivors() const;
   /// False if raftperf itself keeps half of a set of voters down, or found them so.
   [[nodiscard]] bool is_meant_to_serve() const;
+  /// Whether the nodes that have refused a torn write leave a set of voters without a majority.
+  [[nodiscard]] bool has_lost_majority_to_refusals() const;
 };
 
 /// What the events do not say.

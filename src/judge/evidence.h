@@ -64,6 +64,8 @@ struct Evidence {
   std::vector<RequestEvidence> requests{};
   LoadEvidence load{};
   std::optional<Look> look{};
+  /// The nodes have no status page, so a restart ends when the port opens, and not with an answer.
+  bool restarts_end_at_port = false;
   std::set<int> closed{};  ///< Nodes without a supervisor whose port refuses connections.
   std::vector<record::StuckReplica> stuck{};
   double stuck_at_s = 0;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "judge/rules.h"
 
@@ -25,10 +26,13 @@ Rulings for_each_node(const Account& account, const Rule& rule) {
   return rulings;
 }
 
-Rulings abandoned_steps(const Account& account, cluster::EventCode code) {
+bool any_step(const AbandonedStep& /*step*/) { return true; }
+
+Rulings abandoned_steps(const Account& account, cluster::EventCode code,
+                        bool (*counts)(const AbandonedStep&) = any_step) {
   Rulings rulings;
   for (const AbandonedStep& step : account.abandoned) {
-    if (step.code == code) {
+    if (step.code == code && counts(step)) {
       rulings.push_back({.node = step.node, .at_s = step.at_s, .detail = step.reason});
     }
   }
@@ -43,7 +47,8 @@ std::string standstill_text(int node, const Limits& limits, const std::string& s
 }  // namespace
 
 Rulings hangs_at_restart(const Case& run) {
-  const Rulings given_up = does_not_rejoin(run);
+  Rulings given_up = does_not_rejoin(run);
+  std::ranges::copy(is_not_healed(run), std::back_inserter(given_up));  // It was never started.
   const std::optional<Look>& look = run.evidence.look;
   const double limit_s = run.evidence.limits.restart_s;
   return for_each_node(
@@ -65,11 +70,18 @@ Rulings does_not_rejoin(const Case& run) {
 }
 
 Rulings does_not_join(const Case& run) {
-  return abandoned_steps(run.account, cluster::EventCode::kChangeAbandoned);
+  return abandoned_steps(run.account, cluster::EventCode::kChangeAbandoned,
+                         [](const AbandonedStep& step) { return !step.was_prevented; });
+}
+
+Rulings ignores_change(const Case& run) {
+  return abandoned_steps(run.account, cluster::EventCode::kMembersDiffer,
+                         [](const AbandonedStep& step) { return step.fault_id != 0; });
 }
 
 Rulings differs_on_members(const Case& run) {
-  return abandoned_steps(run.account, cluster::EventCode::kMembersDiffer);
+  return abandoned_steps(run.account, cluster::EventCode::kMembersDiffer,
+                         [](const AbandonedStep& step) { return step.fault_id == 0; });
 }
 
 Rulings is_not_healed(const Case& run) {
@@ -117,7 +129,12 @@ Rulings stays_silent(const Case& run) {
         const double due_s = std::max({*node.silent_since_s, evidence.load.length_s,
                                        run.account.last_step_s.value_or(0)}) +
                              evidence.limits.standstill_s;
-        return Ruling{.answer = evidence.look->at_s < due_s ? Answer::kWait : Answer::kFailed,
+        // A server may listen long before it has read its log.
+        const bool may_be_starting =
+            evidence.restarts_end_at_port && node.restarted_s > 0 &&
+            evidence.look->at_s < node.restarted_s + evidence.limits.restart_s;
+        return Ruling{.answer = evidence.look->at_s < due_s || may_be_starting ? Answer::kWait
+                                                                               : Answer::kFailed,
                       .at_s = due_s,
                       .detail = standstill_text(number, evidence.limits, "does not respond")};
       });

@@ -56,14 +56,37 @@ Ruling ruling_on(const Account& account, const ExitAccount& exit) {
   return ruling;
 }
 
+/// A disk that fails is a nearer cause of an exit than a torn write before it.
+Occasion occasion_of(const Account& account, const ExitAccount& exit) {
+  return exit.occasion == Occasion::kAfterTornWrite && follows_disk_error(account, exit)
+             ? Occasion::kWhileRunning
+             : exit.occasion;
+}
+
 Rulings rulings_on(Occasion occasion, const Account& account) {
   Rulings rulings;
   for (const ExitAccount& exit : account.exits) {
-    if (exit.occasion == occasion) {
+    if (occasion_of(account, exit) == occasion) {
       rulings.push_back(ruling_on(account, exit));
     }
   }
   return rulings;
+}
+
+/// Whether this refusal keeps a voter down, and the refusals together leave no majority.
+bool costs_majority(const Account& account, const ExitAccount& exit) {
+  const NodeAccount& node = account.nodes.at(static_cast<std::size_t>(exit.node));
+  return node.role == NodeAccount::Role::kVoter && node.damage == NodeAccount::Damage::kRefused &&
+         exit.at_s >= node.restarted_s && account.has_lost_majority_to_refusals();
+}
+
+Ruling refusal(const ExitAccount& exit, Answer answer) {
+  return {.answer = answer,
+          .node = exit.node,
+          .at_s = exit.at_s,
+          .detail = fmt::format("node{} refused to start after a torn write, and {} {}", exit.node,
+                                exit.manner, time_clause(exit.at_s)),
+          .exit = exit.how};
 }
 
 Ruling after_sigterm(const ExitAccount& exit, Answer answer) {
@@ -109,14 +132,20 @@ Rulings exits_at_restart(const Case& run) { return rulings_on(Occasion::kAtResta
 Rulings refuses_torn_write(const Case& run) {
   Rulings rulings;
   for (const ExitAccount& exit : run.account.exits) {
-    if (exit.occasion == Occasion::kAfterTornWrite) {
-      rulings.push_back(
-          {.answer = Answer::kPassed,
-           .node = exit.node,
-           .at_s = exit.at_s,
-           .detail = fmt::format("node{} refused to start after a torn write, and {} {}", exit.node,
-                                 exit.manner, time_clause(exit.at_s)),
-           .exit = exit.how});
+    if (occasion_of(run.account, exit) == Occasion::kAfterTornWrite &&
+        !costs_majority(run.account, exit)) {
+      rulings.push_back(refusal(exit, Answer::kPassed));
+    }
+  }
+  return rulings;
+}
+
+Rulings majority_refuses_torn_write(const Case& run) {
+  Rulings rulings;
+  for (const ExitAccount& exit : run.account.exits) {
+    if (exit.occasion == Occasion::kAfterTornWrite && costs_majority(run.account, exit)) {
+      rulings.push_back(refusal(exit, Answer::kFailed));
+      rulings.back().detail += "; the refusals leave no majority";
     }
   }
   return rulings;

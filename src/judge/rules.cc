@@ -22,8 +22,10 @@ constexpr std::array kRules{
     // shows a crash. On a full disk that shows no trace of the node, it is undecided.
     Rule{"node_exited", kCause, exits_while_running},
     Rule{"restart_failed", kCause, exits_at_restart},
-    // Excused: a node stopped in order at its start, with a torn write in its files.
+    // Excused: a node that was started on a torn write exited in order. That is a failure if such
+    // refusals leave no majority.
     Rule{"damage_refused", kCause, refuses_torn_write},
+    Rule{"restart_failed", kCause, majority_refuses_torn_write},
     // After SIGTERM, in a rolling restart or at the final stop, a node crashed.
     Rule{"node_exited", kCause, crashes_after_sigterm},
     // In a rolling restart, a node had to be killed.
@@ -31,8 +33,10 @@ constexpr std::array kRules{
     // A restarted node did not answer in time, or in a rolling restart did not catch up.
     Rule{"restart_failed", kCause, hangs_at_restart},
     Rule{"restart_failed", kCause, does_not_rejoin},
-    // A change of the members began, and was not completed.
+    // A membership change began, and was not completed although the schedule allowed it.
     Rule{"join_failed", kCause, does_not_join},
+    // A membership change was acknowledged, but the leader's membership does not show it.
+    Rule{"change_ignored", kCause, ignores_change},
     // A member had applied as much as its leader, and kept another list of the members.
     Rule{"members_differ", kCause, differs_on_members},
     // A fault could not be undone. That is no failure of the system, but it explains what follows.

@@ -56,6 +56,7 @@ Rulings hangs_at_start(const Case& run);
 Rulings exits_while_running(const Case& run);
 Rulings exits_at_restart(const Case& run);
 Rulings refuses_torn_write(const Case& run);
+Rulings majority_refuses_torn_write(const Case& run);
 Rulings crashes_after_sigterm(const Case& run);
 Rulings outlasts_sigterm(const Case& run);
 
@@ -63,6 +64,7 @@ Rulings outlasts_sigterm(const Case& run);
 Rulings hangs_at_restart(const Case& run);
 Rulings does_not_rejoin(const Case& run);
 Rulings does_not_join(const Case& run);
+Rulings ignores_change(const Case& run);
 Rulings differs_on_members(const Case& run);
 Rulings is_not_healed(const Case& run);
 Rulings stalls_after_episode(const Case& run);

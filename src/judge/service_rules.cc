@@ -29,13 +29,23 @@ std::vector<Span> other_troubles(const Account& account, const FaultAccount& fau
       spans.push_back(other.in_force);
     }
   }
-  for (const NodeAccount& node : account.nodes) {
+  for (int number = 0; const NodeAccount& node : account.nodes) {
     spans.insert(spans.end(), node.absences.begin(), node.absences.end());
+    // A voter that has hung for good is no part of a healthy majority, and has a rule of its own.
+    if (number != fault.tag.nodes.front() && node.role == NodeAccount::Role::kVoter &&
+        node.silent_since_s) {
+      spans.push_back({.from_s = *node.silent_since_s});
+    }
+    ++number;
   }
   // TCP and many leaders double their delay with each failed attempt, so a node can be left alone
   // for as long again as it was away.
   for (Span& span : spans) {
     span.until_s += span.until_s - span.from_s;
+  }
+  spans.insert(spans.end(), account.without_spare_voter.begin(), account.without_spare_voter.end());
+  for (const double at_s : account.membership_changes_s) {
+    spans.push_back({at_s, at_s});  // An election may follow.
   }
   std::ranges::sort(spans, {}, &Span::from_s);
   return spans;
@@ -114,7 +124,7 @@ Rulings failed_final_write(const Evidence& evidence) {
 Rulings is_held_down(const Case& run) {
   Rulings rulings;
   for (const FaultAccount& fault : run.account.faults) {
-    if (voters_in(run.account) < 3 || !has_run_on(run.account, fault)) {
+    if (!has_run_on(run.account, fault)) {
       continue;
     }
     // What the user's program does to the other nodes is not known.

@@ -9,6 +9,8 @@
 
 #include "config/secrets.h"
 #include "fault/kind.h"
+#include "host/host.h"
+#include "measure/liveness.h"
 
 namespace raftperf::run {
 namespace {
@@ -18,13 +20,16 @@ constexpr std::chrono::milliseconds kPortTimeout{500};
 
 double in_seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
 
+std::chrono::milliseconds reply_timeout(const SessionState& state) {
+  return std::chrono::ceil<std::chrono::milliseconds>(std::min<load::Duration>(
+      std::max(state.load.timeout, RunPlan().timeout), state.plan.faults.patience / 6));
+}
+
 /// The monitor takes a node for silent after half a second, whereas clients wait for --timeout.
 bool answers_slowly(const SessionState& state, std::size_t node) {
   const auto probes =
       cluster::make_probes(state.plan.status_protocol, {state.monitor->addresses().at(node)});
-  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(std::min<load::Duration>(
-      std::max(state.load.timeout, RunPlan().timeout), state.plan.faults.patience / 6));
-  return probes && !state.signals.stopping() && probes->front()->status(timeout);
+  return probes && !state.signals.stopping() && probes->front()->status(reply_timeout(state));
 }
 
 /// Logs what a look shows of a node, if the events do not have it yet.
@@ -40,7 +45,9 @@ void note_contact(int number, const judge::NodeAccount& node, const cluster::Nod
       view.contact == Contact::kAnswers && state.window_time(state.clock.at(view.asked)) > since_s;
   if (!is_restarting && !node.silent_since_s) {
     if (!answers && !state.monitor) {
-      state.events.record(cluster::EventCode::kNotReachable, number, "it accepts no connection");
+      state.events.record(
+          cluster::EventCode::kNotReachable, number,
+          view.contact == Contact::kGone ? "it accepts no connection" : "it does not reply");
     }
   } else if (answers) {
     state.events.record(cluster::EventCode::kReachable, number, "responds again");
@@ -68,6 +75,7 @@ void take_look(SessionState& state) {
       note_contact(static_cast<int>(node), account.nodes[node], views[node], state);
     }
   }
+  state.evidence.restarts_end_at_port = !state.monitor;
   state.evidence.look = {.at_s = state.window_time(state.clock.now()),
                          .can_serve = cluster::can_serve(views)};
   note_closed_ports(views, state);
@@ -123,10 +131,25 @@ void note_requests(const RunResult& result, SessionState& state) {
 }
 
 std::vector<cluster::NodeView> look_at_nodes(const SessionState& state) {
-  return state.monitor
-             ? state.monitor->nodes()
-             : cluster::ClusterProbe::create(cluster::kUntoldState, state.load.driver.nodes)
-                   ->look(kPortTimeout);
+  using Contact = cluster::NodeView::Contact;
+  if (state.monitor) {
+    return state.monitor->nodes();
+  }
+  const cluster::Endpoints& nodes = state.load.driver.nodes;
+  auto views = cluster::ClusterProbe::create(cluster::kUntoldState, nodes)->look(kPortTimeout);
+  // Without a majority, a correct node may hold a request for ever.
+  if (account_of(state).is_meant_to_serve()) {
+    const auto contacts = cluster::at_once(nodes.size(), [&](std::size_t i) {
+      return views[i].contact == Contact::kAnswers &&
+                     ignores_request(state, nodes[i], reply_timeout(state))
+                 ? Contact::kSilent
+                 : views[i].contact;
+    });
+    for (std::size_t i = 0; i < views.size(); ++i) {
+      views[i].contact = contacts[i];
+    }
+  }
+  return views;
 }
 
 judge::Verdict consult_judge(SessionState& state) {

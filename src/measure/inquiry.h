@@ -15,7 +15,8 @@ judge::Account account_of(const SessionState& state);
 /// Of a load without faults.
 void note_requests(const RunResult& result, SessionState& state);
 
-/// One view for each node. Without a monitor, it shows only whether its port accepts connections.
+/// One view for each node. Without a monitor, it shows only whether the node replies to a read,
+/// and the call blocks until each has replied or timed out.
 std::vector<cluster::NodeView> look_at_nodes(const SessionState& state);
 
 /// Judges the evidence so far. A failure stays in the record, whatever the system does later.

@@ -115,7 +115,7 @@ TEST_F(DiskFaults, ANodeMustNotTrustASyncThatItRetries) {
   EXPECT_TRUE(has(ended_.out, "retried a failed sync")) << ended_.out << ended_.err;
 }
 
-TEST_F(DiskFaults, ANodeMayRefuseToStartOnATornWrite) {
+TEST_F(DiskFaults, TheOnlyNodeMustNotRefuseATornWrite) {
   if (const auto possible = cluster::VolatileDisk::check(); !possible) {
     GTEST_SKIP() << possible.error();
   }
@@ -125,8 +125,16 @@ TEST_F(DiskFaults, ANodeMayRefuseToStartOnATornWrite) {
                Words{"--seed", "1", "--patience", "12s"});
   record_ = read_record();
   EXPECT_TRUE(has(ended_.out, "refused to start after a torn write")) << ended_.out << ended_.err;
-  EXPECT_TRUE(record_.failures.empty());
-  EXPECT_EQ(record_.safety.status, SafetyStatus::kUndecided);
+  EXPECT_TRUE(has(record_.failures.at(0).detail, "the refusals leave no majority"));
+  EXPECT_EQ(ended_.status, 4);
+}
+
+TEST_F(DiskFaults, APowerLossEmptiesAFileThatWasRenamedWithoutASync) {
+  if (const auto possible = cluster::VolatileDisk::check(); !possible) {
+    GTEST_SKIP() << possible.error();
+  }
+  inject("renames", "power-loss-node:0@1s+0s", "2s");
+  EXPECT_EQ(record_.failures.at(0).exit_status, 9) << ended_.out << ended_.err;
 }
 
 TEST_F(DiskFaults, AProgramCanReachTheDataOfANode) {

@@ -70,6 +70,22 @@ TEST_F(Judged, ANodeWithoutAStatusPageMustReturnFromItsRestart) {
   EXPECT_EQ(ended_.status, 4) << ended_.out << ended_.err;
 }
 
+TEST_F(Judged, ANodeWithoutAStatusPageMustReplyToARequest) {
+  const Words restart{"--fault", "kill-node:2@500ms+200ms", "--patience", "6s", "--check", "off"};
+  for (const bool has_reads : {true, false}) {
+    describe("deaf");
+    if (!has_reads) {
+      const std::string text = read_file(here() / "shared.toml");
+      std::ofstream(here() / "shared.toml") << text.substr(0, text.find("read_path"));
+    }
+    const std::string found = failures_of(restart);
+    EXPECT_TRUE(found.starts_with("replica_stuck: node2 made no progress")) << found;
+    EXPECT_EQ(ended_.status, 4) << ended_.out << ended_.err;
+  }
+  describe("slow");
+  EXPECT_EQ(failures_of({"--check", "off"}), "");
+}
+
 TEST_F(Judged, AHungFollowerFailsARunThatChecksNoWrites) {
   describe("none", kStatusPage);
   Process tool =
@@ -104,6 +120,63 @@ TEST_F(Judged, ACrashAtTheFinalStopIsKept) {
   EXPECT_TRUE(has(failures_of({}), "node_exited: node0 exited with status 2 when it was stopped"));
   EXPECT_EQ(ended_.status, 4);
   EXPECT_EQ(record_.failures.at(0).log, Words{"panic: a lock is still held"});
+}
+
+class JudgedChange : public ToolTest {
+ protected:
+  /// Runs a cluster that never changes its membership.
+  record::RunRecord request(const std::string& behaviour, const std::string& fault) {
+    std::filesystem::remove_all(out());
+    std::ofstream(here() / "fixed.toml") << fmt::format(
+        R"(executable = '{}'
+protocol = "wire"
+ports = {{ client = 9300, raft = 9310 }}
+start.command = ["{{executable}}", '{}', "{}", "{{node}}", "{{address.client}}", "{{run_token}}"]
+durability.default = "memory"
+durability.memory.data_dir = "tmpfs"
+join = {{ port = "raft", args = ["{{member}}"], joint = true }}
+profiles.uniform.operation = "append"
+)",
+        cluster::find_program("node").value(),
+        std::filesystem::absolute("tests/e2e/members_server.mjs").string(), behaviour);
+    ended_ = run({"run", "./fixed.toml", "--port-base", port(), "--out", out(), "--rate", "50",
+                  "--warmup", "0", "--measure", "2s", "--check", "off", "--verify", "off",
+                  "--fault", fault});
+    record::RunRecord record = read_record();
+    EXPECT_EQ(record.faults.at(0).action, "requested") << ended_.out << ended_.err;
+    EXPECT_FALSE(record.faults.at(0).confirmed);
+    return record;
+  }
+
+  Ended ended_;
+};
+
+TEST_F(JudgedChange, ThatIsAcknowledgedButNeverMadeIsAFailure) {
+  for (const char* fault : {"remove-follower@0s", "voters:0+1@0s", "replace-follower@0s"}) {
+    const record::RunRecord record = request("ignores", fault);
+    ASSERT_EQ(record.failures.size(), 1U) << ended_.out << ended_.err;
+    EXPECT_EQ(record.failures[0].code, "change_ignored");
+    EXPECT_FALSE(has(ended_.err, "--fault:")) << ended_.err;
+    EXPECT_EQ(ended_.status, 4);
+  }
+}
+
+TEST_F(JudgedChange, WhoseLeaderIsLostIsNeitherConfirmedNorAFailure) {
+  EXPECT_TRUE(request("deposed", "remove-follower@0s").failures.empty());
+  EXPECT_EQ(ended_.status, 1);
+}
+
+using JudgedLibraft = LibraftTest;
+
+TEST_F(JudgedLibraft, ARollingRestartLeavesOutARemovedNode) {
+  const Ended ended =
+      run(run_libraft({"--rate", "100", "--warmup", "0", "--measure", "5m", "--fault",
+                       "remove-follower@0s,recover:1m,rolling-restart@0s,recover:1m"}));
+  const record::RunRecord record = read_record();
+  EXPECT_EQ(std::ranges::count(record.faults, "started", &record::FaultRecord::action), 2)
+      << ended.out << ended.err;
+  EXPECT_EQ(std::ranges::count(record.rig.reasons, "fault_missed", &record::FindingRecord::code),
+            0);
 }
 
 class JudgedDisk : public Judged {

@@ -4,6 +4,7 @@
 //   node shared_server.mjs DEFECT NODE ADDRESS DIRECTORY SHARED RUN_TOKEN
 // hangs: node 2 does not listen after a restart. slow: under load, node 2 replies after 1.5 s. corrupts: it halves every tenth value.
 // segfaults: node 0 does so at an error of its disk. dirty: it aborts at SIGTERM. panics: node 1 exits once, at the 40th key.
+// deaf: node 2 accepts connections after a restart, but never replies.
 import fs from "node:fs";
 import http from "node:http";
 
@@ -37,7 +38,7 @@ function reply({ method, url = "" }, body) {
   }
   const key = url.slice(4);
   if (method === "PUT") return [store(key, body), ""];
-  return fs.existsSync(fileOf(key)) ? [200, fs.readFileSync(fileOf(key))] : [404, ""];
+  return key !== "" && fs.existsSync(fileOf(key)) ? [200, fs.readFileSync(fileOf(key))] : [404, ""];
 }
 
 if (defect === "dirty") {
@@ -56,6 +57,7 @@ if (defect === "panics" && node === "1" && !isRestart) {
 const server = http.createServer((request, response) => {
   let body = "";
   request.on("data", (chunk) => { body += chunk; }).on("end", () => {
+    if (defect === "deaf" && node === "2" && isRestart) return;
     const [status, text] = reply(request, body);
     setTimeout(() => response.writeHead(status).end(text), defect === "slow" && node === "2" && fs.readdirSync(shared).length > 5 ? 1500 : 0);
   });

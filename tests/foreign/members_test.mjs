@@ -58,6 +58,12 @@ test("a removal that etcd accepts only after the load is no result", () => Place
   assert.ok(!isLate || (status === 1 && /after\s+the\s+load\s+had\s+ended/.test(said)), said);
 }));
 
+test("a leader that exits before its removal is noticed does not end the episodes", () => Place.with(async (place) => {
+  const { record, said } = await place.measure(own("--measure", "5m", "--fault", "remove-leader@0s,recover:1m,restore-members@0s,recover:1m"));
+  assert.deepEqual(record.faults.map((each) => each.action), ["removed", "added", "promoted"], said);
+  assert.deepEqual(record.failures, [], said);
+}));
+
 /** Null on an error. Not with fetch: on a busy machine its first call takes seconds, and the witness would start late. */
 const ask = (node, route) => new Promise((resolve, reject) => {
   http.request(`http://127.0.0.1:${BASE + node}/v3/${route}`, { method: "POST" }, resolve).on("error", reject).end('{"key":"eA=="}');
@@ -108,8 +114,10 @@ for (const [kill, outcome] of [["kill-leader@6200ms", /quorum was lost/], ["kill
     // The state keeps the learner from being promoted before the kill.
     const { record, said, status } = await place.measure(
       own("--state-size", "60MB", "--measure", outcome ? "7s" : "12s", "--fault", `replace-follower@6s,${kill}`));
-    const failure = record.failures.find((each) => each.code === "join_failed");
-    assert.ok(failure ? outcome?.test(failure.detail) && status !== 0 : step(record, "promoted"), `${failure?.detail}\n${said}`);
+    assert.deepEqual(record.failures, [], said);
+    // The schedule itself takes the quorum, so the run is INVALID and etcd has not failed.
+    const abandoned = record.cluster.events.find((each) => each.code === "change_abandoned");
+    assert.ok(abandoned ? outcome?.test(abandoned.detail) && status === 1 : step(record, "promoted"), `${abandoned?.detail}\n${said}`);
     assert.doesNotMatch(execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }), new RegExp(place.directory));
   }));
 }

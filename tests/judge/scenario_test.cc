@@ -86,6 +86,10 @@ void tell_event(double at_s, std::istream& line, Story& story) {
   } else if (verb == "exits" || verb == "obeys") {
     const int node = number_of(line);
     story.add_exit(at_s, node, exit_of(line), verb == "obeys");
+  } else if (verb == "ignored") {
+    cluster::Event& event = story.add(at_s, Code::kMembersDiffer, number_of(line));
+    event.fault.id = 1;
+    event.detail = rest_of(line);
   } else if (verb == "demoted") {
     cluster::Event& event = story.add(at_s, Code::kMemberDemoted, number_of(line));
     event.votes = static_cast<std::uint8_t>(number_of(line));
@@ -133,6 +137,8 @@ void tell_fact(const std::string& key, std::istream& line, Story& story) {
     evidence.limits = {.restart_s = seconds_of(line)};
   } else if (key == "may-stop-slowly") {
     evidence.may_stop_slowly = true;
+  } else if (key == "no-status-page") {
+    evidence.restarts_end_at_port = true;
   } else if (key == "closed") {
     evidence.closed.insert(number_of(line));
   } else if (key == "stuck") {

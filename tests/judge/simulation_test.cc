@@ -24,10 +24,12 @@ constexpr int kLoadTicks = 80 * kTicksPerSecond;
 enum class Blow : std::uint8_t {
   kKill,
   kTerminate,
+  kTear,  ///< A kill with a torn write.
   kPause,
   kIsolate,
   kProgram,
   kTransfer,
+  kReplace,  ///< The node is removed, and its successor starts at the fault's end.
   kFailSyncs,
   kFillDisk
 };
@@ -39,7 +41,12 @@ enum class Defect : std::uint8_t {
   kFreeze,
   kCrashAtSigterm,
   kHoldDown,
-  kNoLeader
+  kNoLeader,
+  kPanicAtRemoval,
+  kIgnoreChange,
+  kNeverJoin,
+  kPanicOnTornWrite,
+  kAllRefuse
 };
 
 struct DrawnFault {
@@ -58,7 +65,11 @@ struct SimulatedNode {
   bool is_frozen = false;
   bool is_held = false;  ///< By a kill, a SIGTERM or a pause.
   bool is_to_restart = false;
+  bool is_member = true;
+  bool is_joining = false;
+  bool is_torn = false;
   int ready_at = 0;
+  int leaves_at = -1;  ///< When it exits over its removal or its torn write.
   bool was_answering = true;
 };
 
@@ -70,7 +81,15 @@ class SimulatedCluster {
     story_.evidence.load = {.length_s = seconds(kLoadTicks), .had_faults = true};
     for (int count = draw(2, 12); count > 0; --count) {
       const int from = draw(0, 250);
-      faults_.push_back({static_cast<Blow>(draw(0, 7)), any_node(), from, from + draw(1, 120)});
+      faults_.push_back({static_cast<Blow>(draw(0, 9)), any_node(), from, from + draw(1, 120)});
+    }
+    if (defect >= Defect::kPanicAtRemoval) {
+      const Blow blow = defect >= Defect::kPanicOnTornWrite ? Blow::kTear : Blow::kReplace;
+      for (int node = 0; node < std::ssize(nodes_); ++node) {
+        if (node == victim_ || defect == Defect::kAllRefuse) {
+          faults_.push_back({blow, node, 500, 550});
+        }
+      }
     }
     if (defect == Defect::kHoldDown) {  // The earlier faults must not hide it.
       faults_.push_back({Blow::kFillDisk, victim_, 700, 780});
@@ -81,6 +100,10 @@ class SimulatedCluster {
     for (;; ++now_) {
       for (std::size_t i = 0; i < faults_.size(); ++i) {
         step(faults_[i], static_cast<int>(i) + 1);
+      }
+      for (int node = 0; node < std::ssize(nodes_); ++node) {
+        leave(node);
+        join(node);
       }
       show_defect();
       watch();
@@ -112,6 +135,7 @@ class SimulatedCluster {
 
   void end(int node, const cluster::NodeExit& exit, bool is_planned) {
     nodes_[index(node)].is_alive = nodes_[index(node)].is_frozen = false;
+    nodes_[index(node)].leaves_at = -1;
     story_.add_exit(seconds(now_), node, exit, is_planned);
   }
 
@@ -122,19 +146,98 @@ class SimulatedCluster {
     node.is_to_restart = node.was_answering = false;
     node.ready_at = now_ + draw(1, 60);
     node.is_frozen = defect_ == Defect::kHangAtRestart && number == victim_;
+    const bool panics = defect_ == Defect::kPanicOnTornWrite && number == victim_;
+    // A correct cluster has one node that refuses a torn write, before or after it has answered.
+    const bool refuses =
+        defect_ == Defect::kAllRefuse || (defect_ == Defect::kNone && number == victim_);
+    if (node.is_torn && (panics || refuses)) {
+      node.leaves_at = now_ + draw(1, 60);
+      node.is_held = true;
+    }
+    node.is_torn = false;
+  }
+
+  void leave(int number) {
+    const SimulatedNode& node = nodes_[index(number)];
+    if (node.leaves_at < 0 || now_ < node.leaves_at) {
+      return;
+    }
+    if (node.is_member && now_ >= node.ready_at) {
+      log(EventCode::kReachable, number);
+    }
+    // On a failing disk, a panic is a correct reaction.
+    const bool has_healthy_disk = std::ranges::none_of(faults_, [number](const DrawnFault& fault) {
+      return fault.is_active && fault.is_of_disk() && fault.node == number;
+    });
+    const bool panics =
+        number == victim_ && has_healthy_disk &&
+        defect_ == (node.is_member ? Defect::kPanicOnTornWrite : Defect::kPanicAtRemoval);
+    has_failed_ = has_failed_ || panics || defect_ == Defect::kAllRefuse;
+    end(number, {.status = panics ? 2 : 1}, false);
+  }
+
+  /// One change at a time, and only while the cluster serves.
+  void remove(DrawnFault& fault, const cluster::FaultTag& tag) {
+    SimulatedNode& node = nodes_[index(fault.node)];
+    if (!serves() || !is_up(fault.node) || is_hit(fault.node) ||
+        !std::ranges::all_of(nodes_, &SimulatedNode::is_member)) {
+      return;
+    }
+    log(EventCode::kFaultInjected, fault.node).fault = tag;
+    if (defect_ == Defect::kIgnoreChange) {
+      log(EventCode::kMembersDiffer, victim_).fault = tag;
+      has_failed_ = true;
+      return;
+    }
+    log(EventCode::kMemberRemoved, fault.node);
+    fault.is_active = node.is_held = true;
+    node.is_member = false;
+    node.leaves_at = draw(0, 1) == 0 ? now_ + draw(0, 40) : -1;
+  }
+
+  void start_successor(DrawnFault& fault) {
+    SimulatedNode& node = nodes_[index(fault.node)];
+    log(EventCode::kFaultKill, fault.node);
+    if (node.is_alive) {
+      end(fault.node, {.signal = SIGKILL}, true);
+    }
+    start(fault.node);
+    fault.is_active = false;
+    node.is_joining = true;
+  }
+
+  void join(int number) {
+    SimulatedNode& node = nodes_[index(number)];
+    if (!node.is_joining) {
+      return;
+    }
+    if (serves() && now_ >= node.ready_at && !node.is_frozen && defect_ != Defect::kNeverJoin) {
+      log(EventCode::kMemberAdded, number);
+      node.is_member = true;
+      node.is_joining = node.is_held = false;
+    } else if (now_ >= kLoadTicks) {
+      log(EventCode::kChangeAbandoned, number);
+      node.is_joining = false;
+      has_failed_ = has_failed_ || defect_ == Defect::kNeverJoin;
+    }
   }
 
   void step(DrawnFault& fault, int id) {
     static const std::map<Blow, FaultNature> natures{{Blow::kProgram, FaultNature::kUnknown},
                                                      {Blow::kTransfer, FaultNature::kInstant},
+                                                     {Blow::kReplace, FaultNature::kInstant},
                                                      {Blow::kFailSyncs, FaultNature::kFailedSyncs},
                                                      {Blow::kFillDisk, FaultNature::kFullDisk}};
     const cluster::FaultTag tag{
         id,
         natures.contains(fault.blow) ? natures.at(fault.blow) : FaultNature::kCondition,
         {fault.node}};
-    if (now_ == fault.from) {
+    if (now_ == fault.from && fault.blow == Blow::kReplace) {
+      remove(fault, tag);
+    } else if (now_ == fault.from) {
       inject(fault, tag);
+    } else if (fault.is_active && now_ == fault.until && fault.blow == Blow::kReplace) {
+      start_successor(fault);
     } else if (fault.is_active && now_ == fault.until) {
       heal(fault, tag);
     } else if (fault.is_active && fault.is_of_disk()) {
@@ -156,9 +259,14 @@ class SimulatedCluster {
     fault.is_active = node.is_held = true;
     if (fault.blow == Blow::kPause) {
       log(EventCode::kFaultStop, fault.node);
-    } else if (fault.blow == Blow::kKill) {
+    } else if (fault.blow != Blow::kTerminate) {
       log(EventCode::kFaultKill, fault.node);
       end(fault.node, {.signal = SIGKILL}, true);
+      // An orderly exit after a torn write is a refusal, so it would hide that defect.
+      if (fault.blow == Blow::kTear && (defect_ != Defect::kQuit || fault.node != victim_)) {
+        log(EventCode::kWriteTorn, fault.node);
+        node.is_torn = true;
+      }
     } else {
       const bool crashes = defect_ == Defect::kCrashAtSigterm && fault.node == victim_;
       has_failed_ = has_failed_ || crashes;
@@ -226,15 +334,17 @@ class SimulatedCluster {
     return node.is_alive && !node.is_frozen && !node.is_held && now_ >= node.ready_at;
   }
 
+  [[nodiscard]] bool is_hit(int node) const {
+    return std::ranges::any_of(
+        faults_, [node](const DrawnFault& fault) { return fault.is_active && fault.node == node; });
+  }
+
   [[nodiscard]] bool has_majority() const {
-    std::size_t working = 0;
+    int working = 0;
     for (int node = 0; node < std::ssize(nodes_); ++node) {
-      const bool is_hit = std::ranges::any_of(faults_, [node](const DrawnFault& fault) {
-        return fault.is_active && fault.node == node;
-      });
-      working += is_up(node) && !is_hit ? 1U : 0U;
+      working += is_up(node) && !is_hit(node) ? 1 : 0;
     }
-    return 2 * working > nodes_.size();
+    return 2 * working > std::ranges::count(nodes_, true, &SimulatedNode::is_member);
   }
 
   [[nodiscard]] bool serves() const {
@@ -284,6 +394,10 @@ TEST(JudgeOfASimulation, NeverAccusesACorrectCluster) {
 
 TEST(JudgeOfASimulation, FindsEachDefectThatCameIntoPlay) {
   const std::map<Defect, std::set<std::string>> codes{
+      {Defect::kPanicAtRemoval, {"node_exited"}},
+      {Defect::kIgnoreChange, {"change_ignored"}},
+      {Defect::kNeverJoin, {"join_failed"}},
+      {Defect::kPanicOnTornWrite, {"node_exited", "restart_failed"}},
       {Defect::kCrash, {"node_exited", "restart_failed"}},
       {Defect::kQuit, {"node_exited", "restart_failed"}},
       {Defect::kHangAtRestart, {"restart_failed"}},
@@ -298,14 +412,20 @@ TEST(JudgeOfASimulation, FindsEachDefectThatCameIntoPlay) {
                    << "defect " << static_cast<int>(defect) << ", seed " << seed);
       SimulatedCluster cluster(seed, defect);
       const Verdict verdict = cluster.run();
-      shown += cluster.has_failed() ? 1 : 0;
       // An orderly exit on a full disk cannot be told from a reaction to it.
       if (cluster.has_failed() && verdict.failures.empty() && defect == Defect::kQuit) {
         ASSERT_TRUE(cluster.has(Blow::kFillDisk) && !verdict.doubt.empty());
         continue;
       }
       ASSERT_EQ(!verdict.failures.empty(), cluster.has_failed());
+      bool is_named = false;
       for (const record::FailureRecord& failure : verdict.failures) {
+        // During a replacement, the loss of one node can cost the majority.
+        if (cluster.has(Blow::kReplace) && !expected.contains(failure.code) &&
+            (failure.code == "join_failed" || failure.code == "not_recovered")) {
+          continue;
+        }
+        is_named = is_named || expected.contains(failure.code);
         if (defect == Defect::kNoLeader && &failure != &verdict.failures.back()) {
           ASSERT_EQ(failure.code, "stayed_down");  // That is true too, if a disk failed meanwhile.
           continue;
@@ -313,8 +433,18 @@ TEST(JudgeOfASimulation, FindsEachDefectThatCameIntoPlay) {
         ASSERT_TRUE(expected.contains(failure.code)) << failure.detail;
         ASSERT_EQ(failure.node.value_or(cluster.victim()), cluster.victim()) << failure.detail;
       }
+      shown += is_named ? 1 : 0;
     }
     EXPECT_GT(shown, 30) << static_cast<int>(defect);
+  }
+}
+
+TEST(JudgeOfASimulation, FailsAClusterWhoseNodesAllRefuseATornWrite) {
+  for (std::uint32_t seed = 0; seed < kSeeds; ++seed) {
+    const Verdict verdict = SimulatedCluster(seed, Defect::kAllRefuse).run();
+    EXPECT_GT(std::ranges::count(verdict.failures, "restart_failed", &record::FailureRecord::code),
+              0)
+        << seed;
   }
 }
 

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "drivers/protocol.h"
+#include "fault/missing_change.h"
 #include "wire/cpp/members.h"
 
 namespace raftperf::fault {
@@ -18,6 +19,8 @@ constexpr std::chrono::milliseconds kChangePause{20};
 constexpr std::chrono::milliseconds kExposureLook{5};
 // For a new leader to commit what its predecessor began, and for the list to be read.
 constexpr std::chrono::milliseconds kListedWithin{300};
+
+constexpr std::chrono::milliseconds kLeaderLook{500};
 
 bool responds(const NodeView& view) {
   return view.is_voter() && view.contact == NodeView::Contact::kAnswers;
@@ -33,6 +36,12 @@ double seconds_since(std::chrono::steady_clock::time_point time) {
 }
 
 }  // namespace
+
+MemberChange::Shows MemberChange::lacks_member(std::uint64_t id) {
+  return [id](std::span<const cluster::Member> members) {
+    return std::ranges::count(members, id, &cluster::Member::id) == 0;
+  };
+}
 
 NodeView MemberChange::view_of(int node) const {
   const std::vector<NodeView> all = views();
@@ -65,10 +74,9 @@ bool MemberChange::is_taken_anywhere() const {
          drivers::MemberControl::kAnywhere;
 }
 
-Result<void> MemberChange::send(const Request& request) const {
-  TRY_ASSIGN(const int node, is_taken_anywhere()
-                                 ? other_voter()
-                                 : Result<int>(controls_.monitor->current_leader().leader));
+Result<void> MemberChange::send(const Request& request) {
+  asked_ = controls_.monitor->current_leader();
+  TRY_ASSIGN(const int node, is_taken_anywhere() ? other_voter() : Result<int>(asked_.leader));
   if (node < 0) {
     return Error{"no leader is known"};
   }
@@ -107,7 +115,7 @@ Result<void> MemberChange::insist(std::string_view what, const Request& request)
 }
 
 Result<void> MemberChange::request_once(std::string action, const Request& request,
-                                        const std::function<bool()>& is_listed) {
+                                        const Shows& shows) {
   const cluster::LeaderView first = controls_.monitor->current_leader();
   const auto deadline = Clock::now() + fault_.recovers_within.value_or(controls_.patience);
   const auto is_late = [&] { return Clock::now() >= deadline || controls_.is_overdue(); };
@@ -115,7 +123,7 @@ Result<void> MemberChange::request_once(std::string action, const Request& reque
   Result<void> done = Error{};
   while (!(done = send(request))) {
     std::this_thread::sleep_for(kChangePause);
-    if (is_listed() || controls_.monitor->current_leader() != first) {
+    if (is_listed(shows) || controls_.monitor->current_leader() != first) {
       break;
     }
     if (is_late()) {
@@ -123,15 +131,70 @@ Result<void> MemberChange::request_once(std::string action, const Request& reque
     }
     attempt_ = is_taken_anywhere() ? Step::now(controls_.monitor) : attempt_;
   }
+  const std::size_t step = note_request();
+  steps_[step].is_event = true;
+  if (done && !confirm(step, action, shows, is_late)) {
+    return {};
+  }
+  // The next fault chooses its target by the monitor's membership.
   for (auto led_since = Clock::now();
-       !is_listed() && !is_late() && (done || Clock::now() < led_since + kListedWithin);
+       !is_listed(shows) && !is_late() && (done || Clock::now() < led_since + kListedWithin);
        std::this_thread::sleep_for(kChangePause)) {
     led_since = controls_.monitor->current_leader().leader < 0 ? Clock::now() : led_since;
   }
-  const bool is_done = done || is_listed();
-  note(is_done ? std::move(action) : "requested",
-       is_done ? "" : "its leader was lost before the change was seen to commit");
-  steps_.back().is_event = true;
+  if (!done && is_listed(shows)) {
+    set_done(step, std::move(action));
+  } else if (!done) {
+    steps_[step].record.evidence = "its leader was lost before the change was seen to commit";
+  }
+  return {};
+}
+
+bool MemberChange::is_listed(const Shows& shows) const {
+  std::vector<cluster::Member> members;
+  for (const NodeView& view : views()) {
+    if (view.listed_id && !view.is_removed()) {
+      members.push_back({.id = *view.listed_id,
+                         .address = "",
+                         .is_learner = !view.is_voter(),
+                         .votes = view.votes});
+    }
+  }
+  return !members.empty() && shows(members);
+}
+
+Result<void> MemberChange::confirm(std::size_t step, std::string action, const Shows& shows,
+                                   const std::function<bool()>& is_late) {
+  TRY_ASSIGN(const auto probes,
+             cluster::make_probes(controls_.status, controls_.monitor->addresses()));
+  const auto earliest_end = Clock::now() + 2 * MissingChange::kShownWithin;
+  std::string& evidence = steps_[step].record.evidence;
+  for (MissingChange missing(asked_); !is_listed(shows);
+       std::this_thread::sleep_for(kChangePause)) {
+    const int leader = controls_.monitor->current_leader().leader;
+    const auto index = static_cast<std::size_t>(leader);
+    const auto status = index < probes.size() ? probes[index]->status(kLeaderLook) : Error{};
+    const auto members = status && status->role == cluster::NodeStatus::Role::kLeader
+                             ? probes[index]->members(kLeaderLook)
+                             : std::vector<cluster::Member>();
+    if (!members.empty() && shows(members)) {
+      break;
+    }
+    if (!members.empty() && missing.is_lost(Clock::now(), leader, *status)) {
+      evidence = "it was acknowledged, but never made";
+      log(cluster::EventCode::kMembersDiffer, leader,
+          fmt::format("{} was acknowledged, but the membership of the leader, node{}, does not "
+                      "show it",
+                      fault_.text, leader));
+      is_failure_logged_ = true;
+      return Error{evidence};
+    }
+    if (controls_.is_interrupted() || (Clock::now() >= earliest_end && is_late())) {
+      evidence = "it was acknowledged, but no leader was seen to have it";
+      return Error{evidence};
+    }
+  }
+  set_done(step, std::move(action));
   return {};
 }
 
@@ -144,11 +207,14 @@ Result<void> MemberChange::carry_out(const Attempt& procedure) {
     }
   });
   Result<void> done = procedure();
-  if (!done && !steps_.empty() && !controls_.is_interrupted()) {
+  if (done || steps_.empty()) {
+    return done;
+  }
+  if (!is_failure_logged_ && !controls_.is_interrupted()) {
     log(cluster::EventCode::kChangeAbandoned, node_,
         fmt::format("{} was not completed: {}", fault_.text, done.error()));
   }
-  return steps_.empty() ? done : Result<void>();
+  return controls_.is_interrupted() ? Result<void>() : done;
 }
 
 Result<std::uint64_t> MemberChange::add() {
@@ -168,13 +234,24 @@ Result<std::uint64_t> MemberChange::add() {
   }
   (void)controls_.nodes.act(node_, cluster::NodeControl::Action::kKill);  // It may still run.
   const bool is_first = steps_.empty();
-  note("added", "");
-  steps_.back().record.healing = true;
-  steps_.back().is_event = is_first;
-  TRY(controls_.nodes.act(node_, cluster::NodeControl::Action::kJoin,
-                          fmt::format("{} {}", member.id, member.members)));
+  const std::size_t step = note_request();
+  steps_[step].is_event = is_first;
+  if (const auto joined = controls_.nodes.act(node_, cluster::NodeControl::Action::kJoin,
+                                              fmt::format("{} {}", member.id, member.members));
+      !joined) {  // The failure is that of raftperf's supervisor.
+    log(cluster::EventCode::kHealingAbandoned, node_,
+        fmt::format("{} was not completed: {}", fault_.text, joined.error()));
+    is_failure_logged_ = true;
+    return Error{joined.error()};
+  }
   started_ = Clock::now();
   return member.id;
+}
+
+Result<void> MemberChange::confirm_addition(std::size_t step, std::uint64_t id) {
+  TRY(confirm(step, "added", std::not_fn(lacks_member(id)), controls_.is_overdue));
+  steps_[step].record.healing = true;
+  return {};
 }
 
 Result<void> MemberChange::await_catch_up() {
@@ -199,8 +276,11 @@ Result<void> MemberChange::promote(std::uint64_t id) {
   TRY(insist("promotion",
              [&](cluster::StatusProbe& probe) { return probe.promote(id, kChangeTimeout); }));
   attempt_ = is_taken_anywhere() ? attempt_ : Step::now(controls_.monitor);
-  note("promoted", "");
-  return {};
+  const auto is_voter = [id](std::span<const cluster::Member> members) {
+    const auto member = std::ranges::find(members, id, &cluster::Member::id);
+    return member != members.end() && !member->is_learner;
+  };
+  return confirm(note_request(), "promoted", is_voter, controls_.is_overdue);
 }
 
 Result<void> MemberChange::admit() {
@@ -208,7 +288,10 @@ Result<void> MemberChange::admit() {
   TRY_ASSIGN(const std::uint64_t id, add());
   const std::size_t added = steps_.size() - 1;
   const Clock::time_point began = steps_[added].time;
+  // Where there are no learners, the promotion adds the member.
+  TRY(controls_.has_learners ? confirm_addition(added, id) : Result<void>());
   TRY(promote(id));
+  TRY(controls_.has_learners ? Result<void>() : confirm_addition(added, id));
   const record::JoinRecord joined{
       .promoted_s = seconds_since(began),
       .exposed_s = std::chrono::duration<double>(Clock::duration(exposed_.exchange(0))).count()};
@@ -232,17 +315,29 @@ Result<void> MemberChange::admit() {
 }
 
 void MemberChange::note(std::string action, std::string evidence) {
+  set_done(note_request(), std::move(action));
+  steps_.back().record.evidence = std::move(evidence);
+}
+
+std::size_t MemberChange::note_request() {
   log(cluster::EventCode::kFaultInjected, node_ < 0 ? std::nullopt : std::optional(node_),
-      fault_.text + ": " + action);
+      fault_.text);
   steps_.push_back(attempt_);
   steps_.back().record = {.fault = fault_.text,
                           .nodes = node_ < 0 ? std::vector<int>() : std::vector{node_},
-                          .confirmed = true,
-                          .evidence = std::move(evidence),
+                          .evidence = "the membership did not show it",
                           .is_instant = true,
-                          .action = std::move(action),
+                          .action = "requested",
                           .id = id_,
                           .episode = fault_.episode_number()};
+  return steps_.size() - 1;
+}
+
+void MemberChange::set_done(std::size_t step, std::string action) {
+  record::FaultRecord& row = steps_[step].record;
+  row.confirmed = true;
+  row.evidence.clear();
+  row.action = std::move(action);
 }
 
 }  // namespace raftperf::fault

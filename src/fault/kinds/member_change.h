@@ -3,12 +3,14 @@
 
 #include <atomic>
 #include <functional>
+#include <span>
 
 #include "fault/effect.h"
 
 namespace raftperf::fault {
 
-/// The steps that the changes of the members share.
+/// The steps that membership changes share. A reply is no evidence of a change, so a step reads
+/// "requested" until the cluster's membership shows its result.
 class MemberChange : public Effect {
  public:
   using Effect::Effect;
@@ -16,6 +18,10 @@ class MemberChange : public Effect {
  protected:
   using Request = std::function<Result<void>(cluster::StatusProbe&)>;
   using Attempt = std::function<Result<void>()>;
+  /// Whether a membership, which is never empty, has the result of a request.
+  using Shows = std::function<bool(std::span<const cluster::Member>)>;
+
+  static Shows lacks_member(std::uint64_t id);
 
   static constexpr std::chrono::seconds kChangeTimeout{2};
 
@@ -30,18 +36,25 @@ class MemberChange : public Effect {
   Result<void> repeat(std::string_view what, const Attempt& attempt);
   /// Repeats a request, whoever leads.
   Result<void> insist(std::string_view what, const Request& request);
-  /// Repeats a request only while the present leader leads, and adds a step. `is_listed` says
-  /// whether the cluster's list shows the result. An Error means that the leader refused.
-  Result<void> request_once(std::string action, const Request& request,
-                            const std::function<bool()>& is_listed);
+  /// Repeats a request only while the present leader leads, and adds a step. An Error means that
+  /// the leader refused.
+  Result<void> request_once(std::string action, const Request& request, const Shows& shows);
+  /// By the membership that the monitor follows.
+  [[nodiscard]] bool is_listed(const Shows& shows) const;
+  /// Waits until the membership shows the acknowledged request of a step, which then gets `action`.
+  /// If the leader goes on without it, that is logged as a failure of the system.
+  Result<void> confirm(std::size_t step, std::string action, const Shows& shows,
+                       const std::function<bool()>& is_late);
 
-  /// Runs a procedure. Once it has a step, its Error is a failure of the system.
+  /// Runs a procedure. Once it has a step, its Error is logged for the judge.
   Result<void> carry_out(const Attempt& procedure);
   /// Starts `node_` without data and under a new id, and returns once it votes and has caught up.
   Result<void> admit();
   Result<void> promote(std::uint64_t id);
-  /// Adds a step, at the time of the attempt that began it.
+  /// Adds a step that is done, at the time of the attempt that began it.
   void note(std::string action, std::string evidence);
+  /// Likewise for a step that has yet to be confirmed. Returns its index.
+  std::size_t note_request();
 
   int node_ = -1;
   Step attempt_;
@@ -50,10 +63,15 @@ class MemberChange : public Effect {
   using Clock = std::chrono::steady_clock;
 
   [[nodiscard]] bool is_taken_anywhere() const;
-  Result<void> send(const Request& request) const;
+  Result<void> send(const Request& request);
+  /// Returns the new member's id, and adds a step.
   Result<std::uint64_t> add();
+  Result<void> confirm_addition(std::size_t step, std::uint64_t id);
+  void set_done(std::size_t step, std::string action);
   Result<void> await_catch_up();
 
+  cluster::LeaderView asked_;  ///< The leader at the latest request.
+  bool is_failure_logged_ = false;
   std::optional<Clock::time_point> started_;  ///< The new member.
   /// The time since the procedure began in which no further voter could have failed.
   std::atomic<Clock::rep> exposed_{0};

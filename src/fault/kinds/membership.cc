@@ -58,8 +58,9 @@ class Replacement final : public MemberChange {
     TRY(insist("the removal", [&](cluster::StatusProbe& probe) {
       return probe.remove_member(id, kChangeTimeout);
     }));
-    note("removed", "");
-    steps_.back().is_event = true;
+    const std::size_t step = note_request();
+    steps_[step].is_event = true;
+    TRY(confirm(step, "removed", lacks_member(id), controls_.is_overdue));
     return repeat("the removal", [&]() -> Result<void> {
       return view_of(node_).is_removed() ? Result<void>() : Error{"the member is still listed"};
     });
@@ -79,7 +80,7 @@ class Removal final : public MemberChange {
     return request_once(
         "removed",
         [&](cluster::StatusProbe& probe) { return probe.remove_member(id, kChangeTimeout); },
-        [this] { return view_of(node_).is_removed(); });
+        lacks_member(id));
   }
 };
 
@@ -110,20 +111,21 @@ class NewVoters final : public MemberChange {
       }
       TRY_ASSIGN(ids.emplace_back(), id_of(node));
     }
-    const auto is_listed = [&] {
-      return std::ranges::all_of(
-          views(), [&wanted, node = 0](const cluster::NodeView& view) mutable {
-            return wanted.contains(node++) ? view.is_voter() && view.votes == cluster::kBothVotes
-                                           : !view.is_voter();
-          });
+    const auto are_voters = [&ids](std::span<const cluster::Member> members) {
+      const auto is_wanted_voter = [&ids](const cluster::Member& member) {
+        return !member.is_learner && member.votes == cluster::kBothVotes &&
+               std::ranges::count(ids, member.id) > 0;
+      };
+      return std::ranges::count_if(members, is_wanted_voter) == std::ssize(ids) &&
+             std::ranges::count(members, false, &cluster::Member::is_learner) == std::ssize(ids);
     };
-    if (is_listed()) {
+    if (is_listed(are_voters)) {
       return Error{"those were the voters already"};
     }
     return request_once(
         "changed",
         [&](cluster::StatusProbe& probe) { return probe.set_voters(ids, kChangeTimeout); },
-        is_listed);
+        are_voters);
   }
 };
 
