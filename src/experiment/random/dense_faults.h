@@ -12,7 +12,7 @@ namespace raftperf::experiment {
 Entries draw_kinds(const Entries& possible, Dice& dice);
 
 /// The kinds of storage fault take turns, two in a round and in the order of the table. `turn`
-/// counts from 0.
+/// counts from 0. REQUIRES: `storage` is not empty.
 Entries draw_storage_kinds(const Entries& storage, const Entries& general, std::uint64_t turn,
                            Dice& dice);
 

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.h"
 #include "base/random.h"
 
 namespace raftperf::experiment {
@@ -19,6 +20,7 @@ class Dice {
 
   /// Both bounds are included.
   std::int64_t between(std::int64_t low, std::int64_t high) {
+    CHECK(low <= high);
     state_ += 0x9E3779B97F4A7C15;
     return low +
            static_cast<std::int64_t>(scramble(state_) % static_cast<std::uint64_t>(high - low + 1));
@@ -36,6 +38,7 @@ class Dice {
     }
   }
   bool one_in(std::int64_t count) { return between(1, count) == 1; }
+  /// REQUIRES: an item.
   template <typename Items>
   auto one_of(const Items& items) {
     return *std::next(items.begin(), between(0, std::ssize(items) - 1));

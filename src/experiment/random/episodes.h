@@ -10,7 +10,7 @@
 
 namespace raftperf::experiment {
 
-/// An episode that only restores the members has no condition.
+/// An episode that only changes or restores the membership has no condition.
 struct Pair {
   std::string condition;
   std::string event;
@@ -22,6 +22,7 @@ struct Pair {
 std::vector<Pair> pairs_of(const Entries& possible, fault::Rounds sort);
 
 /// The pairs of a round. `turn` counts from 0, and no pair returns before all have been dealt.
+/// REQUIRES: `deck` is not empty.
 std::vector<Pair> deal(const std::vector<Pair>& deck, const Repertoire& repertoire,
                        std::uint64_t seed, std::uint64_t turn);
 

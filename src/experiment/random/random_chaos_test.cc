@@ -80,6 +80,36 @@ TEST_F(RandomHunt, APassNamesWhatItDidNotTest) {
   EXPECT_TRUE(untested.contains("missing syncs") && untested.contains("stale reads"));
 }
 
+TEST_F(RandomHunt, AChangeThatWasOnlyRequestedIsNoConfirmedFault) {
+  record::RunRecord run;
+  run.faults = {{.confirmed = true, .is_instant = true, .action = "transferred", .id = 1},
+                {.confirmed = false, .is_instant = true, .action = "requested", .id = 1},
+                {.confirmed = true, .is_instant = true, .action = "removed", .id = 2}};
+  EXPECT_EQ(confirmed_faults(run), 1U);
+}
+
+TEST_F(RandomHunt, ACutThatToreNothingDoesNotTestTornWrites) {
+  run::Plan plan;
+  plan.faults.schedule = *fault::parse_schedule("power-loss-torn@1s");
+  RunReport report;
+  report.result.record.faults = {{.fault = "power-loss-torn@1s", .confirmed = true}};
+  RandomEvidence evidence;
+  evidence.add({}, plan, report);
+  EXPECT_FALSE(evidence.tested.contains("torn writes"));
+  report.result.record.cluster.events.emplace_back().code = "write_torn";
+  evidence.add({}, plan, report);
+  EXPECT_TRUE(evidence.tested.contains("torn writes"));
+}
+
+TEST_F(RandomHunt, PrintsACommandOnOneLineHoweverLong) {
+  const std::string folder = "results/" + std::string(70, 'x') + " of a store";
+  const RandomOutcome outcome{
+      .findings = {{.symptom = {.statement = conclude::statement("node_exited", "it exited")},
+                    .first = {.round = {}, .folder = folder}}}};
+  EXPECT_TRUE(has(text_of(outcome), " raftperf run --config '" + folder + "/repeat.toml'\n"))
+      << text_of(outcome);
+}
+
 TEST_F(RandomHunt, DoesNotPassWithoutEvidence) {
   EXPECT_EQ(random_document(plan_, hunt(1min, [](auto&, auto& run) { run.faults.clear(); })).status,
             kInvalid);

@@ -8,6 +8,7 @@
 
 #include "base/files.h"
 #include "config/log_pattern.h"
+#include "experiment/random/idle_round.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -33,8 +34,18 @@ std::optional<std::uint64_t> installed_snapshots(const run::Plan& plan,
   return plan.metrics.snapshots_installed.empty() ? std::nullopt : std::optional(count);
 }
 
-bool is_confirmed(const record::FaultRecord& step) {
-  return step.confirmed && !step.healing && step.action != record::kNothingToDo;
+/// A membership change counts only if the membership showed each of its steps.
+bool is_confirmed(const record::FaultRecord& step, const record::RunRecord& record) {
+  return step.confirmed && !step.healing && step.action != record::kNothingToDo &&
+         std::ranges::none_of(record.faults, [&step](const record::FaultRecord& other) {
+           return other.id == step.id && other.is_instant && !other.confirmed;
+         });
+}
+
+/// A cut that kept no unsynced data was a plain power loss.
+bool has_torn_nothing(const fault::Fault& fault, const record::RunRecord& record) {
+  return fault::is_of_kind(fault.name, "torn") &&
+         std::ranges::count(record.cluster.events, "write_torn", &record::EventRecord::code) == 0;
 }
 
 }  // namespace
@@ -42,7 +53,7 @@ bool is_confirmed(const record::FaultRecord& step) {
 std::uint64_t confirmed_faults(const record::RunRecord& record) {
   std::set<int> injections;  // A change of the members has several steps.
   for (const record::FaultRecord& step : record.faults) {
-    if (is_confirmed(step)) {
+    if (is_confirmed(step, record)) {
       injections.insert(step.id);
     }
   }
@@ -73,10 +84,14 @@ void RandomEvidence::add(const RandomRound& round, const run::Plan& plan, const 
   std::set<std::pair<int, std::string>> happened;
   for (const record::FaultRecord& step : record.faults) {
     const auto planned = std::ranges::find(plan.faults.schedule, step.fault, &fault::Fault::text);
-    if (is_confirmed(step) && planned != plan.faults.schedule.end()) {
+    if (is_confirmed(step, record) && planned != plan.faults.schedule.end() &&
+        !has_torn_nothing(*planned, record)) {
       tested.insert(planned->kind().tests);
       happened.emplace(step.episode, planned->name);
     }
+  }
+  if (round.write_interval.count() > 0 && confirmed_faults(record) == plan.faults.schedule.size()) {
+    tested.insert(kIdleRoundTests);
   }
   for (int episode = 1; const Pair& pair : round.pairs) {
     const auto is_missed = [&](const fault::Fault& each) {

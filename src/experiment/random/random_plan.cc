@@ -250,6 +250,7 @@ Result<void> plan_possible_faults(const std::vector<std::string>& without, const
   }
   ByReason by_reason;
   repertoire.faults = possible_of(candidates_for(plain, without), sizes, place, plan, by_reason);
+  std::erase_if(repertoire.faults, [](const auto& each) { return !can_fill_round(each.second); });
   std::erase_if(repertoire.sizes, [&](int size) { return !repertoire.faults.contains(size); });
   std::erase_if(repertoire.variations, [&repertoire](const auto& each) {
     return each.second.nodes > 0 && !repertoire.faults.contains(each.second.nodes);
@@ -281,6 +282,7 @@ RandomRound RandomPlan::round(std::uint64_t number) const {
   RandomRound drawn = draw_round(repertoire, seed, number);
   if (has_own_load(flags)) {
     drawn.rate = drawn.clients = 0;
+    drawn.write_interval = {};
   }
   return drawn;
 }
@@ -328,6 +330,11 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
                   {"burst", std::to_string(std::max(4U, round.rate / bursts_per_s))}});
   } else if (round.clients > 0 && !has_own_load(flags)) {
     drawn.emplace("threads", std::to_string(round.clients));
+  } else if (round.write_interval.count() > 0) {
+    drawn["rate"] =
+        fmt::format("{:g}", 1 / std::chrono::duration<double>(round.write_interval).count());
+    drawn["timeout"] = format_duration(round.write_interval);
+    drawn.erase("send-to");
   }
   Options options = flags;
   for (const auto& [option, value] : drawn) {

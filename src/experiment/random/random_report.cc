@@ -9,10 +9,12 @@
 
 #include "base/escape.h"
 #include "base/numbers.h"
+#include "experiment/random/idle_round.h"
 #include "host/shell_text.h"
 #include "record/environment.h"
 #include "record/sweep_row.h"
 #include "report/printed.h"
+#include "report/wrapping.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -28,6 +30,13 @@ std::string spaced_list(std::string list) {
 
 std::string repeat_command(const FailedRun& failed) {
   return cluster::command_line({"raftperf", "run", "--config", failed.folder / "repeat.toml"});
+}
+
+/// Not a field, which would be wrapped and could then not be pasted.
+report::Blocks repeat_block(const FailedRun& failed) {
+  return {{report::Excerpt{
+      .title = "",
+      .lines = {std::string(report::kIndent, ' ') + printable_text(repeat_command(failed))}}}};
 }
 
 using Standing = RandomFinding::Standing;
@@ -67,6 +76,9 @@ std::vector<std::string> not_tested(const RandomPlan& plan, const RandomEvidence
                                                         std::ranges::count(classes, tests) == 0) {
       classes.emplace_back(tests);
     }
+  }
+  if (!evidence.tested.contains(kIdleRoundTests)) {
+    classes.emplace_back(kIdleRoundTests);
   }
   if (!evidence.has_history) {
     classes.emplace_back("stale reads");
@@ -211,15 +223,16 @@ report::Blocks finding_blocks(const RandomPlan& plan, const RandomFinding& found
                       : found.standing == Standing::kUndecided ? "undecided"
                                                                : "machine";
   if (found.standing == Standing::kFailed && !symptom.known.empty()) {
-    return report::fields(
-        "known:", {fmt::format("{}, {}", symptom.known, count), repeat_command(found.first)});
+    return report::fields("known:", {fmt::format("{}, {}", symptom.known, count)}) +
+           repeat_block(found.first);
   }
   const auto& proof = symptom.statement.evidence;
   return report::fields(
-      label, {fmt::format("{}{}{}", count, leads ? "" : ": ", leads ? "" : symptom.statement.text),
+             label,
+             {fmt::format("{}{}{}", count, leads ? "" : ": ", leads ? "" : symptom.statement.text),
               leads || proof.empty() ? "" : printable_text(proof.front().substr(0, kQuoteMax)),
-              found.smallest().round.text(), settings_text(plan, found),
-              repeat_command(found.smallest()), rate_text(found)});
+              found.smallest().round.text(), settings_text(plan, found), rate_text(found)}) +
+         repeat_block(found.smallest());
 }
 
 report::Blocks evidence_blocks(const RandomPlan& plan, const RandomEvidence& evidence) {

@@ -9,7 +9,9 @@
 #include <set>
 
 #include "base/numbers.h"
+#include "base/units.h"
 #include "experiment/random/dense_faults.h"
+#include "experiment/random/idle_round.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -20,20 +22,23 @@ struct Lane {
   bool is_of_storage = false;
   bool has_reads = false;  ///< A history misses a loss that is overwritten, so storage has none.
   bool changes_members = false;
+  bool is_idle = false;
 
   friend bool operator==(const Lane&, const Lane&) = default;
 };
 
+constexpr Lane kLaneOfChanges{.has_episodes = true, .changes_members = true};
 constexpr std::array kLanes{Lane{.has_episodes = true, .has_reads = true},
                             Lane{.is_of_storage = true},
-                            Lane{.has_episodes = true, .changes_members = true},
+                            kLaneOfChanges,
                             Lane{},
                             Lane{.has_episodes = true, .is_of_storage = true},
                             Lane{.has_episodes = true},
                             Lane{.is_of_storage = true},
                             Lane{.has_episodes = true, .has_reads = true},
-                            Lane{.has_episodes = true, .changes_members = true},
-                            Lane{.has_episodes = true}};
+                            kLaneOfChanges,
+                            Lane{.has_episodes = true},
+                            Lane{.is_of_storage = true, .is_idle = true}};
 
 bool is_recover(const std::string& entry) { return fault_name(entry) == fault::kRecover; }
 
@@ -51,7 +56,7 @@ bool draws_size(int nodes, const Repertoire& repertoire, const Lane& lane, Dice&
     return !pairs_of(repertoire.faults.at(nodes), fault::Rounds::kMembers).empty() &&
            dice.one_in(2);
   }
-  return !lane.has_episodes && dice.one_in(kDenseRound);
+  return !lane.has_episodes && !lane.is_idle && dice.one_in(kDenseRound);
 }
 
 /// Sets the variations and the size, and returns the faults that they allow.
@@ -80,7 +85,7 @@ Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRoun
   for (const std::string& name : names) {
     const Variation& variation = repertoire.variations.at(name);
     if (Entries safe = safe_for(variation, possible);
-        !safe.empty() && (variation.nodes == 0 || variation.nodes == round.nodes)) {
+        can_fill_round(safe) && (variation.nodes == 0 || variation.nodes == round.nodes)) {
       possible = std::move(safe);
       round.variations.push_back(name);
     }
@@ -112,6 +117,51 @@ void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& roun
     round.value_size = static_cast<std::uint32_t>(
         dice.of_any_size(256, std::min(kValueMax, kBytesPerSecondMax / round.rate)));
   }
+}
+
+/// Returns false, and leaves the round as it is, if an idle round is not possible.
+bool make_idle(const Entries& possible, const Repertoire& repertoire, RandomRound& round,
+               Dice& dice) {
+  // With the shortest timers, the leader would step down while its only follower restarts.
+  const Repertoire paced = repertoire.has_slow_timers ? repertoire.slowed() : repertoire;
+  round.faults = draw_idle_schedule(possible, paced, round.nodes, dice);
+  if (round.faults.empty()) {
+    return false;
+  }
+  round.rate = round.clients = 0;
+  round.write_interval = idle_write_interval(paced);
+  round.has_slow_timers = repertoire.has_slow_timers;
+  return true;
+}
+
+/// The pairs from which the lane's episodes are sampled; empty if the faults form none.
+std::vector<Pair> candidate_pairs(const Entries& possible, const Lane& lane, bool is_of_storage) {
+  std::vector<Pair> pairs = pairs_of(possible, fault::Rounds::kMembers);
+  if (!lane.changes_members || pairs.empty()) {
+    pairs = pairs_of(possible, is_of_storage ? fault::Rounds::kStorage : fault::Rounds::kGeneral);
+  }
+  if (lane.has_reads && !std::ranges::all_of(pairs, kills)) {
+    // A stale read needs a former leader that still runs, and does not hear of its successor.
+    std::erase_if(pairs, kills);
+  }
+  if (lane.has_reads || lane.changes_members) {
+    // Both depend on what the leader hears from the others.
+    std::ranges::copy_if(std::vector(pairs), std::back_inserter(pairs), [](const Pair& pair) {
+      const fault::Name& condition = table_row(pair.condition);
+      return condition.target == fault::Target::kLeader && condition.kind->needs.network();
+    });
+  }
+  return pairs;
+}
+
+std::vector<Pair> changes_alone(const Entries& possible) {
+  std::vector<Pair> pairs;
+  for (const std::string& entry : possible) {
+    if (table_row(entry).part == fault::Part::kEvent) {
+      pairs.push_back({.condition = "", .event = entry});
+    }
+  }
+  return pairs;
 }
 
 }  // namespace
@@ -160,7 +210,9 @@ RandomRound RandomRound::only_episode(int episode) const {
 std::string RandomRound::text() const {
   const std::string load = rate > 0      ? report::offered_text(rate)
                            : clients > 0 ? report::count_text(clients) + " clients"
-                                         : "your load";
+                           : write_interval.count() > 0
+                               ? "a write every " + format_duration(write_interval)
+                               : "your load";
   const auto episodes = std::ranges::count_if(faults, is_recover);
   const auto count = episodes > 1 ? episodes : std::ssize(faults) - episodes;
   return fmt::format("{} node{}, {}, check {}, {} {}{}{}", nodes, nodes == 1 ? "" : "s", load,
@@ -179,26 +231,17 @@ RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::ui
   const bool has_reads = lane.has_reads || (lane == Lane() && turn % 2 == 1);
   RandomRound round{.check = has_reads ? repertoire.checks.back() : repertoire.checks.front()};
   const Entries possible = draw_settings(repertoire, lane, round, dice);
-  draw_load(repertoire, lane, round, dice);
   const Entries general = of_rounds(possible, fault::Rounds::kGeneral);
   const Entries storage = of_rounds(possible, fault::Rounds::kStorage);
+  const bool has_only_changes = general.empty() && storage.empty();
+  draw_load(repertoire, has_only_changes ? kLaneOfChanges : lane, round, dice);
+  if (lane.is_idle && make_idle(possible, repertoire, round, dice)) {
+    return round;
+  }
   const bool is_of_storage = general.empty() || (lane.is_of_storage && !storage.empty());
-  std::vector<Pair> deck = pairs_of(possible, fault::Rounds::kMembers);
-  if (!lane.changes_members || deck.empty()) {
-    deck = pairs_of(possible, is_of_storage ? fault::Rounds::kStorage : fault::Rounds::kGeneral);
-  }
-  if (lane.has_reads && !std::ranges::all_of(deck, kills)) {
-    // A stale read needs a former leader that still runs, and does not hear of its successor.
-    std::erase_if(deck, kills);
-  }
-  if (lane.has_reads || lane.changes_members) {
-    // Both depend on what the leader hears from the others.
-    std::ranges::copy_if(std::vector(deck), std::back_inserter(deck), [](const Pair& pair) {
-      const fault::Name& condition = table_row(pair.condition);
-      return condition.target == fault::Target::kLeader && condition.kind->needs.network();
-    });
-  }
-  if (lane.has_episodes && !deck.empty()) {
+  const std::vector<Pair> deck =
+      has_only_changes ? changes_alone(possible) : candidate_pairs(possible, lane, is_of_storage);
+  if (has_only_changes || (lane.has_episodes && !deck.empty())) {
     const auto sort = static_cast<std::uint64_t>(std::ranges::find(kLanes, lane) - kLanes.begin());
     round.has_slow_timers = repertoire.has_slow_timers && round.check.starts_with("linearizable");
     const Repertoire paced = round.has_slow_timers ? repertoire.slowed() : repertoire;

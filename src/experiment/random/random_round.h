@@ -3,6 +3,7 @@
 // The rounds of `chaos --random`, as a pure function of the seed.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -15,9 +16,10 @@ namespace raftperf::experiment {
 struct RandomRound {
   int nodes = 3;
   std::string check{};
-  std::uint32_t rate = 0;        ///< Per second; 0 in a closed loop.
-  std::uint32_t clients = 0;     ///< Of a closed loop.
-  std::uint32_t value_size = 0;  ///< 0: that of the profile.
+  std::uint32_t rate = 0;                       ///< Per second; 0 in a closed loop.
+  std::uint32_t clients = 0;                    ///< Of a closed loop.
+  std::uint32_t value_size = 0;                 ///< 0: that of the profile.
+  std::chrono::milliseconds write_interval{0};  ///< Of an idle round, in place of `rate`.
   bool has_slow_timers = false;
   std::vector<std::string> variations{};  ///< Of those that set one knob, the first wins.
   std::vector<std::string> faults{};      ///< Entries of --fault; the last is `recover`.

@@ -44,10 +44,51 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
   }
 }
 
+TEST(RandomRounds, CanBeDrawnFromAnySingleFault) {
+  EXPECT_FALSE(can_fill_round({"restore-members"}));
+  for (const std::string& entry : candidate_faults()) {
+    Repertoire repertoire = repertoire_with(100ms, 10s);
+    repertoire.sizes = {3};
+    repertoire.faults = {{3, {entry, "restore-members"}}};
+    // It must not be drawn, because it would leave nothing but the restoration.
+    repertoire.variations = {{"unsafe", {.unsafe_with = {fault_name(entry)}}}};
+    for (std::uint64_t number = 1; number <= 22 && entry != "restore-members"; ++number) {
+      const RandomRound round = draw_round(repertoire, 1, number);
+      EXPECT_EQ(schedule_of(round).at(0).name, fault_name(entry)) << number;
+      EXPECT_TRUE(round.variations.empty()) << entry;
+    }
+  }
+}
+
+TEST(RandomRounds, CutThePowerOfAFollowerBetweenItsRestartAndTheNextWrite) {
+  Repertoire repertoire = repertoire_with(100ms, 10s);
+  repertoire.sizes = {3};
+  repertoire.faults[3] = {"kill-leader", "kill-follower", "kill-before-sync-follower",
+                          "power-loss-follower"};
+  const RandomRound round = draw_round(repertoire, 1, 11);
+  ASSERT_EQ(round.write_interval, 2s);
+  EXPECT_TRUE(round.text().starts_with("3 nodes, a write every 2s, check writes")) << round.text();
+  std::map<std::string, fault::Fault> faults;
+  for (const fault::Fault& each : schedule_of(round)) {
+    faults.emplace(each.name, each);
+  }
+  const auto end_of = [&](const char* name) {
+    return faults.at(name).at + faults.at(name).length.value();
+  };
+  EXPECT_LT(faults.at("kill-follower").at, faults.at("kill-before-sync-follower").at);
+  EXPECT_LT(end_of("kill-before-sync-follower"), 2s);
+  EXPECT_GT(faults.at("power-loss-follower").at, 3s);
+  EXPECT_LT(faults.at("kill-leader").at, 4s);
+  EXPECT_GT(end_of("kill-follower"), faults.at("kill-leader").at);
+  EXPECT_GE(end_of("kill-leader"), end_of("power-loss-follower") + 5 * 100ms);
+  repertoire.faults[3].pop_back();
+  EXPECT_EQ(draw_round(repertoire, 1, 11).write_interval, 0s);
+}
+
 TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheRepertoire) {
   const Repertoire repertoire = repertoire_with(100ms, 10s);
   std::set<std::string> kinds;
-  for (std::uint64_t number = 1; number <= 400; ++number) {
+  for (std::uint64_t number = 1; number <= 880; ++number) {
     const RandomRound round = draw_round(repertoire, 7, number);
     ASSERT_EQ(round, draw_round(repertoire, 7, number));
     ASSERT_NE(round, draw_round(repertoire, 8, number));

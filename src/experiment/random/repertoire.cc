@@ -33,6 +33,13 @@ const fault::Name& table_row(const std::string& entry) {
   return *std::ranges::find(fault::names(), fault_name(entry), &fault::Name::name);
 }
 
+bool can_fill_round(const Entries& entries) {
+  return std::ranges::any_of(entries, [](const std::string& entry) {
+    const fault::Name& row = table_row(entry);
+    return row.rounds != fault::Rounds::kMembers || row.part == fault::Part::kEvent;
+  });
+}
+
 Entries safe_for(const Variation& variation, Entries entries) {
   for (const std::string& kind : variation.unsafe_with) {
     std::erase_if(

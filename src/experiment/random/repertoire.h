@@ -29,7 +29,7 @@ inline constexpr int kSlowTimers = 4;
 inline constexpr std::string_view kReads = "reads";
 
 struct Repertoire {
-  std::map<int, Entries> faults{};    ///< By the size of the cluster. None is empty.
+  std::map<int, Entries> faults{};    ///< By the size of the cluster. Each `can_fill_round`.
   std::vector<int> sizes{3};          ///< Those that need no variation.
   std::vector<std::string> checks{};  ///< Values of --check; "writes" is the first.
   std::map<std::string, Variation> variations{};
@@ -51,6 +51,9 @@ Entries candidate_faults();
 std::string fault_name(const std::string& entry);
 /// REQUIRES: the entry is a fault.
 const fault::Name& table_row(const std::string& entry);
+
+/// Whether a round can be drawn from these. Restoring the members needs a change before it.
+bool can_fill_round(const Entries& entries);
 
 Entries safe_for(const Variation& variation, Entries entries);
 

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// All times are in milliseconds.
+#include "experiment/random/idle_round.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+
+namespace raftperf::experiment {
+
+std::chrono::milliseconds idle_write_interval(const Repertoire& repertoire) {
+  // A follower must restart, and the leader reach it again, well before the next write.
+  return std::max<std::chrono::milliseconds>(std::chrono::seconds{2},
+                                             5 * repertoire.election_timeout) +
+         2 * repertoire.start_up;
+}
+
+std::vector<std::string> draw_idle_schedule(const Entries& possible, const Repertoire& repertoire,
+                                            int nodes, Dice& dice) {
+  constexpr std::int64_t kAttemptsMax = 3;
+  constexpr std::int64_t kWritesPerAttempt = 3;
+  const std::int64_t interval = idle_write_interval(repertoire).count();
+  const std::int64_t timeout = repertoire.election_timeout.count();
+  const std::int64_t window = repertoire.window.count();
+  if (nodes < 3 || 2 * window < 3 * interval) {
+    return {};
+  }
+  // If the nodes do not report their leader, each attempt guesses their roles.
+  const bool knows_roles = std::ranges::count(possible, "kill-node", fault_name) == 0;
+  std::vector<int> order(static_cast<std::size_t>(nodes));
+  std::iota(order.begin(), order.end(), 0);
+  std::vector<std::string> entries;
+  const auto add = [&](std::string_view fault, int place, std::int64_t from, std::int64_t until) {
+    const std::string target = knows_roles
+                                   ? (place == 0 ? "leader" : "follower")
+                                   : fmt::format("node:{}", order[static_cast<std::size_t>(place)]);
+    entries.push_back(fmt::format("{}-{}@{}ms+{}ms", fault, target, from, until - from));
+  };
+  const std::int64_t attempts =
+      std::clamp<std::int64_t>(window / (kWritesPerAttempt * interval), 1, kAttemptsMax);
+  for (std::int64_t attempt = 0; attempt < attempts; ++attempt) {
+    dice.shuffle(order);
+    const std::int64_t write = (1 + attempt * kWritesPerAttempt) * interval;
+    const std::int64_t trap = write - std::min<std::int64_t>(interval / 4, 1000);
+    const std::int64_t cut = write + interval * dice.between(6, 8) / 10;
+    // The write needs every follower that is left, and none of them completes its sync.
+    for (int place = 1; place < nodes; ++place) {
+      if (place > nodes / 2) {
+        add("kill", place, write - interval / 2, cut + timeout);
+      } else {
+        add("kill-before-sync", place, trap, trap);
+        add("power-loss", place, cut, cut + timeout);
+      }
+    }
+    // Only the leader still has the entry, so the others must elect one without it.
+    add("kill", 0, cut + timeout / 8, cut + 6 * timeout + repertoire.start_up.count());
+  }
+  if (!std::ranges::all_of(entries, [&possible](const std::string& entry) {
+        return std::ranges::count(possible, fault_name(entry), fault_name) > 0;
+      })) {
+    return {};
+  }
+  // The first writes after the faults may meet an election.
+  entries.push_back(recovery_after(2 * interval, repertoire));
+  return entries;
+}
+
+}  // namespace raftperf::experiment

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A round with almost no load. It finds a follower that restarts, acknowledges an entry that it has
+// only read from the page cache, and then loses power. Under load, the sync of the next entry would
+// store that one too.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "experiment/random/repertoire.h"
+
+namespace raftperf::experiment {
+
+/// The class of bugs that a search misses without such a round.
+inline constexpr std::string_view kIdleRoundTests = "missing syncs at a restart";
+
+/// The time between two writes, of which the first is sent at the start of the window.
+std::chrono::milliseconds idle_write_interval(const Repertoire& repertoire);
+
+/// Entries of --fault for that load. Empty if the faults, the size or the window do not allow them.
+std::vector<std::string> draw_idle_schedule(const Entries& possible, const Repertoire& repertoire,
+                                            int nodes, Dice& dice);
+
+}  // namespace raftperf::experiment
