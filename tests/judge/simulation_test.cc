@@ -19,7 +19,7 @@ using cluster::EventCode;
 using cluster::FaultNature;
 
 constexpr int kTicksPerSecond = 10;
-constexpr int kLoadTicks = 80 * kTicksPerSecond;
+constexpr int kLoadTicks = 100 * kTicksPerSecond;
 
 enum class Blow : std::uint8_t {
   kKill,
@@ -91,8 +91,8 @@ class SimulatedCluster {
         }
       }
     }
-    if (defect == Defect::kHoldDown) {  // The earlier faults must not hide it.
-      faults_.push_back({Blow::kFillDisk, victim_, 700, 780});
+    if (defect == Defect::kHoldDown) {  // Earlier faults and their backoff must not hide it.
+      faults_.push_back({Blow::kFillDisk, victim_, 900, 980});
     }
   }
 
@@ -431,7 +431,9 @@ TEST(JudgeOfASimulation, FindsEachDefectThatCameIntoPlay) {
           continue;
         }
         ASSERT_TRUE(expected.contains(failure.code)) << failure.detail;
-        ASSERT_EQ(failure.node.value_or(cluster.victim()), cluster.victim()) << failure.detail;
+        ASSERT_TRUE(defect == Defect::kNeverJoin ||  // That is a defect of every node.
+                    failure.node.value_or(cluster.victim()) == cluster.victim())
+            << failure.detail;
       }
       shown += is_named ? 1 : 0;
     }
