@@ -2,6 +2,7 @@
 //! Persistent storage for the durability classes `fsync` and `page-cache`: a log and a snapshot.
 //! An error after startup ends the process with its message.
 
+mod recovery;
 mod snapshot_file;
 #[cfg(test)]
 mod tests;
@@ -83,7 +84,7 @@ fn recover<F: Format>(
 ) -> io::Result<Recovered<F>> {
     let log_directory = directory.join("log");
     fs::create_dir_all(&log_directory)?;
-    // New directories must survive a power loss too.
+    // New directories must survive a power loss, and so must the last rename of the snapshot.
     for parent in directory.canonicalize()?.ancestors().take(2) {
         File::open(parent)?.sync_all()?;
     }

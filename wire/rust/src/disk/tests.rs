@@ -2,6 +2,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use raft_log::chunked_wal::{ChunkId, Config};
 use tokio::runtime::Builder;
 
 use super::*;
@@ -107,18 +108,106 @@ fn a_long_purge_is_spread_over_flushes_unless_it_passes_the_end_of_the_log() {
     }
 }
 
+/// A log whose entries 0 to 9 were synced one by one, and whose entries 10 to 19 were only written.
+struct CrashedLog {
+    directory: Directory,
+    chunk: PathBuf,
+    bytes: Vec<u8>,
+    /// The size of the file at its last sync.
+    synced: usize,
+}
+
+impl CrashedLog {
+    fn entries(count: usize) -> Vec<((u64, u64), String)> {
+        (0..count as u64).map(|index| ((1, index), "x".repeat(1500))).collect()
+    }
+
+    fn new(name: &str) -> Self {
+        let directory = Directory::new(name);
+        let chunk = directory.0.join("log").join(Config::chunk_file_name(ChunkId(0)));
+        let (mut synced, mut bytes) = (0, Vec::new());
+        let life = async |recovered: Recovered<Numbers>| {
+            let wal = recovered.disk.unwrap().wal;
+            for group in Self::entries(10).chunks(1).chain([&Self::entries(20)[10..]]) {
+                synced = bytes.len();
+                let (sender, stored) = tokio::sync::oneshot::channel();
+                wal.append(group.to_vec(), || sender.send(()).unwrap()).await;
+                stored.await.unwrap();
+                bytes = fs::read(&chunk).unwrap();
+            }
+        };
+        directory.live(life).unwrap();
+        Self { directory, chunk, bytes, synced }
+    }
+
+    /// The number of entries that a restart finds in the damaged file. It appends one more, which
+    /// another restart must find.
+    fn restart(&self, damage: impl FnOnce(&mut Vec<u8>)) -> Result<usize, String> {
+        let mut bytes = self.bytes.clone();
+        damage(&mut bytes);
+        fs::remove_dir_all(self.chunk.parent().unwrap()).unwrap();
+        fs::create_dir(self.chunk.parent().unwrap()).unwrap();
+        fs::write(&self.chunk, &bytes).unwrap();
+        let mut count = 0;
+        let life = async |found: Recovered<Numbers>| {
+            count = found.entries.len();
+            assert_eq!(found.entries, Self::entries(count));
+            let wal = found.disk.unwrap().wal;
+            wal.append(Self::entries(count + 1).split_off(count), || {}).await;
+            wal.stored().await;
+        };
+        let opened = self.directory.live(life);
+        opened
+            .inspect_err(|_| assert!(fs::read(&self.chunk).unwrap() == bytes, "it was changed"))?;
+        self.directory.live(async |found| assert_eq!(found.entries, Self::entries(count + 1)))?;
+        Ok(count)
+    }
+}
+
 #[test]
-fn a_torn_last_record_is_discarded() {
-    let directory = Directory::new("torn");
-    directory.fill();
-    let chunk = fs::read_dir(directory.0.join("log"))
-        .unwrap()
-        .map(|file| file.unwrap().path())
-        .find(|path| path.extension().is_some_and(|extension| extension == "wal"))
-        .unwrap();
-    let bytes = fs::read(&chunk).unwrap();
-    fs::write(&chunk, &bytes[..bytes.len() - 12]).unwrap();
-    directory.live(async |found| assert_eq!(found.entries, entries(1, 1..2))).unwrap();
+fn a_torn_end_is_discarded() {
+    let log = CrashedLog::new("torn");
+    let end = log.bytes.len();
+    assert_eq!(log.restart(|_| {}), Ok(20));
+    assert_eq!(log.restart(|bytes| bytes.truncate(end - 12)), Ok(19));
+    assert_eq!(log.restart(|bytes| bytes[end - 100..].fill(0)), Ok(19));
+    assert_eq!(log.restart(|bytes| bytes[log.synced..].fill(0)), Ok(10));
+    assert_eq!(log.restart(|bytes| bytes.resize(end + 5000, 0)), Ok(20));
+    for size in [512, 4096] {
+        for block in log.synced / size..end.div_ceil(size) {
+            let hole = (block * size).max(log.synced)..((block + 1) * size).min(end);
+            let kept = log.restart(|bytes| bytes[hole.clone()].fill(0));
+            assert!(matches!(kept, Ok(10..20)), "{hole:?}: {kept:?}");
+        }
+    }
+}
+
+#[test]
+fn a_torn_end_is_discarded_although_the_next_chunk_was_created() {
+    let log = CrashedLog::new("rotated");
+    let mut bytes = log.bytes.clone();
+    bytes[log.synced..][..512].fill(0);
+    fs::write(&log.chunk, &bytes).unwrap();
+    let next = Config::chunk_file_name(ChunkId(bytes.len() as u64));
+    fs::write(log.chunk.with_file_name(next), "").unwrap();
+    log.directory.live(async |found| assert_eq!(found.entries, CrashedLog::entries(10))).unwrap();
+}
+
+#[test]
+fn damage_to_synced_records_is_refused() {
+    let log = CrashedLog::new("damaged");
+    let is_refused = |result: Result<usize, String>| {
+        result.is_err_and(|error| error.contains("the log is corrupt at offset"))
+    };
+    for start in (0..log.synced - 512).step_by(512) {
+        assert!(is_refused(log.restart(|bytes| bytes[start..][..512].fill(0))), "{start}");
+    }
+    // Some of these make a length exceed the file, which is also what a cut looks like.
+    for at in 0..100 {
+        assert!(is_refused(log.restart(|bytes| bytes[at] ^= 0x10)), "{at}");
+    }
+    // The last sync has no mark, but no power loss flips a bit.
+    assert!(is_refused(log.restart(|bytes| bytes[log.bytes.len() - 100] ^= 1)));
 }
 
 #[test]

@@ -12,12 +12,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_log::api::raft_log_writer::RaftLogWriter;
-use raft_log::codeq::{Decode, Encode};
+use raft_log::codeq::{Decode, Encode, Span};
 use raft_log::{Callback, Config, RaftLog, Types};
 use serde::de::DeserializeOwned;
 use serde::Serialize;
 use tokio::sync::{mpsc, oneshot};
 
+use super::recovery::{recover, SyncMark};
 use super::Format;
 use crate::{fail, Durability};
 
@@ -88,6 +89,8 @@ pub(super) struct Log<F: Format> {
     durability: Durability,
     group_max: usize,
     group: Group,
+    /// The offset at which the last change ends.
+    end: u64,
     /// Every `PURGE_STEP`th entry that was appended and is not purged.
     marks: VecDeque<F::Id>,
     /// The end of a purge that is under way.
@@ -109,12 +112,15 @@ impl<F: Format> Log<F> {
         config.wal.chunk_max_size = Some(CHUNK_BYTES);
         config.wal.chunk_max_records = Some(CHUNK_RECORDS);
         config.wal.flush_batch_wait = Some(Duration::ZERO);
+        config.wal.truncate_incomplete_record = Some(false);
+        recover::<Records<F>>(&config.wal)?;
         let files = RaftLog::open(Arc::new(config))?;
         Ok(Self {
             files,
             durability,
             group_max,
             group: Group::default(),
+            end: 0,
             marks: VecDeque::new(),
             purging: None,
         })
@@ -160,7 +166,7 @@ impl<F: Format> Log<F> {
         let has_more = self.marks.front().is_some_and(|mark| mark < end);
         let upto = if has_more { self.marks.pop_front() } else { self.purging.take() };
         let size = self.files.on_disk_size();
-        self.files.purge(Postcard(upto.expect("both are there")))?;
+        self.end = self.files.purge(Postcard(upto.expect("both are there")))?.end().0;
         // raft-log deletes a chunk only after a sync. A purge that is lost is repeated.
         self.group.needs_sync |= self.files.on_disk_size() < size;
         Ok(())
@@ -176,18 +182,18 @@ impl<F: Format> Log<F> {
                     if F::index(&id) % PURGE_STEP == PURGE_STEP - 1 {
                         self.marks.push_back(id.clone());
                     }
-                    self.files.append([(Postcard(id), Postcard(entry))])?;
+                    self.end = self.files.append([(Postcard(id), Postcard(entry))])?.end().0;
                     self.group.entries += 1;
                     self.group.needs_sync |= self.durability == Durability::Fsync;
                 }
                 self.group.done.push(done);
             }
             Change::Vote(vote) => {
-                self.files.save_vote(Postcard(vote))?;
+                self.end = self.files.save_vote(Postcard(vote))?.end().0;
                 self.group.needs_sync = true;
             }
             Change::Truncate(since) => {
-                self.files.truncate(since)?;
+                self.end = self.files.truncate(since)?.end().0;
                 self.marks.retain(|mark| F::index(mark) < since);
                 self.group.needs_sync = true;
             }
@@ -209,6 +215,10 @@ impl<F: Format> Log<F> {
         self.files.flush(group.needs_sync, Some(Flushed(sender)))?;
         flushed.await.map_err(io::Error::other)??;
         group.done.into_iter().for_each(|done| done());
+        if group.needs_sync {
+            // It reaches the file with the next flush, and costs no write of its own.
+            self.files.save_user_data(Some(Postcard(SyncMark::new(self.end))))?;
+        }
         Ok(())
     }
 
@@ -234,7 +244,7 @@ impl<F: Format> Types for Records<F> {
     type LogPayload = Postcard<F::Entry>;
     type Vote = Postcard<F::Vote>;
     type Callback = Flushed;
-    type UserData = Postcard<()>;
+    type UserData = Postcard<SyncMark>;
 
     fn log_index(id: &Self::LogId) -> u64 {
         F::index(&id.0)
