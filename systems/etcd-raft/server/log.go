@@ -53,6 +53,9 @@ func (n *node) openLog(dir string, logger *zap.Logger) error {
 	if err != nil {
 		return err
 	}
+	if err := n.syncRecovered(logDir, snapshotDir, dir); err != nil {
+		return err
+	}
 	if err := n.memory.SetHardState(state); err != nil {
 		return err
 	}
@@ -95,6 +98,20 @@ func (n *node) readLog(dir string, from *walpb.Snapshot, logger *zap.Logger) (
 		}
 		wal.Repair(logger, dir)
 	}
+}
+
+// syncRecovered syncs what a killed process may have left in the page cache. The node will
+// acknowledge those entries without writing them again.
+func (n *node) syncRecovered(dirs ...string) error {
+	err := n.log.Sync()
+	for _, path := range dirs {
+		dir, opened := os.Open(path)
+		if opened != nil {
+			return opened
+		}
+		err = errors.Join(err, dir.Sync(), dir.Close())
+	}
+	return err
 }
 
 // removeNewerSnapshots removes the files that a crash left without a record in the log. The purge
