@@ -247,6 +247,7 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
                                  {"description", system_.checksum},
                                  {"version", built_version(system_, place_.build)},
                                  {"server_flags", system_.choice.flags},
+                                 {"server_settings", record::server_settings(system_, knobs)},
                                  {"started_utc", utc_now_text()}},
                        .executable = context.executable,
                        .join_command = std::move(command.to_join)};

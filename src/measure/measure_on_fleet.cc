@@ -68,6 +68,9 @@ Result<Json> describe_fleet(const Plan& plan, ClusterLease& lease,
     }
   }
   Json started = running.started;
+  if (started.contains("server_settings")) {
+    started.erase("server_settings");  // They hold the credentials that are to be redacted.
+  }
   if (started.contains("knobs")) {
     record::redact_knobs(started["knobs"]);
   }
@@ -94,9 +97,6 @@ Result<Json> describe_fleet(const Plan& plan, ClusterLease& lease,
 Plan plan_for_client(Plan plan, const cluster::RunningNodes& running, Json fleet) {
   plan.running = running;
   plan.running.started["knobs"] = running.started.value("knobs", Json::object());
-  // The client has no description, but must redact the nodes' logs.
-  plan.running.started["server_settings"] = record::server_settings(
-      *plan.servers, plan.running.started["knobs"].get<std::map<std::string, std::string>>());
   plan.version = plan.servers->version;
   fit_workers(fleet["machines"].back().value("processors", 1U), plan);
   plan.fleet_facts = std::move(fleet);

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <map>
 
 #include "base/printable.h"
 #include "config/secrets.h"
@@ -15,20 +14,8 @@
 namespace raftperf::run {
 namespace {
 
-record::ServerSettings server_settings_of(const SessionState& state) {
-  const cluster::Json started =
-      state.running.started.is_object() ? state.running.started : cluster::Json::object();
-  const auto knobs = started.value("knobs", std::map<std::string, std::string>());
-  return state.plan.servers
-             ? record::server_settings(*state.plan.servers, knobs)
-             : started.value("server_settings", record::ServerSettings(knobs.begin(), knobs.end()));
-}
-
 std::string without_secrets(const SessionState& state, std::string log) {
-  for (const auto& [name, value] : server_settings_of(state)) {
-    log = record::redact_echo(std::move(log), name, value);
-  }
-  log = record::without_credentials(std::move(log), state.plan.load.driver.settings);
+  log = without_known_credentials(state, std::move(log));
   std::string redacted;
   // By line, so that an unmatched quote hides no more than that.
   for (std::string_view rest = log; !rest.empty();) {
@@ -47,6 +34,20 @@ void show_log_lines(const SessionState& state, const record::FailureRecord& fail
 }
 
 }  // namespace
+
+std::string without_known_credentials(const SessionState& state, std::string text) {
+  // The nodes report what they were started with, also to a fleet's client, which has no system
+  // definition.
+  if (const cluster::Json& started = state.running.started; started.is_object()) {
+    for (const auto& [name, value] : started.value("server_settings", record::ServerSettings())) {
+      text = record::redact_echo(std::move(text), name, value);
+    }
+  }
+  if (state.plan.servers) {  // Nodes that the user started report nothing.
+    text = record::without_server_credentials(text, *state.plan.servers, state.plan.start.knobs);
+  }
+  return record::without_credentials(std::move(text), state.plan.load.driver.settings);
+}
 
 Result<std::string> redacted_log(const SessionState& state, std::size_t node, std::uint64_t from) {
   const auto source = [&](std::uint64_t offset, std::uint64_t limit) {

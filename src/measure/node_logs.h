@@ -12,6 +12,9 @@
 
 namespace raftperf::run {
 
+/// Removes the credentials of the driver and of the servers from a text that may quote them.
+std::string without_known_credentials(const SessionState& state, std::string text);
+
 /// What `observe::keep_log` keeps from the offset `from` on, without credentials.
 Result<std::string> redacted_log(const SessionState& state, std::size_t node, std::uint64_t from);
 

@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
-#include "config/secrets.h"
 #include "fault/impact.h"
 #include "fault/injector.h"
 #include "fault/outcome.h"
 #include "fault/undisturbed.h"
 #include "load/leader_tracker.h"
+#include "measure/node_logs.h"
 
 namespace raftperf::run {
 namespace {
@@ -253,11 +253,8 @@ class FaultHook final : public SessionHook {
                           .access = plan.status_protocol},
             .snapshot_file = plan.servers ? plan.servers->snapshots.file : "",
             .redact =
-                [&plan](std::string text) {
-                  text = record::without_credentials(std::move(text), plan.load.driver.settings);
-                  return plan.servers ? record::without_server_credentials(text, *plan.servers,
-                                                                           plan.start.knobs)
-                                      : text;
+                [&state = state_](std::string text) {
+                  return without_known_credentials(state, std::move(text));
                 },
             .peers = state_.running.peers,
             .patience = plan.faults.patience,
