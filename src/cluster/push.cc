@@ -262,8 +262,10 @@ Result<Bundle> make_bundle(const SystemDescriptor& system, const fs::path& build
     TRY(collector.add_program(plugin, "bin" / plugin.filename()));
   }
   // Without its libraries: Open MPI has many more, and is installed on machines that need it.
-  if (const fs::path ranks = build / "raftperf-mpi.so"; fs::exists(ranks, code)) {
-    collector.add(ranks, "bin" / ranks.filename());
+  for (const char* name : {"raftperf-mpi.so", "raftperf-mpi-bind.so"}) {
+    if (fs::exists(build / name, code)) {
+      collector.add(build / name, fs::path("bin") / name);
+    }
   }
   const fs::path folder = fs::path("systems") / system.name;
   collector.add(

@@ -3,7 +3,9 @@
 // One load from several processes, by --client-hosts.
 #include <algorithm>
 #include <csignal>
+#include <sstream>
 
+#include "host/process.h"
 #include "tests/e2e/fixture.h"
 
 namespace raftperf::e2e {
@@ -95,6 +97,25 @@ TEST_F(Clients, StopWithTheirTool) {
   ASSERT_TRUE(eventually([&] { return clients().size() == 2; }, kLong)) << tool.err();
   tool.send_signal(SIGKILL);
   EXPECT_TRUE(eventually([&] { return clients().empty(); }, 30s));
+}
+
+TEST_F(Clients, ListenOnlyOnLoopback) {
+  Process tool = start(
+      run_libraft({"--rate", "500", "--warmup", "0", "--measure", "60s", "--client-hosts", "2"}));
+  ASSERT_TRUE(eventually([&] { return has(tool.out(), "1 s "); }, kLong)) << tool.err();
+  const std::vector<pid_t> with_mpirun = processes_with(std::string(RAFTPERF_PROGRAM) + " client");
+  std::istringstream sockets(cluster::output_of({"ss", "-Hltnp"}).value());
+  int count = 0;
+  for (std::string line; std::getline(sockets, line);) {
+    if (std::ranges::any_of(with_mpirun, [&](pid_t pid) {
+          return has(line, "pid=" + std::to_string(pid) + ",");
+        })) {
+      ++count;
+      EXPECT_TRUE(has(line, " 127.0.0.1:") || has(line, " [::1]:")) << line;
+    }
+  }
+  EXPECT_GE(count, 3) << "mpirun and each client listen";
+  finish_after_seconds(tool, 1, [](const TimelineRow&) { return true; });
 }
 
 TEST_F(Clients, HaveEveryWriteChecked) {

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <csignal>
 #include <nlohmann/json.hpp>
+#include <set>
+#include <sstream>
 
 #include "host/client_access.h"
 #include "record/results_folder.h"
@@ -128,6 +130,55 @@ TEST_F(FleetClientTest, TwoMachinesShareTheLoad) {
   EXPECT_EQ(record.client.machines[1].name, "client2");
   EXPECT_TRUE(eventually([&] { return keys_of_clients() == before; }, 20s)) << keys_of_clients();
   EXPECT_EQ(on("client2", "cat mine"), "# no newline");
+}
+
+TEST_F(FleetClientTest, ClientHostsListenOnOneAddressAndFollowTheUsersSshConfiguration) {
+  if (!fs::exists(fs::path(RAFTPERF_PROGRAM).parent_path() / "raftperf-mpi.so")) {
+    GTEST_SKIP() << "needs libopenmpi-dev";
+  }
+  up({"--clients", "2"});
+  expect(0, {"push", "static-http"});
+  const cluster::Inventory fleet = cluster::read_inventory(env(), fs::current_path()).value();
+  const std::string first = fleet.client.inside;
+  const std::string second = fleet.more_clients[0].inside;
+  const std::string key = on("client",
+                             "mkdir .ssh && ssh-keygen -q -t ed25519 -N '' -f "
+                             ".ssh/id_ed25519 && cat .ssh/id_ed25519.pub");
+  on("client2", "mkdir .ssh && echo '" + key + "' >.ssh/authorized_keys");
+  const auto run_with = [&](const std::string& policy) {
+    on("client", "printf 'Host other\\nHostName " + second + "\\n" + policy + "\\n' >.ssh/config");
+    on("client",
+       "rm -rf out status; (RAFTPERF_STATE_DIR=~/state raftperf/bin/raftperf run sim "
+       "--rate 100 --warmup 0 --measure 3s --out out --client-hosts " +
+           first + ",other; echo $? >status) >log 2>&1 </dev/null &");
+    std::string sockets;
+    EXPECT_TRUE(eventually(
+        [&] {
+          sockets += on("client", "ss -Hltn") + on("client2", "ss -Hltn");
+          return !on("client", "cat status 2>/dev/null; true").empty();
+        },
+        kLong));
+    return sockets;
+  };
+
+  run_with("StrictHostKeyChecking yes");
+  EXPECT_TRUE(has(on("client", "cat log"), "the clients could not be started"));
+  EXPECT_EQ(on("client", "find . -name known_hosts"), "");
+
+  std::istringstream sockets(run_with(""));
+  EXPECT_TRUE(has(on("client", "cat out/run.json log; true"), "\"client2\""))
+      << on("client", "cat log");
+  EXPECT_EQ(on("client", "find . -name known_hosts"), "./state/known_hosts\n");
+  std::map<std::string, std::set<std::string>> ports;
+  for (std::string state, received, sent, own, peer;
+       sockets >> state >> received >> sent >> own >> peer;) {
+    ports[own.substr(0, own.rfind(':'))].insert(own.substr(own.rfind(':')));
+  }
+  EXPECT_GE(ports[second].size(), 2U) << "sshd and Open MPI";
+  for (const std::string& address : Words{first, second, "127.0.0.1", "[::1]"}) {
+    ports.erase(address);
+  }
+  EXPECT_TRUE(ports.empty()) << ports.begin()->first;
 }
 
 TEST_F(FleetClientTest, TheKeyEndsWithTheRunOfAKilledHarness) {

@@ -19,6 +19,7 @@
 #include "check/validity.h"
 #include "engine/clock.h"
 #include "engine/distributed/client_messages.h"
+#include "engine/distributed/listen_address.h"
 #include "engine/distributed/ranks.h"
 
 namespace raftperf::run {
@@ -326,6 +327,16 @@ class ClientProcess {
 
 int client_main(const std::filesystem::path& program) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // Nobody who is killed leaves a client behind.
+  const auto address = reinterpret_cast<decltype(&raftperf_listen_address)>(
+      ::dlsym(RTLD_DEFAULT, "raftperf_listen_address"));
+  if (address == nullptr) {
+    std::fprintf(stderr, "raftperf: %s is not loaded; copy the whole build to each client\n",
+                 kBindPlugin);
+    return EXIT_FAILURE;
+  }
+  // The other clients must not be told an address on which this one does not listen.
+  ::setenv("OMPI_MCA_btl_tcp_if_include", (std::string(address()) + "/32").c_str(), 1);
+  ::setenv("OMPI_MCA_btl_tcp_disable_family", "6", 1);
   const auto plugin = program.parent_path() / kRanksPlugin;
   void* library = ::dlopen(plugin.c_str(), RTLD_NOW | RTLD_GLOBAL);
   const auto join =

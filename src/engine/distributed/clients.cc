@@ -2,7 +2,6 @@
 #include "engine/distributed/clients.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <poll.h>
 #include <sys/mman.h>
 
@@ -15,6 +14,7 @@
 #include "base/units.h"
 #include "engine/clock.h"
 #include "engine/distributed/client_messages.h"
+#include "engine/distributed/mpirun.h"
 #include "engine/distributed/ranks.h"
 #include "host/process.h"
 
@@ -29,25 +29,6 @@ constexpr int kLookMs = 10;
 constexpr std::chrono::milliseconds kEndGrace{5000};
 constexpr Duration kStartMax = std::chrono::seconds{60};    ///< ssh, connections, common start.
 constexpr Duration kSilenceMax = std::chrono::seconds{10};  ///< After the last possible answer.
-
-constexpr const char* kSshArguments = "-o BatchMode=yes -o StrictHostKeyChecking=accept-new";
-
-/// Ours first: a machine's own Open MPI may be set up for another network.
-std::vector<std::string> mpirun_command(const ClientHosts& hosts) {
-  std::vector<std::string> command{"mpirun", "--oversubscribe",          "--bind-to", "none",
-                                   "-n",     std::to_string(hosts.count)};
-  for (const auto& [name, value] :
-       {std::pair("pml", "ob1"), std::pair("btl", "self,vader,tcp"),
-        std::pair("mpi_yield_when_idle", "1"), std::pair("plm_rsh_args", kSshArguments)}) {
-    command.insert(command.end(), {"--mca", name, value});
-  }
-  if (!hosts.machines.empty()) {
-    command.insert(command.end(), {"--map-by", "node", "--host",
-                                   fmt::format("{}", fmt::join(hosts.machines, ","))});
-  }
-  command.insert(command.end(), {hosts.program.string(), "client"});
-  return command;
-}
 
 /// The session's side: starts the clients and adds up what they tell.
 class Clients {
@@ -77,15 +58,11 @@ class Clients {
     TRY_ASSIGN(Pipe input, make_pipe());
     TRY_ASSIGN(Pipe output, make_pipe());
     complaints_.reset(::memfd_create("mpirun", MFD_CLOEXEC));
-    std::vector<std::string> command = mpirun_command(hosts_);
-    // With its folder: there the other machines have Open MPI, too.
-    TRY_ASSIGN(command.front(), cluster::find_program("mpirun"));
+    TRY_ASSIGN(mpirun_, prepare_mpirun(hosts_));
     TRY_ASSIGN(process_,
                cluster::Process::start(
-                   {.arguments = std::move(command),
-                    // Whoever measures as root has chosen that already.
-                    .environment = {{"OMPI_ALLOW_RUN_AS_ROOT", "1"},
-                                    {"OMPI_ALLOW_RUN_AS_ROOT_CONFIRM", "1"}},
+                   {.arguments = mpirun_.arguments,
+                    .environment = mpirun_.environment,
                     .streams = {input.read_end.get(), output.write_end.get(), complaints_.get()},
                     .ends_with_us = true}));
     input_ = std::move(input.write_end);
@@ -350,6 +327,7 @@ class Clients {
   const load::Window window_;
   const Signals& signals_;
   const ObserverCallbacks& callbacks_;
+  Mpirun mpirun_;
   FileDescriptor input_;
   FileDescriptor output_;
   FileDescriptor complaints_;
