@@ -46,6 +46,7 @@ start.command = ["{system}/launch", "{executable}", "--protocol", "http",
 start.env = { API_TOKEN = "made-up", OTHER_SECRET = "start" }
 )";
   up();
+  expect(0, {"push", "mine.toml"});
   expect(0, {"start", "mine.toml"});
   const std::string log = expect(0, {"logs", "mine.toml"}).out;
   EXPECT_TRUE(has(log, "got [redacted]") && !has(log, "made-up")) << log;

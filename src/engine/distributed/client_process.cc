@@ -334,8 +334,9 @@ int client_main(const std::filesystem::path& program) {
                  kBindPlugin);
     return EXIT_FAILURE;
   }
-  // The other clients must not be told an address on which this one does not listen.
-  ::setenv("OMPI_MCA_btl_tcp_if_include", (std::string(address()) + "/32").c_str(), 1);
+  // The other clients must not be told an address on which this one does not listen. Open MPI 4
+  // takes a /32 for a /0.
+  ::setenv("OMPI_MCA_btl_tcp_if_include", (std::string(address()) + "/31").c_str(), 1);
   ::setenv("OMPI_MCA_btl_tcp_disable_family", "6", 1);
   const auto plugin = program.parent_path() / kRanksPlugin;
   void* library = ::dlopen(plugin.c_str(), RTLD_NOW | RTLD_GLOBAL);

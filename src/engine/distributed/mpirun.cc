@@ -27,7 +27,7 @@ namespace {
 constexpr const char* kLoginScript = R"sh(
 host=$1
 shift
-settings=$(ssh -G "$host") || exit
+settings=$("$ssh" -GT "$host") || exit
 setting() { printf '%s\n' "$settings" | sed -n "s/^$1 //p"; }
 policy=$(setting stricthostkeychecking) files=$(setting userknownhostsfile) name=$(setting hostname)
 [ "$(setting port)" = 22 ] || name="[$name]:$(setting port)"
@@ -38,17 +38,19 @@ for file in $files $(setting globalknownhostsfile); do
 done
 [ "$policy" != ask ] || [ "$ours" = /dev/null ] || policy=accept-new
 mkdir -p "${ours%/*}"
-exec ssh -4 -x -o BatchMode=yes -o UpdateHostKeys=no -o "StrictHostKeyChecking=$policy" \
+exec "$ssh" -4Tx -o BatchMode=yes -o UpdateHostKeys=no -o "StrictHostKeyChecking=$policy" \
   -o "UserKnownHostsFile=\"$(printf %s "$ours" | sed 's/%/%%/g')\" ${files#none}" "$host" \
   "reached=\${SSH_CONNECTION#* * }; export $variable=\${reached%% *} LD_PRELOAD=$library;" "$@"
 )sh";
 
 Result<FileDescriptor> login_script(const std::string& library) {
   TRY_ASSIGN(const auto state, cluster::state_directory());
+  TRY_ASSIGN(const auto ssh, cluster::find_program("ssh"));  // mpirun changes PATH.
   FileDescriptor script(::memfd_create("login", MFD_CLOEXEC));
-  const std::string text = fmt::format(
-      "ours={} variable={} library={}{}", cluster::shell_word((state / "known_hosts").string()),
-      kListenAddressVariable, cluster::shell_word(cluster::shell_word(library)), kLoginScript);
+  const std::string text =
+      fmt::format("ssh={} ours={} variable={} library={}{}", cluster::shell_word(ssh),
+                  cluster::shell_word((state / "known_hosts").string()), kListenAddressVariable,
+                  cluster::shell_word(cluster::shell_word(library)), kLoginScript);
   if (const int code = write_all(script.get(), text); code != 0) {
     return system_error("the script that starts the clients", code);
   }
@@ -57,7 +59,7 @@ Result<FileDescriptor> login_script(const std::string& library) {
 
 /// The name or address for which `machine` stands in the user's SSH configuration.
 Result<std::string> ssh_host_name(const std::string& machine) {
-  TRY_ASSIGN(const auto settings, cluster::output_of({"ssh", "-G", machine}));
+  TRY_ASSIGN(const auto settings, cluster::output_of({"ssh", "-GT", machine}));
   std::istringstream lines(settings);
   for (std::string key, value; lines >> key && std::getline(lines >> std::ws, value);) {
     if (key == "hostname") {
@@ -96,7 +98,7 @@ Result<std::string> listen_address(const ClientHosts& hosts) {
 }
 
 Result<std::string> bind_library(const ClientHosts& hosts) {
-  const std::string path = (hosts.program.parent_path() / kBindPlugin).string();
+  const std::string path = std::filesystem::absolute(hosts.program.parent_path() / kBindPlugin);
   if (!std::filesystem::exists(path)) {
     return Error{fmt::format("{} is missing; in raftperf's source directory, run: make mpi", path)};
   }
