@@ -2,19 +2,30 @@
 #include "base/date_time.h"
 
 #include <array>
+#include <cctype>
 #include <cstring>
 #include <ctime>
 
 namespace raftperf {
+namespace {
+
+bool ends_zone(char next) { return std::isalnum(static_cast<unsigned char>(next)) == 0; }
+
+/// A logger's name such as "pm_worker" or "am.queue" is one word.
+bool ends_word(char next) { return ends_zone(next) && next != '_' && next != '.' && next != '-'; }
+
+}  // namespace
 
 std::optional<DateTime> date_time_at(std::string_view text, const char* date_format) {
   std::array<char, 64> start{};
   text.copy(start.data(), start.size() - 1);
   std::tm time{};
   const char* rest = start.data();
-  const auto take = [&](const char* format) {
+  // A suffix must end its word, since a log's next word may be "amqp" or "-1234567".
+  const auto take = [&](const char* format, bool (*may_follow)(char) = nullptr) {
     std::tm read = time;
     const char* end = ::strptime(rest, format, &read);
+    end = end != nullptr && may_follow != nullptr && !may_follow(*end) ? nullptr : end;
     time = end == nullptr ? time : read;
     rest = end == nullptr ? rest : end;
     return end != nullptr;
@@ -34,10 +45,12 @@ std::optional<DateTime> date_time_at(std::string_view text, const char* date_for
     rest += 1 + digits;
   }
   // strptime has no fractions, so it cannot relate these to the hour.
-  if (const bool is_pm = take(" PM") || take(" pm"); is_pm || take(" AM") || take(" am")) {
-    time.tm_hour = time.tm_hour % 12 + (is_pm ? 12 : 0);
+  if (take(" PM", ends_word) || take(" pm", ends_word)) {
+    time.tm_hour = time.tm_hour % 12 + 12;
+  } else if (time.tm_hour <= 12 && (take(" AM", ends_word) || take(" am", ends_word))) {
+    time.tm_hour %= 12;
   }
-  (void)(take(" %z") || take(" UTC"));
+  (void)(take(" %z", ends_zone) || take(" UTC", ends_zone));
   const std::chrono::year_month_day date{std::chrono::year(1900 + time.tm_year),
                                          std::chrono::month(static_cast<unsigned>(time.tm_mon + 1)),
                                          std::chrono::day(static_cast<unsigned>(time.tm_mday))};

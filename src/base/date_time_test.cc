@@ -18,6 +18,18 @@ TEST(DateTime, IsReadWithItsFractionAndZone) {
   EXPECT_EQ(date_time_at("2 Jan 1970 12:01 am", "%d %b %Y").value().since_1970, 24h + 1min);
 }
 
+TEST(DateTime, TheNextWordOfALogIsNoSuffix) {
+  for (const std::string time : {"1970-01-01 06:00:00.1", "1970-01-01 18:00:00.1"}) {
+    const DateTime alone = date_time_at(time).value();
+    for (const char* word : {" amqp", " pmem", " PM_WORKER", " am.queue", " -10ms", " +1234567"}) {
+      const DateTime found = date_time_at(time + word).value();
+      EXPECT_EQ(found.since_1970, alone.since_1970) << time << word;
+      EXPECT_EQ(found.size, time.size()) << time << word;
+    }
+  }
+  EXPECT_EQ(date_time_at("1970-01-01 18:00:00 am I the leader").value().since_1970, 18h);
+}
+
 TEST(DateTime, MustExist) {
   for (const char* text : {"2023-02-30 10:00:00", "2023-02-03", "23-02-03 10:00:00", ""}) {
     EXPECT_FALSE(date_time_at(text)) << text;
