@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/text_input.h"
 #include "base/units.h"
 
 namespace raftperf {
@@ -20,6 +21,16 @@ TEST(TextEncoding, OnlyValidUtf8IsACharacter) {
   EXPECT_EQ(multibyte_character("\u00E9\u00E9").value().size, 2U);
   for (const char* bytes : {"a", "\xC0\x80", "\xED\xA0\x80", "\xF4\x90\x80\x80", "\xE2\x82"}) {
     EXPECT_FALSE(multibyte_character(bytes)) << bytes;
+  }
+}
+
+TEST(TextEncoding, AFileMayHaveOnlyTheCodesOfUnicode) {
+  EXPECT_TRUE(check_utf8("a\n\xF4\x8F\xBF\xBF").ok());
+  for (const std::string bytes : {"\xF8\x88\x80\x80\x80", "\xF4\x90\x80\x80", "\xF5\x80\x80\x80",
+                                  "\xED\xA0\x80", "\xC0\x80", "\xFF"}) {
+    const auto checked = check_utf8("a\n" + bytes);
+    ASSERT_FALSE(checked.ok()) << bytes;
+    EXPECT_TRUE(checked.error().starts_with("line 2: unknown text encoding")) << checked.error();
   }
 }
 

@@ -21,7 +21,9 @@ std::string too_large(const TextLimits& limits) {
 }
 
 Result<void> check_lines(std::string_view text, const TextLimits& limits) {
-  if (text.find('\n') == std::string_view::npos && text.find('\r') < text.size() - 1) {
+  // An editor may have added a final LF.
+  const std::string_view lines = text.substr(0, text.find_last_not_of("\r\n") + 1);
+  if (lines.find('\n') == std::string_view::npos && lines.find('\r') != std::string_view::npos) {
     return Error{"its lines end with CR; save the file with LF or CRLF"};
   }
   for (std::size_t at = 0, number = 1; at < text.size(); ++number) {
@@ -87,7 +89,11 @@ Result<std::string> read_text_file(const std::filesystem::path& path, const Text
 }
 
 Result<void> check_utf8(std::string_view text) {
-  const std::size_t at = convert_text(text, "UTF-8", "UTF-8").used;
+  // glibc also accepts codes above U+10FFFF, which Unicode has since excluded.
+  const auto beyond = std::ranges::adjacent_find(text, [](unsigned char first, unsigned char next) {
+    return first > 0xF4 || (first == 0xF4 && next >= 0x90);
+  });
+  const std::size_t at = convert_text({text.begin(), beyond}, "UTF-8", "UTF-8").used;
   if (at == text.size()) {
     return {};
   }

@@ -36,3 +36,17 @@ test("an inventory that names a node twice is refused", () => {
   assert.equal(status, 1);
   assert.match(output, /NODE2 is set twice/);
 });
+
+test("a .env with CR line ends is refused and left as it is", () => {
+  const box = new Sandbox();
+  const text = "# the fleet\rNODE1=a\rNODE2=b\r";
+  box.write("fleet.env", text);
+  for (const use of [[], ["make"], ["fleet"]]) {
+    const { status, output } = box.run([`${ROOT}tools/dotenv`, "fleet.env", ...use]);
+    assert.equal(status, 1);
+    assert.match(output, /fleet.env: its lines end with CR; save the file with LF or CRLF/);
+  }
+  assert.equal(fs.readFileSync(`${box.path}/fleet.env`, "utf8"), text);
+  box.write("fleet.env", text.replaceAll("\r", "\r\n"));
+  assert.equal(box.run([`${ROOT}tools/dotenv`, "fleet.env"]).output.trim(), "NODE1=a\nNODE2=b");
+});
