@@ -39,8 +39,15 @@ bool is_formula(std::string_view text) {
 }  // namespace
 
 std::string printable_text(std::string_view text) {
-  std::string line(text);
-  std::transform(line.begin(), line.end(), line.begin(), printable);
+  std::string line;
+  line.reserve(text.size());
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    // U+0080 to U+009F are controls too: a terminal takes U+009B for ESC [.
+    const bool is_c1 = text[i] == '\xC2' && i + 1 < text.size() &&
+                       (static_cast<unsigned char>(text[i + 1]) & 0xE0U) == 0x80;
+    line += is_c1 ? '?' : printable(text[i]);
+    i += is_c1 ? 1 : 0;
+  }
   return line;
 }
 

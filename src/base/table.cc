@@ -73,6 +73,17 @@ std::string line(const Table& table, const Widths& widths, const TextOf& text_of
   return text + "\n";
 }
 
+/// A heading may be wrapped already, so it keeps its line breaks.
+std::string printable_lines(std::string_view text) {
+  std::string lines;
+  for (std::size_t at = 0; at <= text.size();) {
+    const std::size_t end = std::min(text.find('\n', at), text.size());
+    lines += printable_text(text.substr(at, end - at)) + "\n";
+    at = end + 1;
+  }
+  return lines;
+}
+
 }  // namespace
 
 std::string rows_text(const Table& table) {
@@ -80,7 +91,7 @@ std::string rows_text(const Table& table) {
   std::string text;
   for (const auto& row : table.rows) {
     text += is_heading(row, table)
-                ? row.front().text + "\n"
+                ? printable_lines(row.front().text)
                 : line(table, widths, [&row](std::size_t i) { return row[i].text; });
   }
   return text;
