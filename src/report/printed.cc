@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <sstream>
 
 #include "base/escape.h"
 #include "report/wrapping.h"
@@ -36,7 +37,11 @@ class Printer {
                : line(each.label, each.parts);
   }
   std::string operator()(const Excerpt& excerpt) const {
-    const std::string lines = fmt::format("{}\n", fmt::join(excerpt.lines, "\n"));
+    std::istringstream stored(fmt::format("{}\n", fmt::join(excerpt.lines, "\n")));
+    std::string lines;
+    for (std::string each; std::getline(stored, each);) {
+      lines += printable_text(each) + "\n";
+    }
     return is_markdown_ ? markdown_code_block(lines) : lines;
   }
   /// Only the page has charts and files.
@@ -62,7 +67,7 @@ class Printer {
 
  private:
   [[nodiscard]] std::string text(const std::string& words, std::size_t indent) const {
-    return (is_markdown_ ? markdown_text(words) : wrapped(printable_text(words), indent)) + "\n";
+    return (is_markdown_ ? markdown_text(words) : wrapped(words, indent)) + "\n";
   }
 
   bool is_markdown_;
@@ -124,7 +129,7 @@ std::string printed(const Document& document, Format format, Detail detail) {
   for (const Section& section : document.sections) {
     const std::string blocks = printed(section.blocks, format, detail);
     if (!section.title.empty() && !blocks.empty() && format == Format::kText) {
-      add_after_blank_line(text, section.title + "\n");
+      add_after_blank_line(text, printable_text(section.title) + "\n");
     }
     add_after_blank_line(text, blocks);
   }

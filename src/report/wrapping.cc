@@ -5,12 +5,15 @@
 
 #include <algorithm>
 
+#include "base/escape.h"
 #include "report/terminal.h"
 
 namespace raftperf::report {
 
 void append_wrapped(std::string& text, std::size_t& column, std::string_view part,
                     std::size_t indent) {
+  const std::string shown = printable_text(part);  // It may quote a stored result.
+  part = shown;
   while (!part.empty()) {
     const std::size_t length = std::min(part.find(' ', 1), part.size());
     if (column + length > kColumns && column > indent) {
@@ -26,7 +29,7 @@ void append_wrapped(std::string& text, std::size_t& column, std::string_view par
 }
 
 std::string line(std::string_view label, const std::vector<std::string>& parts) {
-  std::string text = fmt::format("{:<{}} ", label, kIndent - 1);
+  std::string text = fmt::format("{:<{}} ", printable_text(label), kIndent - 1);
   std::size_t column = text.size();
   bool first = true;
   for (const std::string& part : parts) {
