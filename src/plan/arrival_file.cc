@@ -10,9 +10,9 @@
 #include <string>
 
 #include "base/numbers.h"
-#include "base/prefixed.h"
 #include "base/text_input.h"
 #include "base/units.h"
+#include "plan/trace_filter.h"
 #include "plan/trace_layout.h"
 
 namespace raftperf::run {
@@ -25,17 +25,6 @@ constexpr std::string_view kDigits = "0123456789";
 
 double seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
 
-/// "18:17:03,250" has a decimal comma, or a second column.
-bool may_have_decimal_comma(const Cells& row, const TraceColumn& column) {
-  const std::size_t last = column.clock.value_or(column.index);
-  if (last + 1 >= row.size() || row[last].size() < 3 || row[last][row[last].size() - 3] != ':') {
-    return false;
-  }
-  const std::string digits = row[last + 1].substr(0, row[last + 1].find(' '));
-  return !digits.empty() && digits.size() % 3 == 0 &&
-         digits.find_first_not_of(kDigits) == std::string::npos;
-}
-
 /// A Unix time that a spreadsheet has cut to fewer digits than its seconds have: "1.76833E+12".
 bool is_rounded(const std::string& cell) { return cell.find_first_of("eE") <= 10; }
 
@@ -43,7 +32,6 @@ struct Times {
   std::vector<load::Duration> due{};  ///< As in the file.
   Timestamp first{};
   bool are_rounded = true;
-  std::size_t totals = 0;
   bool are_gaps = false;  ///< In the file; `due` has their sums.
 };
 
@@ -52,70 +40,69 @@ int kind_of_cell(const std::string& cell) {
   return cell.empty() ? 0 : cell.find_first_not_of(kDigits) == std::string::npos ? 1 : 2;
 }
 
-Result<Times> read_times(TraceTable& table, const TraceColumn& column, const Cells& first_row,
-                         const std::string& file) {
+Result<Times> read_times(TraceTable& table, const TraceColumn& column, const TraceForm& form,
+                         Refuser& refuse) {
+  const int first_kind = kind_of_cell(TraceTable(table).next().value().front());
   Times times;
   std::size_t odd_rows = 0;  // Whose first cell is empty, or a word among numbers.
-  bool is_last_odd = false;
+  std::size_t last_odd_line = 0;
   for (auto row = table.next(); row; row = table.next()) {
-    if (!times.due.empty() && is_total(*row, first_row)) {
-      ++times.totals;
-      continue;
-    }
     const std::string cell = column.cell_of(*row);
-    const auto mistake = [&](std::string_view what) {
-      return Error{fmt::format("{}:{}: {} {}", file, table.line_number(), in_quotes(cell), what)};
+    const auto mistake = [&](const char* problem, const char* edit, TraceOptions options = {}) {
+      return refuse({.line = table.line_number(),
+                     .problem = in_quotes(cell) + " " + problem,
+                     .edit = edit,
+                     .options = std::move(options)});
     };
-    const auto time = column.time_of(*row);
+    const auto time = parse_timestamp(cell, column.unit, column.is_day_first);
     if (!time) {
-      return mistake("is not a time; examples: 0.25, 1700000000.25, 2026-01-31 18:17:03.25");
+      return refuse(column.not_a_time(*row, table.line_number()));
     }
     if (time->lacks_seconds) {
-      return mistake("has no seconds; save the times with them");
+      return mistake("has no seconds", "save the times with them");
     }
     times.first = times.due.empty() ? *time : times.first;
     if (time->is_absolute != times.first.is_absolute) {
-      return mistake("is not of the first line's kind; use either offsets or absolute times");
+      return mistake("is not of the first line's kind", "use either offsets or absolute times");
     }
     if (!time->is_absolute && !times.due.empty() && time->value < times.due.back()) {
       return mistake(
-          "is earlier than the line before; sort the file, or add --arrival-as gaps or rates");
+          "is earlier than the line before", "sort the file",
+          form.meaning ? TraceOptions() : one_of("arrival-as", {"gaps", "rates", "counts"}));
     }
     times.are_rounded = times.are_rounded && is_rounded(cell);
     times.due.push_back(time->value);
-    is_last_odd = column.index > 0 && kind_of_cell(row->front()) != kind_of_cell(first_row.front());
-    odd_rows += is_last_odd ? 1 : 0;
+    const bool is_odd = column.index > 0 && kind_of_cell(row->front()) != first_kind;
+    odd_rows += is_odd ? 1 : 0;
+    last_odd_line = is_odd ? table.line_number() : 0;
   }
-  if (!times.first.is_absolute && is_last_odd && odd_rows == 1) {
-    return Error{
-        fmt::format("{}:{}: this row may be a total or an arrival; delete it, or fill in its first "
-                    "column like the others",
-                    file, table.line_number())};
+  if (!times.first.is_absolute && last_odd_line != 0 && odd_rows == 1) {
+    return refuse({.line = last_odd_line,
+                   .problem = "this row may be a total or an arrival",
+                   .edit = "delete it, or fill in its first column like the others"});
   }
   return times;
 }
 
 /// Each row has the time since the row before, so the first is that long after the start.
-Result<Times> read_gaps(TraceTable& table, const TraceColumn& column, const Cells& first_row,
-                        const std::string& file) {
+Result<Times> read_gaps(TraceTable& table, const TraceColumn& column, Refuser& refuse) {
   Times times{.first = {.unit = column.unit.value_or(1s)}, .are_gaps = true};
   for (auto row = table.next(); row; row = table.next()) {
     const auto gap = parse_timestamp(column.cell_of(*row), times.first.unit);
     const load::Duration last = times.due.empty() ? 0s : times.due.back();
-    if (!times.due.empty() && is_total(*row, first_row)) {
-      ++times.totals;
-    } else if (!gap || gap->is_absolute || gap->value > load::Duration::max() - last) {
-      return Error{fmt::format("{}:{}: {} is not a gap; example: 0.25", file, table.line_number(),
-                               in_quotes(column.cell_of(*row)))};
-    } else {
-      times.due.push_back(last + gap->value);
+    if (!gap || gap->is_absolute || gap->value > load::Duration::max() - last) {
+      return refuse({.line = table.line_number(),
+                     .problem = in_quotes(column.cell_of(*row)) + " is not a gap",
+                     .edit = "example: 0.25"});
     }
+    times.due.push_back(last + gap->value);
   }
   return times;
 }
 
 /// Refuses times that can be read, but hardly mean what they say. REQUIRES: they are in order.
-Result<void> check_plausible(const Times& times, const TraceColumn& column, const TraceForm& form) {
+Result<void> check_plausible(const Times& times, const TraceColumn& column, const TraceForm& form,
+                             Refuser& refuse) {
   const load::Duration first = times.due.front();
   const load::Duration span = times.due.back() - first;
   if (times.due.size() == 1 || times.are_gaps) {
@@ -124,24 +111,47 @@ Result<void> check_plausible(const Times& times, const TraceColumn& column, cons
   // Clocks with another unit or origin give such numbers too: .NET's ticks of 2026 are ns of 1990.
   constexpr std::chrono::seconds kYear2000{946'684'800};
   if (!column.unit && times.first.unit == 1ns && first < kYear2000) {
-    return Error{"its times may be ns or ticks of 100 ns; add --arrival-unit ns or ticks"};
+    return refuse({.problem = "its times may be ns or ticks of 100 ns",
+                   .options = one_of("arrival-unit", {"ns", "ticks"})});
   }
   if (!form.meaning && !times.first.is_absolute && span == 0s && first > 0s) {
-    return Error{"its equal values may be gaps or one instant; add --arrival-as gaps or times"};
+    return refuse({.problem = "its equal values may be gaps, rates or one instant",
+                   .options = one_of("arrival-as", {"gaps", "rates", "times"})});
   }
   if (times.first.is_absolute && times.are_rounded) {
-    return Error{"its times have lost their last digits; save the column as whole numbers"};
+    return refuse({.problem = "its times have lost their last digits",
+                   .edit = "save the column as whole numbers"});
   }
   if (times.first.is_absolute && span == 0s) {
-    return Error{"all its times are the same; save them with more digits, or as 0 for one burst"};
+    return refuse({.problem = "all its times are the same",
+                   .edit = "save them with more digits, or as 0 for one burst",
+                   .needs_all_rows = true});
   }
   if (!times.first.is_absolute && first > 1h && span < first / 10) {
-    return Error{fmt::format(
-        "its offsets start only at {:.0f} s; count them from 0, or save a spreadsheet's dates as "
-        "2026-01-31 18:17:03.25",
-        seconds(first))};
+    return refuse(
+        {.problem = fmt::format("its offsets start only at {:.0f} s", seconds(first)),
+         .edit = "count them from 0, or save a spreadsheet's dates as 2026-01-31 18:17:03.25",
+         .needs_all_rows = true});
   }
   return {};
+}
+
+/// A clock that logs whole seconds does not say when in its second an operation came. Sending them
+/// all at its start would add bursts that never were. Returns whether that moved any of them.
+/// REQUIRES: `due` is in order.
+bool spread_within_seconds(std::vector<load::Duration>& due) {
+  if (std::ranges::any_of(due, [](load::Duration each) { return each % 1s != 0s; })) {
+    return false;
+  }
+  bool has_moved = false;
+  for (auto first = due.begin(); first != due.end();) {
+    const auto count = std::upper_bound(first, due.end(), *first) - first;
+    for (std::ptrdiff_t i = 0; i < count; ++i, ++first) {
+      *first += load::Duration(1s) * i / count;
+    }
+    has_moved = has_moved || count > 1;
+  }
+  return has_moved;
 }
 
 std::string unit_text(load::Duration unit) {
@@ -156,52 +166,36 @@ std::string reading_of(const Times& times, const TraceColumn& column) {
   const char* kind = times.are_gaps            ? "gaps in "
                      : times.first.is_absolute ? "Unix times in "
                                                : "offsets in ";
-  return fmt::format("{} arrival{} in {} s: {}{}{}", report::count_text(times.due.size()),
+  return fmt::format("{} arrival{} in {} s: {}{}", report::count_text(times.due.size()),
                      times.due.size() == 1 ? "" : "s",
                      report::number_text(seconds(times.due.back())),
                      times.first.unit == 0s ? "dates" : kind + unit_text(times.first.unit),
-                     column.name.empty() ? "" : ", from column " + column.label(),
-                     times.totals == 0 ? "" : ", without the totals");
+                     column.name.empty() ? "" : ", from column " + column.label());
 }
 
-/// `times` begin at 0.
-Result<void> speed_up(std::vector<load::Duration>& times, double speed, const std::string& file) {
-  if (const double length_s = seconds(times.back()) / speed; length_s > kRunSecondsMax) {
-    return Error{
-        fmt::format("{}: it lasts {:.0f} s, and a run at most {}; shorten it or raise --speed",
-                    file, length_s, kRunSecondsMax)};
-  }
-  for (load::Duration& each : times) {
-    each = load::Duration{std::llround(static_cast<double>(each.count()) / speed)};
-  }
-  return {};
-}
+/// A trace at its own speed, as `load::Recording` takes it.
+struct Trace {
+  std::vector<load::Duration> edges{};
+  std::vector<std::uint64_t> before{};  ///< Empty unless it is a series.
+  double highest_per_s = 0;             ///< Of a series.
+  std::string reading{};
+};
 
 /// A table in which each row is one operation.
-Result<Arrivals> read_operations(TraceTable table, const TraceColumn& column, const TraceForm& form,
-                                 double speed, const std::string& file) {
-  const std::vector<Cells> sample = sample_of(table);
-  if (table.separator() == ',' && table.header().size() < sample.front().size() &&
-      std::ranges::all_of(sample,
-                          [&](const Cells& row) { return may_have_decimal_comma(row, column); })) {
-    return Error{fmt::format(
-        "{}: the comma after the seconds may be a decimal mark or begin a column; add a header "
-        "that names each column, or use a point",
-        file)};
-  }
-  const auto read = form.meaning == TraceForm::Meaning::kGaps ? read_gaps : read_times;
-  TRY_ASSIGN(Times times, read(table, column, sample.front(), file));
-  if (table.ends_in_quotes()) {
-    return Error{fmt::format("{}: a quote after line {} is not closed", file, table.line_number())};
-  }
+Result<Trace> read_operations(TraceTable& table, const TraceColumn& column, const TraceForm& form,
+                              Refuser& refuse) {
+  TRY_ASSIGN(Times times, form.meaning == TraceForm::Meaning::kGaps
+                              ? read_gaps(table, column, refuse)
+                              : read_times(table, column, form, refuse));
+  TRY(table.check_end(refuse));
   std::vector<load::Duration>& due = times.due;
   std::ranges::sort(due);  // A server logs a request when it ends.
-  TRY(prefixed(file + ": ", check_plausible(times, column, form)));
+  TRY(check_plausible(times, column, form, refuse));
+  const bool is_spread = times.first.is_absolute && spread_within_seconds(due);
   const load::Duration start = times.first.is_absolute ? due.front() : 0s;
   std::ranges::for_each(due, [start](load::Duration& each) { each -= start; });
-  std::string reading = reading_of(times, column);
-  TRY(speed_up(due, speed, file));
-  return Arrivals{.due = load::Recording(std::move(due)), .reading = std::move(reading)};
+  std::string reading = reading_of(times, column) + (is_spread ? ", spread over each second" : "");
+  return Trace{.edges = std::move(due), .reading = std::move(reading)};
 }
 
 /// "rates per minute, from column 'rpm'"
@@ -209,35 +203,45 @@ std::string series_text(const SeriesLayout& layout) {
   std::vector<std::string> columns;
   for (const TraceColumn& column : layout.values) {
     const load::Duration per = column.unit.value_or(1s);
-    const std::string kind = layout.meaning == TraceForm::Meaning::kCounts    ? "counts"
-                             : layout.meaning == TraceForm::Meaning::kCounter ? "a counter"
-                             : per == 1s                                      ? "rates per second"
-                             : per == 1min                                    ? "rates per minute"
+    const std::string kind = layout.form.meaning == TraceForm::Meaning::kCounts    ? "counts"
+                             : layout.form.meaning == TraceForm::Meaning::kCounter ? "a counter"
+                             : per == 1s   ? "rates per second"
+                             : per == 1min ? "rates per minute"
                                            : "rates per " + format_duration(per);
     columns.push_back(fmt::format("{}, from column {}", kind, column.label()));
   }
-  return fmt::format("{}{}", fmt::join(columns, ", plus "),
-                     layout.series ? ", summed over column " + layout.series->label() : "");
+  std::string text = fmt::to_string(fmt::join(columns, ", plus "));
+  for (const TraceColumn& column : layout.series) {
+    text += ", summed over column " + column.label();
+  }
+  return text;
 }
 
-Result<Arrivals> read_series(const TraceTable& table, const SeriesLayout& layout, double speed,
-                             const std::string& file) {
-  TRY_ASSIGN(RateSeries series, read_rate_series(table, layout, file));
-  if (speed * series.highest_per_s > kSeriesRateMax) {
-    return Error{file + ": that is more than any client can send; lower --speed"};
-  }
-  const auto per_s = [](double rate) {
-    constexpr double kRounding = 1e-6;
-    return report::count_text(static_cast<std::uint64_t>(std::ceil(rate - kRounding))) + "/s";
-  };
-  std::string reading = fmt::format(
-      "{} arrivals in {} s, up to {}: {}{}", report::count_text(series.before.back()),
-      report::number_text(seconds(series.edges.back())), per_s(series.highest_per_s),
-      series_text(layout),
-      speed == 1 ? "" : "; --speed makes that up to " + per_s(speed * series.highest_per_s));
-  TRY(speed_up(series.edges, speed, file));
-  return Arrivals{.due = load::Recording(std::move(series.edges), std::move(series.before)),
-                  .reading = std::move(reading)};
+std::string per_second_text(double rate) {
+  constexpr double kRounding = 1e-6;
+  return report::count_text(static_cast<std::uint64_t>(std::ceil(rate - kRounding))) + "/s";
+}
+
+Result<Trace> read_series(TraceTable& table, const SeriesLayout& layout, Refuser& refuse) {
+  TRY_ASSIGN(RateSeries series, read_rate_series(table, layout, refuse));
+  std::string reading =
+      fmt::format("{} arrivals in {} s, up to {}: {}", report::count_text(series.before.back()),
+                  report::number_text(seconds(series.edges.back())),
+                  per_second_text(series.highest_per_s), series_text(layout));
+  return Trace{std::move(series.edges), std::move(series.before), series.highest_per_s,
+               std::move(reading)};
+}
+
+Result<Trace> read_in_order(TraceTable table, const TraceForm& form, bool is_day_first,
+                            Refuser& refuse) {
+  TRY_ASSIGN(const TraceLayout layout, layout_of(table, form, is_day_first, refuse));
+  const auto* series = std::get_if<SeriesLayout>(&layout);
+  TRY_ASSIGN(Trace trace, series != nullptr ? read_series(table, *series, refuse)
+                                            : read_operations(table, std::get<TraceColumn>(layout),
+                                                              form, refuse));
+  trace.reading += form.where.empty() ? "" : ", where " + in_quotes(form.where);
+  trace.reading += table.has_skipped_totals() ? ", without the totals" : "";
+  return trace;
 }
 
 /// Whether a cell may be a date that depends on the order of day and month, as 01/02/2026 does.
@@ -248,40 +252,96 @@ bool needs_day_order(const Cells& row) {
   });
 }
 
+/// `text` ends with a newline.
+Result<Trace> read_trace(std::string_view text, const TraceForm& form, Refuser& refuse) {
+  const TraceTable all_rows(text);
+  if (!TraceTable(all_rows).next()) {
+    return refuse({.problem = "empty file",
+                   .edit = "expected one timestamp per line, in seconds; example: 0.25",
+                   .needs_all_rows = true});
+  }
+  TRY_ASSIGN(const TraceTable table, selected_rows(all_rows, form, refuse));
+  const Cells first_row = TraceTable(table).next().value();
+  Result<Trace> month_first = read_in_order(table, form, false, refuse);
+  if (!needs_day_order(first_row)) {
+    return month_first;
+  }
+  Refuser refuse_day_first;
+  Result<Trace> day_first = read_in_order(table, form, true, refuse_day_first);
+  if (month_first && day_first && month_first->edges != day_first->edges) {
+    return refuse({.problem = "its dates may begin with the day or the month",
+                   .edit = "write them as 2026-01-31",
+                   .needs_all_rows = true});
+  }
+  if (month_first || day_first) {
+    return day_first ? std::move(day_first) : std::move(month_first);
+  }
+  const bool is_day_first = std::ranges::any_of(first_row, [](const std::string& cell) {
+    return !parse_timestamp(cell) && is_timestamp(cell);
+  });
+  return is_day_first ? refuse(refuse_day_first.last()) : Error{month_first.error()};
+}
+
+/// A refusal tries many options, so it tries them on the start of a long file.
+TraceTrial trial_on(std::string_view text) {
+  constexpr std::size_t kBytesMax = std::size_t{64} * 1024;
+  const std::string_view start = text.substr(0, text.rfind('\n', kBytesMax) + 1);
+  const auto read = [start](const TraceForm& form) -> std::variant<std::uint64_t, TraceRefusal> {
+    Refuser refuse;
+    const auto trace = read_trace(start, form, refuse);
+    if (!trace) {
+      return refuse.last();
+    }
+    return std::uint64_t{trace->before.empty() ? trace->edges.size() : trace->before.back()};
+  };
+  return {.read = read, .has_all_rows = start.size() == text.size()};
+}
+
+bool is_json(std::string_view text) {
+  constexpr std::string_view kBlanks = " \t\r\n";
+  const std::size_t first = text.find_first_not_of(kBlanks);
+  const std::size_t last = text.find_last_not_of(kBlanks);
+  return first != std::string_view::npos &&
+         ((text[first] == '{' && text[last] == '}') || (text[first] == '[' && text[last] == ']'));
+}
+
+Result<Arrivals> at_speed(Trace trace, double speed, const std::string& file) {
+  if (speed * trace.highest_per_s > kSeriesRateMax) {
+    return Error{file + ": that is more than any client can send; lower --speed"};
+  }
+  if (const double length_s = seconds(trace.edges.back()); length_s / speed > kRunSecondsMax) {
+    return Error{fmt::format(
+        "{}: it lasts {:.0f} s, and a run at most {}; shorten it, or pass --speed {}", file,
+        length_s / speed, kRunSecondsMax, std::floor(length_s / kRunSecondsMax) + 1)};
+  }
+  for (load::Duration& each : trace.edges) {
+    each = load::Duration{std::llround(static_cast<double>(each.count()) / speed)};
+  }
+  if (trace.before.empty()) {
+    return Arrivals{load::Recording(std::move(trace.edges)), std::move(trace.reading)};
+  }
+  if (speed != 1) {
+    trace.reading += "; --speed makes that up to " + per_second_text(speed * trace.highest_per_s);
+  }
+  return Arrivals{load::Recording(std::move(trace.edges), std::move(trace.before)),
+                  std::move(trace.reading)};
+}
+
 }  // namespace
 
 Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed,
                                const TraceForm& form) {
   TRY_ASSIGN(std::string text, read_text_file(file, kArrivalLimits));
   text += '\n';
-  const std::string name = file.string();
-  const TraceTable table(text);
-  const std::vector<Cells> sample = sample_of(table);
-  if (sample.empty()) {
-    return Error{fmt::format(
-        "{}: empty file; expected one timestamp per line, in seconds; example: 0.25", name)};
+  if (is_json(text)) {
+    return Error{file.string() + ": it is JSON; convert it to CSV, with a time in each row"};
   }
-  const auto read = [&](bool is_day_first) -> Result<Arrivals> {
-    TRY_ASSIGN(const TraceLayout layout,
-               prefixed(name + ": ", layout_of(table, form, is_day_first)));
-    const auto* series = std::get_if<SeriesLayout>(&layout);
-    return series != nullptr
-               ? read_series(table, *series, speed, name)
-               : read_operations(table, std::get<TraceColumn>(layout), form, speed, name);
-  };
-  Result<Arrivals> month_first = read(false);
-  if (!needs_day_order(sample.front())) {
-    return month_first;
+  Refuser refuse;
+  Result<Trace> trace = read_trace(text, form, refuse);
+  if (!trace) {
+    return refusal_error(file.string(), refuse.last(), form, trial_on(text));
   }
-  Result<Arrivals> day_first = read(true);
-  if (month_first && day_first && month_first->due.edges() != day_first->due.edges()) {
-    return Error{name +
-                 ": its dates may begin with the day or the month; write them as 2026-01-31"};
-  }
-  const bool is_day_first = std::ranges::any_of(sample.front(), [](const std::string& cell) {
-    return !parse_timestamp(cell) && is_timestamp(cell);
-  });
-  return day_first || is_day_first ? std::move(day_first) : std::move(month_first);
+  return at_speed(*std::move(trace), speed, file.string());
 }
 
 }  // namespace raftperf::run

@@ -49,7 +49,7 @@ std::string column_words(const std::string& name) {
   for (std::string_view rest = name; !rest.empty();) {
     const auto c = static_cast<unsigned char>(rest.front());
     const bool is_micro = rest.starts_with("\u00B5") || rest.starts_with("\u03BC");
-    const bool separates = std::string_view(" _-()[]/").find(rest.front()) != std::string::npos;
+    const bool separates = std::string_view(" _-()[]/#").find(rest.front()) != std::string::npos;
     if ((separates || (std::islower(previous) != 0 && std::isupper(c) != 0)) && !words.empty() &&
         words.back() != ' ') {
       words += ' ';
@@ -58,7 +58,13 @@ std::string column_words(const std::string& name) {
     rest.remove_prefix(is_micro ? 2 : 1);
     previous = c;
   }
-  return ascii_lower(words.substr(0, words.find_last_not_of(' ') + 1));
+  words = ascii_lower(words.substr(0, words.find_last_not_of(' ') + 1));
+  for (const std::string_view compound : {"time stamp", "date time"}) {
+    if (words.starts_with(compound)) {
+      words.erase(compound.find(' '), 1);
+    }
+  }
+  return words;
 }
 
 std::optional<TimeName> time_name(const std::string& name) {
@@ -81,9 +87,19 @@ std::optional<std::chrono::nanoseconds> rate_unit_of(const std::string& name) {
                                                              : std::nullopt;
 }
 
+bool names_metrics(const std::string& name) {
+  return is_among(column_words(name), {"metric", "metric name", "series"}) || name == "__name__";
+}
+
+bool is_metric_of_requests(const std::string& metric) {
+  const std::string words = " " + column_words(metric) + " ";
+  return words.find(" reqs ") != std::string::npos || words.find(" requests ") != std::string::npos;
+}
+
 bool is_plain_name(const std::string& name) {
   const std::string words = column_words(name);
-  return names_operations(words) || is_among(words, {"", "value", "rate", "throughput"});
+  return names_operations(words) ||
+         is_among(words, {"", "value", "metric value", "rate", "throughput"});
 }
 
 }  // namespace raftperf::run

@@ -21,6 +21,12 @@ std::optional<TimeName> time_name(const std::string& name);
 /// The time per which the rate counts, if the name states it.
 std::optional<std::chrono::nanoseconds> rate_unit_of(const std::string& name);
 
+/// Whether the column says which metric each row belongs to.
+bool names_metrics(const std::string& name);
+
+/// Whether a metric's name has a word for requests, as "http_reqs" has.
+bool is_metric_of_requests(const std::string& metric);
+
 /// Whether the name can say nothing about a unit, as "value".
 bool is_plain_name(const std::string& name);
 

@@ -17,7 +17,6 @@
 #include "base/units.h"
 #include "plan/arrival_file.h"
 #include "plan/plan.h"
-#include "plan/timestamp.h"
 
 namespace raftperf::run {
 namespace {
@@ -62,21 +61,11 @@ Result<void> plan_mode(Options& options, RunPlan& plan) {
 }
 
 Result<TraceForm> trace_form_of(const Options& options) {
-  constexpr std::array<std::string_view, 5> kMeanings{"times", "gaps", "rates", "counts",
-                                                      "counter"};
-  const std::string& unit = options.text("arrival-unit");
-  TraceForm form{.column = options.text("arrival-column"),
-                 .unit = parse_time_unit(unit),
-                 .time = options.text("arrival-time"),
-                 .series = options.text("arrival-series")};
-  if (options.has_value("arrival-as")) {
-    form.meaning = static_cast<TraceForm::Meaning>(
-        std::ranges::find(kMeanings, options.text("arrival-as")) - kMeanings.begin());
-  }
-  if (!unit.empty() && !form.unit) {
-    return Error{fmt::format(
-        "--arrival-unit {}: expected d, h, min, s, ms, us, ns or ticks, or a multiple such as 5min",
-        in_quotes(unit))};
+  TraceForm form;
+  for (const char* name : kTraceOptions) {
+    if (options.has_value(name)) {
+      TRY(form.set({name, options.text(name)}));
+    }
   }
   return form;
 }
@@ -141,8 +130,9 @@ void warn_of_other_reading(const std::string& rate) {
 /// When operations are due, in an open loop.
 Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
   const std::string file = recording_of(options);
-  for (const char* name : {"speed", "arrival-as", "arrival-column", "arrival-unit", "arrival-time",
-                           "arrival-series"}) {
+  std::vector<const char*> of_a_file(kTraceOptions.begin(), kTraceOptions.end());
+  of_a_file.push_back("speed");
+  for (const char* name : of_a_file) {
     if (file.empty() && options.given(name)) {
       return Error{
           fmt::format("--{0} needs a file of arrivals; example: --arrival trace.csv --{0} {1}",

@@ -12,6 +12,8 @@ namespace {
 using namespace std::chrono_literals;
 namespace fs = std::filesystem;
 
+const TraceForm kTimes{.meaning = TraceForm::Meaning::kTimes};
+
 class ArrivalFile : public testing::Test {
  protected:
   ArrivalFile() {
@@ -20,14 +22,16 @@ class ArrivalFile : public testing::Test {
   }
   ~ArrivalFile() override { fs::remove_all(folder_); }
 
-  [[nodiscard]] Result<std::vector<load::Duration>> read(const std::string& text) const {
+  [[nodiscard]] Result<std::vector<load::Duration>> read(const std::string& text,
+                                                         const TraceForm& form = kTimes) const {
     EXPECT_TRUE(write_file(folder_ / "trace.txt", text).ok());
-    TRY_ASSIGN(Arrivals arrivals, read_arrivals(folder_ / "trace.txt"));
+    TRY_ASSIGN(Arrivals arrivals, read_arrivals(folder_ / "trace.txt", 1, form));
     return arrivals.due.edges();
   }
   /// Without the folder.
-  [[nodiscard]] std::string error_of(const std::string& text) const {
-    const auto due = read(text);
+  [[nodiscard]] std::string error_of(const std::string& text,
+                                     const TraceForm& form = kTimes) const {
+    const auto due = read(text, form);
     return due ? "" : due.error().substr(folder_.string().size() + 1);
   }
 
@@ -37,7 +41,7 @@ class ArrivalFile : public testing::Test {
 TEST_F(ArrivalFile, HasOneInstantALine) {
   const auto due = read("# of the shop\n0\n0.25 # first\r\n\n  0.25\n1e-3e\n");
   EXPECT_FALSE(due.ok());
-  EXPECT_EQ(*read("# of the shop\n0\n1e-05\n0.25 # first\r\n\n  0.25\n0.30000000000000004"),
+  EXPECT_EQ(*read("# of the shop\n0\n1e-05\n0.25 # first\r\n\n  0.25\n0.30000000000000004", {}),
             (std::vector<load::Duration>{0s, 10us, 250ms, 250ms, 300ms}));
 }
 
@@ -88,9 +92,18 @@ TEST_F(ArrivalFile, FindsTheColumnAndItsUnit) {
   }
 }
 
+TEST_F(ArrivalFile, ATableIsOneOperationPerRowOnlyIfTheUserSaysSo) {
+  for (const std::string& text : {table_of("time,op", "{3},put"), table_of("", "{0},{1} {2}"),
+                                  table_of("timestamp,value", "{1} {2},{4}")}) {
+    EXPECT_NE(error_of(text, {}).find("pass --arrival-as times (3 arrivals)"), std::string::npos)
+        << error_of(text, {});
+  }
+  EXPECT_TRUE(read(table_of("date,time", "{1},{2}"), {}).ok());
+}
+
 TEST_F(ArrivalFile, SaysWhatItRead) {
   ASSERT_TRUE(read(table_of("id,time_ms", "{0},{4}") + "Sum,2250\n").ok());
-  EXPECT_EQ(read_arrivals(folder_ / "trace.txt")->reading,
+  EXPECT_EQ(read_arrivals(folder_ / "trace.txt", 1, kTimes)->reading,
             "3 arrivals in 2 s: offsets in ms, from column 'time_ms', without the totals");
 }
 
@@ -104,22 +117,26 @@ TEST_F(ArrivalFile, KnowsATotalByItsLabelAndAUnitByItsSymbol) {
         {"time (h),op\n0,put\n0.01,put\n", "2 arrivals in 36 s"},
         {"Time (\u03bcs),op\n0,put\n2000000,put\n", "2 arrivals in 2 s"}}) {
     ASSERT_TRUE(read(text).ok()) << text;
-    EXPECT_TRUE(read_arrivals(folder_ / "trace.txt")->reading.starts_with(start)) << text;
+    EXPECT_TRUE(read_arrivals(folder_ / "trace.txt", 1, kTimes)->reading.starts_with(start))
+        << text;
   }
 }
 
 TEST_F(ArrivalFile, RefusesWhatIsAmbiguous) {
   for (const auto& [text, words] :
-       {std::pair(table_of("id,op", "{0},put"), "cannot tell which column"),
+       {std::pair(table_of("id,op", "{0},put"), "the unit of column 'id' is not known"),
         {table_of("", "{0},put,{4}0"), "cannot tell which column"},
-        {table_of("id,sent,received", "{0},{1} {2},{1} {2}"), "'sent' or 'received'"},
-        {table_of("time,created", "{3},{1} 1{0}:00:00"), "'time' or 'created'"},
+        {table_of("id,sent,received", "{0},{1} {2},{1} {2}"),
+         "column sent (3 arrivals) or --arrival-column received"},
+        {table_of("time,created", "{3},{1} 1{0}:00:00"),
+         "column time (3 arrivals) or --arrival-column created"},
         {table_of("timestamp,op", "1.7683{0}E+12,put"), "lost their last digits"},
         {table_of("time (jiffies)", "{4}"), "the unit of column 'time (jiffies)' is not known"},
         {"time,op\n#DIV/0!,put\n1,put\n2,put\n", "'#DIV/0!' is not a time"},
         {"0\n#N/A\n2\n", "'#N/A' is not a time"},
         {table_of("time_days", "{3}"), "is not known"},
-        {table_of("start,time", "{1} {2},0.004"), "'start' or 'time'"},
+        {table_of("start,time", "{1} {2},0.004"),
+         "column start (3 arrivals) or --arrival-column time"},
         {table_of("id,time", "{0},{3}") + ",2.25\n", "may be a total or an arrival"},
         {table_of("id,time", "{0},{3}") + "Max,2\n", "may be a total or an arrival"},
         {table_of("timestamp", "1768330000"), "all its times are the same"},
@@ -131,7 +148,7 @@ TEST_F(ArrivalFile, RefusesWhatIsAmbiguous) {
 }
 
 TEST_F(ArrivalFile, AMistakeNamesFileAndLine) {
-  EXPECT_TRUE(error_of("86401").ends_with("shorten it or raise --speed"));
+  EXPECT_TRUE(error_of("86401").ends_with("shorten it, or pass --speed 2"));
   EXPECT_TRUE(error_of("1\n1700000000\n").starts_with("trace.txt:2: '1700000000' is not of the"));
   EXPECT_TRUE(error_of("1\n\"2\n3\n").ends_with("a quote after line 1 is not closed"));
   EXPECT_TRUE(error_of("0\nsoon\n").starts_with("trace.txt:2: 'soon' is not a time"));

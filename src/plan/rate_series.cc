@@ -8,8 +8,11 @@
 #include <map>
 #include <utility>
 
-#include "base/prefixed.h"
+#include "base/text_encoding.h"
 #include "base/units.h"
+#include "plan/trace_filter.h"
+#include "plan/trace_labels.h"
+#include "plan/trace_value.h"
 
 namespace raftperf::run {
 namespace {
@@ -18,8 +21,9 @@ using namespace std::chrono_literals;
 
 struct SeriesRow {
   load::Duration time{0};
-  double value = 0;  ///< A rate is per second.
-  std::size_t line = 0;
+  double value = 0;  ///< A rate is per second. NaN for an empty cell that has no value.
+  std::uint32_t line = 0;
+  std::uint32_t number = 0;  ///< Among the rows that were read, from 0.
 };
 /// By the name of the series and the column.
 using SeriesRows = std::map<std::pair<std::string, std::size_t>, std::vector<SeriesRow>>;
@@ -36,130 +40,243 @@ class GroupingDoubts {
     }
     const bool is_decimal =
         cell[at] == '.' ? separator == ',' || separator == kNoSeparator : separator == ';';
-    std::string& doubt =
-        by_mark_.try_emplace(cell[at], fmt::format("{}: {}", line, in_quotes(cell))).first->second;
+    auto& doubt = by_mark_.try_emplace(cell[at], line, cell).first->second;
     if (is_decimal || at == 0 || at > 3 || cell.size() != at + 4 || cell.front() == '0') {
-      doubt.clear();
+      doubt.first = 0;
     }
   }
 
-  [[nodiscard]] Result<void> check() const {
+  [[nodiscard]] Result<void> check(Refuser& refuse) const {
     for (const auto& [mark, doubt] : by_mark_) {
-      if (!doubt.empty()) {
-        return Error{doubt +
-                     " may have a decimal mark or group thousands; save it without grouping"};
+      if (doubt.first != 0) {
+        return refuse(
+            {.line = doubt.first,
+             .problem = in_quotes(doubt.second) + " may have a decimal mark or group thousands",
+             .edit = "save it without grouping",
+             .needs_all_rows = true});
       }
     }
     return {};
   }
 
  private:
-  std::map<char, std::string> by_mark_;
+  /// The first line and cell with the mark; the line is 0 once the mark is known to be decimal.
+  std::map<char, std::pair<std::size_t, std::string>> by_mark_;
 };
 
-/// An error begins with the line.
-Result<SeriesRows> read_series_rows(TraceTable& table, const SeriesLayout& layout) {
-  SeriesRows all;
-  GroupingDoubts doubts;
-  const Cells first_row = TraceTable(table).next().value();
-  const std::size_t width = table.header().empty() ? first_row.size() : table.header().size();
-  const auto first_time = layout.times ? layout.times->time_of(first_row) : std::nullopt;
-  for (auto row = table.next(); row; row = table.next()) {
-    if (!all.empty() && is_total(*row, first_row)) {
-      continue;
-    }
-    const auto mistake = [&](const TraceColumn& column, std::string_view what) {
-      return Error{
-          fmt::format("{}: {} {}", table.line_number(), in_quotes(column.cell_of(*row)), what)};
-    };
-    if (row->size() > width && !row->back().empty()) {
-      return mistake(layout.values.front(),
-                     "stands in a row with too many cells; quote or remove commas");
-    }
-    const auto time = layout.times ? layout.times->time_of(*row) : std::nullopt;
-    if (layout.times && (!time || !first_time || time->is_absolute != first_time->is_absolute)) {
-      return mistake(*layout.times, "is not a time like the others; example: 2026-01-31 18:17:03");
-    }
-    for (const TraceColumn& column : layout.values) {
-      std::string cell = column.cell_of(*row);
-      doubts.note(cell, table.separator(), table.line_number());
-      std::ranges::replace(cell, ',', '.');
-      const auto value = parse_digits<double>(cell);
-      if (!value || !std::isfinite(*value) || *value < 0) {
-        return mistake(column, "is not a rate or a count; write a plain number, or 0 for none");
-      }
-      auto& rows = all[{layout.series ? layout.series->cell_of(*row) : "", column.index}];
-      rows.push_back({.time = time ? time->value : layout.row_length * std::ssize(rows),
-                      .value = *value / in_seconds(column.unit.value_or(1s)),
-                      .line = table.line_number()});
-    }
-  }
-  if (table.ends_in_quotes()) {
-    return Error{fmt::format("{}: a quote after this line is not closed", table.line_number())};
-  }
-  TRY(doubts.check());
-  return all;
-}
+/// By how much the rate per second changes, and when.
+using RateChanges = std::map<load::Duration, long double>;
 
-/// Adds by how much one series changes the rate per second, and when. An error begins with the
-/// line.
-Result<void> add_changes(std::vector<SeriesRow>& rows, const SeriesLayout& layout,
-                         std::map<load::Duration, long double>& changes) {
-  constexpr int kHoleFrom = 10;  // Times the usual distance.
-  std::ranges::stable_sort(rows, {}, &SeriesRow::time);
-  std::vector<load::Duration> gaps;
-  for (std::size_t i = 1; i < rows.size(); ++i) {
-    gaps.push_back(rows[i].time - rows[i - 1].time);
-    if (gaps.back() == 0s) {
-      return Error{fmt::format(
-          "{}: two rows have the same time; to add several series up, name the column that tells "
-          "them apart with --arrival-series",
-          rows[i].line)};
+class SeriesReader {
+ public:
+  SeriesReader(const SeriesLayout& layout, Refuser& refuse)
+      : layout_(layout),
+        form_(layout.form),
+        refuse_(refuse),
+        labels_(form_.series == kNoColumn ? TraceColumns() : layout.unused) {}
+
+  Result<RateChanges> read(TraceTable& table) {
+    const TraceTable start = table;
+    TRY(read_rows(table));
+    std::vector<load::Duration> gaps;
+    for (auto& [key, rows] : all_) {
+      if (!std::ranges::is_sorted(rows, {}, &SeriesRow::time)) {
+        std::ranges::stable_sort(rows, {}, &SeriesRow::time);
+      }
+      TRY(check_labels(rows, start));
+      TRY(merge_equal_times(rows));
+      for (std::size_t i = 1; i < rows.size(); ++i) {
+        gaps.push_back(rows[i].time - rows[i - 1].time);
+      }
+      std::erase_if(rows, [](const SeriesRow& row) { return std::isnan(row.value); });
     }
+    const auto median = gaps.begin() + (std::ssize(gaps) - 1) / 2;
+    std::ranges::nth_element(gaps, median);
+    const load::Duration usual = gaps.empty() ? layout_.row_length : *median;
+    RateChanges changes;
+    for (const auto& [key, rows] : all_) {
+      TRY(add_changes(rows, usual, changes));
+    }
+    return changes;
   }
-  std::ranges::sort(gaps);
-  const load::Duration usual = gaps.empty() ? layout.row_length : gaps[(gaps.size() - 1) / 2];
-  const bool is_counter = layout.meaning == TraceForm::Meaning::kCounter;
-  for (std::size_t i = 0; i + (is_counter ? 1 : 0) < rows.size(); ++i) {
-    const load::Duration length = i + 1 < rows.size() ? rows[i + 1].time - rows[i].time : usual;
-    const double amount = is_counter ? rows[i + 1].value - rows[i].value : rows[i].value;
-    const double per_s =
-        layout.meaning == TraceForm::Meaning::kRates ? amount : amount / in_seconds(length);
-    if (amount < 0) {
-      return Error{fmt::format(
-          "{}: the counter falls; split the file there, or use --arrival-as rates or counts",
-          rows[i + 1].line)};
+
+ private:
+  using Meaning = TraceForm::Meaning;
+  using Missing = TraceForm::Missing;
+
+  [[nodiscard]] bool is(Meaning meaning) const { return form_.meaning == meaning; }
+
+  Result<double> value_of(const TraceColumn& column, const Cells& row, const TraceTable& table) {
+    const std::string cell = column.cell_of(row);
+    const std::size_t line = table.line_number();
+    if (cell.empty() && !form_.missing && !is(Meaning::kCounter)) {
+      return refuse_({.line = line,
+                      .problem = fmt::format("column {} has no value", column.label()),
+                      .options = one_of("arrival-missing", {"zero", "hold"})});
     }
-    if (per_s > kSeriesRateMax) {
-      return Error{fmt::format("{}: that is more than any client can send", rows[i].line)};
+    if (cell.empty()) {
+      return form_.missing == Missing::kZero && !is(Meaning::kCounter) ? 0 : std::nan("");
     }
-    if (!layout.allows_holes && length / kHoleFrom > usual) {
-      return Error{fmt::format(
-          "{}: no row follows for {}, or the clock was changed; add rows, or --arrival-as rates to "
-          "hold the rate that long",
-          rows[i].line, format_duration(length))};
+    const auto value = parse_trace_value(cell);
+    if (!value) {
+      return refuse_({.line = line,
+                      .problem = in_quotes(cell) + " is not a rate or a count",
+                      .edit = "export plain numbers, and leave a missing one empty"});
     }
-    changes[rows[i].time] += per_s;
-    changes[rows[i].time + length] -= per_s;
+    if (value->per && (!is(Meaning::kRates) || value->per != column.unit)) {
+      return refuse_({.line = line,
+                      .problem = in_quotes(cell) + " is a rate in another unit than its column",
+                      .edit = "export plain numbers",
+                      .options = one_of("arrival-as", {"rates"})});
+    }
+    doubts_.note(value->digits, table.separator(), line);
+    return value->number / in_seconds(column.unit.value_or(1s));
   }
-  return {};
-}
+
+  Result<void> read_rows(TraceTable& table) {
+    const Cells first_row = TraceTable(table).next().value();
+    const std::size_t width = table.header().empty() ? first_row.size() : table.header().size();
+    const auto first_time = layout_.times ? layout_.times->time_of(first_row) : std::nullopt;
+    std::uint32_t number = 0;
+    for (auto row = table.next(); row; row = table.next(), ++number) {
+      const auto line = static_cast<std::uint32_t>(table.line_number());
+      if (row->size() > width && !row->back().empty()) {
+        return refuse_({.line = line,
+                        .problem = "the row has too many cells",
+                        .edit = "quote or remove the commas in its values"});
+      }
+      const auto time = layout_.times ? layout_.times->time_of(*row) : std::nullopt;
+      if (layout_.times && (!time || time->is_absolute != first_time->is_absolute)) {
+        return refuse_(layout_.times->not_a_time(*row, line));
+      }
+      std::string series;
+      for (const TraceColumn& column : layout_.series) {
+        series += ascii_lower(column.cell_of(*row)) + kNoSeparator;
+      }
+      for (const TraceColumn& column : layout_.values) {
+        TRY_ASSIGN(const double value, value_of(column, *row, table));
+        auto& rows = all_[{series, column.index}];
+        rows.push_back({.time = time ? time->value : layout_.row_length * std::ssize(rows),
+                        .value = value,
+                        .line = line,
+                        .number = number});
+      }
+      labels_.note(*row);
+    }
+    TRY(table.check_end(refuse_));
+    return doubts_.check(refuse_);
+  }
+
+  /// Rows of several series that are read as one would cut each other short.
+  Result<void> check_labels(const std::vector<SeriesRow>& rows, const TraceTable& table) {
+    using Evidence = SeriesLabels::Evidence;
+    std::vector<std::uint32_t> numbers(rows.size());
+    std::ranges::transform(rows, numbers.begin(), &SeriesRow::number);
+    std::size_t equal_times = 0;
+    for (std::size_t i = 1; i < rows.size(); ++i) {
+      equal_times += rows[i].time == rows[i - 1].time ? 1U : 0U;
+    }
+    if (is(Meaning::kCounts) && 2 * equal_times >= rows.size()) {
+      return {};  // The series share their times, so their counts simply add up.
+    }
+    const Evidence evidence = is(Meaning::kCounts)   ? Evidence::kAlternating
+                              : equal_times > 0      ? Evidence::kAny
+                              : form_.series.empty() ? Evidence::kWords
+                                                     : Evidence::kAlternating;
+    const TraceColumns found = labels_.dividing(numbers, evidence);
+    if (found.empty()) {
+      return {};
+    }
+    const TraceColumn& column = found.front();
+    TraceOptions options;
+    std::string series;
+    for (const TraceColumn& each : layout_.series) {
+      series += each.argument + ",";
+    }
+    options.push_back({"arrival-series", series + column.argument});
+    if (series.empty()) {
+      options.push_back({"arrival-series", kNoColumn});
+    }
+    if (form_.where.empty()) {
+      std::ranges::move(filters_on(column, table), std::back_inserter(options));
+    }
+    return refuse_({.problem = fmt::format("column {} may name several series, and the load may "
+                                           "be their sum or one of them",
+                                           column.label()),
+                    .options = options});
+  }
+
+  Result<void> merge_equal_times(std::vector<SeriesRow>& rows) {
+    std::size_t last = 0;
+    for (std::size_t i = 1; i < rows.size(); ++i) {
+      if (rows[i].time != rows[last].time) {
+        rows[++last] = rows[i];
+      } else if (!is(Meaning::kCounts)) {
+        return refuse_({.line = rows[i].line,
+                        .problem = fmt::format("its time repeats that of line {}", rows[last].line),
+                        .edit = "delete one of them, or add a column that names their series"});
+      } else if (!std::isnan(rows[i].value)) {
+        rows[last].value = rows[i].value + (std::isnan(rows[last].value) ? 0 : rows[last].value);
+      }
+    }
+    rows.resize(last + 1);
+    return {};
+  }
+
+  Result<void> add_changes(const std::vector<SeriesRow>& rows, load::Duration usual,
+                           RateChanges& changes) {
+    constexpr double kHoleFrom = 1.8;  // One missing row doubles the distance, give or take jitter.
+    const bool is_counter = is(Meaning::kCounter);
+    auto edge = changes.begin();  // A hint, which saves a search for each row.
+    for (std::size_t i = 0; i + (is_counter ? 1 : 0) < rows.size(); ++i) {
+      load::Duration length = i + 1 < rows.size() ? rows[i + 1].time - rows[i].time : usual;
+      if (!is_counter && in_seconds(length) > kHoleFrom * in_seconds(usual)) {
+        if (!form_.missing) {
+          return refuse_({.line = rows[i].line,
+                          .problem = fmt::format("no row of its series follows for {}, or the "
+                                                 "clock was changed",
+                                                 format_duration(length)),
+                          .options = one_of("arrival-missing", {"zero", "hold"})});
+        }
+        length = form_.missing == Missing::kZero ? usual : length;
+      }
+      const double amount = is_counter ? rows[i + 1].value - rows[i].value : rows[i].value;
+      const double per_s = is(Meaning::kRates) ? amount : amount / in_seconds(length);
+      if (amount < 0) {
+        return refuse_({.line = rows[i + 1].line,
+                        .problem = "the counter falls",
+                        .edit = "if it was reset, export its rate instead"});
+      }
+      if (per_s > kSeriesRateMax) {
+        return refuse_({.line = rows[i].line, .problem = "that is more than any client can send"});
+      }
+      edge = changes.try_emplace(edge, rows[i].time);
+      edge->second += per_s;
+      edge = changes.try_emplace(std::next(edge), rows[i].time + length);
+      edge->second -= per_s;
+    }
+    return {};
+  }
+
+  const SeriesLayout& layout_;
+  const TraceForm& form_;
+  Refuser& refuse_;
+  SeriesLabels labels_;
+  GroupingDoubts doubts_;
+  SeriesRows all_;
+};
 
 }  // namespace
 
-Result<RateSeries> read_rate_series(TraceTable table, const SeriesLayout& layout,
-                                    const std::string& file) {
-  TRY_ASSIGN(SeriesRows all, prefixed(file + ":", read_series_rows(table, layout)));
-  std::map<load::Duration, long double> changes;
-  for (auto& [key, rows] : all) {
-    TRY(prefixed(file + ":", add_changes(rows, layout, changes)));
-  }
+Result<RateSeries> read_rate_series(TraceTable& table, const SeriesLayout& layout,
+                                    Refuser& refuse) {
+  TRY_ASSIGN(const RateChanges changes, SeriesReader(layout, refuse).read(table));
   constexpr std::chrono::hours kOffsetsMax{24 * 365};
   if (const load::Duration first = changes.empty() ? 0s : changes.begin()->first;
       first > 1h && first < kOffsetsMax && changes.rbegin()->first - first < first / 1000) {
-    return Error{file +
-                 ": its times may be a spreadsheet's serial dates; save them as 2026-01-31 "
-                 "18:17:03, or count them from 0"};
+    return refuse({.problem = "its times may be a spreadsheet's serial dates",
+                   .edit = "save them as 2026-01-31 18:17:03, or count them from 0",
+                   .needs_all_rows = true});
   }
   RateSeries series;
   long double per_s = 0;
@@ -174,7 +291,7 @@ Result<RateSeries> read_rate_series(TraceTable table, const SeriesLayout& layout
     series.highest_per_s = std::max(series.highest_per_s, static_cast<double>(per_s));
   }
   if (series.before.empty() || series.before.back() == 0) {
-    return Error{file + ": its values add up to no operation"};
+    return refuse({.problem = "its values add up to no operation", .needs_all_rows = true});
   }
   return series;
 }

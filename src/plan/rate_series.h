@@ -16,12 +16,12 @@ namespace raftperf::run {
 inline constexpr double kSeriesRateMax = 1e9;  ///< Per second.
 
 struct SeriesLayout {
-  TraceForm::Meaning meaning = TraceForm::Meaning::kRates;
-  TraceColumns values{};                ///< The unit of each is the time per which it counts.
-  std::optional<TraceColumn> times{};   ///< None: each row lasts `row_length`.
-  std::optional<TraceColumn> series{};  ///< Names the series of each row.
+  TraceForm form{};                    ///< With a meaning.
+  TraceColumns values{};               ///< The unit of each is the time per which it counts.
+  std::optional<TraceColumn> times{};  ///< None: each row lasts `row_length`.
+  TraceColumns series{};               ///< They name the series of each row.
+  TraceColumns unused{};
   load::Duration row_length = std::chrono::seconds(1);
-  bool allows_holes = true;
 };
 
 /// As `load::Recording` takes them.
@@ -32,8 +32,7 @@ struct RateSeries {
 };
 
 /// The sum of all its series. Each value holds until the next row of its series, and the last for
-/// the usual distance of two rows. An error names `file`.
-Result<RateSeries> read_rate_series(TraceTable table, const SeriesLayout& layout,
-                                    const std::string& file);
+/// the usual distance of two rows. Reads `table` to its end.
+Result<RateSeries> read_rate_series(TraceTable& table, const SeriesLayout& layout, Refuser& refuse);
 
 }  // namespace raftperf::run

@@ -65,7 +65,10 @@ TEST_F(TraceForms, ADashboardsExportIsReplayedAsRates) {
 
 TEST_F(TraceForms, ARateHoldsUntilTheNextRow) {
   const std::string text = "time,count\n0,60\n60,0\n120,30\n300,6\n";
-  const auto due = read(text, {.meaning = Meaning::kRates, .unit = 1min}).value().due;
+  const auto due =
+      read(text, {.meaning = Meaning::kRates, .unit = 1min, .missing = TraceForm::Missing::kHold})
+          .value()
+          .due;
   EXPECT_EQ(due.before(), (std::vector<std::uint64_t>{0, 60, 60, 150, 156}));
   EXPECT_EQ(due.end(), 360s);
   EXPECT_EQ(read("5\n0.5\n0.5\n", {.meaning = Meaning::kRates}).value().due.size(), 6U);
@@ -83,7 +86,7 @@ TEST_F(TraceForms, ADayOfRatesTakesMemoryOnlyForItsRows) {
 }
 
 TEST_F(TraceForms, TwoReadingsAreRefusedWithTheOptionThatChoosesOne) {
-  const std::string ticks = "timestamp,op\n639000000000000000,put\n639000000020000000,put\n";
+  const std::string ticks = "timestamp\n639000000000000000\n639000000020000000\n";
   struct Case {
     std::string text;
     const char* option;
@@ -92,7 +95,7 @@ TEST_F(TraceForms, TwoReadingsAreRefusedWithTheOptionThatChoosesOne) {
   };
   for (const Case& each :
        std::vector<Case>{{series_of("Time,Value", "{0},{1}"),
-                          "counts or counter with --arrival-column 'Value'",
+                          "--arrival-as rates (7,500 arrivals)",
                           {.meaning = Meaning::kRates},
                           "7,500 arrivals in 3 s"},
                          {series_of("Time,bytes", "{0},{1}"),
@@ -100,16 +103,16 @@ TEST_F(TraceForms, TwoReadingsAreRefusedWithTheOptionThatChoosesOne) {
                           {.meaning = Meaning::kTimes},
                           "3 arrivals in 2 s"},
                          {series_of("Time,errors/s,requests", "{0},1,{1}"),
-                          "--arrival-column",
+                          "--arrival-as rates",
                           {.meaning = Meaning::kRates, .column = "3"},
                           "7,500 arrivals"},
                          {series_of("Time,gets/s,puts/s", "{0},1,{1}"),
-                          "--arrival-column",
+                          "--arrival-as rates",
                           {.column = "puts/s"},
                           "7,500 arrivals"},
                          {"offset,time_ms\n500,0\n501,10\n502,20\n",
-                          "--arrival-column",
-                          {.column = "time_ms"},
+                          "--arrival-as times",
+                          {.meaning = Meaning::kTimes, .column = "time_ms"},
                           "3 arrivals in 0.02 s"},
                          {"gap,op\n10,put\n10,put\n10,put\n",
                           "--arrival-as gaps",
@@ -130,7 +133,7 @@ TEST_F(TraceForms, TwoReadingsAreRefusedWithTheOptionThatChoosesOne) {
 TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
   const std::string start = "time,rps\n0,10\n1,10\n2,10\n3,10\n4,10\n";
   for (const auto& [text, words] :
-       {std::pair(start + "5,\n", "trace.csv:7: '' is not a rate"),
+       {std::pair(start + "5,\n", "trace.csv:7: column 'rps' has no value"),
         {start + "5,NaN\n", "is not a rate"},
         {start + "5,-1\n", "is not a rate"},
         {start + "5,1.2 K\n", "is not a rate"},
@@ -138,22 +141,23 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
         {start + "5,\"1,200\"\n", "group thousands"},
         {start + "5,1,200\n", "too many cells"},
         {start + "soon,10\n", "'soon' is not a time"},
-        {start + "4,10\n", "two rows have the same time"},
-        {"time,node,rps\n0,a,5\n0,b,5\n0,c,5\n1,a,5\n1,b,5\n1,c,5\n", "may be a rate"},
-        {"value,time\n5,0\n7,1\n9,2\n", "may be a rate"},
+        {start + "4,10\n", ":7: its time repeats that of line 6"},
+        {"time,node,rps\n0,a,5\n0,b,5\n0,c,5\n1,a,5\n1,b,5\n1,c,5\n", "may be one operation"},
+        {"value,time\n5,0\n7,1\n9,2\n", "may be one operation"},
         {"time,rps\r0,10\r1,10\r", "lines end with CR"},
-        {"time,rps\n0,\n1,\n", "is not a rate"},
+        {"time,rps\n0,\n1,\n", "add up to no operation"},
         {"time,rps\n46083.1,900\n46083.2,900\n", "serial dates"},
-        {start + "400,10\n", "no row follows for 396s"},
+        {start + "400,10\n", "follows for 396s"},
         {"time\trps\n0\t1.200\n1\t1.500\n", "group thousands"},
-        {"timestamp,tz\n2026-03-04 23:59:59.0,UTC\n2026-03-05 00:59:59.1,CET\n",
-         "offsets from UTC"},
         {"time;rps\n0;1.200\n1;1.500\n", "group thousands"},
-        {"time,rps\n0,0\n1,0\n", "add up to no operation"},
-        {"timestamp,tz\n2026-03-04 23:59:59.0,+00:00\n2026-03-05 00:59:59.1,+01:00\n",
-         "offsets from UTC"}}) {
+        {"time,rps\n0,0\n1,0\n", "add up to no operation"}}) {
     EXPECT_FALSE(read(text).ok()) << text;
     EXPECT_NE(outcome_of(text).find(words), std::string::npos) << outcome_of(text);
+  }
+  for (const char* text :
+       {"timestamp,tz\n2026-03-04 23:59:59.0,UTC\n2026-03-05 00:59:59.1,CET\n",
+        "timestamp,tz\n2026-03-04 23:59:59.0,+00:00\n2026-03-05 00:59:59.1,+01:00\n"}) {
+    EXPECT_NE(outcome_of(text).find("offsets from UTC"), std::string::npos) << outcome_of(text);
   }
   EXPECT_NE(outcome_of(start, {.column = "rsp"}).find("did you mean 'rps'"), std::string::npos);
   EXPECT_FALSE(read(start, {}, 1e18).ok());
@@ -175,11 +179,11 @@ TEST_F(TraceForms, ATableThatMayBeALogOrASeriesIsNeitherByDefault) {
   for (const std::string& text :
        {series_of("timestamp,bytes,throughput", "{0},200,{1}"),
         series_of("timestamp,path,qps", "{0},/a,{1}"),
-        series_of("Series;Time;Value", "put;{0};{1}\nget;{0};{1}"),
+        series_of("Op;Time;Value", "put;{0};{1}\nget;{0};{1}"),
         std::string("timestamp,value\n1772445600.0,100\n1772445600.5,100\n1772445601.0,100\n"),
         std::string("time,puts\n0,100\n7,200\n20,400\n"),
         std::string("tv_sec,tv_usec\n1772445600,0\n1772445600,500000\n1772445601,0\n")}) {
-    EXPECT_NE(outcome_of(text).find("may be a rate, a count or one operation"), std::string::npos)
+    EXPECT_NE(outcome_of(text).find("may be one operation or a sample"), std::string::npos)
         << text << outcome_of(text);
   }
 }

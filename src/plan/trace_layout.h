@@ -12,7 +12,8 @@ namespace raftperf::run {
 /// The column with the time or the gap of each operation, or those of a series.
 using TraceLayout = std::variant<TraceColumn, SeriesLayout>;
 
-/// An error names the options that tell the readings apart. REQUIRES: the table has a row.
-Result<TraceLayout> layout_of(const TraceTable& table, const TraceForm& form, bool is_day_first);
+/// REQUIRES: the table has a row.
+Result<TraceLayout> layout_of(const TraceTable& table, const TraceForm& form, bool is_day_first,
+                              Refuser& refuse);
 
 }  // namespace raftperf::run

@@ -22,23 +22,31 @@ class TraceTable {
 
   /// Empty if there is none.
   [[nodiscard]] const Cells& header() const { return header_; }
-  /// The next row, without blanks and comments; none at the end.
+  /// The next row, without blanks; none at the end. Comments and totals are no rows.
   std::optional<Cells> next();
+
+  /// From now on, skips the rows that have none of `values` in this column, in any letter case.
+  void keep_rows_with(std::size_t column, const Cells& values);
 
   [[nodiscard]] std::size_t line_number() const { return number_; }
   [[nodiscard]] char separator() const { return lines_.separator(); }
-  [[nodiscard]] bool ends_in_quotes() const;
+  [[nodiscard]] bool has_skipped_totals() const { return has_skipped_totals_; }
+  /// REQUIRES: `next` has reached the end.
+  [[nodiscard]] Result<void> check_end(Refuser& refuse) const;
 
  private:
+  [[nodiscard]] bool is_total(const Cells& row) const;
+
   analysis::CsvLines lines_{""};
   Cells header_;
   std::size_t number_ = 0;
+  std::optional<std::size_t> filtered_;
+  Cells kept_values_;  ///< In lower case.
+  bool starts_with_number_ = false;
+  bool has_skipped_totals_ = false;
 };
 
-/// Whether a spreadsheet has put the row there. In a column of words, "sum" may be an operation.
-bool is_total(const Cells& row, const Cells& first_row);
-
-/// The first rows, without totals.
+/// The first rows.
 std::vector<Cells> sample_of(TraceTable table);
 
 }  // namespace raftperf::run

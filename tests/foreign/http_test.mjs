@@ -77,7 +77,7 @@ test("a table of absolute times is replayed at a speed", () => Place.with(async 
   const server = await go(place, {});
   const rows = Array.from({ length: 150 }, (_, i) => `2026-01-31 18:0${i < 120 ? 0 : 3}:0${i % 10}.5,${i}`);
   const trace = place.write("trace.csv", ["TIMESTAMP,Tokens", ...rows].join("\n"));
-  const run = await place.measure([describe(place), "--nodes", `127.0.0.1:${server.port}`, "--arrival", trace, "--speed", "100"]);
+  const run = await place.measure([describe(place), "--nodes", `127.0.0.1:${server.port}`, "--arrival", trace, "--arrival-as", "times", "--speed", "100"]);
   await assertAllServed(run, server, "served /ours/");
   assert.equal(run.record.window.measure_s, 2);
   assert.equal(run.record.window.busiest_per_s, 120);
