@@ -52,7 +52,7 @@ TEST(Knobs, OnlyListsAreSplit) {
 
 TEST(Knobs, ReleasedFilesLoadAndTheirDefaultsAreStillAccepted) {
   for (const char* name : {"aeron", "libraft", "raft-rs"}) {
-    const auto old = find_system("tests/releases/bff8721c", name);
+    const auto old = find_system("tests/releases/9505dbab", name);
     ASSERT_TRUE(old.ok()) << old.error();
     const auto knobs = resolve_knobs(*find_system(".", name), *resolve_knobs(*old, {}));
     EXPECT_TRUE(knobs.ok()) << knobs.error();

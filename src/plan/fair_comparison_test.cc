@@ -78,16 +78,6 @@ TEST(FairComparison, NothingLargeIsPreallocatedOnTmpfs) {
   EXPECT_FALSE(started("sofajraft", {"--durability", "fsync"}).start.knobs.contains("preallocate"));
 }
 
-TEST(FairComparison, AnotherBuildGetsAnOptionalKnobOnlyIfItIsSet) {
-  const auto has_knob = [](const Words& words) {
-    const Plan planned = started("tests/releases/bff8721c/systems/raft-rs", words);
-    return cluster::resolve_knobs(*planned.servers, planned.start.knobs)->contains("batch_append");
-  };
-  EXPECT_TRUE(has_knob({}));
-  EXPECT_FALSE(has_knob({"--executable", "/bin/sh"}));
-  EXPECT_TRUE(has_knob({"--executable", "/bin/sh", "--set", "batch_append=on"}));
-}
-
 TEST(FairComparison, TheRustServersGetAllCoresOfAFleet) {
   for (const char* system : {"openraft", "raft-rs"}) {
     EXPECT_EQ(started(system, {}).start.knobs.at("threads"), "8");

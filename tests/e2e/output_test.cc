@@ -191,7 +191,7 @@ TEST_F(Output, SelftestAsJson) {
   }
   EXPECT_EQ(failed, ended.status == 1);
   for (const auto& old :
-       nlohmann::json::parse(read_file("tests/releases/bff8721c/json/selftest.json"))) {
+       nlohmann::json::parse(read_file("tests/releases/9505dbab/json/selftest.json"))) {
     // The check of a stopped client has another name on a kernel without receive timestamps.
     EXPECT_TRUE(old.value("name", "").ends_with("service p99") ||
                 ended.out.find(old.at("name").dump()) != std::string::npos)

@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 using nlohmann::json;
 
 /// The sample of today's interface. The other releases have only what users stored.
-fs::path last_release() { return fs::absolute("tests/releases/bff8721c"); }
+fs::path last_release() { return fs::absolute("tests/releases/9505dbab"); }
 
 /// The files of this name in all releases.
 std::set<fs::path> stored(const std::string& name) {
@@ -52,9 +52,7 @@ void expect_fields(const json& old, const json& now, const std::string& path) {
     expect_fields(old.front(), now.front(), path + "[]");
   } else if (old.is_object()) {
     for (const auto& field : old.items()) {
-      // The changelog has the upgrade step of lost_share.
-      EXPECT_EQ(now.contains(field.key()), field.key() != "lost_share")
-          << path << "." << field.key();
+      EXPECT_TRUE(now.contains(field.key())) << path << "." << field.key();
       expect_fields(field.value(), now.value(field.key(), json()), path + "." + field.key());
     }
   }
@@ -120,9 +118,8 @@ class Releases : public LibraftTest {
 };
 
 TEST_F(Releases, EveryCommandAndFlagExists) {
-  auto released = flags_by_command(read_file(last_release() / "commands.md"));
+  const auto released = flags_by_command(read_file(last_release() / "commands.md"));
   ASSERT_GT(released.at({"run"}).size(), 70U);
-  released.at({"chaos"}).erase("--rounds-of");  // The changelog has its upgrade step.
   const auto today = flags_by_command(run({"manual", "--markdown"}).out);
   for (const auto& [command, flags] : released) {
     ASSERT_TRUE(today.contains(command)) << command.back();
@@ -242,9 +239,8 @@ TEST_F(Releases, ASweepKeepsItsFieldsAndColumns) {
   expect_json("sweep-dry-run", {"sweep", "plan.toml", "--dry-run"});
   expect_json("sweep", {"sweep", "plan.toml", "--systems", "sim", "--out", out()});
   const Words now = columns_of(out() / "sweep.csv");
-  const std::set<std::string> never_filled{"busy_cores", "sliced_per_s", "sliced_busy_cores"};
   for (const std::string& column : columns_of(last_release() / "sweep/sweep.csv")) {
-    EXPECT_EQ(std::ranges::count(now, column), never_filled.contains(column) ? 0 : 1) << column;
+    EXPECT_EQ(std::ranges::count(now, column), 1) << column;
   }
 }
 
