@@ -94,7 +94,7 @@ class Reader {
       return a.record.window.start_utc < b.record.window.start_utc;
     });
     std::erase_if(inputs_.runs, [this](RunInput& run) { return !take(run); });
-    complete_set_ups();
+    keep_partial_tables_whole();
     unify_variants(inputs_);
     leave_out_simultaneous();
     return std::move(inputs_);
@@ -105,6 +105,8 @@ class Reader {
   struct Source {
     fs::path path;  ///< Of the table, or the run's folder.
     bool is_record = false;
+    fs::path table{};               ///< Empty if no table lists the run.
+    analysis::Conditions listed{};  ///< As that table states them.
   };
 
   /// What no two runs share, however alike they are: start, system, and the numbers of a window.
@@ -170,31 +172,31 @@ class Reader {
       row.safety_detail = known->safety_detail;
     }
     *known = std::move(row);
-    source = {.path = run.folder, .is_record = true};
+    source.path = run.folder;
+    source.is_record = true;
     return true;
   }
 
-  /// An older table lacks the columns that its records give. A row whose record is gone has those
-  /// of the records beside it, if they agree.
-  void complete_set_ups() {
-    using analysis::Conditions;
-    const auto key_at = [this](std::size_t i) {
-      Conditions stated = inputs_.rows[i].conditions();
-      stated.topology = stated.node_machines = stated.server = stated.description = stated.knobs =
-          "";
-      return std::pair(sources_[i].path.parent_path(), std::move(stated));
-    };
-    std::map<std::pair<fs::path, Conditions>, std::set<Conditions>> recorded;
-    for (std::size_t i = 0; i < sources_.size(); ++i) {
-      if (sources_[i].is_record) {
-        recorded[key_at(i)].insert(inputs_.rows[i].conditions());
+  /// Records state more conditions than an older table, so a row that has lost its record would
+  /// leave its series. If one has, the table's conditions apply to all rows of that system.
+  void keep_partial_tables_whole() {
+    std::set<std::pair<fs::path, std::string>> partial;
+    for (const Source& source : sources_) {
+      if (!source.is_record) {
+        partial.emplace(source.table, source.listed.system);
       }
     }
+    std::map<fs::path, analysis::Conditions> by_folder;
     for (std::size_t i = 0; i < sources_.size(); ++i) {
-      const auto found = sources_[i].is_record ? recorded.end() : recorded.find(key_at(i));
-      if (Conditions& own = inputs_.rows[i];
-          found != recorded.end() && found->second.size() == 1 && own == found->first.second) {
-        own = *found->second.begin();
+      const Source& source = sources_[i];
+      if (source.is_record && partial.contains({source.table, source.listed.system})) {
+        static_cast<analysis::Conditions&>(inputs_.rows[i]) = source.listed;
+        by_folder[source.path] = source.listed;
+      }
+    }
+    for (RunInput& run : inputs_.runs) {
+      if (const auto listed = by_folder.find(run.folder); listed != by_folder.end()) {
+        static_cast<analysis::Conditions&>(run.row) = listed->second;
       }
     }
   }
@@ -308,7 +310,8 @@ class Reader {
       const bool is_copy =
           find_run(row, [&row](const SweepRow& each) { return each == row; }) != inputs_.rows.end();
       if (!is_copy) {
-        add(std::move(row), {.path = path});
+        Source source{.path = path, .table = path, .listed = row.conditions()};
+        add(std::move(row), std::move(source));
       }
     }
   }

@@ -2,6 +2,7 @@
 //
 // Holds today's tool to the samples in tests/releases.
 #include <algorithm>
+#include <cmath>
 #include <fstream>
 #include <map>
 #include <set>
@@ -161,6 +162,32 @@ TEST_F(Releases, TablesOfEveryFormatOpenWhole) {
     const Ended analysed = run({"analyze", file.parent_path(), "--json"});
     EXPECT_EQ(analysed.status, 0) << file << analysed.err;
   }
+}
+
+/// The numbers of an analysis, by their JSON pointer.
+std::map<std::string, double> numbers_in(const std::string& analysis) {
+  std::map<std::string, double> numbers;
+  const json fields = json::parse(analysis).flatten();
+  for (const auto& field : fields.items()) {
+    if (field.value().is_number()) {
+      numbers[field.key()] = field.value();
+    }
+  }
+  return numbers;
+}
+
+TEST_F(Releases, ATableKeepsItsNumbersWhenSomeRunDirectoriesAreGone) {
+  for (const fs::path& file : stored("sweep.csv")) {
+    const auto with_runs = numbers_in(run({"analyze", file.parent_path(), "--json"}).out);
+    const auto alone = numbers_in(run({"analyze", file, "--json"}).out);
+    EXPECT_FALSE(alone.empty()) << file;
+    for (const auto& [name, number] : alone) {
+      ASSERT_TRUE(with_runs.contains(name)) << file << name;
+      EXPECT_NEAR(with_runs.at(name), number, 1e-3 * std::abs(number)) << file << name;
+    }
+  }
+  const std::string printed = run({"analyze", fs::absolute("tests/releases/bff8721c/bench")}).out;
+  EXPECT_TRUE(has(printed, "289,000/s") && has(printed, "6,580/s")) << printed;
 }
 
 TEST_F(Releases, PlansOfEverySweepOpenWhole) {
