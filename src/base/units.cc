@@ -378,7 +378,7 @@ Result<std::int64_t> number_of(Kind kind, std::string_view text) {
   }
   if (kind == Kind::kPercent) {
     const bool has_sign = text.ends_with('%');
-    const auto percent = parse_digits<std::uint8_t>(text.substr(0, text.size() - has_sign));
+    const auto percent = parse_digits<std::uint32_t>(text.substr(0, text.size() - has_sign));
     return percent && has_sign ? Result<std::int64_t>(*percent) : Error{""};
   }
   const bool negative = kind == Kind::kCount && text.starts_with('-') && text != "-0";

@@ -62,7 +62,8 @@ class AbCommand final : public Command {
                                    : Result<void>());
     }
     TRY_ASSIGN(const auto margin, prefixed("--margin ", read_share(margin_)));
-    TRY_ASSIGN(const auto p99_margin, prefixed("--p99-margin ", read_share(p99_margin_)));
+    TRY_ASSIGN(const auto p99_margin,
+               prefixed("--p99-margin ", read_share(p99_margin_, {.max = 1'000'000})));
     if (p99_margin && !margin) {
       return Error{"--p99-margin needs --margin; example: --margin 10% --p99-margin 50%"};
     }

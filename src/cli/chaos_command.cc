@@ -41,7 +41,7 @@ class ChaosCommand final : public Command {
   Result<int> execute(const Place& place) override {
     Options& options = front_.options();
     TRY_ASSIGN(const auto share,
-               prefixed("--rate ", read_share(options.take_percentage("rate"), 1)));
+               prefixed("--rate ", read_share(options.take_percentage("rate"), {.min = 1})));
     TRY(read_given_target(options));
     const Place planning = front_.for_planning(place);
     if (random_ && (systems_.size() > 1 || partitions_ || share)) {

@@ -26,12 +26,13 @@ Result<std::chrono::seconds> read_limit(const std::string& text, std::chrono::se
   return std::chrono::duration_cast<std::chrono::seconds>(*limit);
 }
 
-Result<std::optional<double>> read_share(const std::string& text, std::uint32_t percent_min) {
+Result<std::optional<double>> read_share(const std::string& text, PercentRange range) {
   if (text.empty()) {
     return std::optional<double>();
   }
   TRY(check_value(
-      {.kind = ValueType::Kind::kPercent, .min = percent_min, .max = 100, .example = "10%"}, text));
+      {.kind = ValueType::Kind::kPercent, .min = range.min, .max = range.max, .example = "10%"},
+      text));
   return std::optional(static_cast<double>(*number_of(ValueType::Kind::kPercent, text)) / 100);
 }
 

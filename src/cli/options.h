@@ -20,8 +20,13 @@ using run::Options;
 /// The value of `--limit`, in whole seconds; `otherwise` if that was not given.
 Result<std::chrono::seconds> read_limit(const std::string& text, std::chrono::seconds otherwise);
 
-/// A percentage from `percent_min` to 100, as a share of 1; none for an empty text.
-Result<std::optional<double>> read_share(const std::string& text, std::uint32_t percent_min = 0);
+struct PercentRange {
+  std::uint32_t min = 0;
+  std::uint32_t max = 100;
+};
+
+/// A percentage as a share of 1; none for an empty text.
+Result<std::optional<double>> read_share(const std::string& text, PercentRange range = {});
 
 /// Picks the options that say what results are held against.
 bool is_target(const OptionSpec& spec);

@@ -277,5 +277,10 @@ TEST(StartSettings, AreWhatWasGivenAndADefaultMayBeEmpty) {
   EXPECT_EQ(*settings, (Settings{{"pipeline", "8"}}));
 }
 
+TEST(Share, MayExceedTheWholeOnlyWhereItsRangeAllows) {
+  EXPECT_EQ(read_share("300%", {.max = 1000}).value(), 3.0);
+  EXPECT_FALSE(read_share("101%").ok());
+}
+
 }  // namespace
 }  // namespace raftperf::cli

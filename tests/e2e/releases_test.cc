@@ -130,6 +130,15 @@ TEST_F(Releases, EveryCommandAndFlagExists) {
   }
 }
 
+TEST_F(Releases, TheMarginOfP99AcceptsItsDefaultAndMore) {
+  for (const char* margin : {"200%", "300%", "10000%"}) {
+    const Ended ended = run({"ab", "libraft", "--between", "set=batch_max=64", "set=batch_max=8",
+                             "--margin", "10%", "--p99-margin", margin, "--dry-run"});
+    EXPECT_EQ(ended.status, 0) << ended.err;
+    EXPECT_TRUE(has(ended.out, "12 of 12 points")) << ended.out;
+  }
+}
+
 TEST_F(Releases, RecordsOfEveryFormatOpenWhole) {
   std::set<fs::path> files = stored("run.json");
   files.merge(stored("run-stdout.json"));
