@@ -102,16 +102,13 @@ constexpr auto kKnobKeys = std::to_array<DescriptionKey>({
     {"default", "required", "also sets the type: integer, number, boolean or text"},
     {"unit", "",
      "`duration` (passed as `90s` or `500ms`), `size` (passed in bytes) or choices such as "
-     "`on\\|off`. With `list`, or a unit that ends in `...`, `+` and `;` in a value become commas"},
+     "`on\\|off`. With `list`, or a unit that ends in `...`, each `+` in a value becomes a comma"},
     {"min", "", "the server's lower limit"},
     {"max", "", "the server's upper limit"},
     {"less_than", "", "another knob as the upper bound: `\"other\"` or `\"other/2\"`"},
     {"fleet_default", "`default`", "replaces `default` with `--on fleet`"},
     {"tmpfs_default", "`default`",
      "replaces `default` in a class on tmpfs, where reserving space for a file takes long"},
-    {"optional", "`false`",
-     "`true` if some builds of the server lack the option: [another build](../systems/README.md#"
-     "another-build-or-more-flags) gets it only through `--set`"},
     {"decides", "",
      "how the default decides a figure; results print this while the default is in force"},
     {"driver", "`false`", "`true` also passes a server's knob to the client's driver"},
@@ -135,9 +132,6 @@ constexpr auto kProfileKeys = std::to_array<DescriptionKey>({
 constexpr auto kStartedKeys = std::to_array<DescriptionKey>({
     {"protocol", "required", "replaces the description's `protocol` and its `in_flight_max`"},
     {"args", "", "a list of arguments that make the server speak it"},
-    {"optional", "`false`",
-     "`true` if some builds of the server lack it: another build keeps the description's "
-     "protocol"},
 });
 
 constexpr auto kLimitationKeys = std::to_array<DescriptionKey>({

@@ -86,13 +86,10 @@ void drop_started_protocols(const toml::table& own, toml::table& base) {
   }
 }
 
-/// A description that changes a knob means its server to get it.
-void require_changed_knobs(const toml::table& own, toml::table& base) {
+/// Drops the inherited tables that depend on a knob which the extending definition changes.
+void drop_tables_of_changed_knobs(const toml::table& own, toml::table& base) {
   if (const auto* knobs = own["knobs"].as_table()) {
     for (const auto& [name, changed] : *knobs) {
-      if (auto* inherited = base["knobs"][name.str()].as_table()) {
-        inherited->erase("optional");
-      }
       if (base["elections"]["fast"][name.str()]) {  // The fast values may no longer fit together.
         base.erase("elections");
       }
@@ -159,7 +156,7 @@ void inherit(toml::table& own, toml::table base, const std::string& placeholder)
     }
   }
   drop_started_protocols(own, base);
-  require_changed_knobs(own, base);
+  drop_tables_of_changed_knobs(own, base);
   add_missing_keys(own, base);
 }
 

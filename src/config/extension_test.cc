@@ -77,32 +77,24 @@ TEST_F(Extension, ItsOwnRequestsAreNotReplacedByAnInheritedProtocol) {
   EXPECT_EQ(protocol_with("start.command = ['{executable}']"), "http");
 }
 
-TEST_F(Extension, AnotherBuildKeepsItsProtocolOnlyWhereTheOtherIsOptional) {
-  const auto protocol_with = [this](const std::string& keys, bool changes_build) {
-    SystemDescriptor system = load("mine.toml", "extends = 'braft'\n" + keys).value();
-    use_started_protocol(system, "uniform", changes_build);
-    return system.protocol;
-  };
-  EXPECT_EQ(protocol_with("", false), "wire");
-  EXPECT_EQ(protocol_with("", true), "wire");
-  EXPECT_EQ(protocol_with("executable = './mine'", false), "wire");
-  const std::string optional =
-      "profiles.uniform.started = { protocol = 'wire', optional = true }\n";
-  EXPECT_EQ(protocol_with(optional, false), "wire");
-  EXPECT_EQ(protocol_with(optional, true), "baidu");
-  EXPECT_EQ(protocol_with(optional + "executable = './mine'", false), "baidu");
+TEST_F(Extension, AnotherBuildSpeaksTheStartedProtocolToo) {
+  SystemDescriptor system = load("mine.toml", "extends = 'braft'\nexecutable = './mine'").value();
+  use_started_protocol(system, "uniform");
+  EXPECT_EQ(system.protocol, "wire");
 }
 
-TEST_F(Extension, ItsOwnBuildGetsTheOptionalKnobsThatItChanges) {
-  ASSERT_TRUE(load("base.toml",
-                   "extends = 'raft-rs'\nknobs.batch_append.optional = true\n"
-                   "knobs.message_size.optional = true"));
-  const auto mine = load("mine.toml",
-                         "extends = './base.toml'\nexecutable = './mine'\n"
-                         "knobs.batch_append.default = 'on'");
-  const auto knobs = resolve_knobs(mine.value(), {});
-  EXPECT_EQ(knobs.value().at("batch_append"), "on");
-  EXPECT_FALSE(knobs.value().contains("message_size"));
+TEST_F(Extension, TheKeyOptionalIsRefusedWithItsUpgradeStep) {
+  const auto knob = load("mine.toml", "extends = 'raft-rs'\nknobs.batch_append.optional = true");
+  ASSERT_FALSE(knob.ok());
+  EXPECT_TRUE(knob.error().ends_with(
+      "mine.toml:2: knobs.batch_append.optional: is no longer supported; delete it, and delete the "
+      "knob if your server lacks it"))
+      << knob.error();
+  const auto started =
+      load("mine.toml", "extends = 'braft'\nprofiles.uniform.started.optional = true");
+  ASSERT_FALSE(started.ok());
+  EXPECT_TRUE(started.error().ends_with("delete the table if your server lacks that protocol"))
+      << started.error();
 }
 
 TEST_F(Extension, EveryShippedSystemStartsAsBeforeUnderTheNewName) {

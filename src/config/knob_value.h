@@ -10,13 +10,24 @@
 
 namespace raftperf::cluster {
 
+inline bool is_list(const SystemDescriptor::Knob& knob) {
+  return knob.unit == "list" || knob.unit.ends_with("...");
+}
+
+/// `value` is a result of `knob_value`.
+inline Result<void> check_knob_value(const SystemDescriptor::Knob& knob, const std::string& value) {
+  if (is_list(knob) && value.find(';') != std::string::npos) {
+    return Error{"';' no longer separates the items of a list; join them with '+'"};
+  }
+  return check_value(knob.type(), value);
+}
+
 /// Translates the alternative spellings of a knob's value. Anything else is returned unchanged,
-/// for `check_value` to judge.
+/// for `check_knob_value` to judge.
 inline std::string knob_value(const SystemDescriptor::Knob& knob, std::string text) {
-  // In --set a comma separates knobs, so the items of a list are joined by + or ;.
-  if (knob.unit == "list" || knob.unit.ends_with("...")) {
-    std::replace_if(
-        text.begin(), text.end(), [](char c) { return c == '+' || c == ';'; }, ',');
+  // In --set a comma separates knobs, so the items of a list are joined by +.
+  if (is_list(knob)) {
+    std::ranges::replace(text, '+', ',');
     return text;
   }
   std::string size = text;

@@ -181,7 +181,7 @@ Result<std::map<std::string, std::string>> resolve_knobs(
   std::map<std::string, std::string> resolved;
   for (const auto& [name, knob] : system.knobs) {
     // what a cluster of ours does not have is no setting of it
-    if (!knob.is_access && !(knob.is_optional && system.has_own_build)) {
+    if (!knob.is_access) {
       resolved[name] = knob.default_value;
     }
   }
@@ -194,7 +194,7 @@ Result<std::map<std::string, std::string>> resolve_knobs(
                                did_you_mean(name, names))};
     }
     resolved[name] = knob_value(knob->second, value);
-    if (const auto checked = check_value(knob->second.type(), resolved[name]); !checked) {
+    if (const auto checked = check_knob_value(knob->second, resolved[name]); !checked) {
       return Error{fmt::format("{}: {}", name, checked.error())};
     }
   }

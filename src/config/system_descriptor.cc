@@ -9,6 +9,7 @@
 #include <cctype>
 #include <limits>
 #include <sstream>
+#include <tuple>
 
 #include "base/check.h"
 #include "base/files.h"
@@ -247,7 +248,7 @@ std::string read_other_default(TomlReader& reader, std::string_view key,
     return "";
   }
   std::string value = knob_value(knob, reader.scalar(key));
-  if (const auto checked = check_value(knob.type(), value); !checked) {
+  if (const auto checked = check_knob_value(knob, value); !checked) {
     reader.fail(key, checked.error());
   }
   return value;
@@ -290,11 +291,10 @@ void read_knobs(TomlReader& top, const toml::table& file, SystemDescriptor& syst
     read_limit(reader, "max", knob.range.kind, knob.range.max);
     knob.less_than = reader.text("less_than", "");
     knob.description = reader.text("description", "");
-    if (const auto checked = check_value(knob.type(), knob.default_value); !checked) {
+    if (const auto checked = check_knob_value(knob, knob.default_value); !checked) {
       reader.fail("default", checked.error());
     }
     knob.for_driver = reader.one_of("driver", {"true", "false"}, "false") == "true";
-    knob.is_optional = reader.one_of("optional", {"true", "false"}, "false") == "true";
     knob.fleet_default = read_other_default(reader, "fleet_default", knob);
     knob.tmpfs_default = read_other_default(reader, "tmpfs_default", knob);
     knob.decides = reader.text("decides", "");
@@ -450,11 +450,32 @@ Result<void> read_description(const toml::table& table, const fs::path& file,
   return mistakes.report();
 }
 
+/// The key of earlier releases gets its upgrade step instead of the list of known keys.
+Result<void> refuse_optional(const toml::table& table, const fs::path& file) {
+  for (const auto& [section, key, step] :
+       {std::tuple("knobs", "optional", "delete it, and delete the knob if your server lacks it"),
+        std::tuple("profiles", "started.optional",
+                   "delete it, and delete the table if your server lacks that protocol")}) {
+    const toml::table* entries = table[section].as_table();
+    if (entries == nullptr) {
+      continue;
+    }
+    for (const auto& [name, entry] : *entries) {
+      if (const toml::node* node = entry.at_path(key).node()) {
+        return toml_mistake(file.string(), *node, fmt::format("{}.{}.{}", section, name.str(), key),
+                            fmt::format("is no longer supported; {}", step));
+      }
+    }
+  }
+  return {};
+}
+
 /// Loads `chain.back()`, which the files before it extend, and leaves all its keys in `table`.
 Result<SystemDescriptor> load_chain(std::vector<fs::path> chain, const fs::path& root,
                                     toml::table& table) {
   const fs::path file = chain.back();
   TRY_ASSIGN(table, read_toml(file, file.string()));
+  TRY(refuse_optional(table, file));
   SystemDescriptor system;
   bool is_own_build = false;
   if (const toml::node* extends = table.get("extends")) {

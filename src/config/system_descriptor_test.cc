@@ -43,10 +43,12 @@ TEST(Knobs, OnlyListsAreSplit) {
   system.knobs["label"].range.kind = ValueType::Kind::kText;
   for (const char* unit : {"list", "NAME=VALUE+...", "NAME=VALUE;..."}) {
     system.knobs["flags"] = {.unit = unit, .range = {.kind = ValueType::Kind::kText}};
-    const auto knobs = resolve_knobs(system, {{"flags", "a=1;b=2+c=3"}, {"label", "-XX:+Z;1g"}});
+    const auto knobs = resolve_knobs(system, {{"flags", "a=1+b=2+c=3"}, {"label", "-XX:+Z;1g"}});
     ASSERT_TRUE(knobs.ok()) << knobs.error();
     EXPECT_EQ(knobs->at("flags"), "a=1,b=2,c=3");
     EXPECT_EQ(knobs->at("label"), "-XX:+Z;1g");
+    EXPECT_EQ(resolve_knobs(system, {{"flags", "a=1;b=2"}}).error(),
+              "flags: ';' no longer separates the items of a list; join them with '+'");
   }
 }
 

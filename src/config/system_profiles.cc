@@ -80,7 +80,6 @@ void read_started(TomlReader& reader, const SystemDescriptor& system, Profile& p
   if (drivers::protocol_named(profile.started_protocol).is_templated()) {
     started->fail("protocol", "must be one that needs no table of requests, e.g. \"wire\"");
   }
-  profile.is_started_optional = started->one_of("optional", {"true", "false"}, "false") == "true";
   profile.started_arguments = started->texts("args");
   for (const std::string& argument : profile.started_arguments) {
     if (const auto valid = expand_placeholders(argument, start_placeholders(system)); !valid) {
@@ -148,15 +147,12 @@ void read_profiles(TomlReader& top, SystemDescriptor& system) {
 }
 
 void use_started_protocol(SystemDescriptor& system, const std::string& profile,
-                          bool changes_build) {
+                          bool /*changes_build*/) {
   const auto found = system.profiles.find(profile);
   if (found == system.profiles.end() || found->second.started_protocol.empty()) {
     return;
   }
   Profile& chosen = found->second;
-  if (chosen.is_started_optional && (system.has_own_build || changes_build)) {
-    return;
-  }
   system.protocol = chosen.started_protocol;
   system.server_flags.insert(system.server_flags.begin(), chosen.started_arguments.begin(),
                              chosen.started_arguments.end());

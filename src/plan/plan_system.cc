@@ -191,13 +191,6 @@ Result<void> plan_sim(Options& options, Plan& plan) {
   return {};
 }
 
-bool upgrades_nodes(const Options& options) {
-  const auto schedule = fault::parse_schedule(options.text("fault"));
-  return schedule && std::ranges::any_of(*schedule, [](const fault::Fault& each) {
-           return each.target() == fault::Target::kEach && !each.argument.empty();
-         });
-}
-
 bool wants_uniform_profile(const Options& options, const cluster::SystemDescriptor& system) {
   const auto uniform = system.profiles.find("uniform");
   if (uniform == system.profiles.end()) {
@@ -233,6 +226,7 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
       // The catalogue does not know of the one system that is no folder.
       return Error{descriptor.error() + did_you_mean(system, std::array{kSim})};
     }
+    migrate_stored_lists(options, *descriptor);
     if (wants_uniform_profile(options, *descriptor)) {
       options.set_default("profile", "uniform", "system");
       plan.profile = options.text("profile");
@@ -241,7 +235,7 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
         options.text("on") != "fleet" && (options.has_value("nodes") || !descriptor->nodes.empty());
     TRY(runs_already ? Result<void>() : choose_server(options, place.build, *descriptor));
     if (!runs_already && !options.has_value("nodes")) {
-      cluster::use_started_protocol(*descriptor, plan.profile, upgrades_nodes(options));
+      cluster::use_started_protocol(*descriptor, plan.profile);
     }
     select_synced_path(options, *descriptor);
     descriptor->version = cluster::built_version(*descriptor, place.build);

@@ -39,6 +39,22 @@ std::string to_text(const Settings& settings) {
   return text;
 }
 
+void migrate_stored_lists(Options& options, const cluster::SystemDescriptor& system) {
+  const auto stored = parse_settings(options.text("set"));
+  if (options.source("set") != "file" || !stored) {
+    return;
+  }
+  Settings settings = *stored;
+  for (auto& [name, value] : settings) {
+    if (system.knobs.contains(name) && cluster::is_list(system.knobs.at(name))) {
+      std::ranges::replace(value, ';', '+');
+    }
+  }
+  if (settings != *stored) {
+    options.replace("set", to_text(settings));
+  }
+}
+
 Result<Settings> chosen_settings(const Options& options, const cluster::SystemDescriptor& system) {
   TRY_ASSIGN(auto chosen, parse_settings(options.text("set")));
   if (options.has_value("nodes")) {
@@ -49,9 +65,6 @@ Result<Settings> chosen_settings(const Options& options, const cluster::SystemDe
   const bool is_on_tmpfs = durability != system.durability.end() &&
                            durability->second.medium == cluster::DataMedium::kTmpfs;
   for (const auto& [name, knob] : system.knobs) {
-    if (knob.is_optional && (system.has_own_build || options.has_value("executable"))) {
-      continue;
-    }
     if (!knob.tmpfs_default.empty() && is_on_tmpfs) {
       chosen.emplace(name, knob.tmpfs_default);
     }

@@ -17,6 +17,10 @@ Result<Settings> parse_settings(std::string_view text);
 /// The same text again.
 std::string to_text(const Settings& settings);
 
+/// Plans of earlier releases may join the items of a list with `;`. Rewrites these to `+` if `set`
+/// comes from a file.
+void migrate_stored_lists(Options& options, const cluster::SystemDescriptor& system);
+
 /// What `--set` gives, plus the fleet defaults if the cluster is about to start on a fleet.
 Result<Settings> chosen_settings(const Options& options, const cluster::SystemDescriptor& system);
 

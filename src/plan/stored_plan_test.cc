@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/arguments.h"
+#include "base/temporary_directory.h"
 #include "plan/plan_for_test.h"
 
 namespace raftperf::run {
@@ -25,6 +26,45 @@ TEST(StoredPlan, OfARandomRoundKeepsItsFaultsAndKnobs) {
     EXPECT_EQ(planned->faults.schedule.size(), 5U) << round;
     EXPECT_EQ(planned->start.knobs.at("snapshot_threshold"), "20") << round;
   }
+}
+
+TEST(StoredPlan, OfTheLastReleaseOpens) {
+  Options options;
+  const Arguments arguments("run", "");
+  options.add_to(arguments);
+  ASSERT_TRUE(options.resolve("tests/releases/9505dbab/random/1/repeat.toml").ok());
+  ASSERT_TRUE(options.give("executable", "/bin/sh").ok());
+  ASSERT_TRUE(options.give("set", "election_timeout=100ms").ok());  // Without the planted defect.
+  Place place = planning::kHere;
+  place.is_dry_run = true;
+  const auto planned = make_plan(options, "examples/kv/kv.toml", place);
+  ASSERT_TRUE(planned.ok()) << planned.error();
+  EXPECT_GE(planned->faults.schedule.size(), 6U);
+}
+
+TEST(StoredPlan, MayJoinAListWithSemicolonsButAFlagMayNot) {
+  const auto directory = TemporaryDirectory::create("raftperf-stored-plan");
+  const std::string system = directory->path() / "mine.toml";
+  const std::string stored = directory->path() / "repeat.toml";
+  ASSERT_TRUE(write_file(system,
+                         "extends = 'etcd-raft'\nexecutable = '/bin/sh'\n"
+                         "knobs.flags = { flag = '--flags', default = '', unit = 'list' }\n"
+                         "knobs.label = { flag = '--label', default = '' }\n"));
+  ASSERT_TRUE(write_file(stored, "set = 'flags=a=1;b=2,label=x;y'\n"));
+  Options options;
+  const Arguments arguments("run", "");
+  options.add_to(arguments);
+  ASSERT_TRUE(options.resolve(stored).ok());
+  const auto planned = make_plan(options, system, planning::kHere);
+  ASSERT_TRUE(planned.ok()) << planned.error();
+  const auto knobs = cluster::resolve_knobs(*planned->servers, planned->start.knobs).value();
+  EXPECT_EQ(knobs.at("flags"), "a=1,b=2");
+  EXPECT_EQ(knobs.at("label"), "x;y");
+
+  ASSERT_TRUE(options.give("set", "flags=a=1;b=2").ok());
+  const auto typed = make_plan(options, system, planning::kHere);
+  ASSERT_FALSE(typed.ok());
+  EXPECT_TRUE(typed.error().ends_with("join them with '+'")) << typed.error();
 }
 
 }  // namespace
