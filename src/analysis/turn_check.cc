@@ -219,11 +219,10 @@ std::vector<SweepRow> deciding_rows(std::span<const SweepRow> rows) {
 
 std::string to_text(const RestEffect& effect) {
   if (effect.evidence == RestEffect::Evidence::kRestingCores) {
-    return fmt::format("{} gains from resting: between its turns it keeps {:.2f} more cores busy",
-                       effect.side, effect.figure);
+    return fmt::format("{} keeps {:.2f} more cores busy between its turns", effect.side,
+                       effect.figure);
   }
-  return fmt::format("{} {} from resting: its ratio is {:.0f} % {} in turns than in plain runs",
-                     effect.side, effect.figure > 1 ? "gains" : "loses",
+  return fmt::format("the ratio of {} is {:.0f} % {} in turns than in plain runs", effect.side,
                      100 * std::abs(effect.figure - 1), effect.figure > 1 ? "higher" : "lower");
 }
 

@@ -56,7 +56,7 @@ bool is_plain(const SweepRow& row);
 /// those that they overrule and then stand for. A run with a failure always stays.
 std::vector<SweepRow> deciding_rows(std::span<const SweepRow> rows);
 
-/// "b gains from resting: ...", with its evidence.
+/// States what was observed and no cause, because a few rounds cannot tell resting from noise.
 std::string to_text(const RestEffect& effect);
 /// What was checked and which runs give the figures, a line each; none if there is nothing to say.
 std::vector<std::string> to_lines(const TurnCheck& check);

@@ -60,8 +60,8 @@ TEST_F(PlainRuns, FailABuildThatWorksOffABacklogWhileItRests) {
   EXPECT_EQ(conclusion_of(answer.statements).status, kSlow);
   EXPECT_NEAR(gate().ratio.value().change.value(), 0.85, 1e-6);
   EXPECT_EQ(measurer_.crowded_runs, 0);
-  expect_in_summary(answer, "from plain runs alone, because");
-  expect_in_summary(answer, "new gains from resting: its ratio is 18 % higher in turns");
+  expect_in_summary(answer, "from plain runs alone, because the turns failed their check");
+  expect_in_summary(answer, "new is 18 % higher in turns");
 }
 
 TEST_F(PlainRuns, DecideIfOneBuildIsBusierAtRestAndMayPassIt) {
@@ -129,7 +129,7 @@ TEST_F(PlainRuns, RankABenchInWhichASystemGainsFromResting) {
     const analysis::Answer answer = bench(has_passes);
     EXPECT_LE(measurer_.now - start, has_passes ? 4min + 10s : 2min);
     expect_in_summary(answer, "libraft completes the most writes: 1.25 times mine");
-    expect_in_summary(answer, "mine gains from resting: its ratio is 50 % higher in turns");
+    expect_in_summary(answer, "the ratio of mine is 50 % higher in turns");
   }
 }
 

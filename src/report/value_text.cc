@@ -262,10 +262,7 @@ std::string also_worse(const analysis::MarginCheck& check, const analysis::Margi
 /// Empty unless the turns gave no verdict, or not the only one.
 std::string turn_check_reason(const analysis::MarginResult& result) {
   const analysis::TurnCheck& check = result.turn_check;
-  const std::string cause = check.contradictions.empty()
-                                ? "they contradicted the turns"
-                                : check.contradictions.front().side + " gains from resting";
-  return check.overrules      ? ". That is from plain runs alone, because " + cause
+  return check.overrules ? ". That is from plain runs alone, because the turns failed their check"
          : check.is_settled() ? ""
                               : ". That is from turns, which too few plain runs have checked";
 }

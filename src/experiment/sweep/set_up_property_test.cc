@@ -57,6 +57,7 @@ const std::vector<Change>& parts() {
       option("rtt"),
       option("sync_time"),
       option("server_flags"),
+      option("flamegraph"),
       option("burst"),
       option("value_size"),
       option("max_inflight")};
