@@ -34,7 +34,7 @@ class SweepCommand final : public Command {
     TRY(read_given_target(front_.options()));
     TRY_ASSIGN(auto runs, experiment::plan_sweep(plan_, systems_, front_.options(),
                                                  front_.for_planning(place), base_));
-    for (const record::OptionRecord& option : runs.front().planned.options) {
+    for (const record::OptionRecord& option : runs.front().session.options) {
       const OptionSpec* spec = record::find_option(option.name);
       if (spec != nullptr && is_target(*spec) && option.source == "file") {
         TRY(front_.options().set(spec->name, option.value));

@@ -169,14 +169,22 @@ fs::path default_directory(const experiment::SweepSchedule& plan, const std::str
   return fresh;
 }
 
+Error refusal_of_directory(const std::string& reason) {
+  return Error{reason + "; for a new sweep use another directory: --out results/mine"};
+}
+
+Result<void> check_reusable(const fs::path& folder, const experiment::SweepSchedule& plan,
+                            const std::vector<analysis::SweepRow>& rows) {
+  const auto checked = experiment::check_reusable(folder, plan, rows);
+  return checked ? checked : refusal_of_directory(checked.error());
+}
+
 Result<sweep::Progress> progress_in(const fs::path& folder, const experiment::SweepSchedule& plan,
                                     const std::vector<analysis::SweepRow>& rows) {
   auto progress = experiment::progress_in(folder, plan, rows, [](const std::string& problem) {
     say(stderr, "raftperf: warning: {}\n", problem);
   });
-  return progress ? progress
-                  : Error{progress.error() +
-                          "; for a new sweep use another directory: --out results/mine"};
+  return progress ? progress : refusal_of_directory(progress.error());
 }
 
 Result<void> restore_table(const std::vector<SweepRun>& runs, sweep::SweepFolder& folder) {
@@ -240,11 +248,13 @@ Result<int> SweepFrontEnd::execute(const experiment::SweepSchedule& plan, const 
     Console console(place, output, Console::Shows::kProblems, verbose_ || lists_runs_);
     TRY(console.set_up(options_));
     TRY_ASSIGN(auto opened, prefixed("--out: ", sweep::SweepFolder::open(folder)));
+    TRY(cli::check_reusable(folder, plan, opened.rows()));
     return measure(plan, opened, given, output, console.start());
   }
   TRY_ASSIGN(const auto rows, sweep::read_rows_of(folder));
-  const auto sequel = plan.sequel ? plan.sequel(rows) : Result<experiment::SweepSchedule>(plan);
-  if (!sequel) {
+  TRY(cli::check_reusable(folder, plan, rows));
+  const auto sequel = plan.sequel ? plan.sequel(rows) : Error{};
+  if (plan.sequel && !sequel) {
     say(stderr, "raftperf: {}, so only the runs that measure it are listed\n", sequel.error());
   }
   const experiment::SweepSchedule& known = sequel ? *sequel : plan;

@@ -36,8 +36,11 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
      "a list of Debian packages that a machine of a fleet needs to run it; `\"a \\| b\"` installs "
      "the first that the distribution has"},
     {"files", "",
-     "a list of other required files or directories, below `{build}/` or `{system}/`. They count "
-     "in the server's [checksum](COMPARING.md#set-ups)"},
+     "the files or directories that a script or an interpreter runs, without which [no stored run "
+     "is "
+     "reused](COMPARING.md#checksums). A fleet gets those below `{build}/` or `{system}/`, and "
+     "must "
+     "already have those with an absolute path"},
     {"distant", "",
      "a table of knobs that may suit long round trips better than their defaults, which "
      "[`explain`](DEPLOYMENTS.md#what-an-operation-waits-for) tries: `{ pipeline = 64 }`"},

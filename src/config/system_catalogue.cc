@@ -100,6 +100,9 @@ Availability find_executable(const SystemDescriptor& system, const fs::path& bui
   Availability found{.built = false, .executable = resolve(system, build), .remedy = {}};
   std::vector<fs::path> needed{found.executable};
   for (const std::string& file : system.files) {
+    if (file.starts_with('/')) {
+      continue;  // It may exist only on the machines of a fleet.
+    }
     const fs::path base =
         folder_placeholders(system, fs::absolute(build)).at(leading_placeholder(file));
     needed.push_back(base / file.substr(file.find('/') + 1));

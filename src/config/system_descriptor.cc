@@ -87,8 +87,9 @@ void read_head(TomlReader& top, SystemDescriptor& system) {
   system.packages = top.texts("packages");
   system.files = top.texts("files");
   for (const std::string& file : system.files) {
-    if (!folder_placeholders(system, {}).contains(leading_placeholder(file))) {
-      top.fail("files", fmt::format("'{}' must begin with {{build}}/ or {{system}}/", file));
+    if (!file.starts_with('/') &&
+        !folder_placeholders(system, {}).contains(leading_placeholder(file))) {
+      top.fail("files", fmt::format("'{}' must begin with {{build}}/, {{system}}/ or /", file));
     }
   }
   system.executable =

@@ -13,11 +13,13 @@ record::Json expected_start(const Plan& plan) {
   if (!plan.starts_nodes || !plan.servers) {
     return plan.running.started;
   }
-  const auto knobs = cluster::resolve_knobs(*plan.servers, plan.start.knobs);
-  return {
-      {"knobs", knobs ? *knobs : plan.start.knobs},
-      {"server", cluster::server_checksum(*plan.servers, plan.plugin_dir, plan.fleet.has_value())},
-      {"description", plan.servers->checksum}};
+  const auto resolved = cluster::resolve_knobs(*plan.servers, plan.start.knobs);
+  const auto& knobs = resolved ? *resolved : plan.start.knobs;
+  return {{"knobs", knobs},
+          {"server",
+           cluster::server_checksum(*plan.servers, knobs, plan.plugin_dir, plan.fleet.has_value())
+               .value},
+          {"description", plan.servers->checksum}};
 }
 
 analysis::Conditions expected_conditions(const Plan& plan) {

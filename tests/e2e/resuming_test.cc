@@ -31,12 +31,14 @@ class Resuming : public ToolTest {
   }
 
   /// A description whose server is a script with this remark.
-  void describe(const std::string& remark) const {
+  void describe(const std::string& remark,
+                const std::string& files = "['{build}/raftperf-stub']") const {
     std::ofstream(here() / "server")
         << "#!/bin/sh\n# " << remark << "\nexec "
         << (fs::path(RAFTPERF_PROGRAM).parent_path() / "raftperf-stub") << " \"$@\"\n";
     fs::permissions(here() / "server", fs::perms::owner_all);
-    std::ofstream(here() / "mine.toml") << R"(protocol = "wire"
+    std::ofstream(here() / "mine.toml") << "files = " << files << R"(
+protocol = "wire"
 executable = "./server"
 ports.client = 9100
 start.command = ["{executable}", "--listen", "{address.client}", "--run-token", "{run_token}"]
@@ -75,6 +77,27 @@ TEST_F(Resuming, AChangedServerGetsANewDirectoryAndIsRefusedTheOldOne) {
   EXPECT_EQ(changed["folder"], "results/plan-2");
   EXPECT_EQ(changed["done"], 0);
   EXPECT_EQ(sweep("./mine.toml", "[1]", place() + Words{"--out", "results/plan"}).status, 2);
+}
+
+TEST_F(Resuming, NoRunOfAWrapperWithoutFilesIsUsedAgain) {
+  describe("first", "[]");
+  sweep("./mine.toml", "[1]", place());
+  fs::remove(here() / "results/plan/.finished");  // As after an interruption or an INVALID point.
+  EXPECT_EQ(planned("./mine.toml", "[1, 2]", place())["folder"], "results/plan-2");
+  const Ended named = sweep("./mine.toml", "[1]", place() + Words{"--out", "results/plan"});
+  EXPECT_EQ(named.status, 2);
+  EXPECT_TRUE(has(named.err, "does not list in `files`")) << named.err;
+}
+
+TEST_F(Resuming, ADirectoryWithASystemThatIsNotNamedIsUsedOnlyWithOut) {
+  describe("first");
+  sweep("./mine.toml", "[1]", place());
+  fs::copy_file(here() / "mine.toml", here() / "other.toml");
+  const Ended other = sweep("./other.toml", "[1]", place() + Words{"--dry-run"});
+  EXPECT_TRUE(has(other.out, "results go to results/plan-2")) << other.out;
+  EXPECT_TRUE(has(other.err, "has results of mine, which this command does not name")) << other.err;
+  EXPECT_EQ(planned("./other.toml", "[1]", place() + Words{"--out", "results/plan"})["folder"],
+            "results/plan");
 }
 
 TEST_F(Resuming, FinishedResultsOfAServerBehindNodesAreNeverUsedAgain) {

@@ -241,6 +241,7 @@ Result<std::vector<SweepRun>> plan_runs(const sweep::Plan& plan, const std::stri
     }
   }
   std::vector<SweepRun> runs;
+  runs.reserve(points.size());
   for (const sweep::Point& point : points) {
     auto run = plan_run(plan, point, flags, place);
     if (!run) {

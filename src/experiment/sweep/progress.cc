@@ -36,14 +36,15 @@ std::map<std::string, std::string> values_of(const std::vector<record::OptionRec
 }
 
 /// "warmup was '2s' and is '10s' in the plan"; empty if the same would be measured.
-std::string difference(const record::RunRecord& record, const PlannedPoint& planned) {
+std::string difference(const record::RunRecord& record, const PlannedPoint& planned,
+                       const std::vector<record::OptionRecord>& options) {
   if (record.measurement_version != record::kMeasurementVersion) {
     return fmt::format("measured by version {} of the measurement, this program has {}",
                        record.measurement_version, record::kMeasurementVersion);
   }
   std::vector<analysis::Difference> found;
   const auto then = values_of(record.options, record);
-  for (const auto& [name, now] : values_of(planned.options, record)) {
+  for (const auto& [name, now] : values_of(options, record)) {
     if (const auto earlier = then.find(name); earlier != then.end() && earlier->second != now) {
       found.push_back({name, earlier->second, now});
     }
@@ -92,6 +93,7 @@ bool is_beyond_client(const PlannedPoint& planned,
 }
 
 Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
+                               const OptionsOfPoint& options_of,
                                const std::vector<analysis::SweepRow>& rows,
                                const RecordReader& read_record) {
   Progress progress;
@@ -115,13 +117,15 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
     if (!record && !row.is_alarming()) {
       continue;
     }
-    if (const std::string what = record ? difference(*record, *point) : ""; !what.empty()) {
+    const auto index = static_cast<std::size_t>(point - points.begin());
+    if (const std::string what = record ? difference(*record, *point, options_of(index)) : "";
+        !what.empty()) {
       return Error{fmt::format("{}: {}", row.folder, what)};
     }
     // A plan with more repeats has a point with the name of the earlier check of drift.
     if (point->point.name() == row.folder &&
         (point->point.checks_drift || !row.is_only_for_drift())) {
-      done[static_cast<std::size_t>(point - points.begin())] = true;
+      done[index] = true;
     }
     progress.done.push_back(row);
   }

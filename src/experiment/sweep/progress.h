@@ -14,15 +14,13 @@
 
 namespace raftperf::sweep {
 
-/// A point with everything that its run will be told.
+/// A point with the conditions of its run.
 struct PlannedPoint {
   Point point;
-  std::vector<record::OptionRecord> options;
   analysis::Conditions conditions{};  ///< As far as they are known before the run.
   double rate_per_s = 0;              ///< 0 in a closed loop.
   /// What a fleet's machines are shows only in a run, so their addresses stand for them.
   std::vector<std::string> fleet_nodes{};
-  bool is_identified = true;  ///< A change of its server would show in `conditions`.
 };
 
 /// Whether the point's curve ends at or below it, at one of `analysis::client_limits_of`.
@@ -38,12 +36,16 @@ struct Progress {
 /// Reads the record of the point of that name.
 using RecordReader = std::function<Result<record::RunRecord>(const std::string& name)>;
 
+/// The options of the point with that index.
+using OptionsOfPoint = std::function<std::vector<record::OptionRecord>(std::size_t point)>;
+
 /// A point is done if its row is there, its measurement was not INVALID, and its record is whole.
 /// A point with a safety violation is always done: a repeat could hide the violation.
 /// An error if a system's rows are of another sweep: loads that the plan has not, another set-up or
 /// another method. Unlike runs in one table would pass for a comparison. Rows of systems that the
 /// plan leaves out stand.
 Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
+                               const OptionsOfPoint& options_of,
                                const std::vector<analysis::SweepRow>& rows,
                                const RecordReader& read_record);
 

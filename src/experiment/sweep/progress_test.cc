@@ -156,7 +156,8 @@ class ProgressTest : public ::testing::Test {
   ProgressTest() {
     for (const Point& point :
          points_of("systems = [\"libraft\"]\norder = \"up\"\nrate = [1, 2, 3, 4, 5]")) {
-      points_.push_back({.point = point, .options = {{"warmup", "10s", "default"}}});
+      points_.push_back({.point = point});
+      options_.push_back({{"warmup", "10s", "default"}});
     }
   }
 
@@ -170,11 +171,12 @@ class ProgressTest : public ::testing::Test {
   void measure(std::size_t i, RigStatus rig = RigStatus::kValid) {
     const std::string name = points_[i].point.name();
     add_row("libraft", name, rig);
-    records_[name].options = points_[i].options;
+    records_[name].options = options_[i];
   }
 
   Result<Progress> find() {
-    return find_progress(points_, rows_, [this](const std::string& name) {
+    const auto options_of = [this](std::size_t point) { return options_.at(point); };
+    return find_progress(points_, options_of, rows_, [this](const std::string& name) {
       const auto found = records_.find(name);
       return found == records_.end() ? Result<record::RunRecord>(Error{"no such file"})
                                      : Result<record::RunRecord>(found->second);
@@ -182,6 +184,7 @@ class ProgressTest : public ::testing::Test {
   }
 
   std::vector<PlannedPoint> points_;
+  std::vector<std::vector<record::OptionRecord>> options_;
   std::vector<analysis::SweepRow> rows_;
   std::map<std::string, record::RunRecord> records_;
 };
@@ -215,7 +218,7 @@ TEST_F(ProgressTest, RowsOfAnotherSweepAreRefused) {
 TEST_F(ProgressTest, APlanMayGrowAndLeaveSystemsOut) {
   measure(0);
   add_row("libraft", "libraft-open-2-r2");
-  records_["libraft-open-2-r2"].options = points_[0].options;
+  records_["libraft-open-2-r2"].options = options_[0];
   add_row("aeron", "aeron-open-9-r1");
   const auto progress = find();
   ASSERT_TRUE(progress.ok()) << progress.error();
@@ -226,14 +229,14 @@ TEST_F(ProgressTest, APlanMayGrowAndLeaveSystemsOut) {
 TEST_F(ProgressTest, OtherNodesAreRefused) {
   measure(0);
   records_.begin()->second.options.push_back({"nodes", "10.0.0.1:1", "flag"});
-  points_[0].options.push_back({"nodes", "10.0.0.9:1", "flag"});
+  options_[0].push_back({"nodes", "10.0.0.9:1", "flag"});
   EXPECT_FALSE(find().ok());
 }
 
 TEST_F(ProgressTest, OtherOptionsAreRefusedButPlacesMayDiffer) {
   measure(0);
   records_.begin()->second.options.push_back({"port_base", "7000", "flag"});
-  points_[0].options.push_back({"port_base", "8000", "flag"});
+  options_[0].push_back({"port_base", "8000", "flag"});
   EXPECT_TRUE(find().ok());
   records_.begin()->second.options[0].value = "2s";
   EXPECT_EQ(find().error(), "libraft-open-1-r1-up: warmup was '2s' and is '10s' in the plan");
@@ -242,7 +245,7 @@ TEST_F(ProgressTest, OtherOptionsAreRefusedButPlacesMayDiffer) {
 TEST_F(ProgressTest, TheTargetMayDifferOnlyWithoutFaults) {
   measure(0);
   records_.begin()->second.options.push_back({"p99", "10ms", "default"});
-  points_[0].options.push_back({"p99", "50ms", "flag"});
+  options_[0].push_back({"p99", "50ms", "flag"});
   EXPECT_TRUE(find().ok());
   records_.begin()->second.faults.emplace_back();
   EXPECT_EQ(find().error(), "libraft-open-1-r1-up: p99 was '10ms' and is '50ms' in the plan");

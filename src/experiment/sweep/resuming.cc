@@ -8,6 +8,7 @@
 #include <set>
 
 #include "base/units.h"
+#include "cluster/server_checksum.h"
 #include "record/results_folder.h"
 
 namespace raftperf::experiment {
@@ -50,24 +51,95 @@ std::vector<fs::path> earlier_directories(const fs::path& wanted) {
   return directories;
 }
 
+using Coverage = cluster::ServerChecksum::Coverage;
+
+Coverage coverage_of(const run::Plan& plan) {
+  if (plan.servers && !plan.starts_nodes) {
+    return Coverage::kOutOfReach;
+  }
+  const Coverage of_server = plan.servers
+                                 ? cluster::server_checksum(*plan.servers, plan.start.knobs,
+                                                            plan.plugin_dir, plan.fleet.has_value())
+                                       .coverage
+                                 : Coverage::kComplete;
+  // No checksum covers the build that a fault upgrades to, or a recorded load.
+  const bool upgrades = std::ranges::any_of(plan.faults.schedule, [](const fault::Fault& each) {
+    return each.target() == fault::Target::kEach && !each.argument.empty();
+  });
+  const bool replays = std::ranges::any_of(plan.options, [](const record::OptionRecord& each) {
+    return each.name == "arrival" && each.value != "uniform" && each.value != "poisson";
+  });
+  return std::max(of_server, upgrades || replays ? Coverage::kOutOfReach : Coverage::kComplete);
+}
+
+/// Their results and their exit status would become the command's.
+Result<void> check_no_other_system(const fs::path& folder, const SweepSchedule& plan,
+                                   const std::vector<analysis::SweepRow>& rows) {
+  std::set<std::string> named;
+  for (const SweepRun& run : plan.runs) {
+    named.insert(run.planned.point.system);
+  }
+  for (const analysis::SweepRow& row : rows) {
+    if (!named.contains(row.system)) {
+      return Error{fmt::format("{} has results of {}, which this command does not name",
+                               folder.string(), row.system)};
+    }
+  }
+  return {};
+}
+
+/// The rows of a directory that the command may continue without being told to.
+Result<std::vector<analysis::SweepRow>> own_rows_in(const fs::path& folder,
+                                                    const SweepSchedule& plan) {
+  if (!sweep::is_available(folder)) {
+    return Error{folder.string() + " is in use, or holds other files"};
+  }
+  TRY_ASSIGN(auto rows, sweep::read_rows_of(folder));
+  TRY(check_no_other_system(folder, plan, rows));
+  TRY(check_reusable(folder, plan, rows));
+  return rows;
+}
+
 }  // namespace
+
+Result<void> check_reusable(const fs::path& folder, const SweepSchedule& plan,
+                            const std::vector<analysis::SweepRow>& rows) {
+  const std::set<std::string> finished = sweep::finished_in(folder);
+  std::set<std::string> stored;
+  for (const analysis::SweepRow& row : rows) {
+    stored.insert(row.folder);
+  }
+  for (const SweepRun& run : plan.runs) {
+    const sweep::Point& point = run.planned.point;
+    const Coverage coverage =
+        stored.contains(point.name()) ? coverage_of(run.session) : Coverage::kComplete;
+    if (coverage == Coverage::kUndeclared) {
+      return Error{fmt::format(
+          "{} has results of {}, whose server may have changed since: its executable may start "
+          "files that the system definition does not list in `files`",
+          folder.string(), point.system)};
+    }
+    // The user can declare nothing here, so an interrupted command may still continue.
+    if (coverage == Coverage::kOutOfReach && finished.contains(point.name())) {
+      return Error{
+          fmt::format("{} has finished results of {}, whose servers or load may have changed since",
+                      folder.string(), point.system)};
+    }
+  }
+  return {};
+}
 
 Result<sweep::Progress> progress_in(const fs::path& folder, const SweepSchedule& plan,
                                     std::vector<analysis::SweepRow> rows,
                                     const std::function<void(const std::string&)>& warn) {
   std::erase_if(rows, [&plan](const auto& row) { return plan.sequel && !row.fault.empty(); });
-  const std::set<std::string> finished = sweep::finished_in(folder);
   std::vector<sweep::PlannedPoint> points;
   points.reserve(plan.runs.size());
   for (const SweepRun& run : plan.runs) {
-    if (!run.planned.is_identified && finished.contains(run.planned.point.name())) {
-      return Error{
-          fmt::format("{} has finished results of {}, whose servers may have changed since",
-                      folder.string(), run.planned.point.system)};
-    }
     points.push_back(run.planned);
   }
-  auto progress = sweep::find_progress(points, rows, [&](const std::string& name) {
+  const auto options_of = [&plan](std::size_t point) { return plan.runs[point].session.options; };
+  auto progress = sweep::find_progress(points, options_of, rows, [&](const std::string& name) {
     auto found = record::read_record(folder / name / "run.json");
     if (!found) {
       warn(found.error());
@@ -86,9 +158,7 @@ Result<sweep::Progress> progress_in(const fs::path& folder, const SweepSchedule&
 Result<fs::path> find_resumable(const fs::path& wanted, const SweepSchedule& plan) {
   std::string reason;
   for (const fs::path& folder : earlier_directories(wanted)) {
-    const auto rows = sweep::is_available(folder)
-                          ? sweep::read_rows_of(folder)
-                          : Error{folder.string() + " is in use, or holds other files"};
+    const auto rows = own_rows_in(folder, plan);
     const auto whole = rows && plan.sequel ? plan.sequel(*rows) : Error{};
     const SweepSchedule& known = whole ? *whole : plan;
     const auto progress =

@@ -90,12 +90,12 @@ std::vector<analysis::SweepRow> rows_of(const RunRecord& a, const RunRecord& b) 
 
 bool resumes(const RunRecord& stored, const RunRecord& planned) {
   const PlannedPoint point{.point = {.system = "braft", .conditions = "braft"},
-                           .options = planned.options,
                            .conditions = analysis::conditions_of(planned)};
   analysis::SweepRow row = analysis::sweep_row(stored);
   row.folder = point.point.name();
   const auto progress = find_progress(
-      {point}, {row}, [&stored](const std::string& /*name*/) { return Result(stored); });
+      {point}, [&planned](std::size_t /*point*/) { return planned.options; }, {row},
+      [&stored](const std::string& /*name*/) { return Result(stored); });
   return progress && progress->to_do.empty();
 }
 

@@ -78,9 +78,12 @@ TEST_F(Sweep, ResumesAfterARunWasFittedToAConnectionLimit) {
   measure_plan("systems = ['libraft']\nrate = 100\n");
   const auto resume = [&] {
     const auto runs = plan_sweep(folder() / "plan.toml", {}, options_, place_);
-    return sweep::find_progress({runs->front().planned}, results_.rows(), [](const std::string&) {
-      return Result(record::RunRecord{.options = {{"max_inflight", "150", "system"}}});
-    });
+    return sweep::find_progress(
+        {runs->front().planned},
+        [&runs](std::size_t /*point*/) { return runs->front().session.options; }, results_.rows(),
+        [](const std::string&) {
+          return Result(record::RunRecord{.options = {{"max_inflight", "150", "system"}}});
+        });
   };
   EXPECT_EQ(resume()->done.size(), 1U);
   ASSERT_TRUE(options_.give("max-inflight", "1000").ok());

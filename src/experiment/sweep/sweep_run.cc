@@ -10,8 +10,7 @@ namespace raftperf::experiment {
 using Duration = sweep::Timetable::Duration;
 
 SweepRun at_point(const sweep::Point& point, run::Plan session) {
-  sweep::PlannedPoint planned{
-      .point = point, .options = session.options, .conditions = run::expected_conditions(session)};
+  sweep::PlannedPoint planned{.point = point, .conditions = run::expected_conditions(session)};
   if (session.load.mode == load::LoadMode::kOpen) {
     planned.rate_per_s = session.load.schedule.highest_rate().per_second();
   }
@@ -20,8 +19,7 @@ SweepRun at_point(const sweep::Point& point, run::Plan session) {
     std::ranges::transform(session.load.driver.nodes, planned.fleet_nodes.begin(),
                            [](const net::Endpoint& node) { return to_string(node); });
   }
-  planned.is_identified =
-      !session.servers || (session.starts_nodes && !planned.conditions.server.empty());
+  session.options.shrink_to_fit();  // A sweep holds thousands of plans.
   return {.planned = std::move(planned), .session = std::move(session)};
 }
 
