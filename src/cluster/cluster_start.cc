@@ -186,7 +186,7 @@ Result<fs::path> Cluster::data_of(int node, DataMedium medium, std::uint64_t run
 Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
   TRY_ASSIGN(const std::string durability, resolve_durability(system_, options.durability));
   TRY_ASSIGN(const auto knobs, resolve_knobs(system_, options.knobs));
-  const std::string server = server_checksum(system_, place_.build, !is_here());
+  const std::string server = server_checksum(system_, knobs, place_.build, !is_here()).value;
   const std::uint64_t run_token = run_token_.value_or(0);
   const std::string word = token_text(new_run_token());  // Nodes tell the run token to any client.
   const DataMedium medium = system_.durability.at(durability).medium;

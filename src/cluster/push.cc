@@ -14,6 +14,7 @@
 #include <system_error>
 
 #include "base/files.h"
+#include "cluster/shared_libraries.h"
 #include "config/placeholders.h"
 #include "config/system_descriptor.h"
 #include "host/shell_text.h"
@@ -33,13 +34,6 @@ constexpr std::array kCLibrary{"ld-linux",    "libc.",   "libm.",  "libmvec.",
 
 bool is_c_library(const std::string& name) {
   return std::ranges::any_of(kCLibrary, [&](const char* part) { return name.starts_with(part); });
-}
-
-/// Whether it is a program or library, and no script.
-bool is_elf(const fs::path& file) {
-  char beginning[kElf.size()] = {};
-  std::ifstream(file, std::ios::binary).read(beginning, sizeof beginning);
-  return std::string_view(beginning, sizeof beginning) == kElf;
 }
 
 /// Collects files without repeating one, and what they say of themselves.
@@ -69,31 +63,9 @@ class Collector {
   /// A program or library with every library that it needs.
   Result<void> add_program(const fs::path& source, const fs::path& target) {
     add(source, target);
-    if (!is_elf(source)) {
-      return {};
-    }
-    const auto listed = output_of({"ldd", source.string()});
-    if (!listed) {
-      return listed.error().find("not a dynamic executable") != std::string::npos
-                 ? Result<void>()
-                 : Error{"ldd: " + listed.error()};
-    }
-    // "libfmt.so.9 => /lib/libfmt.so.9 (0x...)", "/lib64/ld-linux-x86-64.so.2 (0x...)"
-    std::istringstream lines(*listed);
-    for (std::string line; std::getline(lines, line);) {
-      std::istringstream words(line);
-      std::string name;
-      std::string arrow;
-      std::string path;
-      words >> name >> arrow >> path;
-      if (path == "not") {
-        return Error{fmt::format("{} needs {}, which is not on this machine",
-                                 source.filename().string(), name)};
-      }
-      const fs::path library = arrow == "=>" ? path : name;
-      if (library.is_absolute()) {
-        add_library(library);
-      }
+    TRY_ASSIGN(const auto libraries, shared_libraries(source));
+    for (const fs::path& library : libraries) {
+      add_library(library);
     }
     return {};
   }
@@ -176,6 +148,9 @@ Result<void> add_tree(const fs::path& base, const fs::path& path, const fs::path
 Result<void> add_files(const SystemDescriptor& system, const fs::path& build,
                        Collector& collector) {
   for (const std::string& name : system.files) {
+    if (name.starts_with('/')) {
+      continue;  // It is installed on the machines.
+    }
     const std::string placeholder = leading_placeholder(name);
     const fs::path base = folder_placeholders(system, build).at(placeholder);
     TRY(add_tree(base, base / name.substr(name.find('/') + 1), place_of_folder(system, placeholder),
@@ -190,7 +165,8 @@ Result<void> add_own_build(const SystemDescriptor& system, const fs::path& progr
   const fs::path target = place_of_own_build(system, program);
   for (const std::string& name : system.files) {
     const fs::path beside = program.parent_path() / name.substr(name.find('/') + 1);
-    if (std::error_code ignored; !is_elf(program) && fs::exists(beside, ignored)) {
+    if (std::error_code ignored;
+        !is_elf(program) && !name.starts_with('/') && fs::exists(beside, ignored)) {
       TRY(add_tree(program.parent_path(), beside, target.parent_path(), collector));
     }
   }
