@@ -15,6 +15,7 @@
 #include "report/printed.h"
 #include "report/report.h"
 #include "report/run_conclusion.h"
+#include "report/stored_search.h"
 #include "report/terminal.h"
 #include "report/value_text.h"
 
@@ -30,7 +31,11 @@ record::Json analysis_json(const report::Subject& subject,
                     {"series", to_json(subject.findings)},
                     {"scorecard", analysis::to_json(card)},
                     {"safety_violations", conclude::violation_lines(subject.inputs.rows)},
-                    {"run", nullptr}};
+                    {"run", nullptr},
+                    {"random", record::Json::array()}};
+  for (const report::StoredSearch& search : subject.inputs.searches) {
+    json["random"].push_back(*search.json);
+  }
   add_to_answer(comparisons, json["answer"]);
   if (is_single_run(subject.inputs)) {
     report::add_conclusion(subject.inputs.runs.front().record, subject.answer.target, {},
@@ -84,8 +89,9 @@ class AnalyzeCommand final : public Command {
     } else if (markdown_) {
       constexpr auto kMarkdown = report::Format::kMarkdown;
       say(stdout, "{}",
-          printed(is_single_run(inputs) ? make_analysis(subject)
-                                        : make_summary(inputs.rows, subject.answer, kMarkdown),
+          printed(with_searches(inputs, is_single_run(inputs)
+                                            ? make_analysis(subject)
+                                            : make_summary(inputs.rows, subject.answer, kMarkdown)),
                   kMarkdown, report::detail_of(verbose_)));
       for (const std::string& note : findings.notes) {
         if (!findings.series.empty() || comparisons.empty()) {  // Else no row was left out.
@@ -96,7 +102,8 @@ class AnalyzeCommand final : public Command {
         say(stdout, "\nLeft out: {}\n", markdown_text(left_out));
       }
     } else {
-      say(stdout, "{}", text_page(make_analysis(subject), report::Detail::kFull));
+      say(stdout, "{}",
+          text_page(with_searches(inputs, make_analysis(subject)), report::Detail::kFull));
     }
     for (const std::string& left_out : inputs.left_out) {
       say(stderr, "raftperf: left out: {}\n", left_out);
@@ -107,7 +114,9 @@ class AnalyzeCommand final : public Command {
         say(stderr, "raftperf: {}\n", printable_text(note));
       }
     }
-    if (const int status = conclusion_of(subject.answer.statements).status; status != kDone) {
+    const int status =
+        status_with_searches(inputs, conclusion_of(subject.answer.statements).status);
+    if (status != kDone || !inputs.searches.empty()) {
       return status;
     }
     if (findings.series.empty() && card.empty() && comparisons.empty() && !is_single_run(inputs) &&

@@ -31,6 +31,11 @@ struct StoredSide : analysis::Side {
 
 Result<StoredSide> read_side(const fs::path& path, const std::string& only) {
   TRY_ASSIGN(auto inputs, report::read_inputs({path}));
+  if (inputs.rows.empty()) {
+    return Error{fmt::format(
+        "{}: a search for bugs has no measurements to compare; open it with raftperf analyze",
+        path.string())};
+  }
   for (const std::string& left_out : inputs.left_out) {
     say(stderr, "raftperf: left out: {}\n", left_out);
   }

@@ -26,6 +26,7 @@
 #include "record/csv_lines.h"
 #include "record/results_folder.h"
 #include "report/equal_set_ups.h"
+#include "report/stored_search.h"
 
 namespace raftperf::report {
 namespace {
@@ -82,6 +83,7 @@ class Reader {
         read_unmeasured(file);
       }
       if (fs::is_directory(file, ignored) || file.filename() == "run.json" ||
+          (file.filename() == kSearchFile && !fs::is_other(file, ignored)) ||
           (has_extension(file, ".csv") && !timeline && file.filename() != "nodes.csv" &&
            file.filename() != "watch.csv" && !fs::is_other(file, ignored))) {
         read(file);
@@ -274,6 +276,14 @@ class Reader {
     if (!is_new(path)) {
       return;
     }
+    if (path.filename() == kSearchFile) {
+      if (auto search = read_search(path)) {
+        inputs_.searches.push_back(*std::move(search));
+      } else {
+        inputs_.left_out.push_back(search.error());
+      }
+      return;
+    }
     if (has_extension(path, ".json")) {
       auto record = record::read_record(path);
       if (record) {
@@ -334,7 +344,7 @@ Result<Inputs> read_inputs(const std::vector<fs::path>& paths) {
     reader.read(path);
   }
   Inputs inputs = reader.take();
-  if (inputs.rows.empty()) {
+  if (inputs.rows.empty() && inputs.searches.empty()) {
     return Error{inputs.left_out.empty() ? fmt::format("{}: no run.json and no sweep table in it",
                                                        paths.front().string())
                                          : inputs.left_out.front()};

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "base/escape.h"
+#include "report/stored_search.h"
 #include "report/wrapping.h"
 
 namespace raftperf::report {
@@ -140,6 +141,10 @@ std::string text_page(const Document& document, Detail detail) {
   Document shown = concluding({document.standfirst, document.evidence, document.advice});
   shown.conditions = document.conditions;
   for (const Section& section : document.sections) {
+    if (section.id.starts_with(kSearchSection)) {
+      shown.sections.push_back(section);
+      continue;
+    }
     Section part{.title = section.title};
     std::ranges::copy_if(section.blocks, std::back_inserter(part.blocks),
                          [detail](const Block& block) { return is_shown(block, detail); });

@@ -22,6 +22,7 @@
 #include "report/scorecard.h"
 #include "report/sections.h"
 #include "report/side_by_side.h"
+#include "report/stored_search.h"
 #include "report/value_text.h"
 #include "report/versions.h"
 
@@ -72,6 +73,7 @@ std::vector<Section> sections_of(const Subject& subject,
 }
 
 /// The inputs by machine and place of the servers, in the order of their first rows.
+/// REQUIRES: there are rows.
 std::vector<Inputs> places_of(const Inputs& inputs) {
   std::vector<std::pair<std::string, std::string>> keys;
   std::vector<Inputs> places;
@@ -314,6 +316,9 @@ Document make_overview(const Inputs& inputs, const Inputs& curves, const analysi
   Document document = concluding(conclude::conclusion_of(conclude::statements_of(inputs.rows)));
   document.title = title_of(systems_of(inputs.rows)) + " under load";
   document.facts = facts(inputs);
+  if (curves.rows.empty()) {
+    return document;
+  }
   if (Section section = side_by_side_section(places_of(curves), target); !section.blocks.empty()) {
     document.sections.push_back(std::move(section));
   }
@@ -322,6 +327,9 @@ Document make_overview(const Inputs& inputs, const Inputs& curves, const analysi
 
 Document make_report(const Inputs& inputs, const analysis::Target& target,
                      double p99_over_p50_max) {
+  if (inputs.rows.empty()) {
+    return with_searches(inputs);
+  }
   std::vector<std::string> systems = systems_of(inputs.rows);
   for (const auto& [system, why] : inputs.unmeasured) {
     systems.push_back(system);
@@ -341,7 +349,7 @@ Document make_report(const Inputs& inputs, const analysis::Target& target,
     document.standfirst.insert(0, all.headline + " ");
     document.status = all.status;
   }
-  return document;
+  return with_searches(inputs, std::move(document));
 }
 
 Document make_summary(const std::vector<SweepRow>& rows, const analysis::Answer& answer,

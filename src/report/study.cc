@@ -8,6 +8,7 @@
 
 #include "analysis/findings.h"
 #include "report/report.h"
+#include "report/stored_search.h"
 
 namespace raftperf::report {
 namespace {
@@ -65,6 +66,7 @@ Document make_study(const std::vector<Experiment>& experiments, double p99_over_
   for (const auto& [name, inputs, target] : experiments) {
     Document& document = documents.emplace_back(make_report(inputs, target, p99_over_p50_max));
     std::ranges::copy(inputs.rows, std::back_inserter(all.rows));
+    std::ranges::copy(inputs.searches, std::back_inserter(all.searches));
     if (has_a_curve(inputs)) {
       std::ranges::copy(inputs.rows, std::back_inserter(curves.rows));
     }
@@ -73,6 +75,9 @@ Document make_study(const std::vector<Experiment>& experiments, double p99_over_
     arrange(document);
   }
   Document study = make_overview(all, curves, experiments.front().target);
+  // Each search has its summary in the section of its experiment.
+  std::ranges::for_each(all.searches, [](StoredSearch& search) { search.summary.clear(); });
+  study = with_searches(all, std::move(study));
   for (Document& document : documents) {
     study.status = study.status == kDone ? document.status : study.status;
     study.others.push_back(std::move(document));
