@@ -40,7 +40,7 @@ class Writer {
   void add_section(const Section& section, int level) {
     if (section.collapsed) {
       add(fmt::format("<details><summary>{}</summary>\n", escape_html(section.title)));
-    } else {
+    } else if (!section.title.empty()) {
       add_heading(level, section.title);
     }
     Blocks text;
@@ -74,9 +74,9 @@ class Writer {
 std::string markdown_page(const Document& document, const std::filesystem::path& charts) {
   Writer writer(charts);
   writer.add_heading(1, document.title);
-  writer.add(markdown_text(document.facts +
-                           (document.standfirst.empty() ? "." : ". " + document.standfirst)) +
-             "\n");
+  const std::string facts =
+      document.facts.empty() ? "" : document.facts + (document.standfirst.empty() ? "." : ". ");
+  writer.add(markdown_text(facts + document.standfirst) + "\n");
   for (const Document& experiment : document.others) {
     writer.add_experiment(experiment);
   }
