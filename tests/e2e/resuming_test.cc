@@ -111,6 +111,18 @@ TEST_F(Resuming, FinishedResultsOfAServerBehindNodesAreNeverUsedAgain) {
   EXPECT_EQ(sweep("libraft", "[1]", nodes + Words{"--out", "results/plan"}).status, 2);
 }
 
+TEST_F(Resuming, ADryRunNeedsLessThan50KilobytesForEachPoint) {
+  std::string rates;
+  for (int rate = 100; rate < 600; ++rate) {
+    rates += std::to_string(rate) + ",";
+  }
+  std::ofstream(here() / "plan.toml")
+      << "systems = ['etcd-raft']\nexecutable = '/bin/sh'\nrepeats = 3\nrate = [" << rates << "]";
+  const Ended ended = run({"sweep", "plan.toml", "--dry-run"}, {.shell = "ulimit -d 75000"});
+  EXPECT_EQ(ended.status, 0) << ended.err;
+  EXPECT_TRUE(has(ended.out, "1501 of 1501 points to measure"));
+}
+
 TEST_F(Resuming, ATruncatedTableIsRebuiltFromItsRecords) {
   describe("first");
   sweep("./mine.toml", "[1, 2]", place());

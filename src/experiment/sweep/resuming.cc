@@ -115,7 +115,7 @@ Result<void> check_reusable(const fs::path& folder, const SweepSchedule& plan,
         stored.contains(point.name()) ? coverage_of(run.session) : Coverage::kComplete;
     if (coverage == Coverage::kUndeclared) {
       return Error{fmt::format(
-          "{} has results of {}, whose server may have changed since: its executable may start "
+          "{} has results of {}, whose server may have changed since: its executable may run "
           "files that the system definition does not list in `files`",
           folder.string(), point.system)};
     }
