@@ -35,6 +35,7 @@ TEST(StoredPlan, OfTheLastReleaseOpens) {
   ASSERT_TRUE(options.resolve("tests/releases/9505dbab/random/1/repeat.toml").ok());
   ASSERT_TRUE(options.give("executable", "/bin/sh").ok());
   ASSERT_TRUE(options.give("set", "election_timeout=100ms").ok());  // Without the planted defect.
+  ASSERT_TRUE(options.give("check", "off").ok());                   // The checker may not be built.
   Place place = planning::kHere;
   place.is_dry_run = true;
   const auto planned = make_plan(options, "examples/kv/kv.toml", place);

@@ -54,9 +54,20 @@ class Builds : public ToolTest {
 };
 
 TEST_F(Builds, ASlowBuildFailsTheJob) {
+  // The runs of a script are never reused, so the builds are compiled and a launcher slows one.
+  for (const char* name : {"old", "new"}) {
+    std::filesystem::copy_file(RAFTPERF_PROGRAM "-stub", here() / name);
+  }
+  std::ofstream(here() / "launch")
+      << "#!/bin/sh\ncase $1 in */new) exec \"$@\" --delay 400ms ;; esac\nexec \"$@\"\n";
+  std::filesystem::permissions(here() / "launch", std::filesystem::perms::owner_all);
+  std::ofstream(here() / "mine.toml") << R"(extends = "static-http"
+files = ["{system}/launch"]
+start.command = ["{system}/launch", "{executable}", "--protocol", "http",
+                 "--listen", "{address.client}", "--run-token", "{run_token}"]
+)";
   const Words command =
-      Words{"ab",       "static-http", build("old", ""), build("new", "--delay 400ms"),
-            "--margin", "10%",         "--repeats",      "4"} +
+      Words{"ab", "./mine.toml", "./old", "./new", "--margin", "10%", "--repeats", "4"} +
       one_node() + brief();
   const Ended ended = start(command).wait(2 * kLong);
   SCOPED_TRACE(ended.out + ended.err);
@@ -84,7 +95,7 @@ TEST_F(Builds, ASlowBuildFailsTheJob) {
   const Ended analysed = run({"analyze", out(), "--json"});
   EXPECT_EQ(analysed.status, 0);
   EXPECT_EQ(nlohmann::json::parse(analysed.out)["answer"], result["answer"]);
-  build("new", "");
+  std::ofstream(here() / "new", std::ios::app) << "rebuilt";
   const Ended rebuilt = run(command);
   EXPECT_EQ(rebuilt.status, 2);
   EXPECT_NE(rebuilt.err.find("executable_checksum was"), std::string::npos) << rebuilt.err;

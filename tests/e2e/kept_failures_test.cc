@@ -75,10 +75,27 @@ profiles.uniform = { operation = "append", request_bytes = 64 }
 
 TEST_P(KeptFailure, FailsAbAlsoWhenItIsResumed) {
   plant(20'000);
-  const Words command =
-      Words{"ab", "./good.toml", "./good", "./bad",     "--margin", "50%",   "--repeats",
-            "3",  "--warmup",    "200ms",  "--measure", "600ms",    "--json"} +
-      place();
+  // The runs of a script are reused only if it is the definition's own, with `files`.
+  std::ofstream(here() / "either")
+      << "#!/bin/bash\nexec \"$(dirname \"$0\")/${*: -1}\" \"${@:1:$#-1}\"\n";
+  std::filesystem::permissions(here() / "either", std::filesystem::perms::owner_all);
+  std::ofstream(here() / "either.toml") << "extends = './good.toml'\nexecutable = './either'\n"
+                                           "files = ['{system}/good', '{system}/bad']\n";
+  const Words command = Words{"ab",
+                              "./either.toml",
+                              "--between",
+                              "server_flags=good",
+                              "server_flags=bad",
+                              "--margin",
+                              "50%",
+                              "--repeats",
+                              "3",
+                              "--warmup",
+                              "200ms",
+                              "--measure",
+                              "600ms",
+                              "--json"} +
+                        place();
   for (const char* attempt : {"first", "resumed"}) {
     const Ended ended = start(command).wait(2 * kLong);
     SCOPED_TRACE(attempt + ended.err);
