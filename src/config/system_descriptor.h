@@ -51,7 +51,6 @@ struct SystemDescriptor {
     bool for_driver = false;      ///< The client's driver gets it as well as the servers.
     std::string fleet_default{};  ///< Replaces the default with `--on fleet`; "" for none.
     std::string tmpfs_default{};  ///< Replaces it where the data are on tmpfs; "" for none.
-    bool is_optional = false;     ///< The user's own build gets it only if a value was chosen.
     std::string decides{};        ///< How its default decides a figure; "" if it does not.
 
     /// What `--set` may say. Valid as long as this knob.
@@ -70,7 +69,6 @@ struct SystemDescriptor {
     /// Replaces the description's protocol where the nodes are started for the run; may be empty.
     std::string started_protocol{};
     std::vector<std::string> started_arguments{};  ///< They make the server speak it.
-    bool is_started_optional = false;              ///< Older builds of the server do not speak it.
   };
 
   /// Software that must be installed on the machines of a fleet.
@@ -159,7 +157,7 @@ struct SystemDescriptor {
   std::string build;                  ///< The command that builds it, for a person.
   std::string how_to_get;             ///< What to install first, for a person.
   std::vector<std::string> packages;  ///< Debian packages that a machine needs to run it.
-  std::vector<std::string> files;     ///< Below {build} or {system}, needed beside the executable.
+  std::vector<std::string> files;     ///< What the executable runs; see `server_checksum`.
   std::string executable;             ///< As written; `find_executable` resolves it.
   std::optional<std::int64_t>
       in_flight_max;  ///< Nothing, or 0 in the file: the load generator's default.
@@ -276,9 +274,7 @@ class ClusterLayout {
 };
 
 /// Makes the description that of nodes which are started for a run of `profile`, if it has one.
-/// `changes_build`: a fault will replace the executable.
-void use_started_protocol(SystemDescriptor& system, const std::string& profile,
-                          bool changes_build = false);
+void use_started_protocol(SystemDescriptor& system, const std::string& profile);
 
 /// Whether the executable, a package or a requirement of the description is Java.
 bool runs_on_jvm(const SystemDescriptor& system);

@@ -146,8 +146,7 @@ void read_profiles(TomlReader& top, SystemDescriptor& system) {
   add_default_profiles(system.profiles);
 }
 
-void use_started_protocol(SystemDescriptor& system, const std::string& profile,
-                          bool /*changes_build*/) {
+void use_started_protocol(SystemDescriptor& system, const std::string& profile) {
   const auto found = system.profiles.find(profile);
   if (found == system.profiles.end() || found->second.started_protocol.empty()) {
     return;
