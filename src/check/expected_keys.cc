@@ -30,11 +30,11 @@ struct KeyWrites {
 ExpectedKeys::ExpectedKeys(SentStream sent)
     : sent_(std::move(sent)), keys_(acknowledged_writes(sent_.run)) {
   for (const NumberRun& run : keys_) {
-    ends_.push_back(size() + run.end - run.first);
+    ends_.push_back(written() + run.end - run.first);
   }
   // Steps of the golden ratio spread evenly, and one without a common divisor visits every key.
-  stride_ = std::max<std::uint64_t>(1, size() * 618 / 1000);
-  while (std::gcd(stride_, size()) > 1) {
+  stride_ = std::max<std::uint64_t>(1, written() * 618 / 1000);
+  while (written() > 0 && std::gcd(stride_, written()) > 1) {
     ++stride_;
   }
 }
@@ -77,13 +77,20 @@ ExpectedKeys ExpectedKeys::of_history(const load::History& history, load::TimePo
 }
 
 std::uint64_t ExpectedKeys::key_at(std::uint64_t position) const {
-  const std::uint64_t index = position * stride_ % size();
+  if (overwritten_ && position == 0) {
+    return kOverwrittenKey;
+  }
+  const std::uint64_t index = position * stride_ % written();
   const auto end = std::ranges::upper_bound(ends_, index);
   return keys_.at(static_cast<std::size_t>(end - ends_.begin())).end - (*end - index);
 }
 
-std::array<std::uint64_t, 2> ExpectedKeys::values_of(std::uint64_t key) const {
-  return values_.empty() ? std::array{key, key} : values_.at(key - sent_.run.front().numbers.first);
+ExpectedValue ExpectedKeys::value_of(std::uint64_t key) const {
+  if (overwritten_ && key == kOverwrittenKey) {
+    return {*overwritten_, {key, key}};
+  }
+  return {sent_.id, values_.empty() ? std::array{key, key}
+                                    : values_.at(key - sent_.run.front().numbers.first)};
 }
 
 }  // namespace raftperf::run

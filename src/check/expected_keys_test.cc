@@ -16,12 +16,22 @@ TEST(ExpectedKeys, AreTheAcknowledgedWritesEachOnceAndSpreadFromTheStart) {
   std::set<std::uint64_t> keys;
   for (std::uint64_t position = 0; position < expected.size(); ++position) {
     keys.insert(expected.key_at(position));
-    EXPECT_TRUE(position != 10 || *keys.rbegin() >= 500);
+    EXPECT_TRUE(position != 15 || *keys.rbegin() >= 500);
   }
   EXPECT_EQ(keys.size(), 100U);
   EXPECT_EQ(*keys.lower_bound(110), 120U);
   EXPECT_EQ(*keys.lower_bound(199), 500U);
   EXPECT_EQ(*keys.rbegin(), 510U);
+}
+
+TEST(ExpectedKeys, BeginWithTheOverwrittenKeyInItsOwnStream) {
+  auto expected = ExpectedKeys::of_writes({.id = 7, .run = {{.numbers = {100, 102}}}});
+  expected.add_overwritten_key(9);
+  ASSERT_EQ(expected.size(), 3U);
+  EXPECT_EQ((std::set{expected.key_at(1), expected.key_at(2)}),
+            (std::set<std::uint64_t>{100, 101}));
+  EXPECT_EQ(expected.value_of(expected.key_at(0)).stream, 9U);
+  EXPECT_EQ(expected.value_of(100), (ExpectedValue{7, {100, 100}}));
 }
 
 TEST(ExpectedKeys, OfAHistoryHideNoWriteThatWasNotRead) {
@@ -46,8 +56,8 @@ TEST(ExpectedKeys, OfAHistoryHideNoWriteThatWasNotRead) {
   EXPECT_EQ(send(OperationKind::kSet, 15, load::Outcome::kUnknown), 2U);
   const auto expected = ExpectedKeys::of_history(history, {});
   EXPECT_EQ(expected.size(), 2U);
-  EXPECT_EQ(expected.values_of(kFirst), (std::array<std::uint64_t, 2>{11, 11}));
-  EXPECT_EQ(expected.values_of(kFirst + 1), (std::array<std::uint64_t, 2>{13, 14}));
+  EXPECT_EQ(expected.value_of(kFirst).values, (std::array<std::uint64_t, 2>{11, 11}));
+  EXPECT_EQ(expected.value_of(kFirst + 1).values, (std::array<std::uint64_t, 2>{13, 14}));
   EXPECT_EQ(expected.sent().rewritten, (NumberSet{{kFirst + 1, kFirst + 2}}));
 }
 

@@ -53,12 +53,17 @@ TEST_F(AuditByMarkers, PassesCompleteLists) {
   EXPECT_EQ(audit().detail, "all 10 acknowledged writes are on 3 nodes");
 }
 
-TEST_F(AuditByMarkers, TakesNoOtherKeyForAMarker) {
-  keys_[2].insert(5000);
-  applying_ = 2;
-  EXPECT_EQ(audit().status, SafetyStatus::kViolated) << "nobody sent that write";
-  ASSERT_EQ(evidence_.stuck.size(), 1U);
-  EXPECT_EQ(evidence_.stuck[0].node, 2);
+TEST(MarkedReplicas, TakeNoOtherKeyForAMarker) {
+  const auto list = [](std::size_t /*node*/, auto /*timeout*/) -> Result<wire::AppliedWrites> {
+    wire::AppliedWrites applied{.count = 1};
+    applied.numbers.add(5000);
+    return applied;
+  };
+  MarkedReplicas replicas({.list = list,
+                           .write = [](std::uint64_t /*number*/) { return Result<void>(); },
+                           .nodes = 1,
+                           .first_marker = 100});
+  EXPECT_EQ(cluster::decide_leader(replicas.look(std::chrono::seconds{1})).leader, -1);
 }
 
 TEST_F(AuditByMarkers, AReplicaWithTheMarkerHasLostWhatItLacks) {

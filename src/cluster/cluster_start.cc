@@ -212,9 +212,8 @@ Result<std::vector<Json>> Cluster::describe_jobs(const StartOptions& options) {
       for (auto& [placeholder, base] : system.base_folders) {
         base = system.folder / placeholder;
       }
-      const std::string& installed = installed_executables_[machine_of(node)];
-      context.executable =
-          installed.empty() ? remote_executable(system_, place_.build, folder) : installed;
+      const std::string& own = installed_executables_[machine_of(node)];
+      context.executable = own.empty() ? remote_executable(system_, place_.build, folder) : own;
       context.build = folder + "/bin";
     }
     TRY_ASSIGN(const fs::path data, data_of(node, medium, run_token, options));

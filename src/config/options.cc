@@ -513,7 +513,7 @@ constexpr std::array kOptions{
     OptionSpec{.name = "check-timeout",
                .value = "TIME",
                .standard = "60s",
-               .help = "time limit of --check; then it is undecided",
+               .help = "time limit of a history check or a read-back",
                .type = time(1ms, "60s"),
                .scope = Scope::kCluster,
                .role = Role::kMethod,

@@ -53,7 +53,7 @@ TEST(Keys, OfAHistoryOverlapWithinTheCheckersLimits) {
   History history(1U << 30U);
   HandDriven load({.mode = LoadMode::kClosed,
                    .slots = 10,
-                   .workload = {.kind = OperationKind::kSet, .read_percent = 50},
+                   .workload = {.kind = OperationKind::kCompareAndSet, .read_percent = 50},
                    .leader = 0,
                    .hook = history.add_worker(10, 5000)});
   std::map<std::pair<TimePoint, std::uint64_t>, int> at_once;
@@ -63,7 +63,7 @@ TEST(Keys, OfAHistoryOverlapWithinTheCheckersLimits) {
     load.run(250, [&](const Operation& operation) {
       ++at_once[{load.now(), operation.key}];
       const bool matters = outcome == Outcome::kOk ||
-                           (outcome == Outcome::kUnknown && operation.kind == OperationKind::kSet);
+                           (outcome == Outcome::kUnknown && operation.kind != OperationKind::kGet);
       recordable += matters && operation.key >= history.first_key() ? 1U : 0U;
       return Completion{.outcome = outcome};
     });
@@ -85,24 +85,20 @@ TEST(Keys, OfAHistoryOverlapWithinTheCheckersLimits) {
 
 TEST(Keys, OfAHistoryKeepTheValueThatAnOutageMayHaveLost) {
   History history(1U << 30U);
-  HandDriven load({.mode = LoadMode::kClosed,
-                   .slots = 1,
-                   .workload = {.kind = OperationKind::kSet},
-                   .leader = 0,
-                   .hook = history.add_worker(1, 5000)});
-  std::set<std::uint64_t> keys;
-  const auto accept = [&keys](const Operation& operation) {
-    keys.insert(operation.key);
-    return Completion{};
+  const auto hook = history.add_worker(1, 5000);
+  const auto send = [&hook](OperationKind kind, std::uint64_t value, TimePoint now) {
+    Operation operation{.kind = kind, .value = value};
+    hook->scheduled(0, now, 0, now);
+    hook->prepare(operation);
+    hook->ended({.value = value}, now, now);
+    return operation.key;
   };
-  load.run(10, accept);
-  EXPECT_EQ(keys.size(), 1U);
-  // No write has an unknown outcome.
-  load.run(100, [](const Operation&) {
-    return Completion{.outcome = Outcome::kRejected, .reason = Reason::kBusy};
-  });
-  load.run(10, accept);
-  EXPECT_EQ(keys.size(), 2U);
+  const TimePoint start;
+  const std::uint64_t key = send(OperationKind::kSet, 1, start);
+  send(OperationKind::kGet, 1, start);
+  EXPECT_EQ(send(OperationKind::kSet, 2, start + History::kOverwriteWithin), key);
+  send(OperationKind::kGet, 2, start + History::kOverwriteWithin);
+  EXPECT_NE(send(OperationKind::kSet, 3, start + 3 * History::kOverwriteWithin), key);
 }
 
 TEST(Keys, StayThoseOfTheWorkloadIfALedgerRecordsTheWrites) {

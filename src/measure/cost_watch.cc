@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "config/secrets.h"
+#include "measure/node_logs.h"
 #include "record/cost.h"
 
 namespace raftperf::run {
@@ -126,8 +127,8 @@ void CostWatch::finish(const NodeWatch& usage) {
   for (std::size_t i = 0; i < meters_.size(); ++i) {
     observe::NodeEvidence& node = evidence_[i];
     node.readings = meters_[i]->finish();
-    node.readings.scrape_error = record::server_line(
-        record::without_credentials(node.readings.scrape_error, state_.load.driver.settings));
+    node.readings.scrape_error =
+        record::server_line(without_known_credentials(state_, node.readings.scrape_error));
     if (i < std::min(usage.first().size(), usage.last().size())) {
       node.usage_at_start = usage.first()[i];
       node.usage_at_end = usage.last()[i];

@@ -11,6 +11,7 @@
 #include "fault/kind.h"
 #include "host/host.h"
 #include "measure/liveness.h"
+#include "measure/node_logs.h"
 
 namespace raftperf::run {
 namespace {
@@ -123,8 +124,7 @@ void note_requests(const RunResult& result, SessionState& state) {
        .refused = summary.refused,
        .unanswered = books.dropped_total() + books.count(load::Unknown::kTimeout),
        .has_served = state.has_served,
-       .reply = record::server_line(
-           record::without_credentials(result.refusal.words, state.load.driver.settings)),
+       .reply = record::server_line(without_known_credentials(state, result.refusal.words)),
        .ignored = shows_hang ? summary.silent_timeouts : 0,
        .slots = summary.slots,
        .timeout = state.load.timeout});

@@ -4,14 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <random>
 
 #include "base/numbers.h"
 #include "config/secrets.h"
 #include "measure/inquiry.h"
+#include "measure/node_logs.h"
 #include "measure/read_back.h"
 #include "measure/replica_access.h"
-#include "wire/cpp/ledger.h"
 
 namespace raftperf::run {
 namespace {
@@ -46,7 +45,7 @@ record::CheckRecord check_lists(SessionState& state, const Footprint& footprint,
   }
   SentStream sent = expected.sent();
   sent.faults = state.record.faults;
-  record::VerificationRecord found{.acknowledged = expected.size()};
+  record::VerificationRecord found{.acknowledged = size_of(acknowledged_writes(sent.run))};
   const record::SafetyEvidence evidence = verification.audit(
       sent, key_committer(state, plan), found, follow_members(state, verification));
   if (!is_impaired(state.record)) {
@@ -54,7 +53,7 @@ record::CheckRecord check_lists(SessionState& state, const Footprint& footprint,
   }
   record::CheckRecord check = record::check_counts(found, evidence);
   check.name = "keys";
-  check.detail = record::without_credentials(check.detail, plan.driver.settings);
+  check.detail = without_known_credentials(state, check.detail);
   record::VerificationRecord& record = state.record.verification;
   if (check.status == SafetyStatus::kViolated) {
     record.status = VerificationStatus::kFailed;
@@ -64,8 +63,9 @@ record::CheckRecord check_lists(SessionState& state, const Footprint& footprint,
     record.differing_nodes = found.differing_nodes;
     record.violations = found.violations;
   } else if (check.status == SafetyStatus::kOk) {
-    check.detail = fmt::format("all {} keys are on {} node{}", report::count_text(expected.size()),
-                               check.nodes.size(), check.nodes.size() == 1 ? "" : "s");
+    check.detail =
+        fmt::format("all {} keys are on {} node{}", report::count_text(found.acknowledged),
+                    check.nodes.size(), check.nodes.size() == 1 ? "" : "s");
   } else {
     check.status = SafetyStatus::kUndecided;
     check.has_failed = !evidence.lacks_addresses;
@@ -94,12 +94,14 @@ Checks check_stored(SessionState& state, const Footprint& footprint, RunPlan pla
   return checks;
 }
 
-Checks check_history_keys(SessionState& state, const Footprint& footprint) {
+Checks check_history_keys(SessionState& state, const Footprint& footprint,
+                          std::optional<std::uint64_t> overwritten) {
   const load::History& history = *state.load.history;
   RunPlan plan = state.load;
   plan.numbering.first = history.first_key() + history.keys() + 1;  // The final read has used one.
-  return check_stored(state, footprint, plan,
-                      ExpectedKeys::of_history(history, state.window_start.value()));
+  ExpectedKeys expected = ExpectedKeys::of_history(history, state.window_start.value());
+  expected.add_overwritten_key(overwritten);
+  return check_stored(state, footprint, plan, expected);
 }
 
 Checks check_sample(SessionState& state, const Footprint& footprint) {
@@ -109,31 +111,24 @@ Checks check_sample(SessionState& state, const Footprint& footprint) {
   const std::uint64_t first = load::kNumbersPerWorker;
   const std::uint64_t count =
       std::clamp(kSampleBytes / plan.workload.value_size, kSampleWritesMin, kSampleWritesMax);
-  plan.numbering = {.stream = wire::kStreamTag << 32U | std::random_device()(),
-                    .first = first + count};
+  plan.numbering = {.stream = new_stream(), .first = first + count};
   const load::Duration began = state.clock.now() - state.window_start.value();
-  const auto unknown = visit_keys(
-      at_leader(state, plan), *state.factory, state.signals,
-      {.first = first,
-       .count = count,
-       .tag = plan.numbering.stream,
-       .patience = std::max<load::Duration>(patience_of(state).standstill, 2 * plan.timeout)});
+  const NumberRun keys{first, first + count};
+  const auto unknown = write_own_keys(state, plan, keys, plan.numbering.stream);
   if (!unknown) {
     return {{.name = "keys",
              .status = SafetyStatus::kUndecided,
-             .detail = "the writes after the load failed: " +
-                       record::server_line(
-                           record::without_credentials(unknown.error(), plan.driver.settings)),
+             .detail = "the writes after the load failed: " + record::server_line(unknown.error()),
              .is_sample = true,
              .has_failed = !state.signals.stopping()}};
   }
-  const NumberRun keys{first, first + count};
-  Checks checks = check_stored(
-      state, footprint, plan,
+  ExpectedKeys expected =
       ExpectedKeys::of_writes({.id = plan.numbering.stream,
                                .run = {{.numbers = keys, .marks = {{first, began}}}},
                                .rewritten = *unknown > 0 ? NumberSet{keys} : NumberSet(),
-                               .has_other_keys = true}));
+                               .has_other_keys = true});
+  expected.add_overwritten_key(overwrite_key(state, plan));
+  Checks checks = check_stored(state, footprint, plan, expected);
   for (record::CheckRecord& check : checks) {
     check.is_sample = true;
     if (&check == &checks.front() || check.status != SafetyStatus::kOk) {
@@ -162,7 +157,8 @@ bool needs_sample(const SessionState& state, const Footprint& footprint, const C
 
 }  // namespace
 
-Checks check_keys(SessionState& state, const Footprint& footprint, const Checks& earlier) {
+Checks check_keys(SessionState& state, const Footprint& footprint, const Checks& earlier,
+                  std::optional<std::uint64_t> overwritten) {
   const bool is_decided = std::ranges::any_of(earlier, [](const record::CheckRecord& check) {
     return check.status == SafetyStatus::kViolated || check.has_failed;
   });
@@ -171,7 +167,7 @@ Checks check_keys(SessionState& state, const Footprint& footprint, const Checks&
       state.record.verification.acknowledged == 0) {
     return {};
   }
-  return state.load.history                        ? check_history_keys(state, footprint)
+  return state.load.history ? check_history_keys(state, footprint, overwritten)
          : needs_sample(state, footprint, earlier) ? check_sample(state, footprint)
                                                    : Checks();
 }

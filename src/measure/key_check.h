@@ -12,8 +12,10 @@
 namespace raftperf::run {
 
 /// Compares the nodes' lists of keys and their values, as far as the system definition allows and
-/// the `earlier` checks leave a need. Adds any violation to the record. Blocks.
+/// the `earlier` checks leave a need. `overwritten` is what `overwrite_key` returned before a
+/// history. Adds any violation to the record. Blocks.
 std::vector<record::CheckRecord> check_keys(SessionState& state, const Footprint& footprint,
-                                            const std::vector<record::CheckRecord>& earlier);
+                                            const std::vector<record::CheckRecord>& earlier,
+                                            std::optional<std::uint64_t> overwritten);
 
 }  // namespace raftperf::run

@@ -94,10 +94,7 @@ class Search {
     if (found_.nodes_down == nodes_.size()) {
       return Error{fmt::format("no node responds: {}", probe_->problem(0))};
     }
-    const bool lists_writes =
-        options_.status_protocol.is_untold() && options_.load.has_key_per_write();
-    notice_(fmt::format("leader detection {} disabled: {}",
-                        lists_writes ? "is" : "and write verification are", reason));
+    notice_("leader detection is disabled: " + reason);
     TRY(admit(nullptr));
     return std::move(found_);
   }

@@ -9,6 +9,7 @@
 #include "drivers/http/http_message.h"
 #include "drivers/key_value.h"
 #include "drivers/protocol.h"
+#include "measure/node_logs.h"
 #include "measure/replica_access.h"
 #include "measure/single_requests.h"
 #include "plan/plan_workload.h"
@@ -84,24 +85,23 @@ class ValueReader {
     return members;
   }
 
-  [[nodiscard]] bool is_intact(std::uint64_t key, const std::array<std::uint64_t, 2>& values,
-                               std::uint64_t digest) const {
-    load::Operation write{.value_size = plan_.workload.value_size, .key = key};
-    write.stream = expected_.sent().id;
+  [[nodiscard]] bool is_intact(const ExpectedValue& expected, std::uint64_t digest) const {
+    load::Operation write{.value_size = plan_.workload.value_size, .stream = expected.stream};
     std::string payload(write.value_size, '\0');
-    return !audit_.compares_contents || std::ranges::any_of(values, [&](std::uint64_t value) {
-      write.value = value;
-      if (audit_.is_templated) {
-        drivers::write_letters(write, payload.data(), payload.size());
-      } else {
-        load::write_payload(write, std::as_writable_bytes(std::span(payload)));
-      }
-      return drivers::digest_of(payload, payload.size()) == digest;
-    });
+    return !audit_.compares_contents ||
+           std::ranges::any_of(expected.values, [&](std::uint64_t value) {
+             write.value = value;
+             if (audit_.is_templated) {
+               drivers::write_letters(write, payload.data(), payload.size());
+             } else {
+               load::write_payload(write, std::as_writable_bytes(std::span(payload)));
+             }
+             return drivers::digest_of(payload, payload.size()) == digest;
+           });
   }
 
   [[nodiscard]] std::string redacted(const std::string& error) const {
-    return record::server_line(record::without_credentials(error, plan_.driver.settings));
+    return record::server_line(without_known_credentials(state_, error));
   }
 
   /// With `pass.node`, replies of other nodes do not count.
@@ -114,7 +114,7 @@ class ValueReader {
         pass.problem = "it stopped serving reads";
       } else if (found.missing) {
         pass.missing.push_back(read.key);
-      } else if (is_intact(read.key, expected_.values_of(read.key), found.value)) {
+      } else if (is_intact(expected_.value_of(read.key), found.value)) {
         ++pass.intact;
       } else {
         pass.changed.push_back(read.key);
@@ -141,18 +141,20 @@ class ValueReader {
   /// from has then caught up.
   bool returns_marker(const MarkerRead& read, load::Duration patience) {
     const std::uint64_t key = plan_.numbering.first;
-    if (!std::exchange(has_marker_, true)) {  // If this fails, no node returns it.
-      (void)visit_keys(
-          plan_, *state_.factory, state_.signals,
-          {.first = key, .count = 1, .tag = expected_.sent().id, .outlasts_stop = true});
+    if (!is_marker_new_) {
+      const auto earlier = read();
+      if (!earlier) {
+        return false;
+      }
+      is_marker_new_ = earlier->missing;
+      (void)write_own_keys(state_, plan_, {key, key + 1},
+                           expected_.sent().id);  // Or no node returns it.
     }
-    // Otherwise an earlier run may have left a marker under the same key.
-    const bool is_key_new = state_.nodes_are_new || plan_.history || !caught_up_.empty();
     const auto deadline =
         ReadClock::now() + (state_.signals.stopping() ? kFollowerPatience : patience);
     for (auto found = read(); found; found = read()) {
       if (found->outcome == load::Outcome::kOk && !found->missing &&
-          (is_key_new || is_intact(key, {key, key}, found->value))) {
+          (*is_marker_new_ || is_intact({expected_.sent().id, {key, key}}, found->value))) {
         return true;
       }
       if (ReadClock::now() >= deadline || state_.signals.abandoning()) {
@@ -180,8 +182,8 @@ class ValueReader {
       pass.problem = visited ? "" : redacted(visited.error());
       return reply;
     };
-    if (!is_caught_up(client_node()) && !returns_marker(read, read_patience()) &&
-        state_.plan.reads_may_be_stale && pass.problem.empty()) {
+    if (!returns_marker(read, read_patience()) && state_.plan.reads_may_be_stale &&
+        pass.problem.empty()) {
       pass.problem = kNoMarker;
     }
     if (pass.problem.empty()) {
@@ -220,8 +222,7 @@ class ValueReader {
                                                                : std::nullopt;
     };
     ValuePass pass{.node = node, .owner = must_serve ? node : -1};
-    if ((must_serve && is_caught_up(node)) ||
-        returns_marker(read, must_serve ? patience_.standstill : kFollowerPatience)) {
+    if (returns_marker(read, must_serve ? patience_.standstill : kFollowerPatience)) {
       read_keys(plan, until, pass);
     } else if (must_serve) {
       pass.problem = kNoMarker;
@@ -243,7 +244,8 @@ class ValueReader {
   const bool reads_own_copy_ =
       drivers::protocol_named(state_.plan.status_protocol.protocol).reads_own_copy &&
       !state_.plan.status_protocol.via_proxy;
-  bool has_marker_ = false;
+  /// False if an earlier run has left a marker under the same key. None until it is written.
+  std::optional<bool> is_marker_new_;
 };
 
 }  // namespace
@@ -266,6 +268,21 @@ bool can_compare_contents(const SessionState& state) {
   const bool names_value = state.plan.protocol != "grpc" || settings.contains("read_value");
   return (encodes == settings.end() || encodes->second != "true") && names_value &&
          has_payload(state.load, *state.factory);
+}
+
+std::optional<std::uint64_t> overwrite_key(SessionState& state, const RunPlan& plan) {
+  if (!can_read_keys(state)) {
+    return std::nullopt;
+  }
+  const std::uint64_t stream = new_stream();
+  for (const std::uint64_t tag : {stream ^ 1U, stream}) {
+    const auto unknown = write_own_keys(state, plan, {kOverwrittenKey, kOverwrittenKey + 1}, tag);
+    if (!unknown || *unknown > 0) {  // Such an attempt could be applied at any later time.
+      state.wrote_before = true;
+      return std::nullopt;
+    }
+  }
+  return stream;
 }
 
 record::CheckRecord read_back(SessionState& state, RunPlan plan, const ExpectedKeys& expected,

@@ -15,6 +15,11 @@ bool can_read_keys(const SessionState& state);
 /// Whether that read should return the bytes that were sent.
 bool can_compare_contents(const SessionState& state);
 
+/// Writes `kOverwrittenKey` twice, since a load with a key for each write cannot show a lost
+/// update. Returns the stream of the value that it must now have; none if that is not known.
+/// Blocks.
+std::optional<std::uint64_t> overwrite_key(SessionState& state, const RunPlan& plan);
+
 /// Reads as a client does, and then from each other node that serves reads. `caught_up` are the
 /// nodes whose lists have all these keys. The first number of `plan` must be an unused key. Adds
 /// any violation to the record. Blocks for up to `--check-timeout`, and for reads that fail.

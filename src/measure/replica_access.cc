@@ -2,11 +2,13 @@
 #include "measure/replica_access.h"
 
 #include <algorithm>
+#include <random>
 
-#include "config/secrets.h"
 #include "fault/kind.h"
 #include "measure/inquiry.h"
+#include "measure/node_logs.h"
 #include "plan/run_keys.h"
+#include "wire/cpp/ledger.h"
 
 namespace raftperf::run {
 
@@ -24,6 +26,8 @@ bool is_option_given(const Plan& plan, std::string_view name) {
     return option.name == name && option.source != "default" && option.source != "system";
   });
 }
+
+std::uint64_t new_stream() { return wire::kStreamTag << 32U | std::random_device()(); }
 
 Patience patience_of(SessionState& state) {
   const std::chrono::duration<double> standstill{state.evidence.limits.standstill_s};
@@ -75,8 +79,19 @@ RunPlan at_leader(const SessionState& state, RunPlan plan) {
 
 Result<void> visit_at_leader(const SessionState& state, const RunPlan& plan, const KeyPass& pass) {
   const auto done = visit_keys(at_leader(state, plan), *state.factory, state.signals, pass);
-  return done ? Result<void>()
-              : Error{record::without_credentials(done.error(), plan.driver.settings)};
+  return done ? Result<void>() : Error{without_known_credentials(state, done.error())};
+}
+
+Result<std::uint64_t> write_own_keys(SessionState& state, const RunPlan& plan, NumberRun keys,
+                                     std::uint64_t stream) {
+  const auto unknown = visit_keys(
+      at_leader(state, plan), *state.factory, state.signals,
+      {.first = keys.first,
+       .count = keys.end - keys.first,
+       .tag = stream,
+       .patience = std::max<load::Duration>(patience_of(state).standstill, 2 * plan.timeout),
+       .outlasts_stop = state.signals.stopping()});
+  return unknown ? unknown : Error{without_known_credentials(state, unknown.error())};
 }
 
 std::function<Result<void>()> key_committer(const SessionState& state, const RunPlan& plan) {

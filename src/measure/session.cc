@@ -390,7 +390,8 @@ class Session final : public SessionInTurns {
         checks.push_back(*std::move(check));
       }
     }
-    std::ranges::move(check_keys(state_, footprint_, checks), std::back_inserter(checks));
+    std::ranges::move(check_keys(state_, footprint_, checks, writes_.overwritten()),
+                      std::back_inserter(checks));
     judge_data(std::move(checks), state_, surroundings);
   }
 

@@ -35,6 +35,7 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_machine_hook(state));
   // Faults are healed before the checks read from the nodes.
   hooks.push_back(make_fault_hook(state));
+  hooks.push_back(make_sync_time_hook(state));  // It must not count the final requests.
   hooks.push_back(make_failure_hook(state));
   ObjectHooks objects = make_object_hooks(state, outputs);
   std::ranges::move(objects.beside_load, std::back_inserter(hooks));
@@ -44,7 +45,6 @@ SessionHooks make_hooks(SessionState& state, SessionOutputs& outputs) {
   hooks.push_back(make_follower_lag_hook(state));
   hooks.push_back(make_log_hook(state));
   hooks.push_back(make_network_hook(state));
-  hooks.push_back(make_sync_time_hook(state));
   hooks.push_back(make_discovery_hook(state));
   hooks.push_back(make_preflight_hook(state));
   hooks.push_back(make_refusal_hook(state));

@@ -4,12 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <random>
 
 #include "check/chain_audit.h"
 #include "config/secrets.h"
 #include "drivers/protocol.h"
 #include "measure/inquiry.h"
+#include "measure/node_logs.h"
 #include "measure/read_back.h"
 #include "measure/replica_access.h"
 #include "plan/plan_write_check.h"
@@ -60,8 +60,7 @@ Result<void> WriteCheck::prepare() {
     return {};
   }
   if (streams_before) {
-    stream_ = {.id = wire::kStreamTag << 32U | std::random_device()(),
-               .streams_before = *streams_before};
+    stream_ = {.id = new_stream(), .streams_before = *streams_before};
     // Aeron's checksum also covers a request's id, which the client does not keep.
     if (!state_.load.has_key_per_write() &&
         drivers::protocol_named(state_.plan.protocol).identity_size == wire::kIdentitySize) {
@@ -110,6 +109,11 @@ void WriteCheck::rehearse() const {
 }
 
 Result<void> WriteCheck::begin() {
+  // A server's ledger takes every value with a stream for a write of that stream.
+  if ((state_.load.has_key_per_write() || state_.load.records_history()) &&
+      why_not_verified(state_).empty() && !has_ledger(state_.load.driver.settings)) {
+    overwritten_ = overwrite_key(state_, state_.load);
+  }
   if (why_not_counted().empty()) {
     verification_ = begin_verification();
     if (needs_sole_use() && follows_own_load() && !state_.plan.reuses_nodes) {
@@ -221,7 +225,7 @@ std::vector<record::CheckRecord> WriteCheck::finish(const RunResult& result) {
   if (can_verify) {
     evidence_ = verify(result);
     for (std::string* text : {&evidence_.unconfirmed, &record.detail}) {
-      *text = record::without_credentials(*text, state_.load.driver.settings);
+      *text = without_known_credentials(state_, *text);
     }
     if (!is_impaired(state_.record)) {
       note_stuck(evidence_.stuck, state_);
@@ -243,8 +247,9 @@ std::vector<record::CheckRecord> WriteCheck::finish(const RunResult& result) {
   checks.front().has_failed = checks.front().has_failed || (is_open && should_decide());
   if (stream_ && state_.load.has_key_per_write() && can_read_keys(state_) &&
       record.status == VerificationStatus::kPassed) {
-    checks.push_back(read_back(state_, numbered(state_.load), ExpectedKeys::of_writes(*stream_),
-                               evidence_.replicas));
+    ExpectedKeys expected = ExpectedKeys::of_writes(*stream_);
+    expected.add_overwritten_key(overwritten_);
+    checks.push_back(read_back(state_, numbered(state_.load), expected, evidence_.replicas));
   }
   return checks;
 }

@@ -32,6 +32,8 @@ class WriteCheck {
   Result<void> begin();
   /// Sets the record's `verification`, and returns what was compared.
   std::vector<record::CheckRecord> finish(const RunResult& result);
+  /// What `overwrite_key` returned before the load.
+  [[nodiscard]] std::optional<std::uint64_t> overwritten() const noexcept { return overwritten_; }
 
  private:
   [[nodiscard]] bool follows_own_load() const;
@@ -51,6 +53,7 @@ class WriteCheck {
   std::optional<Verification> verification_;
   std::optional<SentStream> stream_;                     ///< None if the writes have no identity.
   std::uint64_t next_number_ = load::kNumbersPerWorker;  ///< Lower keys are those of other loads.
+  std::optional<std::uint64_t> overwritten_;
   bool follows_chains_ = false;
   record::SafetyEvidence evidence_;
 };

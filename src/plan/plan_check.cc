@@ -32,6 +32,11 @@ Result<RunPlan> with_history(const Options& options, const std::string& model, c
     load.check = HistoryCheck::kNoReads;
     return load;
   }
+  if (const auto encodes = load.driver.settings.find("encodes_values");
+      encodes != load.driver.settings.end() && encodes->second == "true") {
+    return Error{
+        "a history needs reads that return the values as they were sent; use --check writes"};
+  }
   if (const auto option = key_option(options); !option.empty()) {
     return Error{fmt::format("the check chooses its own keys; omit --{}", option)};
   }

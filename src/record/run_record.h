@@ -29,7 +29,7 @@ using Json = nlohmann::ordered_json;  // Who does more than pass it on includes 
 /// Raised when a field changes its name, place or meaning.
 inline constexpr int kRecordVersion = 3;
 /// Raised by any change of the program that can move a number.
-inline constexpr int kMeasurementVersion = 13;
+inline constexpr int kMeasurementVersion = 14;
 
 /// The `placement` of a cluster whose nodes all run on the client's machine.
 inline constexpr std::string_view kAllBesideClient = "sharing this machine with the client";
@@ -239,7 +239,7 @@ struct VerificationRecord {
 
 /// What one check of the data compared, and what it found.
 struct CheckRecord {
-  std::string name;  ///< docs/RECORD_FORMAT.md lists the names.
+  std::string name;  ///< One of `kCheckNames`.
   /// kNone: the check found no violation, but could not have ruled one out. Another check may.
   SafetyStatus status = SafetyStatus::kNone;
   std::string detail{};

@@ -250,7 +250,8 @@ RunRecord full() {
   record.bottleneck = {.code = "disk", .detail = "it waited"};
   record.steps.front().rig = record.rig;
   record.rig.notes = {{"lag_p99", 6, 7, "us", "y"}};
-  record.safety = {.status = SafetyStatus::kViolated, .detail = "one is lost"};
+  record.safety = {SafetyStatus::kViolated, "one is lost", {}, "contents"};
+  record.safety.checks = {{"writes", SafetyStatus::kViolated, "lost", 3, 2, {1}, true, true}};
   record.auto_warmup = {"settled", 3.5, 52, {53.5}, {54.5}, {0.25}, {"cpu"}};
   record.cluster = full_cluster();
   add_workload_and_faults(record);
@@ -406,6 +407,7 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/faults/0/before" || pointer == "/faults/0/during" ||
          pointer == "/faults/0/knows_elections" || pointer == "/sync_time/first_write" ||
          pointer == "/sync_time/unseen_syncs" || pointer == "/faults/0/episode" ||
+         pointer == "/safety/checks" || pointer == "/safety/not_checked" ||
          pointer.starts_with("/linearizability/stale_read");
 }
 

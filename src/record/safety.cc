@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace raftperf::record {
 namespace {
 
@@ -56,11 +58,13 @@ bool is_evidence(const CheckRecord& check) {
   return check.status == SafetyStatus::kOk && check.writes > 0;
 }
 
+constexpr int kEvidenceRank = 2;
+
 /// Lower ranks decide the verdict, and are stated first.
 int rank_of(const CheckRecord& check) {
   return check.status == SafetyStatus::kViolated    ? 0
          : check.status == SafetyStatus::kUndecided ? 1
-         : is_evidence(check)                       ? 2
+         : is_evidence(check)                       ? kEvidenceRank
          : check.status == SafetyStatus::kNone      ? 3
                                                     : 4;
 }
@@ -83,6 +87,11 @@ std::string gaps_in(const std::vector<CheckRecord>& checks, const CheckedRun& ru
   }
   if (lacks_followers) {
     gaps.emplace_back("followers");
+  }
+  if (!lacks([](const CheckRecord& each) {
+        return each.name == "state" && each.status == SafetyStatus::kNone;
+      })) {
+    gaps.emplace_back("the values of --state-size");
   }
   return fmt::format("{}", fmt::join(gaps, ", "));
 }
@@ -113,12 +122,13 @@ SafetyRecord judge_safety(std::vector<CheckRecord> checks, const CheckedRun& run
     safety.status = SafetyStatus::kOk;
     safety.not_checked = gaps_in(checks, run);
   }
-  const bool is_settled = std::ranges::any_of(checks, is_evidence);
+  const bool has_clear_cause = !checks.empty() && rank_of(checks.front()) <= kEvidenceRank;
   std::vector<std::string> clauses;
   for (const CheckRecord& check : checks) {
+    CHECK(std::ranges::count(kCheckNames, check.name) == 1);
     const bool is_beside_the_point = safety.status == SafetyStatus::kViolated
                                          ? check.status != SafetyStatus::kViolated
-                                         : is_settled && check.status == SafetyStatus::kNone;
+                                         : has_clear_cause && check.status == SafetyStatus::kNone;
     if (!is_beside_the_point && !check.detail.empty()) {
       clauses.push_back(check.detail);
     }
@@ -129,6 +139,19 @@ SafetyRecord judge_safety(std::vector<CheckRecord> checks, const CheckedRun& run
   safety.detail = fmt::format("{}", fmt::join(clauses, "; "));
   safety.checks = std::move(checks);
   return safety;
+}
+
+bool is_data_unreadable(const RunRecord& record) {
+  const bool has_timed_out =
+      std::ranges::count(record.findings, "check_timed_out", &FindingRecord::code) > 0;
+  const bool has_counts = record.verification.status != VerificationStatus::kNotDone;
+  return record.verification.acknowledged > 0 && !has_timed_out && !record.window.interrupted &&
+         std::ranges::any_of(record.safety.checks, [has_counts](const CheckRecord& check) {
+           // With the counts at hand, these are undecided only for a replica that lags.
+           const bool compares_counts =
+               check.name == "totals" || check.name == "writes" || check.name == "chains";
+           return check.has_failed && !(compares_counts && has_counts);
+         });
 }
 
 SafetyRecord derive_safety(const RunRecord& record) {

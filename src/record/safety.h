@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "record/run_record.h"
@@ -31,6 +33,11 @@ struct SafetyEvidence {
 /// passes only if they leave no room for a lost write, and is violated only if they prove a fault.
 CheckRecord check_counts(const VerificationRecord& counts, const SafetyEvidence& evidence);
 
+/// Every `CheckRecord::name`. tests/matrix must exercise each, or say which test does.
+inline constexpr auto kCheckNames =
+    std::to_array<std::string_view>({"totals", "writes", "chains", "history", "keys", "values",
+                                     "replicas", "objects", "watches", "state"});
+
 /// What there was to check.
 struct CheckedRun {
   std::size_t replicas = 1;
@@ -40,6 +47,10 @@ struct CheckedRun {
 /// The only source of a verdict. It is `ok` only if no check is violated or undecided, and one has
 /// ruled out the loss of acknowledged writes. What no check has covered is then named.
 SafetyRecord judge_safety(std::vector<CheckRecord> checks, const CheckedRun& run);
+
+/// Whether the nodes did not give a check the lists or the values that it asked for. Unlike a limit
+/// of raftperf or of the machine, that can be a defect.
+bool is_data_unreadable(const RunRecord& record);
 
 /// The verdict for a record written before it had the field `safety`.
 SafetyRecord derive_safety(const RunRecord& record);

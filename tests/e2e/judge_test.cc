@@ -112,7 +112,8 @@ TEST_F(Judged, ChangedValuesOfAStoreViolateSafety) {
   EXPECT_EQ(record_.verification.violations.at(0).kind, "corrupted");
   describe("none");
   EXPECT_EQ(failures_of({"--check", "writes"}), "");
-  EXPECT_TRUE(has(record_.safety.detail, "read back as they were sent")) << record_.safety.detail;
+  EXPECT_TRUE(has(record_.safety.detail, "read back through 3 nodes as they were sent"))
+      << record_.safety.detail;
 }
 
 TEST_F(Judged, ACrashAtTheFinalStopIsKept) {

@@ -38,6 +38,7 @@ class OwnDescription : public ToolTest {
         << "ports.client = " << port() << "\nstart.command = ['{executable}', '-c', '" << script
         << R"(', 'sh', '{address.client}', '{run_token}']
 durability = {default = 'memory', memory.data_dir = 'tmpfs'}
+files = ['{build}/raftperf-stub']
 http.path = '/kv/{key}?auth=made-up-query'
 leader.find = 'none'
 knobs.admin_token = {flag = '--admin-token', default = 'made-up-default'}

@@ -110,6 +110,16 @@ Result<void> check_switch(std::string_view key, const std::string& value) {
              : Error{fmt::format("http: {} '{}': true or false", key, value)};
 }
 
+/// Three digits are a status, anything else is a text.
+void read_statuses(HttpProfile& profile) {
+  for (Sign* sign : {&profile.ok, &profile.mismatch, &profile.not_leader, &profile.busy,
+                     &profile.rejected, &profile.read_ok, &profile.read_missing}) {
+    if (const auto status = parse_digits<int>(sign->text); status && sign->text.size() == 3) {
+      *sign = {.status = *status, .text = {}};
+    }
+  }
+}
+
 void apply_prefix(HttpProfile& profile, const std::string& prefix) {
   for (std::string* text : {&profile.path, &profile.body, &profile.read_path, &profile.read_body}) {
     if (text->find(kPrefixPlaceholder) != std::string::npos) {
@@ -237,13 +247,7 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
   if (!settings.contains("read_value")) {
     profile.read_value = profile.value;
   }
-  for (Sign* sign : {&profile.ok, &profile.mismatch, &profile.not_leader, &profile.busy,
-                     &profile.rejected, &profile.read_ok, &profile.read_missing}) {
-    // Three digits are a status, anything else is a text.
-    if (const auto status = parse_digits<int>(sign->text); status && sign->text.size() == 3) {
-      *sign = {.status = *status, .text = {}};
-    }
-  }
+  read_statuses(profile);
   const auto first = parse_digits<std::int32_t>(first_id);
   if (!first) {
     return Error{fmt::format("http: leader_first_id '{}': a whole number; example: 1", first_id)};

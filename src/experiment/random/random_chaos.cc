@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "experiment/random/job_gate.h"
+#include "record/safety.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -338,7 +339,9 @@ class RandomChaos {
       return true;
     }
     step_(fmt::format("round {} proves nothing: {}", job.number, doubt));
-    if (++outcome_.undecided == 1) {
+    const bool is_first_unreadable = record::is_data_unreadable(result.record) &&
+                                     !std::exchange(outcome_.has_unreadable_data, true);
+    if (++outcome_.undecided == 1 || is_first_unreadable) {
       outcome_.doubt = fmt::format("round {}: {}", job.number, doubt);
       outcome_.doubt_folder =
           result.error && !result.error->logs.empty() ? out_ / report.job : result.folder;

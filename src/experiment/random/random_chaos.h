@@ -53,6 +53,7 @@ struct RandomOutcome {
   std::size_t jobs = 0;      ///< The most that ran at a time.
   RandomEvidence evidence{};
   std::uint64_t undecided = 0;           ///< Rounds that neither passed nor failed.
+  bool has_unreadable_data = false;      ///< In one of them, which is then the one described.
   std::string doubt{};                   ///< The reason for the first of them.
   std::filesystem::path doubt_folder{};  ///< Of that round; empty if it has no logs.
   std::uint64_t slow_stops = 0;          ///< Nodes that had to be killed after SIGTERM.

@@ -77,7 +77,9 @@ std::string doubt_about(const run::SessionResult& result) {
 
 void RandomEvidence::add(const RandomRound& round, const run::Plan& plan, const RunReport& report) {
   const record::RunRecord& record = report.result.record;
-  ++rounds;
+  if (++rounds == 1 || record.safety.not_checked.size() < not_checked.size()) {
+    not_checked = record.safety.not_checked;
+  }
   faults += confirmed_faults(record);
   writes += record.verification.acknowledged;
   has_history = has_history || plan.load.records_history();

@@ -21,7 +21,9 @@ struct RandomEvidence {
   std::uint64_t writes = 0;                  ///< Acknowledged.
   std::set<std::string_view> tested{};       ///< `fault::Kind::tests` of the confirmed faults.
   bool has_history = false;                  ///< Reads were checked too.
-  std::map<Pair, std::uint64_t> episodes{};  ///< In which both faults were confirmed.
+  /// What the round with the widest check left out: `SafetyRecord::not_checked`.
+  std::string not_checked{};
+  std::map<Pair, std::uint64_t> episodes{};           ///< In which both faults were confirmed.
   std::map<std::string, std::uint64_t> variations{};  ///< With the number of their rounds.
 
   /// REQUIRES: the run has passed, and its logs are still there.

@@ -80,6 +80,9 @@ std::vector<std::string> not_tested(const RandomPlan& plan, const RandomEvidence
   if (!evidence.tested.contains(kIdleRoundTests)) {
     classes.emplace_back(kIdleRoundTests);
   }
+  if (!evidence.not_checked.empty()) {
+    classes.push_back(evidence.not_checked);
+  }
   if (!evidence.has_history) {
     classes.emplace_back("stale reads");
   }
@@ -172,6 +175,10 @@ conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutco
     const bool is_usage = outcome.ending->reason == Ending::Reason::kUsage;
     statements.push_back(conclude::statement(is_usage ? "bad_options" : "no_cluster",
                                              "The rounds could not go on: " + outcome.ending->why));
+  } else if (outcome.has_unreadable_data) {
+    statements.push_back(conclude::statement(
+        "check_unfinished",
+        fmt::format("The check of {} did not finish: its data could not be read back", title)));
   } else if (outcome.evidence.rounds <= outcome.undecided) {
     statements.push_back(conclude::statement(
         "check_unfinished",

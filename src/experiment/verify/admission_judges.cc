@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "base/numbers.h"
+#include "record/safety.h"
 
 namespace raftperf::verify {
 namespace {
@@ -81,6 +82,9 @@ std::optional<Judged> trouble_with_crash(const Measured& measured) {
   }
   if (!record.failures.empty()) {
     return failed("no recovery", record.failures.front().detail);
+  }
+  if (record::is_data_unreadable(record)) {
+    return failed("data unreadable", record.safety.detail);
   }
   if (record.faults.empty() || !record.faults.front().confirmed) {
     return too_short("the fault did not happen");

@@ -6,9 +6,9 @@
 #include <thread>
 #include <utility>
 
-#include "config/secrets.h"
 #include "kubernetes/measure/preload_progress.h"
 #include "kubernetes/measure/stores.h"
+#include "measure/node_logs.h"
 
 namespace raftperf::run {
 namespace {
@@ -26,7 +26,7 @@ class AgeingHook final : public SessionHook {
     const auto aged = age();
     return aged ? aged
                 : Error{"cannot preload the history: " +
-                        record::without_credentials(aged.error(), state_.load.driver.settings)};
+                        without_known_credentials(state_, aged.error())};
   }
 
  private:

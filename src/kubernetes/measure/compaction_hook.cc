@@ -10,6 +10,7 @@
 
 #include "config/secrets.h"
 #include "kubernetes/measure/stores.h"
+#include "measure/node_logs.h"
 
 namespace raftperf::run {
 namespace {
@@ -85,8 +86,7 @@ class CompactionHook final : public SessionHook {
       const auto done = take_turn();  // During an outage it fails, and the next one does its work.
       round.to = Clock::now();
       if (!done) {
-        round.problem = record::server_line(
-            record::without_credentials(done.error(), state_.load.driver.settings));
+        round.problem = record::server_line(without_known_credentials(state_, done.error()));
       }
       if (!done || *done) {
         rounds_.push_back(round);

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/units.h"
-#include "config/secrets.h"
 #include "kubernetes/measure/stores.h"
+#include "measure/node_logs.h"
 
 namespace raftperf::run {
 namespace {
@@ -50,10 +50,9 @@ class LeaseHook final : public SessionHook {
     thread_ = {};
     const auto revoked = shared_->objects ? revoke_before(load::kNever) : Result<void>();
     return revoked ? ""
-                   : fmt::format(
-                         "leases, which expire within {}: {}",
-                         format_duration(state_.load.workload.mix.lease_ttl),
-                         record::without_credentials(revoked.error(), state_.load.driver.settings));
+                   : fmt::format("leases, which expire within {}: {}",
+                                 format_duration(state_.load.workload.mix.lease_ttl),
+                                 without_known_credentials(state_, revoked.error()));
   }
 
  private:

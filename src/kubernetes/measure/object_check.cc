@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "base/numbers.h"
-#include "config/secrets.h"
 #include "kubernetes/measure/stores.h"
+#include "measure/node_logs.h"
 
 namespace raftperf::run {
 namespace {
@@ -37,8 +37,8 @@ record::CheckRecord check_objects(SessionState& state, load::Objects& objects) {
     record.detail = check.detail;
   } else if (!read) {
     check.status = SafetyStatus::kUndecided;
-    check.detail = "the objects could not be read: " +
-                   record::without_credentials(read.error(), state.load.driver.settings);
+    check.detail =
+        "the objects could not be read: " + without_known_credentials(state, read.error());
     check.has_failed = true;
     if (!record.replicas_differ) {
       record.status = VerificationStatus::kNotDone;

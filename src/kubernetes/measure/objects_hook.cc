@@ -5,11 +5,11 @@
 #include <numeric>
 #include <vector>
 
-#include "config/secrets.h"
 #include "kubernetes/measure/object_check.h"
 #include "kubernetes/measure/preload_progress.h"
 #include "kubernetes/measure/stores.h"
 #include "kubernetes/record/sizing.h"
+#include "measure/node_logs.h"
 #include "measure/replica_access.h"
 
 namespace raftperf::run {
@@ -65,7 +65,7 @@ class ObjectsHook final : public SessionHook {
   }
 
   [[nodiscard]] std::string redacted(const std::string& text) const {
-    return record::without_credentials(text, state_.load.driver.settings);
+    return without_known_credentials(state_, text);
   }
 
   SessionState& state_;

@@ -8,9 +8,9 @@
 #include <optional>
 
 #include "base/numbers.h"
-#include "config/secrets.h"
 #include "kubernetes/measure/stores.h"
 #include "kubernetes/measure/watchers.h"
+#include "measure/node_logs.h"
 #include "measure/session_outputs.h"
 
 namespace raftperf::run {
@@ -212,7 +212,7 @@ class WatchHook final : public SessionHook {
   }
 
   [[nodiscard]] std::string redacted(const std::string& text) const {
-    return record::without_credentials(text, state_.load.driver.settings);
+    return without_known_credentials(state_, text);
   }
 
   SessionState& state_;

@@ -10,6 +10,7 @@
 #include "check/linearizability.h"
 #include "config/secrets.h"
 #include "engine/key_pass.h"
+#include "measure/node_logs.h"
 #include "measure/replica_access.h"
 
 namespace raftperf::run {
@@ -99,7 +100,7 @@ class HistoryHook final : public SessionHook {
     }
     if (!read) {
       return "the final read failed: " +
-             record::server_line(record::without_credentials(read.error(), plan.driver.settings));
+             record::server_line(without_known_credentials(state_, read.error()));
     }
     return plan.history->truncated()
                ? "later ones exceeded the history's size limit; shorten the run"

@@ -12,6 +12,7 @@
 #include "measure/connection_limit.h"
 #include "measure/hooks/sync_time_hook.h"
 #include "measure/inquiry.h"
+#include "measure/node_logs.h"
 #include "measure/single_requests.h"
 
 namespace raftperf::run {
@@ -134,7 +135,7 @@ class Preflight final : public SessionHook {
         state_.refuse(failure->is_refusal && (!state_.plan.starts_nodes || state_.nodes_are_new));
         state_.log_may_explain = failure->log_may_explain;
         const std::string reply =
-            record::server_line(record::without_credentials(failure->reply, config_.settings));
+            record::server_line(without_known_credentials(state_, failure->reply));
         if (is_final_) {
           return Error{std::string(strip_blanks(reply))};
         }

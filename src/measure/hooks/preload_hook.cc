@@ -5,9 +5,9 @@
 #include <cmath>
 
 #include "base/printable.h"
-#include "config/secrets.h"
 #include "engine/preload.h"
 #include "load/history.h"
+#include "measure/node_logs.h"
 #include "measure/room.h"
 #include "plan/plan_workload.h"
 
@@ -64,9 +64,9 @@ class PreloadHook final : public SessionHook {
       const bool at_quota = state_.load_signals->stopping() && !state_.signals.stopping();
       state_.refuse(at_quota);
       return Error{"cannot preload the keys: " +
-                   (at_quota ? "the database came close to its quota; lower --keys or --value-size"
-                             : cluster::printable(record::without_credentials(
-                                   unknown.error(), state_.load.driver.settings)))};
+                   (at_quota
+                        ? "the database came close to its quota; lower --keys or --value-size"
+                        : cluster::printable(without_known_credentials(state_, unknown.error())))};
     }
     if (total > 0) {
       show(total);

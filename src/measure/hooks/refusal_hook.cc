@@ -5,6 +5,7 @@
 
 #include "config/secrets.h"
 #include "drivers/protocol.h"
+#include "measure/node_logs.h"
 
 namespace raftperf::run {
 namespace {
@@ -36,8 +37,7 @@ class RefusalHook final : public SessionHook {
         {.at_s = std::chrono::duration<double>(shown - window.start).count(),
          .node = names_node ? std::optional(result.refusal.node) : std::nullopt,
          .code = refuses_all ? "refuses_all" : "refused",
-         .detail = record::server_line(
-             record::without_credentials(result.refusal.words, state_.load.driver.settings))});
+         .detail = record::server_line(without_known_credentials(state_, result.refusal.words))});
     if (!refuses_all) {
       return;
     }

@@ -11,6 +11,7 @@
 #include "drivers/protocol.h"
 #include "engine/key_pass.h"
 #include "engine/preload.h"
+#include "measure/node_logs.h"
 #include "measure/room.h"
 #include "plan/run_keys.h"
 
@@ -138,7 +139,7 @@ class StateHook final : public SessionHook {
   }
 
   [[nodiscard]] std::string redacted(const std::string& text) const {
-    return record::server_line(record::without_credentials(text, state_.load.driver.settings));
+    return record::server_line(without_known_credentials(state_, text));
   }
 
   SessionState& state_;
