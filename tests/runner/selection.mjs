@@ -27,7 +27,7 @@ export function systemsOf(test, known) {
 
 /** @type {(test: Test, wanted: string[], known: string[]) => boolean} */
 export function isCore(test, wanted, known) {
-  return !/^(browser|deploy|fleet_e2e|foreign)/.test(test.name) &&
+  return !/^(browser|deploy|fleet_e2e|foreign|matrix\.(?!sample))/.test(test.name) &&
     systemsOf(test, known).every((system) => wanted.includes(system));
 }
 
