@@ -2,7 +2,6 @@
 #include "check/expected_keys.h"
 
 #include <algorithm>
-#include <limits>
 #include <numeric>
 
 namespace raftperf::run {
@@ -11,14 +10,15 @@ namespace {
 /// The sets of one key of a history. They never overlap, and none follows one of unknown outcome.
 struct KeyWrites {
   std::array<std::uint64_t, 2> values{};  ///< The last acknowledged one, and the unknown one.
-  std::int64_t last_call_ns = std::numeric_limits<std::int64_t>::min();  ///< Of the first of these.
+  std::int64_t last_call_ns = 0;          ///< When the acknowledged one was first sent.
   std::uint32_t count = 0;
 
+  /// In the order in which they ended. One that was sent again may have the earliest call.
   void add(const load::HistoryEntry& entry) {
     ++count;
     if (entry.unknown) {
       values[1] = entry.written;
-    } else if (entry.call_ns >= last_call_ns) {
+    } else {
       values[0] = entry.written;
       last_call_ns = entry.call_ns;
     }

@@ -61,5 +61,22 @@ TEST(ExpectedKeys, OfAHistoryHideNoWriteThatWasNotRead) {
   EXPECT_EQ(expected.sent().rewritten, (NumberSet{{kFirst + 1, kFirst + 2}}));
 }
 
+TEST(ExpectedKeys, TakeTheSetThatEndedLastAlthoughItWasFirstSentEarlier) {
+  constexpr std::uint64_t kFirst = 1ULL << 40U;
+  load::History history(kFirst);
+  const auto hook = history.add_worker(1, 100);
+  const auto send = [&](OperationKind kind, std::uint64_t value, int sent_ns) {
+    load::Operation operation{.kind = kind, .value = value};
+    hook->prepare(operation);
+    hook->ended({.value = value}, load::TimePoint(load::Duration(sent_ns)),
+                load::TimePoint(load::Duration(9)));
+  };
+  send(OperationKind::kSet, 11, 5);
+  send(OperationKind::kGet, 11, 6);
+  send(OperationKind::kSet, 12, 1);
+  ASSERT_EQ(history.keys(), 1U);
+  EXPECT_EQ(ExpectedKeys::of_history(history, {}).value_of(kFirst).values.front(), 12U);
+}
+
 }  // namespace
 }  // namespace raftperf::run

@@ -96,6 +96,7 @@ export const DEFECTS = {
  * @property {(system: string, defect: string) => string[]} words
  * @property {boolean} [hasFault] It restarts every node.
  * @property {boolean} [keepsCluster] It runs between `cluster start` and `cluster stop`.
+ * @property {boolean} [needsQuiet] It begins with a self-test, which fails on an overloaded machine.
  * @property {(definition: Definition) => boolean | undefined} [accepts]
  */
 
@@ -119,7 +120,7 @@ export const COMMANDS = {
   "verify": { words: on("verify", "--only", "log"), hasFault: true, accepts: SHOWS.keys },
   "sweep": { words: (_system, defect) => ["sweep", "plan.toml", "--server-flags", defect] },
   "search": { words: on("search", "--within", "26s", "--measure", "300ms", "--warmup", "0", "--p99", "1s") },
-  "bench": { words: on("bench", "--quick", "--within", "26s", "--measure", "300ms", "--warmup", "0", "--p99", "1s") },
+  "bench": { words: on("bench", "--quick", "--within", "26s", "--measure", "300ms", "--warmup", "0", "--p99", "1s"), needsQuiet: true },
   "ab": {
     words: (system, defect) => ["ab", system, "--between", "server_flags=unchanged", `server_flags=${defect}`, "--margin", "90%",
       "--repeats", "2", "--measure", "500ms", ...LOAD],

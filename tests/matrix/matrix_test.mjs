@@ -110,17 +110,20 @@ function assertNotAccused({ command, definition }, { said, records }) {
 }
 
 const checksSeen = new Set();
-describe("cells", { concurrency: AT_ONCE }, () => {
-  const isWanted = (cell) => (MATRIX === "sample" ? SAMPLE.includes(nameOf(cell)) : cell.command === MATRIX);
-  for (const cell of ALL.filter((each) => isWanted(each) && new RegExp(ONLY).test(nameOf(each)))) {
-    it(nameOf(cell), async () => {
-      const ended = await runCell(cell);
-      assert.equal(typeof ended.status, "number", `it died of ${ended.status}: ${ended.said}`);
-      ended.records.flatMap(({ safety }) => safety.checks ?? []).forEach(({ name }) => checksSeen.add(name));
-      (cell.defect === "none" ? assertNotAccused : assertCaught)(cell, ended);
-    });
-  }
-});
+const isWanted = (cell) => (MATRIX === "sample" ? SAMPLE.includes(nameOf(cell)) : cell.command === MATRIX);
+const cells = ALL.filter((cell) => isWanted(cell) && new RegExp(ONLY).test(nameOf(cell)));
+for (const [isQuiet, concurrency] of [[false, AT_ONCE], [true, 2]]) {
+  describe(`${concurrency} at once`, { concurrency }, () => {
+    for (const cell of cells.filter(({ command }) => Boolean(COMMANDS[command].needsQuiet) === isQuiet)) {
+      it(nameOf(cell), async () => {
+        const ended = await runCell(cell);
+        assert.equal(typeof ended.status, "number", `it died of ${ended.status}: ${ended.said}`);
+        ended.records.flatMap(({ safety }) => safety.checks ?? []).forEach(({ name }) => checksSeen.add(name));
+        (cell.defect === "none" ? assertNotAccused : assertCaught)(cell, ended);
+      });
+    }
+  });
+}
 
 if (MATRIX === "sample" && !ONLY) {
   describe("the matrix", () => {

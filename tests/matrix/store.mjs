@@ -14,8 +14,8 @@ const leads = node === "0";
 const file = `${directory}/log`;
 const wasRestarted = fs.existsSync(file);
 const descriptor = fs.openSync(file, "a");
-/** The write that the defects of a single write affect. */
-const CHOSEN_WRITE = 30;
+/** The position in the log at which the defects of a single write act. */
+const CHOSEN_WRITE = 15;
 
 /** @type {Entry[]} */
 const log = [];
@@ -24,6 +24,7 @@ const values = new Map();
 /** @type {(() => void)[]} Followers that wait for the next entry. */
 const waiting = [];
 let writes = 0;
+let hasChosen = false;
 
 /** @type {(name: string) => boolean} */
 const afterRestart = (name) => wasRestarted && defect === name;
@@ -74,11 +75,13 @@ function follow(isReplay) {
 /** @param {Entry} entry @returns {number} The status. */
 function write(entry) {
   writes += 1;
-  if ((defect === "drops-half" && writes > 10 && writes % 2 === 0) || (defect === "drops-one" && writes === CHOSEN_WRITE)) return 200;
+  const isChosen = !hasChosen && log.length + 1 === CHOSEN_WRITE;
+  hasChosen ||= isChosen;
+  if ((defect === "drops-half" && log.length > 10 && writes % 2 === 0) || (defect === "drops-one" && isChosen)) return 200;
   fs.writeSync(descriptor, `${JSON.stringify(entry)}\n`);
   apply(entry, false);
   waiting.splice(0).forEach((wake) => wake());
-  return defect === "applies-refused" && writes === CHOSEN_WRITE ? 429 : 200;
+  return defect === "applies-refused" && isChosen ? 429 : 200;
 }
 
 /** @param {"read" | "list"} request @param {() => [number, string]} reply @returns {[number, string] | undefined} None: it hangs. */
