@@ -147,8 +147,8 @@ class ValueReader {
         return false;
       }
       is_marker_new_ = earlier->missing;
-      (void)write_own_keys(state_, plan_, {key, key + 1},
-                           expected_.sent().id);  // Or no node returns it.
+      // If this fails, no node returns the marker.
+      (void)write_own_keys(state_, plan_, {key, key + 1}, expected_.sent().id);
     }
     const auto deadline =
         ReadClock::now() + (state_.signals.stopping() ? kFollowerPatience : patience);

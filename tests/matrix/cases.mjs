@@ -149,5 +149,5 @@ export const CHECKED_ELSEWHERE = {
   replicas: "src/check/verification_test.cc",
   objects: "src/kubernetes/load/objects_test.cc",
   watches: "src/kubernetes/load/watch_check_test.cc",
-  state: "tests/e2e/etcd_test.cc",
+  state: "tests/e2e/external_etcd_test.cc",
 };

@@ -105,23 +105,23 @@ class StateHook final : public SessionHook {
       return check;
     }
     const std::vector<cluster::NodeView> views = state_.monitor->nodes();
+    const auto answers = [](const cluster::NodeView& view) {
+      return view.contact == cluster::NodeView::Contact::kAnswers && !view.is_removed();
+    };
+    // The run's writes follow the state in the log.
     const record::VerificationRecord& writes = state_.record.verification;
+    const bool have_caught_up =
+        writes.acknowledged > 0 &&
+        std::cmp_equal(writes.equal_checksums, std::ranges::count_if(views, answers));
     for (std::size_t i = 0; i < views.size() && i < probes->size(); ++i) {
-      const int node = static_cast<int>(i);
-      const auto status =
-          views[i].contact == cluster::NodeView::Contact::kAnswers && !views[i].is_removed()
-              ? (*probes)[i]->status(kCountTimeout)
-              : Error{};
+      const auto status = answers(views[i]) ? (*probes)[i]->status(kCountTimeout) : Error{};
       if (!status) {
         continue;
       }
       const std::uint64_t count = status->operation_count.value_or(0);
-      const bool is_caught_up = status->role == cluster::NodeStatus::Role::kLeader ||
-                                (writes.applied && writes.acknowledged > 0 &&
-                                 std::ranges::count(writes.lagging_nodes, node) == 0);
       if (count >= values_) {
-        check.nodes.push_back(node);
-      } else if (is_caught_up) {
+        check.nodes.push_back(static_cast<int>(i));
+      } else if (have_caught_up || status->role == cluster::NodeStatus::Role::kLeader) {
         check.status = SafetyStatus::kViolated;
         check.detail = fmt::format("node{} holds {} of the {} values of --state-size", i,
                                    report::count_text(count), report::count_text(values_));
