@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/check.h"
+
 namespace raftperf::run {
 namespace {
 
@@ -80,7 +82,9 @@ std::uint64_t ExpectedKeys::key_at(std::uint64_t position) const {
   if (overwritten_ && position == 0) {
     return kOverwrittenKey;
   }
-  const std::uint64_t index = position * stride_ % written();
+  const std::uint64_t count = written();
+  CHECK(count > 0);
+  const std::uint64_t index = position * stride_ % count;
   const auto end = std::ranges::upper_bound(ends_, index);
   return keys_.at(static_cast<std::size_t>(end - ends_.begin())).end - (*end - index);
 }

@@ -22,7 +22,7 @@ class ServerChecksumTest : public ::testing::Test {
     folder_ = system_.folder = pattern;
     system_.command = {"{executable}"};
   }
-  ~ServerChecksumTest() override {
+  void TearDown() override {
     std::error_code ignored;
     fs::remove_all(folder_, ignored);
   }

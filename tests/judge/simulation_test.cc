@@ -344,7 +344,7 @@ class SimulatedCluster {
     for (int node = 0; node < std::ssize(nodes_); ++node) {
       working += is_up(node) && !is_hit(node) ? 1 : 0;
     }
-    return 2 * working > std::ranges::count(nodes_, true, &SimulatedNode::is_member);
+    return working > std::ranges::count(nodes_, true, &SimulatedNode::is_member) / 2;
   }
 
   [[nodiscard]] bool serves() const {
