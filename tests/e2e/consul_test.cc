@@ -195,9 +195,8 @@ TEST_F(Consul, AKeyForEachWriteShowsLossesAndContentsButNoOrder) {
   start_servers(3);
   const auto record = expect_measured({"consul", "--nodes", nodes, "--check", "writes"});
   EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
-  EXPECT_TRUE(record.safety.detail.find("writes are on 3 nodes, and ") != std::string::npos)
-      << record.safety.detail;
-  EXPECT_TRUE(record.safety.detail.ends_with("read back as they were sent"));
+  EXPECT_TRUE(has(record.safety.detail, "writes are on 3 nodes; ")) << record.safety.detail;
+  EXPECT_TRUE(record.safety.detail.ends_with("read back from 3 nodes as they were sent"));
   expect_only_my_key();
   EXPECT_EQ(measure(mine() + Words{"--check", "writes"}).status, 2) << "it has no list_path";
 }

@@ -28,7 +28,8 @@ export async function assertAllServed({ record, said }, server, served) {
   assert.equal(record.books.ok, record.books.scheduled, said);
   assert.equal(record.client.protocol_errors, 0, said);
   const count = () => server.output().split(served).length - 1;
-  const expected = record.books.ok + 1; // The preflight write.
+  // Beside the load: the preflight write, and a sample of 200 keys with one that is written twice and a marker.
+  const expected = record.books.ok + 1 + (record.safety.checks.some((/** @type {any} */ check) => check.sample) ? 203 : 0);
   await until(() => count() >= expected, () => `the server counts ${count()} of ${expected}`);
   assert.ok(count() <= expected + record.counts.resent_unproven, `the server counts ${count()}, not ${expected}`);
 }

@@ -10,6 +10,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { PEER, Place } from "./place.mjs";
 
+// A removed member can panic at a status request: etcd #21966.
+const isUnknown = ({ log }) => !log.includes("panic: failed to find local ID in cluster members");
 const BASE = 9540;
 const own = (...words) => ["etcd", "--port-base", `${BASE}`, "--durability", "page-cache", "--rate", "200", ...words];
 const step = (record, action) => record.faults.find((each) => each.action === action);
@@ -24,7 +26,7 @@ async function replaceLeader(place, fault) {
     await witness.ended;
   });
   const { record, said } = run;
-  assert.deepEqual(record.failures, [], said);
+  assert.deepEqual(record.failures.filter(isUnknown), [], said);
   assert.ok(step(record, "added").catch_up_s >= step(record, "added").joined.promoted_s, said);
   assert.match(record.safety.detail, /3\/3 nodes agree.*watch events are ordered, unique and complete/, said);
   const stalls = record.stalls.list.filter(({ at_s, cause }) => at_s > 5 && cause !== "client");
@@ -52,16 +54,17 @@ test("with a transfer first, writes stop for under 0.2 s", (t) => Place.with(asy
 
 test("a removal that etcd accepts only after the load is no result", () => Place.with(async (place) => {
   const { record, said, status } = await place.measure(own("--measure", "1s", "--fault", "replace-leader@200ms"));
+  assert.deepEqual(record.failures.filter(isUnknown), [], said);
   // etcd refuses it for five seconds, which a slow start can use up.
   const isLate = step(record, "removed").at_s >= 1;
   assert.equal(record.rig.reasons.some(({ code }) => code === "fault_missed"), isLate, said);
-  assert.ok(!isLate || (status === 1 && /after\s+the\s+load\s+had\s+ended/.test(said)), said);
+  assert.ok(!isLate || (status === (record.failures.length > 0 ? 4 : 1) && /after\s+the\s+load\s+had\s+ended/.test(said)), said);
 }));
 
 test("a leader that exits before its removal is noticed does not end the episodes", () => Place.with(async (place) => {
   const { record, said } = await place.measure(own("--measure", "5m", "--fault", "remove-leader@0s,recover:1m,restore-members@0s,recover:1m"));
   assert.deepEqual(record.faults.map((each) => each.action), ["removed", "added", "promoted"], said);
-  assert.deepEqual(record.failures, [], said);
+  assert.deepEqual(record.failures.filter(isUnknown), [], said);
 }));
 
 /** Null on an error. Not with fetch: on a busy machine its first call takes seconds, and the witness would start late. */
@@ -114,10 +117,10 @@ for (const [kill, outcome] of [["kill-leader@6200ms", /quorum was lost/], ["kill
     // The state keeps the learner from being promoted before the kill.
     const { record, said, status } = await place.measure(
       own("--state-size", "60MB", "--measure", outcome ? "7s" : "12s", "--fault", `replace-follower@6s,${kill}`));
-    assert.deepEqual(record.failures, [], said);
+    assert.deepEqual(record.failures.filter(isUnknown), [], said);
     // The schedule itself takes the quorum, so the run is INVALID and etcd has not failed.
     const abandoned = record.cluster.events.find((each) => each.code === "change_abandoned");
-    assert.ok(abandoned ? outcome?.test(abandoned.detail) && status === 1 : step(record, "promoted"), `${abandoned?.detail}\n${said}`);
+    assert.ok(abandoned ? outcome?.test(abandoned.detail) && status === (record.failures.length > 0 ? 4 : 1) : step(record, "promoted"), `${abandoned?.detail}\n${said}`);
     assert.doesNotMatch(execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }), new RegExp(place.directory));
   }));
 }
