@@ -8,7 +8,9 @@
 #include <cmath>
 #include <iterator>
 #include <map>
+#include <numeric>
 #include <set>
+#include <span>
 
 #include "analysis/client_limit.h"
 #include "analysis/similar_names.h"
@@ -103,6 +105,8 @@ Selection select(const std::vector<SweepRow>& rows) {
   }
   const bool has_faults =
       std::ranges::any_of(rows, [](const SweepRow& row) { return !row.fault.empty(); });
+  const bool are_all_closed =
+      std::ranges::all_of(rows, [](const SweepRow& row) { return row.mode == "closed"; });
   std::map<std::string, LeftOut> left_out;  // by system and reason
   std::map<Conditions, std::size_t> positions;
   for (const SweepRow& row : rows) {
@@ -117,8 +121,9 @@ Selection select(const std::vector<SweepRow>& rows) {
           row.rig != RigStatus::kInvalid && !row.is_violation()) {
         continue;  // the scorecard counts it
       }
-      if (row.mode == "closed" && row.fault.empty() && has_faults && disturbance(row).empty()) {
-        continue;  // the load of the faults is a share of its throughput
+      if (row.mode == "closed" && row.fault.empty() && (has_faults || are_all_closed) &&
+          disturbance(row).empty()) {
+        continue;  // it sets the load of the faults, or is in the table of closed loops
       }
       LeftOut& same = left_out[row.system + ": " + reason];
       ++same.rows;
@@ -206,6 +211,34 @@ std::optional<RepeatedZones> repeated_zones(const std::vector<const SweepRow*>& 
   return found;
 }
 
+std::optional<Hump> hump(const Series& series) {
+  constexpr double kSameLevel = 1.2;
+  const ComfortZone& zone = series.zone;
+  const auto level = zone.rate_per_s ? series.at(*zone.rate_per_s).p50_ns : std::nullopt;
+  if (!level || !zone.first_failing_per_s) {
+    return std::nullopt;
+  }
+  // Beyond a knee the ratio can look comfortable again, but p50 is then high.
+  const auto last =
+      std::find_if(series.points.rbegin(), series.points.rend(), [&](const Point& point) {
+        return !point.failures(zone.p99_over_p50_max).empty() ||
+               static_cast<double>(point.p50_ns.value_or(0)) >
+                   kSameLevel * static_cast<double>(*level);
+      });
+  const auto above = static_cast<std::size_t>(last - series.points.rbegin());
+  return above == 0 ? std::nullopt
+                    : std::optional(Hump{*zone.first_failing_per_s, last->offered_per_s, above});
+}
+
+/// Whether no later rate takes back half of the rise of p50 from point `i - 1` to point `i`. The
+/// few replies of an overloaded cluster can be fast, so those do not count.
+bool rise_lasts(const std::vector<Point>& points, std::size_t i) {
+  const std::int64_t halfway = std::midpoint(*points[i - 1].p50_ns, *points[i].p50_ns);
+  return std::ranges::none_of(std::span(points).subspan(i), [halfway](const Point& later) {
+    return later.p50_ns && *later.p50_ns < halfway && later.overload().empty();
+  });
+}
+
 Knee knee(const Series& series) {
   Knee knee;
   double steepest = 0;
@@ -225,7 +258,7 @@ Knee knee(const Series& series) {
     const double climb =
         std::log(static_cast<double>(*point.p50_ns) / static_cast<double>(*before.p50_ns)) /
         std::log(point.offered_per_s / before.offered_per_s);
-    if (climb > steepest) {
+    if (climb > steepest && rise_lasts(series.points, i)) {
       steepest = climb;
       knee.p50_steepest_per_s = before.offered_per_s;
     }
@@ -350,7 +383,8 @@ void describe(Series& series, const std::vector<const SweepRow*>& rows, double b
   series.zone = comfort_zone(series.points, bound);
   series.sensitivity = sensitivity(series.points, bound);
   series.repeated_zones = repeated_zones(rows, series);
-  series.knee = knee(series);
+  series.hump = hump(series);
+  series.knee = series.hump ? Knee() : knee(series);
   series.p50_floor_per_s = p50_floor(series.points);
   series.achieved_max_per_s = std::max_element(series.points.begin(), series.points.end(),
                                                [](const Point& a, const Point& b) {

@@ -25,9 +25,17 @@ namespace raftperf::analysis {
 /// Two signals that a system leaves the rates that it keeps up with; the third is the comfort
 /// zone's first failing rate. They do not arrive together.
 struct Knee {
-  /// Where the steepest climb of p50 starts, both axes logarithmic; none if no rate failed.
+  /// Where the steepest lasting climb of p50 starts, both axes logarithmic; none if no rate failed.
   std::optional<double> p50_steepest_per_s;
   std::optional<double> achieved_short_per_s;  ///< First rate that achieved less than 99 %.
+};
+
+/// Rates that failed although the highest rates are comfortable again, with p50 back at its earlier
+/// level. That is a disturbance, and no knee.
+struct Hump {
+  double from_per_s = 0;
+  double to_per_s = 0;
+  std::size_t rates_above = 0;  ///< All of them comfortable.
 };
 
 /// A straight line through the first and the last point of the comfort zone: what each
@@ -68,7 +76,8 @@ struct Series {
   ComfortZone zone;                      ///< Under the bound that was asked for.
   std::vector<ComfortZone> sensitivity;  ///< By rising bound, the one above among them.
   std::optional<RepeatedZones> repeated_zones;
-  Knee knee;
+  Knee knee;  ///< Empty if there is a hump.
+  std::optional<Hump> hump;
   std::optional<double> p50_floor_per_s;     ///< Lowest p50 of the rates that were carried.
   std::optional<double> achieved_max_per_s;  ///< Overloaded points included.
   std::optional<Line> line;

@@ -120,6 +120,45 @@ TEST(Findings, LowRateSlowerThanTheMiddleMovesNoKnee) {  // C95
   EXPECT_EQ(series.p50_floor_per_s, 2000);
 }
 
+/// A rate fails if its p50 is 1,200 or more.
+Series curve_of(const std::vector<std::int64_t>& p50_us) {
+  std::vector<SweepRow> rows;
+  for (const std::int64_t p50 : p50_us) {
+    SweepRow& row =
+        rows.emplace_back(comfortable(1000 * static_cast<double>(rows.size() + 1), p50));
+    row.p99_ns = p50 >= 1200 ? 10 * *row.p50_ns : row.p99_ns;
+  }
+  return only_series(rows);
+}
+
+TEST(Findings, ACurveThatRecoversHasNoKnee) {
+  const Series series = curve_of({900, 910, 905, 1250, 1300, 915, 920, 910});
+  EXPECT_EQ(series.knee.p50_steepest_per_s, std::nullopt);
+  ASSERT_TRUE(series.hump);
+  EXPECT_EQ(series.hump->from_per_s, 4000);
+  EXPECT_EQ(series.hump->to_per_s, 5000);
+  EXPECT_EQ(series.hump->rates_above, 3U);
+}
+
+TEST(Findings, TheKneeIsTheRiseThatLastsAndNotASteeperOneBeforeIt) {
+  const Series series = curve_of({900, 9000, 9000, 900, 900, 1300, 1400});
+  EXPECT_FALSE(series.hump);
+  EXPECT_EQ(series.knee.p50_steepest_per_s, 5000);
+}
+
+TEST(Findings, AHighMedianWithANarrowTailIsNoRecovery) {
+  const Series series =
+      only_series({comfortable(1000), failing(2000), failing(3000), comfortable(4000, 50'000)});
+  EXPECT_FALSE(series.hump);
+  EXPECT_EQ(series.knee.p50_steepest_per_s, 3000);
+}
+
+TEST(Findings, ClosedLoopsAloneAreNotCalledLeftOut) {
+  SweepRow row = comfortable(1000);
+  row.mode = "closed";
+  EXPECT_EQ(analyze({row}).notes, std::vector<std::string>());
+}
+
 TEST(Findings, RunsInTheScorecardAreNotCalledLeftOut) {
   SweepRow row = comfortable(1000);
   row.load = LoadStatus::kFaulted;

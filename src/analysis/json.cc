@@ -124,6 +124,9 @@ Json series_json(const Series& series) {
            {{"p50_steepest_from_per_s", optional_json(series.knee.p50_steepest_per_s)},
             {"first_failing_per_s", optional_json(series.zone.first_failing_per_s)},
             {"achieved_short_per_s", optional_json(series.knee.achieved_short_per_s)}}},
+          {"repeat", series.hump ? Json{{"from_per_s", series.hump->from_per_s},
+                                        {"to_per_s", series.hump->to_per_s}}
+                                 : Json(nullptr)},
           {"max_sustained_per_s", optional_json(series.achieved_max_per_s)},
           {"line", line_json(series.line)},
           {"idling_gain_us", micros_json(series.idling_gain_ns)},

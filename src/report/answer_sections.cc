@@ -423,9 +423,20 @@ Section comfort_section(const Subject& subject) {
 Section knee_section(const Subject& subject) {
   Section section{.title = "Knee", .id = "knee"};
   const auto& all = subject.findings.series;
+  for (const Series& series : all) {
+    if (const auto& hump = series.hump) {
+      section.add(Paragraph(printable_text(fmt::format(
+          "{} has no knee: after the rates that failed, {} comfortable again. Repeat the rates "
+          "from {} to {}.",
+          series.label,
+          hump->rates_above == 1 ? "the highest rate is"
+                                 : fmt::format("the {} highest rates are", hump->rates_above),
+          offered_text(hump->from_per_s), offered_text(hump->to_per_s)))));
+    }
+  }
   // Without a rate that fails no knee was reached.
   if (std::none_of(all.begin(), all.end(), [](const Series& series) {
-        return series.zone.first_failing_per_s.has_value();
+        return series.zone.first_failing_per_s && !series.hump;
       })) {
     return section;
   }
@@ -436,7 +447,7 @@ Section knee_section(const Subject& subject) {
       subject, {{"p50 climbs from"}, {"fails from"}, {"drops climb from"}, {"below 99 % from"}},
       [](const Series& series) -> std::vector<Cell> {
         return {rate_or_dash(series.knee.p50_steepest_per_s),
-                rate_or_dash(series.zone.first_failing_per_s),
+                rate_or_dash(series.hump ? std::nullopt : series.zone.first_failing_per_s),
                 rate_or_dash(series.drops_climb_from_per_s),
                 rate_or_dash(series.knee.achieved_short_per_s)};
       }));

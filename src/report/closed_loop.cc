@@ -22,7 +22,9 @@ using analysis::SweepRow;
 bool is_closed(const SweepRow& row) { return row.mode == "closed"; }
 
 std::string clients_text(const SweepRow& row) {
-  return row.outstanding ? fmt::format("{} clients", *row.outstanding) : "closed loop";
+  return row.outstanding
+             ? fmt::format("{} client{}", *row.outstanding, *row.outstanding == 1 ? "" : "s")
+             : "closed loop";
 }
 
 std::vector<NamedPoint> named(std::vector<SweepRow> rows) {
@@ -37,7 +39,9 @@ std::vector<NamedPoint> named(std::vector<SweepRow> rows) {
 
 std::vector<NamedPoint> closed_points(const std::vector<SweepRow>& rows) {
   std::vector<SweepRow> medians = analysis::median_rows(rows);
-  std::erase_if(medians, [](const SweepRow& row) { return !is_closed(row) || !row.p50_ns; });
+  std::erase_if(medians, [](const SweepRow& row) {
+    return !is_closed(row) || (!row.p50_ns && row.achieved_per_s.value_or(0) <= 0);
+  });
   std::ranges::stable_sort(medians, std::greater(), &SweepRow::achieved_per_s);
   std::vector<NamedPoint> points = named(std::move(medians));
   for (auto& [name, row] : points) {
@@ -119,9 +123,9 @@ std::string closed_sentence(const std::vector<SweepRow>& rows) {
   }
   const auto& [name, row] = points.front();
   return fmt::format(
-      "{} {} at a p50 of {}: {}.{}",
+      "{} {}{}: {}.{}",
       points.size() > 1 ? "The fastest closed loop completes" : "The closed loop completes",
-      achieved_text(row), latency_text(row.p50_ns.value_or(0)), name,
+      achieved_text(row), row.p50_ns ? " at a p50 of " + latency_text(*row.p50_ns) : "", name,
       row.rig == RigStatus::kSuspect ? " That measurement is SUSPECT." : "");
 }
 
@@ -160,7 +164,7 @@ Table modes_table(const std::vector<SweepRow>& rows) {
 
 Section closed_section(const Subject& subject) {
   Section section{.title = "Closed loop", .id = "closed"};
-  const std::vector<NamedPoint> points = closed_points(subject.inputs.rows);
+  std::vector<NamedPoint> points = closed_points(subject.inputs.rows);
   if (points.empty()) {
     return section;
   }
@@ -169,6 +173,7 @@ Section closed_section(const Subject& subject) {
       "Pauses are under-represented. Of several repeats, the table has the overall throughput and "
       "the median of each latency. Little's ratio is throughput × mean latency ÷ clients, and "
       "should be within 10 % of 1."));
+  std::erase_if(points, [](const NamedPoint& point) { return !point.row.p50_ns; });
   if (points.size() > 1) {
     section.add(Figures{
         ranges_figure(subject, "Latency from p50 to maximum",

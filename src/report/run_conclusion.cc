@@ -114,6 +114,11 @@ std::string target_clause(const RunRecord& record, const RunVerdict& verdict) {
   return verdict.is_met() ? ", within the target of " + target_text(verdict.checked) : "";
 }
 
+std::string clients_words(const RunRecord& record) {
+  const std::string count = record.option("threads");
+  return count + (count == "1" ? " client" : " clients");
+}
+
 /// In place of an average rate or a median that none of the run's seconds had.
 std::string change_sentence(const RunRecord& record, const RunVerdict& verdict) {
   const std::string change = change_words(*record.change);
@@ -121,15 +126,14 @@ std::string change_sentence(const RunRecord& record, const RunVerdict& verdict) 
     return fmt::format("{} did not sustain {}: {}; {}", record.system, offered_words(record),
                        change, shortfall_words(record));
   }
-  return fmt::format(
-      "{} {}, but {}{}{}", record.system,
-      record.window.offered_per_s ? "kept up with " + offered_words(record)
-                                  : fmt::format("served {} clients", record.option("threads")),
-      change,
-      verdict.is_slow()
-          ? ""
-          : "; over the whole run p99 was " + latency_text(record.response.at(load::kP99)),
-      target_clause(record, verdict));
+  return fmt::format("{} {}, but {}{}{}", record.system,
+                     record.window.offered_per_s ? "kept up with " + offered_words(record)
+                                                 : "served " + clients_words(record),
+                     change,
+                     verdict.is_slow() ? ""
+                                       : "; over the whole run p99 was " +
+                                             latency_text(record.response.at(load::kP99)),
+                     target_clause(record, verdict));
 }
 
 std::string fault_sentence(const RunRecord& record, const RunVerdict& verdict) {
@@ -202,7 +206,7 @@ std::string result_sentence(const RunRecord& record, const RunVerdict& verdict) 
   const std::string carried =
       record.window.offered_per_s
           ? fmt::format("{} sustained {}", record.system, offered_words(record))
-          : fmt::format("{} served {} clients at {}/s", record.system, record.option("threads"),
+          : fmt::format("{} served {} at {}/s", record.system, clients_words(record),
                         count_text(static_cast<std::uint64_t>(record.window.achieved_per_s)));
   return fmt::format("{}{}{}{}", carried, latencies.empty() ? "" : ": ", latencies,
                      target_clause(record, verdict));
