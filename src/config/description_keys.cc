@@ -114,6 +114,12 @@ constexpr auto kKnobKeys = std::to_array<DescriptionKey>({
      "replaces `default` in a class on tmpfs, where reserving space for a file takes long"},
     {"decides", "",
      "how the default decides a figure; results print this while the default is in force"},
+    {"adds_at_most", "",
+     "the longest time that this default adds to p50; `decides` is printed only if that is at "
+     "least half of p50"},
+    {"window", "`false`",
+     "`true` if this size bounds the bytes per round trip, so that it can be named as the "
+     "[bottleneck](DIAGNOSIS.md)"},
     {"driver", "`false`", "`true` also passes a server's knob to the client's driver"},
     {"description", "", "one line for the reader"},
 });

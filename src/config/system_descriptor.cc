@@ -242,6 +242,21 @@ void read_limit(TomlReader& reader, std::string_view key, ValueType::Kind kind,
   }
 }
 
+void read_effects(TomlReader& reader, SystemDescriptor::Knob& knob) {
+  knob.decides = reader.text("decides", "");
+  if (const std::string text = reader.text("adds_at_most", ""); !text.empty()) {
+    if (const auto time = parse_duration(text)) {
+      knob.adds_at_most = *time;
+    } else {
+      reader.fail("adds_at_most", time.error());
+    }
+  }
+  knob.is_window = reader.one_of("window", {"true", "false"}, "false") == "true";
+  if (knob.is_window && knob.unit != "size") {
+    reader.fail("window", "only a size can be a window; add unit = \"size\"");
+  }
+}
+
 /// A value that replaces a knob's default in some places; "" if there is none.
 std::string read_other_default(TomlReader& reader, std::string_view key,
                                const SystemDescriptor::Knob& knob) {
@@ -298,7 +313,7 @@ void read_knobs(TomlReader& top, const toml::table& file, SystemDescriptor& syst
     knob.for_driver = reader.one_of("driver", {"true", "false"}, "false") == "true";
     knob.fleet_default = read_other_default(reader, "fleet_default", knob);
     knob.tmpfs_default = read_other_default(reader, "tmpfs_default", knob);
-    knob.decides = reader.text("decides", "");
+    read_effects(reader, knob);
     finish_table(reader, "knobs.NAME");
     system.knobs.emplace(name, std::move(knob));
   }

@@ -52,6 +52,8 @@ struct SystemDescriptor {
     std::string fleet_default{};  ///< Replaces the default with `--on fleet`; "" for none.
     std::string tmpfs_default{};  ///< Replaces it where the data are on tmpfs; "" for none.
     std::string decides{};        ///< How its default decides a figure; "" if it does not.
+    std::optional<std::chrono::nanoseconds> adds_at_most{};  ///< To p50, by that default.
+    bool is_window = false;  ///< Its size bounds the bytes that are sent in one round trip.
 
     /// What `--set` may say. Valid as long as this knob.
     [[nodiscard]] ValueType type() const;

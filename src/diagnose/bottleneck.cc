@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 
 #include "base/numbers.h"
@@ -200,6 +201,37 @@ std::optional<Bottleneck> long_round_trip(Latency latency, Distance distance) {
                                 1e3 * latency.p50_s, decimals, path)};
 }
 
+/// A receiver opens its window again in parts, so a full one passes from a quarter to all of its
+/// bytes in a round trip.
+std::optional<Bottleneck> full_window(const Summary& summary, double p50_s,
+                                      const record::RunRecord& record,
+                                      const SteadyEvidence& evidence) {
+  constexpr double kLeastShare = 0.25;
+  constexpr double kKibibyte = 1024;
+  const Distance distance = distance_in(record, evidence);
+  const double round_trip_s = std::max(distance.majority_s, distance.client_s);
+  if (!evidence.window || !record.request_bytes || summary.measure_s() <= 0 ||
+      p50_s < kRoundTripsPerLatencyMax * distance.total_s()) {
+    return std::nullopt;
+  }
+  const auto in_round_trip = [&](double per_s) {
+    return per_s * *record.request_bytes * round_trip_s;
+  };
+  const auto window = static_cast<double>(evidence.window->bytes);
+  const double passed =
+      in_round_trip(static_cast<double>(summary.completed_in_window) / summary.measure_s());
+  if (passed < kLeastShare * window) {
+    return std::nullopt;
+  }
+  const double wanted = summary.offered ? in_round_trip(summary.offered->per_second()) : window;
+  const auto advised =
+      std::bit_ceil(static_cast<std::uint64_t>(std::max(wanted, window) / kLeastShare / kKibibyte));
+  return Bottleneck{
+      "window",
+      fmt::format("a window of {:g} KiB per round trip of {} limits the rate; try --set {}={}KiB",
+                  window / kKibibyte, time_text(round_trip_s), evidence.window->knob, advised)};
+}
+
 /// A closed loop queues by design.
 std::optional<Bottleneck> long_queue(const Summary& summary, load::Duration p50) {
   const load::Duration unqueued = std::min(summary.histograms.response.at(kUnqueued).value_or(p50),
@@ -318,6 +350,10 @@ std::optional<Bottleneck> find_bottleneck(const Summary& summary, const Surround
   if (std::ranges::any_of(record.rig.reasons, conclude::is_machine_pause,
                           &record::FindingRecord::code)) {
     return Bottleneck{"machine", pause_words(record.pauses)};
+  }
+  // The waits for the window also look like stalls.
+  if (auto window = full_window(summary, p50_s, record, evidence); window && !resource) {
+    return window;
   }
   if (is_stalled) {
     return of_stalls(*record.stalls, resource);

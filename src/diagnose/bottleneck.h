@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "load/judgement.h"
@@ -9,10 +10,17 @@
 
 namespace raftperf::diagnose {
 
+/// A knob that bounds the bytes which a sender may have in flight.
+struct FlowWindow {
+  std::string knob;
+  std::uint64_t bytes = 0;
+};
+
 /// What shows why every operation is slow. Absent is unknown.
 struct SteadyEvidence {
   std::vector<std::optional<double>> sync_shares{};  ///< By node: ThreadEvidence::sync_share.
   std::optional<load::Duration> round_trip{};        ///< From the client to the leader.
+  std::optional<FlowWindow> window{};
 };
 
 /// What kept a cluster from doing more, or more quickly: its stalls, a saturated resource, a slow

@@ -55,6 +55,20 @@ TEST(Bottleneck, IsAThreadOfTheLeader) {
             "thread: thread \"raft\" of node0 was busy 100 % of the time");
 }
 
+TEST(Bottleneck, IsAWindowThatARoundTripFills) {
+  record::RunRecord record;
+  record.request_bytes = 10'000;  // 70 kB per round trip, at 100/s.
+  Summary summary = good(1s);
+  summary.offered = load::MicroHertz{200'000'000};
+  SteadyEvidence evidence{.round_trip = 70ms, .window = FlowWindow{"window", 128U << 10U}};
+  EXPECT_EQ(bottleneck(three_nodes(), summary, record, evidence),
+            "window: a window of 128 KiB per round trip of 70 ms limits the rate; try --set "
+            "window=1024KiB");
+  EXPECT_TRUE(bottleneck(three_nodes(), good(72ms), record, evidence).starts_with("round_trip: "));
+  evidence.window = FlowWindow{"window", 1U << 20U};
+  EXPECT_TRUE(bottleneck(three_nodes(), summary, record, evidence).starts_with("none: "));
+}
+
 TEST(Bottleneck, IsALowInFlightLimitThatTheLatencyFills) {
   Summary summary = good(3ms);
   summary.offered = load::MicroHertz{10'000'000'000};

@@ -135,7 +135,11 @@ std::vector<record::EventRecord> most_telling(std::vector<record::EventRecord> e
 
 void explain(const load::Summary& summary, const load::Surroundings& surroundings,
              const Observations& observations, record::RunRecord& record) {
-  const std::vector<Stall> stalls = find_stalls(summary, surroundings.machines);
+  // The latency of an overloaded open loop is its backlog, which makes no pause ordinary.
+  const bool has_backlog =
+      summary.mode == load::LoadMode::kOpen && record.load.status == LoadStatus::kOverloaded;
+  const std::vector<Stall> stalls =
+      find_stalls(summary, surroundings.machines, has_backlog ? std::nullopt : record.change);
   std::vector<Span> times;
   times.reserve(stalls.size());
   for (const Stall& stall : stalls) {
@@ -143,7 +147,7 @@ void explain(const load::Summary& summary, const load::Surroundings& surrounding
   }
   const Spans stalled(std::move(times));
   std::vector<ThreadEvidence> threads;
-  SteadyEvidence steady{.round_trip = observations.round_trip};
+  SteadyEvidence steady{.round_trip = observations.round_trip, .window = observations.window};
   for (std::size_t node = 0; node < record.cluster.nodes.size(); ++node) {
     threads.emplace_back(observations.samples, static_cast<int>(node), observations.window_start,
                          stalled);

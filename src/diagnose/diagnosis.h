@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "diagnose/bottleneck.h"
 #include "load/judgement.h"
 #include "observe/thread_watch.h"
 #include "record/run_record.h"
@@ -21,6 +22,7 @@ struct Observations {
   std::vector<observe::NodeSample> samples{};  ///< In order.
   std::vector<record::EventRecord> log_events{};
   std::optional<load::Duration> round_trip{};  ///< From the client to the leader.
+  std::optional<FlowWindow> window{};
 };
 
 /// Fills the record's `stalls` and `bottleneck`, and adds the log events that matter most to its

@@ -20,6 +20,40 @@ load::Duration usual_wait(const load::Summary& summary) {
                    summary.parts->reads.histograms.response.at(load::kP50).value_or(usual)});
 }
 
+/// The shortest stall before and after a change of level.
+class StallThresholds {
+ public:
+  StallThresholds(const load::Summary& summary, const std::optional<load::Change>& change)
+      : change_(change.value_or(load::Change())) {
+    const std::span seconds(summary.by_second);
+    const auto up_to = [&](double at_s) {
+      return std::min(seconds.size(), static_cast<std::size_t>(std::max(0.0, at_s)));
+    };
+    const load::Duration usual = usual_wait(summary);
+    before_s_ = threshold_s(seconds.first(change ? up_to(change->from_s) : 0), usual);
+    after_s_ = threshold_s(seconds.subspan(change ? up_to(change->to_s) : seconds.size()), usual);
+  }
+
+  [[nodiscard]] double at(double at_s) const {
+    constexpr double kUncertaintyS = 1;  // A change is dated to the second.
+    return at_s < change_.from_s - kUncertaintyS ? before_s_
+           : at_s > change_.to_s + kUncertaintyS ? after_s_
+                                                 : std::max(before_s_, after_s_);
+  }
+
+ private:
+  static double threshold_s(std::span<const load::SecondLatency> seconds, load::Duration usual) {
+    std::vector<load::SecondLatency> sorted(seconds.begin(), seconds.end());
+    std::ranges::sort(sorted, {}, &load::SecondLatency::p50);
+    return seconds_of(stall_threshold(
+        sorted.empty() ? usual : std::max(usual, sorted[(sorted.size() - 1) / 2].p50)));
+  }
+
+  load::Change change_;
+  double before_s_ = 0;
+  double after_s_ = 0;
+};
+
 /// Between two of its pauses the client sends what is due. If that gets no response either, the
 /// cluster stands still too, so only a single pause can account for a wait.
 double longest_overlap(const Spans& client, Span wait) {
@@ -68,7 +102,7 @@ class ForeignPauses {
 
 /// A closed loop that pauses finds its responses waiting, so no operation waits for the cluster.
 void add_pauses_of_closed_loop(const load::Summary& summary, const ForeignPauses& foreign,
-                               double least_s, std::vector<Stall>& stalls) {
+                               const StallThresholds& thresholds, std::vector<Stall>& stalls) {
   std::vector<Span> times;
   times.reserve(stalls.size());
   for (const Stall& stall : stalls) {
@@ -76,7 +110,7 @@ void add_pauses_of_closed_loop(const load::Summary& summary, const ForeignPauses
   }
   const Spans found(std::move(times));
   for (const Span& pause : foreign.client().all()) {
-    if (pause.length() >= least_s && found.touching(pause).empty()) {
+    if (pause.length() >= thresholds.at(pause.from) && found.touching(pause).empty()) {
       stalls.push_back({.from_s = pause.from,
                         .to_s = pause.to,
                         .operations = summary.slots,
@@ -126,19 +160,20 @@ Spans spans_of(std::span<const load::Pause> pauses, load::Window window) {
 }
 
 std::vector<Stall> find_stalls(const load::Summary& summary,
-                               std::span<const load::WatchedMachine> machines) {
+                               std::span<const load::WatchedMachine> machines,
+                               const std::optional<load::Change>& change) {
   const auto at = [&summary](load::Duration offset) {
     return seconds_of(offset - summary.window.start);
   };
   const ForeignPauses foreign(summary, machines);
-  const double least_s = seconds_of(stall_threshold(usual_wait(summary)));
+  const StallThresholds thresholds(summary, change);
   std::vector<Stall> stalls;
   for (const load::Pause& pause : summary.pauses) {
     const Span wait{at(pause.waiting_from), at(pause.end)};
     const ForeignPauses::Cover cover = foreign.cover_of(wait);
     const bool is_foreign = 2 * cover.length_s >= wait.length();
     // Twice, because a pause that begins in a planned sleep is seen only from the sleep's end.
-    if (wait.length() - (is_foreign ? 0 : 2 * cover.length_s) < least_s) {
+    if (wait.length() - (is_foreign ? 0 : 2 * cover.length_s) < thresholds.at(wait.from)) {
       continue;
     }
     Stall stall{.from_s = wait.from,
@@ -153,7 +188,7 @@ std::vector<Stall> find_stalls(const load::Summary& summary,
     stalls.push_back(stall);
   }
   if (summary.mode == load::LoadMode::kClosed) {
-    add_pauses_of_closed_loop(summary, foreign, least_s, stalls);
+    add_pauses_of_closed_loop(summary, foreign, thresholds, stalls);
   }
   return stalls;
 }

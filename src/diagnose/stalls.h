@@ -30,9 +30,11 @@ struct Stall {
 /// The shortest wait that is a stall, where operations usually take this long.
 load::Duration stall_threshold(load::Duration usual);
 
-/// In order; they do not overlap, and they refer to `machines`.
+/// In order; they do not overlap, and they refer to `machines`. If the run has a `change` of level
+/// that is no backlog, a wait is compared with the latency on its own side of that.
 std::vector<Stall> find_stalls(const load::Summary& summary,
-                               std::span<const load::WatchedMachine> machines);
+                               std::span<const load::WatchedMachine> machines,
+                               const std::optional<load::Change>& change = std::nullopt);
 
 /// In seconds since the start of the window.
 Spans spans_of(std::span<const load::Pause> pauses, load::Window window);

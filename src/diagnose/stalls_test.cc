@@ -56,6 +56,28 @@ load::Surroundings without_a_free_core() {
   return {.nodes = {load::NodeActivity{.machine_busy_share = 1}}, .leader = 0};
 }
 
+TEST(Stalls, AreNotTheOrdinaryWaitsAfterAChangeOfLevel) {
+  load::Summary summary(60s);
+  summary.mode = load::LoadMode::kClosed;
+  summary.window = {.start = 0s, .end = 10s};
+  summary.p50_first_third = 1ms;
+  summary.by_second.assign(4, {.p50 = 1ms});
+  summary.by_second.resize(10, {.p50 = 15ms});
+  const auto wait = [&summary](load::Duration from, load::Duration length) {
+    summary.pauses.push_back({.start = from, .end = from + length, .waiting_from = from});
+  };
+  wait(1s, 16ms);
+  for (load::Duration from = 4s; from < 8s; from += 20ms) {
+    wait(from, 16ms);
+  }
+  wait(9s, 200ms);
+  EXPECT_EQ(find_stalls(summary, {}).size(), 202U);
+  const std::vector<Stall> stalls = find_stalls(summary, {}, load::Change{.from_s = 4, .to_s = 4});
+  ASSERT_EQ(stalls.size(), 2U);
+  EXPECT_DOUBLE_EQ(stalls[0].from_s, 1);
+  EXPECT_DOUBLE_EQ(stalls[1].from_s, 9);
+}
+
 TEST(Stalls, AreTimedToTheMillisecondInBothLoopsAndWithSeveralWorkers) {
   for (const auto mode : {load::LoadMode::kOpen, load::LoadMode::kClosed}) {
     for (const std::uint32_t workers : {1U, 4U}) {

@@ -22,6 +22,7 @@ RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length, episod
 RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
+RAFTPERF_FIELDS(raftperf::run::DecidingSetting, effect, adds_at_most)
 RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, first_compaction,
                 history, model)
 
@@ -63,16 +64,16 @@ template <typename Archive>
 void serialize(Archive& archive, raftperf::run::Plan& plan) {
   auto& [run, objects, check_perf, target, faults, system, protocol, status_protocol,
          status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
-         snapshot_knob, limitations, deciding_settings, plugin_dir, stub_program, stub_arguments,
-         running, version, servers_here, leader_wanted, idle_p50, client_hosts, is_external,
-         can_move_leader, key_root, way_to_check, verify, preflight, flamegraph, auto_warmup,
-         reuses_nodes, is_in_experiment, may_stop_slowly, has_served, out, hdr_out, options,
-         fleet_facts, servers, starts_nodes, start, fleet] = plan;
+         snapshot_knob, limitations, deciding_settings, window_knob, plugin_dir, stub_program,
+         stub_arguments, running, version, servers_here, leader_wanted, idle_p50, client_hosts,
+         is_external, can_move_leader, key_root, way_to_check, verify, preflight, flamegraph,
+         auto_warmup, reuses_nodes, is_in_experiment, may_stop_slowly, has_served, out, hdr_out,
+         options, fleet_facts, servers, starts_nodes, start, fleet] = plan;
   archive(run, objects, check_perf, target, faults, system, protocol, status_protocol,
           status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
-          snapshot_knob, limitations, deciding_settings, stub_program, stub_arguments, running,
-          version, leader_wanted, idle_p50, client_hosts, is_external, can_move_leader, key_root,
-          way_to_check, verify, preflight, auto_warmup, reuses_nodes, is_in_experiment,
+          snapshot_knob, limitations, deciding_settings, window_knob, stub_program, stub_arguments,
+          running, version, leader_wanted, idle_p50, client_hosts, is_external, can_move_leader,
+          key_root, way_to_check, verify, preflight, auto_warmup, reuses_nodes, is_in_experiment,
           may_stop_slowly, has_served, out, hdr_out, options, fleet_facts);
 }
 

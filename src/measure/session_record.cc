@@ -68,11 +68,13 @@ void describe_set_up(SessionState& state) {
     state.record.cluster.snapshot_entries = *entries;
   }
   state.record.cluster.limitations = state.plan.limitations;
+  const load::Duration p50(state.record.response.at(load::kP50).value_or(0));
   for (const auto& [name, value] : started.at("knobs").get<std::map<std::string, std::string>>()) {
     const std::string setting = fmt::format("{}={}", name, value);
-    if (state.plan.deciding_settings.contains(setting)) {
+    const auto deciding = state.plan.deciding_settings.find(setting);
+    if (deciding != state.plan.deciding_settings.end() && deciding->second.can_explain(p50)) {
       state.record.cluster.deciding_settings.push_back(
-          fmt::format("{} ({})", state.plan.deciding_settings.at(setting), setting));
+          fmt::format("{} ({})", deciding->second.effect, setting));
     } else if (name == record::kAdmissionKnob && has_reached(value, state)) {
       state.record.cluster.deciding_settings.push_back(
           fmt::format("the leader admitted no more requests ({})", setting));

@@ -24,6 +24,16 @@ namespace raftperf::run {
 /// Unmeasured load at a run's own rate on a warm cluster: it fills connections and queues.
 inline constexpr load::Duration kLeadIn = std::chrono::milliseconds{300};
 
+/// `Knob::decides`, and `Knob::adds_at_most`.
+struct DecidingSetting {
+  std::string effect;
+  std::optional<load::Duration> adds_at_most;
+
+  [[nodiscard]] bool can_explain(load::Duration p50) const {
+    return !adds_at_most || 2 * *adds_at_most >= p50;
+  }
+};
+
 /// One measurement, every option resolved, wherever its cluster is.
 struct Plan {
   // The workload, and the checks on it.
@@ -48,8 +58,9 @@ struct Plan {
   std::string durability;           ///< As recorded; `start` has the description's name for it.
   std::string snapshot_knob;        ///< SystemDescriptor::Snapshots::interval.
   std::vector<std::string> limitations;  ///< SystemDescriptor::Limitation::text.
-  /// `Knob::decides`, by the setting at which it holds: "idle=backoff".
-  std::map<std::string, std::string> deciding_settings;
+  /// By the setting at which it holds: "idle=backoff".
+  std::map<std::string, DecidingSetting> deciding_settings;
+  std::string window_knob;  ///< The one with `Knob::is_window`; empty if there is none.
   std::filesystem::path plugin_dir;
   /// The stub that speaks this protocol, for the driver's floor; empty: not measured.
   std::filesystem::path stub_program;

@@ -46,7 +46,10 @@ Result<void> plan_settings(const Options& options, const Descriptor& system, Pla
   TRY_ASSIGN(const auto knobs, prefixed("--set: ", cluster::resolve_knobs(system, given)));
   for (const auto& [name, knob] : system.knobs) {
     if (!knob.decides.empty()) {
-      plan.deciding_settings[name + "=" + knob.default_value] = knob.decides;
+      plan.deciding_settings[name + "=" + knob.default_value] = {knob.decides, knob.adds_at_most};
+    }
+    if (knob.is_window) {
+      plan.window_knob = name;
     }
     const auto chosen = knobs.find(name);
     if ((!knob.flag.empty() && !knob.for_driver) || chosen == knobs.end()) {

@@ -50,7 +50,7 @@ std::string limit_text(const SystemAnswer& system) {
   if (code == "in_flight") {
     return "in-flight";
   }
-  if (code == "stalls" || code == "disk" || code == "thread") {
+  if (code == "stalls" || code == "disk" || code == "thread" || code == "window") {
     return code;
   }
   const bool is_overload =

@@ -133,7 +133,8 @@ TEST_F(CommandsTest, ABenchOnAFleetWarmsAeronsClientAndAttemptsNoTransfer) {
   const Rows rows = analysis::read_sweep_csv(read_file(out() / "sweep.csv")).value().rows;
   ASSERT_GT(rows.size(), 1U) << ended.err;
   EXPECT_FALSE(has(ended.err, "did not become the leader")) << ended.err;
-  EXPECT_TRUE(has(rows[1].deciding_settings, "idle=backoff"));
+  EXPECT_EQ(has(rows[1].deciding_settings, "idle=backoff"),
+            rows[1].p50_ns.value_or(0) <= 10'000'000);
   EXPECT_TRUE(
       has(read_file(out() / rows[1].folder / "run.json"), "the client's JVM was warmed up"));
 }

@@ -179,6 +179,8 @@ constexpr Definition kDefinitions[] = {
      {{{kAlways, "raise --max-inflight"}}}},
     {"bottleneck_disk", kEnvironment, kResult, kCounts, "the disk limits the cluster",
      {{{kAlways, "put the log on a faster disk that nothing else writes to"}}}},
+    {"bottleneck_window", kSetUp, kResult, kCounts, "the system's window is too small for the round trip",
+     {{{kAlways, "enlarge the window, as the line `bottleneck` says"}}}},
     {"bottleneck_round_trip", kEnvironment, kResult, kCounts, "a round trip is most of the latency",
      {{{kAlways, "place the client and a majority near the leader, or raise the target"}}}},
     {"failed", kSystem, kOverloaded, kCounts, "operations failed",

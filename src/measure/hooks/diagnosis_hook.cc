@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/units.h"
 #include "diagnose/diagnosis.h"
 #include "diagnose/stalls.h"
 #include "observe/log_events.h"
@@ -74,6 +75,12 @@ class DiagnosisHook final : public SessionHook {
   }
 
   void describe(const RunResult& result) override {
+    if (const cluster::Json& started = state_.running.started; started.is_object()) {
+      const std::string& knob = state_.plan.window_knob;
+      if (const auto bytes = parse_size(started.at("knobs").value(knob, ""))) {
+        seen_.window = {knob, *bytes};
+      }
+    }
     diagnose::explain(result.summary, surroundings_, seen_, state_.record);
   }
 
