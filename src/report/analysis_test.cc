@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <regex>
 #include <sstream>
 
 #include "analysis/rows_for_test.h"
@@ -30,6 +31,28 @@ void expect_lines(const std::string& text, std::initializer_list<const char*> li
   for (const char* line : lines) {
     EXPECT_NE(text.find(line), std::string::npos) << line << "\n" << text;
   }
+}
+
+TEST(Analysis, NamesTheRatesToRepeatInPlaceOfAKneeThatDoesNotLast) {
+  std::vector<SweepRow> rows;
+  for (const double rate : {1000, 2000, 3000, 4000, 5000}) {
+    SweepRow& row = rows.emplace_back(analysis::comfortable(rate));
+    row.p99_ns = rate == 2000 || rate == 3000 ? 10 * *row.p50_ns : row.p99_ns;
+  }
+  const std::string text = std::regex_replace(text_of(rows), std::regex("\\s+"), " ");
+  expect_lines(
+      text,
+      {"no knee, because the 2 highest rates are comfortable again; repeat 2,000/s to 3,000/s."});
+  EXPECT_EQ(text.find("signs of saturation"), std::string::npos) << text;
+}
+
+TEST(Analysis, ShowsTheThroughputOfAClosedLoopWithoutPercentiles) {
+  SweepRow row = analysis::comfortable(600);
+  row.mode = "closed";
+  row.outstanding = 1;
+  row.p50_ns = row.p99_ns = std::nullopt;
+  const std::string text = text_of({row});
+  EXPECT_TRUE(text.starts_with("The closed loop completes 600.0/s: x, 1 client.")) << text;
 }
 
 TEST(Analysis, SaysThePublishedZonesFirstAndWithinEightyColumns) {

@@ -250,6 +250,13 @@ std::string edge_text(const Series& series, const std::string& name) {
     text += fmt::format(" {} failed alone between two rates that passed, and counts as noise.",
                         offered_text(noise));
   }
+  if (const auto& hump = series.hump) {
+    text += fmt::format(" There is no knee, because {} comfortable again; repeat {} to {}.",
+                        hump->rates_above == 1
+                            ? "the highest rate is"
+                            : fmt::format("the {} highest rates are", hump->rates_above),
+                        offered_text(hump->from_per_s), offered_text(hump->to_per_s));
+  }
   // Where not even one repeat had a zone there is no edge to be unsure of.
   if (const auto& repeated = series.repeated_zones; repeated && repeated->highest_per_s) {
     const std::string highest = offered_text(*repeated->highest_per_s);
@@ -423,17 +430,6 @@ Section comfort_section(const Subject& subject) {
 Section knee_section(const Subject& subject) {
   Section section{.title = "Knee", .id = "knee"};
   const auto& all = subject.findings.series;
-  for (const Series& series : all) {
-    if (const auto& hump = series.hump) {
-      section.add(Paragraph(printable_text(fmt::format(
-          "{} has no knee: after the rates that failed, {} comfortable again. Repeat the rates "
-          "from {} to {}.",
-          series.label,
-          hump->rates_above == 1 ? "the highest rate is"
-                                 : fmt::format("the {} highest rates are", hump->rates_above),
-          offered_text(hump->from_per_s), offered_text(hump->to_per_s)))));
-    }
-  }
   // Without a rate that fails no knee was reached.
   if (std::none_of(all.begin(), all.end(), [](const Series& series) {
         return series.zone.first_failing_per_s && !series.hump;
