@@ -81,7 +81,8 @@ record::CheckRecord judge_values(const ValueAudit& audit, std::span<const ValueP
                                .has_failed = true};
   };
   const ValuePass& first = passes.front();
-  if (audit.is_templated && first.read() > 0 && first.changed.size() == first.read()) {
+  if (audit.is_templated && !audit.has_intact_marker && first.read() > 0 &&
+      first.changed.size() == first.read()) {
     return undecided(fmt::format(
         "none of {} values read back as it was sent; unless the store has damaged them, correct "
         "read_value or set encodes_values in the system definition",

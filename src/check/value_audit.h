@@ -30,6 +30,7 @@ struct ValueAudit {
   bool compares_contents = true;  ///< Otherwise every value that exists counts as intact.
   /// The system definition says where a reply has the value, and may be wrong about that.
   bool is_templated = false;
+  bool has_intact_marker = false;  ///< A write after the load has read back as it was sent.
 };
 
 /// Adds any violation to `record`. REQUIRES: the first pass is that of a client.

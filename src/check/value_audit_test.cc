@@ -48,7 +48,9 @@ TEST_F(ValueVerdict, ValuesThatAllDifferMayHaveAnotherFormButNotOnOneNode) {
   EXPECT_EQ(judge({{.changed = {1, 2}}}).status, SafetyStatus::kUndecided);
   EXPECT_EQ(judge({{.intact = 2}, {.node = 2, .changed = {1, 2}}}).status, SafetyStatus::kViolated);
   EXPECT_EQ(found_.violations.at(0).nodes, std::vector{2});
-  audit_.is_templated = false;
+  audit_.has_intact_marker = true;
+  EXPECT_EQ(judge({{.changed = {1, 2}}}).status, SafetyStatus::kViolated);
+  audit_ = {.keys = 10};
   EXPECT_EQ(judge({{.changed = {1, 2}}}).status, SafetyStatus::kViolated);
 }
 

@@ -153,9 +153,12 @@ class ValueReader {
     const auto deadline =
         ReadClock::now() + (state_.signals.stopping() ? kFollowerPatience : patience);
     for (auto found = read(); found; found = read()) {
-      if (found->outcome == load::Outcome::kOk && !found->missing &&
-          (*is_marker_new_ || is_intact({expected_.sent().id, {key, key}}, found->value))) {
-        return true;
+      if (found->outcome == load::Outcome::kOk && !found->missing) {
+        const bool is_ours = is_intact({expected_.sent().id, {key, key}}, found->value);
+        audit_.has_intact_marker = audit_.has_intact_marker || is_ours;
+        if (is_ours || *is_marker_new_) {
+          return true;
+        }
       }
       if (ReadClock::now() >= deadline || state_.signals.abandoning()) {
         break;
@@ -237,10 +240,9 @@ class ValueReader {
   const ExpectedKeys& expected_;
   std::vector<int> caught_up_;
   const Patience patience_ = patience_of(state_);
-  const ValueAudit audit_{
-      .keys = expected_.size(),
-      .compares_contents = can_compare_contents(state_),
-      .is_templated = drivers::protocol_named(state_.plan.protocol).is_templated()};
+  ValueAudit audit_{.keys = expected_.size(),
+                    .compares_contents = can_compare_contents(state_),
+                    .is_templated = drivers::protocol_named(state_.plan.protocol).is_templated()};
   const bool reads_own_copy_ =
       drivers::protocol_named(state_.plan.status_protocol.protocol).reads_own_copy &&
       !state_.plan.status_protocol.via_proxy;
