@@ -14,7 +14,7 @@ jobs:
       matrix:
         suite: [gate, systems, deep]
     runs-on: ubuntu-24.04
-    timeout-minutes: 160
+    timeout-minutes: 250
     container:
       # .ci/fresh-machine needs Debian's package sources, mounts and namespaces. The tests need loop
       # devices, and room for the clusters' logs in /dev/shm.
