@@ -125,7 +125,7 @@ std::string closed_sentence(const std::vector<SweepRow>& rows) {
   return fmt::format(
       "{} {}{}: {}.{}",
       points.size() > 1 ? "The fastest closed loop completes" : "The closed loop completes",
-      achieved_text(row), row.p50_ns ? " at a p50 of " + latency_text(*row.p50_ns) : "", name,
+      achieved_text(row), row.p50_ns ? " at a p50 of " + latency_text(row.p50_ns) : "", name,
       row.rig == RigStatus::kSuspect ? " That measurement is SUSPECT." : "");
 }
 
