@@ -33,7 +33,7 @@ TraceOptions filters_for(const TraceColumn& column, Cells values) {
   std::erase_if(values, [](const std::string& value) {
     return value.find('\'') != std::string::npos || printable_text(value) != value;
   });
-  std::ranges::stable_partition(values, is_metric_of_requests);
+  std::stable_partition(values.begin(), values.end(), is_metric_of_requests);
   TraceOptions options;
   for (std::size_t i = 0; i < std::min(kOffered, values.size()); ++i) {
     options.push_back({"arrival-where", column.argument + "=" + values[i]});
