@@ -20,7 +20,12 @@ validate-kubernetes:
 validate-streams:
 	node bench/streams.mjs $(BUILD)
 
-#: comparison whether bench agrees with itself, and its confirmed rates hold
+#: rate       whether a long run sustains the rate that bench prints, and misses 1.5 times as much; BASELINE=PROGRAM adds an older raftperf
+validate-rate:
+	@$(MAKE) --no-print-directory build SYSTEMS=libraft,etcd-raft,hashicorp-raft,raft-rs,sofajraft
+	node bench/planned_rate.mjs $(BUILD)/raftperf $(BASELINE:%=--baseline %)
+
+#: comparison whether the comparisons of bench agree with each other
 validate-comparison:
 	@$(MAKE) --no-print-directory build SYSTEMS=libraft,openraft,aeron,etcd
 	node bench/comparison.mjs $(BUILD)/raftperf

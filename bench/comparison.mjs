@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks that the edges of `bench` agree, and counts the confirmed rates that hold. Each of four repeats is followed by the
-// commands that it prints. Prints Markdown, and exits 1 if two repeats contradict each other. Five systems take about 80 minutes
-// on an idle machine; with the same --out it measures only what is missing there. --quick only tries the procedure.
+// Checks that four repeats of `bench` order the limits alike. Prints Markdown, and exits 1 if two of them contradict each other.
+// Five systems take about 70 minutes on an idle machine; with the same --out it measures only what is missing there. --quick only
+// tries the procedure.
 //   node bench/comparison.mjs build/raftperf [SYSTEM...] [--repeats 4] [--quick] [--port-base PORT] [--out DIR]
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -10,17 +10,15 @@ import { join } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { goal, printTable, text } from "./markdown.mjs";
-import { journal, watchRun } from "./trials.mjs";
+import { journal } from "./trials.mjs";
 
 /**
  * @typedef {{ratio: number | null, low: number | null, high: number | null, decided: boolean}} Ratio
  * @typedef {Ratio & {a: string, b: string}} Pair
- * @typedef {{system: string, confirmed: number | null, edge: number | null, bound: string, command?: string}} Found
+ * @typedef {{system: string, confirmed: number | null, edge: number | null, bound: string}} Found
  * @typedef {{minutes: number, systems: Found[], pairs: Pair[]}} Repeat
- * @typedef {{met: boolean, text: string}} Later
  */
 
-const TARGET_NS = 10e6;
 const { values, positionals } = parseArgs({
   options: { repeats: { type: "string" }, quick: { type: "boolean" }, "port-base": { type: "string" }, out: { type: "string" } },
   allowPositionals: true,
@@ -49,39 +47,13 @@ async function bench(repeat) {
   const { answer } = JSON.parse(stdout);
   const found = answer.systems.map((/** @type {any} */ each) => ({
     system: each.system, confirmed: each.confirmed_per_s, edge: each.rate_per_s, bound: each.bound_by,
-    command: each.confirmed_by?.command,
   }));
   return { minutes, systems: found, pairs: answer.pairs };
 }
 
-/** A run that cannot be made counts as a miss.
- * @param {string} printed @param {string} name @returns {Promise<Later>} */
-async function runLater(printed, name) {
-  const command = [printed.replace("raftperf run ", ""), ...ports].join(" ");
-  try {
-    const record = await watchRun(program, command, join(directory, name), () => {});
-    const carried = record.load.status === "CARRIED";
-    const disturbed = record.rig.reasons.some((/** @type {{code: string}} */ { code }) => ["machine_pauses", "quota_pauses", "steal", "neighbour"].includes(code));
-    const p99 = record.response_ns.p99;
-    return { met: carried && p99 <= TARGET_NS,
-      text: text(p99 / 1e6) + (carried ? "" : " OVERLOADED") + (disturbed ? " (disturbed)" : "") };
-  } catch (error) {
-    console.error(String(error));
-    return { met: false, text: "no record" };
-  }
-}
-
 /** @type {Repeat[]} */
 const all = [];
-/** @type {(Later & {system: string})[]} */
-const later = [];
-for (let repeat = 0; repeat < repeats; ++repeat) {
-  all.push(await once(`bench ${repeat + 1}`, () => bench(repeat)));
-  for (const { system, command } of all[repeat].systems) {
-    const name = `${system}-${repeat + 1}`;
-    if (command) later.push({ system, ...(await once(name, () => runLater(command, name))) });
-  }
-}
+for (let repeat = 0; repeat < repeats; ++repeat) all.push(await once(`bench ${repeat + 1}`, () => bench(repeat)));
 
 /** a / b, however the repeat ordered them.
  * @param {Repeat} repeat @param {string[]} names @returns {Ratio | undefined} */
@@ -102,7 +74,7 @@ function ratioText(pair) {
 
 const heads = all.map((_, i) => `repeat ${i + 1}`);
 const couples = systems.flatMap((a, i) => systems.slice(i + 1).map((b) => [a, b]));
-printTable(["confirmed rate and edge, /s", ...heads], [
+printTable(["rate to plan with and limit, /s", ...heads], [
   ...systems.map((system) => [system, ...all.map((repeat) => {
     const found = repeat.systems.find((each) => each.system === system);
     return `${text(found?.confirmed)}; ${text(found?.edge)} (${found?.bound})`;
@@ -115,11 +87,7 @@ function contradictionText(ratios) {
   return goal(orders.size > 1 ? "yes" : "no", orders.size < 2);
 }
 
-printTable(["ratio of edges", ...heads, "contradiction (limit: none)"], couples.map((names) => {
+printTable(["ratio of limits", ...heads, "contradiction (limit: none)"], couples.map((names) => {
   const ratios = all.map((repeat) => ratioOf(repeat, names));
   return [names.join(" / "), ...ratios.map(ratioText), contradictionText(ratios)];
 }));
-
-printTable(["p99 of later runs, ms", "at the confirmed rate"], [
-  ...systems.map((system) => [system, later.filter((each) => each.system === system).map((each) => each.text).join(", ")]),
-  ["within 10 ms", `${later.filter((each) => each.met).length} of ${later.length}`]]);

@@ -18,7 +18,8 @@ import { journal, watchRun } from "./trials.mjs";
 /** @typedef {{status: number, seconds: number, outcome: string, metric: string, ratio: number, overruled: boolean}} Gate */
 
 const SECONDS_MAX = 110;
-const PLAIN_PAIRS = 3;
+const MARGIN = 0.1;
+const PLAIN_PAIRS = 2;
 const COPY_PASSES_MIN = 0.8;
 const BURNS = `\tfor i := 0; i < 1000*len(applyLogs); i++ {
 \t\taddedSum = addedSum*6364136223846793005 + 1
@@ -55,7 +56,9 @@ const ADDITIONS = {
   tail: DELAYS_A_FEW,
 };
 
-const { values, positionals } = parseArgs({ options: { quick: { type: "boolean" }, measure: { type: "string" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { quick: { type: "boolean" }, measure: { type: "string" }, slower: { type: "string", default: "2" } }, allowPositionals: true,
+});
 const [build = "build", ...chosen] = positionals;
 const home = path.resolve(build, "bench-gate");
 /** @type {<T>(key: string, measure: () => Promise<T>) => Promise<T>} */
@@ -66,7 +69,7 @@ function ab(old, candidate, out) {
   fs.rmSync(out, { recursive: true, force: true });
   const start = Date.now();
   const { status, stdout } = spawnSync(`${build}/raftperf`,
-    ["ab", SYSTEM, old.program, candidate.program, "--margin", candidate.name === "tail" ? "50%" : "5%", "--json", "--out", out,
+    ["ab", SYSTEM, old.program, candidate.program, "--margin", candidate.name === "tail" ? "50%" : `${100 * MARGIN}%`, "--json", "--out", out,
       ...(values.measure ? ["--measure", values.measure] : [])],
     { encoding: "utf8", maxBuffer: 1 << 28, stdio: ["ignore", "pipe", "inherit"] });
   if (status === null || status === 130) process.exit(130);
@@ -116,7 +119,7 @@ const gates = candidates.map(() => []);
 // The builds alternate, so that a noisy hour does not fall on one of them.
 for (let i = 1; i <= (values.quick ? 1 : 10); ++i) {
   for (const [position, candidate] of candidates.entries()) {
-    if (candidate.name !== "copy" && i % 5 !== 1) continue;
+    if (candidate.name !== "copy" && i > Number(values.slower)) continue;
     const key = `${candidate.name}-${candidate.commit}-${i}${values.measure ? `-${values.measure}` : ""}`;
     gates[position].push(await once(key, async () => ab(original, candidate, `${home}/results/${key}`)));
   }

@@ -19,7 +19,7 @@ const STUBS = {
   // A pause and one service time exceed the target by 8.5 ms, which the backlog stretches by 1 / (1 - rate / capacity).
   // That may be 1 % of the period.
   pausing: { flags: "--pause 2s:58ms", options: "--p99 50ms",
-    edge: CAPACITY * (1 - 8.5 / 20), throughput: CAPACITY * (1 - 58 / 2000), confirmed: 0.6 },
+    edge: CAPACITY * (1 - 8.5 / 20), throughput: CAPACITY * (1 - 58 / 2000), confirmed: 0.75 },
 };
 const [program, ...chosen] = process.argv.slice(2);
 

@@ -11,6 +11,7 @@
 #include "analysis/findings.h"
 #include "analysis/rising_rounds.h"
 #include "analysis/searched_answer.h"
+#include "analysis/speed_drift.h"
 #include "analysis/system_pairs.h"
 #include "analysis/trial.h"
 #include "base/escape.h"
@@ -49,7 +50,8 @@ Limit limit_of(const Point& missed, const Target& target) {
                                                                            : Limit::kSystem;
 }
 
-/// The last of the commonest bottlenecks at the rate that missed the target.
+/// The last of the commonest bottlenecks at the rates that show the limit. A continuous run counts
+/// with its operations that missed the target.
 void take_bottleneck(const std::vector<const SweepRow*>& rows, const Target& target,
                      SystemAnswer& system) {
   // Unless other programs hid it, a search has said whether the CPUs were the limit.
@@ -59,12 +61,17 @@ void take_bottleneck(const std::vector<const SweepRow*>& rows, const Target& tar
             (system.capacity->bound == Bound::kInterference ||
              saturates_shared_cores(row) == (system.capacity->bound == Bound::kCores)));
   };
-  std::map<std::string, int> counts;
+  const std::set<double> rates =
+      system.capacity ? system.capacity->limiting_per_s : std::set{system.missed_per_s.value_or(0)};
+  std::map<std::string, double> counts;
   for (const SweepRow* row : rows) {
-    if (!system.missed_per_s || row->offered_per_s != system.missed_per_s || !agrees(*row)) {
+    if (!rates.contains(row->offered_per_s.value_or(-1)) || !agrees(*row)) {
       continue;
     }
-    const int count = ++counts[row->bottleneck_code];
+    const double count = counts[row->bottleneck_code] +=
+        row->trial == to_string(Purpose::kSteady)
+            ? judge_trial(*row, target).excess * row->measure_s.value_or(0)
+            : 1;
     if (count >= counts[system.bottleneck_code]) {
       system.bottleneck = row->bottleneck;
       system.bottleneck_code = row->bottleneck_code;
@@ -285,6 +292,7 @@ Answer answer(const std::vector<SweepRow>& all_rows, const Target& target) {
     std::ranges::copy_if(peaks, std::back_inserter(own),
                          [&](const SweepRow* row) { return belongs_to(*row, series.conditions); });
     take_search(own, answer, system);
+    system.drift = speed_drift(all_rows, series.conditions.system);
     if (rising.still_rising.contains(series.conditions.system) && !answer.turn_check.overrules) {
       system.is_compiling = true;
       system.throughput_doubt = "SUSPECT: it was still rising in the last rounds";

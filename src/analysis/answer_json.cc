@@ -71,6 +71,7 @@ Json curve_json(const SystemAnswer& system) {
     curve.push_back(
         {{"rate_per_s", each.rate_per_s},
          {"passes", each.passes},
+         {"measure_s", each.measure_s},
          {"p50_us", micros(each.p50_ns)},
          {"p99_us", micros(each.p99.estimate_ns)},
          {"p99_range_us", {{"low", micros(each.p99.low_ns)}, {"high", micros(each.p99.high_ns)}}}});
@@ -90,7 +91,7 @@ Json other_targets_json(const SystemAnswer& system) {
 }
 
 Json confirmation_json(const HeldRate& held) {
-  return {{"runs", 1},
+  return {{"runs", held.runs},
           {"measure_s", held.measure_s},
           {"max_inflight", optional_json(held.max_inflight)},
           {"spans_snapshot", optional_json(held.spans_snapshot)},
@@ -112,6 +113,7 @@ Json system_json(const SystemAnswer& system) {
           {"rank", optional_json(system.rank)},
           {"rank_range", ranks_json(system, Question::kEdge)},
           {"stalled_share", optional_json(system.stalled_share)},
+          {"throughput_drift", optional_json(system.drift)},
           {"rough", capacity.rough},
           {"recomputed", capacity.recomputed},
           {"passes", capacity.passes > 0

@@ -202,22 +202,90 @@ void find_range(const Trials& trials, const std::vector<Rung>& rungs, double edg
   capacity.within_target = rounded_range(edge, low, high);
 }
 
-/// By the misses next above the edge. `trials` are sorted by rate.
-void find_bound(const Trials& trials, const Target& target, const InFlightDemand& demand,
-                bool is_disturbed, Capacity& capacity) {
-  constexpr std::size_t kNearestMin = 5;
-  Trials failed;
-  for (const Trial& trial : trials) {
-    if (!trial.passed() && trial.rate_per_s > capacity.passing_per_s.value_or(0) &&
-        (failed.size() < kNearestMin || trial.rate_per_s == failed.front().rate_per_s)) {
-      failed.push_back(trial);
+/// The limit and the rate to plan with, from continuous runs. `runs` are sorted by rate.
+/// REQUIRES: there is a throughput.
+void find_limit(const Trials& runs, Capacity& capacity) {
+  const Trials passed = only(runs, &Trial::passed);
+  const Trials failed = only(runs, [](const Trial& each) { return !each.passed(); });
+  for (const Trial& run : only(failed, [](const Trial& each) { return each.pass() > 0; })) {
+    capacity.refuted_per_s.push_back(run.rate_per_s);
+  }
+  if (passed.empty()) {
+    return;
+  }
+  const double top = passed.back().rate_per_s;
+  RateRange limit{top, top, top};
+  if (!failed.empty()) {
+    const RateRange& most = *capacity.throughput;
+    limit = fit_limit(runs, most.high_per_s);
+    limit.estimate_per_s = std::min(limit.estimate_per_s, most.estimate_per_s);
+    limit.low_per_s = std::min(limit.low_per_s, limit.estimate_per_s);
+    // Runs that all agree do not show where between two of their rates a sudden change is.
+    capacity.is_between = top < failed.front().rate_per_s;
+    if (capacity.is_between) {
+      limit.low_per_s = std::min(limit.low_per_s, top);
+      limit.high_per_s =
+          std::max(limit.high_per_s, std::min(failed.front().rate_per_s, most.high_per_s));
     }
   }
+  if (limit.estimate_per_s < kPlannedShare * runs.front().rate_per_s && !failed.empty()) {
+    return;  // Such an estimate is far outside the measured rates.
+  }
+  capacity.within_target = rounded_range(limit.estimate_per_s, limit.low_per_s, limit.high_per_s);
+  const double estimate = capacity.within_target->estimate_per_s;
+  const auto next = std::ranges::upper_bound(passed, estimate, {}, &Trial::rate_per_s);
+  capacity.passing_per_s = (next == passed.begin() ? next : next - 1)->rate_per_s;
+  capacity.held = planned_rate(runs, failed.empty() ? top : kPlannedShare * estimate);
+}
+
+/// The same from the short trials and the long runs of a release up to 0.8.
+void find_stored_limit(const Trials& trials, const Trials& long_runs, Capacity& capacity) {
+  const std::vector<Rung> rungs = rungs_of(trials);
+  if (const auto crossing = edge_of(rungs); crossing && capacity.throughput) {
+    find_range(trials, rungs, std::min(*crossing, capacity.throughput->estimate_per_s), capacity);
+  }
+  capacity.held = capacity.within_target ? held_rate(long_runs) : std::nullopt;
+  for (const Trial& missed : only(long_runs, [](const Trial& each) { return !each.passed(); })) {
+    capacity.refuted_per_s.push_back(missed.rate_per_s);
+  }
+}
+
+/// The misses that show what sets the limit, by rising rate. `trials` are sorted by rate.
+Trials limiting_misses(const Trials& trials, const Capacity& capacity) {
+  constexpr std::size_t kNearestMin = 5;
+  const Trials misses = only(trials, [](const Trial& each) { return !each.passed(); });
+  if (capacity.is_continuous && capacity.within_target && !misses.empty()) {
+    const auto distance = [&capacity](const Trial& each) {
+      return std::abs(std::log(each.rate_per_s / capacity.within_target->estimate_per_s));
+    };
+    const double reach = distance(std::ranges::min(misses, {}, distance)) - std::log(kPlannedShare);
+    return only(misses, [&](const Trial& each) { return distance(each) <= reach; });
+  }
+  Trials nearest;
+  for (const Trial& trial : misses) {
+    if (trial.rate_per_s > capacity.passing_per_s.value_or(0) &&
+        (nearest.size() < kNearestMin || trial.rate_per_s == nearest.front().rate_per_s)) {
+      nearest.push_back(trial);
+    }
+  }
+  return nearest;
+}
+
+/// `trials` are sorted by rate.
+void find_bound(const Trials& trials, const Target& target, const InFlightDemand& demand,
+                bool is_disturbed, Capacity& capacity) {
+  const Trials failed = limiting_misses(trials, capacity);
   capacity.bound = bound_of(failed, demand, is_disturbed);
   if (failed.empty()) {
     return;
   }
-  capacity.failing_per_s = failed.front().rate_per_s;
+  const auto above =
+      std::ranges::upper_bound(failed, capacity.passing_per_s.value_or(0), {}, &Trial::rate_per_s);
+  capacity.failing_per_s = (above == failed.end() ? above - 1 : above)->rate_per_s;
+  capacity.limiting_per_s = {*capacity.failing_per_s};
+  for (const Trial& miss : capacity.is_continuous ? failed : Trials()) {
+    capacity.limiting_per_s.insert(miss.rate_per_s);
+  }
   if (capacity.bound == Bound::kCores && capacity.throughput &&
       *capacity.failing_per_s < kLightLoad * capacity.throughput->estimate_per_s) {
     capacity.bound = Bound::kSystem;
@@ -236,7 +304,12 @@ Capacity capacity_of(std::span<const SweepRow> rows, const Target& target) {
   Capacity capacity;
   capacity.passes = counted.passes;
   capacity.left_out = counted.left_out;
-  capacity.rough = has_target && rows.front().measure_s.value_or(1) < kRoughBelowS;
+  capacity.is_continuous =
+      std::ranges::count(rows, to_string(Purpose::kSteady), &SweepRow::trial) > 0;
+  capacity.rough = has_target && rows.front().measure_s.value_or(1) < kRoughBelowS &&
+                   std::ranges::none_of(counted.trials, [](const Trial& each) {
+                     return each.is(Purpose::kSteady) && each.measure_s() >= kRoughBelowS;
+                   });
   capacity.recomputed = !rows.empty() && !rows.front().pass;
   capacity.confirmed = capacity.recomputed
                            ? std::ranges::count(rows, "confirm", &SweepRow::trial) >= 2
@@ -260,14 +333,10 @@ Capacity capacity_of(std::span<const SweepRow> rows, const Target& target) {
     capacity.in_flight_limit = std::max(capacity.in_flight_limit, trial.row->max_inflight);
   }
   std::ranges::stable_sort(trials, {}, &Trial::rate_per_s);
-  const std::vector<Rung> rungs = rungs_of(trials);
-  if (const auto crossing = edge_of(rungs); crossing && capacity.throughput) {
-    find_range(trials, rungs, std::min(*crossing, capacity.throughput->estimate_per_s), capacity);
-  }
-  const Trials long_runs = confirmation_runs(rows, target);
-  capacity.held = capacity.within_target ? held_rate(long_runs) : std::nullopt;
-  for (const Trial& missed : only(long_runs, [](const Trial& each) { return !each.passed(); })) {
-    capacity.refuted_per_s.push_back(missed.rate_per_s);
+  if (!capacity.is_continuous) {
+    find_stored_limit(trials, confirmation_runs(rows, target), capacity);
+  } else if (capacity.throughput) {
+    find_limit(trials, capacity);
   }
   capacity.lacks_hold = has_target && !capacity.held && std::ranges::any_of(trials, &Trial::passed);
   find_bound(trials, target, demand, counted.is_disturbed, capacity);

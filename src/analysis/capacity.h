@@ -6,20 +6,16 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
 #include "analysis/confirmation.h"
+#include "analysis/limit_fit.h"
 #include "analysis/pass_scatter.h"
 #include "analysis/target.h"
 
 namespace raftperf::analysis {
-
-struct RateRange {
-  double estimate_per_s = 0;
-  double low_per_s = 0;
-  double high_per_s = 0;
-};
 
 /// What kept a figure from being higher.
 enum class Bound : std::uint8_t {
@@ -36,8 +32,8 @@ enum class Bound : std::uint8_t {
 constexpr bool is_lower_bound(Bound bound) { return bound >= Bound::kClient; }
 
 struct Capacity {
-  std::optional<RateRange> within_target;  ///< The edge. None: no rate met the target.
-  std::optional<HeldRate> held;            ///< The confirmed rate.
+  std::optional<RateRange> within_target;  ///< The limit. None: no rate met the target.
+  std::optional<HeldRate> held;            ///< The rate to plan with.
   std::vector<double> refuted_per_s;       ///< The rates of the long runs that missed the target.
   Bound bound = Bound::kUntried;
   std::optional<RateRange> throughput;  ///< At any latency. None: nothing succeeded.
@@ -48,6 +44,7 @@ struct Capacity {
   // The trials next to the estimate.
   std::optional<double> passing_per_s;
   std::optional<double> failing_per_s;
+  std::set<double> limiting_per_s{};  ///< The rates whose misses show what sets the limit.
   std::optional<std::uint64_t> in_flight_limit;  ///< The highest that held a trial back.
   std::size_t passes = 0;                        ///< As in `Counted`, and so is the next.
   std::size_t left_out = 0;
@@ -56,11 +53,12 @@ struct Capacity {
   double failed_share = 0;               ///< The mean share of their operations that failed.
   /// The passes do not show where between those two rates the edge is, so the range spans them.
   bool is_between = false;
-  bool confirmed = false;   ///< The search ran long enough for its figures.
-  bool lacks_hold = false;  ///< Trials met the target, but no run confirms a rate.
-  bool rough = false;       ///< Its trials were under a second.
-  bool degrades = false;    ///< Throughput fell steadily during the search.
-  bool recomputed = false;  ///< From the trials of a release that searched without passes.
+  bool confirmed = false;      ///< The search ran long enough for its figures.
+  bool lacks_hold = false;     ///< Trials met the target, but no run confirms a rate.
+  bool rough = false;          ///< Its trials were under a second.
+  bool degrades = false;       ///< Throughput fell steadily during the search.
+  bool is_continuous = false;  ///< From continuous runs, and not from the short trials up to 0.8.
+  bool recomputed = false;     ///< From the trials of a release that searched without passes.
 
   /// As after `bench --quick`: the edge is only a guess from the trials that placed the ladder.
   [[nodiscard]] bool is_throughput_only() const { return rounds > 0 && passes == 0; }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "analysis/confirmation.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 
@@ -16,6 +18,33 @@ bool can_confirm(const SweepRow& row) {
 }
 
 }  // namespace
+
+std::optional<HeldRate> planned_rate(std::span<const Trial> runs, double rate_per_s) {
+  HeldRate held{.runs = 0};
+  const Trial* witness = nullptr;
+  double cycles = 0;
+  for (const Trial& run : runs) {
+    if (run.passed() && (witness == nullptr || witness->rate_per_s < rate_per_s)) {
+      witness = &run;
+    }
+    if (run.pass() > 0) {
+      ++held.runs;
+      held.measure_s += run.measure_s();
+      cycles += run.measure_s() / snapshot_cycle_s(*run.row, run.rate_per_s).value_or(HUGE_VAL);
+    }
+  }
+  if (witness == nullptr || held.runs < kPassesMin || held.measure_s < kConfirmationMinS) {
+    return std::nullopt;
+  }
+  const SweepRow& row = *witness->row;
+  held.rate_per_s = rounded_rate(std::min(rate_per_s, witness->rate_per_s));
+  held.max_inflight = row.max_inflight;
+  held.folder = row.folder;
+  held.command =
+      row.command.empty() ? "" : fmt::format("{} --rate {:.10g}", row.command, held.rate_per_s);
+  held.spans_snapshot = cycles > 0 ? std::optional(cycles >= 1) : std::nullopt;
+  return held;
+}
 
 std::vector<Trial> confirmation_runs(std::span<const SweepRow> rows, const Target& target) {
   std::vector<Trial> runs;

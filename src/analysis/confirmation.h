@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The confirmed rate: one at which a long, uninterrupted run met the target.
+// The rate to plan with. Up to release 0.8, that was one at which a long run met the target.
 #pragma once
 
 #include <optional>
@@ -12,20 +12,31 @@
 
 namespace raftperf::analysis {
 
+/// The least measured time behind a rate to plan with, or behind a quoted percentile.
 inline constexpr double kConfirmationMinS = 20;
 
-/// The run that confirms a rate.
+/// Of the estimated limit. It leaves about the same room for an error in either direction, if the
+/// rate is to be sustained and 1.5 times as much is not.
+inline constexpr double kPlannedShare = 0.85;
+
+/// The rate to plan with, and the runs behind it.
 struct HeldRate {
   double rate_per_s = 0;
-  double measure_s = 0;
+  std::size_t runs = 1;
+  double measure_s = 0;  ///< Of all those runs.
+  // Of the run at the next higher rate that met the target.
   std::optional<std::uint64_t> max_inflight{};
   std::string folder{};
   std::string command{};  ///< Empty for a search of release 0.3.
-  /// Whether it wrote as much as lies between two snapshots. None if that interval is unknown.
+  /// Whether they wrote as much as lies between two snapshots. None if that interval is unknown.
   std::optional<bool> spans_snapshot{};
 };
 
-/// The runs that can confirm or refute a rate, disturbed ones included. `rows` must outlive the
+/// `rate_per_s`, but no more than the highest of the continuous `runs` that met the target. None if
+/// they are too few or too short. `runs` are sorted by rate.
+std::optional<HeldRate> planned_rate(std::span<const Trial> runs, double rate_per_s);
+
+/// The long runs of a search up to release 0.8, disturbed ones included. `rows` must outlive the
 /// result.
 std::vector<Trial> confirmation_runs(std::span<const SweepRow> rows, const Target& target);
 

@@ -135,10 +135,11 @@ struct SystemPair {
   std::map<Question, Contrast> contrasts{};  ///< One for each question.
 };
 
-/// The merged latencies of all counted passes at one rate of a ladder.
+/// The merged latencies of all counted runs at one rate of a search.
 struct MergedRate {
   double rate_per_s = 0;
   std::size_t passes = 0;
+  double measure_s = 0;  ///< Of all of them.
   double p50_ns = 0;
   LatencyBand p99;
 };
@@ -197,6 +198,7 @@ struct SystemAnswer {
   std::optional<Point> common{};          ///< At `Answer::common_per_s`.
   bool changed = false;                   ///< p50 changed during a run at the sustained rate.
   std::optional<double> stalled_share{};  ///< Of the time, at the rates next to the edge.
+  std::optional<double> drift{};          ///< As `speed_drift`.
   std::string throughput_doubt{};         ///< As `doubt`, of the runs that gave the throughput.
   bool is_compiling = false;              ///< A JIT compiler was at work in most of those runs.
   bool unsettled = false;                 ///< An automatic warm-up reached its time limit.

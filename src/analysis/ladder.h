@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The trials of a search merged by rate, and the edge that follows from them.
+// The trials of a search merged by rate, and the limit that they give in a search stored by a
+// release up to 0.8.
 #pragma once
 
 #include <optional>

@@ -24,7 +24,7 @@ std::vector<TailLimit> tail_limits(const SweepRow& row, const Target& target) {
   return limits;
 }
 
-LatencyTail::LatencyTail(const SweepRow& row) {
+LatencyTail::LatencyTail(const SweepRow& row) : measure_s_(row.measure_s.value_or(1)) {
   for (const auto& [latency_ns, share] :
        {std::pair(row.p50_ns, 0.5), std::pair(row.p90_ns, 0.1), std::pair(row.p95_ns, 0.05),
         std::pair(row.p99_ns, 0.01), std::pair(row.p99_9_ns, 1e-3), std::pair(row.p99_99_ns, 1e-4),
@@ -57,6 +57,10 @@ double LatencyTail::share_slower(double latency_ns) const {
 LatencyBand merged_latency(std::span<const LatencyTail> trials, double share) {
   const auto count = static_cast<double>(trials.size());
   const double margin = count > 1 ? student_t(count - 1, kPassConfidence) / std::sqrt(count) : 0;
+  double mean_s = 0;
+  for (const LatencyTail& each : trials) {
+    mean_s += each.measure_s() / count;
+  }
   const auto crossing = [&](double deviations) {
     constexpr int kHalvings = 20;
     double low_ns = 1e2;
@@ -64,8 +68,9 @@ LatencyBand merged_latency(std::span<const LatencyTail> trials, double share) {
     std::vector<double> shares(trials.size());
     for (int i = 0; i < kHalvings; ++i) {
       const double middle_ns = std::sqrt(low_ns * high_ns);
-      std::ranges::transform(trials, shares.begin(),
-                             [&](const LatencyTail& each) { return each.share_slower(middle_ns); });
+      std::ranges::transform(trials, shares.begin(), [&](const LatencyTail& each) {
+        return each.share_slower(middle_ns) * each.measure_s() / mean_s;
+      });
       const Moments moments = moments_of(shares);
       (moments.mean + deviations * moments.deviation > share ? low_ns : high_ns) = middle_ns;
     }

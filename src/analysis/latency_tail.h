@@ -29,8 +29,10 @@ class LatencyTail {
 
   /// The share of the responses that took longer, interpolated between the stored points.
   [[nodiscard]] double share_slower(double latency_ns) const;
+  [[nodiscard]] double measure_s() const { return measure_s_; }
 
  private:
+  double measure_s_;
   std::vector<std::pair<double, double>> points_;  ///< Latency in ns and share, by rising latency.
 };
 
@@ -40,8 +42,8 @@ struct LatencyBand {
   double high_ns = 0;
 };
 
-/// The latency that `share` of the responses of all these trials exceed, with an interval from the
-/// scatter between the trials. REQUIRES: at least one trial.
+/// The latency that `share` of the responses of all these trials at one rate exceed, with an
+/// interval from the scatter between the trials. REQUIRES: at least one trial.
 LatencyBand merged_latency(std::span<const LatencyTail> trials, double share);
 
 }  // namespace raftperf::analysis

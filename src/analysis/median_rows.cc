@@ -66,7 +66,8 @@ std::vector<SweepRow> median_rows(std::span<const SweepRow> rows) {
   const std::vector<SweepRow> deciding = deciding_rows(rows);
   std::map<decltype(point_of(SweepRow())), Rows> by_point;
   for (const SweepRow& row : deciding) {
-    if (row.rig != RigStatus::kInvalid && row.trial != to_string(Purpose::kClients)) {
+    if (row.rig != RigStatus::kInvalid && row.trial != to_string(Purpose::kClients) &&
+        row.trial != to_string(Purpose::kDrift)) {
       by_point[point_of(row)].push_back(&row);
     }
   }

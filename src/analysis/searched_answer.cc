@@ -34,9 +34,14 @@ std::string finding_of(std::vector<Trial> trials, const std::vector<Trial>& long
                                                               : "search_no_hold";
 }
 
+bool is_on_curve(const Trial& trial) {
+  return trial.is(Purpose::kSteady) || trial.is(Purpose::kLadder);
+}
+
 std::vector<Trial> next_to_edge(std::vector<Trial> trials, const Capacity& capacity) {
   std::erase_if(trials, [&capacity](const Trial& each) {
-    return each.rate_per_s != capacity.passing_per_s && each.rate_per_s != capacity.failing_per_s;
+    return each.rate_per_s != capacity.passing_per_s &&
+           !capacity.limiting_per_s.contains(each.rate_per_s);
   });
   return trials;
 }
@@ -77,7 +82,7 @@ void take_doubts(const std::string& finding, const std::vector<Trial>& nearest,
 std::optional<double> stalled_share_of(const std::vector<Trial>& trials) {
   std::vector<double> shares;
   for (const Trial& trial : trials) {
-    if (trial.is(Purpose::kLadder) && trial.row->stalled_share) {
+    if (is_on_curve(trial) && trial.row->stalled_share) {
       shares.push_back(*trial.row->stalled_share);
     }
   }
@@ -87,11 +92,14 @@ std::optional<double> stalled_share_of(const std::vector<Trial>& trials) {
 MergedRate merged(const Rung& rung) {
   std::vector<LatencyTail> tails;
   tails.reserve(rung.trials.size());
+  double measure_s = 0;
   for (const Trial* trial : rung.trials) {
     tails.emplace_back(*trial->row);
+    measure_s += trial->measure_s();
   }
   return {.rate_per_s = rung.rate_per_s,
           .passes = tails.size(),
+          .measure_s = measure_s,
           .p50_ns = merged_latency(tails, 0.5).estimate_ns,
           .p99 = merged_latency(tails, 0.01)};
 }
@@ -110,10 +118,17 @@ std::vector<Failure> failures_at(const Rung& rung) {
   return {{Criterion::kP99, p99_ns, p99->limit}};
 }
 
+/// Whether a miss at that rate seems to contradict the result.
+bool is_far_below(const Rung& rung, const Capacity& capacity) {
+  return capacity.is_continuous && capacity.held
+             ? rung.rate_per_s <= capacity.held->rate_per_s
+             : capacity.within_target && rung.rate_per_s < capacity.within_target->low_per_s;
+}
+
 void take_rungs(const std::vector<Rung>& rungs, SystemAnswer& system) {
   const Capacity& capacity = *system.capacity;
   for (const Rung& rung : rungs) {
-    if (rung.trials.front()->is(Purpose::kLadder)) {
+    if (is_on_curve(*rung.trials.front())) {
       system.curve.push_back(merged(rung));
     }
     if (rung.rate_per_s == capacity.passing_per_s) {
@@ -124,10 +139,11 @@ void take_rungs(const std::vector<Rung>& rungs, SystemAnswer& system) {
       std::vector<const SweepRow*> rows(rung.trials.size());
       std::ranges::transform(rung.trials, rows.begin(), &Trial::row);
       system.at = points_of(rows).front();
-    } else if (rung.rate_per_s == capacity.failing_per_s) {
+    }
+    if (rung.rate_per_s == capacity.failing_per_s) {
       system.missed = failures_at(rung);
       system.watch_stalled = std::ranges::max(rung.trials, {}, &Trial::excess)->row->watch_stalled;
-    } else if (capacity.within_target && rung.rate_per_s < capacity.within_target->low_per_s &&
+    } else if (rung.rate_per_s != capacity.passing_per_s && is_far_below(rung, capacity) &&
                rung.excess().mean > 1) {
       system.missed_below_per_s.push_back(rung.rate_per_s);
     }
@@ -212,7 +228,7 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
     }
   }
   take_rungs(rungs_of(trials), system);
-  if (capacity.held) {
+  if (capacity.held && !capacity.is_continuous) {
     system.sized =
         *std::ranges::find(long_runs, capacity.held->rate_per_s, &Trial::rate_per_s)->row;
   }

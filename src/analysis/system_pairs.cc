@@ -31,10 +31,10 @@ struct Turns {
 };
 
 /// The trials of one system, in the order of the table.
-using Trials = std::map<Question, Runs>;
+using RunsByQuestion = std::map<Question, Runs>;
 
-Trials trials_of(const std::vector<SweepRow>& rows, const SystemAnswer& system) {
-  Trials trials;
+RunsByQuestion trials_of(const std::vector<SweepRow>& rows, const SystemAnswer& system) {
+  RunsByQuestion trials;
   for (const SweepRow& row : rows) {
     if (row.system == system.conditions.system && !row.trial.empty() &&
         belongs_to(row, system.conditions)) {
@@ -44,7 +44,7 @@ Trials trials_of(const std::vector<SweepRow>& rows, const SystemAnswer& system) 
   return trials;
 }
 
-Turns turns_of(Trials& first, Trials& second, Question question) {
+Turns turns_of(RunsByQuestion& first, RunsByQuestion& second, Question question) {
   const Runs& of_first = first[question];
   Runs both;
   std::ranges::set_union(of_first, second[question], std::back_inserter(both));
@@ -75,6 +75,20 @@ Contrast by_passes(const RateRange& first, const PassScatter& of_first, const Ra
   return {.change = first.estimate_per_s / second.estimate_per_s,
           .interval = Shift::Interval{first.low_per_s / second.high_per_s,
                                       first.high_per_s / second.low_per_s}};
+}
+
+/// Of two limits from continuous runs, whose errors are independent.
+Contrast by_intervals(const RateRange& first, const RateRange& second) {
+  constexpr double kWidening = 1.96 / 1.645;  // From 90 % to 95 %.
+  const auto factor = [](double a, double b) {
+    return std::exp(kWidening * std::hypot(std::log(a), std::log(b)));
+  };
+  const double ratio = first.estimate_per_s / second.estimate_per_s;
+  return {.change = ratio,
+          .interval = Shift::Interval{ratio / factor(first.estimate_per_s / first.low_per_s,
+                                                     second.high_per_s / second.estimate_per_s),
+                                      ratio * factor(first.high_per_s / first.estimate_per_s,
+                                                     second.estimate_per_s / second.low_per_s)}};
 }
 
 /// A figure that is only a lower bound leaves one end of the interval open, and so does one of a
@@ -129,10 +143,13 @@ Contrast edge_contrast(const SystemAnswer& first, const SystemAnswer& second, co
   const RateRange none{.high_per_s = !b.lacks_hold  ? b.failing_per_s.value_or(HUGE_VAL)
                                      : b.throughput ? b.throughput->high_per_s
                                                     : HUGE_VAL};
-  return opened(checked(by_passes(*a.within_target, a.edge_scatter, b.within_target.value_or(none),
-                                  b.edge_scatter, turns.interleaved),
-                        a, b),
-                first, second, &Capacity::bound, share_passes(first, second, turns));
+  const Contrast contrast =
+      a.is_continuous && b.within_target && turns.interleaved
+          ? by_intervals(*a.within_target, *b.within_target)
+          : checked(by_passes(*a.within_target, a.edge_scatter, b.within_target.value_or(none),
+                              b.edge_scatter, turns.interleaved),
+                    a, b);
+  return opened(contrast, first, second, &Capacity::bound, share_passes(first, second, turns));
 }
 
 Contrast throughput_contrast(const SystemAnswer& first, const SystemAnswer& second,
@@ -225,7 +242,7 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
     return;
   }
   answer.compared_per_s = compared_rates(rows);
-  std::vector<Trials> trials(answer.systems.size());
+  std::vector<RunsByQuestion> trials(answer.systems.size());
   std::ranges::transform(answer.systems, trials.begin(),
                          [&rows](const SystemAnswer& system) { return trials_of(rows, system); });
   for (std::size_t i = 0; i < answer.systems.size(); ++i) {

@@ -95,7 +95,7 @@ std::size_t leave_out_disturbed(Counted& counted) {
   return all.size() - counted.left_out;
 }
 
-/// The passes have no overload, so one that placed the ladder shows where it ends.
+/// The passes have no overload, so one from the way to saturation shows where the rates end.
 void close_ladder(const std::vector<Trial>& decided, std::vector<Trial>& passes) {
   const double top = std::ranges::max(passes, {}, &Trial::rate_per_s).rate_per_s;
   const auto overload = std::ranges::find_if(decided, [top](const Trial& each) {
@@ -139,7 +139,7 @@ bool belongs_to(const SweepRow& row, const Conditions& conditions) {
 
 std::string_view to_string(Purpose purpose) noexcept {
   return enum_name(purpose, {"start", "bracket", "ladder", "peak", "reference", "limited",
-                             "clients", "confirmation", "plain"});
+                             "clients", "confirmation", "plain", "steady", "drift"});
 }
 
 bool Trial::saturated() const {

@@ -15,15 +15,17 @@ namespace raftperf::analysis {
 /// Why a search ran a trial; the `trial` column of a sweep table.
 enum class Purpose : std::uint8_t {
   kStart,      ///< The closed loop that gives the first rate.
-  kBracket,    ///< Up to saturation, then down to a rate that passes: it places the ladder.
-  kLadder,     ///< One rate of one pass.
+  kBracket,    ///< An open loop on the way up to saturation.
+  kLadder,     ///< Up to release 0.8: a short run at one rate of one pass.
   kPeak,       ///< A closed loop that saturates the system; up to 0.4, an overload in a pass.
   kReference,  ///< At a round rate that other systems get too.
   kLimited,  ///< Any of these that the in-flight limit held back. It is repeated with a higher one.
   kClients,  ///< A closed loop that tries a number of clients for the peaks.
-  kConfirmation,  ///< A long run at a rate that the ladder proposes.
-  kPlain,  ///< An uninterrupted run that checks the rounds in turns, or replaces them; also in
-           ///< `ab`.
+  kConfirmation,  ///< Up to release 0.8: a long run at a rate that the ladder proposed.
+  kPlain,   ///< An uninterrupted run that checks the rounds in turns, or replaces them; also in
+            ///< `ab`.
+  kSteady,  ///< A continuous run near the limit, which is estimated from these.
+  kDrift,   ///< A closed loop after them, which shows whether the throughput has changed.
 };
 std::string_view to_string(Purpose purpose) noexcept;
 
@@ -59,6 +61,7 @@ struct Trial {
   [[nodiscard]] std::uint64_t pass() const { return row->pass.value_or(0); }
   [[nodiscard]] bool passed() const { return outcome == Outcome::kPassed; }
   [[nodiscard]] double achieved_per_s() const { return row->achieved_per_s.value_or(0); }
+  [[nodiscard]] double measure_s() const { return row->measure_s.value_or(0); }
   /// The system completed clearly less than it was offered, or it is a closed peak.
   [[nodiscard]] bool saturated() const;
   /// Other programs, or other guests of the hypervisor, took enough CPU time to change the result.

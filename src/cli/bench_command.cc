@@ -14,7 +14,7 @@
 namespace raftperf::cli {
 namespace {
 
-constexpr const char* kWithin = "3m";
+constexpr const char* kWithin = "105s";
 constexpr double kPrecisionPercent = 10;
 constexpr std::chrono::seconds kQuickWithin{32};  // Five systems stay under three minutes.
 
@@ -23,7 +23,7 @@ constexpr std::chrono::seconds kQuickWithin{32};  // Five systems stay under thr
 class BenchCommand final : public Command {
  public:
   explicit BenchCommand(const Arguments& root)
-      : Command(root, "bench", "Compare throughput, latency and capacity, from 3 minutes each"),
+      : Command(root, "bench", "Find the rate to plan with in two minutes, or compare systems"),
         options_([](const OptionSpec& spec) { return spec.suits_many_loads(); }) {
     arguments().add_option("systems", systems_, "system names or description files [libraft]");
     arguments().add_flag("--json", json_, "print JSON");
@@ -47,11 +47,10 @@ class BenchCommand final : public Command {
       systems_ = {default_system(options_, place)};
     }
     TRY_ASSIGN(auto goal, budget_.goal(options_));
-    goal.confirms_early = systems_.size() == 1 && !budget_.precision_option.given();
     if (quick_) {
       TRY(shorten(goal));
     } else if (!budget_.within_option.given() && !run::is_kubernetes(options_)) {
-      goal.within = experiment::default_bench_time(options_);
+      goal.within = experiment::default_bench_time(options_, systems_.size());
       TRY(options_.set("measure", std::string(options_.text("measure"))));
     }
     experiment::Problems problems = experiment::remove_missing(systems_, options_, place);
@@ -93,7 +92,7 @@ class BenchCommand final : public Command {
   /// Leaves alone what the user has chosen.
   Result<void> shorten(experiment::SearchGoal& goal) {
     goal.within = budget_.within_option.given() ? goal.within : kQuickWithin;
-    goal.has_passes = false;
+    goal.finds_limit = false;
     for (const auto& [name, value] :
          {std::pair("warmup", "200ms"), std::pair("measure", "400ms")}) {
       TRY(options_.given(name) ? Result<void>() : options_.set(name, value));

@@ -91,28 +91,17 @@ void Console::plain_round_started(std::uint64_t round) {
                     : "throughput: plain runs replace the turns, which they contradict");
 }
 
-void Console::confirmation_started(const std::string& system, const experiment::TrialRequest& run) {
-  step("confirmation", fmt::format("confirming {} at {}{}, for {:g} s", system,
-                                   report::bare_rate(run.rate_per_s, per_node_per_s_),
-                                   per_node_per_s_ ? " nodes" : "/s", run.measure_s));
-}
-
 void Console::throughput_measured(const std::vector<analysis::SweepRow>& rows) {
   progress_.print(stream_,
                   report::wrapped(report::throughput_sentence(analysis::answer(rows)), 0) + "\n");
 }
 
-void Console::pass_ended(const std::string& system, std::span<const experiment::TrialRequest> pass,
-                         const analysis::Capacity& capacity, load::Duration left) {
-  const auto& edge = capacity.within_target;
-  step("trials",
-       fmt::format("latency: round {}, {} to go; {} {}{}", pass.front().pass,
-                   sweep::rough_text(std::max(left, load::Duration{0})), system,
-                   edge ? "near " + report::bare_rate(edge->estimate_per_s, per_node_per_s_)
-                        : "over the target",
-                   !edge             ? ""
-                   : per_node_per_s_ ? " nodes"
-                                     : "/s"));
+void Console::steady_run_started(const std::string& system, const experiment::TrialRequest& run,
+                                 load::Duration left) {
+  step("trials", fmt::format("limit: {} at {}{} for {:.3g} s; {} to go", system,
+                             report::bare_rate(run.rate_per_s, per_node_per_s_),
+                             per_node_per_s_ ? " nodes" : "/s", run.measure_s,
+                             sweep::rough_text(std::max(left, load::Duration{0}))));
 }
 
 void Console::point_started(const std::string& name, std::size_t position, std::size_t count,

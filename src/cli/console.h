@@ -41,11 +41,9 @@ class Console final : public experiment::Listener {
   void warmed_up(const record::AutoWarmupRecord& warmup) override;
   void round_started(std::uint64_t round, std::uint64_t count) override;
   void plain_round_started(std::uint64_t round) override;
-  void confirmation_started(const std::string& system,
-                            const experiment::TrialRequest& run) override;
   void throughput_measured(const std::vector<analysis::SweepRow>& rows) override;
-  void pass_ended(const std::string& system, std::span<const experiment::TrialRequest> pass,
-                  const analysis::Capacity& capacity, load::Duration left) override;
+  void steady_run_started(const std::string& system, const experiment::TrialRequest& run,
+                          load::Duration left) override;
   void point_started(const std::string& name, std::size_t position, std::size_t count,
                      load::Duration left) override;
   void point_ended(const record::RunRecord& record) override;

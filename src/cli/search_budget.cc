@@ -10,10 +10,9 @@
 namespace raftperf::cli {
 
 void SearchBudget::add_to(const Arguments& arguments, Options& options) {
-  precision_option =
-      arguments.add_option("--precision", precision_percent, "width of the range at which to stop")
-          .type_name("PERCENT")
-          .capture_default_str();
+  arguments.add_option("--precision", precision_percent, "width of the interval at which to stop")
+      .type_name("PERCENT")
+      .capture_default_str();
   within_option =
       arguments.add_option("--within", within, "time per system; scales the default --measure")
           .type_name("TIME")
@@ -21,8 +20,7 @@ void SearchBudget::add_to(const Arguments& arguments, Options& options) {
   options.replace("profile", "uniform");  // or the systems' operations would not be alike
   options.replace("warmup", "auto");
   options.replace("measure",
-                  format_duration(std::chrono::floor<std::chrono::seconds>(
-                      parse_duration(within).value() / experiment::kShortTrialsPerBudget)));
+                  format_duration(experiment::default_window(parse_duration(within).value())));
   options.add_to(arguments);
 }
 

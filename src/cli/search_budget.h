@@ -14,8 +14,7 @@ namespace raftperf::cli {
 struct SearchBudget {
   std::string within;
   double precision_percent = 0;
-  Argument within_option{nullptr};  ///< Set by `add_to`, as is the next.
-  Argument precision_option{nullptr};
+  Argument within_option{nullptr};  ///< Set by `add_to`.
 
   /// Adds them and `options`, with the defaults of a search. Both objects must outlive the parsing.
   void add_to(const Arguments& arguments, Options& options);

@@ -123,11 +123,11 @@ TEST_F(PlainRuns, KeepAFailureOfTheirOwn) {
 }
 
 TEST_F(PlainRuns, RankABenchInWhichASystemGainsFromResting) {
-  for (const bool has_passes : {false, true}) {
+  for (const bool finds_limit : {false, true}) {
     let_rival({.in_turns = 1.2, .in_plain_runs = 0.8});
     const auto start = measurer_.now;
-    const analysis::Answer answer = bench(has_passes);
-    EXPECT_LE(measurer_.now - start, has_passes ? 4min + 10s : 2min);
+    const analysis::Answer answer = bench(finds_limit);
+    EXPECT_LE(measurer_.now - start, finds_limit ? 4min + 10s : 2min);
     expect_in_summary(answer, "libraft completes the most writes: 1.25 times mine");
     expect_in_summary(answer, "the ratio of mine is 50 % higher in turns");
   }

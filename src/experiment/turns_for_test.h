@@ -46,11 +46,11 @@ class InTurns : public ExperimentTest {
   }
 
   /// This and the next return the answer as the command has it, and keep the stored rows.
-  analysis::Answer bench(bool has_passes = false) {
+  analysis::Answer bench(bool finds_limit = false) {
     const SearchGoal goal{.target = analysis::kDefaultTarget,
-                          .within = has_passes ? 2min : quick_within_,
+                          .within = finds_limit ? 2min : quick_within_,
                           .precision = 0.1,
-                          .has_passes = has_passes};
+                          .finds_limit = finds_limit};
     Problems problems;
     auto results = new_folder();
     const auto plans = plan_bench({"libraft", describe("mine")}, options_, goal, place_).value();

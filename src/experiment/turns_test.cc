@@ -41,7 +41,8 @@ TEST_F(InTurns, AQuickBenchSpendsMostOfItsTimeOnThroughput) {
   bench();
   EXPECT_EQ(std::ranges::count(rows_, "peak", &analysis::SweepRow::trial), 2 * 9);
   EXPECT_EQ(std::ranges::count(rows_, "plain", &analysis::SweepRow::trial), 2 * 4);
-  EXPECT_EQ(std::ranges::count(rows_, "bracket", &analysis::SweepRow::trial), 2 * 4);
+  EXPECT_EQ(std::ranges::count(rows_, "bracket", &analysis::SweepRow::trial), 2 * 2);
+  EXPECT_EQ(std::ranges::count(rows_, "steady", &analysis::SweepRow::trial), 2 * 2);
 }
 
 TEST_F(InTurns, ThreeRoundsArePairedInAnyOrder) {

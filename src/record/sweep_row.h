@@ -212,7 +212,7 @@ struct SweepRow : Conditions {
   /// their previous run, divided by that time.
   std::optional<double> resting_cores;
   std::string runtime;  ///< Of a trial: `kJvmRuntime`, or empty.
-  std::string command;  ///< Of a trial that is to confirm a rate: the `run` that repeats it.
+  std::string command;  ///< The `run` that checks a rate; that of a `steady` row lacks `--rate`.
   std::optional<std::uint64_t> drift_check;  ///< 1 for the run that repeats a sweep's first point.
 
   /// Makes the fault part of `variant`, so that the run joins only runs with the same fault.

@@ -150,6 +150,11 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
   if (is_ranked && !known.empty()) {
     text = ranking_sentences(answer);
   }
+  const bool has_planned_rate = is_continuous(answer) && known.size() == 1 &&
+                                known.front()->capacity && known.front()->capacity->held;
+  if (has_planned_rate && known.front()->limit == Limit::kSystem && !is_ranked && !is_in_nodes) {
+    text += " That is the rate to plan with.";
+  }
   if (answer.systems.size() == 1 && !known.empty() && !known.front()->varies_by.empty()) {
     text += fmt::format(" The {}.", variation_text(*known.front()));
   }
@@ -166,7 +171,7 @@ conclude::Conclusion answer_conclusion(const Answer& answer) {
     }
   }
   // Only `bench` has a common rate; `search` is asked about the target alone.
-  if (is_ranked ? known.empty() : answer.common_per_s && !is_in_nodes) {
+  if (is_ranked ? known.empty() : answer.common_per_s && !is_in_nodes && !has_planned_rate) {
     text.insert(0, throughput_sentence(answer) + " ");
   }
   return conclusion_of(answer.statements,

@@ -22,6 +22,12 @@ inline bool is_searched(const analysis::Answer& answer) {
       answer.systems, [](const analysis::SystemAnswer& each) { return each.capacity.has_value(); });
 }
 
+inline bool is_continuous(const analysis::Answer& answer) {
+  return std::ranges::any_of(answer.systems, [](const analysis::SystemAnswer& each) {
+    return each.capacity && each.capacity->is_continuous;
+  });
+}
+
 inline bool is_known(const analysis::SystemAnswer& system) {
   return system.rate_per_s || system.limit == analysis::SystemAnswer::Limit::kSystem;
 }

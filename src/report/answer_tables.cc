@@ -47,21 +47,11 @@ std::string cost_text(const std::optional<double>& micros) {
   return micros ? fmt::format("{:.{}f}", *micros, *micros < 9.95 ? 1 : 0) : "-";
 }
 
-std::vector<Column> point_columns(bool cpu) {
-  std::vector<Column> columns{{"p50 ms"}, {"p99 ms"}};
-  if (cpu) {
-    append(columns, {{"leader us"}, {"follower us"}, {"client us"}});
-  }
-  return columns;
-}
+std::vector<Column> cpu_columns() { return {{"leader us"}, {"follower us"}, {"client us"}}; }
 
-std::vector<Cell> point_cells(const analysis::Point& point, bool cpu) {
-  std::vector<Cell> cells{millis_text(point.p50_ns), millis_text(point.p99_ns)};
-  if (cpu) {
-    append(cells, {cost_text(point.leader_cpu_us), cost_text(point.follower_cpu_us),
-                   cost_text(point.client_cpu_us)});
-  }
-  return cells;
+std::vector<Cell> cpu_cells(const analysis::Point& point) {
+  return {cost_text(point.leader_cpu_us), cost_text(point.follower_cpu_us),
+          cost_text(point.client_cpu_us)};
 }
 
 /// "within p99 10 ms"; the headline has a target of several limits.
@@ -105,9 +95,12 @@ class SystemTable {
 Table summary_table(const Answer& answer) {
   SystemTable systems(answer, "system", is_searched(answer));
   if (!is_searched(answer)) {
-    const bool cpu = has_cpu(answer);
     systems.add({{"sustains"}}, carried_cell);
-    systems.add(point_columns(cpu), [cpu](const auto& each) { return point_cells(each.at, cpu); });
+    systems.add({{"p50 ms"}}, [](const auto& each) { return millis_text(each.at.p50_ns); });
+    systems.add({{"p99 ms"}}, [](const auto& each) { return millis_text(each.at.p99_ns); });
+    if (has_cpu(answer)) {
+      systems.add(cpu_columns(), [](const auto& each) { return cpu_cells(each.at); });
+    }
     systems.add({{"valid", Align::kText}}, belief_cell);
     return systems.table();
   }
@@ -133,7 +126,7 @@ Table summary_table(const Answer& answer) {
 
 Table capacity_table(const Answer& answer) {
   SystemTable systems(answer, "system");
-  const Column limit{"limit", Align::kText};
+  const Column limit{"limited by", Align::kText};
   if (is_throughput_only(answer)) {
     systems.add({{"range of the throughput, /s"}, limit}, throughput_cells);
   } else {
@@ -145,11 +138,16 @@ Table capacity_table(const Answer& answer) {
 }
 
 Table common_rate_table(const Answer& answer) {
-  const bool cpu = has_cpu(answer);
   SystemTable systems(answer, "at " + offered_text(answer.common_per_s.value_or(0)));
-  systems.add(point_columns(cpu), [cpu](const SystemAnswer& each) {
-    return point_cells(each.common.value_or(analysis::Point()), cpu);
+  // Those runs are too short for a p99.
+  systems.add({{"p50 ms"}}, [](const SystemAnswer& each) {
+    return millis_text(each.common ? each.common->p50_ns : std::nullopt);
   });
+  if (has_cpu(answer)) {
+    systems.add(cpu_columns(), [](const SystemAnswer& each) {
+      return cpu_cells(each.common.value_or(analysis::Point()));
+    });
+  }
   return answer.common_per_s ? systems.table() : Table();
 }
 

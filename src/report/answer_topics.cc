@@ -55,12 +55,32 @@ std::vector<std::string> limit_of(const SystemAnswer& system) {
   if (system.missed.empty()) {
     return {};
   }
-  return {fmt::format("at {} {}{}", load_text(system, *system.missed_per_s, Rounding::kUp),
-                      failure_text(system.missed.front()),
-                      system.limit == Limit::kMachine
-                          ? std::string(", and ") + machine_cause(system)
-                      : system.bottleneck.empty() ? ""
-                                                  : "; " + system.bottleneck)};
+  const std::string miss = fmt::format(
+      "at {} {}", load_text(system, *system.missed_per_s, Rounding::kUp), miss_text(system));
+  const bool has_estimate =
+      system.capacity && system.capacity->is_continuous && system.capacity->within_target;
+  if (system.limit == Limit::kMachine) {
+    return {fmt::format("{}, and {}", miss, machine_cause(system))};
+  }
+  if (!has_estimate) {
+    return {miss + (system.bottleneck.empty() ? "" : "; " + system.bottleneck)};
+  }
+  const bool is_latency = system.missed.front().criterion >= analysis::Criterion::kP99OverP50;
+  const bool has_cause = !system.bottleneck.empty() && system.bottleneck_code != "none";
+  return {fmt::format("{}; {}", limit_estimate_text(system),
+                      has_cause    ? "in a run near that rate, " + system.bottleneck
+                      : is_latency ? "the slow operations near that rate are unexplained"
+                                   : miss)};
+}
+
+std::vector<std::string> drift_of(const SystemAnswer& system) {
+  if (!system.drift) {
+    return {};
+  }
+  return {fmt::format(
+      "the throughput {} by {:.0f} % while the limit was measured, so the speed of the machine or "
+      "the state of the cluster changed",
+      *system.drift > 1 ? "rose" : "fell", 100 * std::abs(*system.drift - 1))};
 }
 
 std::vector<std::string> variation_of(const SystemAnswer& system) {
@@ -161,24 +181,6 @@ std::string version_note(const Answer& answer) {
              ? ""
              : fmt::format("measurement version {}: not comparable with the current version {}",
                            *versions.begin(), record::kMeasurementVersion);
-}
-
-/// Explains a p99 at the common rate that seems to contradict a confirmed rate.
-std::string common_rate_note(const Answer& answer) {
-  std::vector<std::string> labels;
-  for (const SystemAnswer& system : answer.systems) {
-    if (system.common && system.capacity && system.capacity->held &&
-        system.capacity->held->rate_per_s >= answer.common_per_s && answer.target.p99_max_ns &&
-        system.common->p99_ns > answer.target.p99_max_ns) {
-      labels.push_back(system.label);
-    }
-  }
-  return labels.empty() ? ""
-                        : fmt::format(
-                              "p99 of {} at {} exceeds the target, but is from a few short "
-                              "trials, in which single pauses can set it; a confirmed rate "
-                              "is from a long run",
-                              listed(labels), offered_text(answer.common_per_s.value_or(0)));
 }
 
 std::vector<std::string> parts_of(std::string_view rest) {
@@ -287,35 +289,35 @@ Blocks answer_blocks(const Answer& answer) {
   const bool has_figure = is_quick || std::ranges::any_of(answer.systems, is_known);
   const Blocks cpu_legend =
       fields("", {has_cpu(answer) ? "leader, follower, client: CPU time per operation" : ""});
-  // A comparison names the limit that decides it in its headline.
   const Blocks limits = fields("limit", by_system(answer, limit_of));
-  const bool compares = !answer.pairs.empty();
+  // Without estimates, those lines are details of a comparison, whose headline has the deciding
+  // one.
+  const bool shows_limits = answer.pairs.empty() || is_continuous(answer);
   // The headline gives the cause for a single system.
   const Blocks ranges =
       answer.systems.size() > 1 ? fields("range", by_system(answer, variation_of)) : Blocks();
 
   const Blocks summary =
       table_block(summary_table(answer)) + (is_searched(answer) ? Blocks() : cpu_legend) +
-      (compares ? Blocks() : limits) + ranges + sizing_blocks(answer) +
-      fields("confirming", by_system(answer, confirmation_remarks)) + turn_check_blocks(answer) +
-      fields("failed", by_system(answer, failed_operations_of)) +
+      (shows_limits ? limits : Blocks()) + fields("drift", by_system(answer, drift_of)) + ranges +
+      sizing_blocks(answer) + fields("confirming", by_system(answer, confirmation_remarks)) +
+      turn_check_blocks(answer) + fields("failed", by_system(answer, failed_operations_of)) +
       fields("caveat", by_system(answer, doubts_about)) +
       (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
       fields("estimate", {is_quick ? "" : core_note(answer)}) + set_up_line(answer) +
       fields("setting", by_system(answer, settings_of)) + repeat_commands(answer);
   const Blocks ratios = table_block(pair_table(answer));
   const Blocks capacity =
-      table_block(capacity_table(answer)) + (compares ? limits : Blocks()) +
+      table_block(capacity_table(answer)) + (shows_limits ? Blocks() : limits) +
       fields("evidence", by_system(answer, capacity_remarks)) +
       fields("", {is_searched(answer)
                       ? "Ranges and intervals describe this machine during this measurement."
                       : ""});
-  const Blocks latency = table_block(common_rate_table(answer)) +
-                         (answer.common_per_s ? cpu_legend : Blocks()) +
-                         fields("note", {common_rate_note(answer)});
+  const Blocks latency =
+      table_block(common_rate_table(answer)) + (answer.common_per_s ? cpu_legend : Blocks());
   const Blocks set_up =
       table_block(set_up_table(answer)) + fields("limitation", by_system(answer, limitations_of));
-  return summary + details(ratios, "Ratios") + details(capacity, "Capacity") +
+  return summary + details(ratios, "Ratios") + details(capacity, "Limit") +
          details(table_block(other_targets_table(answer)), "Other targets") +
          details(latency, "Latency") + details(table_block(common_cost_table(answer)), "Cost") +
          details(set_up, "Set-up");

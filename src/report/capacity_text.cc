@@ -86,7 +86,7 @@ std::string range_text(const analysis::RateRange& range, PerNode per_node_per_s)
 }
 
 std::string edge_title(PerNode per_node_per_s) {
-  return per_node_per_s ? "capacity, nodes" : "capacity, /s";
+  return per_node_per_s ? "limit, nodes" : "limit, /s";
 }
 
 std::optional<double> headline_rate(const SystemAnswer& system) {
@@ -106,6 +106,15 @@ std::string variation_text(const SystemAnswer& system) {
 
 std::vector<std::string> confirmation_remarks(const SystemAnswer& system) {
   const analysis::Capacity capacity = system.capacity.value_or(analysis::Capacity{});
+  const bool lacks_rate =
+      capacity.lacks_hold && capacity.within_target && !capacity.is_throughput_only();
+  if (capacity.is_continuous) {
+    return lacks_rate ? std::vector{fmt::format(
+                            "a rate to plan with needs {} runs and {:g} s near the limit; raise "
+                            "--within",
+                            analysis::kPassesMin, analysis::kConfirmationMinS)}
+                      : std::vector<std::string>();
+  }
   std::vector<std::string> rates;
   rates.reserve(capacity.refuted_per_s.size());
   for (const double rate : capacity.refuted_per_s) {
@@ -116,14 +125,35 @@ std::vector<std::string> confirmation_remarks(const SystemAnswer& system) {
                         rates.size() == 1 ? "a long run" : "long runs", listed(rates),
                         capacity.held ? "" : ", so no rate is confirmed")};
   }
-  if (capacity.lacks_hold && capacity.within_target && !capacity.is_throughput_only()) {
+  if (lacks_rate) {
     return {fmt::format("no run of {:g} s confirms a rate", analysis::kConfirmationMinS)};
   }
   return {};
 }
 
+std::string limit_estimate_text(const SystemAnswer& system) {
+  const analysis::RateRange& limit = system.capacity.value().within_target.value();
+  return fmt::format("about {} (90 % confidence interval: {})",
+                     load_text(system, limit.estimate_per_s),
+                     range_text(limit, system.per_node_per_s));
+}
+
+std::string miss_text(const SystemAnswer& system) {
+  const analysis::Failure& miss = system.missed.front();
+  const auto rate = std::ranges::find(system.curve, system.missed_per_s.value_or(0),
+                                      &analysis::MergedRate::rate_per_s);
+  const bool is_brief =
+      system.capacity && system.capacity->is_continuous &&
+      (rate == system.curve.end() || rate->measure_s < analysis::kConfirmationMinS);
+  if (!is_brief || miss.criterion < analysis::Criterion::kP99OverP50) {
+    return failure_text(miss);
+  }
+  return miss.part.empty() ? "the target is missed"
+                           : fmt::format("the target for {} is missed", miss.part);
+}
+
 Blocks repeat_commands(const analysis::Answer& answer) {
-  Excerpt commands{.title = "Confirmed rates"};
+  Excerpt commands{.title = "Commands that check the rates"};
   for (const SystemAnswer& system : answer.systems) {
     if (const auto held = system.capacity ? system.capacity->held : std::nullopt;
         held && !held->command.empty() && answer.names_figures_of(system)) {
@@ -133,7 +163,7 @@ Blocks repeat_commands(const analysis::Answer& answer) {
   if (commands.lines.empty()) {
     return {};
   }
-  commands.lines.insert(commands.lines.begin(), "# To check a confirmed rate:");
+  commands.lines.insert(commands.lines.begin(), "# To check the rate:");
   return {{std::move(commands)}};
 }
 
@@ -167,7 +197,7 @@ std::vector<std::string> capacity_caveats(const analysis::Answer& answer) {
       [](const SystemAnswer& each) {
         return each.capacity->rough && !each.capacity->is_throughput_only();
       });
-  add("An earlier release did not repeat its rates, so the capacity was recomputed from its trials "
+  add("An earlier release did not repeat its rates, so the limit was recomputed from its trials "
       "for",
       [](const SystemAnswer& each) { return each.capacity->recomputed; });
   if (!std::ranges::all_of(answer.pairs, &analysis::SystemPair::interleaved)) {
@@ -204,7 +234,7 @@ std::vector<Cell> throughput_cells(const SystemAnswer& system) {
 }
 
 Table other_targets_table(const analysis::Answer& answer) {
-  Table table{.columns = {{"capacity with", Align::kText}}};
+  Table table{.columns = {{"limit with", Align::kText}}};
   for (const SystemAnswer& system : answer.systems) {
     if (system.other_targets.empty()) {
       continue;
@@ -225,9 +255,14 @@ Table other_targets_table(const analysis::Answer& answer) {
 std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
   std::vector<std::string> remarks;
   const analysis::Capacity capacity = system.capacity.value_or(analysis::Capacity{});
-  if (const auto& held = capacity.held) {
+  if (const auto& held = capacity.held; held && capacity.is_continuous) {
     remarks.push_back(fmt::format(
-        "{} is confirmed by a run of {:g} s{}, and the capacity is near {}",
+        "the limit is estimated from {} continuous runs of {:.0f} s in all{}", held->runs,
+        held->measure_s,
+        held->spans_snapshot.value_or(true) ? "" : ", which is less than a snapshot cycle"));
+  } else if (held) {
+    remarks.push_back(fmt::format(
+        "{} is confirmed by a run of {:g} s{}, and the limit is near {}",
         load_text(system, held->rate_per_s), held->measure_s,
         held->spans_snapshot.value_or(true) ? "" : ", which was shorter than a snapshot cycle",
         load_text(system, system.rate_per_s.value_or(0))));
@@ -242,7 +277,7 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
       range && range->high_per_s > kWideRange * range->low_per_s) {
     remarks.emplace_back(capacity.is_between
                              ? "few rates were measured near the latency target"
-                             : "the range is wide because the repetitions disagree");
+                             : "the confidence interval is wide because the runs disagree");
   }
   if (const auto& most = capacity.throughput; most && most->low_per_s < most->high_per_s) {
     remarks.push_back(fmt::format("maximum throughput is {}/s", range_text(*most)));

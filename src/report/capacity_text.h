@@ -23,7 +23,7 @@ std::string bare_rate(double per_s, PerNode per_node_per_s = {});
 std::string range_text(const analysis::RateRange& range, PerNode per_node_per_s = {});
 std::string edge_title(PerNode per_node_per_s);
 
-/// The confirmed rate if there is one, otherwise `rate_per_s`.
+/// The rate to plan with if there is one, otherwise `rate_per_s`.
 std::optional<double> headline_rate(const analysis::SystemAnswer& system);
 
 /// "5,000 to 21,500" for a search without a confirmed rate; otherwise empty.
@@ -35,7 +35,14 @@ std::string variation_text(const analysis::SystemAnswer& system);
 /// The long runs that missed the target, or that there was none.
 std::vector<std::string> confirmation_remarks(const analysis::SystemAnswer& system);
 
-/// The command of each run that confirmed a rate, on a line of its own.
+/// "about 20,000/s (90 % confidence interval: 17,500 to 23,000)". REQUIRES: it has a limit.
+std::string limit_estimate_text(const analysis::SystemAnswer& system);
+
+/// Why the target was missed at `missed_per_s`. A percentile of a search is quoted only if enough
+/// time was measured at that rate. REQUIRES: `missed` is not empty.
+std::string miss_text(const analysis::SystemAnswer& system);
+
+/// The command that checks each rate to plan with, on a line of its own.
 Blocks repeat_commands(const analysis::Answer& answer);
 
 /// Sentences on where the machine or the client was the limit, and on how the systems were

@@ -82,6 +82,52 @@ TEST(CapacityText, TheConfirmedRateLeads) {
   EXPECT_NE(answer_text(answer).find("this machine during this"), std::string::npos);
 }
 
+/// Continuous runs of `measure_s` of a system whose p99 crosses 10 ms at 10,000/s.
+std::vector<SweepRow> steady_runs(double measure_s) {
+  std::vector<SweepRow> rows;
+  for (const double rate : {40'000, 9500, 10'500, 9500, 10'500, 9500, 10'500}) {
+    SweepRow& row = rows.emplace_back(analysis::comfortable(rate));
+    row.system = "a";
+    row.trial = rows.size() == 1 ? "bracket" : "steady";
+    row.pass = rows.size() - 1;
+    row.measure_s = measure_s;
+    row.achieved_per_s = std::min(rate, 30'000.0);
+    row.tail_excess = rows.size() == 1 ? 100 : std::pow(rate / 10'000, 3);
+    row.p99_ns = std::llround(1e7 * *row.tail_excess);
+    row.command = "raftperf run a";
+    store_target(analysis::kDefaultTarget, row);
+  }
+  return rows;
+}
+
+TEST(CapacityText, ContinuousRunsGiveOneRateAndTheLimitWithItsCause) {
+  auto rows = steady_runs(5);
+  rows.back().bottleneck_code = "disk";
+  rows.back().bottleneck = "the disk was busy";
+  const auto answer = analysis::answer(rows);
+  const analysis::Capacity& found = answer.systems.at(0).capacity.value();
+  const double rate = found.held.value().rate_per_s;
+  EXPECT_NEAR(found.within_target.value().estimate_per_s, 10'000, 200);
+  EXPECT_NEAR(rate, 0.85 * found.within_target.value().estimate_per_s, 10);
+  EXPECT_EQ(answer_sentence(answer),
+            fmt::format("With p99 up to 10 ms a sustains {}/s. That is the rate to plan with.",
+                        bare_rate(rate)));
+  const std::string text = answer_text(answer, Format::kMarkdown, Detail::kSummary);
+  for (const std::string& part :
+       {"(90 % confidence interval: " + range_text(found.within_target.value()),
+        std::string("in a run near that rate, the disk was busy"),
+        fmt::format("raftperf run a --rate {}\n", rate)}) {
+    EXPECT_NE(text.find(part), std::string::npos) << part << text;
+  }
+  EXPECT_EQ(to_json(answer)["systems"][0]["confirmed_by"]["measure_s"], 30);
+  EXPECT_EQ(answer.systems[0].curve.size(), 2U);
+}
+
+TEST(CapacityText, AP99IsQuotedOnlyFromTwentySecondsAtItsRate) {
+  EXPECT_EQ(miss_text(analysis::answer(steady_runs(6)).systems.at(0)), "the target is missed");
+  EXPECT_TRUE(miss_text(analysis::answer(steady_runs(7)).systems.at(0)).starts_with("p99 is 11."));
+}
+
 TEST(CapacityText, AnEdgeThatAnEvictedDatabaseSetIsSuspect) {
   auto rows = searched({{"a", 10'000}});
   for (SweepRow& row : rows) {

@@ -116,7 +116,7 @@ std::string edge_sentence(const Lead& lead, const Answer& answer) {
       lead.level.size() > 1 ? undecided_text(lead, answer)
       : has_highest_rate
           ? fmt::format("{} sustains the most: {}", first.title(), carried_text(first))
-          : fmt::format("{} has the highest estimated capacity, but only {} is confirmed",
+          : fmt::format("{} has the highest estimated limit, but only {} is confirmed",
                         first.title(), carried_text(first)));
 }
 
@@ -205,7 +205,7 @@ std::string quotient_text(const Contrast& contrast) {
 
 std::string question_title(Question question, const Answer& answer) {
   if (question != Question::kLatency) {
-    return question == Question::kThroughput ? "throughput" : "capacity";
+    return question == Question::kThroughput ? "throughput" : "limit";
   }
   std::vector<std::string> rates;
   rates.reserve(answer.compared_per_s.size());

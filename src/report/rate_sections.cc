@@ -51,9 +51,9 @@ Json invalid_point(const SweepRow& row) {
   return point;
 }
 
-/// A search's ladder with its merged latencies, and the rates above it. A line through all of those
-/// is unreadable: of rates within a quarter of each other, the one with the median p99 stands for
-/// the rest.
+/// The rates near a search's limit with their merged latencies, and the rates above it. A line
+/// through all of those is unreadable: of rates within a quarter of each other, the one with the
+/// median p99 stands for the rest.
 Json searched_points(std::vector<Point> points, const std::vector<analysis::MergedRate>& curve) {
   Json drawn = Json::array();
   for (const analysis::MergedRate& rung : curve) {
@@ -92,8 +92,8 @@ Json chart_series(const Subject& subject, std::size_t i) {
     std::ranges::transform(series.points, std::back_inserter(points), chart_point);
   }
   for (const SweepRow& row : subject.inputs.rows) {
-    // A ladder has counted those of its trials that a late client made INVALID.
-    if (invalid(row) && row.conditions() == series.conditions && row.trial != "ladder" &&
+    // A search has counted those of its runs that a late client made INVALID.
+    if (invalid(row) && row.conditions() == series.conditions && row.pass.value_or(0) == 0 &&
         !row.is_only_for_drift()) {
       points.push_back(invalid_point(row));
     }
@@ -114,7 +114,7 @@ Json all_series(const Subject& subject) {
 const char* band_caption(const Subject& subject) {
   return std::ranges::any_of(subject.answer.systems,
                              [](const auto& system) { return !system.curve.empty(); })
-             ? " The band is the 90 % interval of p99 over all repetitions."
+             ? " The band is the 90 % interval of p99 at each rate that was repeated."
              : "";
 }
 

@@ -234,6 +234,22 @@ TEST_F(Releases, AnOldSweepKeepsItsFigures) {
   }
 }
 
+TEST_F(Releases, AStoredSearchKeepsItsAnswer) {
+  for (const std::string name : {"bench", "search"}) {
+    const fs::path release = fs::absolute("tests/releases/9505dbab");
+    const json old = json::parse(read_file(release / "json" / ("analyze-" + name + ".json")));
+    const json now = json::parse(run({"analyze", release / name, "--json"}).out);
+    ASSERT_FALSE(old["answer"]["systems"].empty());
+    for (std::size_t i = 0; i < old["answer"]["systems"].size(); ++i) {
+      for (const char* field : {"rate_per_s", "range_per_s", "confirmed_per_s", "confirmed_by",
+                                "refuted_per_s", "bound_by", "max_throughput", "missed", "rank"}) {
+        EXPECT_EQ(now["answer"]["systems"][i][field], old["answer"]["systems"][i][field])
+            << name << " " << field;
+      }
+    }
+  }
+}
+
 TEST_F(Releases, TablesWithSlicesAreRankedByUninterruptedRuns) {
   const fs::path release = fs::absolute("tests/releases/9db73ab3");
   std::map<std::string, json> answers;

@@ -35,11 +35,13 @@ Problems remove_missing(std::vector<std::string>& systems, const Options& option
   return missing;
 }
 
-load::Duration default_bench_time(const Options& options) {
+load::Duration default_bench_time(const Options& options, std::size_t systems) {
   // It makes room for longer trials and a fixed warm-up.
   const load::Duration extra = options.text("warmup") == "auto" ? 0s : options.duration("warmup");
-  constexpr int kShortTrials = 180;
-  return kShortTrials * std::max<load::Duration>(options.duration("measure"), 1s) + 25 * extra;
+  // With its self-test, one system takes two minutes. A comparison has more runs for the
+  // throughput.
+  const int windows = systems > 1 ? 180 : 105;
+  return windows * std::max<load::Duration>(options.duration("measure"), 1s) + 25 * extra;
 }
 
 Result<std::vector<SearchPlan>> plan_bench(const std::vector<std::string>& systems,
@@ -87,7 +89,7 @@ conclude::Statements run_bench(const std::vector<SearchPlan>& plans, const Conte
       problems[plans[i].system] = system.problem();
       statements.push_back(system.ending().value());
     } else if (const auto found = analysis::capacity_of(system.rows(), plans[i].search.target);
-               plans[i].search.has_passes && !system.has_ended() && !context.signals.stopping() &&
+               plans[i].search.finds_limit && !system.has_ended() && !context.signals.stopping() &&
                !found.within_target && is_lower_bound(found.bound)) {
       // The headline names the limit.
       problems[plans[i].system] = "no usable figure: the machine or the client was the limit";

@@ -19,7 +19,7 @@ Problems remove_missing(std::vector<std::string>& systems, const Options& option
                         const Place& place);
 
 /// The time per system unless the user sets one.
-load::Duration default_bench_time(const Options& options);
+load::Duration default_bench_time(const Options& options, std::size_t systems);
 
 /// One search per system, under the same conditions. The error is a usage mistake.
 Result<std::vector<SearchPlan>> plan_bench(const std::vector<std::string>& systems,

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 
 #include "experiment/search/client_choice.h"
 
@@ -16,16 +15,9 @@ using analysis::Trial;
 
 constexpr double kOperationsMin = 150;  // A run needs 100; Poisson arrivals scatter.
 constexpr double kStepUp = 1.6;
-constexpr double kStepDown = 0.5;
-constexpr double kGuessShareMin = 0.05;
 // In a shorter peak, one snapshot more or less would decide the throughput.
 constexpr double kPeakMinS = 1;
 constexpr std::size_t kUndecidedMax = 3;
-
-constexpr double kLadderTop = 0.95;  // Of the most that was achieved while it was placed.
-constexpr std::ptrdiff_t kRungsEachSide = 2;
-// With trials of a second, fewer passes could miss stalls that are 10 s apart.
-constexpr std::size_t kPassesEnough = 8;
 
 double offered(double rate, const SearchOptions& options) {
   return analysis::rounded_rate(
@@ -54,72 +46,13 @@ bool meets_ceiling(std::span<const Trial> trials, const SearchOptions& options) 
       trials, [&options](const Trial& each) { return is_at_ceiling(each, options); });
 }
 
-/// Every rate that a pass may have, with its number of trials so far.
-std::map<double, std::size_t> ladder_rates(std::span<const Trial> trials,
-                                           const analysis::Capacity& capacity,
-                                           const SearchOptions& options) {
-  std::map<double, std::size_t> rates{{lowest_rate(options), 0}};
-  double top = lowest_rate(options);
-  for (const Trial& trial : trials) {
-    if (trial.is(Purpose::kLadder)) {
-      ++rates[trial.rate_per_s];
-    } else if (trial.is(Purpose::kBracket)) {
-      top = std::max(top, is_at_ceiling(trial, options) ? trial.rate_per_s
-                                                        : kLadderTop * trial.achieved_per_s());
-    }
-  }
-  const double throughput = capacity.throughput ? capacity.throughput->estimate_per_s : 0;
-  while (top * kLadderStep < throughput) {
-    top *= kLadderStep;
-  }
-  while (top > lowest_rate(options)) {
-    rates.emplace(offered(top, options), 0);
-    top /= kLadderStep;
-  }
-  // Repeating two rates on which all passes agree would not narrow the range between them.
-  if (capacity.is_between) {
-    const double low = capacity.passing_per_s.value();
-    const double failing = capacity.failing_per_s.value();
-    const double high = std::min(failing, throughput);
-    const auto is_repeated = [&rates](double rate) {
-      return !rates.contains(rate) || rates.at(rate) >= analysis::kPassesMin;
-    };
-    const auto next = rates.upper_bound(low);
-    if (high > low * (1 + options.precision) && is_repeated(low) && is_repeated(failing) &&
-        (next == rates.end() || next->first >= high)) {
-      rates.emplace(offered(std::sqrt(low * high), options), 0);
-    }
-  }
-  return rates;
-}
-
-/// Where the ladder has its middle. Without an edge, that is the most promising rate: some systems
-/// are slower at low rates, because idle threads sleep or batches wait to fill.
-double centre_of(std::span<const Trial> trials, const analysis::Capacity& capacity) {
-  if (capacity.within_target) {
-    return capacity.within_target->estimate_per_s;
-  }
-  if (capacity.passes > 0 || trials.empty()) {
-    return capacity.failing_per_s.value_or(0) / kLadderStep;
-  }
-  return std::ranges::min(trials, {},
-                          [](const Trial& each) { return std::pair(each.excess, each.rate_per_s); })
-      .rate_per_s;
-}
-
-/// The machine is in question while no trial meets the target, not even against the no-op server.
-bool needs_baseline(std::span<const Trial> trials, const SearchOptions& options) {
-  return std::ranges::none_of(trials, [&options](const Trial& each) {
-    return (each.passed() && each.pass() > 0) ||
-           (each.baseline().p99_ns && each.baseline().beyond(options.target).empty());
-  });
-}
-
 }  // namespace
 
 double lowest_rate(const SearchOptions& options) {
   return std::min(analysis::rounded_rate(kOperationsMin / options.short_s), options.highest_per_s);
 }
+
+double peak_s(const SearchOptions& options) { return std::max(options.short_s, kPeakMinS); }
 
 bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
   return !rows.empty() &&
@@ -134,8 +67,8 @@ bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
                                 [](const SweepRow& row) { return !row.offered_per_s; })));
 }
 
-std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,
-                                          const SearchOptions& options) {
+std::optional<TrialRequest> saturating_trial(std::span<const SweepRow> rows,
+                                             const SearchOptions& options) {
   if (rows.empty()) {
     return TrialRequest{.purpose = Purpose::kStart, .measure_s = options.short_s};
   }
@@ -146,23 +79,14 @@ std::optional<TrialRequest> placing_trial(std::span<const SweepRow> rows,
                    climbs ? options.first_per_s : rows.front().achieved_per_s.value_or(0), options);
   }
   const double most = most_achieved(trials);
-  const auto [lowest, highest] = std::ranges::minmax_element(trials, {}, &Trial::rate_per_s);
+  const auto highest = std::ranges::max_element(trials, {}, &Trial::rate_per_s);
   // A stall at the end of a trial looks like saturation, until a higher rate is achieved.
   const bool saturated = std::ranges::any_of(
       trials, [most](const Trial& each) { return each.saturated() && each.rate_per_s >= most; });
   if (!saturated && (!climbs || highest->passed()) && highest->rate_per_s < options.highest_per_s) {
     return request(Purpose::kBracket, highest->rate_per_s * kStepUp, options);
   }
-  if (std::ranges::any_of(trials, &Trial::passed) || lowest->rate_per_s <= lowest_rate(options)) {
-    return std::nullopt;
-  }
-  // Without passes the edge is only a guess, which is worth two long steps.
-  const double step = options.has_passes ? kStepDown : kStepDown * kStepDown;
-  const double rate = std::min(lowest->rate_per_s, most) * step;
-  if (!options.has_passes && rate < kGuessShareMin * std::min(trials.front().rate_per_s, most)) {
-    return std::nullopt;
-  }
-  return request(Purpose::kBracket, rate, options);
+  return std::nullopt;
 }
 
 std::optional<TrialRequest> peak_trial(std::uint64_t round, std::span<const SweepRow> rows,
@@ -172,7 +96,7 @@ std::optional<TrialRequest> peak_trial(std::uint64_t round, std::span<const Swee
     return std::nullopt;
   }
   return TrialRequest{.purpose = Purpose::kPeak,
-                      .measure_s = std::max(options.short_s, kPeakMinS),
+                      .measure_s = peak_s(options),
                       .round = round,
                       .clients = choose_clients(rows, options).best};
 }
@@ -189,46 +113,6 @@ std::optional<TrialRequest> clients_trial(std::span<const SweepRow> rows,
                       .measure_s = options.short_s,
                       .round = static_cast<std::uint64_t>(earlier) + 1,
                       .clients = *next};
-}
-
-std::vector<TrialRequest> pass_trials(std::uint64_t number, std::span<const SweepRow> rows,
-                                      const analysis::Capacity& capacity,
-                                      const SearchOptions& options) {
-  const std::vector<Trial> trials = analysis::decided_trials(rows, options.target);
-  std::vector<double> rates;
-  for (const auto& [rate, count] : ladder_rates(trials, capacity, options)) {
-    rates.push_back(rate);
-  }
-  const auto position = [&rates](double rate) {
-    return std::ranges::upper_bound(rates, rate) - rates.begin();
-  };
-  const std::ptrdiff_t end =
-      std::min(std::max(position(centre_of(trials, capacity)), kRungsEachSide) + kRungsEachSide,
-               std::ssize(rates));
-  const std::ptrdiff_t begin = end - 2 * kRungsEachSide;
-  if (meets_ceiling(trials, options) && std::ranges::all_of(trials, &Trial::passed)) {
-    return {{.purpose = Purpose::kLadder,
-             .rate_per_s = options.highest_per_s,
-             .measure_s = options.short_s,
-             .pass = number}};
-  }
-  // What a thaw leaves behind meets the highest rung, which matters least.
-  std::vector<TrialRequest> pass;
-  for (std::ptrdiff_t i = end - 1; i >= std::max<std::ptrdiff_t>(begin, 0); --i) {
-    pass.push_back(request(Purpose::kLadder, rates[static_cast<std::size_t>(i)], options));
-  }
-  pass.back().with_baseline = number > 1 && needs_baseline(trials, options);
-  for (TrialRequest& trial : pass) {
-    trial.pass = number;
-  }
-  return pass;
-}
-
-bool is_precise(const analysis::Capacity& capacity, const SearchOptions& options) {
-  const auto& range = capacity.within_target;
-  return capacity.passes >= kPassesEnough &&
-         (range ? range->high_per_s <= range->low_per_s * (1 + options.precision)
-                : !capacity.lacks_hold && capacity.failing_per_s <= lowest_rate(options));
 }
 
 std::vector<TrialRequest> reference_trials(std::span<const SweepRow> rows,

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cstdint>
-#include <numbers>
 #include <optional>
 #include <span>
 #include <vector>
@@ -14,17 +13,13 @@
 
 namespace raftperf::experiment {
 
-/// The ratio of two neighbouring rates of the ladder.
-inline constexpr double kLadderStep = std::numbers::sqrt2;
-
 struct SearchOptions {
   analysis::Target target;
-  double short_s = 1;          ///< The window of a trial.
-  double precision = 0.1;      ///< The relative width of a range that needs no further pass.
-  double highest_per_s = 1e7;  ///< No trial offers more.
-  bool has_passes = true;      ///< False: the throughput is the result.
-  /// The long run need not wait for `precision`, which only a comparison needs.
-  bool confirms_early = false;
+  double short_s = 1;             ///< The window of a closed loop, and the unit of the longer runs.
+  double precision = 0.1;         ///< The relative width of an interval that needs no further run.
+  double highest_per_s = 1e7;     ///< No trial offers more.
+  bool finds_limit = true;        ///< False: the throughput is the result.
+  bool has_fixed_length = false;  ///< The load has events at set times, so every run is `short_s`.
   /// Where a trial costs more the higher its rate, the search climbs from this rate only until one
   /// fails. 0: it begins with an overload.
   double first_per_s = 0;
@@ -48,36 +43,28 @@ struct TrialRequest {
 /// The lowest rate at which a short trial has enough operations to be judged.
 double lowest_rate(const SearchOptions& options);
 
+/// The window of a closed loop that measures the throughput.
+double peak_s(const SearchOptions& options);
+
 // `rows` are the results of all earlier requests, in order, each with its purpose in `trial`.
 
 /// Whether further trials cannot give a result.
 bool is_hopeless(std::span<const analysis::SweepRow> rows, const SearchOptions& options);
 
-/// The next trial that places the ladder: up to saturation, then down to a rate that passes. None
-/// once it is placed.
-std::optional<TrialRequest> placing_trial(std::span<const analysis::SweepRow> rows,
-                                          const SearchOptions& options);
+/// The next trial on the way up to saturation; none once that is reached.
+std::optional<TrialRequest> saturating_trial(std::span<const analysis::SweepRow> rows,
+                                             const SearchOptions& options);
 
 /// The next trial that chooses the clients of the peaks; none once they are chosen.
-/// REQUIRES: the ladder is placed.
+/// REQUIRES: `saturating_trial` has no more.
 std::optional<TrialRequest> clients_trial(std::span<const analysis::SweepRow> rows,
                                           const SearchOptions& options);
 
 /// The closed loop of one round, for the maximum throughput. None if the system keeps up with the
-/// highest rate. REQUIRES: the ladder is placed.
+/// highest rate. REQUIRES: `saturating_trial` has no more.
 std::optional<TrialRequest> peak_trial(std::uint64_t round,
                                        std::span<const analysis::SweepRow> rows,
                                        const SearchOptions& options);
-
-/// The trials of the pass `number`, by falling rate. `capacity` is that of `rows`.
-/// REQUIRES: the ladder is placed.
-std::vector<TrialRequest> pass_trials(std::uint64_t number,
-                                      std::span<const analysis::SweepRow> rows,
-                                      const analysis::Capacity& capacity,
-                                      const SearchOptions& options);
-
-/// Whether no further pass is needed.
-bool is_precise(const analysis::Capacity& capacity, const SearchOptions& options);
 
 /// Trials at the round rates that the searched system sustains with ease, highest first.
 std::vector<TrialRequest> reference_trials(std::span<const analysis::SweepRow> rows,

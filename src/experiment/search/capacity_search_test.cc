@@ -7,6 +7,7 @@
 
 #include <set>
 
+#include "analysis/findings.h"
 #include "experiment/search/model_for_test.h"
 #include "experiment/search/tournament.h"
 #include "experiment/simulation_for_test.h"
@@ -18,21 +19,29 @@ using analysis::Bound;
 using analysis::Capacity;
 using analysis::SweepRow;
 
-class Ladder : public ExperimentTest {
+class LimitSearch : public ExperimentTest {
  protected:
   Capacity search(const Model& model) {
     now_s_ = 0;
     ModelContestant system("x", model, now_s_, 1);
     play(Tournament({&system}, Series(context_, results_), 0).search(), {&system});
     rows_ = system.rows();
-    truth_ = system.true_edge();
+    truth_ = system.true_limit();
     return analysis::capacity_of(rows_, analysis::kDefaultTarget);
+  }
+
+  void TearDown() override {
+    for (const SweepRow& row : HasFailure() ? rows_ : std::vector<SweepRow>()) {
+      fmt::print("{} {}/s for {} s: {:.2f}\n", row.trial, row.offered_per_s.value_or(0),
+                 *row.measure_s, *row.tail_excess);
+    }
+    ExperimentTest::TearDown();
   }
 
   void expect_truth(const Capacity& found, double tolerance) const {
     EXPECT_NEAR(found.within_target.value().estimate_per_s / truth_, 1, tolerance) << truth_;
     EXPECT_LE(found.held.value().rate_per_s, truth_);
-    EXPECT_GE(found.held.value().rate_per_s, 0.6 * truth_);
+    EXPECT_GE(found.held.value().rate_per_s, 0.75 * truth_);
   }
 
   static void set_slow(SweepRow& row, bool is_slow) {
@@ -45,19 +54,19 @@ class Ladder : public ExperimentTest {
   std::vector<SweepRow> rows_;
 };
 
-TEST_F(Ladder, GoesOnAfterPeaksInWhichTheClientWasPaused) {
+TEST_F(LimitSearch, GoesOnAfterPeaksInWhichTheClientWasPaused) {
   int peaks = 0;
   const auto pause = [&peaks](SweepRow& row) {
-    if (is_closed_peak(row) && ++peaks > 4) {
+    if (is_closed_peak(row) && ++peaks > 1) {
       row.rig = RigStatus::kInvalid;
       row.rig_reasons.add("client_paused");
     }
   };
   expect_truth(search({.queueing_per_s = 10'000, .change = pause}), 0.05);
-  EXPECT_GE(peaks, 7);
+  EXPECT_EQ(peaks, 5);
 }
 
-TEST_F(Ladder, WithoutNoiseBothFiguresAreWithinFivePercentAndItEndsEarly) {
+TEST_F(LimitSearch, WithoutNoiseBothResultsAreWithinFivePercent) {
   for (const double edge : {400, 2500, 10'000, 31'000, 50'000}) {
     const Capacity found = search({.queueing_per_s = edge});
     expect_truth(found, 0.05);
@@ -65,46 +74,83 @@ TEST_F(Ladder, WithoutNoiseBothFiguresAreWithinFivePercentAndItEndsEarly) {
     EXPECT_GE(found.within_target->high_per_s, 0.99 * truth_) << edge;
     EXPECT_EQ(found.throughput.value().estimate_per_s, 40'000);
     EXPECT_EQ(found.bound, Bound::kSystem);
-    EXPECT_LT(now_s_, 140) << edge;
+    EXPECT_LT(now_s_, 92) << edge;
   }
 }
 
-TEST_F(Ladder, ACeilingThatIsMetIsTheOnlyRate) {
+TEST_F(LimitSearch, ACeilingThatIsMetIsTheOnlyRate) {
   EXPECT_EQ(search({.ceiling_per_s = 5000}).held.value().rate_per_s, 5000);
   for (const SweepRow& row : std::span(rows_).subspan(1)) {
     EXPECT_EQ(row.offered_per_s, 5000);
   }
 }
 
-TEST_F(Ladder, ALongRunThatMissesIsKeptAndTheNextIsOneStepLower) {
-  const auto with_slow_backlog = [](SweepRow& row) {
-    set_slow(row, row.measure_s >= 20 && row.offered_per_s > 4000);
-  };
-  const Capacity found = search({.ceiling_per_s = 5000, .change = with_slow_backlog});
-  EXPECT_EQ(found.refuted_per_s, std::vector{5000.0});
-  EXPECT_EQ(found.held.value().rate_per_s, 3540);
-  EXPECT_EQ(found.within_target.value().estimate_per_s, 5000) << "it moves no estimate";
-}
-
-TEST_F(Ladder, LongRunsThatAllMissLeaveTheRangeAloneWithinTheTime) {
-  const Capacity found =
-      search({.change = [](SweepRow& row) { set_slow(row, row.measure_s >= 20); }});
-  EXPECT_FALSE(found.held);
-  EXPECT_GE(found.refuted_per_s.size(), 3U);
-  EXPECT_NEAR(found.within_target.value().estimate_per_s / truth_, 1, 0.05);
-  EXPECT_LE(now_s_, 171);
-}
-
-TEST_F(Ladder, ALongRunSpansASnapshotCycleWhereTheTimeAllows) {
-  for (const auto& [entries, seconds] : {std::pair(1000U, 20), {200'000U, 40}, {9'000'000U, 20}}) {
-    const auto change = [entries = entries](SweepRow& row) { row.snapshot_entries = entries; };
-    const auto held = search({.ceiling_per_s = 5000, .change = change}).held.value();
-    EXPECT_EQ(held.measure_s, seconds);
-    EXPECT_EQ(held.spans_snapshot, entries < 1'000'000);
+TEST_F(LimitSearch, NearlyAllOfItsTimeIsNearTheLimit) {
+  search({});
+  double near_s = 0;
+  double all_s = 0;
+  for (const SweepRow& row : rows_) {
+    const double ratio = row.offered_per_s.value_or(0) / truth_;
+    all_s += row.trial == "steady" ? *row.measure_s : 0;
+    near_s += row.trial == "steady" && ratio > 0.85 && ratio < 1.15 ? *row.measure_s : 0;
   }
+  EXPECT_GT(all_s, 60);
+  EXPECT_GT(near_s, 0.9 * all_s);
 }
 
-TEST_F(Ladder, FindsACliffBetweenTwoRungs) {
+TEST_F(LimitSearch, ABacklogThatOnlyLongerRunsShowSetsTheLimit) {
+  const Capacity found = search({.change = [](SweepRow& row) {
+    set_slow(row, row.measure_s > 3 && row.offered_per_s > 4000);
+  }});
+  EXPECT_LE(found.held.value().rate_per_s, 4000);
+}
+
+TEST_F(LimitSearch, RunsLastWholeStallCyclesWhereTheTimeAllows) {
+  const auto expect_cycles = [this](const auto& cycle_s) {
+    for (const SweepRow& row : rows_) {
+      if (row.pass > 1U) {
+        const double cycles = *row.measure_s / cycle_s(row);
+        EXPECT_NEAR(cycles, std::max(1.0, std::round(cycles)), 0.001) << *row.offered_per_s;
+      }
+    }
+  };
+  EXPECT_EQ(search({.stall_entries = 30'000}).held.value().spans_snapshot, true);
+  expect_cycles([](const SweepRow& row) { return 30'000 / *row.offered_per_s; });
+  search({.change = [](SweepRow& row) { row.stall_period_s = 1.3; }});
+  expect_cycles([](const SweepRow& /*row*/) { return 1.3; });
+  EXPECT_EQ(search({.stall_entries = 9e6, .stalled_share = 0}).held.value().spans_snapshot, false);
+}
+
+TEST_F(LimitSearch, OneStallCountsInFull) {
+  const auto with_stall = [this](double excess) {
+    return search({.change =
+                       [excess](SweepRow& row) {
+                         row.tail_excess = *row.tail_excess + (row.pass == 9U ? excess : 0);
+                         row.p99_ns = row.pass == 9U && excess > 0 ? 100'000'000 : *row.p99_ns;
+                       }})
+        .within_target.value_or(analysis::RateRange{})
+        .estimate_per_s;
+  };
+  EXPECT_LT(with_stall(5), 0.95 * with_stall(0));
+  EXPECT_LT(with_stall(20), 0.95 * with_stall(5));
+}
+
+TEST_F(LimitSearch, TooLittleTimeGivesAnIntervalAndNoRateToPlanWith) {
+  const Capacity found = search({.within_s = 28});
+  EXPECT_TRUE(found.within_target && found.lacks_hold);
+  EXPECT_FALSE(found.held);
+}
+
+TEST_F(LimitSearch, SaysHowMuchTheThroughputDrifted) {
+  search({.deviation = 0.02});
+  EXPECT_FALSE(analysis::answer(rows_).systems.at(0).drift);
+  search({.deviation = 0.02, .change = [this](SweepRow& row) {
+            *row.achieved_per_s *= now_s_ > 50 && !row.offered_per_s ? 0.7 : 1;
+          }});
+  EXPECT_NEAR(analysis::answer(rows_).systems.at(0).drift.value_or(1), 0.7, 0.03);
+}
+
+TEST_F(LimitSearch, FindsACliff) {
   for (const double cliff : {7000, 8000, 9000}) {
     const auto found =
         search({.queueing_per_s = HUGE_VAL,
@@ -116,29 +162,18 @@ TEST_F(Ladder, FindsACliffBetweenTwoRungs) {
   }
 }
 
-TEST_F(Ladder, StallsCountAlthoughMostTrialsMissThem) {
+TEST_F(LimitSearch, StallsCountAlthoughSomeRunsMissThem) {
   const Capacity found = search({.queueing_per_s = HUGE_VAL, .stall_period_s = 3});
   ASSERT_NEAR(truth_, 28'000, 10);
   expect_truth(found, 0.1);
 }
 
-TEST_F(Ladder, APassIsFourFallingRatesAroundTheEdgeAndNoOverload) {
-  search({});
-  std::vector<double> rates;
-  for (const SweepRow& row : rows_) {
-    if (row.pass == 2U) {
-      rates.push_back(*row.offered_per_s);
-    }
-  }
-  EXPECT_EQ(rates, (std::vector<double>{19'000, 13'400, 9500, 6720}));
-}
-
-TEST_F(Ladder, FollowsAnEdgeThatTheDescentMissed) {
+TEST_F(LimitSearch, FollowsALimitThatTheFirstRunsMisplace) {
   for (const bool is_too_low : {true, false}) {
     expect_truth(search({.queueing_per_s = 3000,
                          .change =
                              [is_too_low](SweepRow& row) {
-                               if (row.pass == 0U && row.trial != "confirmation") {
+                               if (row.pass == 0U) {
                                  row.p99_ns = 1'000'000;
                                  row.tail_excess = 0;
                                  set_slow(row, is_too_low);
@@ -148,12 +183,12 @@ TEST_F(Ladder, FollowsAnEdgeThatTheDescentMissed) {
   }
 }
 
-TEST_F(Ladder, MissesAtLowRatesDoNotHideAPassingRange) {
+TEST_F(LimitSearch, MissesAtLowRatesDoNotHideAPassingRange) {
   expect_truth(search({.change = [](SweepRow& row) { set_slow(row, row.offered_per_s < 2000); }}),
                0.05);
 }
 
-TEST_F(Ladder, AStallThatLooksLikeSaturationDoesNotLimitTheThroughput) {
+TEST_F(LimitSearch, AStallThatLooksLikeSaturationDoesNotLimitTheThroughput) {
   const Capacity found = search({.change = [](SweepRow& row) {
     if (row.pass == 0U && row.offered_per_s == 20'000) {
       row.achieved_per_s = 15'000;
@@ -162,14 +197,14 @@ TEST_F(Ladder, AStallThatLooksLikeSaturationDoesNotLimitTheThroughput) {
   EXPECT_GT(found.throughput.value().estimate_per_s, 30'000);
 }
 
-TEST_F(Ladder, ThroughputThatCollapsesUnderOverloadIsTakenBelowIt) {
+TEST_F(LimitSearch, ThroughputThatCollapsesUnderOverloadIsTakenBelowIt) {
   const Capacity found = search({.queueing_per_s = HUGE_VAL, .change = [](SweepRow& row) {
                                    *row.achieved_per_s /= row.offered_per_s > 40'000 ? 4 : 1;
                                  }});
   EXPECT_GT(found.throughput.value().estimate_per_s, 30'000);
 }
 
-TEST_F(Ladder, DisturbedPassesAreLeftOutAndCounted) {
+TEST_F(LimitSearch, DisturbedRunsAreLeftOutAndCounted) {
   const Capacity found = search({.bursts = 0.25});
   std::set<std::uint64_t> disturbed;
   for (const SweepRow& row : rows_) {
@@ -183,7 +218,7 @@ TEST_F(Ladder, DisturbedPassesAreLeftOutAndCounted) {
   EXPECT_EQ(found.bound, Bound::kSystem);
 }
 
-TEST_F(Ladder, MostlyDisturbedPassesGiveALowerBound) {
+TEST_F(LimitSearch, MostlyDisturbedRunsGiveALowerBound) {
   const Capacity found = search({.bursts = 0.9});
   EXPECT_EQ(found.left_out, 0U);
   EXPECT_EQ(found.bound, Bound::kInterference);
@@ -191,15 +226,14 @@ TEST_F(Ladder, MostlyDisturbedPassesGiveALowerBound) {
   EXPECT_LT(found.within_target.value().estimate_per_s, truth_);
 }
 
-TEST_F(Ladder, RareLongPausesAtEveryRateConfirmNothingButLeaveTheThroughput) {
-  const Capacity found = search(
-      {.change = [](SweepRow& row) { set_slow(row, *row.pass % 3 == 2 || row.measure_s >= 20); }});
-  EXPECT_FALSE(found.held);
-  EXPECT_TRUE(found.lacks_hold);
+TEST_F(LimitSearch, LongPausesAtEveryRateLowerTheLimitButNotTheThroughput) {
+  const Capacity found =
+      search({.change = [](SweepRow& row) { set_slow(row, *row.pass % 3 == 2); }});
+  EXPECT_LT(found.within_target.value().high_per_s, 0.2 * truth_);
   EXPECT_EQ(found.throughput.value().estimate_per_s, 40'000);
 }
 
-TEST_F(Ladder, ALateClientPassesWithinTheTargetAndIsNamedBeyondIt) {
+TEST_F(LimitSearch, ALateClientPassesWithinTheTargetAndIsNamedBeyondIt) {
   const Capacity found = search({.change = [](SweepRow& row) {
     if (row.offered_per_s > 5000) {
       row.rig = RigStatus::kInvalid;
@@ -210,7 +244,7 @@ TEST_F(Ladder, ALateClientPassesWithinTheTargetAndIsNamedBeyondIt) {
   EXPECT_EQ(found.bound, Bound::kClient);
 }
 
-TEST_F(Ladder, AClientThatIsLateDuringTheSystemsStallsIsNotTheLimit) {
+TEST_F(LimitSearch, AClientThatIsLateDuringTheSystemsStallsIsNotTheLimit) {
   const Capacity found = search({.change = [](SweepRow& row) {
     if (row.offered_per_s > 5000) {
       row.rig = RigStatus::kInvalid;
@@ -221,7 +255,7 @@ TEST_F(Ladder, AClientThatIsLateDuringTheSystemsStallsIsNotTheLimit) {
   EXPECT_EQ(found.bound, Bound::kSystem);
 }
 
-TEST_F(Ladder, ABusyClientIsTheLimitOnlyIfItWasLate) {
+TEST_F(LimitSearch, ABusyClientIsTheLimitOnlyIfItWasLate) {
   for (const bool is_late : {true, false}) {
     const Capacity found = search({.change = [is_late](SweepRow& row) {
       row.bottleneck_code = "client";
@@ -232,7 +266,7 @@ TEST_F(Ladder, ABusyClientIsTheLimitOnlyIfItWasLate) {
   }
 }
 
-TEST_F(Ladder, TheMachineIsNamedWhereTheBaselineMissesToo) {
+TEST_F(LimitSearch, TheMachineIsNamedWhereTheBaselineMissesToo) {
   for (const bool misses : {true, false}) {
     const Capacity found = search({.change = [misses](SweepRow& row) {
       set_slow(row, true);
@@ -244,7 +278,7 @@ TEST_F(Ladder, TheMachineIsNamedWhereTheBaselineMissesToo) {
   }
 }
 
-TEST_F(Ladder, SaturatedCoresAreTheLimitUnlessTheMissIsFarBelowSaturation) {
+TEST_F(LimitSearch, SaturatedCoresAreTheLimitUnlessTheMissIsFarBelowSaturation) {
   for (const double edge : {10'000, 1000}) {
     const Capacity found = search({.queueing_per_s = edge, .change = [](SweepRow& row) {
                                      row.placement = "sharing this machine with the client";
@@ -254,7 +288,7 @@ TEST_F(Ladder, SaturatedCoresAreTheLimitUnlessTheMissIsFarBelowSaturation) {
   }
 }
 
-TEST_F(Ladder, BrokenMeasurementsEndItWithoutAFigure) {
+TEST_F(LimitSearch, BrokenMeasurementsEndItWithoutAFigure) {
   const Capacity found = search({.change = [](SweepRow& row) {
     row.rig = RigStatus::kInvalid;
     row.rig_reasons = conclude::Codes("read_misses");
@@ -263,13 +297,13 @@ TEST_F(Ladder, BrokenMeasurementsEndItWithoutAFigure) {
   EXPECT_FALSE(found.within_target || found.confirmed);
 }
 
-TEST_F(Ladder, EndsWithALowerBoundWhereEverythingPasses) {
+TEST_F(LimitSearch, EndsWithALowerBoundWhereEverythingPasses) {
   const Capacity found = search({.throughput_per_s = 1e9, .queueing_per_s = HUGE_VAL});
   EXPECT_EQ(found.bound, Bound::kUntried);
   EXPECT_EQ(found.within_target.value().estimate_per_s, 1e7);
 }
 
-TEST_F(Ladder, NoticesASystemThatSlowsDown) {
+TEST_F(LimitSearch, NoticesASystemThatSlowsDown) {
   EXPECT_FALSE(search({.deviation = 0.2}).degrades);
   EXPECT_TRUE(search({.change = [](SweepRow& row) {
                 row.achieved_per_s =
@@ -277,7 +311,7 @@ TEST_F(Ladder, NoticesASystemThatSlowsDown) {
               }}).degrades);
 }
 
-TEST_F(Ladder, ReferenceRatesStayWithinTheTarget) {
+TEST_F(LimitSearch, ReferenceRatesStayWithinTheTarget) {
   const SearchOptions options{.target = analysis::kDefaultTarget};
   search({.queueing_per_s = 5000});
   EXPECT_EQ(reference_trials(rows_, options).at(0).rate_per_s, 1000);

@@ -17,7 +17,7 @@ struct ClientChoice {
   std::optional<std::uint64_t> to_try{};  ///< The clients of the next trial; none: `best` is final.
 };
 
-/// `rows` are all of the system's trials so far. REQUIRES: the ladder is placed.
+/// `rows` are all of the system's trials so far. REQUIRES: `saturating_trial` has no more.
 ClientChoice choose_clients(std::span<const analysis::SweepRow> rows, const SearchOptions& options);
 
 }  // namespace raftperf::experiment

@@ -29,7 +29,9 @@ using namespace std::chrono_literals;
 using Seconds = std::chrono::duration<double>;
 
 constexpr int kRunsMin = 6;
-constexpr double kPassesTypical = 20;
+// The run that checks a rate. A continuous run has room for the longest stall that this one
+// forgives.
+constexpr auto kCheckLength = 60s;
 
 /// Each rate stands for a number of nodes, up to the one after the workload's colon.
 Result<void> plan_in_nodes(SearchPlan& plan) {
@@ -57,6 +59,11 @@ Result<void> plan_in_nodes(SearchPlan& plan) {
 }
 
 }  // namespace
+
+load::Duration default_window(load::Duration within) {
+  constexpr int kWindowsPerBudget = 120;
+  return std::max(std::chrono::floor<std::chrono::seconds>(within / kWindowsPerBudget), 1s);
+}
 
 Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState state,
                                     std::span<const analysis::SweepRow> earlier,
@@ -88,9 +95,8 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
   }
   TRY_ASSIGN(auto plan, run::plan_request(request, options, argument, place));
   if (is_open && !options.given("max-inflight")) {
-    request.in_flight =
-        in_flight_limit(plan, earlier, search.target,
-                        trial.purpose == analysis::Purpose::kLadder ? kPassesTypical : 1);
+    const double merged = trial.pass > 0 ? Seconds(kCheckLength).count() / trial.measure_s : 1;
+    request.in_flight = in_flight_limit(plan, earlier, search.target, std::max(1.0, merged));
     // If the workload does not allow a higher limit, the result names the one that stays.
     if (auto raised = *request.in_flight > plan.load.outstanding
                           ? run::plan_request(request, options, argument, place)
@@ -134,19 +140,19 @@ std::string SearchPlan::command_of(const run::Plan& session) const {
     }
   }
   const load::ScheduleOptions& schedule = session.load.schedule;
-  return fmt::format("{} --rate {:.10g} --max-inflight {} --warmup {} --measure {}", command,
-                     schedule.rate.per_second(), session.load.outstanding,
-                     options.text("warmup") == "auto" ? "auto" : format_duration(schedule.warmup),
-                     format_duration(schedule.measure));
+  return fmt::format(
+      "{} --max-inflight {} --warmup {} --measure {}", command, session.load.outstanding,
+      options.text("warmup") == "auto" ? "auto" : format_duration(schedule.warmup),
+      format_duration(search.has_fixed_length
+                          ? schedule.measure
+                          : std::max<load::Duration>(schedule.measure, kCheckLength)));
 }
 
 bool SearchPlan::can_lift_limit(const TrialRequest& trial, const SweepRun& run,
                                 std::vector<analysis::SweepRow> rows, const Place& place) const {
   const std::uint32_t limit = run.session.load.outstanding;
-  // No reference trial or long run is repeated. If the row has another limit, the server accepted
-  // no more.
-  if (trial.purpose == analysis::Purpose::kReference ||
-      trial.purpose == analysis::Purpose::kConfirmation || rows.back().max_inflight != limit ||
+  // No reference trial is repeated. If the row has another limit, the server accepted no more.
+  if (trial.purpose == analysis::Purpose::kReference || rows.back().max_inflight != limit ||
       !analysis::InFlightDemand(rows, search.target)
            .held_back(analysis::judge_trial(rows.back(), search.target))) {
     return false;
@@ -217,14 +223,13 @@ Result<SearchPlan> plan_search(const std::string& system, const Options& options
                   .options = with_fitting_profile(options, system, place),
                   .search = {.target = goal.target,
                              .precision = goal.precision,
-                             .has_passes = goal.has_passes,
-                             .confirms_early = goal.confirms_early},
+                             .finds_limit = goal.finds_limit},
                   .within = goal.within};
-  const auto share = std::chrono::floor<std::chrono::seconds>(plan.within / kShortTrialsPerBudget);
   const load::Duration window =
-      options.given("measure") ? options.duration("measure") : std::max(share, 1s);
+      options.given("measure") ? options.duration("measure") : default_window(plan.within);
   plan.search.short_s = Seconds(window).count();
   plan.search.clients_min = options.count(options.given("threads") ? "threads" : "workers");
+  plan.search.has_fixed_length = run::is_kubernetes(options) || options.given("fault");
   TRY(run::is_kubernetes(options) ? plan_in_nodes(plan) : Result<void>());
   TrialRequest trial{.measure_s = plan.search.short_s};
   TRY_ASSIGN(const auto closed, plan.run_of(trial, ClusterState::kCold, {}, place));

@@ -15,15 +15,15 @@
 
 namespace raftperf::experiment {
 
-inline constexpr int kShortTrialsPerBudget = 120;
+/// The default of `--measure` for this much time.
+load::Duration default_window(load::Duration within);
 
 /// What a search looks for, and how long it may take.
 struct SearchGoal {
   analysis::Target target;
   load::Duration within{0};
-  double precision = 0;  ///< See SearchOptions, also for the next two.
-  bool has_passes = true;
-  bool confirms_early = false;
+  double precision = 0;  ///< See SearchOptions, also for the next.
+  bool finds_limit = true;
 };
 
 enum class ClusterState : std::uint8_t { kCold, kWarm };
@@ -48,7 +48,8 @@ struct SearchPlan {
                                         std::span<const analysis::SweepRow> earlier,
                                         const Place& place) const;
 
-  /// The `raftperf run` that makes the same open-loop run on a cluster of its own, without secrets.
+  /// The `raftperf run` that makes a long run like this one on a cluster of its own, without
+  /// `--rate` and without secrets.
   [[nodiscard]] std::string command_of(const run::Plan& session) const;
 
   /// Whether the in-flight limit held `run` back, and a repeat would get a higher one. `rows` end

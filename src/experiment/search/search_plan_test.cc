@@ -68,7 +68,7 @@ TEST_F(SearchInNodes, BeginsWithASmallCluster) {
   const SearchPlan plan = plan_for("kubernetes");
   std::vector<analysis::SweepRow> rows(1);
   rows[0].achieved_per_s = 9000;
-  const TrialRequest first = placing_trial(rows, plan.search).value();
+  const TrialRequest first = saturating_trial(rows, plan.search).value();
   EXPECT_LT(trial_at(plan, first.rate_per_s).objects.model.value().nodes, 400U);
 }
 

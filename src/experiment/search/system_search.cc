@@ -17,10 +17,10 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto kLongWarmup = 15s;
-constexpr auto kTimeForJvm = 120s;  // Added to the budget of `bench`, or its warm-up if longer.
-// The first and one replacement, so that a cluster which keeps failing cannot prolong a bench.
+// `bench` does not count the warm-ups of so many clusters of a JVM: the first and one replacement,
+// so that a cluster which keeps failing cannot prolong it.
 constexpr int kClustersWithTimeForJvm = 2;
-constexpr double kReferenceShare = 0.1;  // Of the budget of `bench`, kept for the common rates.
+constexpr double kReferenceShare = 0.05;  // Of the budget of `bench`, kept for the common rates.
 
 load::Duration seconds(double count) {
   return std::chrono::round<load::Duration>(std::chrono::duration<double>(count));
@@ -48,7 +48,7 @@ SystemSearch::SystemSearch(const SearchPlan& plan, const Series& series, std::si
       series_(series),
       cluster_(cluster),
       left_(std::chrono::round<load::Duration>(
-          plan.within * (plan.is_bench && plan.search.has_passes ? 1 - kReferenceShare : 1))) {}
+          plan.within * (plan.is_bench && plan.search.finds_limit ? 1 - kReferenceShare : 1))) {}
 
 load::Duration SystemSearch::cost_of(const TrialRequest& trial) const {
   return seconds(trial.lead_in_s + trial.measure_s) + overhead_ / std::max(1, warm_trials_);
@@ -68,10 +68,10 @@ void SystemSearch::conclude_search() {
     fail("search_unfinished", series_.problem());
   }
   const analysis::Capacity capacity = analysis::capacity_of(rows_, plan_.search.target);
-  // An edge from fewer passes is a result too, and says that it is not confirmed.
+  // A limit from fewer runs is a result too, and says that it is not confirmed.
   if (ending_ || (capacity.confirmed && capacity.throughput) ||
       (capacity.passes > 0 && capacity.within_target) ||
-      (!plan_.search.has_passes && capacity.throughput)) {
+      (!plan_.search.finds_limit && capacity.throughput)) {
     return;
   }
   const bool ends_in_invalid_peak = !capacity.throughput && !rows_.empty() &&
@@ -110,8 +110,7 @@ bool SystemSearch::request(const TrialRequest& trial, Order& order) {
   request.cluster = cluster_;
   request.may_freeze = plan_.takes_turns;
   request.pass = trial.pass;
-  if (trial.purpose == analysis::Purpose::kConfirmation) {
-    request.is_final = true;
+  if (trial.purpose == analysis::Purpose::kSteady) {
     request.command = plan_.command_of(run_.session);
   }
   request.on_new_cluster = [this] {
@@ -169,8 +168,10 @@ void SystemSearch::take_row(const analysis::SweepRow& row, const record::RunReco
     if (is_first_of_cluster && clusters_ <= kClustersWithTimeForJvm &&
         is_long_warmup_of_jvm(*warmup, run_.session)) {
       warms_again_ = warmup->status == "settled";  // Otherwise another would leave no time.
-      left_ +=
-          plan_.is_bench ? std::max<load::Duration>(kTimeForJvm, seconds(warmup->length_s)) : 0s;
+      is_slow_to_warm_ = true;
+    }
+    if (plan_.is_bench && is_slow_to_warm_ && clusters_ <= kClustersWithTimeForJvm) {
+      left_ += seconds(warmup->length_s);
     }
   }
   if (rows_.empty()) {

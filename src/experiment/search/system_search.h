@@ -62,7 +62,8 @@ class SystemSearch final : public Contestant {
   int clusters_ = 0;                ///< That have had one.
   Headroom headroom_ = series_.headroom();
   ClusterState state_ = ClusterState::kCold;
-  bool warms_again_ = false;    ///< After its first overload: the system is slow to warm up.
+  bool is_slow_to_warm_ = false;
+  bool warms_again_ = false;    ///< After its first overload.
   load::Duration idle_p50_{0};  ///< Of a single client before the first trial.
   std::vector<analysis::SweepRow> rows_;
   std::string refusal_;  ///< The cluster's reply, if it refused operations of the last trial.

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The searches of one or more systems. They take turns, so that a drifting machine affects all
-// alike: first in rounds for the throughput, which plain runs check, then in passes over the
-// ladder, in long runs that confirm a rate, and last at common rates. docs/COMPARING.md has the
-// method.
+// alike: first in rounds for the throughput, which plain runs check, then in continuous runs near
+// their limits, and last at common rates. docs/COMPARING.md has the method.
 #pragma once
 
 #include <cmath>
 #include <cstdint>
-#include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -39,14 +38,12 @@ class Tournament {
  private:
   struct Entry {
     Contestant* contestant = nullptr;
-    std::uint64_t passes = 0;
-    analysis::Capacity capacity{};       ///< As of its last pass or long run.
-    load::Duration confirmation_max{0};  ///< The most time that passes leave to its long runs.
+    analysis::Capacity capacity{};  ///< As of its last run.
+    load::Duration kept{0};         ///< Of its time, for the runs that look for a drift.
+    load::Duration near_limit{0};   ///< The time of its continuous runs so far.
   };
-  /// Systems that share their time and make the same number of passes.
+  /// Systems that share their time.
   using Group = std::vector<Entry*>;
-
-  using Passes = std::map<const Entry*, std::vector<TrialRequest>>;
 
   // tournament_throughput.cc
   Bouts choose_clients(Entry& entry);
@@ -60,28 +57,24 @@ class Tournament {
   /// Up to `count` such rounds, numbered from `first`, which leave this much time.
   Bouts run_plain_rounds(Group group, std::uint64_t first, std::uint64_t count,
                          load::Duration kept);
+  /// Sets the time that `measure_drift` may take.
+  static void plan_drift(Entry& entry);
+  Bouts measure_drift(Group group);
   [[nodiscard]] static std::vector<analysis::SweepRow> rows_of(const Group& group);
 
   // tournament.cc
-  Bouts place_ladder(Entry& entry);
-  /// One pass for each. Empty if none is needed or there is no time for all.
-  [[nodiscard]] Passes plan_round(const Group& group) const;
-  Bouts run_round(Group group, Passes passes);
-  Bouts run_pass(Entry& entry, std::vector<TrialRequest> pass, Group group);
-  /// Before its first pass.
-  static void plan_confirmation(Entry& entry);
-  [[nodiscard]] static load::Duration kept_for_confirmation(const Entry& entry);
-  /// Confirms the rates, and then narrows the ranges in the time that the long runs did not need.
-  Bouts finish_ladders(Group group);
-  /// Until each has a confirmed rate, or the time is used up.
-  Bouts confirm_rates(Group group);
+  Bouts saturate(Entry& entry);
+  /// The next continuous run, for the system that has had least. None if no system needs one, or if
+  /// the time is used up.
+  [[nodiscard]] std::optional<std::pair<Entry*, TrialRequest>> next_steady_run(const Group& group);
+  Bouts run_steady(Entry& entry, TrialRequest run, Group group);
+  Bouts measure_limit_alone(Entry& entry);
   /// Completes the search of a system that cannot wait, and stops its cluster.
   Bouts finish_alone(Entry& entry, bool others_search);
   [[nodiscard]] Bout single(const Entry& entry, const TrialRequest& trial) const;
   [[nodiscard]] std::size_t position_of(const Entry& entry) const;
   [[nodiscard]] bool can_go_on(const Entry& entry) const;
   [[nodiscard]] bool can_wait(const Entry& entry) const;
-  [[nodiscard]] bool needs_pass(const Entry& entry) const;
   [[nodiscard]] bool can_stay(const Entry& entry) const;
   /// While others search on, the common rate may still fall, so it measures all lower reference
   /// rates too.

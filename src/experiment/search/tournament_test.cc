@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Seeded tournaments of two systems on a noisy machine, against their true edges.
+// Seeded tournaments of two systems on a noisy machine, against their true limits.
 #include "experiment/search/tournament.h"
 
 #include <gtest/gtest.h>
-
-#include <set>
 
 #include "analysis/comparison.h"
 #include "analysis/findings.h"
@@ -27,8 +25,8 @@ struct Outcomes {
 
 class Duels : public ExperimentTest {
  protected:
-  void pass_ended(const std::string& system, std::span<const TrialRequest> /*pass*/,
-                  const analysis::Capacity& /*capacity*/, load::Duration /*left*/) override {
+  void steady_run_started(const std::string& system, const TrialRequest& /*run*/,
+                          load::Duration /*left*/) override {
     turns_ += system;
   }
 
@@ -55,7 +53,7 @@ class Duels : public ExperimentTest {
       play(Tournament({&a, &b}, Series(context_, results_), seed).bench(), {&a, &b});
       const analysis::Answer answer = analysis::answer(rows);
       for (const analysis::SystemAnswer& system : answer.systems) {
-        const double truth = (system.label == "a" ? a : b).true_edge();
+        const double truth = (system.label == "a" ? a : b).true_limit();
         const auto range = system.capacity->within_target.value_or(analysis::RateRange{});
         outcomes.covered += range.low_per_s <= truth && truth <= range.high_per_s ? 0.5 / count : 0;
         confirmed.push_back(system.capacity->held ? system.capacity->held->rate_per_s / truth : 0);
@@ -73,29 +71,14 @@ class Duels : public ExperimentTest {
   }
 
   std::string turns_;
-  double within_s_ = Model().within_s;
+  double within_s_ = 165;  ///< What a comparison leaves after a warm-up.
 };
 
-TEST_F(Duels, EveryRoundHasOnePassOfEachInShuffledOrder) {
+TEST_F(Duels, TheSystemsAlternate) {
   duels(1, 0, 1);
-  ASSERT_GE(turns_.size(), 30U);
-  std::set<std::string> orders;
-  for (std::size_t i = 0; i < turns_.size(); i += 2) {
-    orders.insert(turns_.substr(i, 2));
-  }
-  EXPECT_EQ(orders, (std::set<std::string>{"ab", "ba"}));
-}
-
-TEST_F(Duels, ALoneSystemEndsAtItsConfirmedRate) {
-  for (const bool confirms_early : {false, true}) {
-    double now_s = 0;
-    ModelContestant alone("a", {.deviation = 0.2, .confirms_early = confirms_early}, now_s, 1);
-    play(Tournament({&alone}, Series(context_, results_), 1).search(), {&alone});
-    const analysis::Capacity capacity = analysis::capacity_of(alone.rows(), alone.options().target);
-    EXPECT_TRUE(capacity.held);
-    EXPECT_EQ(alone.rows().back().trial, "confirmation");
-    EXPECT_EQ(capacity.passes <= 4, confirms_early) << capacity.passes;
-  }
+  ASSERT_GE(turns_.size(), 20U);
+  EXPECT_EQ(turns_.find("aaaa"), std::string::npos) << turns_;
+  EXPECT_EQ(turns_.find("bbbb"), std::string::npos) << turns_;
 }
 
 /// By the period of the stalls; 0 for none.
@@ -113,25 +96,21 @@ TEST_P(NoisyDuels, OfEqualSystems) {
   const Outcomes found = duels(1, GetParam());
   EXPECT_GE(found.covered, 0.85);
   EXPECT_LE(found.ordered_wrongly, 0.1);
-  EXPECT_GE(found.confirmed_over_truth, 0.6);
+  EXPECT_GE(found.confirmed_over_truth, 0.8);
 }
 
 TEST_P(NoisyDuels, OfSystemsThirtyPercentApart) {
   const Outcomes by_default = duels(1.3, GetParam());
   EXPECT_GE(by_default.covered, 0.85);
   EXPECT_LE(by_default.ordered_wrongly, (1 - analysis::kConfidence) / 2);
-  // Nine in ten need `--within 4m`, since plain and long runs take time from the passes.
-  within_s_ = 224;
-  // The share that is ordered has a standard error of 2 points in 200 duels, and of 0.5 in 4,000.
-  const Outcomes found = duels(1.3, GetParam(), GetParam() <= 1 ? 20 * kDuels : kDuels);
+  EXPECT_GE(by_default.confirmed_over_truth, 0.8);
+  within_s_ = 224;  // `--within 4m`
+  const Outcomes found = duels(1.3, GetParam());
   EXPECT_GE(found.covered, 0.85);
-  // A rate meets rarer stalls only a few times, which leaves ties. docs/VALIDATION.md has their
-  // share.
   if (GetParam() <= 1) {
     EXPECT_GE(found.ordered_rightly, 0.9);
   }
   EXPECT_LE(found.ordered_wrongly, (1 - analysis::kConfidence) / 2);
-  EXPECT_GE(found.confirmed_over_truth, 0.6);
 }
 
 INSTANTIATE_TEST_SUITE_P(StallPeriod, NoisyDuels, ::testing::Values(0, 1, 10),

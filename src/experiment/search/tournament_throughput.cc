@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "analysis/rising_rounds.h"
+#include "analysis/speed_drift.h"
 #include "analysis/turn_check.h"
 #include "experiment/search/tournament.h"
 
@@ -12,15 +13,18 @@ namespace raftperf::experiment {
 namespace {
 
 constexpr std::uint64_t kPeakRounds = 10;  // That count.
-constexpr double kPeakShare = 0.3;         // Of the time, where passes follow.
+// Without a comparison, the time serves the limit better.
+constexpr std::uint64_t kPeakRoundsAlone = 5;
+constexpr double kPeakShare = 0.3;       // Of the time, where the limit is measured too.
+constexpr double kDriftShareMax = 0.15;  // Of the time that is then left.
 // A peak in turns is longer than one alone, so that it has about ten of them.
 constexpr double kPeakInTurnsMinS = 2;
 // The choice of clients leaves the peaks at least the time of so many trials.
 constexpr int kTrialsKeptForPeaks = 12;
-// Of the time, for each of the check and the plain runs that a contradiction adds: where passes
-// follow, and where none do.
+// Of the time, for each of the check and the plain runs that a contradiction adds: where the limit
+// is measured too, and where it is not.
 constexpr double kPlainShare = 0.2;
-constexpr double kPlainShareWithoutPasses = 0.4;
+constexpr double kPlainShareWithoutLimit = 0.4;
 
 std::optional<TrialRequest> plain_trial(std::uint64_t round, const Contestant& contestant) {
   auto trial = peak_trial(round, contestant.rows(), contestant.options());
@@ -42,7 +46,7 @@ Bouts Tournament::choose_clients(Entry& entry) {
   const Contestant& contestant = *entry.contestant;
   while (can_go_on(entry)) {
     const auto trial = clients_trial(contestant.rows(), contestant.options());
-    const double share = contestant.options().has_passes ? kPeakShare : 1;
+    const double share = contestant.options().finds_limit ? kPeakShare : 1;
     if (!trial ||
         kTrialsKeptForPeaks * contestant.cost_of(*trial) > share * contestant.time_left()) {
       break;
@@ -55,32 +59,32 @@ Bouts Tournament::measure_throughput(Group group) {
   if (group.empty()) {
     co_return;
   }
-  const bool has_passes = group.front()->contestant->options().has_passes;
+  const bool finds_limit = group.front()->contestant->options().finds_limit;
   const load::Duration for_check =
       std::min(plain_cost(group) * std::int64_t{analysis::kCheckRounds},
-               share_of(time_left(group), has_passes ? kPlainShare : kPlainShareWithoutPasses));
+               share_of(time_left(group), finds_limit ? kPlainShare : kPlainShareWithoutLimit));
   const bool can_check = with_peak(group, 1).size() > 1 && for_check >= 2 * plain_cost(group);
   const load::Duration before = time_left(group);
-  co_yield run_peak_rounds(group, has_passes  ? share_of(before, 1 - kPeakShare)
+  co_yield run_peak_rounds(group, finds_limit ? share_of(before, 1 - kPeakShare)
                                   : can_check ? for_check
                                               : load::Duration{0});
   const bool has_rounds = time_left(group) < before;
   if (can_check && has_rounds) {
     co_yield run_plain_rounds(
         group, 1, analysis::kCheckRounds,
-        has_passes ? share_of(time_left(group), 1 - kPlainShare) : load::Duration{0});
+        finds_limit ? share_of(time_left(group), 1 - kPlainShare) : load::Duration{0});
     if (!analysis::check_turns(rows_of(group)).contradictions.empty()) {
       co_yield run_plain_rounds(group, analysis::kCheckRounds + 1,
                                 kPeakRounds - analysis::kCheckRounds,
-                                share_of(time_left(group), has_passes ? 1 - kPlainShare : 0));
+                                share_of(time_left(group), finds_limit ? 1 - kPlainShare : 0));
     }
   }
   for (Entry* entry : group) {
     entry->capacity =
         analysis::capacity_of(entry->contestant->rows(), entry->contestant->options().target);
-    plan_confirmation(*entry);
+    plan_drift(*entry);
   }
-  if (has_rounds && has_passes && has_references_ && !series_.is_over()) {
+  if (has_rounds && finds_limit && has_references_ && !series_.is_over()) {
     series_.listener().throughput_measured(series_.rows());
   }
 }
@@ -94,7 +98,10 @@ Bouts Tournament::run_peak_rounds(Group group, load::Duration kept) {
       longest += contestant.cost_of(*peak) * (group.size() > 1 ? 2 : 1);
     }
   }
-  std::uint64_t last = kPeakRounds;
+  const std::uint64_t counted =
+      entries_.size() == 1 && entries_.front().contestant->options().finds_limit ? kPeakRoundsAlone
+                                                                                 : kPeakRounds;
+  std::uint64_t last = counted;
   for (std::uint64_t round = 1; round <= last && longest <= time_left(group) - kept; ++round) {
     const load::Duration before = time_left(group);
     const Group peaking = with_peak(group, round);
@@ -105,7 +112,7 @@ Bouts Tournament::run_peak_rounds(Group group, load::Duration kept) {
     co_yield run_peaks(peaking, round);
     longest = std::max(round > 1 ? longest : load::Duration{0}, before - time_left(group));
     if (round == last) {
-      last = kPeakRounds + analysis::rising_rounds(rows_of(group)).last;
+      last = counted + analysis::rising_rounds(rows_of(group)).last;
     }
   }
 }
@@ -165,6 +172,31 @@ Bouts Tournament::run_plain_rounds(Group group, std::uint64_t first, std::uint64
       }
     }
     std::ranges::reverse(order);  // A steady drift of the machine cancels over two rounds.
+  }
+}
+
+void Tournament::plan_drift(Entry& entry) {
+  const Contestant& contestant = *entry.contestant;
+  if (contestant.options().finds_limit && entry.capacity.rounds > 0) {
+    const load::Duration cost = contestant.cost_of({.measure_s = peak_s(contestant.options())}) *
+                                std::int64_t{analysis::kDriftRuns};
+    entry.kept = cost <= share_of(contestant.time_left(), kDriftShareMax) ? cost : entry.kept;
+  }
+}
+
+Bouts Tournament::measure_drift(Group group) {
+  for (const Entry* entry : group) {
+    const Contestant& contestant = *entry->contestant;
+    for (std::uint64_t round = 1;
+         entry->kept > load::Duration{0} && round <= analysis::kDriftRuns && can_go_on(*entry);
+         ++round) {
+      const TrialRequest trial{.purpose = analysis::Purpose::kDrift,
+                               .measure_s = peak_s(contestant.options()),
+                               .round = round,
+                               .clients = entry->capacity.clients.value_or(0),
+                               .lead_in_s = group.size() > 1 ? analysis::kCheckLeadInS : 0};
+      co_yield single(*entry, trial);
+    }
   }
 }
 

@@ -39,13 +39,11 @@ class Listener {
   virtual void round_started(std::uint64_t /*round*/, std::uint64_t /*count*/) {}
   /// Of the plain runs that check those rounds, or replace them.
   virtual void plain_round_started(std::uint64_t /*round*/) {}
-  virtual void confirmation_started(const std::string& /*system*/, const TrialRequest& /*run*/) {}
-  /// `rows` are those of all systems so far; passes follow.
+  /// `rows` are those of all systems so far; their limits are measured next.
   virtual void throughput_measured(const std::vector<analysis::SweepRow>& /*rows*/) {}
-  /// `capacity` is what all its passes so far give; `left` is the most that all systems in turns
-  /// may still take.
-  virtual void pass_ended(const std::string& /*system*/, std::span<const TrialRequest> /*pass*/,
-                          const analysis::Capacity& /*capacity*/, load::Duration /*left*/) {}
+  /// `left` is the most that all systems which alternate may still take.
+  virtual void steady_run_started(const std::string& /*system*/, const TrialRequest& /*run*/,
+                                  load::Duration /*left*/) {}
 
   // Sweeps.
   virtual void point_started(const std::string& /*name*/, std::size_t /*position*/,

@@ -183,7 +183,7 @@ class EveryCommand : public ExperimentTest, public ::testing::WithParamInterface
     return conclusion_of(run_bench(plans, context_, table, problems)).status;
   }
 
-  const SearchGoal goal_{.target = analysis::kDefaultTarget, .within = 30s, .has_passes = false};
+  const SearchGoal goal_{.target = analysis::kDefaultTarget, .within = 30s, .finds_limit = false};
   const TwoBuilds builds_{
       .system = "libraft", .baseline = program("old"), .candidate = program("new"), .repeats = 3};
   const RandomPlan random_{

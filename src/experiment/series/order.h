@@ -33,8 +33,6 @@ struct RunRequest {
   /// Clusters that are up together need different numbers. One stays up if the plan `reuses_nodes`.
   std::size_t cluster = 0;
   bool may_freeze = false;  ///< That cluster, while others are measured.
-  /// It counts even if an election follows a thaw, for which another run would be repeated.
-  bool is_final = false;
   /// Replaces `plan` if the runner has to start that cluster again, as to restore a full warm-up.
   std::function<run::Plan()> on_new_cluster{};
   std::string repeat_file{};  ///< Stored as repeat.toml beside a failure.

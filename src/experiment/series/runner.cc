@@ -134,8 +134,7 @@ std::vector<run::SessionResult> Runner::call_measurer(std::span<const Pending> p
 std::string Runner::reason_to_repeat(const Pending& run, int attempt, bool is_alone) {
   const run::SessionResult& result = run.report->result;
   if (run.report->outcome == RunOutcome::kMeasured) {
-    return is_alone && run.follows_freeze && !run.request.is_final &&
-                   result.record.cluster.leader_changes > 0
+    return is_alone && run.follows_freeze && result.record.cluster.leader_changes > 0
                ? "an election followed the freeze; repeating the trial"
                : "";
   }

@@ -47,16 +47,16 @@ std::string node_sentences(const analysis::SystemAnswer& system) {
     text += " (not confirmed)";
   } else if (system.capacity && system.capacity->within_target && is_limit) {
     const analysis::RateRange& edge = *system.capacity->within_target;
-    text += fmt::format(" (the capacity is {} to {})", nodes(edge.low_per_s),
+    text += fmt::format(" (the limit is {} to {})", nodes(edge.low_per_s),
                         nodes(edge.high_per_s, Rounding::kUp));
   }
   if (!is_limit || system.missed.empty()) {
     return text + ".";
   }
   const std::string during = during_text(system.watch_stalled);
-  return fmt::format(
-      "{}. At {} nodes, {}{}.", text, nodes(system.missed_per_s.value_or(0), Rounding::kUp),
-      failure_text(system.missed.front()), during.empty() ? "" : "; watch events stall " + during);
+  return fmt::format("{}. At {} nodes, {}{}.", text,
+                     nodes(system.missed_per_s.value_or(0), Rounding::kUp), miss_text(system),
+                     during.empty() ? "" : "; watch events stall " + during);
 }
 
 std::string model_line(const std::string& assumptions, double per_node_per_s) {
