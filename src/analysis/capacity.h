@@ -34,7 +34,7 @@ constexpr bool is_lower_bound(Bound bound) { return bound >= Bound::kClient; }
 struct Capacity {
   std::optional<RateRange> within_target;  ///< The limit. None: no rate met the target.
   std::optional<HeldRate> held;            ///< The rate to plan with.
-  std::vector<double> refuted_per_s;       ///< The rates of the long runs that missed the target.
+  std::vector<double> refuted_per_s;       ///< The rates of the continuous runs that missed it.
   Bound bound = Bound::kUntried;
   std::optional<RateRange> throughput;  ///< At any latency. None: nothing succeeded.
   Bound throughput_bound = Bound::kUntried;
@@ -54,13 +54,13 @@ struct Capacity {
   /// The passes do not show where between those two rates the edge is, so the range spans them.
   bool is_between = false;
   bool confirmed = false;      ///< The search ran long enough for its figures.
-  bool lacks_hold = false;     ///< Trials met the target, but no run confirms a rate.
+  bool lacks_hold = false;     ///< Runs met the target, but give no rate to plan with.
   bool rough = false;          ///< Its trials were under a second.
   bool degrades = false;       ///< Throughput fell steadily during the search.
   bool is_continuous = false;  ///< From continuous runs, and not from the short trials up to 0.8.
   bool recomputed = false;     ///< From the trials of a release that searched without passes.
 
-  /// As after `bench --quick`: the edge is only a guess from the trials that placed the ladder.
+  /// As after `bench --quick`: the limit is only a guess from a few short trials.
   [[nodiscard]] bool is_throughput_only() const { return rounds > 0 && passes == 0; }
 };
 

@@ -30,7 +30,7 @@ class Tournament {
   /// Everything is borrowed. `seed` shuffles the turns. REQUIRES: all have one target.
   Tournament(const std::vector<Contestant*>& contestants, const Series& series, std::uint64_t seed);
 
-  /// Until every range is narrow enough, or the time is used up.
+  /// Until every interval is narrow enough, or the time is used up.
   Bouts search();
   /// The same, with trials at rates common to all systems before their clusters stop.
   Bouts bench();
