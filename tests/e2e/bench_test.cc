@@ -29,7 +29,7 @@ class Bench : public ToolTest {
   }
 
   [[nodiscard]] Words brief() const {
-    return {"--p99", "1s",          "--within", "40s",       "--warmup", "0",     "--measure",
+    return {"--p99", "1s",          "--within", "26s",       "--warmup", "0",     "--measure",
             "150ms", "--precision", "50",       "--threads", "10",       "--out", out()};
   }
 };

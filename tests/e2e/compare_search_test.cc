@@ -90,10 +90,8 @@ TEST_F(Search, LeavesARecordOfEveryRunAndSaysWhereTheEdgeIs) {
   const auto json = nlohmann::json::parse(ended.out);
   const auto table = analysis::read_sweep_csv(read_file(out() / "sweep.csv"));
   ASSERT_TRUE(table.ok()) << table.error();
-  const auto peaks = std::ranges::count(table->rows, "peak", &analysis::SweepRow::trial);
-  const auto choices = std::ranges::count(table->rows, "clients", &analysis::SweepRow::trial);
-  ASSERT_EQ(std::ssize(table->rows), std::ssize(json["runs"]) + 1 + choices + peaks)
-      << "and the closed loops";
+  const auto closed = std::ranges::count(table->rows, "closed", &analysis::SweepRow::mode);
+  ASSERT_EQ(std::ssize(table->rows), std::ssize(json["runs"]) + closed);
   const double pause_s = longest_pause_s(table->rows);
   const auto& system = json["answer"]["systems"][0];
   if (system["rate_per_s"].is_null()) {
