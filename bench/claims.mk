@@ -31,7 +31,7 @@ validate-comparison:
 	node bench/comparison.mjs $(BUILD)/raftperf
 
 #: ratios     whether the ranking of bench holds in plain runs of 15 s; resumes; QUICK=1
-#: gate       whether ab --margin 5% passes a copy, and no slower build, also if resting helps it; resumes; QUICK=1
+#: gate       whether ab --margin 10% passes a copy, and no slower build, also if resting helps it; resumes; QUICK=1
 validate-ratios: libraries := libraft etcd-raft openraft raft-rs hashicorp-raft dragonboat $(if $(BRAFT_ROOT),braft) aeron sofajraft ratis
 validate-ratios: folder := $(abspath $(BUILD))/bench-ratios$(if $(filter-out 0,$(QUICK)),-quick)
 validate-ratios:

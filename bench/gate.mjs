@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks `ab --margin 5%` on builds of hashicorp/raft: it must pass a copy 8 times in 10, and no slower build, also if resting
-// helps that one. The build `tail` gets `--margin 50%`, and must fail by its p99 alone. Plain runs give each build's true loss.
-// Prints Markdown, and exits 1 if a goal is missed. It takes about an hour on an idle machine, and measures only what is missing
-// in BUILD/bench-gate. --quick makes one comparison of each kind. --measure is passed to `ab`; shorter runs scatter more.
-//   node bench/gate.mjs BUILD [NAME...] [--quick] [--measure TIME]      (from the repository's root; NAME is a key of ADDITIONS)
+// Checks `ab --margin 10%` on builds of hashicorp/raft: it must pass a copy 8 times in 10, and no slower build, also if resting
+// helps that one. The build `tail` gets `--margin 50%`, and must fail by its p99 alone. Separate runs give each build's true loss.
+// It also shows what the time slices and the continuous runs of each comparison would have decided alone; with `--measure 2s`,
+// both have the same time. Prints Markdown, and exits 1 if a goal is missed. It takes about an hour on an idle machine, and
+// measures only what is missing in BUILD/bench-gate. --quick makes one comparison of each kind, and --slower sets the number for
+// each slower build.
+//   node bench/gate.mjs BUILD [NAME...] [--quick] [--measure TIME] [--slower 2]   (from the repository's root; NAME is a key of ADDITIONS)
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
@@ -15,7 +17,7 @@ import { goal, printTable } from "./markdown.mjs";
 import { journal, watchRun } from "./trials.mjs";
 
 /** @typedef {import("./checkouts.mjs").Build} Build */
-/** @typedef {{status: number, seconds: number, outcome: string, metric: string, ratio: number, overruled: boolean}} Gate */
+/** @typedef {{status: number, seconds: number, outcome: string, metric: string, ratio: number, overruled: boolean, out: string}} Gate */
 
 const SECONDS_MAX = 110;
 const MARGIN = 0.1;
@@ -64,7 +66,7 @@ const home = path.resolve(build, "bench-gate");
 /** @type {<T>(key: string, measure: () => Promise<T>) => Promise<T>} */
 const once = /** @type {any} */ (journal(home));
 
-/** @param {Build} old @param {Build} candidate @param {string} out @returns {Gate} */
+/** @param {Build} old @param {Build} candidate @param {string} out @returns {Omit<Gate, "out">} */
 function ab(old, candidate, out) {
   fs.rmSync(out, { recursive: true, force: true });
   const start = Date.now();
@@ -91,6 +93,32 @@ async function plainRatio(builds, pair) {
   return rates[1] / rates[0];
 }
 
+/** Student's t for 95 %, by the degrees of freedom from 1. The last is a little too large for more. */
+const STUDENT = [12.71, 4.3, 3.18, 2.78, 2.57, 2.45, 2.36, 2.31, 2.26];
+
+/** What the throughputs of one kind of run decide about the margin.
+ * @param {string} out @param {Build} candidate @param {boolean} isContinuous @returns {string} */
+function verdictAlone(out, candidate, isContinuous) {
+  /** @type {Map<string, number>} */
+  const byRound = new Map();
+  for (const name of fs.readdirSync(out)) {
+    const [, kind, round] = /(-plain)?-r(\d+)$/.exec(name) ?? [];
+    if (!round || Boolean(kind) !== isContinuous) continue;
+    const rate = JSON.parse(fs.readFileSync(`${out}/${name}/run.json`, "utf8")).window.achieved_per_s;
+    byRound.set(round, (byRound.get(round) ?? 0) + (name.includes(candidate.commit) ? 1 : -1) * Math.log(rate));
+  }
+  const logs = [...byRound.values()];
+  const mean = logs.reduce((sum, each) => sum + each, 0) / logs.length;
+  const variance = logs.reduce((sum, each) => sum + (each - mean) ** 2, 0) / (logs.length - 1);
+  const half = STUDENT[Math.min(logs.length - 2, STUDENT.length - 1)] * Math.sqrt(variance / logs.length);
+  const least = Math.log(1 - MARGIN);
+  if (mean - half >= least) return "passed";
+  return mean + half < least ? "worse" : "undecided";
+}
+
+/** @param {string[]} verdicts @returns {string} */
+const countsText = (verdicts) => [...new Set(verdicts)].map((each) => `${verdicts.filter((other) => other === each).length} ${each}`).join(", ");
+
 /** @param {number[]} ratios @returns {string} */
 const meanText = (ratios) => Math.exp(ratios.reduce((sum, each) => sum + Math.log(each), 0) / ratios.length).toFixed(2);
 
@@ -109,7 +137,8 @@ async function rowOf(candidate, gates) {
     String(gates.filter(({ outcome }) => outcome === "worse").length),
     goal(String(byTail), candidate.name !== "tail" || byTail === gates.length), String(gates.filter(({ overruled }) => overruled).length),
     `${meanText(ratios)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`,
-    goal(longest.toFixed(0), longest <= SECONDS_MAX)];
+    goal(longest.toFixed(0), longest <= SECONDS_MAX),
+    ...[false, true].map((isContinuous) => countsText(gates.map(({ out }) => verdictAlone(out, candidate, isContinuous))))];
 }
 
 const [original, ...candidates] = buildCheckouts(build, home,
@@ -121,10 +150,12 @@ for (let i = 1; i <= (values.quick ? 1 : 10); ++i) {
   for (const [position, candidate] of candidates.entries()) {
     if (candidate.name !== "copy" && i > Number(values.slower)) continue;
     const key = `${candidate.name}-${candidate.commit}-${i}${values.measure ? `-${values.measure}` : ""}`;
-    gates[position].push(await once(key, async () => ab(original, candidate, `${home}/results/${key}`)));
+    const out = `${home}/results/${key}`;
+    gates[position].push({ ...(await once(key, async () => ab(original, candidate, out))), out });
   }
 }
 const rows = [];
 for (const [position, candidate] of candidates.entries()) rows.push(await rowOf(candidate, gates[position]));
 printTable(
-  ["new build", "in plain runs", "passed", "called worse", "stopped by p99", "turns overruled", "ratio: mean (range)", "longest, s"], rows);
+  ["new build", "in plain runs", "passed", "called worse", "stopped by p99", "turns overruled", "ratio: mean (range)", "longest, s",
+    "time slices alone", "continuous runs alone"], rows);
