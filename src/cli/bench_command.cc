@@ -14,7 +14,7 @@
 namespace raftperf::cli {
 namespace {
 
-constexpr const char* kWithin = "105s";
+constexpr const char* kWithin = "110s";
 constexpr double kPrecisionPercent = 10;
 constexpr std::chrono::seconds kQuickWithin{32};  // Five systems stay under three minutes.
 

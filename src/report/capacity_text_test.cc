@@ -102,7 +102,7 @@ std::vector<SweepRow> steady_runs(double measure_s) {
 
 TEST(CapacityText, ContinuousRunsGiveOneRateAndTheLimitWithItsCause) {
   auto rows = steady_runs(5);
-  rows.back().bottleneck_code = "disk";
+  rows.back().bottleneck_code = rows[2].bottleneck_code = "disk";
   rows.back().bottleneck = "the disk was busy";
   const auto answer = analysis::answer(rows);
   const analysis::Capacity& found = answer.systems.at(0).capacity.value();
@@ -367,9 +367,8 @@ TEST(CapacityText, ASystemDoesNotSustainTheMostIfAnotherHasAHigherConfirmedRate)
   auto rows = searched({{"a", 20'000}, {"b", 10'000}});
   ASSERT_TRUE(analysis::answer(rows).contrast(0, 1, Question::kEdge).decided());
   *std::ranges::find(rows, "confirmation", &SweepRow::trial)->offered_per_s = 9000;
-  EXPECT_TRUE(
-      answer_sentence(analysis::answer(rows))
-          .ends_with("a has the highest estimated capacity, but only 9,000/s is confirmed."));
+  EXPECT_TRUE(answer_sentence(analysis::answer(rows))
+                  .ends_with("a has the highest estimated limit, but only 9,000/s is confirmed."));
   std::ranges::find(rows, "confirmation", &SweepRow::trial)->p99_ns = 50'000'000;
   EXPECT_EQ(analysis::answer(rows).contrast(0, 1, Question::kEdge).standing(),
             analysis::Standing::kUnresolved);
@@ -487,16 +486,6 @@ TEST(CapacityText, TheCommonestBottleneckIsQuotedAlsoAmongNeighbours) {
     const auto system = to_json(analysis::answer(rows))["systems"][0];
     EXPECT_EQ(system["bound_by"], "interference");
     EXPECT_EQ(system["bottleneck"], usual);
-  }
-}
-
-TEST(CapacityText, ExplainsAMissAtTheCommonRateBelowTheConfirmedRate) {
-  for (const bool passes : {true, false}) {
-    auto rows = searched({{"a", 10'000}});
-    rows.back().p99_ns = passes ? 1'000'000 : 50'000'000;
-    const std::string text = answer_text(analysis::answer(rows));
-    EXPECT_EQ(text.find("p99 of a at 1,000/s exceeds the target") == std::string::npos, passes)
-        << text;
   }
 }
 

@@ -40,7 +40,7 @@ load::Duration default_bench_time(const Options& options, std::size_t systems) {
   const load::Duration extra = options.text("warmup") == "auto" ? 0s : options.duration("warmup");
   // With its self-test, one system takes two minutes. A comparison has more runs for the
   // throughput.
-  const int windows = systems > 1 ? 180 : 105;
+  const int windows = systems > 1 ? 180 : 110;
   return windows * std::max<load::Duration>(options.duration("measure"), 1s) + 25 * extra;
 }
 

@@ -84,7 +84,7 @@ TEST_F(Search, GivesTheCommandThatChecksItsRate) {
   EXPECT_NEAR(held.rate_per_s, 0.85 * 20'000, 500);
   EXPECT_EQ(held.command,
             fmt::format("raftperf run libraft --set batch_max=8 --p99 10ms --profile uniform "
-                        "--max-inflight {} --warmup auto --measure 1m --rate {}",
+                        "--max-inflight {} --warmup auto --measure 60s --rate {}",
                         held.max_inflight.value(), held.rate_per_s));
 }
 
@@ -223,7 +223,7 @@ TEST_F(Search, StaysWithinItsTime) {
 }
 
 TEST_F(Search, WithTimeForTwoRunsGivesALimitThatIsNotConfirmed) {
-  measurer_.overhead = 14s;
+  measurer_.overhead = 16s;
   ASSERT_EQ(search(), kDone) << notices_;
   const analysis::SystemAnswer system = analysis::answer(results_.rows()).systems.at(0);
   EXPECT_LT(system.capacity.value().passes, analysis::kPassesMin);

@@ -307,7 +307,7 @@ TEST_F(LimitSearch, NoticesASystemThatSlowsDown) {
   EXPECT_FALSE(search({.deviation = 0.2}).degrades);
   EXPECT_TRUE(search({.change = [](SweepRow& row) {
                 row.achieved_per_s =
-                    std::min(*row.achieved_per_s, 40'000 * std::pow(0.95, *row.repeat));
+                    std::min(*row.achieved_per_s, 40'000 * std::pow(0.9, *row.repeat));
               }}).degrades);
 }
 

@@ -76,7 +76,8 @@ class ModelContestant final : public Contestant {
     constexpr std::size_t kSeconds = 4000;
     std::vector<double> speeds(kSeconds);
     for (std::size_t i = 0; i < kSeconds; ++i) {
-      speeds[i] = std::exp(model_.deviation * normal()) * drifts_.at(i % drifts_.size());
+      speeds[i] = std::exp(model_.deviation * normal()) *
+                  (drifts_.empty() ? 1 : drifts_[i % drifts_.size()]);
     }
     double low = 1;
     double high = 2 * model_.throughput_per_s;

@@ -20,7 +20,7 @@ constexpr auto kLongWarmup = 15s;
 // `bench` does not count the warm-ups of so many clusters of a JVM: the first and one replacement,
 // so that a cluster which keeps failing cannot prolong it.
 constexpr int kClustersWithTimeForJvm = 2;
-constexpr double kReferenceShare = 0.05;  // Of the budget of `bench`, kept for the common rates.
+constexpr double kReferenceShare = 0.1;  // Of the budget of `bench`, kept for the common rates.
 
 load::Duration seconds(double count) {
   return std::chrono::round<load::Duration>(std::chrono::duration<double>(count));

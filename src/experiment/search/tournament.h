@@ -58,7 +58,7 @@ class Tournament {
   Bouts run_plain_rounds(Group group, std::uint64_t first, std::uint64_t count,
                          load::Duration kept);
   /// Sets the time that `measure_drift` may take.
-  static void plan_drift(Entry& entry);
+  static void plan_drift(Entry& entry, bool thaws);
   Bouts measure_drift(Group group);
   [[nodiscard]] static std::vector<analysis::SweepRow> rows_of(const Group& group);
 

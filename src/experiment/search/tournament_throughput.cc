@@ -26,6 +26,13 @@ constexpr int kTrialsKeptForPeaks = 12;
 constexpr double kPlainShare = 0.2;
 constexpr double kPlainShareWithoutLimit = 0.4;
 
+/// `thaws`: other systems run between its own runs.
+TrialRequest drift_trial(const SearchOptions& options, bool thaws) {
+  return {.purpose = analysis::Purpose::kDrift,
+          .measure_s = peak_s(options),
+          .lead_in_s = thaws ? analysis::kCheckLeadInS : 0};
+}
+
 std::optional<TrialRequest> plain_trial(std::uint64_t round, const Contestant& contestant) {
   auto trial = peak_trial(round, contestant.rows(), contestant.options());
   if (trial) {
@@ -82,7 +89,7 @@ Bouts Tournament::measure_throughput(Group group) {
   for (Entry* entry : group) {
     entry->capacity =
         analysis::capacity_of(entry->contestant->rows(), entry->contestant->options().target);
-    plan_drift(*entry);
+    plan_drift(*entry, group.size() > 1);
   }
   if (has_rounds && finds_limit && has_references_ && !series_.is_over()) {
     series_.listener().throughput_measured(series_.rows());
@@ -175,10 +182,10 @@ Bouts Tournament::run_plain_rounds(Group group, std::uint64_t first, std::uint64
   }
 }
 
-void Tournament::plan_drift(Entry& entry) {
+void Tournament::plan_drift(Entry& entry, bool thaws) {
   const Contestant& contestant = *entry.contestant;
   if (contestant.options().finds_limit && entry.capacity.rounds > 0) {
-    const load::Duration cost = contestant.cost_of({.measure_s = peak_s(contestant.options())}) *
+    const load::Duration cost = contestant.cost_of(drift_trial(contestant.options(), thaws)) *
                                 std::int64_t{analysis::kDriftRuns};
     entry.kept = cost <= share_of(contestant.time_left(), kDriftShareMax) ? cost : entry.kept;
   }
@@ -190,11 +197,9 @@ Bouts Tournament::measure_drift(Group group) {
     for (std::uint64_t round = 1;
          entry->kept > load::Duration{0} && round <= analysis::kDriftRuns && can_go_on(*entry);
          ++round) {
-      const TrialRequest trial{.purpose = analysis::Purpose::kDrift,
-                               .measure_s = peak_s(contestant.options()),
-                               .round = round,
-                               .clients = entry->capacity.clients.value_or(0),
-                               .lead_in_s = group.size() > 1 ? analysis::kCheckLeadInS : 0};
+      TrialRequest trial = drift_trial(contestant.options(), group.size() > 1);
+      trial.round = round;
+      trial.clients = entry->capacity.clients.value_or(0);
       co_yield single(*entry, trial);
     }
   }

@@ -25,7 +25,7 @@ TEST(KubernetesText, AnswersInNodes) {
   etcd.capacity.emplace().held = {.rate_per_s = 300};
   etcd.capacity->within_target = {.estimate_per_s = 381, .low_per_s = 320, .high_per_s = 440};
   EXPECT_EQ(node_sentences(etcd),
-            "etcd sustains the load of 1,500 Kubernetes nodes (the capacity is 1,600 to 2,200). At "
+            "etcd sustains the load of 1,500 Kubernetes nodes (the limit is 1,600 to 2,200). At "
             "2,400 nodes, watch p99 is 1.5 s; watch events stall while a compaction runs.");
 
   etcd.rate_per_s.reset();
