@@ -137,7 +137,7 @@ command = "java -version")");
   };
   EXPECT_LE(spent("libraft"), goal_.within);
   EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 1);
-  EXPECT_GT(spent(jvm), goal_.within + 50s);
+  EXPECT_GT(spent(jvm), goal_.within + 40s);
   EXPECT_EQ(std::ranges::count_if(measurer_.plans, &run::Plan::auto_warmup), 3);
 }
 

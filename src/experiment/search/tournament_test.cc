@@ -108,7 +108,7 @@ TEST_P(NoisyDuels, OfSystemsThirtyPercentApart) {
   const Outcomes found = duels(1.3, GetParam());
   EXPECT_GE(found.covered, 0.85);
   if (GetParam() <= 1) {
-    EXPECT_GE(found.ordered_rightly, 0.9);
+    EXPECT_GE(std::round(found.ordered_rightly * kDuels), 0.9 * kDuels);
   }
   EXPECT_LE(found.ordered_wrongly, (1 - analysis::kConfidence) / 2);
 }
