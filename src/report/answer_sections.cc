@@ -332,6 +332,17 @@ Figure sensitivity_figure(const Subject& subject) {
       .data = {{"bound", subject.findings.series.front().zone.p99_over_p50_max}, {"series", all}}};
 }
 
+/// The rates of a search crowd around its limit, so they show no comfort zone and no knee.
+bool has_only_searches(const Subject& subject) {
+  for (std::size_t i = 0; i < subject.findings.series.size(); ++i) {
+    if (const analysis::SystemAnswer* own = subject.answer_to(i);
+        own == nullptr || !own->capacity) {
+      return false;
+    }
+  }
+  return !subject.findings.series.empty();
+}
+
 }  // namespace
 
 std::string criterion_text(analysis::Criterion criterion) {
@@ -404,6 +415,13 @@ Section glance_section(const Subject& subject) {
 }
 
 Section comfort_section(const Subject& subject) {
+  if (has_only_searches(subject)) {
+    Section notes{.title = "Notes", .id = "notes"};
+    if (!subject.findings.notes.empty()) {
+      notes.add(Notes{.lines = subject.findings.notes});
+    }
+    return notes;
+  }
   Section section{.title = "Comfort zones", .id = "comfort"};
   const auto& all = subject.findings.series;
   if (all.empty()) {
@@ -431,7 +449,7 @@ Section knee_section(const Subject& subject) {
   Section section{.title = "Knee", .id = "knee"};
   const auto& all = subject.findings.series;
   // Without a rate that fails no knee was reached.
-  if (std::none_of(all.begin(), all.end(), [](const Series& series) {
+  if (has_only_searches(subject) || std::none_of(all.begin(), all.end(), [](const Series& series) {
         return series.zone.first_failing_per_s && !series.hump;
       })) {
     return section;
@@ -454,7 +472,7 @@ Section cost_section(const Subject& subject) {
   Section section{.title = "Latency growth", .id = "cost"};
   const auto& all = subject.findings.series;
   // One rate alone says nothing about more load.
-  if (std::none_of(all.begin(), all.end(), [](const Series& series) {
+  if (has_only_searches(subject) || std::none_of(all.begin(), all.end(), [](const Series& series) {
         return series.points.size() > 1 && series.p50_floor_per_s.has_value();
       })) {
     return section;
@@ -498,7 +516,7 @@ Section sensitivity_section(const Subject& subject) {
   Section section{.title = "Comfort zone sensitivity", .id = "bound"};
   const auto& all = subject.findings.series;
   // The widest bound has the widest zone: without one there is nothing to vary.
-  if (std::none_of(all.begin(), all.end(), [](const Series& series) {
+  if (has_only_searches(subject) || std::none_of(all.begin(), all.end(), [](const Series& series) {
         return series.sensitivity.back().rate_per_s.has_value();
       })) {
     return section;

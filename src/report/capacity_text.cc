@@ -275,9 +275,10 @@ std::vector<std::string> capacity_remarks(const SystemAnswer& system) {
   }
   if (const auto& range = capacity.within_target;
       range && range->high_per_s > kWideRange * range->low_per_s) {
-    remarks.emplace_back(capacity.is_between
-                             ? "few rates were measured near the latency target"
-                             : "the confidence interval is wide because the runs disagree");
+    remarks.emplace_back(
+        capacity.is_continuous ? "the confidence interval is wide; a longer --within narrows it"
+        : capacity.is_between  ? "few rates were measured near the latency target"
+                               : "the confidence interval is wide because the runs disagree");
   }
   if (const auto& most = capacity.throughput; most && most->low_per_s < most->high_per_s) {
     remarks.push_back(fmt::format("maximum throughput is {}/s", range_text(*most)));

@@ -123,6 +123,14 @@ TEST(CapacityText, ContinuousRunsGiveOneRateAndTheLimitWithItsCause) {
   EXPECT_EQ(answer.systems[0].curve.size(), 2U);
 }
 
+TEST(CapacityText, ASearchHasNoComfortZoneOrKnee) {
+  const Inputs inputs{.rows = steady_runs(5)};
+  const Subject subject(inputs, analysis::kDefaultTarget);
+  for (const Section& section : make_analysis(subject).sections) {
+    EXPECT_TRUE(section.id != "comfort" && section.id != "knee") << section.title;
+  }
+}
+
 TEST(CapacityText, AP99IsQuotedOnlyFromTwentySecondsAtItsRate) {
   EXPECT_EQ(miss_text(analysis::answer(steady_runs(6)).systems.at(0)), "the target is missed");
   EXPECT_TRUE(miss_text(analysis::answer(steady_runs(7)).systems.at(0)).starts_with("p99 is 11."));

@@ -87,7 +87,14 @@ Json chart_series(const Subject& subject, std::size_t i) {
   Json points = Json::array();
   const analysis::SystemAnswer* answer = subject.answer_to(i);
   if (answer != nullptr && answer->capacity) {
-    points = searched_points(series.points, answer->curve);
+    // The short trials on the way to saturation are too short for a p99.
+    std::vector<Point> drawn = series.points;
+    std::erase_if(drawn, [answer](const Point& each) {
+      return answer->capacity->is_continuous && answer->capacity->passes > 0 &&
+             std::ranges::count(answer->curve, each.offered_per_s,
+                                &analysis::MergedRate::rate_per_s) == 0;
+    });
+    points = searched_points(std::move(drawn), answer->curve);
   } else {
     std::ranges::transform(series.points, std::back_inserter(points), chart_point);
   }
