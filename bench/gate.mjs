@@ -157,5 +157,5 @@ for (let i = 1; i <= (values.quick ? 1 : 10); ++i) {
 const rows = [];
 for (const [position, candidate] of candidates.entries()) rows.push(await rowOf(candidate, gates[position]));
 printTable(
-  ["new build", "in plain runs", "passed", "called worse", "stopped by p99", "turns overruled", "ratio: mean (range)", "longest, s",
+  ["new build", "in separate runs", "passed", "called worse", "stopped by p99", "turns overruled", "ratio: mean (range)", "longest, s",
     "time slices alone", "continuous runs alone"], rows);
