@@ -31,7 +31,7 @@ include(Httplib)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 
 target_link_libraries(raftperf_options INTERFACE fmt::fmt nlohmann_json::nlohmann_json)
-target_compile_definitions(raftperf_options INTERFACE RAFTPERF_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(raftperf_options INTERFACE RAFTPERF_VERSION="${PROJECT_VERSION}" TOML_HEADER_ONLY=0)
 raftperf_headers(raftperf_headers "${raftperf_light}" <nlohmann/json.hpp>)
 raftperf_share_templates(raftperf_headers)
 raftperf_headers(raftperf_fast_headers "${raftperf_fast}")
@@ -49,10 +49,10 @@ if(RAFTPERF_TESTS)
 endif()
 
 # Each layer may use only those before it (docs/ARCHITECTURE.md).
-set(layers base conclude/findings net workload load drivers stub host config engine cluster record observe judge fault
+set(layers base net findings metrics events record judge workload load drivers stub engine host config cluster observe fault
   diagnose check engine/distributed plan measure conclude analysis report machine experiment
   cli)
-raftperf_merge_layers(host config cluster record observe judge fault diagnose check distributed plan measure
+raftperf_merge_layers(host config cluster observe fault diagnose check distributed plan measure
   conclude analysis report machine experiment cli)
 set(RAFTPERF_SOURCE "" CACHE PATH "A local checkout of a Raft library to build its server against")
 set(RAFTPERF_SOURCE_SYSTEMS "" CACHE STRING "The systems that are built against RAFTPERF_SOURCE")

@@ -16,8 +16,8 @@
 #include "analysis/trial.h"
 #include "base/escape.h"
 #include "conclude/statements.h"
-#include "config/deployments.h"
-#include "config/options.h"
+#include "record/deployments.h"
+#include "record/options.h"
 
 namespace raftperf::analysis {
 namespace {

@@ -14,8 +14,7 @@
 #include "analysis/cost_effect.h"
 #include "analysis/similar_names.h"
 #include "base/units.h"
-#include "config/options.h"
-#include "config/server_choice.h"
+#include "record/options.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -30,7 +29,7 @@ void take_variant(const std::string& text, Asked& asked) {
     const std::string name = word.substr(0, equals);
     // A server's own flags have "=" as well, and a path may.
     const bool continues = (key == "server_flags" || key == "executable") &&
-                           record::find_option(name) == nullptr && name != cluster::kChecksumOption;
+                           record::find_option(name) == nullptr && name != record::kChecksumOption;
     if (equals == std::string::npos || continues) {
       asked[key] += " " + word;
     } else {
@@ -99,7 +98,7 @@ std::vector<std::string> choices_in(const std::vector<SweepRow>& rows) {
       values.insert(fmt::format("{}={}", key, value_of(asked, key)));
     }
     if (values.size() > 1 && !record::is_load(key) &&
-        (key != cluster::kChecksumOption || !paths_differ)) {
+        (key != record::kChecksumOption || !paths_differ)) {
       choices.insert(choices.end(), values.begin(), values.end());
     }
   }
@@ -290,7 +289,7 @@ void take_set_up_changes(const Runs& a, const Runs& b, Comparison& comparison) {
       const bool is_change =
           each.what == "topology" || (each.what == "description" && !follows_from({})) ||
           (each.what == "knobs" && !follows_from({"set", "durability"})) ||
-          (each.what == "server" && !follows_from({"executable", cluster::kChecksumOption}));
+          (each.what == "server" && !follows_from({"executable", record::kChecksumOption}));
       auto& list = is_change ? comparison.changes : comparison.unlike;
       if ((is_change || each.what == "node machines") && std::ranges::count(list, each) == 0) {
         list.push_back(std::move(each));

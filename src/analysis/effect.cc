@@ -5,7 +5,7 @@
 
 #include "analysis/comparison.h"
 #include "base/enum_name.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::analysis {
 namespace {

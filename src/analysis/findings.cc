@@ -15,7 +15,7 @@
 #include "analysis/client_limit.h"
 #include "analysis/similar_names.h"
 #include "base/check.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::analysis {
 namespace {

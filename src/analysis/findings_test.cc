@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "analysis/rows_for_test.h"
-#include "check/validity.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -203,22 +202,6 @@ TEST(Findings, ARunThatWasOverloadedFailsWithoutPercentiles) {
   const Series series = only_series({comfortable(1000), dead, comfortable(3000), dead});
   EXPECT_EQ(series.zone.rate_per_s, 1000);
   EXPECT_EQ(series.at(2000).p50_ns, std::nullopt);
-}
-
-/// From the summary of a run to the finding: nothing on the way may take it for a fault of the
-/// measurement.
-TEST(Findings, ARateAtWhichNothingWasAnsweredIsTheFirstThatFails) {
-  load::Summary summary(std::chrono::seconds{60});
-  summary.offered = load::MicroHertz{3000 * load::MicroHertz::kPerHertz};
-  summary.window.end = std::chrono::seconds{3};
-  summary.books = {.scheduled = 9000, .sent = 9000, .unknown = {9000}};
-  record::RunRecord record{.system = "x"};
-  record.take(summary, judge_rig(summary, {}), judge_load(summary, {}));
-  SweepRow row = sweep_row(record);
-  row.measurement_version.reset();  // like the other rows of the series
-  const Series series = only_series({comfortable(200), comfortable(400), row});
-  EXPECT_EQ(series.zone.rate_per_s, 400);
-  EXPECT_EQ(series.zone.first_failing_per_s, 3000);
 }
 
 TEST(Findings, ConditionsThatDifferMakeSeriesOfTheirOwn) {

@@ -8,7 +8,7 @@
 #include "analysis/student.h"
 #include "base/enum_name.h"
 #include "base/json_text.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::analysis {
 namespace {

@@ -6,8 +6,8 @@
 #include <map>
 
 #include "analysis/comparison.h"
-#include "load/achieved_limit.h"
-#include "load/judgement.h"
+#include "metrics/achieved_limit.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::analysis {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "conclude/findings/table.h"
+#include "findings/table.h"
 #include "record/stall_record.h"
 
 namespace raftperf::analysis {

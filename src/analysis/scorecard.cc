@@ -14,9 +14,9 @@
 #include "analysis/findings.h"
 #include "base/json_text.h"
 #include "base/units.h"
-#include "config/options.h"
-#include "load/outage_bound.h"
+#include "metrics/outage_bound.h"
 #include "record/fault_record.h"
+#include "record/options.h"
 
 namespace raftperf::analysis {
 namespace {

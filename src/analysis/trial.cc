@@ -12,7 +12,7 @@
 #include "analysis/latency_tail.h"
 #include "analysis/point.h"
 #include "base/enum_name.h"
-#include "config/options.h"
+#include "record/options.h"
 
 namespace raftperf::analysis {
 namespace {

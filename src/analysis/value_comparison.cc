@@ -16,7 +16,7 @@
 #include "analysis/value_labels.h"
 #include "base/json_text.h"
 #include "base/units.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::analysis {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "config/server_choice.h"
+#include "record/options.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -60,7 +60,7 @@ void label_values(std::vector<ValueResult>& values) {
     return labels.size();
   };
   // These follow from the executable, so they are named only where it has changed in place.
-  for (const std::string_view implied : {cluster::kChecksumOption, std::string_view("version")}) {
+  for (const std::string_view implied : {record::kChecksumOption, std::string_view("version")}) {
     std::set<std::string> fewer = keys;
     fewer.erase(std::string(implied));
     if (count_labels(fewer) == values.size()) {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <span>
 
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::load {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "load/summary.h"
+#include "metrics/summary.h"
 #include "record/run_record.h"
 
 namespace raftperf::run {

@@ -7,7 +7,7 @@
 
 #include "base/json_input.h"
 #include "base/units.h"
-#include "record/history_file.h"
+#include "check/history_file.h"
 
 namespace raftperf::run {
 namespace {
@@ -19,7 +19,7 @@ constexpr std::chrono::seconds kOvertime{90};
 
 Result<HistoryVerdict> run_checker(const load::History& history, const CheckRequest& request) {
   const std::filesystem::path results = std::filesystem::absolute(request.results);
-  TRY(record::write_history(results / kHistoryFile, history, request.origin));
+  TRY(write_history(results / kHistoryFile, history, request.origin));
   TRY_ASSIGN(const auto checker, find_checker(request.build));
   const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(request.timeout);
   TRY_ASSIGN(

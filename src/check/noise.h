@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "load/summary.h"
+#include "metrics/summary.h"
 
 namespace raftperf::load {
 

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "check/margins.h"
-#include "load/outage_bound.h"
+#include "metrics/outage_bound.h"
 
 namespace raftperf::load {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "diagnose/stalls.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::load {
 

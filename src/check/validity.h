@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::load {
 

@@ -8,6 +8,8 @@
 
 #include <cmath>
 
+#include "load/summary_builder.h"
+
 namespace raftperf::load {
 namespace {
 

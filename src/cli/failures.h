@@ -5,7 +5,7 @@
 #include <functional>
 #include <string_view>
 
-#include "load/summary.h"
+#include "metrics/summary.h"
 
 namespace raftperf::cli {
 

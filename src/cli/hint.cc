@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/nearest.h"
-#include "config/options.h"
+#include "record/options.h"
 
 namespace raftperf::cli {
 

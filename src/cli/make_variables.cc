@@ -13,9 +13,9 @@
 #include "cli/command.h"
 #include "cli/hint.h"
 #include "cli/variables.h"
-#include "config/options.h"
 #include "config/system_descriptor.h"
 #include "plan/option_values.h"
+#include "record/options.h"
 
 namespace raftperf::cli {
 namespace {

@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "config/options.h"
 #include "config/system_descriptor.h"
+#include "record/options.h"
 
 namespace raftperf::cli {
 namespace {

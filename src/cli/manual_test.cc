@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "config/options.h"
+#include "record/options.h"
 
 namespace raftperf::cli {
 namespace {

@@ -23,7 +23,7 @@ bool takes_a_line(std::FILE* stream) {
   return ::poll(&writing, 1, 0) != 0;
 }
 
-double seconds(load::Duration duration) { return std::chrono::duration<double>(duration).count(); }
+using load::seconds;
 
 std::string percentiles(const run::Progress& progress) {
   // During an outage the last known percentiles would look current.

@@ -11,8 +11,8 @@
 
 #include "base/json_text.h"
 #include "base/numbers.h"
-#include "base/toml_reader.h"
 #include "cli/progress_line.h"
+#include "config/toml_reader.h"
 #include "kubernetes/plan/plan_model.h"
 #include "measure/measurer.h"
 #include "plan/make_plan.h"

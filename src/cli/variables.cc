@@ -10,8 +10,8 @@
 
 #include "base/nearest.h"
 #include "cli/command.h"
-#include "config/options.h"
 #include "plan/option_values.h"
+#include "record/options.h"
 
 namespace raftperf::cli {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "cluster/node_job.h"
 #include "cluster/queries.h"
-#include "config/secrets.h"
+#include "config/server_secrets.h"
 #include "host/job.h"
 #include "host/shell_text.h"
 

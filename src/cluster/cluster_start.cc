@@ -14,7 +14,7 @@
 #include "cluster/push.h"
 #include "cluster/server_checksum.h"
 #include "config/built_version.h"
-#include "config/secrets.h"
+#include "config/server_secrets.h"
 #include "host/directories.h"
 #include "host/system_argument.h"
 

@@ -4,7 +4,7 @@
 #include "cluster/failed_start.h"
 
 #include "cluster/cluster.h"
-#include "config/secrets.h"
+#include "config/server_secrets.h"
 
 namespace raftperf::cluster {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "host/node_exit.h"
+#include "events/node_exit.h"
 
 namespace raftperf::cluster {
 

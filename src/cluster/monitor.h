@@ -16,7 +16,7 @@
 #include "cluster/cluster_probe.h"
 #include "cluster/election_count.h"
 #include "drivers/status_probe.h"
-#include "host/event_log.h"
+#include "events/event_log.h"
 #include "net/socket.h"
 
 namespace raftperf::cluster {

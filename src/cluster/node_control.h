@@ -6,7 +6,7 @@
 #include <thread>
 #include <vector>
 
-#include "host/event_log.h"
+#include "events/event_log.h"
 #include "host/keeper_client.h"
 #include "host/process.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/exit_status.h"
-#include "conclude/findings/table.h"
+#include "findings/table.h"
 
 namespace raftperf::conclude {
 

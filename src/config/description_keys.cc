@@ -5,7 +5,7 @@
 #include <array>
 
 #include "base/check.h"
-#include "base/toml_reader.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::cluster {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/toml_reader.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::cluster {
 

@@ -7,8 +7,8 @@
 #include <array>
 #include <cstdlib>
 
-#include "base/toml_reader.h"
 #include "config/description_keys.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::cluster {
 namespace {

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <cctype>
 
-#include "base/toml_reader.h"
 #include "config/description_keys.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::cluster {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/toml_reader.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::cluster {
 namespace {

@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "base/toml_reader.h"
 #include "config/system_descriptor.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::cluster {
 

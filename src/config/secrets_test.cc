@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "config/secrets.h"
-
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
+#include "config/server_secrets.h"
 #include "config/system_descriptor.h"
 #include "record/run_record.h"
 

@@ -10,10 +10,10 @@
 #include <utility>
 
 #include "base/files.h"
+#include "base/flag_words.h"
 #include "base/say.h"
-#include "config/flag_words.h"
 #include "config/placeholders.h"
-#include "config/secrets.h"
+#include "config/server_secrets.h"
 #include "host/process.h"
 
 namespace raftperf::cluster {

@@ -12,9 +12,6 @@
 
 namespace raftperf::cluster {
 
-/// The entry of a record's `options` that tells apart two builds at one path.
-inline constexpr std::string_view kChecksumOption = "executable_checksum";
-
 /// CRC-32 as eight hexadecimal digits.
 std::string checksum_of(std::string_view bytes);
 

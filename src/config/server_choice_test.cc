@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "config/flag_words.h"
-#include "config/secrets.h"
+#include "base/flag_words.h"
+#include "config/server_secrets.h"
 #include "tests/cluster/fixture.h"
 
 namespace raftperf::cluster {

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "config/log_pattern.h"
-#include "config/secrets.h"
+#include "record/secrets.h"
 
 namespace raftperf::record {
 namespace {

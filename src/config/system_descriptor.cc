@@ -16,7 +16,6 @@
 #include "base/nearest.h"
 #include "base/text_encoding.h"
 #include "base/text_input.h"
-#include "base/toml_reader.h"
 #include "config/description_keys.h"
 #include "config/extension.h"
 #include "config/knob_value.h"
@@ -26,6 +25,7 @@
 #include "config/server_choice.h"
 #include "config/system_names.h"
 #include "config/system_profiles.h"
+#include "config/toml_reader.h"
 #include "drivers/protocol.h"
 
 namespace raftperf::cluster {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "base/toml_reader.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::cluster {
 

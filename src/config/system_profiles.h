@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "base/toml_reader.h"
 #include "config/system_descriptor.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::cluster {
 

@@ -9,7 +9,7 @@
 
 #include "base/numbers.h"
 #include "diagnose/stalls.h"
-#include "diagnose/wording.h"
+#include "record/stall_wording.h"
 
 namespace raftperf::diagnose {
 namespace {

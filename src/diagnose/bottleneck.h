@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 #include "record/run_record.h"
 
 namespace raftperf::diagnose {

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "diagnose/event_evidence.h"
-#include "diagnose/wording.h"
+#include "record/stall_wording.h"
 
 namespace raftperf::diagnose {
 namespace {

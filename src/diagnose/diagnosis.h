@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "diagnose/bottleneck.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 #include "observe/thread_watch.h"
 #include "record/run_record.h"
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <span>
 
-#include "load/judgement.h"
 #include "load/pauses.h"
+#include "metrics/judgement.h"
 #include "record/stall_record.h"
 
 namespace raftperf::diagnose {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "diagnose/spans.h"
-#include "load/judgement.h"
-#include "load/summary.h"
+#include "metrics/judgement.h"
+#include "metrics/summary.h"
 
 namespace raftperf::diagnose {
 

@@ -7,7 +7,7 @@
 #include <functional>
 #include <string_view>
 
-#include "drivers/driver.h"
+#include "drivers/driver_factory.h"
 
 namespace raftperf::drivers {
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/clock.h"
+#include "load/worker.h"
 
 namespace raftperf::run {
 namespace {

@@ -12,7 +12,11 @@
 #include "engine/progress.h"
 #include "engine/signals.h"
 #include "engine/turn_gate.h"
-#include "load/summary.h"
+#include "load/summary_builder.h"
+
+namespace raftperf::load {
+class Worker;
+}
 
 namespace raftperf::run {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "drivers/driver.h"
+#include "drivers/driver_factory.h"
 #include "engine/observer.h"
 #include "engine/run_plan.h"
 #include "engine/run_result.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "drivers/addresses.h"
-#include "drivers/driver.h"
+#include "drivers/driver_factory.h"
 #include "engine/pacer.h"
 #include "load/worker_options.h"
 

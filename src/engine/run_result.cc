@@ -33,7 +33,7 @@ RunResult sum_up(load::SummaryBuilder seconds, std::vector<WorkerReport> workers
   bool refusal_lasts = true;
   double busiest = -1;
   for (const WorkerReport& report : result.workers) {
-    const load::Worker::Facts& facts = report.totals->facts;
+    const load::WorkerFacts& facts = report.totals->facts;
     const auto share = [&facts](load::Duration time) {
       return std::chrono::duration<double>(time) / std::max(facts.looped, load::Duration{1});
     };

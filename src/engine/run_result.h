@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/driver.h"
-#include "load/summary.h"
+#include "drivers/driver_factory.h"
+#include "load/summary_builder.h"
 
 namespace raftperf::run {
 

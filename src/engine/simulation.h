@@ -7,7 +7,7 @@
 
 #include "base/result.h"
 #include "drivers/sim/sim_driver.h"
-#include "load/summary.h"
+#include "metrics/summary.h"
 
 namespace raftperf::run {
 

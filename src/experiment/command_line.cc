@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <array>
 
-#include "config/options.h"
-#include "config/secrets.h"
 #include "host/shell_text.h"
+#include "record/options.h"
+#include "record/secrets.h"
 
 namespace raftperf::experiment {
 

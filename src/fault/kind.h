@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "events/event_log.h"
 #include "fault/schedule.h"
-#include "host/event_log.h"
 
 namespace raftperf::fault {
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 #include "record/fault_record.h"
 
 namespace raftperf::fault {

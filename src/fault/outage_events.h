@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cluster/monitor.h"
-#include "load/summary.h"
+#include "metrics/summary.h"
 #include "record/run_record.h"
 
 namespace raftperf::fault {

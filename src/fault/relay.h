@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/files.h"
-#include "load/histogram.h"
+#include "metrics/histogram.h"
 #include "record/fault_record.h"
 
 namespace raftperf::fault {

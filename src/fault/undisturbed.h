@@ -4,8 +4,8 @@
 #include <memory>
 #include <optional>
 
-#include "load/judgement.h"
 #include "load/latency_recorder.h"
+#include "metrics/judgement.h"
 #include "record/run_record.h"
 
 namespace raftperf::fault {

@@ -16,9 +16,9 @@
 
 #include "base/files.h"
 #include "base/json_text.h"
+#include "events/node_exit.h"
 #include "host/keeper_client.h"
 #include "host/log_text.h"
-#include "host/node_exit.h"
 #include "host/ports.h"
 #include "host/volatile_disk.h"
 

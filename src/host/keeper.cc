@@ -16,11 +16,11 @@
 #include <utility>
 
 #include "base/files.h"
-#include "host/event_log.h"
+#include "events/event_log.h"
+#include "events/node_exit.h"
 #include "host/job.h"
 #include "host/keeper_client.h"
 #include "host/machine_report.h"
-#include "host/node_exit.h"
 #include "host/node_faults.h"
 #include "host/node_log.h"
 #include "host/plain_numbers.h"

@@ -1,1 +1,1 @@
-raftperf_layer(judge USES raftperf_cluster raftperf_record)
+raftperf_layer(judge USES raftperf_events raftperf_record)

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "host/event_log.h"
+#include "events/event_log.h"
 
 namespace raftperf::judge {
 

@@ -8,7 +8,7 @@
 #include "base/numbers.h"
 #include "base/units.h"
 #include "judge/rules.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::judge {
 namespace {

@@ -1,1 +1,1 @@
-raftperf_layer(load FAST USES raftperf_workload raftperf_findings hdr_histogram::raftperf)
+raftperf_layer(load FAST USES raftperf_workload)

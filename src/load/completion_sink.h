@@ -73,17 +73,6 @@ class KernelStamps {
   TimePoint believed_from_ = TimePoint::min();
 };
 
-/// A series of answers without an ok among them, as the server explained it at its beginning.
-struct Refusal {
-  static constexpr std::size_t kWordsMax = 200;  ///< The rest is cut off.
-
-  std::string words;  ///< The server's own, byte by byte; empty: it never gave any.
-  TimePoint since;
-  bool lasts = false;  ///< No ok has come since.
-  int node = kNoNode;  ///< That gave the words.
-  TimePoint due{};     ///< Of the operation that got them: the books count it there.
-};
-
 /// Sees every report as a driver makes it, before the worker books it: for the drivers'
 /// conformance suite. Not for a run.
 class SinkTap {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "load/completion_sink.h"
-#include "load/summary.h"
+#include "load/summary_builder.h"
 
 namespace raftperf::load {
 

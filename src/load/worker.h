@@ -14,23 +14,12 @@
 #include "load/leader_tracker.h"
 #include "load/swap_chains.h"
 #include "load/worker_options.h"
+#include "load/worker_totals.h"
 
 namespace raftperf::load {
 
 class Arrival;  // completion_sink.h
 class Balancer;
-struct WorkerTotals;
-
-/// A successful response from another node than the one before, or one that had to wait for the
-/// client's own timeout.
-struct Resumption {
-  Duration at{0};  ///< Since the start of the run.
-  int from = kNoNode;
-  int to = kNoNode;  ///< The same as `from` if the load did not move.
-  /// It came at once when a timeout made the client leave a node or freed a full table. The cluster
-  /// may have been able to serve earlier.
-  bool after_timeout = false;
-};
 
 /// What one worker decides, without its thread, its driver and its clock: which
 /// operations are due, which of them go out, how each ended. engine/turn.h joins it with a
@@ -115,28 +104,7 @@ class Worker final {
   [[nodiscard]] TimePoint last_arrival() const noexcept { return last_arrival_; }
   void arrived(TimePoint now) noexcept { last_arrival_ = now; }
 
-  /// What is known beside books and histograms. Whole once `finished`.
-  struct Facts {
-    std::uint64_t late_replies = 0;  ///< Answers after the operation's deadline.
-    /// Timeouts after at least half of that time without any reply, even a late one.
-    std::uint64_t silent_timeouts = 0;
-    std::uint64_t bad_stamps = 0;  ///< Arrivals a driver dated before the send or after now.
-    std::optional<std::uint32_t> unanswered_at_window_start;
-    /// Due for more than 1 ms and not sent.
-    std::optional<std::uint32_t> unsent_at_window_start;
-    std::uint64_t acknowledged = 0;  ///< Ok in the whole run, warm-up included.
-    Duration busy{0};                ///< Time of turns that had something to do, inside the window.
-    Duration looped{0};              ///< Time of all turns inside the window, waits included.
-    Duration paused{0};              ///< Time inside the window in which it did not run at all.
-    /// The time for which operations waited or were under way, those of all added up; only
-    /// what lies inside the window.
-    Duration under_way{0};
-    std::uint64_t due_in_second_half = 0;  ///< Of the window.
-    /// Ok responses of the window whose shared timestamp may be much later than their arrival.
-    std::uint64_t uncertain_arrivals = 0;
-    Duration arrival_error_max{0};  ///< The most by which one of them can be late.
-  };
-  [[nodiscard]] const Facts& facts() const noexcept { return facts_; }
+  [[nodiscard]] const WorkerFacts& facts() const noexcept { return facts_; }
   /// All that is known beside the intervals. REQUIRES: `finished`.
   [[nodiscard]] WorkerTotals totals() const;
   [[nodiscard]] Window window() const noexcept { return window_; }
@@ -269,7 +237,7 @@ class Worker final {
   int serving_ = options_.leader;    ///< The leader as of the latest ok response.
   std::vector<Resumption> resumptions_;
   PauseList own_pauses_;
-  Facts facts_;
+  WorkerFacts facts_;
   std::vector<Histogram> response_by_node_;  ///< In the window; only with SendTo::kAll.
   std::uint64_t latency_sum_ns_ = 0;
 
@@ -307,25 +275,5 @@ inline void Worker::end_turn(TimePoint now) {
   published_ok_.store(facts_.acknowledged, std::memory_order_relaxed);
   published_latency_ns_.store(latency_sum_ns_, std::memory_order_relaxed);
 }
-
-/// What a finished worker knows beside its intervals.
-struct WorkerTotals {
-  explicit WorkerTotals(Duration range_max) : turn_gap(range_max) {}
-
-  Worker::Facts facts;
-  Window window;
-  std::uint32_t slots = 0;
-  std::uint64_t completed_in_window = 0;
-  std::uint64_t completed_in_second_half = 0;
-  std::vector<Pause> pauses;               ///< Between ok answers, see AnswerPauses.
-  std::vector<Pause> own_pauses;           ///< The worker did not run.
-  std::vector<std::uint64_t> completions;  ///< Ok answers in each second, from this one on.
-  std::int64_t completions_first = 0;
-  Histogram turn_gap;
-  std::vector<std::string> response_by_node;  ///< As `Histogram::to_bytes`, in its range.
-  std::vector<Resumption> resumptions;
-  SentWrites writes;  ///< Empty unless they were numbered.
-  SentChains chains;  ///< Empty unless they were followed.
-};
 
 }  // namespace raftperf::load

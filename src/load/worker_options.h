@@ -12,11 +12,6 @@
 
 namespace raftperf::load {
 
-enum class LoadMode : std::uint8_t {
-  kClosed,  ///< A reply triggers the next operation of its chain.
-  kOpen,    ///< The schedule does; replies change nothing about it.
-};
-
 enum class NoLeaderPolicy : std::uint8_t {
   kHold,  ///< A due operation takes a slot and waits, its clock running.
   kDrop,  ///< It is dropped at once, which hides the outage from the latencies.

@@ -9,7 +9,7 @@
 
 #include "load/completion_sink.h"
 #include "load/latency_recorder.h"
-#include "load/summary.h"
+#include "load/summary_builder.h"
 
 namespace raftperf::load {
 namespace {

@@ -11,7 +11,7 @@
 #include "base/numbers.h"
 #include "diagnose/stalls.h"
 #include "host/shell_text.h"
-#include "load/histogram.h"
+#include "metrics/histogram.h"
 #include "report/wrapping.h"
 
 namespace raftperf::machine {

@@ -10,8 +10,8 @@
 #include "base/json_text.h"
 #include "base/numbers.h"
 #include "diagnose/stalls.h"
-#include "diagnose/wording.h"
 #include "machine/disk_check.h"
+#include "record/stall_wording.h"
 #include "report/wrapping.h"
 
 namespace raftperf::machine {

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <limits>
 
-#include "config/secrets.h"
 #include "measure/node_logs.h"
 #include "record/cost.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/files.h"
-#include "config/secrets.h"
+#include "config/server_secrets.h"
 #include "judge/judge.h"
 #include "measure/node_logs.h"
 #include "measure/session_outputs.h"

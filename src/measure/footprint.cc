@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "config/secrets.h"
 #include "drivers/protocol.h"
 #include "engine/preload.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <thread>
 
-#include "config/secrets.h"
 #include "fault/kind.h"
 #include "host/host.h"
 #include "measure/liveness.h"
 #include "measure/node_logs.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

@@ -6,11 +6,11 @@
 #include <algorithm>
 
 #include "base/numbers.h"
-#include "config/secrets.h"
 #include "measure/inquiry.h"
 #include "measure/node_logs.h"
 #include "measure/read_back.h"
 #include "measure/replica_access.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

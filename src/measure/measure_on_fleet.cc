@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "cluster/push.h"
-#include "config/secrets.h"
 #include "host/client_access.h"
 #include "host/client_run.h"
 #include "host/fleet.h"
@@ -14,6 +13,7 @@
 #include "measure/plan_codec.h"
 #include "plan/plan_workers.h"
 #include "record/results_folder.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "cluster/advertised_member.h"
-#include "config/secrets.h"
 #include "drivers/protocol.h"
 #include "measure/session.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

@@ -7,7 +7,7 @@
 #include <csignal>
 
 #include "base/printable.h"
-#include "config/secrets.h"
+#include "config/server_secrets.h"
 #include "measure/inquiry.h"
 #include "observe/kept_log.h"
 

@@ -14,7 +14,7 @@
 #include "engine/loaded_clock.h"
 #include "host/keeper.h"
 #include "host/keeper_client.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 #include "record/timeline.h"
 
 namespace raftperf::run {

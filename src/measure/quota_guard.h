@@ -14,7 +14,7 @@
 
 #include "cluster/monitor.h"
 #include "engine/run.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::run {
 

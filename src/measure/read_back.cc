@@ -5,7 +5,6 @@
 #include <thread>
 
 #include "check/value_audit.h"
-#include "config/secrets.h"
 #include "drivers/http/http_message.h"
 #include "drivers/key_value.h"
 #include "drivers/protocol.h"
@@ -13,6 +12,7 @@
 #include "measure/replica_access.h"
 #include "measure/single_requests.h"
 #include "plan/plan_workload.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

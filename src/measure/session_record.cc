@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include "base/units.h"
-#include "config/secrets.h"
 #include "measure/client_record.h"
 #include "plan/set_up.h"
 #include "record/environment.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "check/chain_audit.h"
-#include "config/secrets.h"
 #include "drivers/protocol.h"
 #include "measure/inquiry.h"
 #include "measure/node_logs.h"
@@ -14,6 +13,7 @@
 #include "measure/replica_access.h"
 #include "plan/plan_write_check.h"
 #include "plan/run_keys.h"
+#include "record/secrets.h"
 #include "wire/cpp/ledger.h"
 
 namespace raftperf::run {

@@ -6,7 +6,7 @@
 
 #include "host/keeper_client.h"
 #include "host/machine_report.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::observe {
 

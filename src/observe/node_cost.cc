@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "metrics/window.h"
 #include "record/cost.h"
 
 namespace raftperf::observe {
@@ -17,9 +18,7 @@ constexpr const char* kNotPublished = "the node does not publish it";
 constexpr std::uint64_t kClosedBytesMin = 4096;
 constexpr double kClosedShareMax = 0.1;
 
-double seconds(std::chrono::nanoseconds time) {
-  return std::chrono::duration<double>(time).count();
-}
+using load::seconds;
 
 /// Why each group of figures is unknown, if it is.
 struct Reasons {

@@ -23,7 +23,7 @@ using namespace std::chrono_literals;
 constexpr double kRunSecondsMax = 86'400;
 constexpr std::string_view kDigits = "0123456789";
 
-double seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
+using load::seconds;
 
 /// A Unix time that a spreadsheet has cut to fewer digits than its seconds have: "1.76833E+12".
 bool is_rounded(const std::string& cell) { return cell.find_first_of("eE") <= 10; }

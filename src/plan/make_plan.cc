@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plan/make_plan.h"
 
-#include "config/secrets.h"
 #include "config/server_choice.h"
+#include "config/server_secrets.h"
 #include "kubernetes/plan/plan_objects.h"
 #include "plan/admission_limit.h"
 #include "plan/plan_conditions.h"
@@ -15,6 +15,7 @@
 #include "plan/plan_target.h"
 #include "plan/plan_workers.h"
 #include "plan/plan_workload.h"
+#include "record/options.h"
 
 namespace raftperf::run {
 
@@ -52,7 +53,7 @@ Result<Plan> make_plan(Options& options, const std::string& system, const Place&
     option.value = record::redact_option(option.name, option.value, exempt);
   }
   if (plan.servers && !plan.servers->choice.checksum.empty()) {
-    plan.options.push_back({.name = std::string(cluster::kChecksumOption),
+    plan.options.push_back({.name = std::string(record::kChecksumOption),
                             .value = plan.servers->choice.checksum,
                             .source = "executable"});
   }

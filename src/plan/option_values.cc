@@ -12,8 +12,8 @@
 #include "base/nearest.h"
 #include "base/prefixed.h"
 #include "base/say.h"
-#include "base/toml_reader.h"
 #include "base/units.h"
+#include "config/toml_reader.h"
 
 namespace raftperf::run {
 

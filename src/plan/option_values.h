@@ -12,7 +12,7 @@
 #include "base/arguments.h"
 #include "base/prefixed.h"
 #include "base/result.h"
-#include "config/options.h"
+#include "record/options.h"
 #include "record/run_record.h"
 
 namespace raftperf::run {

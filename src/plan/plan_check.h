@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "drivers/driver.h"
+#include "drivers/driver_factory.h"
 #include "plan/option_values.h"
 #include "plan/plan.h"
 

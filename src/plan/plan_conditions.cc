@@ -5,9 +5,9 @@
 
 #include "base/prefixed.h"
 #include "base/units.h"
-#include "config/deployments.h"
 #include "fault/kind.h"
 #include "host/sync_delay.h"
+#include "record/deployments.h"
 
 namespace raftperf::run {
 namespace {

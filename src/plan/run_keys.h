@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "drivers/driver.h"
+#include "drivers/driver_factory.h"
 #include "drivers/status_probe.h"
 
 namespace raftperf::run {

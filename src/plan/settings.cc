@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "config/knob_value.h"
-#include "config/secrets.h"
+#include "config/server_secrets.h"
 #include "plan/plan_server.h"
 
 namespace raftperf::run {

@@ -1,4 +1,4 @@
-raftperf_layer(record USES raftperf_load raftperf_config TEST_USES raftperf_check)
+raftperf_layer(record USES raftperf_metrics)
 raftperf_fuzz(csv SECONDS 20 SOURCES csv_fuzz.cc USES raftperf_record CORPUS csv_corpus)
 
 # The commit is that of the configuration; a changed tree says so.

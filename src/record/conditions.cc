@@ -10,8 +10,8 @@
 #include <sstream>
 
 #include "base/units.h"
-#include "config/options.h"
-#include "config/secrets.h"
+#include "record/options.h"
+#include "record/secrets.h"
 
 namespace raftperf::analysis {
 namespace {

@@ -7,7 +7,7 @@
 #include <functional>
 #include <string_view>
 
-#include "load/histogram.h"
+#include "metrics/histogram.h"
 #include "record/growing_file.h"
 
 namespace raftperf::record {

@@ -11,10 +11,10 @@
 
 #include "base/json_fields.h"
 #include "base/units.h"
-#include "config/secrets.h"
 #include "record/cost.h"
 #include "record/run_record.h"
 #include "record/safety.h"
+#include "record/secrets.h"
 
 namespace raftperf {
 inline namespace {

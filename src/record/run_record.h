@@ -12,15 +12,14 @@
 
 #include "base/result.h"
 #include "kubernetes/record/records.h"
-#include "load/counters.h"
-#include "load/judgement.h"
-#include "load/summary.h"
+#include "metrics/counters.h"
+#include "metrics/judgement.h"
+#include "metrics/summary.h"
 #include "record/cost_record.h"
 #include "record/fault_record.h"
 #include "record/flamegraph_record.h"
 #include "record/stall_record.h"
 #include "record/target.h"
-#include "workload/workload.h"
 
 namespace raftperf::record {
 

@@ -5,8 +5,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "check/validity.h"
-
 namespace raftperf::record {
 namespace {
 
@@ -545,7 +543,8 @@ TEST(RunRecord, TakesWhatTheRigKnows) {
   summary.histograms.response.record(std::chrono::milliseconds{2});
   summary.histograms.lag.record(std::chrono::milliseconds{2});
   RunRecord record;
-  record.take(summary, judge_rig(summary, {}), judge_load(summary, {}));
+  record.take(summary, {.status = RigStatus::kInvalid, .reasons = {{"few_scheduled"}}},
+              judge_load(summary, {}));
   EXPECT_EQ(record.mode, "closed");
   EXPECT_EQ(record.window.offered_per_s, std::nullopt);
   EXPECT_EQ(record.window.achieved_per_s, 1);

@@ -9,9 +9,9 @@
 #include "base/escape.h"
 #include "base/text_input.h"
 #include "base/units.h"
-#include "config/secrets.h"
 #include "record/csv_lines.h"
 #include "record/number_style.h"
+#include "record/secrets.h"
 #include "record/stored_stall_cause.h"
 #include "record/sweep_columns.h"
 

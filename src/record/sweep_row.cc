@@ -12,7 +12,7 @@
 
 #include "base/units.h"
 #include "kubernetes/record/sizing.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 #include "record/cost.h"
 #include "record/part_latencies.h"
 #include "record/sweep_columns.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "conclude/findings/codes.h"
+#include "findings/codes.h"
 #include "record/conditions.h"
 #include "record/part_latencies.h"
 #include "record/run_record.h"

@@ -3,9 +3,9 @@
 
 #include <optional>
 
-#include "load/judgement.h"
-#include "load/latency_recorder.h"
-#include "load/summary.h"
+#include "metrics/interval.h"
+#include "metrics/judgement.h"
+#include "metrics/summary.h"
 #include "record/growing_file.h"
 
 namespace raftperf::record {

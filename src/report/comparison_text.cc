@@ -8,7 +8,7 @@
 
 #include "base/numbers.h"
 #include "base/table.h"
-#include "config/options.h"
+#include "record/options.h"
 #include "report/contrast_text.h"
 #include "report/cost_text.h"
 #include "report/terminal.h"

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "base/escape.h"
-#include "diagnose/wording.h"
 #include "kubernetes/report/watch_text.h"
+#include "record/stall_wording.h"
 #include "report/stall_text.h"
 
 namespace raftperf::report {

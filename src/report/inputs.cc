@@ -22,9 +22,9 @@
 #include "base/json_text.h"
 #include "base/superseded.h"
 #include "base/text_input.h"
-#include "config/secrets.h"
 #include "record/csv_lines.h"
 #include "record/results_folder.h"
+#include "record/secrets.h"
 #include "report/equal_set_ups.h"
 #include "report/stored_search.h"
 

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "load/histogram.h"
+#include "metrics/histogram.h"
 #include "record/histogram_log.h"
 #include "record/results_folder.h"
 #include "report/run_series.h"

@@ -9,7 +9,7 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "base/units.h"
-#include "load/outage_bound.h"
+#include "metrics/outage_bound.h"
 
 namespace raftperf::report {
 namespace {

@@ -12,7 +12,7 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "conclude/statements.h"
-#include "diagnose/wording.h"
+#include "record/stall_wording.h"
 #include "report/answer.h"
 #include "report/deciding_stall.h"
 #include "report/failure_counts.h"

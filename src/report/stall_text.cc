@@ -7,7 +7,7 @@
 
 #include "base/escape.h"
 #include "base/numbers.h"
-#include "diagnose/wording.h"
+#include "record/stall_wording.h"
 #include "report/timeline_layers.h"
 
 namespace raftperf::report {

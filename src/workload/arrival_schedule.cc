@@ -30,10 +30,6 @@ Duration offset_at(MicroHertz rate, std::uint64_t k) noexcept {
       static_cast<std::int64_t>(static_cast<Uint128>(k) * kNanosPerMicroHertzSecond / rate.count)};
 }
 
-double seconds(Duration duration) noexcept {
-  return std::chrono::duration<double>(duration).count();
-}
-
 /// The rate `at` such a time into a steady change of this length.
 MicroHertz rate_at(const RateChange& rate, Duration at, Duration length) noexcept {
   const auto part = [&](std::uint64_t whole) {

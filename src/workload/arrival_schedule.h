@@ -7,32 +7,17 @@
 
 #include "base/result.h"
 #include "base/units.h"
+#include "metrics/rate.h"
 #include "workload/recording.h"
 #include "workload/time.h"
 
 namespace raftperf::load {
-
-/// A rate as an exact decimal: millionths of an operation per second.
-struct MicroHertz {
-  std::uint64_t count = 0;
-
-  static constexpr std::uint64_t kPerHertz = 1'000'000;
-  [[nodiscard]] constexpr double per_second() const noexcept {
-    return static_cast<double>(count) / static_cast<double>(kPerHertz);
-  }
-};
 
 __extension__ using Uint128 = unsigned __int128;  // a GNU extension that -Wpedantic names
 
 enum class ArrivalPattern : std::uint8_t {
   kUniform,  ///< Bursts at equal distances.
   kPoisson,  ///< Bursts at exponentially distributed distances.
-};
-
-/// A rate that changes steadily, or stays the same.
-struct RateChange {
-  MicroHertz from;
-  MicroHertz to;
 };
 
 struct ScheduleOptions {
@@ -53,14 +38,6 @@ struct ScheduleOptions {
   [[nodiscard]] bool is_changing() const noexcept { return !changes.empty() || recorded; }
   /// The highest rate that is ever offered; of recorded instants, in the busiest second.
   [[nodiscard]] MicroHertz highest_rate() const noexcept;
-};
-
-/// A part of a load that changes, which has results of its own. It begins and ends with intervals
-/// of the recorder, so that its histograms can be joined from theirs.
-struct LoadStep {
-  std::int64_t first = 0;  ///< Index of its first interval.
-  std::int64_t end = 0;    ///< Index of the first one after it.
-  RateChange rate;         ///< Of recorded instants: their mean rate.
 };
 
 /// When the operations of an open loop should start, relative to the run's first

@@ -6,28 +6,11 @@
 #include <span>
 
 #include "base/operation_kind.h"
+#include "metrics/verb.h"
 
 namespace raftperf::load {
 
 using raftperf::OperationKind;
-
-/// What an operation of a mix does to an object.
-enum class Verb : std::uint8_t {
-  kPut,
-  kGet,
-  kCreate,  ///< If the key is absent.
-  kUpdate,  ///< If the key is at revision `expected`, as the next.
-  kDelete,
-  kList,     ///< Reads the whole group at one revision, page by page.
-  kLease,    ///< Creates a key on the lease that is numbered `expected`.
-  kProfile,  ///< Outside a mix: `kind` says what it does.
-};
-
-constexpr std::string_view to_string(Verb verb) noexcept {
-  return enum_name(verb, {"put", "get", "create", "update", "delete", "list", "lease", "profile"});
-}
-
-constexpr bool is_read(Verb verb) noexcept { return verb == Verb::kGet || verb == Verb::kList; }
 
 /// Names one attempt of one operation on its worker: the slot it occupies and how
 /// often that slot has been used. Drivers carry `bits` as a correlation id.

@@ -1,22 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <chrono>
-#include <cstdint>
-#include <string_view>
-
-#include "base/enum_name.h"
+#include "metrics/window.h"
 
 namespace raftperf::load {
 
-using Duration = std::chrono::nanoseconds;
-
-/// An instant of the monotonic clock, or of the simulated one that stands in for it.
-using TimePoint = std::chrono::time_point<std::chrono::steady_clock, Duration>;
-
 inline constexpr TimePoint kNever = TimePoint::max();
-
-inline constexpr Duration kIntervalLength = std::chrono::seconds{1};
 
 /// Where the present comes from. Nothing in `load/` reads a clock: a run hands in
 /// the system's (engine/clock.h), a scenario test a simulated one.
@@ -27,29 +16,6 @@ class TimeSource {
   /// The wall clock, since its epoch: only to understand the kernel's stamps (completion_sink.h),
   /// since anybody may set it. On simulated time the two clocks are one.
   [[nodiscard]] virtual Duration wall() noexcept { return now().time_since_epoch(); }
-};
-
-/// A run warms up, measures, and drains. Which phase an operation belongs to is
-/// decided by its number, that is by its intended start, never by its answer.
-enum class Phase : std::uint8_t {
-  kWarmup,       ///< Scheduled before the window; sent and booked, shown apart.
-  kMeasurement,  ///< Scheduled inside the window: what the result is made of.
-  kDrain,        ///< Nothing is scheduled any more; answers are awaited.
-};
-
-constexpr std::string_view to_string(Phase phase) noexcept {
-  return enum_name(phase, {"warmup", "measurement", "drain"});
-}
-
-/// The measured part of a run, relative to the run's first instant. Half-open.
-struct Window {
-  Duration start{0};
-  Duration end{0};
-
-  [[nodiscard]] bool contains(Duration offset) const noexcept {
-    return offset >= start && offset < end;
-  }
-  [[nodiscard]] Duration middle() const noexcept { return start + (end - start) / 2; }
 };
 
 }  // namespace raftperf::load

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "load/counters.h"
+#include "metrics/counters.h"
 #include "record/run_record.h"
 #include "record/sweep_row.h"
 

@@ -11,7 +11,7 @@
 #include "check/validity.h"
 #include "drivers/sim/sim_driver.h"
 #include "engine/simulation.h"
-#include "load/summary.h"
+#include "metrics/summary.h"
 
 namespace raftperf::tests {
 namespace {

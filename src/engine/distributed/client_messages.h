@@ -11,7 +11,7 @@
 #include "base/files.h"
 #include "engine/distributed/clients.h"
 #include "engine/distributed/run_plan_fields.h"
-#include "load/histogram.h"
+#include "metrics/histogram.h"
 
 namespace raftperf::run {
 
@@ -107,7 +107,7 @@ RAFTPERF_FIELDS(raftperf::load::Histograms, response, service, lag, burst_lag, h
 RAFTPERF_FIELDS(raftperf::load::Tally, books, counts, histograms)
 RAFTPERF_FIELDS(raftperf::load::Refusal, words, since, lasts, node, due)
 RAFTPERF_FIELDS(raftperf::load::InFlightSamples, count, sum, sum_of_squares, max_in_second_half)
-RAFTPERF_FIELDS(raftperf::load::Worker::Facts, late_replies, silent_timeouts, bad_stamps,
+RAFTPERF_FIELDS(raftperf::load::WorkerFacts, late_replies, silent_timeouts, bad_stamps,
                 unanswered_at_window_start, unsent_at_window_start, acknowledged, busy, looped,
                 paused, under_way, due_in_second_half, uncertain_arrivals, arrival_error_max)
 RAFTPERF_FIELDS(raftperf::load::Resumption, at, from, to, after_timeout)

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/run.h"
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 
 namespace raftperf::run {
 

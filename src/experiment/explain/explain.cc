@@ -11,12 +11,12 @@
 #include "base/escape.h"
 #include "base/units.h"
 #include "conclude/statements.h"
-#include "config/deployments.h"
 #include "fault/emulated_network.h"
 #include "host/namespaces.h"
 #include "plan/load_request.h"
 #include "plan/plan_load.h"
 #include "plan/settings.h"
+#include "record/deployments.h"
 
 namespace raftperf::experiment {
 namespace {

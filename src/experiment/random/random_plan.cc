@@ -11,7 +11,7 @@
 #include "base/json_text.h"
 #include "base/nearest.h"
 #include "base/units.h"
-#include "conclude/findings/table.h"
+#include "findings/table.h"
 #include "host/namespaces.h"
 #include "plan/make_plan.h"
 #include "plan/plan_preset.h"

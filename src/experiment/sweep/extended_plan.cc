@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "config/options.h"
 #include "plan/settings.h"
+#include "record/options.h"
 
 namespace raftperf::sweep {
 namespace {

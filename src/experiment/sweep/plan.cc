@@ -15,12 +15,12 @@
 #include "base/nearest.h"
 #include "base/number_lists.h"
 #include "base/say.h"
-#include "base/toml_reader.h"
 #include "base/units.h"
-#include "config/options.h"
-#include "config/secrets.h"
 #include "config/server_choice.h"
+#include "config/toml_reader.h"
 #include "experiment/sweep/extended_plan.h"
+#include "record/options.h"
+#include "record/secrets.h"
 
 namespace raftperf::sweep {
 namespace {

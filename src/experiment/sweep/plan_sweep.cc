@@ -12,7 +12,7 @@
 #include "base/prefixed.h"
 #include "base/text_input.h"
 #include "base/units.h"
-#include "config/secrets.h"
+#include "config/server_secrets.h"
 #include "plan/admission_limit.h"
 #include "plan/make_plan.h"
 #include "plan/plan_faults.h"

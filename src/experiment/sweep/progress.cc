@@ -9,7 +9,7 @@
 
 #include "analysis/client_limit.h"
 #include "analysis/turn_check.h"
-#include "config/options.h"
+#include "record/options.h"
 #include "record/sweep_row.h"
 
 namespace raftperf::sweep {

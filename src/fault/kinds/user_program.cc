@@ -7,11 +7,11 @@
 #include <sstream>
 
 #include "base/printable.h"
-#include "config/secrets.h"
 #include "config/server_choice.h"
 #include "fault/effect.h"
 #include "host/event_program.h"
 #include "host/log_text.h"
+#include "record/secrets.h"
 
 namespace raftperf::fault {
 namespace {

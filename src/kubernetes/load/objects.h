@@ -14,8 +14,8 @@
 
 #include "kubernetes/load/leases.h"
 #include "kubernetes/workload/mix.h"
-#include "load/histogram.h"
 #include "load/operation_hook.h"
+#include "metrics/histogram.h"
 
 namespace raftperf::load {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "kubernetes/load/write_log.h"
-#include "load/histogram.h"
+#include "metrics/histogram.h"
 
 namespace raftperf::load {
 

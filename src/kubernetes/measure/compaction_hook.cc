@@ -8,9 +8,9 @@
 #include <mutex>
 #include <thread>
 
-#include "config/secrets.h"
 #include "kubernetes/measure/stores.h"
 #include "measure/node_logs.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

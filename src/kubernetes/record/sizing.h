@@ -3,7 +3,7 @@
 // The columns of a row by which one orders a machine.
 #pragma once
 
-#include "load/judgement.h"
+#include "metrics/judgement.h"
 #include "record/run_record.h"
 #include "record/sweep_row.h"
 

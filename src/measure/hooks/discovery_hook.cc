@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "cluster/advertised_member.h"
-#include "config/secrets.h"
 #include "drivers/protocol.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

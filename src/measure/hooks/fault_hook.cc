@@ -19,7 +19,7 @@ namespace {
 // outage.
 constexpr std::chrono::milliseconds kMonitorInterval{25};
 
-double seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
+using load::seconds;
 
 fault::Service service_of(const load::Summary& summary, load::Duration p99_target) {
   const load::Duration start = summary.window.start;

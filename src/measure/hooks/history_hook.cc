@@ -8,10 +8,10 @@
 #include <random>
 
 #include "check/linearizability.h"
-#include "config/secrets.h"
 #include "engine/key_pass.h"
 #include "measure/node_logs.h"
 #include "measure/replica_access.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

@@ -7,13 +7,13 @@
 #include <thread>
 
 #include "base/text_input.h"
-#include "config/secrets.h"
 #include "drivers/protocol.h"
 #include "measure/connection_limit.h"
 #include "measure/hooks/sync_time_hook.h"
 #include "measure/inquiry.h"
 #include "measure/node_logs.h"
 #include "measure/single_requests.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

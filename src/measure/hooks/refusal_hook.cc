@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "config/secrets.h"
 #include "drivers/protocol.h"
 #include "measure/node_logs.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

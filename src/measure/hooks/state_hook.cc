@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "base/numbers.h"
-#include "config/secrets.h"
 #include "drivers/protocol.h"
 #include "engine/key_pass.h"
 #include "engine/preload.h"
 #include "measure/node_logs.h"
 #include "measure/room.h"
 #include "plan/run_keys.h"
+#include "record/secrets.h"
 
 namespace raftperf::run {
 namespace {

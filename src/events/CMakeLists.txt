@@ -1,0 +1,1 @@
+raftperf_layer(events USES raftperf_base)
