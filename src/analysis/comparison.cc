@@ -195,7 +195,7 @@ Result<Runs> runs_of(const Side& side, std::string_view name, std::vector<std::s
         why += fmt::format(" ({})", fmt::join(invalid_for, ", "));
       }
     }
-    return Error{fmt::format("{} has no run that could be compared{}", name, why)};
+    return Error::invalid("{} has no run that could be compared{}", name, why);
   }
   for (const auto& [reason, count] : left_out) {
     notes.push_back(
@@ -264,9 +264,10 @@ Result<void> check_one_set_up(const Runs& runs, std::string_view name) {
       found.push_back({"variant", first.variant, run.row->variant});
     }
     if (!found.empty()) {
-      return Error{fmt::format(
-          "{} mixes two set-ups, whose {} differs ({} and {}); give it the runs of only one", name,
-          found.front().what, in_quotes(found.front().a), in_quotes(found.front().b))};
+      return Error::invalid("{} mixes two set-ups, whose {} differs ({} and {})", name,
+                            found.front().what, in_quotes(found.front().a),
+                            in_quotes(found.front().b))
+          .advise("give it the runs of only one");
     }
   }
   return {};
@@ -487,7 +488,7 @@ Result<Comparison> compare(const Side& a, const Side& b) {
   TRY_ASSIGN(Runs runs_a, runs_of(a, "A", comparison.notes));
   TRY_ASSIGN(Runs runs_b, runs_of(b, "B", comparison.notes));
   if (const std::string why = refusal(runs_a, runs_b); !why.empty()) {
-    return Error{why};
+    return Error::invalid(why);
   }
   if (const std::size_t equals = a.only.find('='); equals != std::string::npos) {
     comparison.changes.push_back({.what = a.only.substr(0, equals),
@@ -501,7 +502,7 @@ Result<Comparison> compare(const Side& a, const Side& b) {
   keep_common(runs_a, runs_b, "A", comparison.notes);
   keep_common(runs_b, runs_a, "B", comparison.notes);
   if (runs_a.empty()) {
-    return Error{apart};
+    return Error::invalid(apart);
   }
   TRY(check_one_set_up(runs_a, "A"));
   TRY(check_one_set_up(runs_b, "B"));

@@ -45,7 +45,7 @@ inline Result<std::vector<std::string>> split_flags(std::string_view flags) {
       }
     }
     if (quote != 0) {
-      return Error{"a quote is not closed; example: \"--label 'two words'\""};
+      return Error::invalid("a quote is not closed").advise("example: \"--label 'two words'\"");
     }
   }
   return arguments;

@@ -53,12 +53,12 @@ Result<Json> parse_json_input(std::string_view text) {
     return Json::parse(text);
   } catch (const Json::parse_error& error) {
     if (error.byte > text.size()) {
-      return Error{"truncated JSON; was the run killed?"};
+      return Error::invalid("truncated JSON").advise("was the run killed?");
     }
     return error_at(text, error.byte - 1,
                     "invalid JSON; look for a trailing comma, a comment or a wrong quote");
   } catch (const Json::out_of_range&) {
-    return Error{"invalid JSON: a number is out of range"};
+    return Error::invalid("invalid JSON: a number is out of range");
   }
 }
 
@@ -66,7 +66,7 @@ Result<Json> read_json_file(const std::filesystem::path& path) {
   TRY_ASSIGN(const std::string text, read_text_file(path, kJsonLimits));
   auto json = parse_json_input(text);
   if (!json) {
-    return Error{path.string() + ": " + json.error()};
+    return json.failure().prefixed(path.string() + ": ");
   }
   return json;
 }

@@ -14,7 +14,7 @@ using std::chrono::nanoseconds;
 Result<PausePlan> parse_pause(std::string_view text) {
   constexpr std::string_view kOperations = "ops";
   const auto mistake = [text](const char* problem) {
-    return Error{fmt::format("'{}': {}; example: 2s:100ms or 50000ops:30ms", text, problem)};
+    return Error::invalid("'{}': {}", text, problem).advise("example: 2s:100ms or 50000ops:30ms");
   };
   const std::size_t colon = text.find(':');
   if (colon == std::string_view::npos) {

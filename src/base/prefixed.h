@@ -11,7 +11,7 @@ namespace raftperf {
 /// The same result; before an error stands what it is about, such as "--nodes: ".
 template <typename T>
 Result<T> prefixed(const std::string& what, Result<T> result) {
-  return result ? std::move(result) : Error{what + result.error()};
+  return result ? std::move(result) : result.failure().prefixed(what);
 }
 
 }  // namespace raftperf

@@ -1,26 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cerrno>
-#include <cstring>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "base/check.h"
+#include "base/error.h"
 
 namespace raftperf {
-
-/// Why something could not be done, as one line for a person. No final dot, no newline.
-struct Error {
-  std::string message;
-};
-
-/// What the operating system has refused, and why: "results: Permission denied". `code` is an
-/// errno.
-inline Error system_error(const std::string& what, int code = errno) {
-  return {what + ": " + std::strerror(code)};
-}
 
 /// A value, or the reason why there is none.
 template <typename T>
@@ -51,11 +39,14 @@ class [[nodiscard]] Result {
   T* operator->() { return &value(); }
   const T* operator->() const { return &value(); }
 
+  [[nodiscard]] ErrorCode code() const noexcept { return ok() ? ErrorCode::kOk : error_.code; }
   /// REQUIRES: !ok().
-  [[nodiscard]] const std::string& error() const {
+  [[nodiscard]] const Error& failure() const {
     CHECK(!ok());
-    return error_.message;
+    return error_;
   }
+  /// The message of the failure. REQUIRES: !ok().
+  [[nodiscard]] const std::string& error() const { return failure().message; }
 
  private:
   std::optional<T> value_;
@@ -71,10 +62,12 @@ class [[nodiscard]] Result<void> {
 
   [[nodiscard]] bool ok() const noexcept { return !error_.has_value(); }
   explicit operator bool() const noexcept { return ok(); }
-  [[nodiscard]] const std::string& error() const {
+  [[nodiscard]] ErrorCode code() const noexcept { return ok() ? ErrorCode::kOk : error_->code; }
+  [[nodiscard]] const Error& failure() const {
     CHECK(!ok());
-    return error_->message;
+    return *error_;
   }
+  [[nodiscard]] const std::string& error() const { return failure().message; }
 
  private:
   std::optional<Error> error_;
@@ -87,7 +80,7 @@ class [[nodiscard]] Result<void> {
 #define TRY(...)                                              \
   do {                                                        \
     if (auto&& tried_result = (__VA_ARGS__); !tried_result) { \
-      return ::raftperf::Error{tried_result.error()};         \
+      return tried_result.failure();                          \
     }                                                         \
   } while (false)
 
@@ -96,9 +89,9 @@ class [[nodiscard]] Result<void> {
 #define TRY_ASSIGN(declaration, ...) TRY_ASSIGN_AT(__LINE__, declaration, __VA_ARGS__)
 // Two steps, because ## takes its operands as they are: the first turns __LINE__ into a number.
 #define TRY_ASSIGN_AT(line, declaration, ...) TRY_ASSIGN_NAMED(line, declaration, __VA_ARGS__)
-#define TRY_ASSIGN_NAMED(line, declaration, ...)           \
-  auto tried_result_##line = (__VA_ARGS__);                \
-  if (!tried_result_##line) {                              \
-    return ::raftperf::Error{tried_result_##line.error()}; \
-  }                                                        \
+#define TRY_ASSIGN_NAMED(line, declaration, ...) \
+  auto tried_result_##line = (__VA_ARGS__);      \
+  if (!tried_result_##line) {                    \
+    return tried_result_##line.failure();        \
+  }                                              \
   declaration = *std::move(tried_result_##line)

@@ -24,18 +24,18 @@ Result<void> check_lines(std::string_view text, const TextLimits& limits) {
   // An editor may have added a final LF.
   const std::string_view lines = text.substr(0, text.find_last_not_of("\r\n") + 1);
   if (lines.find('\n') == std::string_view::npos && lines.find('\r') != std::string_view::npos) {
-    return Error{"its lines end with CR; save the file with LF or CRLF"};
+    return Error::invalid("its lines end with CR").advise("save the file with LF or CRLF");
   }
   for (std::size_t at = 0, number = 1; at < text.size(); ++number) {
     const std::size_t end = std::min(text.find('\n', at), text.size());
     if (end - at > limits.line_bytes) {
-      return Error{"line " + std::to_string(number) + ": longer than the limit of " +
-                   std::to_string(limits.line_bytes / kMebibyte) +
-                   " MiB; check that it is the right file"};
+      return Error::invalid("line " + std::to_string(number) + ": longer than the limit of " +
+                            std::to_string(limits.line_bytes / kMebibyte) + " MiB")
+          .advise("check that it is the right file");
     }
     if (number > limits.lines) {
-      return Error{"more than the limit of " + std::to_string(limits.lines) +
-                   " lines; shorten the file"};
+      return Error::invalid("more than the limit of " + std::to_string(limits.lines) + " lines")
+          .advise("shorten the file");
     }
     at = end + 1;
   }
@@ -46,12 +46,12 @@ Result<void> check_lines(std::string_view text, const TextLimits& limits) {
 
 Result<std::string> decode_text(std::string bytes, const TextLimits& limits) {
   if (bytes.size() > limits.bytes) {
-    return Error{too_large(limits)};
+    return Error::invalid(too_large(limits));
   }
   if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) {
     Converted converted = convert_text(bytes, "UTF-16", "UTF-8");
     if (converted.used < bytes.size()) {
-      return Error{"unknown text encoding; save the file as UTF-8"};
+      return Error::invalid("unknown text encoding").advise("save the file as UTF-8");
     }
     bytes = std::move(converted.text);
   } else if (bytes.starts_with("\xEF\xBB\xBF")) {
@@ -77,13 +77,13 @@ Result<std::string> read_text_file(const std::filesystem::path& path, const Text
     }
     const std::size_t added = count > 0 ? static_cast<std::size_t>(count) : 0;
     if (std::max(size, bytes.size() + added) > limits.bytes) {
-      return Error{path.string() + ": " + too_large(limits)};
+      return Error::invalid(path.string() + ": " + too_large(limits));
     }
     bytes.append(buffer.data(), added);
   }
   auto text = decode_text(std::move(bytes), limits);
   if (!text) {
-    return Error{path.string() + ": " + text.error()};
+    return text.failure().prefixed(path.string() + ": ");
   }
   return text;
 }
@@ -97,8 +97,9 @@ Result<void> check_utf8(std::string_view text) {
   if (at == text.size()) {
     return {};
   }
-  return Error{"line " + std::to_string(line_number_at(text, at)) +
-               ": unknown text encoding; save the file as UTF-8"};
+  return Error::invalid("line " + std::to_string(line_number_at(text, at)) +
+                        ": unknown text encoding")
+      .advise("save the file as UTF-8");
 }
 
 std::size_t line_number_at(std::string_view text, std::size_t offset) {

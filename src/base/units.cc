@@ -128,7 +128,7 @@ std::optional<std::uint64_t> parse_scaled(std::string_view text, std::span<const
 }
 
 Error refuse(std::string_view text, std::string_view what) {
-  return Error{in_quotes(text).append(": ").append(what)};
+  return Error::invalid(in_quotes(text).append(": ").append(what));
 }
 
 constexpr std::string_view kTo = "..";  // between the two ends of a steady change
@@ -269,7 +269,7 @@ Result<Rates> parse_rates(std::string_view text) {
     const std::string_view part = rest.substr(0, end);
     const auto rate = parse_rate(part);
     if (!rate && part.size() == text.size()) {
-      return Error{rate.error()};
+      return rate.failure();
     }
     if (!rate) {
       return mistake(part.empty() ? "a rate is missing" : in_quotes(part) + " is not a rate");
@@ -374,18 +374,18 @@ std::string in_quotes(std::string_view text) {
 Result<std::int64_t> number_of(Kind kind, std::string_view text) {
   if (kind == Kind::kTime) {
     const auto time = parse_duration(text);
-    return time ? Result<std::int64_t>(time->count()) : Error{time.error()};
+    return time ? Result<std::int64_t>(time->count()) : time.failure();
   }
   if (kind == Kind::kPercent) {
     const bool has_sign = text.ends_with('%');
     const auto percent = parse_digits<std::uint32_t>(text.substr(0, text.size() - has_sign));
-    return percent && has_sign ? Result<std::int64_t>(*percent) : Error{""};
+    return percent && has_sign ? Result<std::int64_t>(*percent) : Error::invalid("");
   }
   const bool negative = kind == Kind::kCount && text.starts_with('-') && text != "-0";
   const auto number = kind == Kind::kSize ? parse_size(text) : parse_count(text.substr(negative));
   constexpr auto kMax = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
   if (!number || *number > kMax) {
-    return Error{number ? "" : number.error()};
+    return Error::invalid(number ? "" : number.error());
   }
   return negative ? -static_cast<std::int64_t>(*number) : static_cast<std::int64_t>(*number);
 }
@@ -400,9 +400,9 @@ Result<void> check_value(const ValueType& type, const std::string& text) {
     why = "one value, without commas; `raftperf sweep` measures many";
   }
   // The parsers of numbers quote what they refuse, and have examples of their own.
-  return Error{
+  return Error::invalid(
       (why.starts_with("'") ? "" : in_quotes(text) + ": ") + why +
-      (why.find("example") == std::string::npos ? fmt::format("; example: {}", type.example) : "")};
+      (why.find("example") == std::string::npos ? fmt::format("; example: {}", type.example) : ""));
 }
 
 std::string plain_value(const ValueType& type, const std::string& text) {

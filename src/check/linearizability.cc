@@ -32,7 +32,7 @@ Result<HistoryVerdict> run_checker(const load::History& history, const CheckRequ
   const auto status =
       parse_verdict<SafetyStatus>(report.is_object() ? report.value("status", "?") : "?");
   if (!status) {
-    return Error{fmt::format("{} printed no result; rebuild it", checker.string())};
+    return Error::io("{} printed no result", checker.string()).advise("rebuild it");
   }
   HistoryVerdict verdict{
       .result = {.status = *status,
@@ -70,8 +70,8 @@ Result<HistoryVerdict> run_checker(const load::History& history, const CheckRequ
 Result<std::filesystem::path> find_checker(const std::filesystem::path& build) {
   std::filesystem::path checker = std::filesystem::absolute(build / "raftperf-linearizability");
   if (!cluster::is_program(checker)) {
-    return Error{
-        "the checker is not built; install Go (apt-get install golang-go) and run `make build`"};
+    return Error::not_found("the checker is not built")
+        .advise("install Go (apt-get install golang-go) and run `make build`");
   }
   return checker;
 }

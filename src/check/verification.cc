@@ -221,8 +221,9 @@ Result<void> Verification::expect_rest() {
     }
     moved = moved || applied;
   }
-  return moved ? Error{"another run writes to this cluster: wait until it ends, or let clients "
-                       "share one load (--client-hosts)"}
+  return moved ? Error::conflict(
+                     "another run writes to this cluster: wait until it ends, or let clients "
+                     "share one load (--client-hosts)")
                : Result<void>();
 }
 
@@ -423,7 +424,7 @@ Result<Verification::FinalState> Verification::final_state(std::uint64_t acknowl
   state = await_convergence(first.value_or(complete) + 1);
   const auto second = applied_by_leader(state.views);
   if (!first || !second) {
-    return Error{"it stopped reporting its count"};
+    return Error::unavailable("it stopped reporting its count");
   }
   state.own_writes = *second > *first ? 2 : 0;
   return state;

@@ -65,7 +65,8 @@ class AbCommand final : public Command {
     TRY_ASSIGN(const auto p99_margin,
                prefixed("--p99-margin ", read_share(p99_margin_, {.max = 1'000'000})));
     if (p99_margin && !margin) {
-      return Error{"--p99-margin needs --margin; example: --margin 10% --p99-margin 50%"};
+      return Error::invalid("--p99-margin needs --margin")
+          .advise("example: --margin 10% --p99-margin 50%");
     }
     TRY(take_sides(options));
     builds_.repeats = static_cast<std::uint64_t>(repeats_);
@@ -84,10 +85,11 @@ class AbCommand final : public Command {
  private:
   Result<void> take_sides(const Options& options) {
     if (between_.empty() ? builds_.candidate.empty() : !builds_.baseline.empty()) {
-      return Error{"give either two executables, or two settings with --between"};
+      return Error::invalid("give either two executables, or two settings with --between");
     }
     if (between_.empty() && options.source("executable") == "flag") {
-      return Error{"--executable goes with --between; without it, old and new are the executables"};
+      return Error::invalid("--executable goes with --between")
+          .advise("without it, old and new are the executables");
     }
     return between_.empty() ? Result<void>() : take_settings(between_, builds_);
   }

@@ -121,9 +121,8 @@ class AnalyzeCommand final : public Command {
     }
     if (findings.series.empty() && card.empty() && comparisons.empty() && !is_single_run(inputs) &&
         report::closed_table(inputs.rows).rows.empty()) {
-      return Error{
-          "found no run to analyse; example: raftperf analyze "
-          "sweep/published/sweep.csv"};
+      return Error::not_found("found no run to analyse")
+          .advise("example: raftperf analyze sweep/published/sweep.csv");
     }
     return kDone;
   }

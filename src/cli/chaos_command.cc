@@ -45,8 +45,8 @@ class ChaosCommand final : public Command {
     TRY(read_given_target(options));
     const Place planning = front_.for_planning(place);
     if (random_ && (systems_.size() > 1 || partitions_ || share)) {
-      return Error{
-          "--random: it takes one system, and neither --partitions nor a rate in per cent"};
+      return Error::invalid(
+          "--random: it takes one system, and neither --partitions nor a rate in per cent");
     }
     if (random_) {
       return execute_random_chaos({systems_.front(), within_.empty() ? "5m" : within_,
@@ -54,9 +54,9 @@ class ChaosCommand final : public Command {
                                   options, planning);
     }
     if (!within_.empty() || !jobs_.empty() || !without_.empty()) {
-      return Error{fmt::format("--{}: it applies only to --random", !within_.empty() ? "within"
-                                                                    : !jobs_.empty() ? "jobs"
-                                                                                     : "without")};
+      return Error::invalid("--{}: it applies only to --random", !within_.empty() ? "within"
+                                                                 : !jobs_.empty() ? "jobs"
+                                                                                  : "without");
     }
     const std::string name = partitions_ ? "partitions" : "chaos";
     TRY_ASSIGN(auto plan, share ? experiment::plan_throughputs(systems_, options, planning, name)

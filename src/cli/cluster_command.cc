@@ -209,15 +209,15 @@ class ClusterCommand final : public Command {
     TRY_ASSIGN(knobs_, start_settings(*options_, system_));
     if (const OptionSpec* choice =
             node_.empty() ? nullptr : options_->first_stray(run::is_server_choice, "with --node")) {
-      return Error{
-          fmt::format("--{}: --node restarts a node as it was; omit one of the two", choice->name)};
+      return Error::invalid("--{}: --node restarts a node as it was", choice->name)
+          .advise("omit one of the two");
     }
     const bool is_here = options_->text("on") == "here";
     const auto is_local = [](const OptionSpec& spec) { return spec.scope == Scope::kLocalCluster; };
     if (const OptionSpec* local =
             is_here ? nullptr : options_->first_stray(is_local, "on a fleet")) {
-      return Error{fmt::format(
-          "--{}: does not apply to --on fleet, which uses the machines in .env", local->name)};
+      return Error::invalid("--{}: does not apply to --on fleet, which uses the machines in .env",
+                            local->name);
     }
     TRY_ASSIGN(lifetime_, read_limit(limit_, is_here ? 0h : 4h));
     return {};
@@ -227,8 +227,8 @@ class ClusterCommand final : public Command {
   Result<int> chosen_node(const char* flag) const {
     const auto node = parse_count(node_.starts_with("node") ? node_.substr(4) : node_);
     if (!node || *node >= static_cast<std::uint64_t>(cluster_->nodes())) {
-      return Error{fmt::format("{} '{}': node0 to node{}; example: {} node1", flag, node_,
-                               cluster_->nodes() - 1, flag)};
+      return Error::invalid("{} '{}': node0 to node{}", flag, node_, cluster_->nodes() - 1)
+          .advise("example: {} node1", flag);
     }
     return static_cast<int>(*node);
   }

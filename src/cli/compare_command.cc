@@ -32,9 +32,8 @@ struct StoredSide : analysis::Side {
 Result<StoredSide> read_side(const fs::path& path, const std::string& only) {
   TRY_ASSIGN(auto inputs, report::read_inputs({path}));
   if (inputs.rows.empty()) {
-    return Error{fmt::format(
-        "{}: a search for bugs has no measurements to compare; open it with raftperf analyze",
-        path.string())};
+    return Error::invalid("{}: a search for bugs has no measurements to compare", path.string())
+        .advise("open it with raftperf analyze");
   }
   for (const std::string& left_out : inputs.left_out) {
     say(stderr, "raftperf: left out: {}\n", left_out);
@@ -53,13 +52,14 @@ Result<void> check_between(const std::vector<std::string>& between, const analys
   const auto key = [](const std::string& word) { return word.substr(0, word.find('=')); };
   if (key(between[0]) != key(between[1]) || between[0] == between[1] ||
       between[0].find('=') == std::string::npos) {
-    return Error{fmt::format("--between {} {}: two values of one option; example: {}",
-                             in_quotes(between[0]), in_quotes(between[1]), kExample)};
+    return Error::invalid("--between {} {}: two values of one option", in_quotes(between[0]),
+                          in_quotes(between[1]))
+        .advise("example: {}", kExample);
   }
   for (const auto* side : {&a, &b}) {
     if (analysis::chosen_of(*side).empty()) {
-      return Error{fmt::format("--between {}: no run has that value{}", in_quotes(side->only),
-                               did_you_mean(side->only, analysis::choices_in(side->rows)))};
+      return Error::invalid("--between {}: no run has that value{}", in_quotes(side->only),
+                            did_you_mean(side->only, analysis::choices_in(side->rows)));
     }
   }
   return {};
@@ -107,18 +107,18 @@ class CompareCommand final : public Command {
 
   Result<int> execute(const Place& /*place*/) override {
     if (paths_.size() > 2) {
-      return Error{fmt::format("{}: too many paths; give two, A and B", paths_[2].string())};
+      return Error::invalid("{}: too many paths", paths_[2].string()).advise("give two, A and B");
     }
     const bool choose = !between_.empty();
     TRY_ASSIGN(const auto a, read_side(paths_.front(), choose ? between_.front() : ""));
     if (paths_.size() == 1 && !choose) {
       const auto choices = analysis::choices_in(a.rows);
-      return Error{fmt::format(
+      return Error::invalid(
           "{}: {}", paths_.front().string(),
           choices.empty()
               ? "all its runs have the same options; give a second path to compare them with"
               : fmt::format("a single path needs --between, with two of: {}",
-                            fmt::join(choices, " ")))};
+                            fmt::join(choices, " ")));
     }
     TRY_ASSIGN(const auto b, read_side(paths_.back(), choose ? between_.back() : ""));
     if (choose) {

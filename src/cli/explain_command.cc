@@ -34,8 +34,9 @@ Result<std::optional<double>> delay_to_predict(const Options& options, const cha
   }
   const auto time = parse_duration(options.text(name));
   if (!time || *time > std::chrono::milliseconds(400)) {
-    return Error{fmt::format("--{} {}: expected one time from 0 to 400ms; example: 2ms", name,
-                             in_quotes(options.text(name)))};
+    return Error::invalid("--{} {}: expected one time from 0 to 400ms", name,
+                          in_quotes(options.text(name)))
+        .advise("example: 2ms");
   }
   return std::optional(std::chrono::duration<double, std::milli>(*time).count());
 }

@@ -141,7 +141,7 @@ class FleetCommand final : public Command {
     TRY_ASSIGN(const auto fleet, cluster::output_of({program, deploy, "output", "-raw", "env"},
                                                     {.interrupted = interrupted()}));
     if (!fleet.starts_with("FLEET=")) {
-      return Error{"Terraform has no fleet; create one with `make deploy`"};
+      return Error::not_found("Terraform has no fleet").advise("create one with `make deploy`");
     }
     TRY(cluster::write_fleet_part(place.env, place.root, fleet + "\nFLEET_MANAGED=1"));
     say(stdout, "wrote the fleet to {}\n", place.env.string());

@@ -29,7 +29,8 @@ class MachineCommand final : public Command {
     TRY_ASSIGN(const analysis::Target target, target_of(options_));
     inquiry_.is_about_disk = directory_.given();
     if (inquiry_.is_about_disk && options_.source("p99") == "flag") {
-      return Error{"--p99 does not apply to --dir, whose limit is etcd's; leave it out"};
+      return Error::invalid("--p99 does not apply to --dir, whose limit is etcd's")
+          .advise("leave it out");
     }
     inquiry_.length = options_.duration("measure");
     inquiry_.p99_target = load::Duration(target.p99_max_ns.value());

@@ -121,7 +121,7 @@ class VariableReader {
         return std::ranges::count(words, value) > 0;
       };
       if (!is_one_of({"1", "true", "yes", "on", "0", "false", "no", "off", ""})) {
-        return Error{fmt::format("SPIN_IDLE={}: 1 or 0; example: SPIN_IDLE=1", value)};
+        return Error::invalid("SPIN_IDLE={}: 1 or 0", value).advise("example: SPIN_IDLE=1");
       }
       value = is_one_of({"1", "true", "yes", "on"}) ? "spin" : "backoff";
     }
@@ -147,8 +147,8 @@ class VariableReader {
     if (manages_cluster && app_.named_by({"run"}).has_option(flag)) {
       note_ignored(variable);
     } else if (const std::string meant = hint(flag, command_, app_); !meant.empty()) {
-      return Error{fmt::format("{} on make's command line: unknown option '{}'{}", variable.name,
-                               flag, meant)};
+      return Error::invalid("{} on make's command line: unknown option '{}'{}", variable.name, flag,
+                            meant);
     } else {
       std::vector<std::string> names(knobs_.size());
       std::ranges::transform(knobs_, names.begin(), run::upper_case_name);

@@ -210,7 +210,7 @@ class Metrics::Server {
       endpoint.port = 0;
     }
     if (endpoint.port == 0) {
-      return Error{"cannot listen on that address"};
+      return Error::io("cannot listen on that address");
     }
     thread_ = std::thread([this] {
       // Ctrl-C is for the main thread; here it would end the library's wait for requests.
@@ -241,7 +241,7 @@ Result<net::Endpoint> Metrics::serve(const std::string& address) {
   try {
     return server_->start(endpoint);
   } catch (const std::system_error& error) {
-    return Error{fmt::format("no thread can be started: {}", error.what())};
+    return Error::io("no thread can be started: {}", error.what());
   }
 }
 

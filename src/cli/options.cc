@@ -21,7 +21,8 @@ Result<std::chrono::seconds> read_limit(const std::string& text, std::chrono::se
   }
   const auto limit = parse_duration(text);
   if (!limit || *limit < std::chrono::seconds(1)) {
-    return Error{fmt::format("--limit '{}': must be a duration of at least 1s; example: 2h", text)};
+    return Error::invalid("--limit '{}': must be a duration of at least 1s", text)
+        .advise("example: 2h");
   }
   return std::chrono::duration_cast<std::chrono::seconds>(*limit);
 }
@@ -48,7 +49,7 @@ Result<void> check_bound(double p99_over_p50_max) {
   // Written so that a NaN is refused.
   return p99_over_p50_max >= 1 && p99_over_p50_max <= 1000
              ? Result<void>()
-             : Error{fmt::format("--bound {}: from 1 to 1000; example: 3", p99_over_p50_max)};
+             : Error::invalid("--bound {}: from 1 to 1000", p99_over_p50_max).advise("example: 3");
 }
 
 bool is_output_lost() {
@@ -83,8 +84,8 @@ Result<void> make_empty_directory(const std::filesystem::path& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
   if (error || !entries_of(path).empty()) {
-    return Error{fmt::format("--out {}: {}; use a new directory", path.string(),
-                             error ? error.message() : "not empty")};
+    return Error::invalid("--out {}: {}", path.string(), error ? error.message() : "not empty")
+        .advise("use a new directory");
   }
   return {};
 }

@@ -93,9 +93,9 @@ Result<void> ProgressLine::set_up(const Options& options) {
   const OptionSpec* other = options.first_given(
       [](const OptionSpec& spec) { return spec.name == "metrics" || spec.name == "progress"; });
   if (other != nullptr && options.text("on") == "fleet") {
-    return Error{fmt::format(
-        "--{}: not available with --on fleet, where results arrive after the run; omit the option",
-        other->name)};
+    return Error::invalid("--{}: not available with --on fleet, where results arrive after the run",
+                          other->name)
+        .advise("omit the option");
   }
   if (options.text("progress") == "json") {
     stream_ = stdout;

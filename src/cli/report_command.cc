@@ -70,8 +70,8 @@ class ReportCommand final : public Command {
       output_ = markdown_ ? "report.md" : "report.html";
     }
     if (holds_other_file(output_)) {
-      return Error{fmt::format(
-          "-o {}: exists and is not a raftperf report; remove it or name another file", output_)};
+      return Error::conflict("-o {}: exists and is not a raftperf report", output_)
+          .advise("remove it or name another file");
     }
     const TargetOf target_of = [&given](auto rows) { return target_for(given, rows); };
     const std::vector<fs::path> paths(paths_.begin(), paths_.end());

@@ -90,7 +90,7 @@ class RunCommand final : public Command {
       system_ = table["system"].value_or("");
     }
     if (system_.empty()) {
-      return Error{"system is required (see: raftperf run --help)"};
+      return Error::invalid("system is required (see: raftperf run --help)");
     }
     run::warm_up_a_jvm(options_, system_, place);
     return run_once(options_, system_, place, json_ ? Output::kJson : Output::kText,

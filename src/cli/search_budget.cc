@@ -27,8 +27,8 @@ void SearchBudget::add_to(const Arguments& arguments, Options& options) {
 Result<experiment::SearchGoal> SearchBudget::goal(const Options& options) const {
   // Written so that a NaN is refused.
   if (!(precision_percent >= 1 && precision_percent <= 50)) {
-    return Error{
-        fmt::format("--precision {}: from 1 to 50 per cent; example: 5", precision_percent)};
+    return Error::invalid("--precision {}: from 1 to 50 per cent", precision_percent)
+        .advise("example: 5");
   }
   experiment::SearchGoal read{.precision = precision_percent / 100};
   TRY_ASSIGN(read.within, prefixed("--within ", parse_duration(within)));
@@ -42,8 +42,8 @@ Result<experiment::SearchGoal> SearchBudget::goal(const Options& options) const 
 Result<sweep::SweepFolder> new_folder(const Options& options, const std::string& what) {
   TRY_ASSIGN(auto folder, prefixed("--out ", sweep::SweepFolder::open(out_of(options, what))));
   if (!folder.rows().empty()) {
-    return Error{fmt::format("--out {}: already contains runs; use a new directory",
-                             folder.path().string())};
+    return Error::conflict("--out {}: already contains runs", folder.path().string())
+        .advise("use a new directory");
   }
   return folder;
 }

@@ -169,13 +169,14 @@ class SearchCommand final : public Command {
     }
     TRY_ASSIGN(const auto away, prefixed("--away ", parse_duration(away_)));
     if (away < std::chrono::milliseconds(100) || away > std::chrono::hours(1)) {
-      return Error{fmt::format("--away {}: from 100ms to 1h; example: 5s", away_)};
+      return Error::invalid("--away {}: from 100ms to 1h", away_).advise("example: 5s");
     }
     const auto spare = std::chrono::seconds(2);  // For the restart, and one round of catching up.
     if (!options_.given("measure")) {
       TRY(options_.give("measure", format_duration(2 * away + spare)));
     } else if (options_.duration("measure") < away + spare) {
-      return Error{"--away leaves no time to catch up; make --measure at least 2s longer"};
+      return Error::invalid("--away leaves no time to catch up")
+          .advise("make --measure at least 2s longer");
     }
     if (!options_.given("check")) {  // A key for each write would lower the result.
       TRY(options_.give("check", "off"));

@@ -170,7 +170,7 @@ fs::path default_directory(const experiment::SweepSchedule& plan, const std::str
 }
 
 Error refusal_of_directory(const std::string& reason) {
-  return Error{reason + "; for a new sweep use another directory: --out results/mine"};
+  return Error::invalid(reason).advise("for a new sweep use another directory: --out results/mine");
 }
 
 Result<void> check_reusable(const fs::path& folder, const experiment::SweepSchedule& plan,

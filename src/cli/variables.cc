@@ -79,7 +79,7 @@ Result<void> check_dotenv_name(const std::string& name, const Arguments& command
   const std::string message =
       fmt::format("{} in .env: unknown setting; did you mean {}?", name, meant);
   if (meant.size() >= kDistinctiveLength && edit_distance(name, meant) <= 1) {
-    return Error{message};
+    return Error::invalid(message);
   }
   say(stderr, "raftperf: warning: {}\n", message);
   return {};

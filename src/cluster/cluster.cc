@@ -57,8 +57,8 @@ Result<void> Cluster::find_nodes() {
   for (const Json& job : jobs) {
     const auto spec = job_from_json(job.at("spec"));
     if (!spec && job.value("name", "") == job_of(0)) {
-      return Error{fmt::format("{} was started by another version of raftperf: stop it with that",
-                               system_.name)};
+      return Error::conflict("{} was started by another version of raftperf: stop it with that",
+                             system_.name);
     }
     if (spec && is_lasting_node(*spec)) {  // Any of them: a killed supervisor's job is removed.
       const int port_base = spec->about.at("port_base");
@@ -67,8 +67,8 @@ Result<void> Cluster::find_nodes() {
       return {};
     }
   }
-  return Error{fmt::format("no cluster of {} is up; `raftperf cluster start {}` starts one",
-                           system_.name, shell_word(system_.argument))};
+  return Error::not_found("no cluster of {} is up", system_.name)
+      .advise("`raftperf cluster start {}` starts one", shell_word(system_.argument));
 }
 
 std::vector<Result<Json>> Cluster::ask_nodes(const std::string& verb,
@@ -130,7 +130,7 @@ std::vector<Result<std::string>> Cluster::stop() {
       last_stop_.exits.push_back({node, answer->value("how", ""), node_exit_from(*answer)});
       last_stop_.logs[node] = answer->value("crash_log", "");
     }
-    lines.push_back(answer ? stop_line(node, *answer) : Result<std::string>(Error{answer.error()}));
+    lines.push_back(answer ? stop_line(node, *answer) : Result<std::string>(answer.failure()));
   }
   return lines;
 }
@@ -179,7 +179,7 @@ std::vector<Result<std::string>> Cluster::logs(int lines) {
   for (const auto& tail : ask_nodes("tail", {Json{{"lines", lines}}}, interrupted_)) {
     logs.push_back(
         tail ? fmt::format("=== node{}\n{}", logs.size(), filtered(tail->value("text", "")))
-             : Result<std::string>(Error{tail.error()}));
+             : Result<std::string>(tail.failure()));
   }
   return logs;
 }
@@ -211,8 +211,9 @@ Result<RunningNodes> Cluster::running() {
     }
   }
   if (2 * running.missing.size() >= all.size()) {
-    return Error{fmt::format("{}; `raftperf cluster start {}{}`", running.missing.front(),
-                             shell_word(system_.argument), is_here() ? "" : " --on fleet")};
+    return Error::unavailable("{}", running.missing.front())
+        .advise("`raftperf cluster start {}{}`", shell_word(system_.argument),
+                is_here() ? "" : " --on fleet");
   }
   return running;
 }

@@ -157,7 +157,7 @@ const std::string& ClusterProbe::problem(int node) const {
 Result<void> ClusterProbe::write(Timeout timeout) {
   const std::vector<NodeView> views = look(timeout);
   if (!is_in_service(views)) {
-    return Error{"no leader is known"};
+    return Error::unavailable("no leader is known");
   }
   // Of nodes that do not tell who leads the first is as good as any.
   const int leader = std::max(0, decide_leader(views).leader);
@@ -166,8 +166,8 @@ Result<void> ClusterProbe::write(Timeout timeout) {
 
 Result<std::uint64_t> ClusterProbe::transfer_leader(int node, Timeout timeout) {
   if (node < 0 || static_cast<std::size_t>(node) >= probes_.size()) {
-    return Error{fmt::format("node {} is not one of the {} nodes; allowed: 0 to {}", node,
-                             probes_.size(), probes_.size() - 1)};
+    return Error::invalid("node {} is not one of the {} nodes", node, probes_.size())
+        .advise("allowed: 0 to {}", probes_.size() - 1);
   }
   const auto deadline = Clock::now() + timeout;
   LeaderView asked;
@@ -191,8 +191,8 @@ Result<std::uint64_t> ClusterProbe::transfer_leader(int node, Timeout timeout) {
     // There is no event to wait for: the node is asked again until it leads.
     std::this_thread::sleep_until(std::min(deadline, Clock::now() + kLookInterval));
   }
-  return Error{fmt::format("node{} did not become the leader within {:.1f} s: {}", node,
-                           std::chrono::duration<double>(timeout).count(), problem)};
+  return Error::unavailable("node{} did not become the leader within {:.1f} s: {}", node,
+                            std::chrono::duration<double>(timeout).count(), problem);
 }
 
 }  // namespace raftperf::cluster

@@ -36,12 +36,12 @@ std::string utc_now_text() {
 Error refusal(const Json& job, const JobSpec& spec, const char* where) {
   const int pid = job.value("pid", -1);
   if (!spec.is_server()) {
-    return Error{fmt::format("another run is in progress (pid {})", pid)};
+    return Error::conflict("another run is in progress (pid {})", pid);
   }
-  return Error{fmt::format(
-      "{} is already running, since {}{}; `raftperf cluster stop {}{}` ends it",
-      spec.about.value("system", spec.name), spec.about.value("started_utc", ""),
-      node_runs(job) ? fmt::format(" (pid {})", pid) : "", system_argument(spec.about), where)};
+  return Error::conflict("{} is already running, since {}{}", spec.about.value("system", spec.name),
+                         spec.about.value("started_utc", ""),
+                         node_runs(job) ? fmt::format(" (pid {})", pid) : "")
+      .advise("`raftperf cluster stop {}{}` ends it", system_argument(spec.about), where);
 }
 
 /// A system's name, or the absolute path of its description.
@@ -81,19 +81,20 @@ Result<void> Cluster::prepare(const StartOptions& options) {
   spares_ = 0;
   if (is_here()) {
     if (options.nodes < 1 || options.nodes > kNodesMax) {
-      return Error{fmt::format("nodes = {} is not allowed; use 1 to {}", options.nodes, kNodesMax)};
+      return Error::invalid("nodes = {} is not allowed", options.nodes)
+          .advise("use 1 to {}", kNodesMax);
     }
     TRY_ASSIGN(layout_, ClusterLayout::on_loopback(system_, options.nodes, options.port_base));
     if (!options.addresses.empty()) {
       layout_ = ClusterLayout::on_hosts(system_, options.addresses);
     }
     const Availability found = find_executable(system_, place_.build);
-    return found.built ? Result<void>() : Error{fmt::format("{}: {}", system_.name, found.remedy)};
+    return found.built ? Result<void>() : Error::not_found("{}: {}", system_.name, found.remedy);
   }
   layout_ = layout_of(*place_.fleet, system_);
   TRY_ASSIGN(facts_, ask_facts(hosts_, interrupted_));
   if (const auto error = first_error(compare(*place_.fleet, *facts_))) {
-    return Error{*error};
+    return Error::unavailable(*error);
   }
   TRY(provision(options));
   TRY(options.faults.packet_filter ? check_packet_filters() : Result<void>());
@@ -321,8 +322,8 @@ Result<RunningNodes> Cluster::start(const StartOptions& options) {
   if (const auto started = start_jobs(options, specs); !started) {
     failed_start_ = examine_start(options, Clock::now() - begin >= options.ready_timeout);
     (void)stop();
-    return Error{record::server_text(
-        record::without_server_credentials(started.error(), system_, options.knobs))};
+    return Error::unavailable(record::server_text(
+        record::without_server_credentials(started.error(), system_, options.knobs)));
   }
   auto nodes = running();
   if (!nodes) {
@@ -346,7 +347,7 @@ Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<
   // Of two starts that need the same names, the one that gets the first name gets all.
   const Result<Json> first = launch(0, specs.front());
   if (!first) {
-    return Error{first.error()};
+    return first.failure();
   }
   // Many systems announce themselves once they have found a majority. So the first node that fails
   // ends the wait for the others, and its reason is the one to tell.
@@ -364,7 +365,7 @@ Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<
     return job;
   });
   if (has_failed) {
-    return Error{reason};
+    return Error::unavailable(reason);
   }
   for (int node = 0; node < members(); ++node) {
     const Json& job = *started[static_cast<std::size_t>(node)];
@@ -396,14 +397,14 @@ Result<void> Cluster::await_commit(const StartOptions& options) {
       return {};
     }
     if (interrupted_ && interrupted_()) {
-      return Error{"interrupted while the cluster was starting"};
+      return Error::interrupted("interrupted while the cluster was starting");
     }
     TRY(check_running());
     if (Clock::now() >= deadline) {
-      return Error{
-          fmt::format("{} did not become ready within {} s: {}{}", system_.name,
-                      std::chrono::ceil<std::chrono::seconds>(options.ready_timeout).count(),
-                      answer.value("problem", ""), advice_for(answer.value("problem", "")))};
+      return Error::unavailable(
+          "{} did not become ready within {} s: {}{}", system_.name,
+          std::chrono::ceil<std::chrono::seconds>(options.ready_timeout).count(),
+          answer.value("problem", ""), advice_for(answer.value("problem", "")));
     }
   }
 }

@@ -104,7 +104,7 @@ Result<void> NodeControl::act(int node, Action action, const std::string& member
                                                  {"join ", EventCode::kNodeStarted, 0}}};
   const auto& keeper = keepers_.nodes.at(static_cast<std::size_t>(node));
   if (!keeper) {
-    return Error{fmt::format("cannot inject fault: node{} has no supervisor", node)};
+    return Error::unsupported("cannot inject fault: node{} has no supervisor", node);
   }
   Node& own = nodes_[static_cast<std::size_t>(node)];
   const Order& order = kOrders.at(static_cast<std::size_t>(action));
@@ -115,7 +115,7 @@ Result<void> NodeControl::act(int node, Action action, const std::string& member
     is_done = !own.program->ended() && own.program->signal(order.signal);
     own.is_killed = is_done && action == Action::kKill;
     if (!own.is_killed) {
-      return is_done ? Result<void>() : Error{fmt::format("node{} is not running", node)};
+      return is_done ? Result<void>() : Error::unavailable("node{} is not running", node);
     }
   }
   // Also of one that was killed just now: its keeper then has done with it.
@@ -129,7 +129,7 @@ Result<void> NodeControl::act(int node, Action action, const std::string& member
     log_.record(EventCode::kNodeExited, node, "could not be started: " + answer,
                 EventOrigin::kUnplanned);
   }
-  return answer == kKeeperDone || is_done ? Result<void>() : Error{answer};
+  return answer == kKeeperDone || is_done ? Result<void>() : Error::unavailable(answer);
 }
 
 }  // namespace raftperf::cluster

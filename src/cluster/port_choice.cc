@@ -42,16 +42,14 @@ Error reserved_port_error(const Jobs& jobs, const net::Endpoint& reserved) {
     const auto spec = job_from_json(job.at("spec"));
     if (spec && spec->owner.empty() &&
         std::ranges::count(spec->listens, net::to_string(reserved)) > 0) {
-      return Error{fmt::format(
-          "port {} is reserved for the cluster of {} that was started at {}; `raftperf cluster "
-          "stop {}` ends it",
-          reserved.port, spec->about.value("system", ""), spec->about.value("started_utc", ""),
-          system_argument(spec->about))};
+      return Error::conflict("port {} is reserved for the cluster of {} that was started at {}",
+                             reserved.port, spec->about.value("system", ""),
+                             spec->about.value("started_utc", ""))
+          .advise("`raftperf cluster stop {}` ends it", system_argument(spec->about));
     }
   }
-  return Error{
-      fmt::format("port {} is reserved by another raftperf; choose another --port-base, or omit it",
-                  reserved.port)};
+  return Error::conflict("port {} is reserved by another raftperf", reserved.port)
+      .advise("choose another --port-base, or omit it");
 }
 
 }  // namespace
@@ -76,7 +74,7 @@ Result<PortReservation> Cluster::reserve_free_ports() {
   for (int base = first; base <= std::numeric_limits<std::uint16_t>::max(); base += kPortBaseStep) {
     auto moved = ClusterLayout::on_loopback(system_, nodes(), static_cast<std::uint16_t>(base));
     if (!moved && base == first) {
-      return Error{moved.error()};  // The ports of the spare nodes do not fit.
+      return moved.failure();  // The ports of the spare nodes do not fit.
     }
     if (!moved) {
       break;
@@ -88,8 +86,8 @@ Result<PortReservation> Cluster::reserve_free_ports() {
       return reservation;
     }
   }
-  return Error{fmt::format("{} finds no free ports from {} upwards; choose a lower --port-base",
-                           system_.name, first)};
+  return Error::conflict("{} finds no free ports from {} upwards", system_.name, first)
+      .advise("choose a lower --port-base");
 }
 
 }  // namespace raftperf::cluster

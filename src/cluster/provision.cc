@@ -143,7 +143,7 @@ Result<void> Provisioner::verify(const Notice& notice) const {
           fmt::format("{}: {} is {} ({}: {}); {}", each.machine, each.what, each.found,
                       is_error ? "required" : "recommended", each.expected, remedy);
       if (is_error) {
-        return Error{line};
+        return Error::io(line);
       }
       notice(line);
     }
@@ -167,7 +167,7 @@ Result<void> Provisioner::install(const Notice& notice) {
   });
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
     if (!results[i]) {
-      return Error{"cannot install packages: " + results[i].error()};
+      return results[i].failure().prefixed("cannot install packages: ");
     }
     const std::string installed = last_line(*results[i]);
     notice(fmt::format("{}: {}", hosts_[i]->machine().name,

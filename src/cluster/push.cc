@@ -210,7 +210,7 @@ Availability find_for_fleet(SystemDescriptor system, const fs::path& build) {
 Result<Bundle> make_bundle(const SystemDescriptor& system, const fs::path& build) {
   const auto found = find_for_fleet(system, build);
   if (!found.built) {
-    return Error{fmt::format("{} is not built: {}", system.name, found.remedy)};
+    return Error::not_found("{} is not built: {}", system.name, found.remedy);
   }
   Bundle bundle;
   utsname kernel{};
@@ -268,15 +268,15 @@ Result<void> pack(const Bundle& bundle, const fs::path& archive, const Interrupt
       output_of({"tar", "-C", stage.string(), "-I", "gzip -1", "-cf", archive.string(), "."},
                 {.timeout = kPackTimeout, .interrupted = interrupted});
   fs::remove_all(stage, code);
-  return packed ? Result<void>() : Error{"tar: " + packed.error()};
+  return packed ? Result<void>() : packed.failure().prefixed("tar: ");
 }
 
 Result<void> check_architecture(const Bundle& bundle, const Facts& facts) {
   if (facts.architecture == bundle.architecture) {
     return {};
   }
-  return Error{fmt::format("is {0}, but the programs are for {1}; build them on {0}",
-                           facts.architecture, bundle.architecture)};
+  return Error::unsupported("is {0}, but the programs are for {1}; build them on {0}",
+                            facts.architecture, bundle.architecture);
 }
 
 bool is_older(const std::string& a, const std::string& b) {

@@ -52,7 +52,7 @@ Result<Json> await_commit(ClusterProbe& probe, std::uint64_t run_token, millisec
     for (std::size_t node = 0; node < views.size(); ++node) {
       const auto& last = views[node].last;
       if (last && last->run_token && *last->run_token != run_token) {
-        return Error{fmt::format("another server is listening on the port of node{}", node)};
+        return Error::conflict("another server is listening on the port of node{}", node);
       }
       problem = last ? problem : probe.problem(static_cast<int>(node));
       // A majority commits without it, but it may still refuse the clients' connections.
@@ -106,7 +106,7 @@ Result<Json> answer_cluster_query(const std::string& verb, const Json& request,
   try {
     return ask_cluster(verb, request, interrupted);
   } catch (const Json::exception& error) {
-    return Error{fmt::format("the request was sent by another version: {}", error.what())};
+    return Error::unsupported("the request was sent by another version: {}", error.what());
   }
 }
 

@@ -28,7 +28,7 @@ Result<std::vector<std::filesystem::path>> shared_libraries(
   options.environment["LC_ALL"] = "C";
   const auto listed = output_of({"ldd", program.string()}, options);
   if (!listed && listed.error().find("not a dynamic executable") == std::string::npos) {
-    return Error{"ldd: " + listed.error()};
+    return listed.failure().prefixed("ldd: ");
   }
   // "libfmt.so.9 => /lib/libfmt.so.9 (0x...)", "/lib64/ld-linux-x86-64.so.2 (0x...)"
   std::istringstream lines(listed ? *listed : "");
@@ -37,8 +37,8 @@ Result<std::vector<std::filesystem::path>> shared_libraries(
     const std::size_t arrow = entry.find(" => ");
     const std::string path = arrow == std::string::npos ? entry : entry.substr(arrow + 4);
     if (path == "not found") {
-      return Error{fmt::format("{} needs {}, which is not on this machine",
-                               program.filename().string(), entry.substr(0, arrow))};
+      return Error::not_found("{} needs {}, which is not on this machine",
+                              program.filename().string(), entry.substr(0, arrow));
     }
     if (path.starts_with('/')) {
       libraries.emplace_back(path);

@@ -25,8 +25,9 @@ Result<fs::path> shipped_base(const std::string& name, const fs::path& root) {
       names.push_back(folder.filename());
     }
   }
-  return Error{fmt::format("'{}' is not known; allowed: a path such as ./base.toml, or {}{}", name,
-                           fmt::join(names, ", "), did_you_mean(name, names))};
+  return Error::not_found("'{}' is not known", name)
+      .advise("allowed: a path such as ./base.toml, or {}{}", fmt::join(names, ", "),
+              did_you_mean(name, names));
 }
 
 Result<fs::path> base_at(const fs::path& path) {
@@ -34,8 +35,8 @@ Result<fs::path> base_at(const fs::path& path) {
   fs::path file =
       (fs::is_directory(path, ignored) ? path / "system.toml" : path).lexically_normal();
   if (!fs::exists(file, ignored)) {
-    return Error{
-        fmt::format("{} does not exist; the path starts at this file's directory", file.string())};
+    return Error::not_found("{} does not exist", file.string())
+        .advise("the path starts at this file's directory");
   }
   return file;
 }
@@ -115,10 +116,11 @@ Result<fs::path> find_base(const toml::node& extends, const std::vector<fs::path
                            const fs::path& root) {
   const std::string name = extends.value_exact<std::string>().value_or("");
   if (name.empty()) {
-    return Error{"must name one system or description; example: extends = \"etcd\""};
+    return Error::invalid("must name one system or description")
+        .advise("example: extends = \"etcd\"");
   }
   if (constexpr std::size_t kChainMax = 1024; chain.size() > kChainMax) {
-    return Error{fmt::format("makes a chain of over {} descriptions; shorten it", kChainMax)};
+    return Error::invalid("makes a chain of over {} descriptions", kChainMax).advise("shorten it");
   }
   TRY_ASSIGN(fs::path base, is_system_path(name) ? base_at(chain.back().parent_path() / name)
                                                  : shipped_base(name, root));
@@ -133,8 +135,8 @@ Result<fs::path> find_base(const toml::node& extends, const std::vector<fs::path
   for (auto file = first; file != chain.end(); ++file) {
     cycle += file->lexically_normal().string() + " -> ";
   }
-  return Error{fmt::format("forms a cycle: {}{}; remove one `extends`", cycle,
-                           first->lexically_normal().string())};
+  return Error::invalid("forms a cycle: {}{}", cycle, first->lexically_normal().string())
+      .advise("remove one `extends`");
 }
 
 void inherit(toml::table& own, toml::table base, const std::string& placeholder) {

@@ -17,7 +17,8 @@ inline bool is_list(const SystemDescriptor::Knob& knob) {
 /// `value` is a result of `knob_value`.
 inline Result<void> check_knob_value(const SystemDescriptor::Knob& knob, const std::string& value) {
   if (is_list(knob) && value.find(';') != std::string::npos) {
-    return Error{"';' no longer separates the items of a list; join them with '+'"};
+    return Error::invalid("';' no longer separates the items of a list")
+        .advise("join them with '+'");
   }
   return check_value(knob.type(), value);
 }

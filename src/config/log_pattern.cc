@@ -38,15 +38,15 @@ double copies_in(const std::string& expression) {
 
 Result<LogPattern> LogPattern::compile(const std::string& expression) {
   if (expression.size() > kPatternMax || copies_in(expression) > kCopiesMax) {
-    return Error{fmt::format(
-        "is too large; use at most {} characters, and * instead of large bounds", kPatternMax)};
+    return Error::invalid("is too large")
+        .advise("use at most {} characters, and * instead of large bounds", kPatternMax);
   }
   auto compiled = std::make_unique<regex_t>();
   if (const int error = ::regcomp(compiled.get(), expression.c_str(), REG_EXTENDED); error != 0) {
     std::array<char, 128> reason{};
     ::regerror(error, compiled.get(), reason.data(), reason.size());
-    return Error{
-        fmt::format("is not a regular expression ({}); use POSIX extended syntax", reason.data())};
+    return Error::invalid("is not a regular expression ({})", reason.data())
+        .advise("use POSIX extended syntax");
   }
   LogPattern pattern;
   pattern.compiled_.reset(compiled.release(), [](regex_t* owned) {

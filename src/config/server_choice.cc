@@ -67,9 +67,8 @@ Result<void> check_line_ends(const std::filesystem::path& program) {
   std::string head(256, '\0');
   std::ifstream(program, std::ios::binary).read(head.data(), std::ssize(head));
   if (head.starts_with("#!") && head.substr(0, head.find('\n')).ends_with('\r')) {
-    return Error{
-        fmt::format("{0} has CRLF line ends, so it cannot run; convert it with dos2unix {0}",
-                    program.string())};
+    return Error::invalid("{0} has CRLF line ends, so it cannot run; convert it with dos2unix {0}",
+                          program.string());
   }
   return {};
 }
@@ -85,9 +84,8 @@ Result<void> check_unchanged(const SystemDescriptor& system, const std::filesyst
           : std::filesystem::path(system.choice.executable);
   TRY_ASSIGN(const std::string now, checksum_of_program(program));
   if (now != system.choice.checksum) {
-    return Error{
-        fmt::format("{} was rebuilt while it was being measured; start again with a new --out",
-                    program.string())};
+    return Error::conflict("{} was rebuilt while it was being measured", program.string())
+        .advise("start again with a new --out");
   }
   return {};
 }
@@ -100,12 +98,13 @@ Result<std::filesystem::path> find_own_build(const std::string& path) {
     program = in_path ? *in_path : path;
   }
   if (!std::filesystem::is_regular_file(program, ignored)) {
-    return Error{fmt::format(
-        "{}: {}; give the path of the server's program", path,
-        std::filesystem::is_directory(program, ignored) ? "is a directory" : "no such file")};
+    return Error::not_found(
+               "{}: {}", path,
+               std::filesystem::is_directory(program, ignored) ? "is a directory" : "no such file")
+        .advise("give the path of the server's program");
   }
   if (!is_program(program)) {
-    return Error{fmt::format("{}: is not executable; allow it with chmod +x", path)};
+    return Error::invalid("{}: is not executable", path).advise("allow it with chmod +x");
   }
   TRY(check_line_ends(program));
   // Not the target of a link: some programs act on the name that they are called by.
@@ -142,7 +141,7 @@ Result<void> add_server_flags(SystemDescriptor& system, const std::string& flags
   for (const std::string& argument : arguments) {
     warn_of_knob(system, argument);
     if (const auto expanded = expand_placeholders(argument, known); !expanded) {
-      return Error{record::without_server_credentials(expanded.error(), system, {})};
+      return Error::invalid(record::without_server_credentials(expanded.error(), system, {}));
     }
   }
   return {};

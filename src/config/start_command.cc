@@ -36,17 +36,15 @@ Result<std::string> expand_placeholders(std::string_view text, const Placeholder
     }
     const std::size_t end = text.find('}', i);
     if (c == '}' || end == std::string_view::npos) {
-      return Error{
-          fmt::format("'{}' has an unmatched brace; {{{{ and }}}} stand for "
-                      "braces themselves",
-                      text)};
+      return Error::invalid("'{}' has an unmatched brace", text)
+          .advise("{{ and }} stand for braces themselves");
     }
     const std::string_view name = text.substr(i + 1, end - i - 1);
     const auto value = values.find(name);
     if (value == values.end()) {
       const std::vector<std::string> known = keys_of(values);
-      return Error{fmt::format("'{}' has no placeholder {{{}}}; allowed: {}{}", text, name,
-                               fmt::join(known, ", "), did_you_mean(name, known))};
+      return Error::invalid("'{}' has no placeholder {{{}}}", text, name)
+          .advise("allowed: {}{}", fmt::join(known, ", "), did_you_mean(name, known));
     }
     expanded += value->second;
     i = end;
@@ -66,17 +64,14 @@ Result<ClusterLayout> ClusterLayout::on_loopback(const SystemDescriptor& system,
     for (int node = 0; node < nodes; ++node) {
       const int port = base + node + (port_base ? *port_base - lowest : 0);
       if (port < 1 || port > kPortMax) {
-        return Error{
-            fmt::format("port {} for '{}' of node {} is out of range; choose a lower "
-                        "port base",
-                        port, name, node)};
+        return Error::invalid("port {} for '{}' of node {} is out of range", port, name, node)
+            .advise("choose a lower port base");
       }
       const auto [other, is_new] = taken.emplace(port, name);
       if (!is_new) {
-        return Error{
-            fmt::format("{}: with {} nodes, ports '{}' and '{}' overlap at {}; set them "
-                        "further apart",
-                        system.name, nodes, other->second, name, port)};
+        return Error::invalid("{}: with {} nodes, ports '{}' and '{}' overlap at {}", system.name,
+                              nodes, other->second, name, port)
+            .advise("set them further apart");
       }
       layout.ports_[name].push_back(
           net::Endpoint{.host = kLoopback, .port = static_cast<std::uint16_t>(port)});
@@ -189,13 +184,14 @@ Result<std::map<std::string, std::string>> resolve_knobs(
   for (const auto& [name, value] : chosen) {
     const auto knob = system.knobs.find(name);
     if (knob == system.knobs.end()) {
-      return Error{fmt::format("knob '{}' is not one of {}'s; allowed: {}{}", name, system.name,
-                               names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", ")),
-                               did_you_mean(name, names))};
+      return Error::invalid("knob '{}' is not one of {}'s", name, system.name)
+          .advise("allowed: {}{}",
+                  names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", ")),
+                  did_you_mean(name, names));
     }
     resolved[name] = knob_value(knob->second, value);
     if (const auto checked = check_knob_value(knob->second, resolved[name]); !checked) {
-      return Error{fmt::format("{}: {}", name, checked.error())};
+      return checked.failure().prefixed("{}: ", name);
     }
   }
   for (const auto& [name, knob] : system.knobs) {
@@ -208,8 +204,8 @@ Result<std::map<std::string, std::string>> resolve_knobs(
       return *number_of(kind, text);
     };
     if (divisor * number(resolved[name]) >= number(resolved[other])) {
-      return Error{fmt::format("{} '{}': must be less than {}, and {} is {}", name, resolved[name],
-                               knob.less_than, other, resolved[other])};
+      return Error::invalid("{} '{}': must be less than {}, and {} is {}", name, resolved[name],
+                            knob.less_than, other, resolved[other]);
     }
   }
   return resolved;
@@ -221,8 +217,8 @@ Result<std::string> resolve_durability(const SystemDescriptor& system, const std
   }
   if (!system.durability.contains(chosen)) {
     const std::vector<std::string> classes = keys_of(system.durability);
-    return Error{fmt::format("durability '{}' is not one of {}'s; allowed: {}{}", chosen,
-                             system.name, fmt::join(classes, ", "), did_you_mean(chosen, classes))};
+    return Error::invalid("durability '{}' is not one of {}'s", chosen, system.name)
+        .advise("allowed: {}{}", fmt::join(classes, ", "), did_you_mean(chosen, classes));
   }
   return chosen;
 }

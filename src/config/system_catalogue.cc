@@ -60,7 +60,7 @@ Result<SystemCatalogue> SystemCatalogue::scan(const fs::path& root) {
     if (system) {
       catalogue.systems.push_back(*std::move(system));
     } else {
-      catalogue.broken.push_back(Error{system.error()});
+      catalogue.broken.push_back(system.failure());
     }
   }
   return catalogue;
@@ -89,8 +89,8 @@ Result<SystemDescriptor> find_system(const fs::path& root, std::string_view name
       return load_system(file, root);
     }
   }
-  return Error{fmt::format("system '{}' is not known; allowed: {}{}", name, fmt::join(names, ", "),
-                           did_you_mean(name, names))};
+  return Error::not_found("system '{}' is not known", name)
+      .advise("allowed: {}{}", fmt::join(names, ", "), did_you_mean(name, names));
 }
 
 Availability find_executable(const SystemDescriptor& system, const fs::path& build) {

@@ -19,8 +19,8 @@ namespace {
 
 Error parse_mistake(const std::string& name, const toml::parse_error& error) {
   const auto line = error.source().begin.line;
-  return Error{line > 0 ? fmt::format("{}:{}: {}", name, line, error.description())
-                        : fmt::format("{}: {}", name, error.description())};
+  return Error::invalid(line > 0 ? fmt::format("{}:{}: {}", name, line, error.description())
+                                 : fmt::format("{}: {}", name, error.description()));
 }
 
 /// As a server's option has it.
@@ -61,8 +61,8 @@ Result<void> check_nesting(std::string_view text) {
       key_parts = 1;
     }
     if (std::max(brackets, key_parts) > kNestingMax) {
-      return Error{fmt::format("line {}: nested deeper than the limit of {} levels",
-                               line_number_at(text, i), kNestingMax)};
+      return Error::invalid("line {}: nested deeper than the limit of {} levels",
+                            line_number_at(text, i), kNestingMax);
     }
   }
   return {};
@@ -79,11 +79,11 @@ Result<std::string> checked_text(std::string_view bytes) {
 
 Result<toml::table> read_toml(const std::filesystem::path& file, const std::string& name) {
   if (std::error_code ignored; std::filesystem::is_directory(file, ignored)) {
-    return Error{name + ": is a directory; example: mine.toml"};
+    return Error::invalid(name + ": is a directory").advise("example: mine.toml");
   }
   const auto text = read_text_file(file);
   if (!text) {
-    return Error{name + text.error().substr(file.string().size())};
+    return ErrorFactory{text.code()}(name + text.error().substr(file.string().size()));
   }
   return parse_toml(*text, name);
 }
@@ -91,7 +91,7 @@ Result<toml::table> read_toml(const std::filesystem::path& file, const std::stri
 Result<toml::table> parse_toml(std::string_view text, const std::string& name) {
   const auto checked = checked_text(text);
   if (!checked) {
-    return Error{name + ": " + checked.error()};
+    return checked.failure().prefixed(name + ": ");
   }
   try {
     return toml::parse(*checked, name);
@@ -121,7 +121,7 @@ Error toml_mistake(const std::string& file, const toml::node& node, std::string_
                    std::string_view what) {
   const auto line = node.source().begin.line;
   const std::string place = line > 0 ? fmt::format("{}:{}", file, line) : file;
-  return Error{fmt::format("{}: {}: {}", place, key, what)};
+  return Error::invalid("{}: {}: {}", place, key, what);
 }
 
 Error TomlReader::describe(std::string_view key, std::string_view what) const {
@@ -141,7 +141,7 @@ void TomlReader::fail(std::string_view key, std::string_view what) {
 Result<void> TomlReader::Mistakes::report() const {
   std::vector<std::string> lines = unknown_keys;
   lines.insert(lines.end(), others.begin(), others.end());
-  return lines.empty() ? Result<void>() : Error{fmt::format("{}", fmt::join(lines, "\n"))};
+  return lines.empty() ? Result<void>() : Error::invalid("{}", fmt::join(lines, "\n"));
 }
 
 const toml::node* TomlReader::find(std::string_view key) {

@@ -41,18 +41,19 @@ Result<Addresses> parse_urls(std::string_view list) {
     }
     const std::string_view scheme = url.substr(0, end);
     if (scheme != "http" && scheme != "https") {
-      return Error{
-          fmt::format("{}:// is not supported; use http://, https:// or host:port", scheme)};
+      return Error::invalid("{}:// is not supported", scheme)
+          .advise("use http://, https:// or host:port");
     }
     if (!first_scheme.empty() && scheme != first_scheme) {
-      return Error{"http:// and https:// are mixed; use one scheme for all nodes"};
+      return Error::invalid("http:// and https:// are mixed")
+          .advise("use one scheme for all nodes");
     }
     first_scheme = scheme;
     std::string_view address = url.substr(end + 3);
     address.remove_suffix(address.ends_with('/') ? 1 : 0);
     if (const std::size_t path = address.find_first_of("/?"); path != std::string_view::npos) {
-      return Error{fmt::format("an address cannot have a path; use {}://{}", scheme,
-                               address.substr(0, path))};
+      return Error::invalid("an address cannot have a path")
+          .advise("use {}://{}", scheme, address.substr(0, path));
     }
     TRY_ASSIGN(addresses.nodes.emplace_back(),
                parse_with_default_port(address, scheme == "https" ? 443 : 80));

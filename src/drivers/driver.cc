@@ -20,26 +20,26 @@ Result<const DriverFactory*> load_plugin(const std::filesystem::path& path) {
   // Never closed: a client library may have started threads of its own.
   void* library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) {
-    return Error{fmt::format("plug-in cannot be loaded: {}", ::dlerror())};
+    return Error::io("plug-in cannot be loaded: {}", ::dlerror());
   }
   const auto entry = reinterpret_cast<decltype(&raftperf_driver)>(::dlsym(library, kPluginSymbol));
   if (entry == nullptr) {
-    return Error{
-        fmt::format("{} is not a driver plug-in: it exports no {}", path.string(), kPluginSymbol)};
+    return Error::invalid("{} is not a driver plug-in: it exports no {}", path.string(),
+                          kPluginSymbol);
   }
   const DriverFactory* factory = entry();
   if (factory == nullptr) {
-    return Error{fmt::format("{} offers no driver", path.string())};
+    return Error::invalid("{} offers no driver", path.string());
   }
   // First of all: what follows in the structure may differ between interfaces.
   if (factory->abi != kPluginAbi) {
-    return Error{
-        fmt::format("{} was built for plug-in interface {}, this raftperf has {}: build "
-                    "it again",
-                    path.string(), factory->abi, kPluginAbi)};
+    return Error::unsupported(
+        "{} was built for plug-in interface {}, this raftperf has {}: build "
+        "it again",
+        path.string(), factory->abi, kPluginAbi);
   }
   if (factory->create == nullptr) {
-    return Error{fmt::format("{} offers no driver", path.string())};
+    return Error::invalid("{} offers no driver", path.string());
   }
   return factory;
 }
@@ -71,8 +71,8 @@ Result<const DriverFactory*> find_driver(const std::string& protocol,
   }
   const auto known = known_protocols(plugin_dir);
   if (std::find(known.begin(), known.end(), protocol) == known.end()) {
-    return Error{fmt::format("no driver for protocol '{}' in {}{}", protocol, plugin_dir.string(),
-                             did_you_mean(protocol, known))};
+    return Error::not_found("no driver for protocol '{}' in {}{}", protocol, plugin_dir.string(),
+                            did_you_mean(protocol, known));
   }
   return load_plugin(plugin_dir / fmt::format("{}{}{}", kPluginPrefix, protocol, kPluginSuffix));
 }

@@ -27,9 +27,10 @@ struct KeyFormat {
   [[nodiscard]] Result<std::size_t> digits(std::size_t prefix_bytes) const {
     const std::size_t needed = prefix_bytes + std::to_string(max).size();
     if (size != 0 && size < needed) {
-      return Error{fmt::format(
-          "--key-size {}: too small for a prefix of {} bytes and the key's number; use at least {}",
-          size, prefix_bytes, needed)};
+      return Error::invalid(
+                 "--key-size {}: too small for a prefix of {} bytes and the key's number", size,
+                 prefix_bytes)
+          .advise("use at least {}", needed);
     }
     return size == 0 ? 0 : size - prefix_bytes;
   }
@@ -38,8 +39,8 @@ struct KeyFormat {
 /// For `DriverConfig::read_values`: a payload needs `bytes` to identify its write.
 inline Result<void> check_identifiable(const DriverConfig& config, std::uint32_t bytes) {
   if (config.read_values && config.operation == OperationKind::kSet && config.value_size < bytes) {
-    return Error{fmt::format("--value-size {}: too small for --check linearizable; use at least {}",
-                             config.value_size, bytes)};
+    return Error::invalid("--value-size {}: too small for --check linearizable", config.value_size)
+        .advise("use at least {}", bytes);
   }
   return {};
 }
@@ -54,8 +55,8 @@ inline std::uint64_t digest_of(std::string_view value, std::size_t size) noexcep
 }
 
 inline Error compares_versions() {
-  return Error{
-      "--check linearizable: this profile compares versions, not values; use --profile native"};
+  return Error::invalid("--check linearizable: this profile compares versions, not values")
+      .advise("use --profile native");
 }
 
 }  // namespace raftperf::drivers

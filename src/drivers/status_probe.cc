@@ -26,7 +26,7 @@ class PortProbe final : public StatusProbe {
   /// Writes nothing: a client's request is all that these servers know.
   Result<void> write(Timeout /*timeout*/) override { return {}; }
   Result<void> transfer_leader(int /*node*/, Timeout /*timeout*/) override {
-    return Error{fmt::format("{} does not report its leader", net::to_string(endpoint_))};
+    return Error::unsupported("{} does not report its leader", net::to_string(endpoint_));
   }
 
  private:
@@ -76,8 +76,8 @@ Result<Probes> make_probes(const StatusSource& source, const Endpoints& endpoint
     return make(source, endpoints);
   }
   const std::vector<std::string> known = drivers::status_protocols();
-  return Error{fmt::format("protocol '{}' has no status probe; allowed: {}{}", source.protocol,
-                           fmt::join(known, ", "), did_you_mean(source.protocol, known))};
+  return Error::unsupported("protocol '{}' has no status probe", source.protocol)
+      .advise("allowed: {}{}", fmt::join(known, ", "), did_you_mean(source.protocol, known));
 }
 
 }  // namespace raftperf::cluster

@@ -117,7 +117,7 @@ class StatusProbe {
   /// from the keys below the source's prefix. `timeout` is for each request.
   virtual Result<wire::AppliedWrites> applied_writes(std::uint64_t /*stream*/,
                                                      Timeout /*timeout*/) {
-    return Error{"this protocol cannot list writes"};
+    return Error::unsupported("this protocol cannot list writes");
   }
 
   /// Creates what must exist before clients can write below the source's prefix.
@@ -155,7 +155,9 @@ class StatusProbe {
   virtual Result<void> read(Timeout /*timeout*/) { return unsupported(); }
 
  private:
-  static Error unsupported() { return Error{"this protocol cannot change its members"}; }
+  static Error unsupported() {
+    return Error::unsupported("this protocol cannot change its members");
+  }
 };
 
 using Probes = std::vector<std::unique_ptr<StatusProbe>>;

@@ -119,9 +119,9 @@ Result<void> drive(load::Worker& worker, drivers::Driver& driver, const KeyQueue
       return {};
     }
     if (now - std::max(start, queue.last_success) > pass.patience) {
-      return Error{fmt::format("no {} succeeded for {}, after {} of {} keys",
-                               pass.read ? "read" : "write", format_duration(pass.patience),
-                               queue.finished, pass.count)};
+      return Error::unavailable("no {} succeeded for {}, after {} of {} keys",
+                                pass.read ? "read" : "write", format_duration(pass.patience),
+                                queue.finished, pass.count);
     }
     if (now >= report_at && pass.progress) {
       pass.progress(queue.finished);
@@ -131,7 +131,7 @@ Result<void> drive(load::Worker& worker, drivers::Driver& driver, const KeyQueue
       pacer.wait(next, driver.wait_descriptor(), clock);
     }
   }
-  return Error{"interrupted"};
+  return Error::interrupted("interrupted");
 }
 
 }  // namespace
@@ -158,9 +158,10 @@ Result<std::uint64_t> visit_keys(const RunPlan& plan, const drivers::DriverFacto
   TRY_ASSIGN(const drivers::DriverPtr driver, factory.create(config));
   TRY(driver->connect(sink));
   if (const auto driven = drive(worker, *driver, *queue, signals, pass); !driven) {
-    return Error{sink.refusal().lasts ? fmt::format("the server replied \"{}\"; {}",
-                                                    sink.refusal().words, driven.error())
-                                      : driven.error()};
+    return Error::unavailable(
+        sink.refusal().lasts
+            ? fmt::format("the server replied \"{}\"; {}", sink.refusal().words, driven.error())
+            : driven.error());
   }
   return queue->unknown;
 }

@@ -95,9 +95,9 @@ Result<void> require_all_connections(const Threads& threads, const RunPlan& plan
   if (total.connections_live * nodes >= total.connections_asked * (nodes - plan.nodes_down)) {
     return {};
   }
-  return Error{fmt::format("{} of {} connections could be made{}{}", total.connections_live,
-                           total.connections_asked, total.trouble.empty() ? "" : ": ",
-                           total.trouble)};
+  return Error::unavailable("{} of {} connections could be made{}{}", total.connections_live,
+                            total.connections_asked, total.trouble.empty() ? "" : ": ",
+                            total.trouble);
 }
 
 /// Workers that have all their connections. A server that has only just started may drop some, so
@@ -121,7 +121,7 @@ Result<Threads> connect_workers(RunPlan plan, const Timing& timing,
       return threads;
     }
     if (is_last) {
-      return Error{all.error()};
+      return all.failure();
     }
     std::this_thread::sleep_for(kConnectAgainAfter);
   }

@@ -73,23 +73,23 @@ Result<void> check(const RunPlan& plan) {
   TRY(timing_of(plan.mode, plan.schedule));
   const std::uint32_t workers = plan.all_workers();
   if (plan.outstanding < workers) {
-    return Error{fmt::format("{} {} cannot be shared by {} workers", plan.outstanding,
-                             plan.mode == load::LoadMode::kClosed ? "threads" : "slots in flight",
-                             workers)};
+    return Error::invalid("{} {} cannot be shared by {} workers", plan.outstanding,
+                          plan.mode == load::LoadMode::kClosed ? "threads" : "slots in flight",
+                          workers);
   }
   if (plan.mode == load::LoadMode::kOpen && plan.schedule.burst > plan.outstanding / workers) {
-    return Error{fmt::format(
+    return Error::invalid(
         "a burst of {} is above the in-flight cap of {} per worker: every burst would overflow "
         "the cap",
-        plan.schedule.burst, plan.outstanding / workers)};
+        plan.schedule.burst, plan.outstanding / workers);
   }
   const std::uint64_t rate = plan.schedule.highest_rate().count / load::MicroHertz::kPerHertz;
   if (plan.mode == load::LoadMode::kOpen && rate > kPerWorkerMax * workers) {
-    return Error{fmt::format("a rate of {}/s is more than {} can count: {}/s each", rate,
-                             workers == 1 ? "one worker" : "these workers", kPerWorkerMax)};
+    return Error::invalid("a rate of {}/s is more than {} can count: {}/s each", rate,
+                          workers == 1 ? "one worker" : "these workers", kPerWorkerMax);
   }
   if (plan.outstanding / workers >= load::OperationId::kSlotsMax) {
-    return Error{fmt::format("at most {} in flight per worker", load::OperationId::kSlotsMax - 1)};
+    return Error::invalid("at most {} in flight per worker", load::OperationId::kSlotsMax - 1);
   }
   return {};
 }

@@ -63,7 +63,7 @@ void WorkerThread::join() {
 void WorkerThread::run(const drivers::DriverFactory& factory) {
   auto driver = factory.create(options_.driver);
   if (!driver) {
-    connected_.set_value(Error{driver.error()});
+    connected_.set_value(driver.failure());
     return;
   }
   load::CompletionSink sink(*worker_);

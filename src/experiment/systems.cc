@@ -28,8 +28,8 @@ Result<std::vector<std::string>> distinct_systems(const std::vector<std::string>
     if (is_new) {
       distinct.push_back(system);
     } else if (earlier->second != system) {
-      return Error{fmt::format("{} and {} are both named {}; change `name` in one description",
-                               earlier->second, system, earlier->first)};
+      return Error::invalid("{} and {} are both named {}", earlier->second, system, earlier->first)
+          .advise("change `name` in one description");
     }
   }
   return distinct;

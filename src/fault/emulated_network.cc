@@ -124,7 +124,7 @@ Result<void> EmulatedNetwork::set_round_trips(const RoundTrips& round_trips) {
   for (const auto& [link, round_trip] : with_client(round_trips, options_.nodes)) {
     if (const nanoseconds change = round_trip - before.at(link); change != 0ns) {
       TRY(delayed_.contains(link) ? add_delay(link, change)
-                                  : Error{"a direct link cannot be delayed"});
+                                  : Error::unsupported("a direct link cannot be delayed"));
     }
   }
   options_.round_trips = round_trips;

@@ -54,7 +54,7 @@ record::ReturnRecord return_of(const SnapshotWatch& watch, const record::FaultRe
 
 Result<void> prepare_faults(const Schedule& schedule, const Controls& controls) {
   if (controls.monitor == nullptr && needs(schedule, &Needs::leader)) {
-    return Error{"the nodes do not report their leader"};
+    return Error::unsupported("the nodes do not report their leader");
   }
   std::set<std::pair<const Kind*, std::string>> prepared;
   for (const Fault& fault : schedule) {

@@ -72,9 +72,9 @@ Result<void> check_kind(std::string_view kind) {
     known.insert(known.end(), {row.name, row.name.substr(0, row.name.rfind('-'))});
   }
   const std::string hint = did_you_mean(kind, known);
-  return Error{
-      fmt::format("{} is no kind of fault{}", in_quotes(kind),
-                  hint.empty() ? "; use a fault's name or words of it, such as power-loss" : hint)};
+  return Error::invalid(
+      "{} is no kind of fault{}", in_quotes(kind),
+      hint.empty() ? "; use a fault's name or words of it, such as power-loss" : hint);
 }
 
 bool needs(const Schedule& schedule, bool Needs::*need) {

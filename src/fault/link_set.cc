@@ -71,16 +71,15 @@ Result<LinkPattern::End> LinkPattern::parse_end(std::string_view text) {
   if (number > 0 && word == "follower") {
     return End{.kind = End::Kind::kAfterLeader, .number = number};
   }
-  return Error{fmt::format(
-      "unknown node {}; use a number, leader, follower1, follower2 and so on, followers or all",
-      in_quotes(text))};
+  return Error::invalid("unknown node {}", in_quotes(text))
+      .advise("use a number, leader, follower1, follower2 and so on, followers or all");
 }
 
 Result<LinkPattern::Term> LinkPattern::parse_term(std::string_view text) {
   constexpr std::string_view kOneWay = "-to-";
   const std::size_t dash = text.find('-');
   if (dash == std::string_view::npos) {
-    return Error{"expected links as A-B, or A-to-B for one direction, joined by '+'"};
+    return Error::invalid("expected links as A-B, or A-to-B for one direction, joined by '+'");
   }
   Term term{.both_ways = !text.substr(dash).starts_with(kOneWay)};
   TRY_ASSIGN(term.from, parse_end(text.substr(0, dash)));
@@ -88,7 +87,7 @@ Result<LinkPattern::Term> LinkPattern::parse_term(std::string_view text) {
   const bool is_single =
       term.to.kind == End::Kind::kNode || term.to.kind == End::Kind::kAfterLeader;
   if (is_single && term.from.kind == term.to.kind && term.from.number == term.to.number) {
-    return Error{fmt::format("{} is no link; name two different nodes", in_quotes(text))};
+    return Error::invalid("{} is no link", in_quotes(text)).advise("name two different nodes");
   }
   return term;
 }

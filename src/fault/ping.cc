@@ -74,7 +74,7 @@ Result<std::chrono::nanoseconds> ping(const PingEnd& from, const PingEnd& to, in
     times.push_back(*there + *back);
   }
   if (times.empty()) {
-    return Error{"no response from " + to.address + " in the emulated network"};
+    return Error::unavailable("no response from " + to.address + " in the emulated network");
   }
   std::ranges::sort(times);
   return times[times.size() / 2];

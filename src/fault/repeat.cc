@@ -35,14 +35,15 @@ Result<void> check_interval(const Fault& fault) {
   }
   const std::chrono::nanoseconds interval = interval_of(fault).value_or(0ns);
   if (interval < 100ms) {
-    return Error{"expected an interval of at least 100ms after '/'"};
+    return Error::invalid("expected an interval of at least 100ms after '/'");
   }
   if (!fault.length && fault.kind().heals) {
-    return Error{"a repeated fault needs a duration"};
+    return Error::invalid("a repeated fault needs a duration");
   }
   return fault.length.value_or(0ns) < interval
              ? Result<void>()
-             : Error{"the interval counts from start to start; make it longer than the duration"};
+             : Error::invalid("the interval counts from start to start")
+                   .advise("make it longer than the duration");
 }
 
 Result<Schedule> with_repetitions(Schedule schedule, std::chrono::nanoseconds window) {
@@ -52,8 +53,8 @@ Result<Schedule> with_repetitions(Schedule schedule, std::chrono::nanoseconds wi
     while (interval && fault.at < window &&
            *interval < window - fault.at - fault.length.value_or(0ns)) {
       if (added.size() == kRepetitionsMax) {
-        return Error{fmt::format("a run takes at most {} repetitions; lengthen the interval",
-                                 kRepetitionsMax)};
+        return Error::invalid("a run takes at most {} repetitions", kRepetitionsMax)
+            .advise("lengthen the interval");
       }
       fault.at += *interval;
       added.push_back(fault);

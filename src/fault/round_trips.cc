@@ -15,7 +15,7 @@ namespace {
 constexpr std::chrono::milliseconds kRoundTripMax{400};
 
 Error invalid_rtt(const std::string& problem) {
-  return Error{problem + " (examples: 0.4ms or 0.4ms,0-2:30ms,1-2:30ms)"};
+  return Error::invalid(problem + " (examples: 0.4ms or 0.4ms,0-2:30ms,1-2:30ms)");
 }
 
 Result<Link> parse_link(std::string_view text, int nodes) {

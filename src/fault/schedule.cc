@@ -19,9 +19,9 @@ constexpr std::chrono::seconds kRecoversWithin{10};
 constexpr std::chrono::hours kYear{8760};
 
 Error invalid(const Name& name, std::string_view problem) {
-  return Error{fmt::format("{} (example: {}{}{}@5s{})", problem, name.name,
-                           name.example.empty() ? "" : ":", name.example,
-                           name.kind->heals ? "+1s" : "")};
+  return Error::invalid("{} (example: {}{}{}@5s{})", problem, name.name,
+                        name.example.empty() ? "" : ":", name.example,
+                        name.kind->heals ? "+1s" : "");
 }
 
 Result<Name> find_name(std::string_view text) {
@@ -45,18 +45,18 @@ Result<void> read_times(std::string_view times, Fault& fault) {
   const std::size_t plus = times.find('+');
   const auto at = parse_duration(times.substr(0, plus));
   if (!at) {
-    return Error{"expected a start time after '@'"};
+    return Error::invalid("expected a start time after '@'");
   }
   fault.at = *at;
   if (plus == std::string_view::npos) {
     return {};
   }
   if (!fault.kind().heals) {
-    return Error{"this fault takes no duration"};
+    return Error::invalid("this fault takes no duration");
   }
   const auto length = parse_duration(times.substr(plus + 1));
   if (!length) {
-    return Error{"expected a duration after '+'"};
+    return Error::invalid("expected a duration after '+'");
   }
   fault.length = std::min<std::chrono::nanoseconds>(*length, kYear);  // Keeps sums in range.
   return {};
@@ -93,7 +93,7 @@ Result<Fault> parse_fault(std::string_view text) {
 /// Makes the faults since the previous `recover` an episode.
 Result<void> end_episode(std::string_view entry, int episode, Schedule& schedule) {
   const auto refusal = [](std::string_view problem) {
-    return Error{fmt::format("{} (example: kill-leader@1s+1s,recover:5s)", problem)};
+    return Error::invalid("{} (example: kill-leader@1s+1s,recover:5s)", problem);
   };
   const auto limit = entry == kRecover ? Result<std::chrono::nanoseconds>(kRecoversWithin)
                      : entry[kRecover.size()] == ':'
@@ -148,13 +148,14 @@ Result<Schedule> parse_schedule(std::string_view text) {
     }
     TRY_ASSIGN(Fault fault, parse_fault(entry));
     if (episode > 0 && interval_of(fault)) {
-      return Error{"a fault after recover takes no interval; write its episode several times"};
+      return Error::invalid("a fault after recover takes no interval")
+          .advise("write its episode several times");
     }
     fault.episode = episode;
     schedule.push_back(std::move(fault));
   }
   if (schedule.size() > kFaultsMax) {
-    return Error{fmt::format("a run takes at most {} faults", kFaultsMax)};
+    return Error::invalid("a run takes at most {} faults", kFaultsMax);
   }
   std::ranges::stable_sort(schedule, {}, start_of);
   return schedule;
@@ -170,15 +171,15 @@ bool lasts_throughout(const Schedule& schedule, std::chrono::nanoseconds window)
 Result<void> check_schedule(const Schedule& schedule, std::chrono::nanoseconds window, int nodes) {
   for (auto fault = schedule.begin(); fault != schedule.end(); ++fault) {
     if (fault->at >= window) {
-      return Error{
-          fmt::format("the run measures for {} s only; start the fault earlier or raise --measure",
-                      std::chrono::duration<double>(window).count())};
+      return Error::invalid("the run measures for {} s only",
+                            std::chrono::duration<double>(window).count())
+          .advise("start the fault earlier or raise --measure");
     }
     if (nodes == 1 && (fault->target() == Target::kFollower || fault->kind().needs.network())) {
-      return Error{"a cluster of one node has no follower"};
+      return Error::invalid("a cluster of one node has no follower");
     }
     if (fault->target() == Target::kNode && fault->node() >= nodes) {
-      return Error{fmt::format("there is no node {}; use 0 to {}", fault->node(), nodes - 1)};
+      return Error::invalid("there is no node {}", fault->node()).advise("use 0 to {}", nodes - 1);
     }
     if (fault->kind().check != nullptr) {
       TRY(fault->kind().check(*fault, nodes));
@@ -186,8 +187,8 @@ Result<void> check_schedule(const Schedule& schedule, std::chrono::nanoseconds w
     nodes += fault->kind().needs.spare_node ? 1 : 0;
     for (auto earlier = schedule.begin(); earlier != fault; ++earlier) {
       if (conflict(*earlier, *fault)) {
-        return Error{fmt::format("{} overlaps {}; let the first end before the second starts",
-                                 earlier->text, fault->text)};
+        return Error::invalid("{} overlaps {}", earlier->text, fault->text)
+            .advise("let the first end before the second starts");
       }
     }
   }

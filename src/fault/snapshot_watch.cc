@@ -35,7 +35,7 @@ Result<std::uint64_t> SnapshotWatch::position(std::size_t node) const {
   }
   const cluster::MetricsSource& metrics = source_.metrics;
   if (metrics.snapshots_installed.empty()) {
-    return Error{"the description names no log line or metric for it"};
+    return Error::unsupported("the description names no log line or metric for it");
   }
   net::Endpoint address = source_.clients.at(node);
   address.port = static_cast<std::uint16_t>(address.port + metrics.port_offset);
@@ -50,7 +50,7 @@ Result<std::uint64_t> SnapshotWatch::matches_since(const Mark& mark, std::uint64
   TRY_ASSIGN(const auto pattern, cluster::LogPattern::compile(source_.log_pattern));
   const std::uint64_t start = std::min(*mark.position, end);
   if (end - start > kLogReadMax) {
-    return Error{"the node logged more than 64 MiB meanwhile"};
+    return Error::bad_response("the node logged more than 64 MiB meanwhile");
   }
   std::string text;
   while (start + text.size() < end) {

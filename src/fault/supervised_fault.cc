@@ -19,7 +19,7 @@ Result<SupervisedFault> SupervisedFault::apply(const cluster::Keepers& keepers,
   for (const auto& [node, command] : commands) {
     const auto& keeper = keepers.nodes.at(static_cast<std::size_t>(node));
     if (!keeper) {
-      return Error{fmt::format("node{} has no supervisor", node)};
+      return Error::unsupported("node{} has no supervisor", node);
     }
     fault.parts_.push_back({.node = node, .keeper = *keeper});
   }
@@ -36,7 +36,7 @@ Result<void> SupervisedFault::send(Part& part, const std::string& token,
              cluster::ask_keeper(part.keeper, part.connection,
                                  fmt::format("fault {} {}", token, command), kTimeout));
   return response == cluster::kKeeperDone ? Result<void>()
-                                          : Error{fmt::format("node{}: {}", part.node, response)};
+                                          : Error::unavailable("node{}: {}", part.node, response);
 }
 
 Result<SupervisedFault> SupervisedFault::apply_to_all(const cluster::Keepers& keepers,
@@ -81,7 +81,7 @@ Result<std::map<int, std::uint64_t>> SupervisedFault::undo_each() {
     TRY(responses[i]);
     const auto count = parse_digits<std::uint64_t>(*responses[i]);
     if (!count) {
-      return Error{fmt::format("node{}: {}", parts[i].node, *responses[i])};
+      return Error::unavailable("node{}: {}", parts[i].node, *responses[i]);
     }
     affected[parts[i].node] = *count;
   }

@@ -79,7 +79,7 @@ Result<std::string> run_access_script(Host& host, const char* script,
   auto output = host.output_of(fmt::format("sh -c {} sh {}",
                                            shell_word(std::string(kMakeAccessDirectory) + script),
                                            command_line(arguments)));
-  return output ? std::move(output) : Error{"cannot connect the clients: " + output.error()};
+  return output ? std::move(output) : output.failure().prefixed("cannot connect the clients: ");
 }
 
 }  // namespace

@@ -51,7 +51,7 @@ class ClientRun {
                       .about = Json::object()};
     if (const auto started = ask(client_, "start", to_json(job), nullptr); !started) {
       (void)client_.output_of("rm -f " + file);
-      return Error{started.error()};
+      return started.failure();
     }
     return {};
   }
@@ -174,9 +174,9 @@ class Homecoming {
       home = home ? move_to(entry, target) : home;
     }
     if (!home) {
-      return Error{
-          fmt::format("{}; the record is still on {}; `raftperf fleet collect` tries again",
-                      home.error(), client_.machine().name)};
+      return home.failure().advise(
+          "the record is still on {}; `raftperf fleet collect` tries again",
+          client_.machine().name);
     }
     fs::remove_all(stage, code);
     folders_.insert(folders_.end(), folders.begin(), folders.end());
@@ -228,7 +228,7 @@ class Homecoming {
       done = output_of({"tar", "-C", stage.string(), "-xzf", archive.string()});
     }
     fs::remove(archive, code);
-    return done ? Result<void>() : Error{done.error()};
+    return done ? Result<void>() : done.failure();
   }
 
   Host& client_;
@@ -258,7 +258,7 @@ Result<ClientRunResult> run_client(Host& client, const ClientRunOptions& options
   TRY(homecoming.bring_all(options.places, Homecoming::Running::kIsLeftAlone));
   if (!status) {  // A record that is home is worth more than how its run ended.
     if (homecoming.folders().empty()) {
-      return Error{status.error()};
+      return status.failure();
     }
     options.notice(status.error());
   }

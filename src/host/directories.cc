@@ -46,23 +46,21 @@ Result<void> check_medium(const fs::path& directory, DataMedium medium) {
   }
   const bool in_memory = info.f_type == TMPFS_MAGIC || info.f_type == RAMFS_MAGIC;
   if (medium == DataMedium::kTmpfs && info.f_type != TMPFS_MAGIC) {
-    return Error{fmt::format("{} is not on tmpfs, which the memory class needs; mount one there",
-                             directory.string())};
+    return Error::invalid("{} is not on tmpfs, which the memory class needs", directory.string())
+        .advise("mount one there");
   }
   if (medium == DataMedium::kDisk && in_memory) {
-    return Error{
-        fmt::format("{} is in memory (tmpfs): nothing there is durable; choose a "
-                    "directory on a disk",
-                    directory.string())};
+    return Error::invalid("{} is in memory (tmpfs): nothing there is durable", directory.string())
+        .advise("choose a directory on a disk");
   }
   const auto block = static_cast<std::uint64_t>(info.f_bsize);
   const std::uint64_t free_bytes = info.f_bavail * block;
   const bool unlimited = info.f_blocks == 0;  // A tmpfs mounted with size=0.
   if (!unlimited && free_bytes < kFreeBytesMin) {
-    return Error{fmt::format(
+    return Error::io(
         "{} has {} MiB free, a cluster needs {} MiB{}", directory.parent_path().string(),
         free_bytes >> 20U, kFreeBytesMin >> 20U,
-        medium == DataMedium::kTmpfs ? "; in a container give /dev/shm more (--shm-size 1g)" : "")};
+        medium == DataMedium::kTmpfs ? "; in a container give /dev/shm more (--shm-size 1g)" : "");
   }
   return {};
 }
@@ -94,9 +92,8 @@ Result<fs::path> state_directory() {
     path = from_environment("HOME") / ".local/state" / own_folder();
   }
   if (!path.is_absolute()) {
-    return Error{
-        "no directory for cluster state; set RAFTPERF_STATE_DIR to an absolute path, "
-        "e.g. /var/tmp/raftperf"};
+    return Error::io("no directory for cluster state")
+        .advise("set RAFTPERF_STATE_DIR to an absolute path, e.g. /var/tmp/raftperf");
   }
   return path.lexically_normal();
 }
@@ -144,8 +141,8 @@ std::map<std::string, std::uint64_t> free_bytes_here() {
 
 Result<void> remove_tree(const fs::path& directory) {
   if (!directory.is_absolute() || std::distance(directory.begin(), directory.end()) <= kDepthMin) {
-    return Error{
-        fmt::format("refusing to remove {}: not a raftperf data directory", directory.string())};
+    return Error::invalid("refusing to remove {}: not a raftperf data directory",
+                          directory.string());
   }
   std::error_code code;
   do {  // Another raftperf may be removing the same files.

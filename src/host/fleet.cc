@@ -96,9 +96,9 @@ Result<Inventory> read_inventory(const fs::path& env_file, const fs::path& root)
         machine(variables, fmt::format("NODE{}", number), fmt::format("node{}", number - 1));
     const auto same = std::ranges::find(inventory.nodes, node.inside, &Machine::inside);
     if (same != inventory.nodes.end()) {
-      return Error{fmt::format("{}: NODE{} and NODE{} are one machine, {}; each node has its own",
-                               env_file.string(), same - inventory.nodes.begin() + 1, number,
-                               node.inside)};
+      return Error::invalid("{}: NODE{} and NODE{} are one machine, {}", env_file.string(),
+                            same - inventory.nodes.begin() + 1, number, node.inside)
+          .advise("each node has its own");
     }
     inventory.nodes.push_back(std::move(node));
   }
@@ -111,29 +111,30 @@ Result<Inventory> read_inventory(const fs::path& env_file, const fs::path& root)
   for (std::size_t number = inventory.more_clients.size() + 3; number <= kClientNumberMax;
        ++number) {
     if (!variables[fmt::format("CLIENT{}", number)].empty()) {
-      return Error{fmt::format("{}: CLIENT{} without CLIENT{}; number the clients without a gap",
-                               env_file.string(), number, inventory.more_clients.size() + 2)};
+      return Error::invalid("{}: CLIENT{} without CLIENT{}", env_file.string(), number,
+                            inventory.more_clients.size() + 2)
+          .advise("number the clients without a gap");
     }
   }
   if (inventory.nodes.empty() || inventory.client.address.empty()) {
-    return Error{fmt::format(
+    return Error::invalid(
         "{} has no {}: `make env` writes it after `make deploy`, `raftperf fleet local up` "
         "starts a fleet on this machine",
-        env_file.string(), inventory.nodes.empty() ? "fleet (NODE1)" : "client (CLIENT)")};
+        env_file.string(), inventory.nodes.empty() ? "fleet (NODE1)" : "client (CLIENT)");
   }
   inventory.topology = variables["FLEET"];
   inventory.ssh_user = variables["SSH_USER"];
   inventory.ssh_key = variables["SSH_KEY"];
   auto options = split_words(variables["SSH_OPTS"]);
   if (!options) {
-    return Error{fmt::format("{}: SSH_OPTS {}", env_file.string(), options.error())};
+    return options.failure().prefixed("{}: SSH_OPTS ", env_file.string());
   }
   inventory.ssh_options = *std::move(options);
   inventory.directory = fleet_directory(env_file);
   const std::string& managed = variables["FLEET_MANAGED"];
   if (!managed.empty() && managed != "0" && managed != "1") {
-    return Error{
-        fmt::format("{}: invalid FLEET_MANAGED={}; use 1 or 0", env_file.string(), managed)};
+    return Error::invalid("{}: invalid FLEET_MANAGED={}", env_file.string(), managed)
+        .advise("use 1 or 0");
   }
   inventory.is_managed = managed == "1";
   if (inventory.is_managed) {
@@ -454,7 +455,7 @@ Result<std::vector<Facts>> ask_facts(const Hosts& hosts, const Interrupted& inte
       return facts;
     }
     if (interrupted && interrupted()) {
-      return Error{"interrupted"};
+      return Error::interrupted("interrupted");
     }
     if (std::chrono::steady_clock::now() >= deadline) {
       return hosts[static_cast<std::size_t>(booting - facts.begin())]->error(

@@ -57,7 +57,7 @@ Result<FullDisk> FullDisk::fill(const fs::path& root) {
   struct stat outer {};
   if (::lstat(root.c_str(), &inner) != 0 || ::stat(root.parent_path().c_str(), &outer) != 0 ||
       !S_ISDIR(inner.st_mode) || inner.st_dev == outer.st_dev) {
-    return Error{"the node has no file system of its own"};
+    return Error::unsupported("the node has no file system of its own");
   }
   FullDisk disk(root);
   TRY_ASSIGN(const auto space, space_of(root));

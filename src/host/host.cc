@@ -53,8 +53,8 @@ Result<fs::path> socket_folder() {
   struct stat info {};
   if (::lstat(folder.c_str(), &info) != 0 || !S_ISDIR(info.st_mode) || info.st_uid != ::getuid() ||
       (info.st_mode & 077U) != 0) {
-    return Error{
-        fmt::format("{} must be a directory that only you can access; remove it", folder.string())};
+    return Error::invalid("{} must be a directory that only you can access", folder.string())
+        .advise("remove it");
   }
   sweep(folder);
   return folder;
@@ -215,7 +215,7 @@ Result<void> Host::await(const Interrupted& interrupted) {
     return {};
   }
   if (interrupted && interrupted()) {
-    return Error{"interrupted"};
+    return Error::interrupted("interrupted");
   }
   return error(is_busy(said) ? fmt::format("connected, but SSH login did not complete within {} s",
                                            kLoginTimeout.count())
@@ -259,14 +259,13 @@ std::string Host::explain(const std::string& ssh_said) const {
 
 Result<std::string> Host::output_of(const std::string& line, const CommandOptions& options) {
   if (!problem_.empty()) {
-    return Error{problem_};
+    return Error::unavailable(problem_);
   }
   std::vector<std::string> arguments = ssh_;
   arguments.insert(arguments.end(), {target_, line});
   auto result = run_command(arguments, options);
   if (!result) {
-    return options.interrupted && options.interrupted() ? Error{result.error()}
-                                                        : error(result.error());
+    return options.interrupted && options.interrupted() ? result.failure() : error(result.error());
   }
   if (result->status == kConnectionLost) {
     return error("the connection was lost: " + explain(result->error));
@@ -279,8 +278,8 @@ Result<std::string> Host::output_of(const std::string& line, const CommandOption
 }
 
 Error Host::error(const std::string& message) const {
-  return Error{jobs_ ? message
-                     : fmt::format("{} ({}): {}", machine_.name, machine_.address, message)};
+  return Error::unavailable(
+      jobs_ ? message : fmt::format("{} ({}): {}", machine_.name, machine_.address, message));
 }
 
 Result<Hosts> connect(const Inventory& inventory, const std::vector<Machine>& machines,
@@ -295,7 +294,7 @@ Result<Hosts> connect(const Inventory& inventory, const std::vector<Machine>& ma
   for (const auto& host : hosts) {
     if (auto ready = host->await_boot(deadline, interrupted); !ready) {
       if (unreached == Unreached::kIsAnError || (interrupted && interrupted())) {
-        return Error{ready.error()};
+        return ready.failure();
       }
       host->leave_out(ready.error());
     }
@@ -316,7 +315,7 @@ Result<Json> ask(Host& host, const std::string& verb, const Json& request,
   if (!output) {
     return output.error().ends_with(fmt::format("exit status {}", kNotFound))
                ? host.error("raftperf is not installed; push a system first")
-               : Error{output.error()};
+               : output.failure();
   }
   Json given = Json::parse(*output, nullptr, false);
   if (given.is_discarded()) {

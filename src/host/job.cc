@@ -76,20 +76,20 @@ Result<void> check_port(const net::Endpoint& endpoint) {
   }
   const auto owner = find_port_owner(endpoint.port);
   if (!owner) {
-    return Error{
-        fmt::format("port {} is held by a connection, perhaps one that has just closed; wait a "
-                    "minute, or choose a port base below 32768",
-                    endpoint.port)};
+    return Error::conflict("port {} is held by a connection, perhaps one that has just closed",
+                           endpoint.port)
+        .advise("wait a minute, or choose a port base below 32768");
   }
   if (owner->pid < 0) {
-    return Error{
-        fmt::format("port {} is taken by a program that cannot be seen from here (another user's, "
-                    "or in another container); choose another port base",
-                    endpoint.port)};
+    return Error::conflict(
+               "port {} is taken by a program that cannot be seen from here (another user's, or in "
+               "another container)",
+               endpoint.port)
+        .advise("choose another port base");
   }
-  return Error{
-      fmt::format("port {} is taken by pid {} ({}); stop that program or choose another port base",
-                  endpoint.port, owner->pid, owner->command)};
+  return Error::conflict("port {} is taken by pid {} ({})", endpoint.port, owner->pid,
+                         owner->command)
+      .advise("stop that program or choose another port base");
 }
 
 /// Ends the processes of a job: how its program came to its end. `spec` was read from the folder
@@ -108,8 +108,8 @@ Result<std::string> end_processes(const JobFolder& job, const std::optional<JobS
     keeper->signal(SIGCONT);
     if (!keeper->ended(grace + kKillPatience) &&
         !(keeper->signal(SIGKILL) && keeper->ended(kKillPatience))) {
-      return Error{
-          fmt::format("the supervisor (pid {}) is still alive after SIGKILL", identity->pid)};
+      return Error::unavailable("the supervisor (pid {}) is still alive after SIGKILL",
+                                identity->pid);
     }
     keeper->reap();
   }
@@ -127,7 +127,7 @@ Result<std::string> end_processes(const JobFolder& job, const std::optional<JobS
   const Process leader = running ? *std::move(running) : Process::leaderless(*program);
   const StopOutcome outcome = stop_group(leader, grace);
   return outcome == StopOutcome::kStillAlive
-             ? Error{fmt::format("pid {} is {}", program->pid, to_string(outcome))}
+             ? Error::unavailable("pid {} is {}", program->pid, to_string(outcome))
              : Result<std::string>(std::string(to_string(outcome)));
 }
 
@@ -298,11 +298,10 @@ std::vector<std::string> Jobs::tidy() const {
 Result<void> Jobs::check_unclaimed(const std::string& name) const {
   const Json earlier = state(name);
   if (earlier.at("state") == "running") {
-    return Error{fmt::format("{} is already running as pid {}", name, earlier.value("pid", -1))};
+    return Error::conflict("{} is already running as pid {}", name, earlier.value("pid", -1));
   }
   if (const auto keeper = folder(name).process("keeper"); keeper && is_alive(*keeper)) {
-    return Error{
-        fmt::format("another raftperf (pid {}) is already starting {}", keeper->pid, name)};
+    return Error::conflict("another raftperf (pid {}) is already starting {}", keeper->pid, name);
   }
   return {};
 }
@@ -389,7 +388,7 @@ Result<Json> Jobs::await_ready(const JobSpec& spec, std::uint64_t log_offset,
     if (!job.read("program").is_null()) {
       const auto ready = announces_itself ? find_ready_line(job.log(), log_offset) : ReadyLine{};
       if (ready && announces_itself && ready->run_token != spec.run_token) {
-        return Error{fmt::format("{} printed a ready line without our run token", spec.name)};
+        return Error::bad_response("{} printed a ready line without our run token", spec.name);
       }
       if (ready) {
         Json answer = state(spec.name);
@@ -398,16 +397,16 @@ Result<Json> Jobs::await_ready(const JobSpec& spec, std::uint64_t log_offset,
       }
     }
     if (end.is_object() || !is_kept) {
-      return Error{fmt::format(
+      return Error::unavailable(
           "{} {}{}", spec.name,
           end.is_object() ? end.value("how", "") + " at its start" : "could not be started",
-          last_words(job))};
+          last_words(job));
     }
     if (interrupted && interrupted()) {
-      return Error{"interrupted while the cluster was starting"};
+      return Error::interrupted("interrupted while the cluster was starting");
     }
     if (Clock::now() >= deadline) {
-      return Error{fmt::format("{} printed no ready line in time{}", spec.name, last_words(job))};
+      return Error::unavailable("{} printed no ready line in time{}", spec.name, last_words(job));
     }
     pollfd waiting[2] = {{.fd = changes.get(), .events = POLLIN, .revents = 0},
                          {.fd = process->pidfd(), .events = POLLIN, .revents = 0}};
@@ -424,7 +423,7 @@ Result<Json> Jobs::stop(const std::string& name, std::optional<std::uint64_t> ru
   const bool had_ended = job.read("end").is_object();
   const auto outcome = end_processes(job, spec);
   if (!outcome) {
-    return Error{fmt::format("{}: {}", name, outcome.error())};
+    return outcome.failure().prefixed("{}: ", name);
   }
   Json answer = state(name);
   if (!had_ended && node_exit_from(answer).is_crash_at_stop()) {
@@ -450,18 +449,18 @@ Result<Json> Jobs::order(const std::string& name, const std::string& order,
   const auto spec = job.spec();
   const auto keeper = net::parse_endpoint(state(name).value("keeper", ""));
   if (!spec || !keeper) {
-    return Error{fmt::format("{} was never started", name)};
+    return Error::not_found("{} was never started", name);
   }
   // The supervisor would report success, and no new ready line would follow.
   if (const auto program = job.process("program");
       order == "start" && program && is_running(*program)) {
-    return Error{fmt::format("{} is already running; stop it first", name)};
+    return Error::conflict("{} is already running", name).advise("stop it first");
   }
   const std::uint64_t log_offset = size_of(job.log());
   TRY_ASSIGN(const auto answer,
              ask_keeper(*keeper, spec->word + " " + order, spec->grace + kKillPatience));
   if (answer != kKeeperDone) {
-    return Error{fmt::format("{}: {}", name, answer)};
+    return Error::unavailable("{}: {}", name, answer);
   }
   return order == "start" ? await_ready(*spec, log_offset, interrupted) : state(name);
 }
@@ -469,7 +468,7 @@ Result<Json> Jobs::order(const std::string& name, const std::string& order,
 Result<Json> Jobs::signal(const std::string& name, int number) const {
   const auto identity = folder(name).process("program");
   if (!identity || !is_running(*identity)) {
-    return Error{fmt::format("{} is not running", name)};
+    return Error::not_found("{} is not running", name);
   }
   TRY_ASSIGN(const auto process, Process::open(*identity));
   return Json{{"sent", process.signal(number)}};

@@ -139,7 +139,7 @@ class Keeper {
     const std::array<std::pair<std::string_view, std::string_view>, 2> values{
         {{"{member}", id}, {"{members}", order.substr(std::min(id.size() + 1, order.size()))}}};
     if (spec_.join_command.empty() || spec_.data.empty()) {
-      return Error{"this server cannot join a cluster"};
+      return Error::unsupported("this server cannot join a cluster");
     }
     if (process_) {  // Another fault's healing has started the old member again.
       end_as_told(true);

@@ -59,12 +59,12 @@ Result<std::string> ask_keeper(const net::Endpoint& keeper, const FileDescriptor
       continue;
     }
     if (ready <= 0) {
-      return Error{fmt::format("{} did not respond in time", net::to_string(keeper))};
+      return Error::unavailable("{} did not respond in time", net::to_string(keeper));
     }
     const ssize_t got = ::read(connection.get(), buffer, sizeof buffer);
     if (got <= 0 || text.size() > kAnswerMax) {
-      return Error{
-          fmt::format("{} closed the connection without a response", net::to_string(keeper))};
+      return Error::unavailable("{} closed the connection without a response",
+                                net::to_string(keeper));
     }
     text.append(buffer, static_cast<std::size_t>(got));
   }

@@ -267,7 +267,7 @@ class LocalFleetStart {
     for (const Json& job : jobs_.list()) {
       const std::string name = job.at("name");
       const auto done = started ? jobs_.order(name, "release", nullptr) : jobs_.stop(name);
-      started = started && !done ? Error{done.error()} : started;
+      started = started && !done ? done.failure() : started;
     }
     TRY(started);
     return inventory_;
@@ -302,7 +302,8 @@ class LocalFleetStart {
 
   Result<void> prepare() {
     if (::getuid() != 0) {
-      return Error{"a local fleet needs root: it makes network and process namespaces"};
+      return Error::unsupported(
+          "a local fleet needs root: it makes network and process namespaces");
     }
     if (options_.image.empty()) {
       TRY(find_program("sshd"));
@@ -319,7 +320,8 @@ class LocalFleetStart {
     }
     for (const Json& job : jobs_.list()) {
       if (job.at("state") == "running") {
-        return Error{"a local fleet is already running; `raftperf fleet local down` ends it"};
+        return Error::conflict("a local fleet is already running")
+            .advise("`raftperf fleet local down` ends it");
       }
     }
     TRY(remove_tree(directory_));
@@ -338,7 +340,7 @@ class LocalFleetStart {
       const auto made = output_of({"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "raftperf",
                                    "-f", (directory_ / file).string()});
       if (!made) {
-        return Error{fmt::format("ssh-keygen: {}", made.error())};
+        return made.failure().prefixed("ssh-keygen: ");
       }
     }
     return {};
@@ -440,7 +442,8 @@ Result<void> local_fleet_down(const fs::path& env_file, const fs::path& root) {
 Result<int> local_fleet_connect(const fs::path& jobs, const net::Endpoint& machine) {
   const auto process = JobFolder(jobs / kNetworkName).process("program");
   if (!process || !is_running(*process)) {
-    return Error{"the local fleet is not up; `raftperf fleet local up` starts one"};
+    return Error::not_found("the local fleet is not up")
+        .advise("`raftperf fleet local up` starts one");
   }
   TRY_ASSIGN(const auto network, network_of(process->pid));
   TRY(network.enter());
@@ -465,9 +468,9 @@ Result<int> local_fleet_process(const std::string& kind, const std::string& abou
                .keys = spec.at("keys").get<std::string>(),
                .image = spec.value("image", "")};
   } catch (const Json::exception&) {
-    return Error{
+    return Error::invalid(
         "raftperf: host machine: this is for `raftperf fleet local up`, which describes "
-        "a machine as JSON"};
+        "a machine as JSON");
   }
   return hold_machine(machine);
 }

@@ -69,10 +69,9 @@ Result<void> mount_kernel_files() {
 Result<void> check_image(const std::filesystem::path& image) {
   for (const char* program : {"usr/sbin/sshd", "usr/bin/sudo"}) {
     if (::access((image / program).c_str(), X_OK) != 0) {
-      return Error{
-          fmt::format("--image {}: has no /{}; create an image with: debootstrap "
-                      "--include=openssh-server,sudo bookworm DIRECTORY",
-                      image.string(), program)};
+      return Error::invalid("--image {}: has no /{}", image.string(), program)
+          .advise(
+              "create an image with: debootstrap --include=openssh-server,sudo bookworm DIRECTORY");
     }
   }
   return {};

@@ -61,12 +61,14 @@ Result<void> acquire() {
   };
   // Tried in a child first: AppArmor can grant a user namespace and then deny its use.
   if (!works_in_child([&] { return enter() && ::unshare(CLONE_NEWNET) == 0; })) {
-    return Error{
-        "cannot create network namespaces; run as root or allow unprivileged user namespaces, "
-        "or give a container --user 0 --cap-add SYS_ADMIN --cap-add NET_ADMIN"};
+    return Error::unsupported("cannot create network namespaces")
+        .advise(
+            "run as root or allow unprivileged user namespaces, or give a container --user 0 "
+            "--cap-add SYS_ADMIN --cap-add NET_ADMIN");
   }
   return enter() ? Result<void>()
-                 : Error{system_error("cannot enter a user namespace").message + "; run as root"};
+                 : Error::unsupported(system_error("cannot enter a user namespace").message)
+                       .advise("run as root");
 }
 
 }  // namespace
@@ -118,8 +120,9 @@ Result<void> NetworkNamespace::configure(const std::string& program,
                                          const std::string& lines) const {
   return run([&]() -> Result<void> {
     TRY_ASSIGN(const auto done, run_command({program, "-batch", "-"}, {.input = lines}));
-    return done.status == 0 ? Result<void>()
-                            : Error{program + ": " + done.error.substr(0, done.error.find('\n'))};
+    return done.status == 0
+               ? Result<void>()
+               : Error::io(program + ": " + done.error.substr(0, done.error.find('\n')));
   });
 }
 

@@ -34,7 +34,7 @@ void detect_lost_client(const FileDescriptor& connection) {
 Result<JobSpec> with_executable(JobSpec spec, const std::string& name) {
   const auto program = find_program(name);
   if (!program || !is_program(*program)) {
-    return Error{name + " is not an executable file on the node's machine"};
+    return Error::not_found(name + " is not an executable file on the node's machine");
   }
   bool is_used = false;
   const auto replace = [&](std::string& text) {
@@ -49,7 +49,7 @@ Result<JobSpec> with_executable(JobSpec spec, const std::string& name) {
     replace(variable.second);
   }
   if (!is_used) {
-    return Error{"the node's start command does not use {executable}"};
+    return Error::unsupported("the node's start command does not use {executable}");
   }
   spec.executable = *program;
   return spec;
@@ -79,7 +79,7 @@ Result<void> NodeFaults::launch(const std::function<Result<void>()>& start) {
 
 Result<void> NodeFaults::find_nft() {
   if (!may_filter_) {
-    return Error{"the node shares the host's network, which raftperf does not change"};
+    return Error::unsupported("the node shares the host's network, which raftperf does not change");
   }
   if (nft_.empty()) {
     TRY_ASSIGN(nft_, PacketFilter::find_command());
@@ -89,7 +89,7 @@ Result<void> NodeFaults::find_nft() {
 
 Result<NodeFaults::Undo> NodeFaults::trap_syncs(SyncTrap::Fate fate, std::int64_t spared) {
   if (!syncs_->trap().set(fate, static_cast<std::uint64_t>(spared))) {
-    return Error{"another fault has the node's syncs"};
+    return Error::conflict("another fault has the node's syncs");
   }
   return Undo([this] {
     syncs_->trap().clear();
@@ -170,7 +170,7 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
     TRY(disk_->check_written(command.substr(verb.size() + 1)));
     return Undo();
   }
-  return Error{"the node was not started with support for this fault"};
+  return Error::unsupported("the node was not started with support for this fault");
 }
 
 std::string NodeFaults::data_directory() const {
@@ -188,7 +188,8 @@ void NodeFaults::serve(const std::string& command, FileDescriptor connection) {
   if (command == "locate-data") {
     return tell(connection, data_directory());
   }
-  auto undo = active_.size() < kActiveMax ? apply(command) : Error{"too many active faults"};
+  auto undo =
+      active_.size() < kActiveMax ? apply(command) : Error::conflict("too many active faults");
   tell(connection, undo ? std::string(kKeeperDone) : undo.error());
   if (undo && *undo) {
     detect_lost_client(connection);

@@ -36,7 +36,7 @@ Result<std::string> receive_log_piece(const net::Endpoint& keeper, const std::st
       continue;
     }
     if (ready <= 0) {
-      return Error{fmt::format("{} did not respond in time", net::to_string(keeper))};
+      return Error::unavailable("{} did not respond in time", net::to_string(keeper));
     }
     char buffer[16384];
     const ssize_t got = ::read(connection.get(), buffer, sizeof buffer);
@@ -54,7 +54,7 @@ Result<LogPiece> read_node_log(const Keepers& keepers, std::size_t node, std::ui
                                std::uint64_t limit) {
   const auto keeper = node < keepers.nodes.size() ? keepers.nodes[node] : std::nullopt;
   if (!keeper) {
-    return Error{fmt::format("node{} has no supervisor", node)};
+    return Error::unsupported("node{} has no supervisor", node);
   }
   LogPiece piece;
   while (true) {
@@ -66,7 +66,7 @@ Result<LogPiece> read_node_log(const Keepers& keepers, std::size_t node, std::ui
     const std::string head = response.substr(0, end);
     std::istringstream numbers(head);
     if (end == std::string::npos || !(numbers >> piece.size)) {
-      return Error{fmt::format("the supervisor of node{} sent no log: {}", node, head)};
+      return Error::unavailable("the supervisor of node{} sent no log: {}", node, head);
     }
     piece.restarts.assign(std::istream_iterator<std::uint64_t>(numbers), {});
     piece.text.append(response, end + 1, limit - piece.text.size());

@@ -52,7 +52,7 @@ Result<std::vector<std::string>> PacketFilter::find_command() {
   if (output_of({"sudo", "-n", nft, "list tables"})) {
     return std::vector<std::string>{"sudo", "-n", nft};
   }
-  return Error{"cannot run nft; allow it through passwordless sudo"};
+  return Error::io("cannot run nft").advise("allow it through passwordless sudo");
 }
 
 Result<std::unique_ptr<PacketFilter>> PacketFilter::install(const std::vector<std::string>& command,
@@ -100,7 +100,7 @@ Result<void> PacketFilter::start_helper(const std::string& rules) {
   said += end_helper();
   const std::size_t error = said.find("Error");
   said.erase(0, error == std::string::npos ? 0 : error);
-  return Error{"nft: " + said.substr(0, said.find('\n'))};
+  return Error::io("nft: " + said.substr(0, said.find('\n')));
 }
 
 std::string PacketFilter::end_helper() {
@@ -122,15 +122,16 @@ Result<std::string> PacketFilter::run(std::string_view verb) const {
 
 Result<std::uint64_t> PacketFilter::remove() {
   if (!helper_) {
-    return Error{"the packet filter is not installed"};
+    return Error::io("the packet filter is not installed");
   }
   const auto listing = run("list");
   (void)end_helper();
   if (run("list")) {
-    return Error{"cannot delete the nftables table; check `nft list tables` on the node"};
+    return Error::io("cannot delete the nftables table")
+        .advise("check `nft list tables` on the node");
   }
   if (!listing) {
-    return Error{"the nftables table was removed before the end of the fault"};
+    return Error::io("the nftables table was removed before the end of the fault");
   }
   std::istringstream words(*listing);
   for (std::string word; words >> word && word != "packets";) {

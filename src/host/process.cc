@@ -208,7 +208,7 @@ int exec_error(int error_fd) {
 Result<Process> open_child(pid_t pid, const ProcessOptions& options) {
   const auto stat = read_process_stat(pid);
   if (!stat) {
-    return Error{fmt::format("/proc/{}/stat cannot be read; is /proc mounted?", pid)};
+    return Error::io("/proc/{}/stat cannot be read", pid).advise("is /proc mounted?");
   }
   const ProcessIdentity identity{
       .pid = pid, .start_time = stat->start_time, .run_token = options.run_token};
@@ -246,13 +246,13 @@ Result<Process> Process::open(const ProcessIdentity& identity) {
   CHECK(identity.pid > 0);  // In a container, the tool that a supervisor watches can be 1.
   FileDescriptor pidfd(open_pidfd(identity.pid));
   if (!pidfd.valid()) {
-    return Error{fmt::format("pid {}: {}", identity.pid, pidfd_problem(errno))};
+    return Error::io("pid {}: {}", identity.pid, pidfd_problem(errno));
   }
   // Opened first, compared second: if the start time fits now, the descriptor cannot
   // mean a later process.
   const auto stat = read_process_stat(identity.pid);
   if (!stat || stat->start_time != identity.start_time) {
-    return Error{fmt::format("pid {} is not ours: another program has it now", identity.pid)};
+    return Error::conflict("pid {} is not ours: another program has it now", identity.pid);
   }
   return Process(identity, std::move(pidfd));
 }
@@ -384,9 +384,9 @@ Result<std::string> find_program(const std::string& name) {
   }
   const auto* package =
       std::ranges::find(kPackages, name, &std::pair<std::string_view, std::string_view>::first);
-  return Error{fmt::format(
+  return Error::not_found(
       "{} is missing{}", name,
-      package == std::end(kPackages) ? "" : fmt::format(": apt-get install {}", package->second))};
+      package == std::end(kPackages) ? "" : fmt::format(": apt-get install {}", package->second));
 }
 
 Result<CommandResult> run_command(const std::vector<std::string>& arguments,
@@ -414,11 +414,11 @@ Result<CommandResult> run_command(const std::vector<std::string>& arguments,
     const bool is_interrupted = options.interrupted && options.interrupted();
     if (is_interrupted || now >= deadline) {
       process.kill();
-      return Error{
+      return Error::io(
           is_interrupted
               ? "interrupted"
               : fmt::format("{}: timed out after {} s", arguments[0],
-                            std::chrono::ceil<std::chrono::seconds>(options.timeout).count())};
+                            std::chrono::ceil<std::chrono::seconds>(options.timeout).count()));
     }
   }
   const ExitStatus ended = process.exit_status().value_or(ExitStatus{});
@@ -433,8 +433,8 @@ Result<std::string> output_of(const std::vector<std::string>& arguments,
   TRY_ASSIGN(auto result, run_command(arguments, options));
   if (result.status != 0) {
     const std::string said = last_line(result.error);
-    return Error{said.empty() ? fmt::format("{}: exit status {}", arguments[0], result.status)
-                              : said};
+    return Error::io(said.empty() ? fmt::format("{}: exit status {}", arguments[0], result.status)
+                                  : said);
   }
   return std::move(result.output);
 }

@@ -18,7 +18,7 @@ Result<Json> answer(const Jobs& jobs, const std::string& verb, const Json& reque
     if (verb == "start" || verb == "launch" || verb == "ready") {
       const auto spec = job_from_json(request);
       if (!spec) {
-        return Error{"the job was sent by another version"};
+        return Error::unsupported("the job was sent by another version");
       }
       if (verb == "launch") {
         return jobs.launch(*spec);
@@ -44,9 +44,9 @@ Result<Json> answer(const Jobs& jobs, const std::string& verb, const Json& reque
     if (verb == "tail") {
       return jobs.tail(name, request.at("lines"));
     }
-    return Error{fmt::format("unknown host request '{}'", verb)};
+    return Error::unsupported("unknown host request '{}'", verb);
   } catch (const Json::exception& error) {
-    return Error{fmt::format("the request was sent by another version: {}", error.what())};
+    return Error::unsupported("the request was sent by another version: {}", error.what());
   }
 }
 

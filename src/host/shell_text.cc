@@ -36,7 +36,7 @@ std::string command_line(const std::vector<std::string>& arguments) {
 Result<std::vector<std::string>> split_words(const std::string& line) {
   wordexp_t expanded{};
   if (::wordexp(line.c_str(), &expanded, WRDE_NOCMD) != 0) {
-    return Error{fmt::format("'{}' cannot be split into arguments; check the quotes", line)};
+    return Error::invalid("'{}' cannot be split into arguments", line).advise("check the quotes");
   }
   std::vector<std::string> words(expanded.we_wordv, expanded.we_wordv + expanded.we_wordc);
   ::wordfree(&expanded);

@@ -97,9 +97,10 @@ Result<FileDescriptor> install_filter() {
       return owned;
     }
     if (errno == EBUSY) {
-      return Error{
-          "disk syncs cannot be delayed, because another program already intercepts system calls "
-          "here; on WSL 2, turn mirrored networking off"};
+      return Error::conflict(
+                 "disk syncs cannot be delayed, because another program already intercepts system "
+                 "calls here")
+          .advise("on WSL 2, turn mirrored networking off");
     }
   }
   return system_error("delaying disk syncs needs seccomp user notification (Linux 5.5)");
@@ -164,7 +165,7 @@ Result<void> SyncDelay::launch(const std::function<Result<void>()>& start) {
   auto result = promise.get_future();
   thread_ = std::thread([this, &start, started = std::move(promise)]() mutable {
     const auto listener = install_filter();
-    started.set_value(listener ? start() : Error{listener.error()});
+    started.set_value(listener ? start() : listener.failure());
     if (listener) {
       serve(listener->get());
     }

@@ -64,7 +64,7 @@ Result<FilesBeforeCut> FilesBeforeCut::read(const fs::path& root) {
     }
   }
   if (error) {
-    return Error{root.string() + ": " + error.message()};
+    return Error::io(root.string() + ": " + error.message());
   }
   FilesBeforeCut before;
   auto left = static_cast<off_t>(kBytesMax);

@@ -29,7 +29,7 @@ constexpr std::chrono::seconds kUnmountPatience{10};
 
 Result<void> VolatileDisk::check() {
   if (::geteuid() != 0 || ::access("/dev/loop-control", W_OK) != 0) {
-    return Error{"needs root and loop devices; run it with sudo"};
+    return Error::unsupported("needs root and loop devices").advise("run it with sudo");
   }
   TRY(find_program("mkfs.ext4"));
   TRY(find_program("mount"));
@@ -67,7 +67,7 @@ Result<FileDescriptor> VolatileDisk::open_root() const {
   struct stat outer {};
   if (!root.valid() || ::fstat(root.get(), &inner) != 0 ||
       ::stat(directory_.c_str(), &outer) != 0 || inner.st_dev == outer.st_dev) {
-    return Error{"the node's disk image is not mounted"};
+    return Error::unsupported("the node's disk image is not mounted");
   }
   return root;
 }
@@ -81,7 +81,7 @@ Result<void> VolatileDisk::sync() {
 Result<void> VolatileDisk::check_written(const std::string& pattern) const {
   regex_t expression{};
   if (::regcomp(&expression, pattern.c_str(), REG_EXTENDED | REG_NOSUB) != 0) {
-    return Error{"the pattern is no regular expression"};
+    return Error::invalid("the pattern is no regular expression");
   }
   const std::filesystem::path root = mount_point(directory_);
   bool found = false;
@@ -94,7 +94,7 @@ Result<void> VolatileDisk::check_written(const std::string& pattern) const {
             entry->last_write_time(ignored) > synced_;
   }
   ::regfree(&expression);
-  return found ? Result<void>() : Error{"no such file was written"};
+  return found ? Result<void>() : Error::not_found("no such file was written");
 }
 
 Result<void> VolatileDisk::discard_unsynced() const {

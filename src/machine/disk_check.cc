@@ -93,7 +93,7 @@ Result<DiskFigures> check_disk(const std::filesystem::path& directory, load::Dur
   std::error_code error;
   DiskFigures disk{.directory = std::filesystem::canonical(directory, error), .medium = medium};
   if (error) {
-    return Error{error.message()};
+    return Error::io(error.message());
   }
   std::vector<load::Duration> times;
   const auto start = std::chrono::steady_clock::now();

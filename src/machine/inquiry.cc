@@ -47,7 +47,8 @@ Result<Reply> reply_to(const std::string& request) {
                .length = load::Duration(json.at("length_ns").get<std::int64_t>()),
                .p99_target = load::Duration(json.at("p99_target_ns").get<std::int64_t>())};
   } catch (const cluster::Json::exception&) {
-    return Error{"the request was sent by another version; push a system again"};
+    return Error::unsupported("the request was sent by another version")
+        .advise("push a system again");
   }
   return inquire_here(inquiry, nullptr);
 }
@@ -106,7 +107,7 @@ Result<Reply> inquire_fleet(const cluster::Inventory& fleet, const Inquiry& inqu
 
 int inquire_main() {
   const auto request = read_all(STDIN_FILENO, "standard input");
-  const auto reply = request ? reply_to(*request) : Error{request.error()};
+  const auto reply = request ? reply_to(*request) : request.failure();
   say(stdout, "{}\n",
       json_text(reply ? reply->json : nlohmann::ordered_json{{"error", reply.error()}}, -1));
   return kDone;

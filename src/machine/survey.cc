@@ -60,12 +60,13 @@ class Surveyor {
     if (survey_.directory.empty()) {
       TRY_ASSIGN(survey_.directory, cluster::state_directory());
       if (std::error_code code; !fs::create_directories(survey_.directory, code) && code) {
-        return Error{code.message() + "; set RAFTPERF_STATE_DIR to a directory on a disk"};
+        return Error::io(code.message()).advise("set RAFTPERF_STATE_DIR to a directory on a disk");
       }
     }
     TRY_ASSIGN(const Medium medium, inspect_directory(survey_.directory));
     if (medium == Medium::kMemory) {
-      return Error{"it is in memory; set RAFTPERF_STATE_DIR to a directory on a disk"};
+      return Error::invalid("it is in memory")
+          .advise("set RAFTPERF_STATE_DIR to a directory on a disk");
     }
     return {};
   }

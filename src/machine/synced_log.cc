@@ -23,13 +23,13 @@ Result<Medium> inspect_directory(const std::filesystem::path& directory) {
   struct statfs info {};
   // With a final slash, a file is refused.
   if (::statfs((directory / "").c_str(), &info) != 0) {
-    return Error{fmt::format("{}; name an existing directory on the disk", std::strerror(errno))};
+    return Error::io("{}", std::strerror(errno)).advise("name an existing directory on the disk");
   }
   const std::uint64_t free_bytes = info.f_bavail * static_cast<std::uint64_t>(info.f_bsize);
   const bool has_limit = info.f_blocks != 0;
   if (has_limit && free_bytes < kRoomForLogsMin) {
-    return Error{fmt::format("only {} MiB are free; free at least {} MiB on that disk",
-                             free_bytes >> 20U, kRoomForLogsMin >> 20U)};
+    return Error::io("only {} MiB are free", free_bytes >> 20U)
+        .advise("free at least {} MiB on that disk", kRoomForLogsMin >> 20U);
   }
   return info.f_type == TMPFS_MAGIC || info.f_type == RAMFS_MAGIC ? Medium::kMemory : Medium::kDisk;
 }
@@ -37,13 +37,13 @@ Result<Medium> inspect_directory(const std::filesystem::path& directory) {
 Result<SyncedLog> SyncedLog::create(const std::filesystem::path& directory) {
   auto file = ScratchFile::create(directory);
   if (!file) {
-    return Error{file.error() + "; name a directory that you can write to"};
+    return file.failure().advise("name a directory that you can write to");
   }
   // Like etcd and fio. Where the file system cannot do that, they go on without.
   if (::fallocate((*file)->descriptor(), 0, 0, kLogBytes) != 0 &&
       (errno == ENOSPC || errno == EDQUOT)) {
-    return Error{
-        fmt::format("{}; make room for {} MiB there", std::strerror(errno), kLogBytes >> 20U)};
+    return Error::io("{}", std::strerror(errno))
+        .advise("make room for {} MiB there", kLogBytes >> 20U);
   }
   return SyncedLog(*std::move(file));
 }

@@ -12,7 +12,7 @@ namespace raftperf::run {
 namespace {
 
 /// Why a node's metrics are not read; empty if they are.
-std::string scrape_obstacle(const Plan& plan, const observe::NodeEvidence& node) {
+std::string scrape_obstacle(const ClientPlan& plan, const observe::NodeEvidence& node) {
   const int port = node.client_port + plan.metrics.port_offset;
   if (plan.metrics.path.empty()) {
     return "the description has no [metrics]";
@@ -35,19 +35,19 @@ record::MemberLatencyRecord latency_of(const load::Histogram& histogram) {
 
 }  // namespace
 
-CostWatch::CostWatch(SessionState& state, NodeWatch::Second report)
-    : state_(state), report_(std::move(report)) {
-  const auto& supervisors = state.running.keepers.nodes;
-  for (std::size_t i = 0; state.has_cluster && i < state.load.driver.nodes.size(); ++i) {
-    const net::Endpoint& client = state.load.driver.nodes[i];
+CostWatch::CostWatch(const SessionContext& context, NodeWatch::Second report)
+    : context_(context), report_(std::move(report)) {
+  const auto& supervisors = context.running.keepers.nodes;
+  for (std::size_t i = 0; context.has_cluster && i < context.load.driver.nodes.size(); ++i) {
+    const net::Endpoint& client = context.load.driver.nodes[i];
     observe::NodeMeterOptions options{
         .node = static_cast<int>(i),
-        .window = state.load.schedule.measure,
+        .window = context.load.schedule.measure,
         .supervisor = i < supervisors.size() ? supervisors[i] : std::nullopt,
-        .metrics = state.plan.metrics,
-        .access = state.plan.status_protocol,
-        .clock = &state.clock,
-        .is_told_of_drain = !state.plan.client_hosts};
+        .metrics = context.plan.metrics,
+        .access = context.plan.status_protocol,
+        .clock = &context.clock,
+        .is_told_of_drain = !context.plan.client_hosts};
     observe::NodeEvidence node{.supervised = options.supervisor.has_value(),
                                .client_port = client.port};
     if (node.supervised) {  // Each name costs a search of the whole page.
@@ -55,7 +55,7 @@ CostWatch::CostWatch(SessionState& state, NodeWatch::Second report)
       options.metrics.resident_bytes.clear();
       options.metrics.network_bytes.clear();
     }
-    node.not_scraped = scrape_obstacle(state.plan, node);
+    node.not_scraped = scrape_obstacle(context.plan, node);
     if (node.not_scraped.empty()) {
       options.metrics_address = cluster::status_endpoints({client}, options.metrics.port_offset)[0];
     }
@@ -66,7 +66,7 @@ CostWatch::CostWatch(SessionState& state, NodeWatch::Second report)
 
 void CostWatch::load_started() {
   for (const auto& meter : meters_) {
-    meter->window_starts_in(state_.load.schedule.warmup);
+    meter->window_starts_in(context_.load.schedule.warmup);
   }
 }
 
@@ -93,9 +93,9 @@ void CostWatch::add_second(std::int64_t second, const NodeSeconds& nodes) {
 }
 
 void CostWatch::follow_leader() {
-  const bool to_leader = state_.monitor && state_.load.send_to == load::SendTo::kLeader &&
-                         !state_.load.records_history();
-  const int leader = to_leader ? state_.monitor->current_leader().leader : -1;
+  const bool to_leader = context_.monitor && context_.load.send_to == load::SendTo::kLeader &&
+                         !context_.load.records_history();
+  const int leader = to_leader ? context_.monitor->current_leader().leader : -1;
   for (std::size_t i = 0; i < meters_.size(); ++i) {
     meters_[i]->set_serves_load(leader < 0 || leader == static_cast<int>(i));
   }
@@ -123,34 +123,35 @@ void CostWatch::report_ready() {
   }
 }
 
-void CostWatch::finish(const NodeWatch& usage) {
+std::vector<record::NodeCostRecord> CostWatch::finish(const NodeWatch& usage) {
+  std::vector<record::NodeCostRecord> cost(meters_.size());
   for (std::size_t i = 0; i < meters_.size(); ++i) {
     observe::NodeEvidence& node = evidence_[i];
     node.readings = meters_[i]->finish();
     node.readings.scrape_error =
-        record::server_line(without_known_credentials(state_, node.readings.scrape_error));
+        record::server_line(without_known_credentials(context_, node.readings.scrape_error));
     if (i < std::min(usage.first().size(), usage.last().size())) {
       node.usage_at_start = usage.first()[i];
       node.usage_at_end = usage.last()[i];
     }
-    // The verdict needs the sizes. `record_cost` adds the figures per operation.
-    observe::complete_cost(node, {}, state_.record.cost.emplace_back());
-    std::ranges::copy(node.readings.metrics.events(),
-                      std::back_inserter(state_.record.cluster.events));
+    observe::complete_cost(node, {}, cost[i]);
+    std::ranges::copy(node.readings.metrics.events(), std::back_inserter(events_));
   }
   report_ready();
+  return cost;
 }
 
-void CostWatch::record_cost(const load::Summary& summary) {
-  std::vector<record::NodeCostRecord> cost = record::derive_cost(state_.record);
+std::vector<record::NodeCostRecord> CostWatch::per_operation(const record::RunRecord& record,
+                                                             const load::Summary& summary) const {
+  std::vector<record::NodeCostRecord> cost = record::derive_cost(record);
   cost.resize(evidence_.size());
   for (std::size_t i = 0; i < cost.size(); ++i) {
-    observe::complete_cost(evidence_[i], state_.record.window, cost[i]);
+    observe::complete_cost(evidence_[i], record.window, cost[i]);
     if (i < summary.response_by_node.size()) {
       cost[i].response = latency_of(summary.response_by_node[i]);
     }
   }
-  state_.record.cost = std::move(cost);
+  return cost;
 }
 
 }  // namespace raftperf::run

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "measure/node_watch.h"
-#include "measure/session_state.h"
+#include "measure/session_context.h"
 #include "observe/node_cost.h"
 
 namespace raftperf::run {
@@ -18,8 +18,8 @@ namespace raftperf::run {
 /// there.
 class CostWatch {
  public:
-  /// `state` must outlive it.
-  CostWatch(SessionState& state, NodeWatch::Second report);
+  /// `context` must outlive it.
+  CostWatch(const SessionContext& context, NodeWatch::Second report);
 
   void load_started();
   void window_started();
@@ -31,16 +31,22 @@ class CostWatch {
   /// Tells the meters which nodes serve the load.
   void follow_leader();
 
-  /// Waits for the last readings, and records the events. REQUIRES: `usage.whole()` was called.
-  void finish(const NodeWatch& usage);
-  /// REQUIRES: `finish` was called, and the record has its window and its cluster.
-  void record_cost(const load::Summary& summary);
+  /// Waits for the last readings, and returns the totals and sizes. REQUIRES: `usage.whole()` was
+  /// called.
+  std::vector<record::NodeCostRecord> finish(const NodeWatch& usage);
+  /// What the nodes' metrics showed. REQUIRES: `finish` was called.
+  [[nodiscard]] const std::vector<record::EventRecord>& events() const { return events_; }
+  /// Adds the metrics for each operation. REQUIRES: `finish` was called, and the record has its
+  /// window and its cluster.
+  [[nodiscard]] std::vector<record::NodeCostRecord> per_operation(
+      const record::RunRecord& record, const load::Summary& summary) const;
 
  private:
-  SessionState& state_;
+  const SessionContext& context_;
   const NodeWatch::Second report_;
   std::vector<std::unique_ptr<observe::NodeMeter>> meters_;
   std::vector<observe::NodeEvidence> evidence_;
+  std::vector<record::EventRecord> events_;
   std::deque<std::pair<std::int64_t, NodeSeconds>> pending_;
 };
 

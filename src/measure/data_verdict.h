@@ -3,12 +3,14 @@
 
 #include <vector>
 
-#include "measure/session_state.h"
+#include "measure/session_context.h"
 
 namespace raftperf::run {
 
-/// Sets the record's `safety` from what the checks compared, and adds the findings that follow.
-void judge_data(std::vector<record::CheckRecord> checks, SessionState& state,
-                load::Surroundings& surroundings);
+/// Computes the record's `safety` from what the checks compared, and adds the findings that follow.
+record::SafetyRecord judge_data(std::vector<record::CheckRecord> checks,
+                                const SessionContext& context,
+                                const record::VerificationRecord& counts,
+                                load::Surroundings& surroundings);
 
 }  // namespace raftperf::run

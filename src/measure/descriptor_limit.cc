@@ -8,7 +8,8 @@
 
 namespace raftperf::run {
 
-Result<void> check_descriptor_limit(const Plan& options, const drivers::DriverFactory& factory) {
+Result<void> check_descriptor_limit(const ClientPlan& options,
+                                    const drivers::DriverFactory& factory) {
   rlimit limit{};
   // Several clients have limits of their own.
   if (options.client_hosts || factory.connections == drivers::Connections::kOwn ||
@@ -23,12 +24,12 @@ Result<void> check_descriptor_limit(const Plan& options, const drivers::DriverFa
   if (needed < limit.rlim_cur) {
     return {};
   }
-  return Error{fmt::format(
-      "a total of {} connections exceeds the limit of {} open files; lower {} or raise `ulimit -n`",
-      needed, limit.rlim_cur,
-      !per_slot                              ? "--connections"
-      : plan.mode == load::LoadMode::kClosed ? "--threads"
-                                             : "--max-inflight")};
+  return Error::invalid("a total of {} connections exceeds the limit of {} open files", needed,
+                        limit.rlim_cur)
+      .advise("lower {} or raise `ulimit -n`", !per_slot ? "--connections"
+                                               : plan.mode == load::LoadMode::kClosed
+                                                   ? "--threads"
+                                                   : "--max-inflight");
 }
 
 }  // namespace raftperf::run

@@ -35,11 +35,13 @@ using Failures = std::vector<record::FailureRecord>;
 SessionResult record_without_load(const Plan& plan, Failures failures, const SessionError& error) {
   Signals signals;
   const SessionCallbacks callbacks;
-  SessionState state{.plan = plan, .signals = signals, .callbacks = callbacks, .load = plan.load};
-  state.load.driver.nodes.resize(static_cast<std::size_t>(plan.nodes()));
-  state.record.failures = std::move(failures);
-  describe_failure_before_load(state);
-  SessionResult result{.record = std::move(state.record)};
+  cluster::EventLog events;
+  SessionContext context{
+      .plan = plan, .signals = signals, .callbacks = callbacks, .events = events};
+  context.load.driver.nodes.resize(static_cast<std::size_t>(plan.nodes()));
+  SessionResult result;
+  result.record.failures = std::move(failures);
+  describe_failure_before_load(plan, context, result.record);
   auto outputs = SessionOutputs::create(plan, callbacks.notice);
   if (!outputs) {
     result.trouble = outputs.error();

@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "base/numbers.h"
-#include "measure/inquiry.h"
 #include "measure/node_logs.h"
 #include "measure/read_back.h"
 #include "measure/replica_access.h"
@@ -14,8 +13,6 @@
 
 namespace raftperf::run {
 namespace {
-
-using Checks = std::vector<record::CheckRecord>;
 
 constexpr std::uint64_t kSampleWritesMax = 200;
 constexpr std::uint64_t kSampleWritesMin = 8;
@@ -25,43 +22,58 @@ constexpr std::uint32_t kSampleValueSizeMin = 32;
 /// The lists also have the keys of the load, and are read several times.
 constexpr std::uint64_t kListedKeysMax = 100'000;
 
-bool can_list_keys(const SessionState& state, const Footprint& footprint) {
-  const bool has_list_path =
-      state.load.driver.settings.contains("list_path") && !state.load.driver.key_prefix.empty();
-  // A user who may not count the keys may not list them either.
-  const bool has_counted = footprint.has_prefix() && state.record.verification.applied;
-  return (has_list_path || has_counted) && !state.plan.status_protocol.via_proxy &&
-         !has_ledger(state.load.driver.settings) && state.load.workload.keys <= kListedKeysMax;
+}  // namespace
+
+KeyCheck::Checks KeyCheck::run(const Checks& earlier, std::optional<std::uint64_t> overwritten) {
+  const bool is_decided = std::ranges::any_of(earlier, [](const record::CheckRecord& check) {
+    return check.status == SafetyStatus::kViolated || check.has_failed;
+  });
+  if (is_decided || !why_not_verified(context_).empty() ||
+      context_.load.workload.kind != OperationKind::kSet || record_.acknowledged == 0) {
+    return {};
+  }
+  return context_.load.history   ? check_history_keys(overwritten)
+         : needs_sample(earlier) ? check_sample()
+                                 : Checks();
 }
 
-record::CheckRecord check_lists(SessionState& state, const Footprint& footprint,
-                                const RunPlan& plan, const ExpectedKeys& expected) {
-  cluster::StatusSource source = footprint.status_protocol();
+bool KeyCheck::can_list_keys() {
+  const bool has_list_path = context_.load.driver.settings.contains("list_path") &&
+                             !context_.load.driver.key_prefix.empty();
+  // A user who may not count the keys may not list them either.
+  const bool has_counted = footprint_.has_prefix() && record_.applied;
+  return (has_list_path || has_counted) && !context_.plan.status_protocol.via_proxy &&
+         !has_ledger(context_.load.driver.settings) &&
+         context_.load.workload.keys <= kListedKeysMax;
+}
+
+record::CheckRecord KeyCheck::check_lists(const RunPlan& plan, const ExpectedKeys& expected) {
+  cluster::StatusSource source = footprint_.status_protocol();
   source.settings["key_per_write"] = "on";
   Verification verification = Verification::after_load(
-      source, cluster::status_endpoints(plan.driver.nodes, state.plan.status_port_offset));
+      source, cluster::status_endpoints(plan.driver.nodes, context_.plan.status_port_offset));
   if (source.is_untold()) {
-    verification.use_markers(listed_cluster(state, source, plan));
+    verification.use_markers(listed_cluster(context_, source, plan));
   }
   SentStream sent = expected.sent();
-  sent.faults = state.record.faults;
+  sent.faults = faults_;
   record::VerificationRecord found{.acknowledged = size_of(acknowledged_writes(sent.run))};
-  const record::SafetyEvidence evidence = verification.audit(
-      sent, key_committer(state, plan), found, follow_members(state, verification));
-  if (!is_impaired(state.record)) {
-    note_stuck(evidence.stuck, state);
+  const record::SafetyEvidence evidence =
+      verification.audit(sent, key_committer(context_, plan), found,
+                         follow_members(context_, failures_, verification));
+  if (!failures_.is_impaired()) {
+    failures_.note_stuck(evidence.stuck);
   }
   record::CheckRecord check = record::check_counts(found, evidence);
   check.name = "keys";
-  check.detail = without_known_credentials(state, check.detail);
-  record::VerificationRecord& record = state.record.verification;
+  check.detail = without_known_credentials(context_, check.detail);
   if (check.status == SafetyStatus::kViolated) {
-    record.status = VerificationStatus::kFailed;
-    record.detail = check.detail;
-    record.missing = found.missing;
-    record.replicas_differ = found.replicas_differ;
-    record.differing_nodes = found.differing_nodes;
-    record.violations = found.violations;
+    record_.status = VerificationStatus::kFailed;
+    record_.detail = check.detail;
+    record_.missing = found.missing;
+    record_.replicas_differ = found.replicas_differ;
+    record_.differing_nodes = found.differing_nodes;
+    record_.violations = found.violations;
   } else if (check.status == SafetyStatus::kOk) {
     check.detail =
         fmt::format("all {} keys are on {} node{}", report::count_text(found.acknowledged),
@@ -73,62 +85,58 @@ record::CheckRecord check_lists(SessionState& state, const Footprint& footprint,
   return check;
 }
 
-/// REQUIRES: the keys from the first number of `plan` on are unused.
-Checks check_stored(SessionState& state, const Footprint& footprint, RunPlan plan,
-                    const ExpectedKeys& expected) {
+KeyCheck::Checks KeyCheck::check_stored(RunPlan plan, const ExpectedKeys& expected) {
   Checks checks;
   std::vector<int> caught_up;
-  if (can_list_keys(state, footprint)) {
-    const record::CheckRecord& lists =
-        checks.emplace_back(check_lists(state, footprint, plan, expected));
+  if (can_list_keys()) {
+    const record::CheckRecord& lists = checks.emplace_back(check_lists(plan, expected));
     if (lists.status == SafetyStatus::kViolated || lists.has_failed) {
       return checks;
     }
     caught_up = lists.nodes;
   }
-  if (can_read_keys(state)) {
+  if (can_read_keys(context_)) {
     constexpr std::uint64_t kListMarkersMax = 1000;
     plan.numbering.first += kListMarkersMax;
-    checks.push_back(read_back(state, plan, expected, caught_up));
+    checks.push_back(read_back(context_, failures_, plan, expected, caught_up, record_));
   }
   return checks;
 }
 
-Checks check_history_keys(SessionState& state, const Footprint& footprint,
-                          std::optional<std::uint64_t> overwritten) {
-  const load::History& history = *state.load.history;
-  RunPlan plan = state.load;
+KeyCheck::Checks KeyCheck::check_history_keys(std::optional<std::uint64_t> overwritten) {
+  const load::History& history = *context_.load.history;
+  RunPlan plan = context_.load;
   plan.numbering.first = history.first_key() + history.keys() + 1;  // The final read has used one.
-  ExpectedKeys expected = ExpectedKeys::of_history(history, state.window_start.value());
+  ExpectedKeys expected = ExpectedKeys::of_history(history, context_.window_start.value());
   expected.add_overwritten_key(overwritten);
-  return check_stored(state, footprint, plan, expected);
+  return check_stored(plan, expected);
 }
 
-Checks check_sample(SessionState& state, const Footprint& footprint) {
-  RunPlan plan = state.load;
+KeyCheck::Checks KeyCheck::check_sample() {
+  RunPlan plan = context_.load;
   plan.workload.key_size = 0;
   plan.workload.value_size = std::max(plan.workload.value_size, kSampleValueSizeMin);
   const std::uint64_t first = load::kNumbersPerWorker;
   const std::uint64_t count =
       std::clamp(kSampleBytes / plan.workload.value_size, kSampleWritesMin, kSampleWritesMax);
   plan.numbering = {.stream = new_stream(), .first = first + count};
-  const load::Duration began = state.clock.now() - state.window_start.value();
+  const load::Duration began = context_.clock.now() - context_.window_start.value();
   const NumberRun keys{first, first + count};
-  const auto unknown = write_own_keys(state, plan, keys, plan.numbering.stream);
+  const auto unknown = write_own_keys(context_, plan, keys, plan.numbering.stream);
   if (!unknown) {
     return {{.name = "keys",
              .status = SafetyStatus::kUndecided,
              .detail = "the writes after the load failed: " + record::server_line(unknown.error()),
              .is_sample = true,
-             .has_failed = !state.signals.stopping()}};
+             .has_failed = !context_.signals.stopping()}};
   }
   ExpectedKeys expected =
       ExpectedKeys::of_writes({.id = plan.numbering.stream,
                                .run = {{.numbers = keys, .marks = {{first, began}}}},
                                .rewritten = *unknown > 0 ? NumberSet{keys} : NumberSet(),
                                .has_other_keys = true});
-  expected.add_overwritten_key(overwrite_key(state, plan));
-  Checks checks = check_stored(state, footprint, plan, expected);
+  expected.add_overwritten_key(overwrite_key(context_, plan));
+  Checks checks = check_stored(plan, expected);
   for (record::CheckRecord& check : checks) {
     check.is_sample = true;
     if (&check == &checks.front() || check.status != SafetyStatus::kOk) {
@@ -138,38 +146,20 @@ Checks check_sample(SessionState& state, const Footprint& footprint) {
   return checks;
 }
 
-/// A sample cannot show what a fault has lost.
-bool needs_sample(const SessionState& state, const Footprint& footprint, const Checks& earlier) {
-  const Plan& plan = state.plan;
-  const bool is_unasked = state.load.check == HistoryCheck::kOff &&
+bool KeyCheck::needs_sample(const Checks& earlier) {
+  const ClientPlan& plan = context_.plan;
+  const bool is_unasked = context_.load.check == HistoryCheck::kOff &&
                           !is_option_given(plan, "check") && plan.faults.schedule.empty();
   // The cluster's first run has compared contents, and the totals cover each later one.
   const bool is_covered = plan.has_served && earlier.front().status == SafetyStatus::kOk;
-  const bool is_harmless = (!plan.is_external || !state.load.driver.key_prefix.empty()) &&
-                           !footprint.quota_reached() && !state.signals.stopping();
-  const bool is_store = !plan.way_to_check.empty() && !has_ledger(state.load.driver.settings) &&
-                        state.load.workload.mix.empty();
-  const bool is_denied = footprint.has_prefix() && !state.record.verification.applied;
+  const bool is_harmless = (!plan.is_external || !context_.load.driver.key_prefix.empty()) &&
+                           !footprint_.quota_reached() && !context_.signals.stopping();
+  const bool is_store = !plan.way_to_check.empty() && !has_ledger(context_.load.driver.settings) &&
+                        context_.load.workload.mix.empty();
+  const bool is_denied = footprint_.has_prefix() && !record_.applied;
   return is_unasked && !is_covered && is_harmless && is_store && !is_denied &&
-         !is_impaired(state.record) &&
-         (can_list_keys(state, footprint) || (can_read_keys(state) && can_compare_contents(state)));
-}
-
-}  // namespace
-
-Checks check_keys(SessionState& state, const Footprint& footprint, const Checks& earlier,
-                  std::optional<std::uint64_t> overwritten) {
-  const bool is_decided = std::ranges::any_of(earlier, [](const record::CheckRecord& check) {
-    return check.status == SafetyStatus::kViolated || check.has_failed;
-  });
-  if (is_decided || !why_not_verified(state).empty() ||
-      state.load.workload.kind != OperationKind::kSet ||
-      state.record.verification.acknowledged == 0) {
-    return {};
-  }
-  return state.load.history ? check_history_keys(state, footprint, overwritten)
-         : needs_sample(state, footprint, earlier) ? check_sample(state, footprint)
-                                                   : Checks();
+         !failures_.is_impaired() &&
+         (can_list_keys() || (can_read_keys(context_) && can_compare_contents(context_)));
 }
 
 }  // namespace raftperf::run

@@ -15,12 +15,12 @@ namespace {
 constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kHarmlessReads{
     {{"http", "/"}, {"grpc", "grpc.health.v1.Health/Check"}}};
 
-drivers::DriverConfig reading_config(const SessionState& state) {
-  drivers::DriverConfig config = driver_config(state.load);
+drivers::DriverConfig reading_config(const SessionContext& context) {
+  drivers::DriverConfig config = driver_config(context.load);
   config.connections = config.in_flight_max = 1;
   config.reads = true;
   for (const auto& [protocol, read] : kHarmlessReads) {
-    if (protocol == state.plan.protocol) {
+    if (protocol == context.plan.protocol) {
       const std::string key(drivers::protocol_named(protocol).requests->read_key);
       config.settings[key] =
           config.settings[key].empty() ? std::string(read) : config.settings[key];
@@ -31,21 +31,21 @@ drivers::DriverConfig reading_config(const SessionState& state) {
 
 }  // namespace
 
-bool ignores_request(const SessionState& state, const net::Endpoint& node,
+bool ignores_request(const SessionContext& context, const net::Endpoint& node,
                      std::chrono::milliseconds timeout) {
-  if (state.factory == nullptr) {
+  if (context.factory == nullptr) {
     return false;
   }
-  drivers::DriverConfig config = reading_config(state);
+  drivers::DriverConfig config = reading_config(context);
   config.nodes = {node};
   config.connect_timeout = timeout;
   const load::Operation read{.id = {},
                              .kind = OperationKind::kGet,
                              .value_size = config.value_size,
-                             .key = state.load.workload.key_first};
+                             .key = context.load.workload.key_first};
   const auto deadline = std::chrono::steady_clock::now() + timeout;
-  SingleRequests requests(std::move(config), state.signals);
-  if (requests.connect(*state.factory) &&
+  SingleRequests requests(std::move(config), context.signals);
+  if (requests.connect(*context.factory) &&
       requests.send(read, timeout).reason != load::Reason::kTimeout) {
     return false;
   }

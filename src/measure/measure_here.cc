@@ -14,8 +14,7 @@ SessionResult measure_here(const Plan& plan, ClusterLease& lease, Signals& signa
   SessionResult result;
   const auto session = [&] { result = run_session(plan, lease, signals, callbacks); };
   const auto network = lease.emulate_network(plan);
-  if (const auto ran = network ? (*network)->run_as_client(session) : Error{network.error()};
-      !ran) {
+  if (const auto ran = network ? (*network)->run_as_client(session) : network.failure(); !ran) {
     result.error = {SessionFailure::kCluster, "cannot emulate the network: " + ran.error()};
   }
   return result;

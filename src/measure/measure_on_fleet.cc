@@ -64,7 +64,7 @@ Result<Json> describe_fleet(const Plan& plan, ClusterLease& lease,
     TRY_ASSIGN(const auto bundle, cluster::make_bundle(*plan.servers, lease.place().build));
     if (const auto error = cluster::first_error(
             cluster::compare(*plan.fleet, facts, *plan.servers, bundle, true))) {
-      return Error{*error + "; run `raftperf fleet check` for details"};
+      return Error::unavailable(*error).advise("run `raftperf fleet check` for details");
     }
   }
   Json started = running.started;
@@ -160,9 +160,10 @@ SessionResult measure_on_fleet(const Plan& plan, ClusterLease& lease, Signals& s
     place = *std::move(made);
   }
   const auto done = run_on_fleet(plan, lease, signals, callbacks);
-  const auto record = done && !done->folder.empty()
-                          ? record::read_record(done->folder / "run.json")
-                          : Result<record::RunRecord>(Error{done ? done->error : done.error()});
+  const auto record =
+      done && !done->folder.empty()
+          ? record::read_record(done->folder / "run.json")
+          : Result<record::RunRecord>(Error::unavailable(done ? done->error : done.error()));
   if (!done) {
     lease.close();  // The connection may be what was lost.
   }

@@ -65,9 +65,10 @@ class Search {
     const auto started = Clock::now();
     if (!wait_for_leader()) {
       if (signals_.stopping()) {
-        return Error{"interrupted before there was a leader"};
+        return Error::interrupted("interrupted before there was a leader");
       }
-      return Error{describe_no_leader(Clock::now() - started)};
+      return Error::unavailable("no leader within {:.0f} s", load::seconds(Clock::now() - started))
+          .advise(where_to_look());
     }
     TRY(admit(found_.monitor));
     if (options_.leader_wanted && options_.can_move_leader &&
@@ -92,7 +93,7 @@ class Search {
     probe_ = *cluster::ClusterProbe::create(cluster::kUntoldState, nodes_);
     count_nodes_down();
     if (found_.nodes_down == nodes_.size()) {
-      return Error{fmt::format("no node responds: {}", probe_->problem(0))};
+      return Error::unavailable("no node responds: {}", probe_->problem(0));
     }
     notice_("leader detection is disabled: " + reason);
     TRY(admit(nullptr));
@@ -145,14 +146,13 @@ class Search {
     }
   }
 
-  [[nodiscard]] std::string describe_no_leader(Clock::duration waited) {
+  [[nodiscard]] std::string where_to_look() {
     const std::vector<NodeView> views = probe_->look(kAskTimeout);
     const auto outside = cluster::leader_outside(views);
-    std::string text =
-        fmt::format("no leader within {:.0f} s", std::chrono::duration<double>(waited).count());
+    std::string text;
     bool is_served = false;
     for (std::size_t node = 0; node < views.size(); ++node) {
-      text += fmt::format("; node{}: ", node);
+      text += fmt::format("{}node{}: ", node == 0 ? "" : "; ", node);
       if (views[node].contact != Contact::kAnswers) {
         text += probe_->problem(static_cast<int>(node));
         is_served = is_served || net::connect_to(nodes_[node], kAskTimeout).ok();

@@ -8,14 +8,14 @@
 
 #include "base/printable.h"
 #include "config/server_secrets.h"
-#include "measure/inquiry.h"
+#include "measure/failure_check.h"
 #include "observe/kept_log.h"
 
 namespace raftperf::run {
 namespace {
 
-std::string without_secrets(const SessionState& state, std::string log) {
-  log = without_known_credentials(state, std::move(log));
+std::string without_secrets(const SessionContext& context, std::string log) {
+  log = without_known_credentials(context, std::move(log));
   std::string redacted;
   // By line, so that an unmatched quote hides no more than that.
   for (std::string_view rest = log; !rest.empty();) {
@@ -26,35 +26,37 @@ std::string without_secrets(const SessionState& state, std::string log) {
   return redacted;
 }
 
-void show_log_lines(const SessionState& state, const record::FailureRecord& failure) {
-  for (const std::string& line : lines_explaining(failure, state, 0)) {
-    state.callbacks.notice(
+void show_log_lines(const SessionContext& context, const record::FailureRecord& failure) {
+  for (const std::string& line : lines_explaining(failure, context, 0)) {
+    context.callbacks.notice(
         fmt::format("log of node{}: {}", failure.node.value_or(0), cluster::printable(line)));
   }
 }
 
 }  // namespace
 
-std::string without_known_credentials(const SessionState& state, std::string text) {
+std::string without_known_credentials(const SessionContext& context, std::string text) {
   // The nodes report what they were started with, also to a fleet's client, which has no system
   // definition.
-  if (const cluster::Json& started = state.running.started; started.is_object()) {
+  if (const cluster::Json& started = context.running.started; started.is_object()) {
     for (const auto& [name, value] : started.value("server_settings", record::ServerSettings())) {
       text = record::redact_echo(std::move(text), name, value);
     }
   }
-  if (state.plan.servers) {  // Nodes that the user started report nothing.
-    text = record::without_server_credentials(text, *state.plan.servers, state.plan.start.knobs);
+  for (const auto& [name, value] :
+       context.server_settings) {  // Nodes that the user started report nothing.
+    text = record::redact_echo(std::move(text), name, value);
   }
-  return record::without_credentials(std::move(text), state.plan.load.driver.settings);
+  return record::without_credentials(std::move(text), context.plan.load.driver.settings);
 }
 
-Result<std::string> redacted_log(const SessionState& state, std::size_t node, std::uint64_t from) {
+Result<std::string> redacted_log(const SessionContext& context, std::size_t node,
+                                 std::uint64_t from) {
   const auto source = [&](std::uint64_t offset, std::uint64_t limit) {
-    return cluster::read_node_log(state.running.keepers, node, offset, limit);
+    return cluster::read_node_log(context.running.keepers, node, offset, limit);
   };
   TRY_ASSIGN(std::string log, observe::keep_log(source, from));
-  return without_secrets(state, std::move(log));
+  return without_secrets(context, std::move(log));
 }
 
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
@@ -64,10 +66,10 @@ std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
 }
 
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
-                                          const SessionState& state, std::uint64_t from) {
+                                          const SessionContext& context, std::uint64_t from) {
   const auto source = [&](std::uint64_t offset, std::uint64_t limit) {
     auto piece = cluster::read_node_log(
-        state.running.keepers, static_cast<std::size_t>(failure.node.value_or(0)), offset, limit);
+        context.running.keepers, static_cast<std::size_t>(failure.node.value_or(0)), offset, limit);
     if (piece && failure.log_range) {
       piece->size = failure.log_range->second;
       piece->restarts.clear();
@@ -75,26 +77,28 @@ std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
     return piece;
   };
   const auto log = observe::keep_log(source, failure.log_range ? failure.log_range->first : from);
-  return log ? lines_explaining(failure, without_secrets(state, *log)) : std::vector<std::string>();
+  return log ? lines_explaining(failure, without_secrets(context, *log))
+             : std::vector<std::string>();
 }
 
-std::vector<std::string> redacted_logs(const SessionState& state) {
+std::vector<std::string> redacted_logs(const SessionContext& context) {
   std::vector<std::string> logs;
-  for (std::size_t node = 0; node < state.running.keepers.nodes.size(); ++node) {
-    const auto log = redacted_log(state, node, 0);
+  for (std::size_t node = 0; node < context.running.keepers.nodes.size(); ++node) {
+    const auto log = redacted_log(context, node, 0);
     logs.push_back(log ? *log : "[raftperf: " + log.error() + "]\n");
   }
   return logs;
 }
 
-std::string explain_with_logs(const SessionState& state, std::string error) {
-  const auto exits = judge::verdict_of(account_of(state), {}).failures;
-  if (exits.empty() && state.log_may_explain) {
-    show_log_lines(state, {.node = std::max(0, state.load.leader)});
+std::string explain_with_logs(const SessionContext& context, std::string error,
+                              bool may_leader_explain) {
+  const auto exits = judge::verdict_of(account_of(context), {}).failures;
+  if (exits.empty() && may_leader_explain) {
+    show_log_lines(context, {.node = std::max(0, context.load.leader)});
   }
   std::string causes;
   for (const record::FailureRecord& failure : exits) {
-    show_log_lines(state, failure);
+    show_log_lines(context, failure);
     causes += failure.detail + "; ";
   }
   return error.insert(0, causes);

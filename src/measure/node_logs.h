@@ -8,18 +8,19 @@
 #include <string_view>
 #include <vector>
 
-#include "measure/session_state.h"
+#include "measure/session_context.h"
 
 namespace raftperf::run {
 
 /// Removes the credentials of the driver and of the servers from a text that may quote them.
-std::string without_known_credentials(const SessionState& state, std::string text);
+std::string without_known_credentials(const SessionContext& context, std::string text);
 
 /// What `observe::keep_log` keeps from the offset `from` on, without credentials.
-Result<std::string> redacted_log(const SessionState& state, std::size_t node, std::uint64_t from);
+Result<std::string> redacted_log(const SessionContext& context, std::size_t node,
+                                 std::uint64_t from);
 
 /// The same for each node, from the start of its log.
-std::vector<std::string> redacted_logs(const SessionState& state);
+std::vector<std::string> redacted_logs(const SessionContext& context);
 
 /// The lines of its node's log that explain a failure; none where the log cannot.
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
@@ -28,10 +29,11 @@ std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
 /// The same from the process that died, even if its node has been restarted since. Any other
 /// failure gets those of the latest process from the offset `from` on.
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
-                                          const SessionState& state, std::uint64_t from);
+                                          const SessionContext& context, std::uint64_t from);
 
 /// For an error that leaves no record, and so no logs: returns it with the nodes that have exited,
 /// and shows the relevant log lines as notices.
-std::string explain_with_logs(const SessionState& state, std::string error);
+std::string explain_with_logs(const SessionContext& context, std::string error,
+                              bool may_leader_explain);
 
 }  // namespace raftperf::run

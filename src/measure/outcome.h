@@ -37,6 +37,8 @@ struct SessionError {
   std::string message;
   std::vector<record::FailureRecord> exits{};  ///< Of kNotStarted; empty if the nodes hung.
   std::vector<std::string> logs{};             ///< Of each node, redacted; empty if unavailable.
+  std::string
+      problem{};  ///< The message without its advice; set only by a session of this process.
 };
 
 struct SessionResult {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cereal/types/utility.hpp>
 #include <utility>
 
 #include "base/exit_status.h"
@@ -19,6 +20,8 @@ RAFTPERF_FIELDS(raftperf::cluster::MetricsSource, path, port_offset, started_onl
 RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers, peers, spares)
 RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy)
 RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length, episode, recovers_within)
+RAFTPERF_FIELDS(raftperf::fault::FaultPlan, schedule, round_trips, p99_target, sync_time,
+                allows_unawaited_syncs, patience, has_learners)
 RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
@@ -32,14 +35,6 @@ void serialize(Archive& archive, raftperf::analysis::Target& target) {
   std::string names = target.given_names();
   archive(p95, p99, p99_9, p99_over_p50, p99_of, names);
   target.mark_given(names);
-}
-
-/// A fleet has no emulated network.
-template <typename Archive>
-void serialize(Archive& archive, raftperf::fault::FaultPlan& faults) {
-  auto& [schedule, round_trips, p99_target, sync_time, allows_unawaited_syncs, patience,
-         has_learners] = faults;
-  archive(schedule, p99_target, sync_time, allows_unawaited_syncs, patience, has_learners);
 }
 
 template <typename Archive>
@@ -60,22 +55,14 @@ void serialize(Archive& archive, Json& json) {
   }
 }
 
-template <typename Archive>
-void serialize(Archive& archive, raftperf::run::Plan& plan) {
-  auto& [run, objects, check_perf, target, faults, system, protocol, status_protocol,
-         status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
-         snapshot_knob, limitations, deciding_settings, window_knob, plugin_dir, stub_program,
-         stub_arguments, running, version, servers_here, leader_wanted, idle_p50, client_hosts,
-         is_external, can_move_leader, key_root, way_to_check, verify, preflight, flamegraph,
-         auto_warmup, reuses_nodes, is_in_experiment, may_stop_slowly, has_served, out, hdr_out,
-         options, fleet_facts, servers, starts_nodes, start, fleet] = plan;
-  archive(run, objects, check_perf, target, faults, system, protocol, status_protocol,
-          status_port_offset, metrics, log_patterns, profile, reads_may_be_stale, durability,
-          snapshot_knob, limitations, deciding_settings, window_knob, stub_program, stub_arguments,
-          running, version, leader_wanted, idle_p50, client_hosts, is_external, can_move_leader,
-          key_root, way_to_check, verify, preflight, auto_warmup, reuses_nodes, is_in_experiment,
-          may_stop_slowly, has_served, out, hdr_out, options, fleet_facts);
-}
+RAFTPERF_FIELDS(raftperf::run::ClientPlan, run, objects, check_perf, target, faults, system,
+                protocol, status_protocol, status_port_offset, metrics, log_patterns, profile,
+                reads_may_be_stale, durability, snapshot_knob, snapshot_file,
+                connections_known_to_fit, limitations, deciding_settings, window_knob, plugin_dir,
+                stub_program, stub_arguments, running, version, servers_here, leader_wanted,
+                idle_p50, client_hosts, is_external, can_move_leader, key_root, way_to_check,
+                verify, preflight, flamegraph, auto_warmup, reuses_nodes, is_in_experiment,
+                may_stop_slowly, has_served, out, hdr_out, options, fleet_facts)
 
 }  // namespace cereal
 
@@ -93,13 +80,15 @@ constexpr std::array kFailureStatuses{
 
 }  // namespace
 
-std::string encode_plan(const Plan& plan) { return pack(kMagic, plan); }
+std::string encode_plan(const ClientPlan& plan) { return pack(kMagic, plan); }
 
 Result<Plan> decode_plan(std::string_view bytes, const Place& place) {
   std::uint64_t magic = 0;
   Plan plan;
-  if (!try_unpack(bytes, magic) || magic != kMagic || !try_unpack(bytes, magic, plan)) {
-    return Error{"the plan is incomplete or from another build; run `raftperf fleet push SYSTEM`"};
+  if (!try_unpack(bytes, magic) || magic != kMagic ||
+      !try_unpack(bytes, magic, static_cast<ClientPlan&>(plan))) {
+    return Error::unsupported("the plan is incomplete or from another build")
+        .advise("run `raftperf fleet push SYSTEM`");
   }
   plan.plugin_dir = place.build;
   if (!plan.stub_program.empty()) {

@@ -10,7 +10,7 @@
 namespace raftperf::run {
 
 /// The plan for a fleet's client, without how its nodes are started. It can contain credentials.
-std::string encode_plan(const Plan& plan);
+std::string encode_plan(const ClientPlan& plan);
 
 /// Reads what this build's `encode_plan` wrote, and adapts it to the programs and cores of this
 /// machine.

@@ -24,6 +24,8 @@ Plan sample() {
   plan.client_hosts = ClientHosts{.count = 2, .program = "/here/raftperf"};
   plan.fleet_facts = {{"topology", "local"}};
   plan.starts_nodes = true;
+  plan.snapshot_file = "snapshot-.*";
+  plan.faults.round_trips = {{{0, 1}, 3ms}};
   return plan;
 }
 
@@ -44,6 +46,8 @@ TEST(PlanCodec, TheClientGetsTheSamePlanWithItsOwnPrograms) {
   EXPECT_EQ(received->out, sent.out);
   EXPECT_EQ(received->stub_program, "/client/raftperf-stub");
   EXPECT_EQ(received->client_hosts->program, kClient.executable);
+  EXPECT_EQ(received->snapshot_file, sent.snapshot_file);
+  EXPECT_EQ(received->faults.round_trips, sent.faults.round_trips);
   EXPECT_FALSE(received->starts_nodes);
 }
 

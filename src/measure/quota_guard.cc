@@ -132,15 +132,15 @@ GrowthEstimate estimate_growth(const RunPlan& plan, std::size_t prefix_bytes) {
 
 Result<void> check_room(const Storage& storage, const GrowthEstimate& growth) {
   if (storage.full) {
-    return Error{std::string(kAlarm)};
+    return Error::unsupported(std::string(kAlarm));
   }
   const double needed = growth.preload + growth.planned + growth.in_flight;
   if (needed >= room_in(storage)) {
-    return Error{
-        fmt::format("this run needs about {:.1f} MiB, but the database of {} uses {} and raftperf "
-                    "stays below {} %; {}",
-                    needed / kMiB, storage.member, usage_of(storage), kLimitPercent,
-                    advice_for(conclude::definition_of("quota"), conclude::kAlways))};
+    return Error::unsupported(
+               "this run needs about {:.1f} MiB, but the database of {} uses {} and raftperf stays "
+               "below {} %",
+               needed / kMiB, storage.member, usage_of(storage), kLimitPercent)
+        .advise(advice_for(conclude::definition_of("quota"), conclude::kAlways));
   }
   return {};
 }
@@ -220,7 +220,7 @@ Result<std::optional<Storage>> QuotaGuard::read_storage() {
     }
   }
   if (!worst && !problem.empty()) {
-    return Error{"cannot read the database size: " + problem};
+    return Error::unavailable("cannot read the database size: " + problem);
   }
   return worst;
 }

@@ -27,19 +27,20 @@ constexpr const char* kNoMarker = "a write that was made after the load did not 
 
 class ValueReader {
  public:
-  ValueReader(SessionState& state, RunPlan plan, const ExpectedKeys& expected,
-              std::vector<int> caught_up)
-      : state_(state),
-        plan_(at_leader(state, std::move(plan))),
+  ValueReader(const SessionContext& context, Patience patience, RunPlan plan,
+              const ExpectedKeys& expected, std::vector<int> caught_up)
+      : context_(context),
+        plan_(at_leader(context, std::move(plan))),
         expected_(expected),
-        caught_up_(std::move(caught_up)) {
+        caught_up_(std::move(caught_up)),
+        patience_(std::move(patience)) {
     plan_.driver.digests_values = true;
   }
 
-  record::CheckRecord check() {
+  record::CheckRecord check(record::VerificationRecord& record) {
     const std::vector<int> members = members_to_read();
-    const auto deadline = ReadClock::now() + (state_.signals.stopping() ? kReadTimeWhenInterrupted
-                                                                        : plan_.check_timeout);
+    const auto deadline = ReadClock::now() + (context_.signals.stopping() ? kReadTimeWhenInterrupted
+                                                                          : plan_.check_timeout);
     // Each pass may use its share of the time that remains.
     const auto until = [deadline](std::size_t passes) {
       const auto now = ReadClock::now();
@@ -51,7 +52,7 @@ class ValueReader {
         passes.push_back(*std::move(pass));
       }
     }
-    return judge_values(audit_, passes, state_.record.verification);
+    return judge_values(audit_, passes, record);
   }
 
  private:
@@ -69,7 +70,8 @@ class ValueReader {
 
   [[nodiscard]] std::vector<int> members_to_read() const {
     std::vector<int> members;
-    const auto views = state_.monitor ? state_.monitor->nodes() : std::vector<cluster::NodeView>();
+    const auto views =
+        context_.monitor ? context_.monitor->nodes() : std::vector<cluster::NodeView>();
     for (int node = 0; node < std::ssize(plan_.driver.nodes); ++node) {
       const auto index = static_cast<std::size_t>(node);
       const bool runs = caught_up_.empty()
@@ -101,7 +103,7 @@ class ValueReader {
   }
 
   [[nodiscard]] std::string redacted(const std::string& error) const {
-    return record::server_line(without_known_credentials(state_, error));
+    return record::server_line(without_known_credentials(context_, error));
   }
 
   /// With `pass.node`, replies of other nodes do not count.
@@ -121,7 +123,7 @@ class ValueReader {
       }
     };
     const auto visited =
-        visit_keys(plan, *state_.factory, state_.signals,
+        visit_keys(plan, *context_.factory, context_.signals,
                    {.count = expected_.size(),
                     .key_at = [this](std::uint64_t position) { return expected_.key_at(position); },
                     .read = true,
@@ -148,10 +150,10 @@ class ValueReader {
       }
       is_marker_new_ = earlier->missing;
       // If this fails, no node returns the marker.
-      (void)write_own_keys(state_, plan_, {key, key + 1}, expected_.sent().id);
+      (void)write_own_keys(context_, plan_, {key, key + 1}, expected_.sent().id);
     }
     const auto deadline =
-        ReadClock::now() + (state_.signals.stopping() ? kFollowerPatience : patience);
+        ReadClock::now() + (context_.signals.stopping() ? kFollowerPatience : patience);
     for (auto found = read(); found; found = read()) {
       if (found->outcome == load::Outcome::kOk && !found->missing) {
         const bool is_ours = is_intact({expected_.sent().id, {key, key}}, found->value);
@@ -160,7 +162,7 @@ class ValueReader {
           return true;
         }
       }
-      if (ReadClock::now() >= deadline || state_.signals.abandoning()) {
+      if (ReadClock::now() >= deadline || context_.signals.abandoning()) {
         break;
       }
       std::this_thread::sleep_for(kMarkerPollInterval);
@@ -175,7 +177,7 @@ class ValueReader {
       const auto keep = [&reply](const load::Operation& /*read*/, const load::Completion& found,
                                  load::TimePoint /*sent*/,
                                  load::TimePoint /*now*/) { reply = found; };
-      const auto visited = visit_keys(plan_, *state_.factory, state_.signals,
+      const auto visited = visit_keys(plan_, *context_.factory, context_.signals,
                                       {.first = plan_.numbering.first,
                                        .count = 1,
                                        .read = true,
@@ -185,7 +187,7 @@ class ValueReader {
       pass.problem = visited ? "" : redacted(visited.error());
       return reply;
     };
-    if (!returns_marker(read, read_patience()) && state_.plan.reads_may_be_stale &&
+    if (!returns_marker(read, read_patience()) && context_.plan.reads_may_be_stale &&
         pass.problem.empty()) {
       pass.problem = kNoMarker;
     }
@@ -202,7 +204,7 @@ class ValueReader {
     config.connections = config.in_flight_max = 1;
     const Signals uninterrupted;
     SingleRequests requests(config, uninterrupted);
-    return requests.connect(*state_.factory)
+    return requests.connect(*context_.factory)
                ? requests.send({.kind = OperationKind::kGet,
                                 .node = static_cast<std::uint32_t>(plan.leader),
                                 .value_size = config.value_size,
@@ -235,62 +237,65 @@ class ValueReader {
     return pass;
   }
 
-  SessionState& state_;
+  const SessionContext& context_;
   RunPlan plan_;
   const ExpectedKeys& expected_;
   std::vector<int> caught_up_;
-  const Patience patience_ = patience_of(state_);
+  const Patience patience_;
   ValueAudit audit_{.keys = expected_.size(),
-                    .compares_contents = can_compare_contents(state_),
-                    .is_templated = drivers::protocol_named(state_.plan.protocol).is_templated()};
+                    .compares_contents = can_compare_contents(context_),
+                    .is_templated = drivers::protocol_named(context_.plan.protocol).is_templated()};
   const bool reads_own_copy_ =
-      drivers::protocol_named(state_.plan.status_protocol.protocol).reads_own_copy &&
-      !state_.plan.status_protocol.via_proxy;
+      drivers::protocol_named(context_.plan.status_protocol.protocol).reads_own_copy &&
+      !context_.plan.status_protocol.via_proxy;
   /// False if an earlier run has left a marker under the same key. None until it is written.
   std::optional<bool> is_marker_new_;
 };
 
 }  // namespace
 
-bool can_read_keys(const SessionState& state) {
-  const drivers::Protocol& protocol = drivers::protocol_named(state.plan.protocol);
+bool can_read_keys(const SessionContext& context) {
+  const drivers::Protocol& protocol = drivers::protocol_named(context.plan.protocol);
   const bool has_read =
       protocol.is_templated()
-          ? state.load.driver.settings.contains(std::string(protocol.requests->read_key))
+          ? context.load.driver.settings.contains(std::string(protocol.requests->read_key))
           : protocol.reads_own_copy;
   // A cache may keep an old answer for ever.
   const bool may_be_cached =
-      state.plan.reads_may_be_stale && state.load.send_to == load::SendTo::kGiven;
-  return state.load.workload.kind == OperationKind::kSet && has_read && !may_be_cached;
+      context.plan.reads_may_be_stale && context.load.send_to == load::SendTo::kGiven;
+  return context.load.workload.kind == OperationKind::kSet && has_read && !may_be_cached;
 }
 
-bool can_compare_contents(const SessionState& state) {
-  const drivers::SettingMap& settings = state.load.driver.settings;
+bool can_compare_contents(const SessionContext& context) {
+  const drivers::SettingMap& settings = context.load.driver.settings;
   const auto encodes = settings.find("encodes_values");
-  const bool names_value = state.plan.protocol != "grpc" || settings.contains("read_value");
+  const bool names_value = context.plan.protocol != "grpc" || settings.contains("read_value");
   return (encodes == settings.end() || encodes->second != "true") && names_value &&
-         has_payload(state.load, *state.factory);
+         has_payload(context.load, *context.factory);
 }
 
-std::optional<std::uint64_t> overwrite_key(SessionState& state, const RunPlan& plan) {
-  if (!can_read_keys(state)) {
+std::optional<std::uint64_t> overwrite_key(const SessionContext& context, const RunPlan& plan) {
+  if (!can_read_keys(context)) {
     return std::nullopt;
   }
   const std::uint64_t stream = new_stream();
   for (const std::uint64_t tag : {stream ^ 1U, stream}) {
-    const auto unknown = write_own_keys(state, plan, {kOverwrittenKey, kOverwrittenKey + 1}, tag);
+    const auto unknown = write_own_keys(context, plan, {kOverwrittenKey, kOverwrittenKey + 1}, tag);
     if (!unknown || *unknown > 0) {  // Such an attempt could be applied at any later time.
-      state.wrote_before = true;
       return std::nullopt;
     }
   }
   return stream;
 }
 
-record::CheckRecord read_back(SessionState& state, RunPlan plan, const ExpectedKeys& expected,
-                              const std::vector<int>& caught_up) {
+record::CheckRecord read_back(const SessionContext& context, const FailureCheck& failures,
+                              RunPlan plan, const ExpectedKeys& expected,
+                              const std::vector<int>& caught_up,
+                              record::VerificationRecord& record) {
   return expected.size() == 0 ? record::CheckRecord{.name = "values"}
-                              : ValueReader(state, std::move(plan), expected, caught_up).check();
+                              : ValueReader(context, patience_of(context, failures),
+                                            std::move(plan), expected, caught_up)
+                                    .check(record);
 }
 
 }  // namespace raftperf::run

@@ -5,19 +5,19 @@
 #include <map>
 #include <string>
 
-#include "measure/session_state.h"
+#include "measure/session_context.h"
 
 namespace raftperf::run {
 
 /// Before the first write: whether memory, disk and quota have room for what the session preloads.
 /// Of a cluster that raftperf did not start, only the quota is known; QuotaGuard checks that.
-Result<void> check_room_for_preload(const SessionState& state);
+Result<void> check_room_for_preload(const SessionContext& context);
 
 /// By "memory", "shm" and "disk".
 using FreeBytes = std::map<std::string, std::uint64_t>;
 
 /// The same for the nodes on this machine, before they start. The error says what it would need.
-Result<void> check_room_here(const Plan& plan, const FreeBytes& free);
+Result<void> check_room_here(const ClientPlan& plan, const FreeBytes& free);
 
 /// "preloading [####....] 1,000 of 5,000 keys"
 std::string preload_progress(std::uint64_t done, std::uint64_t total, std::string_view unit);

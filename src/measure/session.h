@@ -8,19 +8,10 @@
 #include <string>
 
 #include "measure/outcome.h"
+#include "measure/session_callbacks.h"
 #include "plan/plan.h"
 
 namespace raftperf::run {
-
-/// What a session tells while it runs. The first two, and `watch_lag`, come from another thread.
-struct SessionCallbacks {
-  std::function<void(const SecondReport&)> second = [](const auto&) {};
-  std::function<void(const Progress&)> progress = [](const auto&) {};
-  cluster::Notice notice = cluster::kNobody;  ///< Something is not as it should be.
-  cluster::Notice step = cluster::kNobody;    ///< What is being done.
-  /// The lags of watch events since the last call. May be empty.
-  std::function<void(const load::Histogram&)> watch_lag{};
-};
 
 class ClusterLease;
 
@@ -29,9 +20,6 @@ class ClusterLease;
 /// shortens it at every stage, and what was measured until then is recorded.
 SessionResult run_session(const Plan& plan, ClusterLease& lease, Signals& signals,
                           const SessionCallbacks& callbacks);
-
-/// Reads the CPU seconds that some nodes have used so far; none if that is unknown. Thread-safe.
-using CpuSeconds = std::function<std::optional<double>()>;
 
 /// A session whose closed loop runs in turns, between which the caller loads other clusters.
 class SessionInTurns {

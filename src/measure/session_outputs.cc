@@ -47,20 +47,20 @@ bool is_writable(const std::filesystem::path& file) {
 
 }  // namespace
 
-Result<SessionOutputs> SessionOutputs::create(const Plan& options, cluster::Notice notice) {
+Result<SessionOutputs> SessionOutputs::create(const ClientPlan& options, cluster::Notice notice) {
   auto folder = record::ResultsFolder::create(options.out, options.system, name_of(options.load),
                                               std::chrono::system_clock::now());
   if (!folder) {
-    return Error{"--out: " + folder.error()};
+    return folder.failure().prefixed("--out: ");
   }
   auto timeline = record::Timeline::create(folder->file("timeline.csv"));
   if (!timeline) {
     folder->discard();
-    return Error{"--out: " + timeline.error()};
+    return timeline.failure().prefixed("--out: ");
   }
   if (options.hdr_out && !is_writable(*options.hdr_out)) {
     folder->discard();
-    return Error{fmt::format("--hdr-out: {}: cannot be written", options.hdr_out->string())};
+    return Error::io("--hdr-out: {}: cannot be written", options.hdr_out->string());
   }
   return SessionOutputs(*std::move(folder), *std::move(timeline), options, std::move(notice));
 }
@@ -68,7 +68,7 @@ Result<SessionOutputs> SessionOutputs::create(const Plan& options, cluster::Noti
 void SessionOutputs::discard() noexcept { folder_.discard(); }
 
 SessionOutputs::SessionOutputs(record::ResultsFolder folder, record::Timeline timeline,
-                               const Plan& options, cluster::Notice notice)
+                               const ClientPlan& options, cluster::Notice notice)
     : folder_(std::move(folder)),
       timeline_(std::move(timeline)),
       hdr_out_(options.hdr_out),
@@ -104,7 +104,7 @@ void SessionOutputs::on_nodes(std::int64_t second, const std::vector<record::Nod
     if (!node_timeline_) {
       auto timeline = record::NodeTimeline::create(folder_.file("nodes.csv"));
       if (!timeline) {
-        note(Error{timeline.error()});
+        note(timeline.failure());
         return;
       }
       node_timeline_ = *std::move(timeline);
@@ -118,7 +118,7 @@ void SessionOutputs::log_histograms(const load::Interval& interval) {
     // With the first second of the window, whose start is the log's.
     auto log = record::HistogramLog::create(folder_.file("run.hlog"), window_start_utc_);
     if (!log) {
-      note(Error{log.error()});
+      note(log.failure());
       return;
     }
     histogram_log_ = *std::move(log);
@@ -165,7 +165,7 @@ void SessionOutputs::write_distribution(const load::Summary& summary) {
                                                  kTicksPerHalf, kNanosPerMicro, CLASSIC) == 0;
   const bool closed = memory != nullptr && std::fclose(memory) == 0;
   note(printed && closed ? write_file(*hdr_out_, {text, size})
-                         : Error{fmt::format("{}: not enough memory", hdr_out_->string())});
+                         : Error::io("{}: not enough memory", hdr_out_->string()));
   std::free(text);
 }
 

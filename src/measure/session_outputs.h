@@ -22,7 +22,7 @@ namespace raftperf::run {
 class SessionOutputs {
  public:
   /// A place that cannot be written is an error that names the option.
-  static Result<SessionOutputs> create(const Plan& options, cluster::Notice notice);
+  static Result<SessionOutputs> create(const ClientPlan& options, cluster::Notice notice);
 
   [[nodiscard]] std::filesystem::path folder() const { return folder_.path(); }
 
@@ -46,7 +46,7 @@ class SessionOutputs {
   void set_window_length(load::Duration length) { measure_ = length; }
 
  private:
-  SessionOutputs(record::ResultsFolder folder, record::Timeline timeline, const Plan& options,
+  SessionOutputs(record::ResultsFolder folder, record::Timeline timeline, const ClientPlan& options,
                  cluster::Notice notice);
   void log_histograms(const load::Interval& interval);
   void note(const Result<void>& written);

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "drivers/driver_factory.h"
+#include "drivers/driver.h"
 #include "engine/clock.h"
 #include "engine/signals.h"
 

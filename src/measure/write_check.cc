@@ -7,7 +7,7 @@
 
 #include "check/chain_audit.h"
 #include "drivers/protocol.h"
-#include "measure/inquiry.h"
+#include "measure/failure_check.h"
 #include "measure/node_logs.h"
 #include "measure/read_back.h"
 #include "measure/replica_access.h"
@@ -20,16 +20,16 @@ namespace raftperf::run {
 
 /// Whether the cluster may still be applying the writes of this command's previous run.
 bool WriteCheck::follows_own_load() const {
-  return state_.plan.idle_p50 ? state_.plan.idle_p50->count() != 0 : state_.plan.reuses_nodes;
+  return context_.plan.idle_p50 ? context_.plan.idle_p50->count() != 0 : context_.plan.reuses_nodes;
 }
 
 /// Whether another client's writes would be counted as this run's.
 bool WriteCheck::needs_sole_use() const {
-  return !state_.plan.starts_nodes && !footprint_.has_prefix() && why_not_counted().empty();
+  return !context_.starts_nodes && !footprint_.has_prefix() && why_not_counted().empty();
 }
 
 std::string_view WriteCheck::why_not_counted() const {
-  const std::string_view reason = why_not_verified(state_);
+  const std::string_view reason = why_not_verified(context_);
   return reason.empty() && footprint_.counts_other_keys()
              ? "the profile's keys do not start with raftperf/"
              : reason;
@@ -38,7 +38,7 @@ std::string_view WriteCheck::why_not_counted() const {
 Verification WriteCheck::begin_verification() const {
   return Verification::begin(
       footprint_.status_protocol(),
-      cluster::status_endpoints(state_.load.driver.nodes, state_.plan.status_port_offset));
+      cluster::status_endpoints(context_.load.driver.nodes, context_.plan.status_port_offset));
 }
 
 Result<void> WriteCheck::admit() const {
@@ -46,37 +46,39 @@ Result<void> WriteCheck::admit() const {
                                                  : Result<void>();
 }
 
-Result<void> WriteCheck::prepare() {
-  const WriteProof proof = why_not_counted().empty() ? write_proof(state_.plan) : WriteProof::kNone;
-  const bool is_planned = state_.load.check == HistoryCheck::kWrites;
+Result<HistoryCheck> WriteCheck::prepare() {
+  const WriteProof proof =
+      why_not_counted().empty() ? write_proof(context_.plan) : WriteProof::kNone;
+  const bool is_planned = context_.load.check == HistoryCheck::kWrites;
   std::optional<std::uint64_t> streams_before;
-  if (state_.load.has_key_per_write()) {
-    streams_before =
-        state_.monitor || state_.plan.status_protocol.is_untold() ? std::optional(0) : std::nullopt;
+  if (context_.load.has_key_per_write()) {
+    streams_before = context_.monitor || context_.plan.status_protocol.is_untold()
+                         ? std::optional(0)
+                         : std::nullopt;
   } else if (proof == WriteProof::kLedger) {
     streams_before = begin_verification().streams_begun();
   } else if (proof == WriteProof::kChains) {
     follows_chains_ = true;
-    return {};
+    return context_.load.check;
   }
   if (streams_before) {
     stream_ = {.id = new_stream(), .streams_before = *streams_before};
     // Aeron's checksum also covers a request's id, which the client does not keep.
-    if (!state_.load.has_key_per_write() &&
-        drivers::protocol_named(state_.plan.protocol).identity_size == wire::kIdentitySize) {
-      stream_->payload_size = state_.load.workload.value_size;
+    if (!context_.load.has_key_per_write() &&
+        drivers::protocol_named(context_.plan.protocol).identity_size == wire::kIdentitySize) {
+      stream_->payload_size = context_.load.workload.value_size;
     }
-  } else if (is_planned && state_.load.is_check_implied) {
-    state_.load.check = HistoryCheck::kOff;
+  } else if (is_planned && context_.load.is_check_implied) {
+    return HistoryCheck::kOff;
   } else if (is_planned) {
-    state_.error_kind = SessionFailure::kNoLedger;
-    return Error{
-        fmt::format("--check writes: not every node of {} lists its writes; that needs servers "
-                    "with the ledger of wire version 2, so "
-                    "upgrade them or omit the option",
-                    state_.plan.system)};
+    return Error::unsupported("--check writes: not every node of {} lists its writes",
+                              context_.plan.system)
+        .advise(
+            "that needs servers with the ledger of wire version 2, so upgrade them or omit the "
+            "option")
+        .as(ErrorCode::kNoLedger);
   }
-  return {};
+  return context_.load.check;
 }
 
 RunPlan WriteCheck::numbered(RunPlan plan) {
@@ -93,9 +95,9 @@ RunPlan WriteCheck::numbered(RunPlan plan) {
 
 Result<RunResult> WriteCheck::execute_warm_up(const RunPlan& step, const Signals& signals) {
   if (!stream_ || step.has_key_per_write()) {  // A long warm-up would fill a store with keys.
-    return execute(step, *state_.factory, signals, {});
+    return execute(step, *context_.factory, signals, {});
   }
-  TRY_ASSIGN(RunResult result, execute(numbered(step), *state_.factory, signals, {}));
+  TRY_ASSIGN(RunResult result, execute(numbered(step), *context_.factory, signals, {}));
   for (const WorkerReport& worker : result.workers) {
     stream_->warm_up.push_back(worker.totals->writes);
   }
@@ -108,19 +110,21 @@ void WriteCheck::rehearse() const {
   }
 }
 
-Result<void> WriteCheck::begin() {
+Result<bool> WriteCheck::begin() {
+  bool has_unknown_write = false;
   // A server's ledger takes every value with a stream for a write of that stream.
-  if ((state_.load.has_key_per_write() || state_.load.records_history()) &&
-      why_not_verified(state_).empty() && !has_ledger(state_.load.driver.settings)) {
-    overwritten_ = overwrite_key(state_, state_.load);
+  if ((context_.load.has_key_per_write() || context_.load.records_history()) &&
+      why_not_verified(context_).empty() && !has_ledger(context_.load.driver.settings)) {
+    overwritten_ = overwrite_key(context_, context_.load);
+    has_unknown_write = !overwritten_ && can_read_keys(context_);
   }
   if (why_not_counted().empty()) {
     verification_ = begin_verification();
-    if (needs_sole_use() && follows_own_load() && !state_.plan.reuses_nodes) {
+    if (needs_sole_use() && follows_own_load() && !context_.plan.reuses_nodes) {
       TRY(verification_->expect_rest());
     }
   }
-  return {};
+  return has_unknown_write;
 }
 
 record::CheckRecord WriteCheck::audit_chains(const RunResult& result) {
@@ -128,14 +132,13 @@ record::CheckRecord WriteCheck::audit_chains(const RunResult& result) {
   for (const WorkerReport& worker : result.workers) {
     audit.add(worker.totals->chains, result.summary.window.start);
   }
-  record::VerificationRecord& counts = state_.record.verification;
-  record::CheckRecord totals = record::check_counts(counts, evidence_);
+  record::CheckRecord totals = record::check_counts(record_, evidence_);
   // A run without a fault or a check sends nothing beyond its load.
   const bool is_worth_reading =
       totals.status != SafetyStatus::kViolated &&
-      (state_.load.check == HistoryCheck::kWrites ||
-       (totals.status != SafetyStatus::kOk && !state_.plan.faults.schedule.empty()));
-  const bool has_leader = counts.applied || evidence_.unconfirmed.empty();
+      (context_.load.check == HistoryCheck::kWrites ||
+       (totals.status != SafetyStatus::kOk && !context_.plan.faults.schedule.empty()));
+  const bool has_leader = record_.applied || evidence_.unconfirmed.empty();
   std::string problem;
   if (!audit.is_broken() && audit.key_count() > 0) {
     if (!is_worth_reading || !has_leader) {
@@ -144,42 +147,41 @@ record::CheckRecord WriteCheck::audit_chains(const RunResult& result) {
     const KeyPass pass{.first = audit.first_key(),
                        .count = audit.key_count(),
                        .read = true,
-                       .patience = std::max(KeyPass().patience, 2 * state_.load.timeout),
+                       .patience = std::max(KeyPass().patience, 2 * context_.load.timeout),
                        .outlasts_stop = true,
                        .done = [&audit](const load::Operation& read, const load::Completion& found,
                                         load::TimePoint, load::TimePoint) {
                          audit.read(read.key, found.missing ? 0 : found.value);
                        }};
-    if (const auto read = visit_at_leader(state_, state_.load, pass); !read) {
+    if (const auto read = visit_at_leader(context_, context_.load, pass); !read) {
       problem = "the final read failed: " + record::server_line(read.error());
     }
   }
-  return audit.judge(counts, evidence_, !state_.plan.starts_nodes, problem);
+  return audit.judge(record_, evidence_, !context_.starts_nodes, problem);
 }
 
 void WriteCheck::restart_survivors() {
-  const std::vector<int> survivors = account_of(state_).survivors();
-  if (survivors.empty() || is_impaired(state_.record)) {
+  const std::vector<int> survivors = account_of(context_).survivors();
+  if (survivors.empty() || failures_.is_impaired()) {
     return;
   }
-  note_stuck(verification_->await_replicas(), state_);  // A restart would cure that.
-  if (!is_impaired(state_.record) && !state_.signals.stopping()) {
-    restart_nodes(survivors, state_);
-    verification_->set_patience(patience_of(state_));
+  failures_.note_stuck(verification_->await_replicas());  // A restart would cure that.
+  if (!failures_.is_impaired() && !context_.signals.stopping()) {
+    failures_.restart_nodes(survivors);
+    verification_->set_patience(patience_of(context_, failures_));
   }
 }
 
 record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
-  if (stream_ && state_.plan.status_protocol.is_untold()) {
+  if (stream_ && context_.plan.status_protocol.is_untold()) {
     verification_->use_markers(
-        listed_cluster(state_, footprint_.status_protocol(), numbered(state_.load)));
+        listed_cluster(context_, footprint_.status_protocol(), numbered(context_.load)));
   }
-  const std::size_t members = follow_members(state_, *verification_);
+  const std::size_t members = follow_members(context_, failures_, *verification_);
   restart_survivors();
-  record::VerificationRecord& record = state_.record.verification;
   if (!stream_) {
-    return state_.load.workload.mix.empty() ? verification_->finish(record, members)
-                                            : verification_->compare_replicas(record, members);
+    return context_.load.workload.mix.empty() ? verification_->finish(record_, members)
+                                              : verification_->compare_replicas(record_, members);
   }
   for (const WorkerReport& worker : result.workers) {
     stream_->run.push_back(worker.totals->writes);
@@ -187,69 +189,72 @@ record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
   // The workers count each acknowledgement, whereas the audit infers them from the failures.
   CHECK(size_of(acknowledged_writes(stream_->run)) == result.summary.acknowledged);
   stream_->window_start = result.summary.window.start;
-  stream_->faults = state_.record.faults;
   return verification_->audit(
-      *stream_, state_.load.has_key_per_write() ? key_committer(state_, state_.load) : nullptr,
-      record, members);
+      *stream_,
+      context_.load.has_key_per_write() ? key_committer(context_, context_.load) : nullptr, record_,
+      members);
 }
 
 record::CheckRecord WriteCheck::judge(const RunResult& result) {
-  const record::VerificationRecord& record = state_.record.verification;
-  if (!state_.load.workload.mix.empty()) {  // Its deletions leave nothing to count.
+  if (!context_.load.workload.mix.empty()) {  // Its deletions leave nothing to count.
     const bool is_known = evidence_.replicas_differ || evidence_.unconfirmed.empty();
     return {.name = "replicas",
             .status = evidence_.replicas_differ ? SafetyStatus::kViolated
                       : is_known                ? SafetyStatus::kOk
                                                 : SafetyStatus::kUndecided,
-            .detail = is_known ? record.detail : evidence_.unconfirmed,
+            .detail = is_known ? record_.detail : evidence_.unconfirmed,
             .nodes = evidence_.replicas};
   }
-  return follows_chains_ ? audit_chains(result) : record::check_counts(record, evidence_);
+  return follows_chains_ ? audit_chains(result) : record::check_counts(record_, evidence_);
 }
 
 bool WriteCheck::should_decide() const {
   // By default the count is taken where it can be; only an explicit request makes it a check.
-  const bool was_requested = state_.plan.verify && is_option_given(state_.plan, "verify");
-  return (was_requested && state_.record.verification.status == VerificationStatus::kNotDone) ||
-         state_.load.check == HistoryCheck::kWrites ||
-         (state_.load.records_history() && !evidence_.unconfirmed.empty() &&
+  const bool was_requested = context_.plan.verify && is_option_given(context_.plan, "verify");
+  return (was_requested && record_.status == VerificationStatus::kNotDone) ||
+         context_.load.check == HistoryCheck::kWrites ||
+         (context_.load.records_history() && !evidence_.unconfirmed.empty() &&
           !evidence_.lacks_addresses);
 }
 
-std::vector<record::CheckRecord> WriteCheck::finish(const RunResult& result) {
-  record::VerificationRecord& record = state_.record.verification;
-  record.acknowledged = result.summary.acknowledged;
-  record.unknown = result.summary.unknown;
-  const std::string conflict = judge::find_port_conflict(state_.events.events());
-  const bool can_verify = conflict.empty() && verification_ && !state_.client_lost;
+std::vector<record::CheckRecord> WriteCheck::finish(
+    const RunResult& result, const std::vector<record::FaultRecord>& faults) {
+  if (stream_) {
+    stream_->faults = faults;
+  }
+  record_.acknowledged = result.summary.acknowledged;
+  record_.unknown = result.summary.unknown;
+  const std::string conflict = judge::find_port_conflict(context_.events.events());
+  const bool can_verify = conflict.empty() && verification_ && !context_.client_lost;
   if (can_verify) {
     evidence_ = verify(result);
-    for (std::string* text : {&evidence_.unconfirmed, &record.detail}) {
-      *text = without_known_credentials(state_, *text);
+    for (std::string* text : {&evidence_.unconfirmed, &record_.detail}) {
+      *text = without_known_credentials(context_, *text);
     }
-    if (!is_impaired(state_.record)) {
-      note_stuck(evidence_.stuck, state_);
+    if (!failures_.is_impaired()) {
+      failures_.note_stuck(evidence_.stuck);
     }
   } else {
-    record.status = VerificationStatus::kNotDone;
-    record.detail = conflict.empty() ? std::string(why_not_counted()) : conflict;
+    record_.status = VerificationStatus::kNotDone;
+    record_.detail = conflict.empty() ? std::string(why_not_counted()) : conflict;
   }
-  if (const std::string doubt = conflict.empty() ? doubt_of(state_) : conflict; !doubt.empty()) {
+  if (const std::string doubt = conflict.empty() ? failures_.caveat() : conflict; !doubt.empty()) {
     evidence_.unconfirmed = doubt;
   }
   // A write of earlier load that timed out can be applied at any later time.
   evidence_.sole_writer =
-      (state_.is_fresh_cluster() || state_.nodes_are_new || footprint_.has_prefix()) &&
-      !state_.wrote_before && !state_.record.auto_warmup && !state_.record.cluster.idle_p50_ns;
-  std::vector checks{can_verify ? judge(result) : record::check_counts(record, evidence_)};
+      (context_.is_fresh_cluster() || context_.nodes_are_new || footprint_.has_prefix()) &&
+      !context_.wrote_before;
+  std::vector checks{can_verify ? judge(result) : record::check_counts(record_, evidence_)};
   const SafetyStatus status = checks.front().status;
   const bool is_open = status != SafetyStatus::kOk && status != SafetyStatus::kViolated;
   checks.front().has_failed = checks.front().has_failed || (is_open && should_decide());
-  if (stream_ && state_.load.has_key_per_write() && can_read_keys(state_) &&
-      record.status == VerificationStatus::kPassed) {
+  if (stream_ && context_.load.has_key_per_write() && can_read_keys(context_) &&
+      record_.status == VerificationStatus::kPassed) {
     ExpectedKeys expected = ExpectedKeys::of_writes(*stream_);
     expected.add_overwritten_key(overwritten_);
-    checks.push_back(read_back(state_, numbered(state_.load), expected, evidence_.replicas));
+    checks.push_back(read_back(context_, failures_, numbered(context_.load), expected,
+                               evidence_.replicas, record_));
   }
   return checks;
 }

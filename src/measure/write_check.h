@@ -5,33 +5,37 @@
 #include <string_view>
 
 #include "check/verification.h"
+#include "measure/failure_check.h"
 #include "measure/footprint.h"
-#include "measure/session_state.h"
+#include "measure/session_context.h"
 
 namespace raftperf::run {
 
 /// Decides whether a session's writes can be verified, and verifies them. Every call blocks.
 class WriteCheck {
  public:
-  /// Both are borrowed.
-  WriteCheck(SessionState& state, const Footprint& footprint)
-      : state_(state), footprint_(footprint) {}
+  /// All arguments are borrowed.
+  WriteCheck(const SessionContext& context, const Footprint& footprint, FailureCheck& failures)
+      : context_(context), footprint_(footprint), failures_(failures) {}
 
   /// Refuses a cluster whose other clients would falsify the counts. Before anything is written.
   [[nodiscard]] Result<void> admit() const;
   /// Decides whether writes get identities, and refuses a requested check that cannot be done.
-  /// Before the warm-up.
-  Result<void> prepare();
+  /// Returns the check that the load will have. REQUIRES: called before the warm-up.
+  Result<HistoryCheck> prepare();
   /// Executes one step of the automatic warm-up.
   Result<RunResult> execute_warm_up(const RunPlan& step, const Signals& signals);
   /// The plan with write numbers that no other load of this session has.
   [[nodiscard]] RunPlan numbered(RunPlan plan);
   /// Reads the counts as `begin` does, and discards them.
   void rehearse() const;
-  /// Reads the counts just before the load.
-  Result<void> begin();
-  /// Sets the record's `verification`, and returns what was compared.
-  std::vector<record::CheckRecord> finish(const RunResult& result);
+  /// Reads the counts just before the load. Returns whether it has made a write of unknown outcome.
+  Result<bool> begin();
+  /// Returns what was compared.
+  std::vector<record::CheckRecord> finish(const RunResult& result,
+                                          const std::vector<record::FaultRecord>& faults);
+  /// The record's `verification`. REQUIRES: `finish` was called.
+  [[nodiscard]] const record::VerificationRecord& counts() const { return record_; }
   /// What `overwrite_key` returned before the load.
   [[nodiscard]] std::optional<std::uint64_t> overwritten() const noexcept { return overwritten_; }
 
@@ -48,8 +52,10 @@ class WriteCheck {
   /// Whether the options and the cluster should have allowed this check to decide.
   [[nodiscard]] bool should_decide() const;
 
-  SessionState& state_;
+  const SessionContext& context_;
   const Footprint& footprint_;
+  FailureCheck& failures_;
+  record::VerificationRecord record_;
   std::optional<Verification> verification_;
   std::optional<SentStream> stream_;                     ///< None if the writes have no identity.
   std::uint64_t next_number_ = load::kNumbersPerWorker;  ///< Lower keys are those of other loads.

@@ -25,7 +25,8 @@ namespace {
 constexpr std::size_t kHostLengthMax = 253;  // RFC 1035, section 2.3.4, without the final dot
 
 Error malformed(std::string_view text, std::string_view why) {
-  return Error{fmt::format("endpoint '{}': {}; example: 127.0.0.1:8300 or [::1]:8300", text, why)};
+  return Error::invalid("endpoint '{}': {}", text, why)
+      .advise("example: 127.0.0.1:8300 or [::1]:8300");
 }
 
 /// "http://a:1/x,b:2" -> "a:1,b:2": other tools want URLs.
@@ -46,15 +47,16 @@ std::string without_urls(std::string_view list) {
 }
 
 Error is_url(std::string_view text, std::string_view meant) {
-  return Error{fmt::format(
-      "'{}' is a URL, and only host and port are needed{}; example: {}", text,
-      text.find("https://") == std::string_view::npos ? "" : "; this protocol has no TLS", meant)};
+  return Error::invalid(
+             "'{}' is a URL, and only host and port are needed{}", text,
+             text.find("https://") == std::string_view::npos ? "" : "; this protocol has no TLS")
+      .advise("example: {}", meant);
 }
 
 Result<Endpoint> parse_with_port_from(std::uint32_t port_min, std::string_view text) {
   if (const std::string bare = without_urls(text); bare != text) {
     const auto meant = parse_with_port_from(port_min, bare);
-    return meant ? is_url(text, bare) : Error{meant.error()};
+    return meant ? is_url(text, bare) : meant.failure();
   }
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos || text.ends_with(']')) {
@@ -134,7 +136,7 @@ Result<AddressList> look_up(const std::string& host, std::uint16_t port, int fla
   const int code = ::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found);
   if (code != 0) {
     const char* why = code == EAI_SYSTEM ? std::strerror(errno) : ::gai_strerror(code);
-    return Error{fmt::format("{}: {}", host, why)};
+    return Error::not_found("{}: {}", host, why);
   }
   return AddressList(found, &::freeaddrinfo);
 }
@@ -181,8 +183,8 @@ Result<FileDescriptor> start_connect(const SocketAddress& address) {
   FileDescriptor fd(
       ::socket(address.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd.valid()) {
-    return Error{fmt::format("socket: {}{}", std::strerror(errno),
-                             errno == EMFILE ? "; see ulimit -n" : "")};
+    return Error::io("socket: {}{}", std::strerror(errno),
+                     errno == EMFILE ? "; see ulimit -n" : "");
   }
   set_no_delay(fd.get());
   const auto* generic = reinterpret_cast<const sockaddr*>(&address.storage);
@@ -225,7 +227,7 @@ Result<FileDescriptor> connect_to(const Endpoint& endpoint, std::chrono::millise
     }
     return fd;
   }
-  return Error{fmt::format("{}: {}", to_string(endpoint), last_error)};
+  return Error::unavailable("{}: {}", to_string(endpoint), last_error);
 }
 
 Result<FileDescriptor> listen_on(const std::string& host, std::uint16_t port) {
@@ -249,8 +251,9 @@ Result<void> check_distinct(const std::vector<Endpoint>& endpoints) {
       const Endpoint* other =
           known.try_emplace(to_string(literal(address)), &endpoint).first->second;
       if (other != &endpoint) {
-        return Error{fmt::format("'{}' and '{}' are the same address; name each node once",
-                                 to_string(*other), to_string(endpoint))};
+        return Error::invalid("'{}' and '{}' are the same address", to_string(*other),
+                              to_string(endpoint))
+            .advise("name each node once");
       }
     }
   }

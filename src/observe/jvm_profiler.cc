@@ -21,9 +21,8 @@ Result<std::filesystem::path> find_async_profiler(const std::filesystem::path& b
               "lib/libasyncProfiler.so";
   }
   if (!std::filesystem::exists(library, ignored)) {
-    return Error{
-        "async-profiler is missing; install Maven and build the system again, or put asprof in "
-        "the PATH"};
+    return Error::not_found("async-profiler is missing")
+        .advise("install Maven and build the system again, or put asprof in the PATH");
   }
   return std::filesystem::absolute(library, ignored);
 }
@@ -100,7 +99,7 @@ bool is_jvm(pid_t process) {
 
 Result<void> check_jvm_profiler(const std::filesystem::path& build) {
   if (!cluster::find_program("jattach")) {
-    return Error{"jattach is missing; run: apt-get install jattach"};
+    return Error::not_found("jattach is missing").advise("run: apt-get install jattach");
   }
   TRY(find_async_profiler(build));
   return {};

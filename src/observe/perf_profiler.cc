@@ -61,7 +61,7 @@ class PerfProfiler final : public Profiler {
   Result<void> attach(const ProfilerOptions& options) {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-      return Error{fmt::format("cannot start perf: {}", std::strerror(errno))};
+      return Error::io("cannot start perf: {}", std::strerror(errno));
     }
     control_.reset(ends[0]);
     FileDescriptor theirs(ends[1]);
@@ -132,7 +132,7 @@ class PerfProfiler final : public Profiler {
       said =
           fmt::format("no space left in {}; set TMPDIR", log_.parent_path().parent_path().string());
     }
-    return Error{fmt::format("perf record failed: {}", strip_blanks(said))};
+    return Error::io("perf record failed: {}", strip_blanks(said));
   }
 
   std::filesystem::path data_;
@@ -147,7 +147,7 @@ class PerfProfiler final : public Profiler {
 
 Result<void> check_perf() {
   if (!cluster::find_program("perf")) {
-    return Error{"perf is missing; run: apt-get install linux-perf"};
+    return Error::not_found("perf is missing").advise("run: apt-get install linux-perf");
   }
   const int error = try_sampling(Sampled::kUserSpace);
   if (error == 0) {
@@ -156,12 +156,11 @@ Result<void> check_perf() {
   int paranoid = 0;
   std::ifstream("/proc/sys/kernel/perf_event_paranoid") >> paranoid;
   if (paranoid > 2) {
-    return Error{fmt::format(
-        "kernel.perf_event_paranoid is {}; run: sudo sysctl kernel.perf_event_paranoid=1",
-        paranoid)};
+    return Error::unsupported("kernel.perf_event_paranoid is {}", paranoid)
+        .advise("run: sudo sysctl kernel.perf_event_paranoid=1");
   }
-  return Error{fmt::format("perf_event_open failed ({}); in a container, add --cap-add PERFMON",
-                           std::strerror(error))};
+  return Error::io("perf_event_open failed ({})", std::strerror(error))
+      .advise("in a container, add --cap-add PERFMON");
 }
 
 Result<std::unique_ptr<Profiler>> attach_perf(const ProfilerOptions& options) {

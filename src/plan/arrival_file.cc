@@ -279,7 +279,7 @@ Result<Trace> read_trace(std::string_view text, const TraceForm& form, Refuser& 
   const bool is_day_first = std::ranges::any_of(first_row, [](const std::string& cell) {
     return !parse_timestamp(cell) && is_timestamp(cell);
   });
-  return is_day_first ? refuse(refuse_day_first.last()) : Error{month_first.error()};
+  return is_day_first ? refuse(refuse_day_first.last()) : month_first.failure();
 }
 
 /// A refusal tries many options, so it tries them on the start of a long file.
@@ -307,12 +307,12 @@ bool is_json(std::string_view text) {
 
 Result<Arrivals> at_speed(Trace trace, double speed, const std::string& file) {
   if (speed * trace.highest_per_s > kSeriesRateMax) {
-    return Error{file + ": that is more than any client can send; lower --speed"};
+    return Error::invalid(file + ": that is more than any client can send").advise("lower --speed");
   }
   if (const double length_s = seconds(trace.edges.back()); length_s / speed > kRunSecondsMax) {
-    return Error{fmt::format(
-        "{}: it lasts {:.0f} s, and a run at most {}; shorten it, or pass --speed {}", file,
-        length_s / speed, kRunSecondsMax, std::floor(length_s / kRunSecondsMax) + 1)};
+    return Error::invalid("{}: it lasts {:.0f} s, and a run at most {}", file, length_s / speed,
+                          kRunSecondsMax)
+        .advise("shorten it, or pass --speed {}", std::floor(length_s / kRunSecondsMax) + 1);
   }
   for (load::Duration& each : trace.edges) {
     each = load::Duration{std::llround(static_cast<double>(each.count()) / speed)};
@@ -334,7 +334,8 @@ Result<Arrivals> read_arrivals(const std::filesystem::path& file, double speed,
   TRY_ASSIGN(std::string text, read_text_file(file, kArrivalLimits));
   text += '\n';
   if (is_json(text)) {
-    return Error{file.string() + ": it is JSON; convert it to CSV, with a time in each row"};
+    return Error::invalid(file.string() + ": it is JSON")
+        .advise("convert it to CSV, with a time in each row");
   }
   Refuser refuse;
   Result<Trace> trace = read_trace(text, form, refuse);

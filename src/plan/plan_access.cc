@@ -28,16 +28,15 @@ Result<void> plan_access(const Options& options, Plan& plan) {
     }
     const auto knob = plan.servers->knobs.find(setting);
     if (knob == plan.servers->knobs.end() || !knob->second.is_access) {
-      return Error{fmt::format(
-          "--{}: not supported by the {} driver; see \"TLS and passwords\" in systems/README.md",
-          option, plan.protocol)};
+      return Error::invalid("--{}: not supported by the {} driver", option, plan.protocol)
+          .advise("see \"TLS and passwords\" in systems/README.md");
     }
     if (!options.has_value("nodes")) {
-      return Error{fmt::format("--{}: requires --nodes", option)};
+      return Error::invalid("--{}: requires --nodes", option);
     }
     if (plan.start.knobs.contains(setting)) {
-      return Error{
-          fmt::format("--{} and --set {} are the same setting; give only one", option, setting)};
+      return Error::invalid("--{} and --set {} are the same setting", option, setting)
+          .advise("give only one");
     }
     settings[setting] = options.text(option);
   }

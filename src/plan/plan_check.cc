@@ -17,8 +17,8 @@ Result<void> check_history_driver(const RunPlan& load, const drivers::DriverFact
     return {};
   }
   if (!factory->key_value) {
-    return Error{
-        fmt::format("--check: not supported by the {} driver; omit the option", factory->protocol)};
+    return Error::invalid("--check: not supported by the {} driver", factory->protocol)
+        .advise("omit the option");
   }
   TRY(make_driver(load, *factory));
   return {};
@@ -34,21 +34,21 @@ Result<RunPlan> with_history(const Options& options, const std::string& model, c
   }
   if (const auto encodes = load.driver.settings.find("encodes_values");
       encodes != load.driver.settings.end() && encodes->second == "true") {
-    return Error{
-        "a history needs reads that return the values as they were sent; use --check writes"};
+    return Error::invalid("a history needs reads that return the values as they were sent")
+        .advise("use --check writes");
   }
   if (const auto option = key_option(options); !option.empty()) {
-    return Error{fmt::format("the check chooses its own keys; omit --{}", option)};
+    return Error::invalid("the check chooses its own keys").advise("omit --{}", option);
   }
   if (options.has_value("client-hosts")) {
-    return Error{
-        "a history is recorded by one client process; use --workers instead of --client-hosts"};
+    return Error::invalid("a history is recorded by one client process")
+        .advise("use --workers instead of --client-hosts");
   }
   std::uint32_t& reads = load.workload.read_percent;
   if (options.given("check") && !options.has_value("reads")) {
     reads = kHistoryReadPercent;
   } else if (reads == 100 || (reads == 0 && options.given("check"))) {
-    return Error{"a history needs reads and writes; use --reads from 1% to 99%"};
+    return Error::invalid("a history needs reads and writes").advise("use --reads from 1% to 99%");
   }
   TRY(find_checker(plan.plugin_dir));
   load.check =

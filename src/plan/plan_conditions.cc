@@ -54,14 +54,13 @@ void select_synced_path(const Options& options, cluster::SystemDescriptor& syste
 
 Result<void> check_sync_delay(const Plan& plan) {
   if (!plan.starts_nodes) {
-    return Error{"needs a cluster started for this run; omit --nodes"};
+    return Error::invalid("needs a cluster started for this run").advise("omit --nodes");
   }
   if (plan.durability == "page-cache") {
-    return Error{
-        fmt::format("durability class page-cache does not sync; {}",
-                    plan.servers->durability.contains("fsync")
-                        ? "use --durability fsync"
-                        : plan.system + " has no class fsync, so there is no sync to delay")};
+    return Error::invalid("durability class page-cache does not sync")
+        .advise(plan.servers->durability.contains("fsync")
+                    ? "use --durability fsync"
+                    : plan.system + " has no class fsync, so there is no sync to delay");
   }
   return plan.fleet ? Result<void>() : cluster::SyncDelay::check();
 }
@@ -74,12 +73,13 @@ Result<void> plan_sync_time(const Options& options, Plan& plan) {
   const std::string prefix = prefix_of_condition(options, "sync-time");
   const auto time = parse_duration(options.text("sync-time"));
   if (!time || (*time != 0s && *time < 100us) || *time > 2s) {
-    return Error{prefix + "expected 0, or a time from 100us to 2s (example: 1ms)"};
+    return Error::invalid(prefix + "expected 0, or a time from 100us to 2s (example: 1ms)");
   }
   TRY(prefixed(prefix, check_sync_delay(plan)));
   if (const auto timeout = election_timeout_of(plan); timeout && *time >= *timeout) {
-    return Error{fmt::format("{}{} is no shorter than the election timeout of {}; example: 1ms",
-                             prefix, format_duration(*time), format_duration(*timeout))};
+    return Error::invalid("{}{} is no shorter than the election timeout of {}", prefix,
+                          format_duration(*time), format_duration(*timeout))
+        .advise("example: 1ms");
   }
   plan.faults.sync_time = *time;
   plan.start.faults.sync_delay = *time > 0s;

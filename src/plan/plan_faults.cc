@@ -31,19 +31,20 @@ bool needs_namespaces(const std::string& text) {
 }
 
 Result<void> check_started_here(const Plan& plan) {
-  return plan.starts_here()
-             ? Result<void>()
-             : Error{"needs a local cluster started for this run; omit --nodes and --on fleet"};
+  return plan.starts_here() ? Result<void>()
+                            : Error::invalid("needs a local cluster started for this run")
+                                  .advise("omit --nodes and --on fleet");
 }
 
 Result<void> check_emulation(const Options& options, const Plan& plan) {
   TRY(check_started_here(plan));
   if (options.has_value("client-hosts")) {
-    return Error{"other clients cannot reach an emulated network; omit --client-hosts"};
+    return Error::invalid("other clients cannot reach an emulated network")
+        .advise("omit --client-hosts");
   }
   if (plan.nodes() > EmulatedNetwork::kNodesMax) {
-    return Error{fmt::format("an emulated network has at most {} nodes; lower --cluster-size",
-                             EmulatedNetwork::kNodesMax)};
+    return Error::invalid("an emulated network has at most {} nodes", EmulatedNetwork::kNodesMax)
+        .advise("lower --cluster-size");
   }
   return EmulatedNetwork::check();
 }
@@ -54,8 +55,8 @@ Result<void> check_packet_filter(const Options& options, const Plan& plan) {
     TRY(cluster::find_program("nft"));
   } else if (std::ranges::count(plan.fleet->nodes, plan.fleet->client.inside,
                                 &cluster::Machine::inside) > 0) {
-    return Error{
-        "the client shares a node's address and would be cut off; give it its own machine"};
+    return Error::invalid("the client shares a node's address and would be cut off")
+        .advise("give it its own machine");
   }
   return {};
 }
@@ -72,10 +73,10 @@ Result<void> check_restart(const Fault& entry, const Plan& plan) {
     return {};
   }
   const auto other = std::ranges::find_if_not(classes, forgets);
-  return Error{fmt::format(
-      "{} forgets its log in durability class {} and cannot restart safely; use {}", plan.system,
-      chosen->first,
-      other == classes.end() ? "a fault without a restart" : "--durability " + other->first)};
+  return Error::invalid("{} forgets its log in durability class {} and cannot restart safely",
+                        plan.system, chosen->first)
+      .advise("use {}", other == classes.end() ? "a fault without a restart"
+                                               : "--durability " + other->first);
 }
 
 /// A class on disk gets an image there, and any other a tmpfs.
@@ -86,12 +87,12 @@ Result<void> plan_own_disk(Plan& plan) {
   if (plan.servers->durability.at(plan.durability).medium == cluster::DataMedium::kTmpfs) {
     return cluster::acquire_namespace_privilege()
                ? Result<void>()
-               : Error{
-                     "needs a mount namespace; run as root, or allow unprivileged user namespaces"};
+               : Error::invalid("needs a mount namespace")
+                     .advise("run as root, or allow unprivileged user namespaces");
   }
   support.volatile_disk = true;
   const auto possible = cluster::VolatileDisk::check();
-  return possible ? possible : Error{possible.error() + ", or use --durability memory"};
+  return possible ? possible : Error::invalid(possible.error() + ", or use --durability memory");
 }
 
 /// Makes the path absolute, because a node has its own working directory. On a fleet, the machine
@@ -102,12 +103,12 @@ Result<void> resolve_program(Fault& entry, const Plan& plan) {
   }
   const auto found = cluster::find_program(entry.argument);
   if (!found || !cluster::is_program(*found)) {
-    return Error{fmt::format(
+    return Error::invalid(
         "{} is not {}", in_quotes(entry.argument),
         entry.argument.find(' ') != std::string::npos
             ? "a program; there is no shell, so put a command with arguments into a script"
         : found ? "an executable file; check the path and `chmod +x`"
-                : "in PATH; write ./NAME for a file in this directory")};
+                : "in PATH; write ./NAME for a file in this directory");
   }
   std::error_code ignored;
   entry.argument = std::filesystem::absolute(*found, ignored).lexically_normal();
@@ -117,7 +118,8 @@ Result<void> resolve_program(Fault& entry, const Plan& plan) {
 Result<void> check_transfer(const Plan& plan) {
   return plan.servers &&
                  plan.servers->leader_move == cluster::SystemDescriptor::LeaderControl::kNone
-             ? Error{"the description of " + plan.system + " has no way to transfer the leadership"}
+             ? Error::invalid("the description of " + plan.system +
+                              " has no way to transfer the leadership")
              : Result<void>();
 }
 
@@ -139,24 +141,26 @@ std::string why_members_are_fixed(const Plan& plan) {
 
 Result<void> check_membership(const Fault& entry, Plan& plan) {
   if (const std::string reason = why_members_are_fixed(plan); !reason.empty()) {
-    return Error{fmt::format("raftperf cannot change the members of {}: {}", plan.system, reason)};
+    return Error::invalid("raftperf cannot change the members of {}: {}", plan.system, reason);
   }
   if (entry.kind().needs.joint_change && !plan.servers->join.has_joint_changes) {
-    return Error{plan.system + " changes one member at a time; use remove-follower or add-learner"};
+    return Error::invalid(plan.system + " changes one member at a time")
+        .advise("use remove-follower or add-learner");
   }
   if (!plan.starts_nodes || plan.status_protocol.via_proxy) {
-    return Error{"needs a cluster started for this run, and no --send-to given"};
+    return Error::invalid("needs a cluster started for this run, and no --send-to given");
   }
   if (!entry.kind().needs.spare_node) {
     return {};
   }
   constexpr int kSparesMax = 3;
   if (++plan.start.spares > kSparesMax) {
-    return Error{fmt::format("a run adds at most {} members", kSparesMax)};
+    return Error::invalid("a run adds at most {} members", kSparesMax);
   }
   return std::ranges::any_of(plan.faults.schedule, is_network)
-             ? Error{"the learner shares the last node's address, so network faults would hit "
-                     "both; use replace-follower"}
+             ? Error::invalid(
+                   "the learner shares the last node's address, so network faults would hit both")
+                   .advise("use replace-follower")
              : Result<void>();
 }
 
@@ -188,20 +192,19 @@ Result<void> plan_schedule(const Options& options, Plan& plan) {
   const fault::Schedule& schedule = plan.faults.schedule;
   if (needs(schedule, &fault::Needs::supervisors) && !plan.starts_nodes && !plan.fleet &&
       !plan.running.keepers.any()) {
-    return Error{
+    return Error::invalid(
         "--fault: the nodes of --nodes cannot be stopped: raftperf has not started them on this "
-        "machine"};
+        "machine");
   }
   if (needs(schedule, &fault::Needs::leader) && plan.status_protocol.is_untold()) {
-    return Error{
-        fmt::format("--fault: {} does not report its leader; give its description a "
-                    "leader.status_path, or name a "
-                    "node (example: kill-node:1@5s+1s)",
-                    plan.system)};
+    return Error::invalid("--fault: {} does not report its leader", plan.system)
+        .advise(
+            "give its description a leader.status_path, or name a node (example: "
+            "kill-node:1@5s+1s)");
   }
   if (schedule.front().recovers_within && options.has_value("client-hosts")) {
-    return Error{
-        "--fault: recover needs a single client process; use --workers instead of several clients"};
+    return Error::invalid("--fault: recover needs a single client process")
+        .advise("use --workers instead of several clients");
   }
   TRY(prefixed(fmt::format("--fault {}: ", text),
                fault::check_schedule(schedule, plan.load.schedule.measure, plan.nodes())));

@@ -13,7 +13,8 @@ Result<void> plan_flamegraph(const Options& options, Plan& plan) {
     return {};
   }
   if (!plan.servers || !plan.starts_here()) {
-    return Error{"--flamegraph applies to a local cluster; omit it, or --nodes and --on fleet"};
+    return Error::invalid("--flamegraph applies to a local cluster")
+        .advise("omit it, or --nodes and --on fleet");
   }
   // A JVM that its description does not show is recognised once its nodes run.
   return prefixed("--flamegraph: ", runs_on_jvm(*plan.servers)

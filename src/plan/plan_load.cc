@@ -44,7 +44,7 @@ Result<void> plan_mode(Options& options, RunPlan& plan) {
   const bool open = options.text("mode") == "open";
   plan.mode = open ? load::LoadMode::kOpen : load::LoadMode::kClosed;
   if (open && !options.has_value("rate") && !is_recorded) {
-    return Error{"--rate is needed in an open loop; example: --rate 5000"};
+    return Error::invalid("--rate is needed in an open loop").advise("example: --rate 5000");
   }
   const OptionSpec* stray = options.first_stray(
       open ? +[](const OptionSpec& spec) { return spec.loop == OptionSpec::Loop::kClosed; }
@@ -53,11 +53,12 @@ Result<void> plan_mode(Options& options, RunPlan& plan) {
   if (stray == nullptr) {
     return {};
   }
-  return Error{open ? fmt::format("--{} requires --mode closed; in an open loop --max-inflight "
-                                  "limits the requests in flight",
-                                  stray->name)
-                    : fmt::format("--{} requires --mode open; example: --mode open --rate 5000",
-                                  stray->name)};
+  return Error::invalid(
+      open ? fmt::format("--{} requires --mode closed; in an open loop --max-inflight "
+                         "limits the requests in flight",
+                         stray->name)
+           : fmt::format("--{} requires --mode open; example: --mode open --rate 5000",
+                         stray->name));
 }
 
 Result<TraceForm> trace_form_of(const Options& options) {
@@ -87,18 +88,18 @@ Result<std::string> plan_recording(Options& options, const std::string& file,
   const double speed =
       options.has_value("speed") ? parse_digits<double>(options.text("speed")).value_or(0) : 1;
   if (!(speed > 0 && std::isfinite(speed))) {
-    return Error{
-        fmt::format("--speed {}: must be a number above 0; example: 100", options.text("speed"))};
+    return Error::invalid("--speed {}: must be a number above 0", options.text("speed"))
+        .advise("example: 100");
   }
   TRY_ASSIGN(const TraceForm form, trace_form_of(options));
   auto arrivals = read_arrivals(file, speed, form);
   if (!arrivals) {
-    return Error{fmt::format("--arrival {}{}", arrivals.error(), did_you_mean(file, kPatterns))};
+    return Error::invalid("--arrival {}{}", arrivals.error(), did_you_mean(file, kPatterns));
   }
   for (const char* name : {"rate", "burst"}) {
     if (options.given(name)) {
-      return Error{
-          fmt::format("--{}: leave it out, since {} says when each operation is due", name, file)};
+      return Error::invalid("--{}: leave it out, since {} says when each operation is due", name,
+                            file);
     }
   }
   options.set_default("warmup", "0s", "default");
@@ -134,9 +135,9 @@ Result<void> plan_arrivals(Options& options, load::ScheduleOptions& schedule) {
   of_a_file.push_back("speed");
   for (const char* name : of_a_file) {
     if (file.empty() && options.given(name)) {
-      return Error{
-          fmt::format("--{0} needs a file of arrivals; example: --arrival trace.csv --{0} {1}",
-                      name, record::find_option(name)->type.example)};
+      return Error::invalid(
+          "--{0} needs a file of arrivals; example: --arrival trace.csv --{0} {1}", name,
+          record::find_option(name)->type.example);
     }
   }
   std::string reading;

@@ -20,9 +20,8 @@ Result<void> check_status_ports(const Plan& plan) {
   for (const net::Endpoint& node : plan.load.driver.nodes) {
     const int port = node.port + plan.status_port_offset;
     if (port < 1 || port > std::numeric_limits<std::uint16_t>::max()) {
-      return Error{
-          fmt::format("--nodes '{}': {} reports its status on port {}, which does not exist",
-                      net::to_string(node), plan.system, port)};
+      return Error::invalid("--nodes '{}': {} reports its status on port {}, which does not exist",
+                            net::to_string(node), plan.system, port);
     }
   }
   return {};
@@ -32,11 +31,10 @@ Result<void> check_status_ports(const Plan& plan) {
 Result<void> plan_addresses(std::string_view list, Plan& plan) {
   if (list.find('@') != std::string_view::npos) {
     const auto& knobs = plan.servers->knobs;
-    return Error{
-        fmt::format("an address cannot contain credentials; {}",
-                    knobs.contains("password_file")  ? "use --user NAME --password-file FILE"
-                    : knobs.contains("headers_file") ? "use --set headers_file=FILE"
-                                                     : "this system's driver has no login")};
+    return Error::invalid("an address cannot contain credentials")
+        .advise(knobs.contains("password_file")  ? "use --user NAME --password-file FILE"
+                : knobs.contains("headers_file") ? "use --set headers_file=FILE"
+                                                 : "this system's driver has no login");
   }
   TRY_ASSIGN(auto addresses, drivers::protocol_named(plan.protocol).parse_addresses(list));
   plan.load.driver.nodes = std::move(addresses.nodes);
@@ -55,7 +53,8 @@ Result<void> plan_nodes(Options& options, Plan& plan) {
   if (const OptionSpec* local = options.first_stray(
           [](const OptionSpec& spec) { return spec.scope == OptionSpec::Scope::kLocalCluster; },
           "for a running cluster")) {
-    return Error{fmt::format("--{} applies to a local cluster; omit it or --nodes", local->name)};
+    return Error::invalid("--{} applies to a local cluster", local->name)
+        .advise("omit it or --nodes");
   }
   TRY(prefixed("--nodes: ", plan_addresses(options.text("nodes"), plan)));
   TRY(prefixed("--nodes: ", net::check_distinct(plan.load.driver.nodes)));

@@ -42,7 +42,7 @@ Result<void> check_built(const Descriptor& system, const Options& options, const
   const auto available = availability(system, options, place);
   return available.built
              ? Result<void>()
-             : Error{fmt::format("{} cannot be started: {}", system.name, available.remedy)};
+             : Error::not_found("{} cannot be started: {}", system.name, available.remedy);
 }
 
 Result<void> plan_cluster(Options& options, const Descriptor& system, const Place& place,
@@ -64,7 +64,7 @@ Result<void> plan_fleet(Options& options, const Descriptor& system, const Place&
             return spec.scope == OptionSpec::Scope::kLocalCluster || spec.name == "nodes";
           },
           "on a fleet")) {
-    return Error{fmt::format("--{}: --on fleet measures the machines of .env", stray->name)};
+    return Error::invalid("--{}: --on fleet measures the machines of .env", stray->name);
   }
   if (place.is_dry_run && system.can_start()) {
     TRY_ASSIGN(plan.fleet, cluster::read_or_plan_inventory(place.env, place.root));
@@ -90,15 +90,14 @@ Result<void> plan_clients(const Options& options, const Place& place, Plan& plan
     return {};
   }
   if (plan.fleet && plan.fleet->more_clients.empty()) {
-    return Error{"--client-hosts: on the fleet they are CLIENT, CLIENT2, ... of .env"};
+    return Error::invalid("--client-hosts: on the fleet they are CLIENT, CLIENT2, ... of .env");
   }
   TRY_ASSIGN(auto hosts,
              prefixed("--client-hosts: ", ClientHosts::parse(options.text("client-hosts"))));
   hosts.program = place.executable;
   if (!can_have_clients(place.executable)) {
-    return Error{
-        "--client-hosts: this raftperf was built without Open MPI; in its source directory, "
-        "run: make mpi"};
+    return Error::invalid("--client-hosts: this raftperf was built without Open MPI")
+        .advise("in its source directory, run: make mpi");
   }
   if (!plan.fleet) {
     TRY(prefixed("--client-hosts: ", cluster::find_program("mpirun")));

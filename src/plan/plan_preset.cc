@@ -31,11 +31,11 @@ Result<void> plan_check_perf(Options& options) {
   const auto* const found =
       std::ranges::find(kCheckPerfLoads, check_perf_size(options), &CheckPerfLoad::size);
   if (found == kCheckPerfLoads.end()) {
-    return Error{"the size is s, m, l or xl; example: check-perf:m"};
+    return Error::invalid("the size is s, m, l or xl").advise("example: check-perf:m");
   }
   for (const char* name : {"rate", "threads", "mode", "value-size", "key-size", "reads"}) {
     if (options.given(name)) {
-      return Error{fmt::format("it is a fixed load for `raftperf run`, and takes no --{}", name)};
+      return Error::invalid("it is a fixed load for `raftperf run`, and takes no --{}", name);
     }
   }
   constexpr int kLengthS = 60;
@@ -79,11 +79,11 @@ Result<void> plan_preset(Options& options) {
   if (options.has_value("workload") &&
       std::ranges::count(kWorkloads, options.text("workload")) == 0) {
     const std::string meant = did_you_mean(name, kWorkloads);
-    return Error{fmt::format(
+    return Error::invalid(
         "{}one of ycsb-a, ycsb-b, ycsb-c, kubernetes[:NODES], check-perf[:SIZE]{}", prefix,
         meant.empty() ? "; describe another load with --reads, --key-distribution and "
                         "--value-size, or on etcd with --mix get=95,create=5"
-                      : meant)};
+                      : meant);
   }
   return {};
 }

@@ -44,9 +44,8 @@ Result<void> adopt_server(Options& options, const cluster::Json& started) {
       asked = program ? program->string() : asked;
     }
     if (options.given(spec.name) && options.source(spec.name) != "environment" && asked != runs) {
-      return Error{fmt::format(
-          "--{}: cannot change a cluster that is running; omit it, or start the cluster with it",
-          spec.name)};
+      return Error::invalid("--{}: cannot change a cluster that is running", spec.name)
+          .advise("omit it, or start the cluster with it");
     }
     options.reset(spec.name);
     if (!runs.empty()) {

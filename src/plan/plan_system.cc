@@ -35,12 +35,13 @@ Result<void> plan_settings(const Options& options, const Descriptor& system, Pla
   TRY_ASSIGN(const auto given, chosen_settings(options, system));
   for (const auto& [name, knob] : system.knobs) {
     if (knob.is_access && !options.has_value("nodes") && given.contains(name)) {
-      return Error{fmt::format("--set {}: requires --nodes; example: --nodes 10.0.0.1:2379", name)};
+      return Error::invalid("--set {}: requires --nodes", name)
+          .advise("example: --nodes 10.0.0.1:2379");
     }
     if (!knob.flag.empty() && !knob.for_driver && options.has_value("nodes") &&
         given.contains(name)) {
-      return Error{
-          fmt::format("--set {}: configures a local cluster's servers; omit it or --nodes", name)};
+      return Error::invalid("--set {}: configures a local cluster's servers", name)
+          .advise("omit it or --nodes");
     }
   }
   TRY_ASSIGN(const auto knobs, prefixed("--set: ", cluster::resolve_knobs(system, given)));
@@ -68,10 +69,10 @@ Result<void> plan_connections(Options& options, const drivers::DriverFactory& dr
   }
   if (options.first_stray([](const OptionSpec& spec) { return spec.name == "connections"; },
                           fmt::format("by the {} driver", driver.protocol)) != nullptr) {
-    return Error{fmt::format("--connections: the {} driver has {}", driver.protocol,
-                             driver.connections == drivers::Connections::kOnePerSlot
-                                 ? "as many as operations may be in flight"
-                                 : "its own")};
+    return Error::invalid("--connections: the {} driver has {}", driver.protocol,
+                          driver.connections == drivers::Connections::kOnePerSlot
+                              ? "as many as operations may be in flight"
+                              : "its own");
   }
   options.set_default("connections", "", "system");
   return {};
@@ -103,14 +104,16 @@ Result<void> plan_described(Options& options, const Descriptor& system, const Pl
   plan.durability = system.durability.at(plan.start.durability).forgets_log ? record::kNoLog
                                                                             : plan.start.durability;
   plan.snapshot_knob = system.snapshots.interval;
+  plan.snapshot_file = system.snapshots.file;
+  plan.connections_known_to_fit = static_cast<std::uint32_t>(system.in_flight_max.value_or(0));
   for (const auto& [name, limitation] : system.limitations) {
     plan.limitations.push_back(limitation.text());
   }
   plan.can_move_leader = system.leader_move != Descriptor::LeaderControl::kNone;
   const auto profile = system.profiles.find(plan.profile);
   if (profile == system.profiles.end()) {
-    return Error{fmt::format("--profile '{}': {} has no such profile; allowed: {}", plan.profile,
-                             system.name, fmt::join(keys_of(system.profiles), ", "))};
+    return Error::invalid("--profile '{}': {} has no such profile", plan.profile, system.name)
+        .advise("allowed: {}", fmt::join(keys_of(system.profiles), ", "));
   }
   plan.load.workload.kind = profile->second.operation;
   plan.reads_may_be_stale = profile->second.consistency != "linearizable";
@@ -137,14 +140,14 @@ Result<void> plan_leader(const Options& options, Plan& plan) {
     return {};
   }
   if (plan.status_protocol.is_untold()) {
-    return Error{
-        fmt::format("--leader {}: {} does not report its leader ([leader] find = \"none\")", leader,
-                    plan.system)};
+    return Error::invalid("--leader {}: {} does not report its leader ([leader] find = \"none\")",
+                          leader, plan.system);
   }
   const auto node = leader.starts_with("node") ? parse_count(leader.substr(4)) : Error{};
   if (!node || *node >= static_cast<std::uint64_t>(plan.nodes())) {
-    return Error{fmt::format("--leader {}: any, or one of node0 to node{}; example: node0",
-                             in_quotes(leader), plan.nodes() - 1)};
+    return Error::invalid("--leader {}: any, or one of node0 to node{}", in_quotes(leader),
+                          plan.nodes() - 1)
+        .advise("example: node0");
   }
   plan.leader_wanted = static_cast<int>(*node);
   return {};
@@ -163,14 +166,15 @@ Result<void> plan_keys(const Options& options, Plan& plan) {
     const char* other_way = plan.protocol == "http"   ? "put {prefix} before its {key}, or "
                             : plan.protocol == "grpc" ? "begin its key with raftperf/, or "
                                                       : "";
-    return Error{fmt::format(
-        "--nodes: profile {} of {} has no key prefix, and would overwrite data of this cluster; "
-        "{}allow that with --overwrite-keys on",
-        plan.profile, plan.system, other_way)};
+    return Error::invalid(
+               "--nodes: profile {} of {} has no key prefix, and would overwrite data of this "
+               "cluster",
+               plan.profile, plan.system)
+        .advise("{}allow that with --overwrite-keys on", other_way);
   }
   if (options.given("key-root") && !is_confined) {
-    return Error{fmt::format("--key-root: the keys of {} are fixed by its profile; omit the option",
-                             plan.system)};
+    return Error::invalid("--key-root: the keys of {} are fixed by its profile", plan.system)
+        .advise("omit the option");
   }
   return {};
 }
@@ -183,7 +187,7 @@ Result<void> plan_sim(Options& options, Plan& plan) {
                    spec.name != "set";
           },
           "for sim")) {
-    return Error{fmt::format("--{}: needs a cluster, but sim is a simulated server", stray->name)};
+    return Error::invalid("--{}: needs a cluster, but sim is a simulated server", stray->name);
   }
   plan.protocol = kSim;
   options.set_default("durability", "memory", "system");
@@ -219,7 +223,8 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
   TRY(prefixed(fmt::format("--key-root {}: ", in_quotes(plan.key_root)),
                check_key_root(plan.key_root)));
   if (const std::string root = plan.key_root + "/"; root.starts_with("/registry/")) {
-    return Error{"--key-root: Kubernetes keeps its objects below /registry; choose another root"};
+    return Error::invalid("--key-root: Kubernetes keeps its objects below /registry")
+        .advise("choose another root");
   }
   if (system == kSim) {
     TRY(plan_sim(options, plan));
@@ -227,7 +232,8 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
     auto descriptor = cluster::find_system(place.root, system);
     if (!descriptor) {
       // The catalogue does not know of the one system that is no folder.
-      return Error{descriptor.error() + did_you_mean(system, std::array{kSim})};
+      return ErrorFactory{descriptor.code()}(descriptor.error() +
+                                             did_you_mean(system, std::array{kSim}));
     }
     migrate_stored_lists(options, *descriptor);
     if (wants_uniform_profile(options, *descriptor)) {
@@ -253,10 +259,10 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
   if (const auto driver = drivers::find_driver(plan.protocol, place.build)) {
     TRY(plan_connections(options, **driver));
   } else if (drivers::protocol_named(plan.protocol).name.empty()) {
-    return Error{fmt::format("{}: protocol: {}", system, driver.error())};
+    return driver.failure().prefixed("{}: protocol: ", system);
   } else if (cluster::is_system_path(system) && !place.is_dry_run) {
     // Make knows the shipped system that has this plug-in, but not the description.
-    return Error{fmt::format("{}; make build SYSTEMS={} builds it", driver.error(), plan.protocol)};
+    return driver.failure().advise("make build SYSTEMS={} builds it", plan.protocol);
   }
   TRY(plan_leader(options, plan));
   TRY(plan_keys(options, plan));

@@ -34,7 +34,7 @@ Result<analysis::Target> given_target(const Options& options) {
       continue;
     }
     if (std::isdigit(static_cast<unsigned char>(text.back())) != 0) {
-      return Error{fmt::format("--{0} {1}: seconds, or did you mean --{0} {1}ms?", name, text)};
+      return Error::invalid("--{0} {1}: seconds, or did you mean --{0} {1}ms?", name, text);
     }
     target.*limit = options.duration(name).count();
   }

@@ -25,9 +25,9 @@ Result<void> check_value_size(const Options& options, const Plan& plan,
                               const drivers::DriverFactory& factory) {
   return !options.given("value-size") || has_payload(plan.load, factory)
              ? Result<void>()
-             : Error{fmt::format("--value-size: the operation of {} in profile {} has no payload; "
-                                 "example: --profile uniform --value-size 5000",
-                                 plan.system, plan.profile)};
+             : Error::invalid("--value-size: the operation of {} in profile {} has no payload",
+                              plan.system, plan.profile)
+                   .advise("example: --profile uniform --value-size 5000");
 }
 
 /// Refuses reads where there is nothing to read.
@@ -38,11 +38,11 @@ Result<void> check_reads(const RunPlan& plan, const Descriptor& system, const st
   }
   const auto other = std::find_if(system.profiles.begin(), system.profiles.end(),
                                   [](const auto& each) { return each.second.has_reads; });
-  return Error{fmt::format("--{}: {} has no reads{}", option, system.name,
-                           other == system.profiles.end()
-                               ? ""
-                               : fmt::format(" in profile {}; example: --profile {} --reads 80%",
-                                             profile, other->first))};
+  return Error::invalid("--{}: {} has no reads{}", option, system.name,
+                        other == system.profiles.end()
+                            ? ""
+                            : fmt::format(" in profile {}; example: --profile {} --reads 80%",
+                                          profile, other->first));
 }
 
 Result<void> plan_mix(const Options& options, load::WorkloadOptions& workload) {
@@ -51,8 +51,8 @@ Result<void> plan_mix(const Options& options, load::WorkloadOptions& workload) {
     return {};
   }
   if (options.has_value("reads")) {
-    return Error{
-        fmt::format("--reads: --workload {} sets the share of reads; omit one of them", mix)};
+    return Error::invalid("--reads: --workload {} sets the share of reads", mix)
+        .advise("omit one of them");
   }
   workload.read_percent = mix == "ycsb-a" ? 50 : mix == "ycsb-b" ? 95 : 100;
   workload.distribution = load::KeyDistribution::kZipfian;
@@ -63,9 +63,8 @@ Result<void> plan_key_space(const Options& options, bool takes_any_key, Plan& pl
   using load::KeyDistribution;
   load::WorkloadOptions& workload = plan.load.workload;
   if (const auto option = key_option(options); !option.empty() && !workload.has_keys()) {
-    return Error{
-        fmt::format("--{}: profile {} of {} has no keys; omit the option or choose another profile",
-                    option, plan.profile, plan.system)};
+    return Error::invalid("--{}: profile {} of {} has no keys", option, plan.profile, plan.system)
+        .advise("omit the option or choose another profile");
   }
   if (options.has_value("key-size")) {
     workload.key_size = static_cast<std::uint32_t>(options.count("key-size"));
@@ -92,8 +91,8 @@ Result<void> check_key_size(const RunPlan& plan, const drivers::DriverFactory& f
     return {};
   }
   if (!factory.key_value) {
-    return Error{fmt::format("--key-size: not supported by the {} driver; omit the option",
-                             factory.protocol)};
+    return Error::invalid("--key-size: not supported by the {} driver", factory.protocol)
+        .advise("omit the option");
   }
   TRY(make_driver(plan, factory));
   return {};
@@ -127,26 +126,25 @@ Result<void> plan_state(const Options& options, const drivers::DriverFactory& fa
       return (each.second.operation == OperationKind::kSet && factory.key_value) ||
              (plan.starts_nodes && keeps_ballast(each.second.started_protocol));
     });
-    return Error{other == profiles.end()
-                     ? fmt::format("--state-size: {} stores no values", plan.system)
-                     : fmt::format("--state-size: profile {} stores no values; use --profile {}",
-                                   plan.profile, other->first)};
+    return Error::invalid(
+        other == profiles.end()
+            ? fmt::format("--state-size: {} stores no values", plan.system)
+            : fmt::format("--state-size: profile {} stores no values; use --profile {}",
+                          plan.profile, other->first));
   }
   // The kits hold a snapshot in one buffer, and some libraries send it in one message.
   constexpr std::uint64_t kBallastMax = std::uint64_t{500} << 20U;
   if (!sets && plan.load.state_bytes > kBallastMax) {
-    return Error{
-        fmt::format("--state-size: at most {}MiB for {}", kBallastMax >> 20U, plan.system)};
+    return Error::invalid("--state-size: at most {}MiB for {}", kBallastMax >> 20U, plan.system);
   }
   widen_heap(plan);
   drivers::DriverConfig driver = plan.load.driver;
   const std::string source = key_source(plan.status_protocol, plan.protocol).protocol;
   if (plan.is_external && (!can_delete_keys(source, driver) ||
                            assign_key_prefix(source, plan.key_root, driver).empty())) {
-    return Error{
-        fmt::format("--state-size: raftperf could not delete it from {} afterwards; "
-                    "omit --nodes",
-                    plan.system)};
+    return Error::invalid("--state-size: raftperf could not delete it from {} afterwards",
+                          plan.system)
+        .advise("omit --nodes");
   }
   return {};
 }

@@ -16,12 +16,12 @@ struct ProfileRequests {
   drivers::SettingMap settings;
 };
 
-ProfileRequests requests_of(const Plan& plan) {
+ProfileRequests requests_of(const ClientPlan& plan) {
   return {plan.protocol, plan.load.workload.kind, plan.load.driver.settings};
 }
 
 /// What these requests allow with the most suitable options.
-WriteProof best_proof(const ProfileRequests& requests, const Plan& plan) {
+WriteProof best_proof(const ProfileRequests& requests, const ClientPlan& plan) {
   const drivers::Protocol& protocol = drivers::protocol_named(requests.protocol);
   if (requests.kind == OperationKind::kCompareAndSet) {
     return protocol.has_registers ? WriteProof::kChains : WriteProof::kNone;
@@ -92,7 +92,7 @@ std::string hindering_option(const Options& options, const Plan& plan) {
 
 }  // namespace
 
-WriteProof write_proof(const Plan& plan) {
+WriteProof write_proof(const ClientPlan& plan) {
   const load::WorkloadOptions& workload = plan.load.workload;
   const WriteProof proof = best_proof(requests_of(plan), plan);
   const bool is_short = workload.value_size < drivers::protocol_named(plan.protocol).identity_size;
@@ -105,19 +105,22 @@ WriteProof write_proof(const Plan& plan) {
 
 Result<void> can_check_writes(const Options& options, const Plan& plan) {
   if (const std::string option = hindering_option(options, plan); option == "--reads") {
-    return Error{"the check has no reads; omit --reads, or use --check linearizable"};
+    return Error::invalid("the check has no reads")
+        .advise("omit --reads, or use --check linearizable");
   } else if (option == "--verify off" || option == "--send-to given") {
-    return Error{"the check reads from each member; omit --verify off and --send-to given"};
+    return Error::invalid("the check reads from each member")
+        .advise("omit --verify off and --send-to given");
   } else if (!option.empty()) {
-    return Error{"the check chooses its own keys; omit " + option};
+    return Error::invalid("the check chooses its own keys").advise("omit " + option);
   }
   if (best_proof(requests_of(plan), plan) == WriteProof::kNone) {
-    return Error{fmt::format("the nodes of {} cannot list their writes in profile {}; {}",
-                             plan.system, plan.profile, missing_for_lists(plan))};
+    return Error::invalid("the nodes of {} cannot list their writes in profile {}", plan.system,
+                          plan.profile)
+        .advise(missing_for_lists(plan));
   }
   if (write_proof(plan) == WriteProof::kNone) {
-    return Error{fmt::format("a write's identity needs a --value-size of at least {}",
-                             drivers::protocol_named(plan.protocol).identity_size)};
+    return Error::invalid("a write's identity needs a --value-size of at least {}",
+                          drivers::protocol_named(plan.protocol).identity_size);
   }
   return {};
 }

@@ -18,7 +18,7 @@ enum class WriteProof : std::uint8_t {
 };
 
 /// What the protocol, the profile and the workload allow.
-WriteProof write_proof(const Plan& plan);
+WriteProof write_proof(const ClientPlan& plan);
 
 /// Says why this system or these options cannot have `--check writes`.
 Result<void> can_check_writes(const Options& options, const Plan& plan);

@@ -25,10 +25,9 @@ Result<void> check_key_root(std::string_view root) {
                          !root.starts_with('.') && root.find("//") == std::string_view::npos &&
                          root.find("/.") == std::string_view::npos;
   if (!is_plain || !has_names || root.size() > kRootMax) {
-    return Error{fmt::format(
-        "not a key path; use up to {} letters, digits and . _ - with / between names (example: "
-        "team/bench)",
-        kRootMax)};
+    return Error::invalid("not a key path")
+        .advise("use up to {} letters, digits and . _ - with / between names (example: team/bench)",
+                kRootMax);
   }
   return {};
 }
@@ -72,7 +71,7 @@ Result<void> RunKeys::ask_any_node(Request request) {
     problem = done.error();
     node_ = (node_ + 1) % probes_.size();
   }
-  return Error{problem};
+  return Error::invalid(problem);
 }
 
 }  // namespace raftperf::run

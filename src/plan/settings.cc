@@ -19,10 +19,9 @@ Result<Settings> parse_settings(std::string_view text) {
     const std::string_view one = text.substr(0, text.find(','));
     const std::size_t equals = one.find('=');
     if (equals == 0 || equals == std::string_view::npos || one.find(": ") < equals) {
-      return Error{
-          fmt::format("--set '{}': KEY=VALUE, separated by commas; example: "
-                      "election_timeout=500ms",
-                      has_secret ? "[redacted]" : one)};
+      return Error::invalid("--set '{}': KEY=VALUE, separated by commas",
+                            has_secret ? "[redacted]" : one)
+          .advise("example: election_timeout=500ms");
     }
     settings[std::string(one.substr(0, equals))] = one.substr(equals + 1);
     text.remove_prefix(std::min(text.size(), one.size() + 1));
@@ -88,8 +87,8 @@ Result<void> measure_started(Options& options, const cluster::SystemDescriptor& 
   const std::string durability = started.started.at("durability");
   const Settings knobs = started.started.at("knobs");
   if (options.given("durability") && options.text("durability") != durability) {
-    return Error{
-        fmt::format(kOther, "--durability " + options.text("durability"), system.name, durability)};
+    return Error::invalid(kOther, "--durability " + options.text("durability"), system.name,
+                          durability);
   }
   TRY_ASSIGN(auto settings, parse_settings(options.text("set")));
   for (const auto& [name, knob] : system.knobs) {
@@ -100,10 +99,10 @@ Result<void> measure_started(Options& options, const cluster::SystemDescriptor& 
     const auto runs = knobs.find(name);
     if (runs != knobs.end() && runs->second != cluster::knob_value(knob, given->second)) {
       const std::string exempt = record::public_knobs(system);
-      return Error{fmt::format(
+      return Error::invalid(
           kOther,
           fmt::format("--set {}={}", name, record::redact_setting(name, given->second, exempt)),
-          system.name, record::redact_setting(name, runs->second, exempt))};
+          system.name, record::redact_setting(name, runs->second, exempt));
     }
     settings.erase(given);
   }

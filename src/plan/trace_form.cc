@@ -21,16 +21,16 @@ Result<void> TraceForm::set(const TraceOption& option) {
   } else if (name == "arrival-unit") {
     unit = parse_time_unit(value);
     if (!unit) {
-      return Error{
-          fmt::format("--arrival-unit {}: expected d, h, min, s, ms, us, ns or ticks, or a "
-                      "multiple such as 5min",
-                      in_quotes(value))};
+      return Error::invalid(
+          "--arrival-unit {}: expected d, h, min, s, ms, us, ns or ticks, or a "
+          "multiple such as 5min",
+          in_quotes(value));
     }
   } else if (name == "arrival-where") {
     where = value;
     if (where.find('=') == std::string::npos) {
-      return Error{fmt::format("--arrival-where {}: expected COLUMN=VALUE; example: label=put",
-                               in_quotes(value))};
+      return Error::invalid("--arrival-where {}: expected COLUMN=VALUE", in_quotes(value))
+          .advise("example: label=put");
     }
   } else {
     (name == "arrival-column" ? column : name == "arrival-time" ? time : series) = value;

@@ -89,7 +89,7 @@ Result<FoldedStacks> read_folded_stacks(const std::filesystem::path& path) {
                              ? std::nullopt
                              : parse_digits<std::uint64_t>(line.substr(blank + 1));
     if (!samples) {
-      return Error{fmt::format("{}: line {} is not a stack with a count", path.string(), number)};
+      return Error::invalid("{}: line {} is not a stack with a count", path.string(), number);
     }
     stacks[line.substr(0, blank)] += *samples;
   }

@@ -54,7 +54,7 @@ Result<void> read_histogram_log(
                                                              &std::fclose);
   hdr_log_reader reader{};
   if (!file || hdr_log_reader_init(&reader) != 0 || hdr_log_read_header(&reader, file.get()) != 0) {
-    return Error{path.string() + " is not a histogram log"};
+    return Error::invalid(path.string() + " is not a histogram log");
   }
   while (true) {
     std::string tag(64, '\0');
@@ -66,7 +66,7 @@ Result<void> read_histogram_log(
     const std::unique_ptr<hdr_histogram, void (*)(hdr_histogram*)> histogram(read, &hdr_close);
     if (result != 0) {
       return result == EOF ? Result<void>()
-                           : Error{fmt::format("{}: {}", path.string(), hdr_strerror(result))};
+                           : Error::invalid("{}: {}", path.string(), hdr_strerror(result));
     }
     take(tag.c_str(), *histogram);
   }

@@ -633,16 +633,16 @@ Result<void> check_one_load(const OptionSpec& spec, const std::string& value) {
       spec.type.kind == Kind::kText && !words.empty() &&
       ("|" + std::string(words) + "|").find("|" + value + "|") == std::string::npos;
   if (is_file) {
-    return Error{fmt::format("{}: uniform or poisson; only `raftperf run` replays a file{}",
-                             in_quotes(value),
-                             did_you_mean(value, std::array{"uniform", "poisson"}))};
+    return Error::invalid("{}: uniform or poisson", in_quotes(value))
+        .advise("only `raftperf run` replays a file{}",
+                did_you_mean(value, std::array{"uniform", "poisson"}));
   }
   const auto rates = spec.type.kind == Kind::kRate ? parse_rates(value) : Result<Rates>(Rates());
   if (rates && rates->change()) {
-    return Error{fmt::format(
-        "{}: one rate for each run; a sweep's plan takes many, as rate = [1000, 2000], `raftperf "
-        "search` finds the highest, and only `raftperf run` changes it within a run",
-        in_quotes(value))};
+    return Error::invalid("{}: one rate for each run", in_quotes(value))
+        .advise(
+            "a sweep's plan takes many, as rate = [1000, 2000], `raftperf search` finds the "
+            "highest, and only `raftperf run` changes it within a run");
   }
   return {};
 }

@@ -36,12 +36,12 @@ Result<PartLatencies> parse_part_latencies(std::string_view text) {
     const std::string name = entry.substr(0, entry.find('='));
     const std::size_t part = part_named(name);
     if (part == kParts.size()) {
-      return Error{fmt::format("{} is not one of {}", in_quotes(name), fmt::join(kParts, ", "))};
+      return Error::invalid("{} is not one of {}", in_quotes(name), fmt::join(kParts, ", "));
     }
     const auto time = parse_duration(entry.substr(std::min(entry.size(), name.size() + 1)));
     if (!time || std::isdigit(static_cast<unsigned char>(entry.back())) != 0 ||
         latencies.at(part)) {
-      return Error{fmt::format("{0} needs one time with a unit; example: {0}=50ms", name)};
+      return Error::invalid("{0} needs one time with a unit; example: {0}=50ms", name);
     }
     latencies.at(part) = time->count();
   }

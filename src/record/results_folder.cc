@@ -60,7 +60,7 @@ Result<std::vector<fs::path>> make(const fs::path& folder) {
   Result<void> writable = code ? system_error(folder, code.value()) : try_writing(folder);
   if (!writable) {
     remove_if_empty(made);
-    return Error{writable.error()};
+    return writable.failure();
   }
   return made;
 }
@@ -74,8 +74,8 @@ Result<ResultsFolder> ResultsFolder::create(const std::optional<fs::path>& named
     std::error_code ignored;
     if (fs::exists(*named, ignored) &&
         (!fs::is_directory(*named, ignored) || !fs::is_empty(*named, ignored))) {
-      return Error{fmt::format("{}: exists and is not an empty directory; choose a new one",
-                               named->string())};
+      return Error::conflict("{}: exists and is not an empty directory", named->string())
+          .advise("choose a new one");
     }
     TRY_ASSIGN(auto made, make(*named));
     return ResultsFolder(*named, Naming::kUsers, std::move(made));
@@ -130,7 +130,7 @@ Result<RunRecord> read_record(const fs::path& path) {
   TRY_ASSIGN(const Json json, read_json_file(path));
   auto record = from_json(json);
   if (!record) {
-    return Error{fmt::format("{}: {}", path.string(), record.error())};
+    return record.failure().prefixed("{}: ", path.string());
   }
   return record;
 }

@@ -713,13 +713,14 @@ Result<RunRecord> from_json(const Json& json) {
   int version = 0;
   Fields(Fields::Way::kRead, version, copy, error)("record_version", version);
   if (error.empty() && (version < 1 || version > kRecordVersion)) {
-    return Error{fmt::format("record_version {} is not one that this raftperf reads (1 to {})",
-                             version, kRecordVersion)};
+    return Error::invalid("record_version {} is not one that this raftperf reads (1 to {})",
+                          version, kRecordVersion);
   }
   RunRecord record;
   const Fields fields(Fields::Way::kRead, version, copy, error);
   list(fields, record);
-  return error.empty() ? Result<RunRecord>(std::move(record)) : Result<RunRecord>(Error{error});
+  return error.empty() ? Result<RunRecord>(std::move(record))
+                       : Result<RunRecord>(Error::invalid(error));
 }
 
 }  // namespace raftperf::record

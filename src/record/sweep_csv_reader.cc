@@ -96,15 +96,16 @@ Result<void> take_word(std::string_view column, Words words, std::string& value)
       return {};
     }
   }
-  return Error{fmt::format("{}: {} is unknown; use one of {}", column, in_quotes(value),
-                           fmt::join(words.begin(), words.end(), ", "))};
+  return Error::invalid("{}: {} is unknown", column, in_quotes(value))
+      .advise("use one of {}", fmt::join(words.begin(), words.end(), ", "));
 }
 
 /// For each cell of a line, the column that it belongs to; null for one that is not ours.
 Result<std::vector<const Column*>> columns_of(const CsvLine& header) {
   if (header.cells.size() > kCsvColumnsMax) {
-    return Error{fmt::format("line {}: more than the limit of {} columns; remove unused ones",
-                             header.number, kCsvColumnsMax)};
+    return Error::invalid("line {}: more than the limit of {} columns", header.number,
+                          kCsvColumnsMax)
+        .advise("remove unused ones");
   }
   std::vector<const Column*> columns;
   for (const std::string& cell : header.cells) {
@@ -114,13 +115,13 @@ Result<std::vector<const Column*>> columns_of(const CsvLine& header) {
     columns.push_back(found == kColumns.end() ? nullptr : &*found);
     if (columns.back() != nullptr &&
         std::count(columns.begin(), columns.end(), columns.back()) > 1) {
-      return Error{fmt::format("column {} appears twice", columns.back()->name)};
+      return Error::invalid("column {} appears twice", columns.back()->name);
     }
   }
   for (std::size_t i = 0; i < kRequired; ++i) {
     if (std::find(columns.begin(), columns.end(), &kColumns[i]) == columns.end()) {
-      return Error{fmt::format("column {} is missing in line {}, which starts with {}",
-                               kColumns[i].name, header.number, in_quotes(header.cells.front()))};
+      return Error::invalid("column {} is missing in line {}, which starts with {}",
+                            kColumns[i].name, header.number, in_quotes(header.cells.front()));
     }
   }
   return columns;
@@ -172,7 +173,7 @@ Result<CsvLines> find_header(std::string_view text) {
     rest.remove_prefix(end + 1);
   }
   if (const std::string_view other = other_kind(text); !other.empty()) {
-    return Error{std::string(other)};
+    return Error::invalid(std::string(other));
   }
   return incomplete.value_or(CsvLines(text));
 }
@@ -219,7 +220,7 @@ class BodyReader {
   Result<SweepTable> read(std::string_view text, bool had_final_newline) {
     const std::size_t count = count_filled_lines(body_);
     if (count > kRowsMax) {
-      return Error{fmt::format("more than the limit of {} rows; split the table", kRowsMax)};
+      return Error::invalid("more than the limit of {} rows", kRowsMax).advise("split the table");
     }
     survey();
     SweepTable table{.extra_header = extra_cells(header_)};
@@ -238,13 +239,13 @@ class BodyReader {
         table.rows.push_back(*std::move(row));
         table.extra_cells.push_back(extra_cells(*line));
       } else {
-        return Error{fmt::format("line {}: {}", line->number, row.error())};
+        return row.failure().prefixed("line {}: ", line->number);
       }
     }
     const std::string_view rest = body_.rest();
     if (!rest.empty() && (had_final_newline || rest.find('\n') + 1 < rest.size())) {
-      return Error{fmt::format("line {}: unterminated quote",
-                               line_number_at(text, text.size() - rest.size()))};
+      return Error::invalid("line {}: unterminated quote",
+                            line_number_at(text, text.size() - rest.size()));
     }
     table.torn |= !rest.empty();
     redact_variants(table.rows);
@@ -339,16 +340,15 @@ class BodyReader {
     if (number && take_number(*number, column.member, row)) {
       return {};
     }
-    return Error{fmt::format("{}: {} {}", column.name, in_quotes(cell),
-                             number ? "is not a valid number for this column"
-                                    : "can be read in two ways; write it like 1234.5")};
+    return Error::invalid("{}: {} {}", column.name, in_quotes(cell),
+                          number ? "is not a valid number for this column"
+                                 : "can be read in two ways; write it like 1234.5");
   }
 
   [[nodiscard]] Result<SweepRow> row_of(const CsvLine& line) const {
     // Even an empty surplus cell may mean that an unquoted separator shifted the row.
     if (line.cells.size() != columns_.size()) {
-      return Error{
-          fmt::format("{} cells, but the header has {}", line.cells.size(), columns_.size())};
+      return Error::invalid("{} cells, but the header has {}", line.cells.size(), columns_.size());
     }
     SweepRow row;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
@@ -357,7 +357,7 @@ class BodyReader {
       }
     }
     if (row.system.empty()) {
-      return Error{"system is empty"};
+      return Error::invalid("system is empty");
     }
     TRY(take_word("recovery", {"recovered", "degraded", "unavailable"}, row.recovery));
     TRY(take_word("mode", {"open", "closed"}, row.mode));
@@ -385,7 +385,7 @@ Result<SweepTable> read_sweep_csv(std::string_view file) {
   TRY(check_utf8(text));
   auto header = lines.next();
   if (!header) {
-    return Error{"no complete header line"};
+    return Error::invalid("no complete header line");
   }
   TRY_ASSIGN(auto columns, columns_of(*header));
   return BodyReader(lines, *std::move(header), std::move(columns)).read(text, had_final_newline);

@@ -121,8 +121,8 @@ Result<std::string> read_parts(const fs::path& folder, std::span<const char* con
   for (const char* name : names) {
     const auto part = read_file(folder / name);
     if (!part) {
-      return Error{
-          fmt::format("{}: missing; `make build` puts it there", (folder / name).string())};
+      return Error::not_found("{}: missing", (folder / name).string())
+          .advise("`make build` puts it there");
     }
     text.append(*part).append(end);
   }

@@ -162,15 +162,15 @@ Result<std::optional<Explained>> stored_explanation(std::span<const std::filesys
       continue;
     }
     if (paths.size() > 1) {
-      return Error{path.string() +
-                   " has results of explain; open them alone, or name one of its runs"};
+      return Error::invalid(path.string() + " has results of explain")
+          .advise("open them alone, or name one of its runs");
     }
     TRY_ASSIGN(const std::string text, read_text_file(file, kJsonLimits));
     TRY_ASSIGN(const record::Json json, prefixed(file.string() + ": ", parse_json_input(text)));
     try {
       found = stored_result(json);
     } catch (const record::Json::exception& error) {
-      return Error{fmt::format("{}: not a result of explain: {}", file.string(), error.what())};
+      return Error::invalid("{}: not a result of explain: {}", file.string(), error.what());
     }
   }
   return found;

@@ -83,8 +83,9 @@ Table functions_table(const record::FoldedStacks& stacks, double sample_us,
 /// Behind `fold`, unless that is empty.
 void add_profile(const RunInput& run, const FlamegraphRecord& profile, const std::string& title,
                  const std::string& fold, Section& section) {
-  const auto stacks = profile.file.empty() ? Result<record::FoldedStacks>(Error{profile.note})
-                                           : read_stacks(run, profile);
+  const auto stacks = profile.file.empty()
+                          ? Result<record::FoldedStacks>(Error::invalid(profile.note))
+                          : read_stacks(run, profile);
   const std::uint64_t total = stacks ? record::total_samples(*stacks) : 0;
   if (total == 0) {
     section.add(Notes{{fmt::format("{}: no profile: {}.", title,

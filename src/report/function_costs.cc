@@ -107,10 +107,11 @@ Result<ProfileDifference> compare_role(const std::string& role,
     }
   }
   if (pairs.empty()) {
-    return Error{"both sides need a run with --flamegraph and without a leader change"};
+    return Error::invalid("both sides need a run with --flamegraph and without a leader change");
   }
   if (kernel.size() > 1) {
-    return Error{"only some include the kernel; use the same perf_event_paranoid for both sides"};
+    return Error::invalid("only some include the kernel")
+        .advise("use the same perf_event_paranoid for both sides");
   }
   FunctionTimes before;
   FunctionTimes after;

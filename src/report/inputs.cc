@@ -339,15 +339,16 @@ Result<Inputs> read_inputs(const std::vector<fs::path>& paths) {
   for (const fs::path& path : paths) {
     std::error_code ignored;
     if (!fs::exists(path, ignored)) {
-      return Error{fmt::format("{}: no such file or directory", path.string())};
+      return Error::not_found("{}: no such file or directory", path.string());
     }
     reader.read(path);
   }
   Inputs inputs = reader.take();
   if (inputs.rows.empty() && inputs.searches.empty()) {
-    return Error{inputs.left_out.empty() ? fmt::format("{}: no run.json and no sweep table in it",
-                                                       paths.front().string())
-                                         : inputs.left_out.front()};
+    return Error::not_found(
+        inputs.left_out.empty()
+            ? fmt::format("{}: no run.json and no sweep table in it", paths.front().string())
+            : inputs.left_out.front());
   }
   return inputs;
 }

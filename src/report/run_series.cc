@@ -55,7 +55,7 @@ Result<void> read_intervals(const std::filesystem::path& path, std::string_view 
                             const std::function<void(double at_s, const hdr_histogram&)>& take) {
   std::ifstream file(path);
   if (!file) {
-    return Error{fmt::format("{}: cannot be read", path.string())};
+    return Error::io("{}: cannot be read", path.string());
   }
   const std::string prefix = fmt::format("Tag={},", tag);
   // Streamed, because the log of a long run exceeds any limit on a whole file.
@@ -73,8 +73,8 @@ Result<void> read_intervals(const std::filesystem::path& path, std::string_view 
     }
   }
   if (!file.eof()) {
-    return Error{fmt::format("{}: unreadable, or a line is longer than the limit of {} MiB",
-                             path.string(), kTableLimits.line_bytes / kMebibyte)};
+    return Error::invalid("{}: unreadable, or a line is longer than the limit of {} MiB",
+                          path.string(), kTableLimits.line_bytes / kMebibyte);
   }
   return {};
 }
@@ -107,7 +107,7 @@ Result<std::vector<CurvePoint>> percentile_curve(const std::filesystem::path& pa
     }
   }));
   if (joined == nullptr || joined->total_count == 0) {
-    return Error{fmt::format("{}: no histogram of {} in it", path.string(), tag)};
+    return Error::invalid("{}: no histogram of {} in it", path.string(), tag);
   }
   return points_of(*joined);
 }
@@ -194,13 +194,13 @@ Result<SecondRows> read_second_rows(const std::filesystem::path& path, DueSpan s
   const auto header = lines.next();
   const auto columns = header ? header->cells : std::vector<std::string>();
   if (std::find(columns.begin(), columns.end(), "second") == columns.end()) {
-    return Error{fmt::format("{}: no column 'second': is it a timeline?", path.string())};
+    return Error::invalid("{}: no column 'second': is it a timeline?", path.string());
   }
   std::vector<SecondRow> seconds;
   while (const auto line = lines.next()) {
     const auto row = row_of(columns, line->cells, span);
     if (!row) {
-      return Error{fmt::format("{}: line {} is not a timeline row", path.string(), line->number)};
+      return Error::invalid("{}: line {} is not a timeline row", path.string(), line->number);
     }
     if (row->from_s < row->to_s) {
       seconds.push_back(*row);

@@ -50,8 +50,7 @@ Result<StoredSearch> read_search(const fs::path& file) {
     // The others say why the search itself did not finish, which is not true of its reader.
     search.status = status == kDone ? kDone : status == kOverloaded ? kOverloaded : kInvalid;
   } catch (const record::Json::exception& error) {
-    return Error{
-        fmt::format("{}: not a result of chaos --random: {}", file.string(), error.what())};
+    return Error::invalid("{}: not a result of chaos --random: {}", file.string(), error.what());
   }
   if (const auto summary = read_text_file(search.folder / "summary.txt")) {
     search.summary = lines_below(search.headline, *summary);

@@ -105,14 +105,14 @@ Result<std::vector<Arrival>> read_arrival_log(const std::string& path) {
   const Header expected;
   if (!file.read(reinterpret_cast<char*>(&header), sizeof header) ||
       std::memcmp(&header, &expected, sizeof header) != 0) {
-    return Error{fmt::format("{}: not an arrival log", path)};
+    return Error::invalid("{}: not an arrival log", path);
   }
   std::vector<Arrival> arrivals;
   for (Arrival arrival; file.read(reinterpret_cast<char*>(&arrival), sizeof arrival);) {
     arrivals.push_back(arrival);
   }
   if (file.gcount() != 0) {
-    return Error{fmt::format("{}: ends within a record", path)};
+    return Error::invalid("{}: ends within a record", path);
   }
   return arrivals;
 }

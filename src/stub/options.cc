@@ -42,7 +42,7 @@ Apply parsed(Parse parse, Store store) {
 Result<std::uint64_t> parse_every(std::string_view text) {
   const auto count = parse_count(text);
   if (!count || *count == 0) {
-    return Error{fmt::format("'{}': not a whole number from 1; example: 100", text)};
+    return Error::invalid("'{}': not a whole number from 1", text).advise("example: 100");
   }
   return *count;
 }
@@ -55,7 +55,8 @@ Apply every(std::uint64_t FaultPlan::*member) {
 Result<std::int32_t> parse_node_or_none(std::string_view text) {
   const auto node = parse_digits<std::int32_t>(text);
   if (!node || *node < wire::kNoNode) {
-    return Error{fmt::format("'{}': not a node's index from 0, or -1 for none; example: 1", text)};
+    return Error::invalid("'{}': not a node's index from 0, or -1 for none", text)
+        .advise("example: 1");
   }
   return *node;
 }
@@ -63,7 +64,7 @@ Result<std::int32_t> parse_node_or_none(std::string_view text) {
 Result<std::int32_t> parse_node(std::string_view text) {
   auto node = parse_node_or_none(text);
   if (!node || *node < 0) {
-    return Error{fmt::format("'{}': not a node's index from 0; example: 1", text)};
+    return Error::invalid("'{}': not a node's index from 0", text).advise("example: 1");
   }
   return node;
 }
@@ -71,16 +72,16 @@ Result<std::int32_t> parse_node(std::string_view text) {
 Result<Window> parse_window(std::string_view text) {
   const std::size_t colon = text.find(':');
   if (colon == std::string_view::npos) {
-    return Error{fmt::format("'{}': not AT:FOR, two durations; example: 2s:500ms", text)};
+    return Error::invalid("'{}': not AT:FOR, two durations", text).advise("example: 2s:500ms");
   }
   const auto at = parse_duration(text.substr(0, colon));
   const auto length = parse_duration(text.substr(colon + 1));
   if (!at || !length) {
-    return Error{at ? length.error() : at.error()};
+    return at ? length.failure() : at.failure();
   }
   constexpr std::chrono::hours kWindowMax{24};
   if (*at > kWindowMax || *length > kWindowMax) {
-    return Error{fmt::format("'{}': a duration is above 24h; example: 2s:500ms", text)};
+    return Error::invalid("'{}': a duration is above 24h", text).advise("example: 2s:500ms");
   }
   return Window{.at = *at, .length = *length};
 }
@@ -88,7 +89,7 @@ Result<Window> parse_window(std::string_view text) {
 Result<std::chrono::nanoseconds> parse_service_time(std::string_view text) {
   auto time = parse_duration(text);
   if (time.ok() && (time->count() == 0 || *time > std::chrono::seconds{100})) {
-    return Error{fmt::format("'{}': not a duration from 1ns to 100s; example: 1ms", text)};
+    return Error::invalid("'{}': not a duration from 1ns to 100s", text).advise("example: 1ms");
   }
   return time;
 }
@@ -98,7 +99,7 @@ Result<std::uint64_t> parse_capacity(std::string_view text) {
   constexpr std::uint64_t kMicroHertzMin = 10'000;
   auto rate = parse_rate(text);
   if (rate.ok() && *rate < kMicroHertzMin) {
-    return Error{fmt::format("'{}': not a rate from 0.01 a second; example: 100/s", text)};
+    return Error::invalid("'{}': not a rate from 0.01 a second", text).advise("example: 100/s");
   }
   return rate;
 }
@@ -106,7 +107,7 @@ Result<std::uint64_t> parse_capacity(std::string_view text) {
 Result<std::chrono::nanoseconds> parse_delay(std::string_view text) {
   auto delay = parse_duration(text);
   if (delay.ok() && *delay > std::chrono::hours{1}) {
-    return Error{fmt::format("'{}': not a duration from 0 to 1h; example: 1ms", text)};
+    return Error::invalid("'{}': not a duration from 0 to 1h", text).advise("example: 1ms");
   }
   return delay;
 }
@@ -118,26 +119,28 @@ Result<Service> parse_service(std::string_view text) {
   if (text == "fixed") {
     return Service::kFixed;
   }
-  return Error{fmt::format("'{}': not exp or fixed; example: exp", text)};
+  return Error::invalid("'{}': not exp or fixed", text).advise("example: exp");
 }
 
 /// Whether it is HTTP.
 Result<bool> parse_protocol(std::string_view text) {
   return text == "http" || text == "wire"
              ? Result<bool>(text == "http")
-             : Result<bool>(Error{fmt::format("'{}': not wire or http; example: http", text)});
+             : Result<bool>(Error::invalid("'{}': not wire or http", text).advise("example: http"));
 }
 
 Result<bool> parse_switch(std::string_view text) {
-  return text == "on" || text == "off" ? Result<bool>(text == "on")
-                                       : Error{fmt::format("'{}': on or off; example: on", text)};
+  return text == "on" || text == "off"
+             ? Result<bool>(text == "on")
+             : Error::invalid("'{}': on or off", text).advise("example: on");
 }
 
 Result<std::string> parse_text(std::string_view text) { return std::string(text); }
 
 Result<std::string> parse_path(std::string_view text) {
-  return text.empty() ? Result<std::string>(Error{"'': not a path; example: stub.log"})
-                      : Result<std::string>(std::string(text));
+  return text.empty()
+             ? Result<std::string>(Error::invalid("'': not a path").advise("example: stub.log"))
+             : Result<std::string>(std::string(text));
 }
 
 std::vector<Row> fault_rows() {
@@ -229,11 +232,11 @@ Result<Options> finish(Draft draft) {
   ServicePlan& service = options.service;
   const bool has_service = service.service != Service::kNone;
   if (service.capacity_micro_hertz != 0 && has_service) {
-    return Error{"--capacity and --service exclude each other: both are one server"};
+    return Error::invalid("--capacity and --service exclude each other: both are one server");
   }
   if (has_service != (service.service_time.count() != 0)) {
-    return Error{
-        "--service and --service-time belong together; example: --service exp --service-time 1ms"};
+    return Error::invalid("--service and --service-time belong together")
+        .advise("example: --service exp --service-time 1ms");
   }
   if (service.capacity_micro_hertz != 0) {
     service.service = Service::kCapacity;
@@ -259,7 +262,7 @@ Result<std::optional<Options>> parse_options(int argc, const char* const* argv) 
   }
   if (const auto end = arguments.parse({argv + 1, argv + argc})) {
     if (end->kind != EarlyEnd::Kind::kHelp) {
-      return Error{end->text};
+      return Error::invalid(end->text);
     }
     fmt::print("{}", end->text);
     return std::optional<Options>{};
@@ -268,7 +271,7 @@ Result<std::optional<Options>> parse_options(int argc, const char* const* argv) 
   for (std::size_t i = 0; i < table.size(); ++i) {
     for (const std::string& text : typed[i]) {
       if (auto applied = table[i].apply(text, draft); !applied) {
-        return Error{fmt::format("{} {}", table[i].name, applied.error())};
+        return applied.failure().prefixed("{} ", table[i].name);
       }
     }
   }

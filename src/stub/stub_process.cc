@@ -61,7 +61,7 @@ Result<StubProcess> StubProcess::start(const std::filesystem::path& program,
   TRY(stub.spawn(words));
   if (auto read = stub.read_ready_line(); !read) {
     const int status = stub.stop();
-    return Error{"exit " + std::to_string(status) + ": " + stub.standard_error()};
+    return Error::io("exit " + std::to_string(status) + ": " + stub.standard_error());
   }
   stub.directory_events_.reset(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
   if (::inotify_add_watch(stub.directory_events_.get(), name.c_str(), IN_MOVED_TO) < 0) {
@@ -88,7 +88,7 @@ Result<void> StubProcess::spawn(const std::vector<std::string>& arguments) {
   }
   pidfd_.reset(open_pidfd(pid_));
   if (!pidfd_.valid()) {
-    Error error{pidfd_problem(errno)};
+    Error error = Error::io(pidfd_problem(errno));
     ::kill(pid_, SIGKILL);
     (void)TEMP_FAILURE_RETRY(::waitpid(pid_, nullptr, 0));
     pid_ = -1;
@@ -104,7 +104,7 @@ Result<void> StubProcess::read_ready_line() {
     const ssize_t count =
         becomes_readable(output_.get()) ? ::read(output_.get(), room.data(), room.size()) : 0;
     if (count <= 0) {
-      return Error{"no ready line"};
+      return Error::io("no ready line");
     }
     line.append(room.data(), static_cast<std::size_t>(count));
   }

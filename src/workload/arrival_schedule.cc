@@ -119,26 +119,27 @@ Result<ArrivalSchedule> ArrivalSchedule::create(const ScheduleOptions& options) 
       options.changes.begin(), options.changes.end(),
       [](const RateChange& change) { return change.from.count > 0 && change.to.count > 0; });
   if (!options.recorded && (options.rate.count == 0 || !has_rates)) {
-    return Error{"the rate must be above 0"};
+    return Error::invalid("the rate must be above 0");
   }
   if (options.burst == 0) {
-    return Error{"the burst must be 1 or more"};
+    return Error::invalid("the burst must be 1 or more");
   }
   if (options.warmup < Duration{0} || options.measure <= Duration{0}) {
-    return Error{"the warm-up must not be negative and the measurement must be above 0"};
+    return Error::invalid("the warm-up must not be negative and the measurement must be above 0");
   }
   ArrivalSchedule schedule(options);
   if (schedule.measured_ == 0) {
-    return Error{options.recorded
-                     ? fmt::format("no recorded operation is due in the {} s after the warm-up",
-                                   seconds(options.measure))
-                     : fmt::format("no operation falls into the measurement: {}/s for {} s",
-                                   options.highest_rate().per_second(), seconds(options.measure))};
+    return Error::invalid(
+        options.recorded
+            ? fmt::format("no recorded operation is due in the {} s after the warm-up",
+                          seconds(options.measure))
+            : fmt::format("no operation falls into the measurement: {}/s for {} s",
+                          options.highest_rate().per_second(), seconds(options.measure)));
   }
   TRY(schedule.check_steps());
   if (options.burst > schedule.measured_) {
-    return Error{fmt::format("a burst of {} is more than the {} operations of the measurement",
-                             options.burst, schedule.measured_)};
+    return Error::invalid("a burst of {} is more than the {} operations of the measurement",
+                          options.burst, schedule.measured_);
   }
   return schedule;
 }
@@ -149,14 +150,14 @@ Result<void> ArrivalSchedule::check_steps() const {
     return {};
   }
   if (count > kStepsMax) {
-    return Error{fmt::format("{} steps; at most {} steps are supported", count, kStepsMax)};
+    return Error::invalid("{} steps", count).advise("at most {} steps are supported", kStepsMax);
   }
   const Duration unit = count * kIntervalLength;
   if (options_.measure % unit != Duration{0}) {
-    return Error{fmt::format(
-        "{} steps of whole seconds, all equally long, do not fit into a measurement of {} s; "
-        "example: --measure {}s",
-        count, seconds(options_.measure), (options_.measure / unit + 1) * count)};
+    return Error::invalid(
+               "{} steps of whole seconds, all equally long, do not fit into a measurement of {} s",
+               count, seconds(options_.measure))
+        .advise("example: --measure {}s", (options_.measure / unit + 1) * count);
   }
   for (const Stretch& step : std::span(stretches_).subspan(1)) {
     const auto due =
@@ -164,9 +165,10 @@ Result<void> ArrivalSchedule::check_steps() const {
     if (due < options_.burst) {
       const std::string where = fmt::format(
           "a step of {} s at {}/s", seconds(options_.measure / count), step.rate.from.per_second());
-      return Error{due == 0 ? fmt::format("no operation is due in {}: measure longer", where)
-                            : fmt::format("a burst of {} does not fit into {}; example: --burst {}",
-                                          options_.burst, where, due)};
+      return Error::invalid(
+          due == 0 ? fmt::format("no operation is due in {}: measure longer", where)
+                   : fmt::format("a burst of {} does not fit into {}; example: --burst {}",
+                                 options_.burst, where, due));
     }
   }
   return {};

@@ -98,7 +98,7 @@ Result<std::string> address_towards(const net::Endpoint& node) {
       ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own.storage), &own.length) != 0 ||
       ::getnameinfo(reinterpret_cast<const sockaddr*>(&own.storage), own.length, host, sizeof host,
                     nullptr, 0, NI_NUMERICHOST) != 0) {
-    return Error{fmt::format("{}: {}", to_string(node), std::strerror(errno))};
+    return Error::io("{}: {}", to_string(node), std::strerror(errno));
   }
   return to.storage.ss_family == AF_INET6 ? fmt::format("[{}]", host) : std::string(host);
 }
@@ -114,18 +114,18 @@ class AeronDriver final : public Driver {
   /// An error if the settings are wrong or this machine has no JVM.
   static Result<DriverPtr> create(const DriverConfig& config) {
     if (config.operation != load::OperationKind::kEcho) {
-      return Error{fmt::format("the Aeron driver has no operation {}; only echo",
-                               to_string(config.operation))};
+      return Error::unsupported("the Aeron driver has no operation {}", to_string(config.operation))
+          .advise("only echo");
     }
     if (config.value_size < kWord || config.value_size > kMessageMax) {
-      return Error{
-          fmt::format("--value-size {}: an Aeron message has 8 to {} bytes (its id is the first "
-                      "8); example: 64",
-                      config.value_size, kMessageMax)};
+      return Error::invalid(
+                 "--value-size {}: an Aeron message has 8 to {} bytes (its id is the first 8)",
+                 config.value_size, kMessageMax)
+          .advise("example: 64");
     }
     const std::string where = setting(config, "media_driver", "worker");
     if (where != "worker" && where != "thread") {
-      return Error{fmt::format("--set media_driver={}: must be worker or thread", where)};
+      return Error::invalid("--set media_driver={}: must be worker or thread", where);
     }
     TRY(window_bytes(config));
     TRY(heartbeat_timeout(config));
@@ -159,8 +159,8 @@ class AeronDriver final : public Driver {
     } while (report().state != AeronReport::State::kConnected &&
              report().state != AeronReport::State::kClosed);
     if (report().state != AeronReport::State::kConnected) {
-      return Error{fmt::format("no session with the cluster at {}: {}",
-                               ingress_endpoints(config_.nodes), client_->problem())};
+      return Error::unavailable("no session with the cluster at {}: {}",
+                                ingress_endpoints(config_.nodes), client_->problem());
     }
     connected_ = true;
     leader_ = report().leader;

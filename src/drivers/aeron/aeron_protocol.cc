@@ -20,7 +20,8 @@ Result<Addresses> parse_ingress_endpoints(std::string_view list) {
     const std::size_t equals = item.find('=');
     const auto id = parse_digits<std::size_t>(item.substr(0, equals));
     if (!id || *id >= items.size() || addresses.nodes[*id].port != 0) {
-      return Error{"member ids must count from 0 without gaps; example: 0=a:9002,1=b:9002"};
+      return Error::invalid("member ids must count from 0 without gaps")
+          .advise("example: 0=a:9002,1=b:9002");
     }
     TRY_ASSIGN(addresses.nodes[*id], net::parse_endpoint(item.substr(equals + 1)));
   }

@@ -73,7 +73,7 @@ Result<JavaVM*> create(void* library, const std::vector<fs::path>& class_path) {
   using Create = jint (*)(JavaVM**, void**, void*);
   const auto create_machine = reinterpret_cast<Create>(::dlsym(library, "JNI_CreateJavaVM"));
   if (create_machine == nullptr) {
-    return Error{"it has no JNI_CreateJavaVM"};
+    return Error::io("it has no JNI_CreateJavaVM");
   }
   std::vector<std::string> texts = options_of(class_path);
   std::vector<JavaVMOption> options;
@@ -88,7 +88,7 @@ Result<JavaVM*> create(void* library, const std::vector<fs::path>& class_path) {
   void* environment = nullptr;
   const jint code = create_machine(&machine, &environment, &arguments);
   if (code != JNI_OK) {
-    return Error{fmt::format("JNI_CreateJavaVM returned {}; Java 17 or later is needed", code)};
+    return Error::io("JNI_CreateJavaVM returned {}", code).advise("Java 17 or later is needed");
   }
   attachment.machine = machine;
   attachment.environment = static_cast<JNIEnv*>(environment);
@@ -150,16 +150,16 @@ Result<Jvm*> Jvm::start(const std::string& java_home, const std::vector<fs::path
     // It takes over the user's locale for the whole process; our files have no decimal commas.
     (void)std::setlocale(LC_NUMERIC, "C");
     if (!machine) {
-      return Error{fmt::format("{}: {}", path.string(), machine.error())};
+      return machine.failure().prefixed("{}: ", path.string());
     }
     started = new Jvm(*machine);
     return started;
   }
-  return Error{
-      fmt::format("no Java virtual machine at {}: install version 17 or later (apt-get install "
-                  "default-jre-headless) or set "
-                  "JAVA_HOME",
-                  candidates.empty() ? "/usr/lib/jvm" : candidates.front().string())};
+  return Error::not_found(
+      "no Java virtual machine at {}: install version 17 or later (apt-get install "
+      "default-jre-headless) or set "
+      "JAVA_HOME",
+      candidates.empty() ? "/usr/lib/jvm" : candidates.front().string());
 }
 
 JNIEnv* Jvm::environment() {
@@ -177,10 +177,10 @@ Result<std::unique_ptr<JavaClient>> JavaClient::create(Jvm& jvm, const Options& 
   client->java_ = jvm.environment();
   const jclass type = client->java_->FindClass(kClass);
   if (client->threw()) {
-    return Error{
-        fmt::format("the driver's Java classes are missing ({}): build them with `make "
-                    "bench SYSTEMS=aeron`",
-                    client->thrown_)};
+    return Error::not_found(
+        "the driver's Java classes are missing ({}): build them with `make "
+        "bench SYSTEMS=aeron`",
+        client->thrown_);
   }
   TRY(client->find_methods(type));
   TRY(client->construct(type, options));
@@ -205,10 +205,10 @@ Result<void> JavaClient::find_methods(jclass type) {
   for (const auto& each : wanted) {
     each.method = java_->GetMethodID(type, each.name, each.signature);
     if (threw()) {
-      return Error{
-          fmt::format("the driver's Java classes are of another version ({}): build "
-                      "them again",
-                      thrown_)};
+      return Error::unsupported(
+          "the driver's Java classes are of another version ({}): build "
+          "them again",
+          thrown_);
     }
   }
   return {};
@@ -226,7 +226,7 @@ Result<void> JavaClient::construct(jclass type, const Options& options) {
       static_cast<jlong>(options.connect_timeout.count()), static_cast<jint>(options.window_bytes),
       static_cast<jlong>(options.heartbeat_timeout.count()));
   if (threw()) {
-    return Error{fmt::format("Aeron's media driver did not start: {}", thrown_)};
+    return Error::io("Aeron's media driver did not start: {}", thrown_);
   }
   object_ = java_->NewGlobalRef(object);
   return {};

@@ -13,7 +13,7 @@ using Role = NodeStatus::Role;
 Result<NodeStatus> parse_braft_page(std::string_view text) {
   const std::string_view state = value_after(text, "\nstate: ");
   if (state.empty()) {
-    return Error{fmt::format("/raft_stat names no state: {}", beginning_of(text))};
+    return Error::bad_response("/raft_stat names no state: {}", beginning_of(text));
   }
   NodeStatus status{.term = number_after(text, "\nterm: "),
                     .applied_index = number_after(text, "known_applied_index: ")};

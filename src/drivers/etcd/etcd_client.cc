@@ -82,7 +82,7 @@ Error EtcdClient::refusal(std::string_view method, const GrpcClient::Reply& repl
             "may read the status"
           : "; this etcd version requires the role root for that request";
   denied_ = !fix.empty();
-  return Error{fmt::format("{} ({} refused {}){}", reply.error, address_, method, fix)};
+  return Error::bad_response("{} ({} refused {}){}", reply.error, address_, method, fix);
 }
 
 }  // namespace raftperf::drivers

@@ -137,7 +137,7 @@ Result<void> EtcdKeys::remove() {
   };
   const auto scanned = scan(Consistency::kLinearizable, remove_page);
   if (!scanned && !client_.denied()) {  // A user who may only write can still delete.
-    return Error{scanned.error()};
+    return scanned.failure();
   }
   TRY(client_.call("KV/DeleteRange", key_range(prefix_, end_), kTimeout));
   return {};

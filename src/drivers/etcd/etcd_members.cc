@@ -27,7 +27,7 @@ enum MemberField : std::uint32_t {
 /// `is_done` is a part of the refusal which says that nothing is left to do.
 Result<void> change(const Result<std::string>& response, std::string_view is_done) {
   return response || response.error().find(is_done) != std::string::npos ? Result<void>()
-                                                                         : Error{response.error()};
+                                                                         : response.failure();
 }
 
 std::string naming(std::uint64_t id) {
@@ -67,14 +67,14 @@ Result<cluster::Admitted> add_learner(EtcdClient& client, const std::string& nam
     admitted.members += fmt::format("{}{}={}", admitted.members.empty() ? "" : ",",
                                     is_new ? name : find_field(member, kName).text(), url);
   }
-  return admitted.id == 0 ? Error{"the member list lacks the learner"}
+  return admitted.id == 0 ? Error::bad_response("the member list lacks the learner")
                           : Result<cluster::Admitted>(admitted);
 }
 
 Result<void> promote(EtcdClient& client, std::uint64_t id, EtcdClient::Timeout timeout) {
   const auto response = client.call("Cluster/MemberPromote", naming(id), timeout);
   if (!response && response.error().find("in sync") != std::string::npos) {
-    return Error{"the learner has not caught up"};
+    return Error::unavailable("the learner has not caught up");
   }
   return change(response, "can only promote a learner member");
 }

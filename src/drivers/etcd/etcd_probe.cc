@@ -103,9 +103,9 @@ class EtcdProbe final : public StatusProbe {
     if (!first) {
       if (!client_.denied() && !shared_->tls &&
           drivers::speaks_tls(endpoint_, std::chrono::steady_clock::now() + timeout)) {
-        return Error{fmt::format("{0} requires TLS; use https://{0} and --cacert FILE", address_)};
+        return Error::invalid("{0} requires TLS; use https://{0} and --cacert FILE", address_);
       }
-      return client_.denied() ? Error{first.error()} : Result<void>();
+      return client_.denied() ? first.failure() : Result<void>();
     }
     if (auto login = client_.log_in(timeout); !login && client_.denied()) {
       return login;
@@ -113,7 +113,8 @@ class EtcdProbe final : public StatusProbe {
     const auto second = client_.call(kStatus, "", timeout);
     if (!shared_->source.via_proxy && second &&
         header_field(*first, kMemberId) != header_field(*second, kMemberId)) {
-      return Error{address_ + " is a proxy for several members; add --send-to given"};
+      return Error::invalid(address_ + " is a proxy for several members")
+          .advise("add --send-to given");
     }
     return {};
   }
@@ -214,11 +215,11 @@ class EtcdProbe final : public StatusProbe {
     for (std::size_t other = 0; other < node_; ++other) {
       const Identity& member = shared_->members[other];
       if (member.cluster != 0 && member.cluster != state.cluster_id) {
-        return Error{fmt::format("{} belongs to another cluster than node{}", address_, other)};
+        return Error::invalid("{} belongs to another cluster than node{}", address_, other);
       }
       if (member.id != 0 && member.id == state.member_id) {
-        return Error{
-            fmt::format("{} is the same member as node{}; name each once", address_, other)};
+        return Error::invalid("{} is the same member as node{}", address_, other)
+            .advise("name each once");
       }
     }
     shared_->members[node_].id = state.member_id;

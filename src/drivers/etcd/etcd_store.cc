@@ -49,7 +49,7 @@ class EtcdStore final : public ObjectStore {
     writer.add_uint64(4, revision);
     const auto read = client_.call("KV/Range", request, kStoreTimeout);
     if (!read && read.error().find("compacted") == std::string::npos) {
-      return Error{read.error()};
+      return read.failure();
     }
     return read.ok();
   }
@@ -114,7 +114,7 @@ class EtcdStore final : public ObjectStore {
     protozero::pbf_writer(request).add_uint64(1, etcd::lease_id(prefix_, lease));
     if (const auto revoked = client_.call("Lease/LeaseRevoke", request, kStoreTimeout);
         !revoked && revoked.error().find("lease not found") == std::string::npos) {
-      return Error{revoked.error()};
+      return revoked.failure();
     }
     return {};
   }

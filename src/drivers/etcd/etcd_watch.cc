@@ -110,7 +110,7 @@ class EtcdFeed final : public WatchFeed {
     const std::vector<std::byte> output = streams_.output();
     if (const std::string& problem = refusal_.empty() ? streams_.problem() : refusal_;
         !problem.empty()) {
-      return Error{cluster::printable(problem)};
+      return Error::unavailable(cluster::printable(problem));
     }
     return socket_.send(output, deadline);
   }

@@ -14,14 +14,14 @@ Result<Credentials> Credentials::take(std::map<std::string, std::string>& settin
   const std::string file = taken("password_file");
   if (credentials.user.empty() != (file.empty() && credentials.password.empty()) ||
       (!file.empty() && !credentials.password.empty())) {
-    return Error{
-        "a login needs a user and one password; use --user NAME:PASSWORD, or --user NAME "
-        "--password-file FILE"};
+    return Error::invalid("a login needs a user and one password")
+        .advise("use --user NAME:PASSWORD, or --user NAME --password-file FILE");
   }
   if (!file.empty()) {
     auto contents = read_text_file(file);
     if (!contents) {  // Without the name, which may be the password itself.
-      return Error{"the password file cannot be read" + contents.error().substr(file.size())};
+      return Error::invalid("the password file cannot be read" +
+                            contents.error().substr(file.size()));
     }
     credentials.password = *std::move(contents);
     // Spaces on the password's own line are part of it.

@@ -52,7 +52,7 @@ struct GrpcClient::Connection {
     reply.reset();
     session.set_headers(std::move(headers));
     if (!session.takes_calls() || !session.submit({}, method, std::as_bytes(std::span(request)))) {
-      return Error{address + ": the server accepts no calls"};
+      return Error::unavailable(address + ": the server accepts no calls");
     }
     while (!reply) {
       TRY(exchange(deadline));
@@ -67,7 +67,7 @@ struct GrpcClient::Connection {
       output.insert(output.end(), bytes.begin(), bytes.end());
     }
     if (!session.problem().empty()) {
-      return Error{fmt::format("{}: invalid gRPC response: {}", address, session.problem())};
+      return Error::bad_response("{}: invalid gRPC response: {}", address, session.problem());
     }
     return stream.send(output, deadline);
   }
@@ -118,7 +118,7 @@ Result<GrpcClient::Reply> GrpcClient::call(const std::string& path, std::string_
   auto reply = opened ? connection_->call({.path = path},
                                           grpc_headers(endpoint_, tls_ ? "https" : "http", token),
                                           request, deadline)
-                      : Error{opened.error()};
+                      : opened.failure();
   tls_failed_ = connection_->stream.tls_failed();
   const bool was_served = reply && connection_->was_processed;
   const bool is_usable = was_served && connection_->session.takes_calls();

@@ -54,12 +54,12 @@ class GrpcDriver final : public MultiplexedDriver {
     profile.digested = config.digests_values ? config.value_size : 0;
     TRY_ASSIGN(auto login, GrpcLogin::create(credentials, profile));
     if (config.value_size > kValueSizeLimit) {
-      return Error{fmt::format("value size {}: the grpc driver supports up to {} bytes",
-                               config.value_size, kValueSizeLimit)};
+      return Error::invalid("value size {}: the grpc driver supports up to {} bytes",
+                            config.value_size, kValueSizeLimit);
     }
     if (config.nodes.empty() || config.connections == 0) {
-      return Error{
-          "the grpc driver needs a node's address and a connection; example: 127.0.0.1:2379"};
+      return Error::invalid("the grpc driver needs a node's address and a connection")
+          .advise("example: 127.0.0.1:2379");
     }
     TRY_ASSIGN(const Messages messages, make_messages(profile, config));
     std::unique_ptr<GrpcDriver> driver(
@@ -125,13 +125,15 @@ class GrpcDriver final : public MultiplexedDriver {
 
   static Result<Messages> make_messages(const GrpcProfile& profile, const DriverConfig& config) {
     if (config.reads && profile.get.path.empty()) {
-      return Error{"reads need a read_method; example: \"etcdserverpb.KV/Range\""};
+      return Error::invalid("reads need a read_method")
+          .advise("example: \"etcdserverpb.KV/Range\"");
     }
     if (config.read_values && profile.compares_versions) {
       return compares_versions();
     }
     if (config.read_values && profile.read_value.empty()) {
-      return Error{R"(--check linearizable: the profile has no read_value; example: "2.5")"};
+      return Error::invalid(
+          R"(--check linearizable: the profile has no read_value; example: "2.5")");
     }
     TRY(check_identifiable(config, kLettersPerValue));
     const KeyFormat keys = KeyFormat::of(config);

@@ -35,14 +35,15 @@ Result<std::optional<GrpcLogin>> GrpcLogin::create(const Credentials& credential
     return std::optional<GrpcLogin>();
   }
   if (profile.login.path.empty()) {
-    return Error{"user: this system's profile has no login (docs/DESCRIPTIONS.md)"};
+    return Error::invalid("user: this system's profile has no login (docs/DESCRIPTIONS.md)");
   }
   std::string text = profile.login.request;
   fill_in(text, "{user}", escaped(credentials.user));
   fill_in(text, "{password}", escaped(credentials.password));
   auto message = MessageTemplate::create(text, load::OperationKind::kSet, 0);
   if (!message) {  // The parser's error would quote the password.
-    return Error{R"(login_request: not a valid message; example: '1: "{user}" 2: "{password}"')"};
+    return Error::invalid(
+        R"(login_request: not a valid message; example: '1: "{user}" 2: "{password}"')");
   }
   GrpcLogin login;
   login.user_ = credentials.user;
@@ -54,8 +55,8 @@ Result<std::optional<GrpcLogin>> GrpcLogin::create(const Credentials& credential
 Result<std::string> GrpcLogin::token(const GrpcReply& reply) const {
   std::string text(text_at(reply.body, profile_.login_token));
   if (text.empty() && !says(reply, profile_.login_disabled)) {
-    return Error{fmt::format("{}: {} (login as '{}')", grpc_status_name(reply.status),
-                             reply.message, user_)};
+    return Error::bad_response("{}: {} (login as '{}')", grpc_status_name(reply.status),
+                               reply.message, user_);
   }
   return text;
 }

@@ -92,8 +92,8 @@ Result<FieldPath> read_path(std::string_view key, std::string_view text) {
     const std::string_view word = text.substr(0, text.find('.'));
     const auto number = parse_digits<std::uint32_t>(word);
     if (!number || *number == 0 || *number > kFieldMax || word.size() + 1 == text.size()) {
-      return Error{
-          fmt::format("grpc: {}: numbers of fields with dots between them; example: \"1.3\"", key)};
+      return Error::invalid("grpc: {}: numbers of fields with dots between them", key)
+          .advise("example: \"1.3\"");
     }
     path.push_back(*number);
     text.remove_prefix(std::min(text.size(), word.size() + 1));
@@ -106,8 +106,8 @@ Result<std::string> path_of(std::string_view key, const std::string& method) {
   const std::size_t slash = method.find('/');
   if (slash == 0 || slash == std::string::npos || slash + 1 == method.size() ||
       method.find_first_of(" \t\r\n") != std::string::npos) {
-    return Error{fmt::format(
-        "grpc: {} '{}': package.Service/Method; example: \"etcdserverpb.KV/Put\"", key, method)};
+    return Error::invalid("grpc: {} '{}': package.Service/Method", key, method)
+        .advise("example: \"etcdserverpb.KV/Put\"");
   }
   return '/' + method;
 }
@@ -156,9 +156,9 @@ class MessageParser {
 
   Error expected(std::string_view what) const {
     const std::string_view rest = text_.substr(0, text_.find('\n'));
-    return Error{
-        fmt::format(R"(request: expected {} before '{}'; example: 1: "a/{{key}}" 2 {{ 1: 7 }})",
-                    what, rest.substr(0, 20))};
+    return Error::invalid(
+        R"(request: expected {} before '{}'; example: 1: "a/{{key}}" 2 {{ 1: 7 }})", what,
+        rest.substr(0, 20));
   }
 
   bool take(char wanted) {
@@ -228,11 +228,12 @@ class MessageParser {
     if (text_.starts_with('{')) {
       TRY_ASSIGN(const Field field, placeholder());
       if (field == Field::kValue && operation_ != OperationKind::kCompareAndSet) {
-        return Error{
-            "request: {value} is a payload here and stands in quotes; example: 2: \"{value}\""};
+        return Error::invalid("request: {value} is a payload here and stands in quotes")
+            .advise("example: 2: \"{value}\"");
       }
       if (field == Field::kKey && keys_.size != 0) {
-        return Error{"--key-size: the keys of this profile are integers; omit the option"};
+        return Error::invalid("--key-size: the keys of this profile are integers")
+            .advise("omit the option");
       }
       put(out, {.at = 0, .field = field, .form = Form::kVarint}, kVarintSizeMax);
       return {};
@@ -300,7 +301,7 @@ class MessageParser {
     const std::string_view word = text_.substr(1, text_.find('}') - 1);
     auto field = find_field(word.substr(0, 20), operation_);
     if (!field) {
-      return Error{"request: " + field.error()};
+      return field.failure().prefixed("request: ");
     }
     text_.remove_prefix(word.size() + 2);
     return field;
@@ -371,8 +372,8 @@ Result<GrpcProfile> GrpcProfile::read(const std::map<std::string, std::string>& 
                  {"login_disabled", &profile.login_disabled},
                  {"login_token", &paths["login_token"]}}));
   if (compares != "value" && compares != "version") {
-    return Error{
-        fmt::format("grpc: compares: '{}' is not known; allowed: value, version", compares)};
+    return Error::invalid("grpc: compares: '{}' is not known", compares)
+        .advise("allowed: value, version");
   }
   profile.compares_versions = compares == "version";
   profile.write_kind = operation;
@@ -395,10 +396,11 @@ Result<GrpcProfile> GrpcProfile::read(const std::map<std::string, std::string>& 
         std::pair("mismatch", &profile.mismatch)}) {
     TRY_ASSIGN(*path, read_path(name, paths[name]));
     if (path->empty() && operation == OperationKind::kCompareAndSet) {
-      return Error{
-          fmt::format("grpc: {} is missing: a compare-and-set needs the numbers of the "
-                      "response fields that hold its result; example: \"1.3\"",
-                      name)};
+      return Error::invalid(
+                 "grpc: {} is missing: a compare-and-set needs the numbers of the response fields "
+                 "that hold its result",
+                 name)
+          .advise("example: \"1.3\"");
     }
   }
   return profile;

@@ -143,8 +143,8 @@ Result<HttpClient::Reply> HttpClient::send(const httplib::Request& message,
       error == httplib::Error::SSLConnection || error == httplib::Error::SSLServerVerification;
   if (!reply) {
     // A query may contain a token.
-    return Error{
-        fmt::format("{}{}: {}", address_, path.substr(0, path.find('?')), problem_of(error))};
+    return Error::unavailable("{}{}: {}", address_, path.substr(0, path.find('?')),
+                              problem_of(error));
   }
   return Reply{.status = reply->status, .body = reply->body};
 }

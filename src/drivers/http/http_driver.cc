@@ -40,15 +40,15 @@ class HttpDriver final : public TcpDriver {
     TRY_ASSIGN(auto tls, TlsClient::take(settings, "http/1.1"));
     TRY_ASSIGN(auto profile, HttpProfile::read(settings, config.operation));
     if (config.value_size > kValueSizeLimit) {
-      return Error{fmt::format("value size {}: the http driver supports up to {} bytes",
-                               config.value_size, kValueSizeLimit)};
+      return Error::invalid("value size {}: the http driver supports up to {} bytes",
+                            config.value_size, kValueSizeLimit);
     }
     if (config.nodes.empty() || config.connections == 0) {
-      return Error{
-          "the http driver needs a node's address and a connection; example: 127.0.0.1:80"};
+      return Error::invalid("the http driver needs a node's address and a connection")
+          .advise("example: 127.0.0.1:80");
     }
     if (config.reads && profile.read_path.empty()) {
-      return Error{"http: reads need a read_path; example: \"/read/{key}\""};
+      return Error::invalid("http: reads need a read_path").advise("example: \"/read/{key}\"");
     }
     TRY(check_identifiable(config, kLettersPerValue));
     const KeyFormat keys = KeyFormat::of(config);

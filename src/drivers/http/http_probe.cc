@@ -58,19 +58,18 @@ class HttpProbe final : public StatusProbe {
       parsed->operation_count = applied.count;
       parsed->commit_index = parsed->applied_index;
     }
-    return parsed ? std::move(parsed) : Error{fmt::format("{}: {}", address_, parsed.error())};
+    return parsed ? std::move(parsed) : parsed.failure().prefixed("{}: ", address_);
   }
 
   Result<void> check_access(Timeout timeout) override {
     const auto reply = client_.request("GET", page_.path, "", timeout);
     if (!reply) {
-      return client_.tls_failed() ? Error{reply.error()} : Result<void>();
+      return client_.tls_failed() ? reply.failure() : Result<void>();
     }
     if (reply->status == 401 || reply->status == 403) {
-      return Error{
-          fmt::format("HTTP {}: {} ({} refused the status request); pass credentials with --set "
-                      "headers_file=FILE",
-                      reply->status, reason_in(reply->body), address_)};
+      return Error::bad_response("HTTP {}: {} ({} refused the status request)", reply->status,
+                                 reason_in(reply->body), address_)
+          .advise("pass credentials with --set headers_file=FILE");
     }
     return {};
   }
@@ -82,7 +81,8 @@ class HttpProbe final : public StatusProbe {
 
   Result<void> transfer_leader(int node, Timeout timeout) override {
     if (has_leader_page()) {
-      return Error{"this system's description has no way to move the leader; use --leader any"};
+      return Error::unsupported("this system's description has no way to move the leader")
+          .advise("use --leader any");
     }
     return post("/raftperf/transfer-leader", fmt::format(R"({{"node":{}}})", node), timeout);
   }
@@ -90,12 +90,12 @@ class HttpProbe final : public StatusProbe {
   Result<void> remove_keys(Timeout timeout) override {
     const std::string path = source_.setting("delete_path");
     if (source_.prefix.empty() || path.find(drivers::kPrefixPlaceholder) == std::string::npos) {
-      return Error{"the description has no delete_path"};
+      return Error::unsupported("the description has no delete_path");
     }
     TRY_ASSIGN(const auto reply,
                client_.request("DELETE", drivers::with_prefix(path, source_.prefix), "", timeout));
     if (reply.status / 100 != 2) {
-      return Error{fmt::format("HTTP {}: {}", reply.status, reason_in(reply.body))};
+      return Error::bad_response("HTTP {}: {}", reply.status, reason_in(reply.body));
     }
     return {};
   }
@@ -114,8 +114,8 @@ class HttpProbe final : public StatusProbe {
   [[nodiscard]] Result<void> check_ok(const drivers::HttpClient::Reply& reply,
                                       std::string_view request) const {
     if (reply.status / 100 != 2) {
-      return Error{fmt::format("{}: {} returned {}: {}", address_, request, reply.status,
-                               reason_in(reply.body))};
+      return Error::bad_response("{}: {} returned {}: {}", address_, request, reply.status,
+                                 reason_in(reply.body));
     }
     return {};
   }

@@ -47,14 +47,14 @@ Result<std::string> header_lines(std::string_view setting, std::string_view text
     const std::string_view name = line.substr(0, line.find(':'));
     if (name.size() == line.size() || !is_token(name) ||
         line.find_first_of(kControls) != std::string_view::npos) {
-      return Error{
-          fmt::format("http: {}: line {} is not a header; example: \"Authorization: Bearer x\"",
-                      setting, number)};
+      return Error::invalid("http: {}: line {} is not a header", setting, number)
+          .advise("example: \"Authorization: Bearer x\"");
     }
     for (const std::string_view own :
          {"host", "content-length", "content-type", "transfer-encoding", "connection"}) {
       if (name.size() == own.size() && ::strncasecmp(name.data(), own.data(), own.size()) == 0) {
-        return Error{fmt::format("http: {}: '{}' is set by the driver; remove it", setting, name)};
+        return Error::invalid("http: {}: '{}' is set by the driver", setting, name)
+            .advise("remove it");
       }
     }
     lines.append(line).append("\r\n");
@@ -65,28 +65,30 @@ Result<std::string> header_lines(std::string_view setting, std::string_view text
 Result<void> check_path(std::string_view key, const std::string& path) {
   if (!path.starts_with('/') ||
       path.find_first_of(std::string(kControls) + ' ') != std::string::npos) {
-    return Error{
-        fmt::format("http: {} '{}': must start with / and contain no spaces; example: \"/write\"",
-                    key, path.substr(0, path.find('?')))};
+    return Error::invalid("http: {} '{}': must start with / and contain no spaces", key,
+                          path.substr(0, path.find('?')))
+        .advise("example: \"/write\"");
   }
   return {};
 }
 
 Result<void> check(const HttpProfile& profile, load::OperationKind operation) {
   if (!is_token(profile.method)) {
-    return Error{fmt::format("http: method '{}' is not valid; example: \"POST\"", profile.method)};
+    return Error::invalid("http: method '{}' is not valid", profile.method)
+        .advise("example: \"POST\"");
   }
   TRY(check_path("path", profile.path));
   if (!profile.read_path.empty()) {
     TRY(check_path("read_path", profile.read_path));
   }
   if (profile.content_type.find_first_of(kControls) != std::string::npos) {
-    return Error{"http: content_type: one line; example: \"application/json\""};
+    return Error::invalid("http: content_type: one line").advise("example: \"application/json\"");
   }
   if (operation == load::OperationKind::kCompareAndSet && profile.value.empty()) {
-    return Error{
-        "http: value is missing: a compare-and-set needs the text that stands before the key's "
-        "value; example: '\"value\":'"};
+    return Error::invalid(
+               "http: value is missing: a compare-and-set needs the text that stands before the "
+               "key's value")
+        .advise("example: '\"value\":'");
   }
   return {};
 }
@@ -98,8 +100,8 @@ Result<void> check_prefixed_path(const char* key, const std::string& path, std::
   }
   TRY(check_path(key, path));
   if (path.find(kPrefixPlaceholder) == std::string::npos) {
-    return Error{fmt::format(
-        "http: {}: must contain {{prefix}}, so that only the run's keys are {}", key, done)};
+    return Error::invalid("http: {}: must contain {{prefix}}, so that only the run's keys are {}",
+                          key, done);
   }
   return {};
 }
@@ -107,7 +109,7 @@ Result<void> check_prefixed_path(const char* key, const std::string& path, std::
 Result<void> check_switch(std::string_view key, const std::string& value) {
   return value == "true" || value == "false"
              ? Result<void>()
-             : Error{fmt::format("http: {} '{}': true or false", key, value)};
+             : Error::invalid("http: {} '{}': true or false", key, value);
 }
 
 /// Three digits are a status, anything else is a text.
@@ -146,8 +148,8 @@ Result<std::string> header_lines_of(const std::string& file) {
   const auto text = read_text_file(file);
   if (!text) {
     const bool is_header = file.find(": ") != std::string::npos;  // Not to be quoted.
-    return Error{"http: headers_file: " +
-                 (is_header ? "takes the name of a file, not a header" : text.error())};
+    return Error::invalid("http: headers_file: " +
+                          (is_header ? "takes the name of a file, not a header" : text.error()));
   }
   return header_lines("headers_file", *text);
 }
@@ -160,8 +162,8 @@ Result<void> read_keys(std::string_view protocol,
   for (const auto& [name, value] : settings) {
     const auto key = keys.find(name);
     if (key == keys.end()) {
-      return Error{
-          fmt::format("{}: unknown key '{}'{}", protocol, name, did_you_mean(name, keys_of(keys)))};
+      return Error::invalid("{}: unknown key '{}'{}", protocol, name,
+                            did_you_mean(name, keys_of(keys)));
     }
     *key->second = value;
   }
@@ -171,16 +173,15 @@ Result<void> read_keys(std::string_view protocol,
 Result<Field> find_field(std::string_view name, OperationKind operation) {
   const auto* known = std::find(kPlaceholders.begin(), kPlaceholders.end(), name);
   if (known == kPlaceholders.end()) {
-    return Error{
-        fmt::format("unknown placeholder '{{{}}}'{}", name, did_you_mean(name, kPlaceholders))};
+    return Error::invalid("unknown placeholder '{{{}}}'{}", name,
+                          did_you_mean(name, kPlaceholders));
   }
   const auto field = static_cast<Field>(known - kPlaceholders.begin());
   if (field == Field::kExpected && operation != OperationKind::kCompareAndSet) {
-    return Error{
-        fmt::format("'{{expected}}' requires compare_and_set, not {}", to_string(operation))};
+    return Error::invalid("'{{expected}}' requires compare_and_set, not {}", to_string(operation));
   }
   if (field == Field::kValue && operation == OperationKind::kGet) {
-    return Error{"'{value}' is not available in a read"};
+    return Error::invalid("'{value}' is not available in a read");
   }
   return field;
 }
@@ -250,7 +251,8 @@ Result<HttpProfile> HttpProfile::read(const std::map<std::string, std::string>& 
   read_statuses(profile);
   const auto first = parse_digits<std::int32_t>(first_id);
   if (!first) {
-    return Error{fmt::format("http: leader_first_id '{}': a whole number; example: 1", first_id)};
+    return Error::invalid("http: leader_first_id '{}': a whole number", first_id)
+        .advise("example: 1");
   }
   profile.leader_first_id = *first;
   TRY_ASSIGN(profile.headers, header_lines("headers", headers));
@@ -291,7 +293,7 @@ Result<RequestTemplate> RequestTemplate::create(const HttpProfile& profile,
   TRY_ASSIGN(made.key_digits_, keys.digits(profile.prefix_bytes));
   made.text_ = profile.method + ' ';
   if (auto added = made.add(profile.path, operation); !added) {
-    return Error{"http: path: " + added.error()};
+    return added.failure().prefixed("http: path: ");
   }
   made.text_ += fmt::format(" HTTP/1.1\r\nHost: {}\r\n{}", net::to_string(node), profile.headers);
   if (!profile.body.empty()) {
@@ -306,7 +308,7 @@ Result<RequestTemplate> RequestTemplate::create(const HttpProfile& profile,
   const std::size_t head_text = made.text_.size();
   const std::size_t head_parts = made.parts_.size();
   if (auto added = made.add(profile.body, operation); !added) {
-    return Error{"http: body: " + added.error()};
+    return added.failure().prefixed("http: body: ");
   }
   made.body_text_ = made.text_.size() - head_text;
   for (std::size_t i = 0; i < made.parts_.size(); ++i) {

@@ -20,10 +20,10 @@ std::string_view word_after(std::string_view body, const std::string& label) {
 
 Result<void> check_leader_page_key(const StatusSource& source, std::string_view key) {
   if (key == "status_path" && !source.setting("status_path").starts_with('/')) {
-    return Error{R"(must be a path that starts with /; example: "/v1/agent/self")"};
+    return Error::invalid(R"(must be a path that starts with /; example: "/v1/agent/self")");
   }
   if (key == "is_leader" && source.setting("is_leader").empty()) {
-    return Error{R"(is missing; text on the leader's page only, e.g. '"state":"Leader"')"};
+    return Error::invalid(R"(is missing; text on the leader's page only, e.g. '"state":"Leader"')");
   }
   return {};
 }

@@ -70,13 +70,13 @@ Result<std::string> scrape(HttpClient& client, const std::string& path,
     return page.size() <= kPageMax && std::chrono::steady_clock::now() < deadline;
   });
   if (page.size() > kPageMax) {
-    return Error{"the page is larger than 16 MiB"};
+    return Error::bad_response("the page is larger than 16 MiB");
   }
   if (!status) {
-    return Error{status.error()};
+    return status.failure();
   }
   if (*status != 200) {
-    return Error{fmt::format("{} returned HTTP {}", path.substr(0, path.find('?')), *status)};
+    return Error::bad_response("{} returned HTTP {}", path.substr(0, path.find('?')), *status);
   }
   return page;
 }

@@ -17,7 +17,7 @@ using Json = nlohmann::json;
 Result<NodeStatus> parse_status_document(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
   if (!json.is_object()) {
-    return Error{fmt::format("status document: not a JSON object: {}", beginning_of(text))};
+    return Error::bad_response("status document: not a JSON object: {}", beginning_of(text));
   }
   std::string mistake;  // The first one.
   const auto expect = [&](bool is_right, const char* field, const char* allowed) {
@@ -55,7 +55,7 @@ Result<NodeStatus> parse_status_document(std::string_view text) {
                     .version = "",
                     .database_bytes = 0,
                     .has_ledger = json.value("applied_writes", Json()) == Json(true)};
-  return mistake.empty() ? Result<NodeStatus>(std::move(status)) : Error{mistake};
+  return mistake.empty() ? Result<NodeStatus>(std::move(status)) : Error::bad_response(mistake);
 }
 
 }  // namespace raftperf::cluster

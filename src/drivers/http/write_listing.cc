@@ -23,13 +23,14 @@ Result<std::string> get_listing(HttpClient& client, const std::string& path,
     return fits();
   });
   if (!status) {
-    return Error{fits() ? status.error() : fmt::format("the reply exceeds {} MiB", kMebibytesMax)};
+    return Error::bad_response(fits() ? status.error()
+                                      : fmt::format("the reply exceeds {} MiB", kMebibytesMax));
   }
   if (*status == 404 && body.empty()) {
     return if_absent;
   }
   if (*status != 200) {
-    return Error{fmt::format("HTTP {}: {}", *status, cluster::beginning_of(body))};
+    return Error::bad_response("HTTP {}: {}", *status, cluster::beginning_of(body));
   }
   return body;
 }
@@ -41,7 +42,7 @@ Result<wire::AppliedWrites> read_ledger(HttpClient& client, std::uint64_t stream
   return wire::read_applied_writes([&](std::uint64_t from) {
     return get_listing(client,
                        fmt::format("/raftperf/applied-writes?stream={}&from={}", stream, from),
-                       timeout, Error{"HTTP 404"});
+                       timeout, Error::bad_response("HTTP 404"));
   });
 }
 
@@ -51,7 +52,8 @@ Result<wire::AppliedWrites> list_written_keys(HttpClient& client, const std::str
   const auto keys = nlohmann::json::parse(body, nullptr, false);
   if (!keys.is_array() ||
       !std::all_of(keys.begin(), keys.end(), [](const auto& key) { return key.is_string(); })) {
-    return Error{"list_path returned no JSON array of keys: " + cluster::beginning_of(body)};
+    return Error::bad_response("list_path returned no JSON array of keys: " +
+                               cluster::beginning_of(body));
   }
   wire::AppliedWrites applied;
   for (const auto& key : keys) {

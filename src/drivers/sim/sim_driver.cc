@@ -30,7 +30,7 @@ Result<std::vector<SimPeriod>> parse_periods(std::string_view text) {
     const std::string_view one = text.substr(0, text.find_first_of(",+;"));
     const std::size_t colon = one.find(':');
     if (colon == std::string_view::npos) {
-      return Error{fmt::format("'{}' is not AT:FOR; example: 2s:500ms", one)};
+      return Error::invalid("'{}' is not AT:FOR", one).advise("example: 2s:500ms");
     }
     TRY_ASSIGN(const Duration at, parse_duration(one.substr(0, colon)));
     TRY_ASSIGN(const Duration length, parse_duration(one.substr(colon + 1)));
@@ -51,7 +51,7 @@ Result<void> assign_number(std::uint32_t& to, std::string_view text, std::uint32
   constexpr std::uint32_t kMax = 1'000'000;
   const auto parsed = parse_count(text);
   if (!parsed || *parsed < min || *parsed > kMax) {
-    return Error{fmt::format("'{}' is not a whole number from {} to {}", text, min, kMax)};
+    return Error::invalid("'{}' is not a whole number from {} to {}", text, min, kMax);
   }
   to = static_cast<std::uint32_t>(*parsed);
   return {};
@@ -63,7 +63,7 @@ Result<void> assign_periods(std::vector<SimPeriod>& to, std::string_view text) {
             [](const SimPeriod& a, const SimPeriod& b) { return a.at < b.at; });
   for (std::size_t i = 1; i < to.size(); ++i) {
     if (to[i].at < to[i - 1].at + to[i - 1].length) {
-      return Error{fmt::format("'{}' has periods that overlap", text)};
+      return Error::invalid("'{}' has periods that overlap", text);
     }
   }
   return {};
@@ -71,7 +71,7 @@ Result<void> assign_periods(std::vector<SimPeriod>& to, std::string_view text) {
 
 Result<void> assign_distribution(ServiceTime& to, std::string_view text) {
   if (text != "fixed" && text != "exponential") {
-    return Error{fmt::format("'{}' is neither fixed nor exponential", text)};
+    return Error::invalid("'{}' is neither fixed nor exponential", text);
   }
   to = text == "fixed" ? ServiceTime::kFixed : ServiceTime::kExponential;
   return {};
@@ -257,11 +257,11 @@ Result<SimOptions> SimDriver::read_settings(const std::map<std::string, std::str
       for (const Setting& each : kSettings) {
         known.push_back(each.key);
       }
-      return Error{fmt::format("sim: unknown setting '{}'{}; one of {}", key,
-                               did_you_mean(key, known), fmt::join(known, ", "))};
+      return Error::invalid("sim: unknown setting '{}'{}", key, did_you_mean(key, known))
+          .advise("one of {}", fmt::join(known, ", "));
     }
     if (const auto done = setting->read(options, text); !done) {
-      return Error{fmt::format("sim: {}: {}", key, done.error())};
+      return done.failure().prefixed("sim: {}: ", key);
     }
   }
   return options;

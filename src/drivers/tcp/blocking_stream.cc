@@ -84,7 +84,7 @@ void BlockingStream::shut_down() const noexcept { (void)::shutdown(socket_.get()
 Result<void> BlockingStream::wait(short events, Deadline deadline) const {
   pollfd waiting{.fd = socket_.get(), .events = events, .revents = 0};
   if (::poll(&waiting, 1, static_cast<int>(time_until(deadline).count())) == 0) {
-    return Error{address_ + ": no response in time"};
+    return Error::unavailable(address_ + ": no response in time");
   }
   return {};
 }
@@ -101,7 +101,7 @@ Error BlockingStream::closed() {
       : says("wrong version")   ? "; the server does not use TLS: use http:// and omit --cacert"
                                 : "";
   tls_failed_ = *fix != '\0';
-  return Error{fmt::format("{}: {}{}", address_, problem, fix)};
+  return Error::unavailable("{}: {}{}", address_, problem, fix);
 }
 
 bool speaks_tls(const net::Endpoint& endpoint, BlockingStream::Deadline deadline) {

@@ -93,29 +93,29 @@ Result<void> MultiplexedDriver::check(const DriverConfig& config, std::string_vi
                                       std::uint32_t value_size_max) {
   const bool appends = config.operation == load::OperationKind::kAppend;
   if (!appends && config.operation != load::OperationKind::kCompareAndSet) {
-    return Error{
-        fmt::format("the {} driver has no operation {}", protocol, to_string(config.operation))};
+    return Error::unsupported("the {} driver has no operation {}", protocol,
+                              to_string(config.operation));
   }
   if (appends && (config.value_size == 0 || config.value_size > value_size_max)) {
-    return Error{fmt::format("value size {}: the {} driver sends 1 to {} bytes", config.value_size,
-                             protocol, value_size_max)};
+    return Error::invalid("value size {}: the {} driver sends 1 to {} bytes", config.value_size,
+                          protocol, value_size_max);
   }
   if (config.key_size != 0 && config.key_size != sizeof(std::uint64_t)) {
-    return Error{
-        fmt::format("--key-size {}: keys of the {} protocol are 8-byte integers; omit the option",
-                    config.key_size, protocol)};
+    return Error::invalid("--key-size {}: keys of the {} protocol are 8-byte integers",
+                          config.key_size, protocol)
+        .advise("omit the option");
   }
   if (!config.settings.empty()) {
-    return Error{
-        fmt::format("the {} driver has no setting '{}'", protocol, config.settings.begin()->first)};
+    return Error::invalid("the {} driver has no setting '{}'", protocol,
+                          config.settings.begin()->first);
   }
   if (config.nodes.empty()) {
-    return Error{fmt::format("the {} driver needs the address of a node; example: 127.0.0.1:8300",
-                             protocol)};
+    return Error::invalid("the {} driver needs the address of a node", protocol)
+        .advise("example: 127.0.0.1:8300");
   }
   if (config.connections == 0) {
-    return Error{
-        fmt::format("connections 0: the {} driver needs 1 or more per node; example: 4", protocol)};
+    return Error::invalid("connections 0: the {} driver needs 1 or more per node", protocol)
+        .advise("example: 4");
   }
   return {};
 }

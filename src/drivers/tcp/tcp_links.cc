@@ -70,7 +70,7 @@ Result<void> TcpLinks::connect(load::CompletionSink& sink, const OnEvent& on_eve
   }
   report();
   if (std::none_of(nodes_.begin(), nodes_.end(), [](const Node& node) { return node.ready > 0; })) {
-    return Error{fmt::format("no node responds: {}", troubles())};
+    return Error::unavailable("no node responds: {}", troubles());
   }
   return {};
 }

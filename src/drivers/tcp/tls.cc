@@ -34,14 +34,14 @@ Error refused(const char* setting, const std::string& file) {
   const unsigned long code = ERR_peek_error();
   if (ERR_GET_LIB(code) == ERR_LIB_SYS) {  // OpenSSL has no text for these.
     ERR_clear_error();
-    return Error{fmt::format("{} '{}': {}", setting, file, std::strerror(ERR_GET_REASON(code)))};
+    return Error::invalid("{} '{}': {}", setting, file, std::strerror(ERR_GET_REASON(code)));
   }
   if (ERR_GET_LIB(code) == ERR_LIB_X509 && ERR_GET_REASON(code) == X509_R_KEY_VALUES_MISMATCH) {
     ERR_clear_error();
-    return Error{fmt::format("{} '{}': not the private key of --cert", setting, file)};
+    return Error::invalid("{} '{}': not the private key of --cert", setting, file);
   }
-  return Error{fmt::format("{} '{}': {}; expected PEM format in ASCII or UTF-8", setting, file,
-                           take_error())};
+  return Error::invalid("{} '{}': {}", setting, file, take_error())
+      .advise("expected PEM format in ASCII or UTF-8");
 }
 
 }  // namespace
@@ -171,10 +171,11 @@ Result<std::unique_ptr<TlsClient>> TlsClient::take(std::map<std::string, std::st
   if (ca.empty()) {
     return certificate.empty() && key.empty() && server_name.empty()
                ? Result<std::unique_ptr<TlsClient>>(std::unique_ptr<TlsClient>())
-               : Error{"tls_ca is missing; pass the servers' CA certificate with --cacert"};
+               : Error::invalid("tls_ca is missing")
+                     .advise("pass the servers' CA certificate with --cacert");
   }
   if (certificate.empty() != key.empty()) {
-    return Error{"tls_cert and tls_key must be given together (--cert and --key)"};
+    return Error::invalid("tls_cert and tls_key must be given together (--cert and --key)");
   }
   auto made = std::make_unique<TlsClient>();
   made->server_name_ = std::move(server_name);

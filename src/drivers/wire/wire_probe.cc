@@ -55,7 +55,7 @@ class WireProbe final : public StatusProbe {
   Result<wire::AppliedWrites> applied_writes(std::uint64_t stream, Timeout timeout) override {
     TRY(ensure_connected(timeout));
     if (client_->hello().version < wire::kLedgerVersion) {
-      return Error{"it speaks version 1 of the wire protocol"};
+      return Error::unsupported("it speaks version 1 of the wire protocol");
     }
     return wire::read_applied_writes([&](std::uint64_t from) -> Result<std::string> {
       TRY_ASSIGN(wire::Reply reply, client_->applied_writes(stream, from, timeout));
@@ -107,7 +107,7 @@ class WireProbe final : public StatusProbe {
     TRY(ensure_connected(timeout));
     return client_->hello().version >= wire::kMembersVersion
                ? Result<void>()
-               : Error{"it does not speak version 3 of the wire protocol"};
+               : Error::unsupported("it does not speak version 3 of the wire protocol");
   }
 
   Result<void> change(const wire::Change& change, Timeout timeout) {
@@ -130,9 +130,9 @@ class WireProbe final : public StatusProbe {
     if (reply.status == wire::Status::kOk) {
       return {};
     }
-    return Error{fmt::format("{}: {} returned {}{}{}", net::to_string(endpoint_), request,
-                             wire::to_string(reply.status), reply.error_text.empty() ? "" : ": ",
-                             reply.error_text)};
+    return Error::bad_response("{}: {} returned {}{}{}", net::to_string(endpoint_), request,
+                               wire::to_string(reply.status), reply.error_text.empty() ? "" : ": ",
+                               reply.error_text);
   }
 
   net::Endpoint endpoint_;

@@ -95,20 +95,20 @@ class ZookeeperDriver final : public TcpDriver {
   static Result<DriverPtr> create(const DriverConfig& config) {
     if (config.operation != OperationKind::kSet &&
         config.operation != OperationKind::kCompareAndSet) {
-      return Error{fmt::format("ZooKeeper has no operation {}; allowed: set, compare_and_set",
-                               to_string(config.operation))};
+      return Error::unsupported("ZooKeeper has no operation {}", to_string(config.operation))
+          .advise("allowed: set, compare_and_set");
     }
     if (config.value_size == 0 || config.value_size > kValueSizeLimit) {
-      return Error{
-          fmt::format("--value-size {}: the zookeeper driver sends 1 to {} bytes; example: 64",
-                      config.value_size, kValueSizeLimit)};
+      return Error::invalid("--value-size {}: the zookeeper driver sends 1 to {} bytes",
+                            config.value_size, kValueSizeLimit)
+          .advise("example: 64");
     }
     for (const auto& [name, value] : config.settings) {
       if (name != "parent") {
-        return Error{fmt::format("the zookeeper driver has no setting '{}'", name)};
+        return Error::invalid("the zookeeper driver has no setting '{}'", name);
       }
       if (!value.starts_with('/') || value.size() > kParentMax) {
-        return Error{fmt::format("parent: not an absolute path of at most {} bytes", kParentMax)};
+        return Error::invalid("parent: not an absolute path of at most {} bytes", kParentMax);
       }
     }
     if (config.read_values && config.operation == OperationKind::kCompareAndSet) {
@@ -225,8 +225,7 @@ class ZookeeperDriver final : public TcpDriver {
     // A second descriptor, since the library closes its own when it likes.
     FileDescriptor socket(theirs >= 0 ? ::fcntl(theirs, F_DUPFD_CLOEXEC, 0) : -1);
     if (!socket.valid()) {
-      return Error{
-          fmt::format("{}{}", std::strerror(errno), errno == EMFILE ? "; see ulimit -n" : "")};
+      return Error::io("{}{}", std::strerror(errno), errno == EMFILE ? "; see ulimit -n" : "");
     }
     session.socket = socket.get();
     return socket;

@@ -117,7 +117,7 @@ class ZookeeperProbe final : public StatusProbe {
   }
 
   Result<void> transfer_leader(int /*node*/, Timeout /*timeout*/) override {
-    return Error{"ZooKeeper has no way to move its leader"};
+    return Error::unsupported("ZooKeeper has no way to move its leader");
   }
 
   Result<void> prepare_keys(Timeout timeout) override {
@@ -153,8 +153,8 @@ class ZookeeperProbe final : public StatusProbe {
       for (std::size_t i = 0; i < names.size(); ++i) {
         const std::string_view stat = answers[i].body;
         if (answers[i].error != kDone || stat.size() != kStatSize) {
-          return Error{fmt::format("{}: no state of {} (ZooKeeper error {})", address_, names[i],
-                                   answers[i].error)};
+          return Error::bad_response("{}: no state of {} (ZooKeeper error {})", address_, names[i],
+                                     answers[i].error);
         }
         drivers::add_written_key(names[i], static_cast<std::uint32_t>(number_at(stat, kVersionAt)),
                                  std::hash<std::string_view>()(stat.substr(kMzxidAt, 8)), applied);
@@ -269,7 +269,7 @@ class ZookeeperProbe final : public StatusProbe {
     const auto size = static_cast<std::size_t>(number_at(length, 0));
     std::string bytes = size <= kAnswerMax ? connection.receive(size) : "";
     if (length.empty() || bytes.size() != size) {
-      return Error{address_ + ": no response to a client request"};
+      return Error::unavailable(address_ + ": no response to a client request");
     }
     return bytes;
   }
@@ -279,11 +279,10 @@ class ZookeeperProbe final : public StatusProbe {
                                     const char* done) const {
     for (const Answer& answer : answers) {
       if (answer.error != kDone && answer.error != nothing_to_do) {
-        return Error{
-            fmt::format("ZooKeeper error {}{} ({}: znodes below {} cannot be {}); choose a "
-                        "writable path with --key-root",
-                        answer.error, answer.error == kNoAuth ? ", not authenticated" : "",
-                        address_, parent_, done)};
+        return Error::bad_response(
+                   "ZooKeeper error {}{} ({}: znodes below {} cannot be {})", answer.error,
+                   answer.error == kNoAuth ? ", not authenticated" : "", address_, parent_, done)
+            .advise("choose a writable path with --key-root");
       }
     }
     return {};
@@ -388,20 +387,20 @@ Result<NodeStatus> parse_zookeeper_state(std::string_view text, std::string_view
     return NodeStatus{.role = Role::kCandidate};
   }
   if (text.find("not in the whitelist") != std::string_view::npos) {
-    return Error{fmt::format(
+    return Error::unsupported(
         "{} does not report its status: its zoo.cfg needs 4lw.commands.whitelist=srvr,mntr",
-        address)};
+        address);
   }
   const bool is_keeper = text.starts_with(kKeeperBanner);
   std::string_view version = value_after(text, is_keeper ? kKeeperBanner : "Zookeeper version: ");
   version.remove_prefix(version.starts_with('v') ? 1 : 0);
   const std::string_view mode = value_after(text, "\nMode: ");
   if (version.empty() || mode.empty()) {
-    return Error{fmt::format("{} is not a plaintext ZooKeeper client port: srvr returned {}",
-                             address, text.empty() ? "nothing" : '"' + beginning_of(text) + '"')};
+    return Error::invalid("{} is not a plaintext ZooKeeper client port: srvr returned {}", address,
+                          text.empty() ? "nothing" : '"' + beginning_of(text) + '"');
   }
   if (mode == "observer") {
-    return Error{fmt::format("{} is an observer, which has no vote: leave it out", address)};
+    return Error::invalid("{} is an observer, which has no vote: leave it out", address);
   }
   // The upper half counts the leaders, the lower half what each of them has written. ClickHouse
   // Keeper's is a plain counter, which its older versions print in decimal.

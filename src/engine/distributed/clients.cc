@@ -78,7 +78,7 @@ class Clients {
     const TimePoint begun = MonotonicClock().now();
     while (error_.empty() && ends_.size() < hosts_.count && listen()) {
       if (!start_ && signals_.stopping()) {
-        return Error{"interrupted before the run began"};
+        return Error::interrupted("interrupted before the run began");
       }
       if (MonotonicClock().now() > (start_ ? *start_ + over_ : begun + kStartMax)) {
         silent_ = silent_client();
@@ -90,11 +90,11 @@ class Clients {
       }
     }
     if (!error_.empty()) {
-      return Error{"client " + error_};
+      return Error::io("client " + error_);
     }
     const bool lost = ends_.size() < hosts_.count;
     if (!start_) {
-      return Error{"the clients could not be started: " + complaint()};
+      return Error::io("the clients could not be started: " + complaint());
     }
     while (!lost && !pending_.empty()) {
       emit();  // Some drained for longer than others.
@@ -357,7 +357,7 @@ Result<ClientHosts> ClientHosts::parse(const std::string& text) {
   ClientHosts hosts;
   if (const auto count = parse_count(text)) {
     if (*count < 1 || *count > kClientsMax) {
-      return Error{fmt::format("{} processes: must be from 1 to {}", *count, kClientsMax)};
+      return Error::invalid("{} processes: must be from 1 to {}", *count, kClientsMax);
     }
     hosts.count = static_cast<std::uint32_t>(*count);
     return hosts;
@@ -366,7 +366,7 @@ Result<ClientHosts> ClientHosts::parse(const std::string& text) {
   for (std::string name; std::getline(names, name, ',');) {
     if (name.empty() || name.front() == '-' ||
         name.find_first_of(" \t/:;'\"") != std::string::npos) {
-      return Error{fmt::format("'{}' is not a host name; example: client1,client2", name)};
+      return Error::invalid("'{}' is not a host name", name).advise("example: client1,client2");
     }
     hosts.machines.push_back(std::move(name));
   }

@@ -80,7 +80,7 @@ Result<std::string> own_address_towards(const net::Endpoint& host) {
       return net::literal(own).host;
     }
   }
-  return Error{fmt::format("no IPv4 route to {}; the clients must reach each other", host.host)};
+  return Error::io("no IPv4 route to {}", host.host).advise("the clients must reach each other");
 }
 
 /// The address at which the other machines reach this one; loopback if there are none.
@@ -100,11 +100,12 @@ Result<std::string> listen_address(const ClientHosts& hosts) {
 Result<std::string> bind_library(const ClientHosts& hosts) {
   const std::string path = std::filesystem::absolute(hosts.program.parent_path() / kBindPlugin);
   if (!std::filesystem::exists(path)) {
-    return Error{fmt::format("{} is missing; in raftperf's source directory, run: make mpi", path)};
+    return Error::not_found("{} is missing", path)
+        .advise("in raftperf's source directory, run: make mpi");
   }
   if (path.find_first_of(" :") != std::string::npos) {
-    return Error{fmt::format(
-        "LD_PRELOAD cannot name {}; move raftperf to a path without a space or a colon", path)};
+    return Error::io("LD_PRELOAD cannot name {}", path)
+        .advise("move raftperf to a path without a space or a colon");
   }
   return path;
 }

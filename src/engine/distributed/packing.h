@@ -37,7 +37,7 @@ Result<void> try_unpack(std::string_view bytes, T&... values) {
     archive(values...);
     return {};
   } catch (const std::exception& error) {
-    return Error{error.what()};
+    return Error::bad_response(error.what());
   }
 }
 

@@ -49,9 +49,8 @@ Result<void> take_settings(const std::vector<std::string>& between, TwoBuilds& b
       return {};
     }
   }
-  return Error{
-      "--between takes two values of set, or two of server_flags; example: --between "
-      "server_flags= server_flags=--max-txn-ops=256"};
+  return Error::invalid("--between takes two values of set, or two of server_flags")
+      .advise("example: --between server_flags= server_flags=--max-txn-ops=256");
 }
 
 Result<SweepSchedule> plan_two_builds(const TwoBuilds& given, const Options& given_flags,
@@ -62,13 +61,12 @@ Result<SweepSchedule> plan_two_builds(const TwoBuilds& given, const Options& giv
   run::warm_up_a_jvm(flags, builds.system, place);
   TRY_ASSIGN(const auto system, cluster::find_system(place.root, builds.system));
   if (is_service(system)) {
-    return Error{fmt::format(
-        "{} describes a running service; to compare builds it needs [start] and no `nodes`",
-        builds.system)};
+    return Error::invalid("{} describes a running service", builds.system)
+        .advise("to compare builds it needs [start] and no `nodes`");
   }
   if (builds.baseline == builds.candidate) {
-    return Error{fmt::format("both builds are {}; to see the noise, compare it with a copy",
-                             builds.baseline)};
+    return Error::invalid("both builds are {}", builds.baseline)
+        .advise("to see the noise, compare it with a copy");
   }
   if (builds.option == "executable") {
     TRY(cluster::find_own_build(builds.baseline));

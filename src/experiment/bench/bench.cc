@@ -59,9 +59,8 @@ Result<std::vector<SearchPlan>> plan_bench(const std::vector<std::string>& syste
     }
     if (found && own.has_value("nodes") && protocols_at_nodes.insert(found->protocol).second &&
         protocols_at_nodes.size() > 1) {
-      return Error{
-          "--nodes names one cluster, but the systems use different protocols; set `nodes` in each "
-          "description instead"};
+      return Error::invalid("--nodes names one cluster, but the systems use different protocols")
+          .advise("set `nodes` in each description instead");
     }
     TRY_ASSIGN(auto plan, plan_search(system, own, goal, place));
     plan.is_bench = true;

@@ -49,7 +49,7 @@ Result<void> add_check(sweep::SystemPlan& system, const Options& flags, const Pl
   TRY_ASSIGN(const run::Plan plain, try_plan(fault, system, flags, place));
   const auto& profile = plain.servers.value().profiles.at(plain.profile);
   if (!profile.has_reads) {
-    return Error{fmt::format("profile {} has no reads", plain.profile)};
+    return Error::invalid("profile {} has no reads", plain.profile);
   }
   sweep::SystemPlan checked = system;
   checked.settings.push_back({.option = "check", .values = {profile.consistency}});
@@ -71,7 +71,7 @@ Result<void> keep_supported(sweep::SystemPlan& system, const Options& flags, con
     }
   }
   if (supported.empty()) {
-    return Error{fmt::format("{}: {}", system.system, left_out[first_omission].reason)};
+    return Error::invalid("{}: {}", system.system, left_out[first_omission].reason);
   }
   *faults_of(system) = supported;
   if (!flags.given("check")) {
@@ -167,8 +167,8 @@ Result<sweep::Plan> read_supported(const std::string& file, const std::vector<st
   TRY_ASSIGN(sweep::Plan written, read_sweep(file, systems, flags, place));
   for (sweep::SystemPlan& system : written.systems) {
     if (faults_of(system) == nullptr) {
-      return Error{
-          fmt::format("{}: missing key `fault` (example: fault = [\"kill-leader@2s\"])", file)};
+      return Error::invalid("{}: missing key `fault` (example: fault = [\"kill-leader@2s\"])",
+                            file);
     }
     if (run::is_kubernetes(flags) && run::workload_argument(flags)) {  // It has a rate of its own.
       std::erase_if(system.settings, [](const sweep::Setting& setting) {
@@ -198,7 +198,8 @@ Result<SweepSchedule> plan_throughputs(const std::vector<std::string>& systems,
   for (sweep::SystemPlan& system : written.systems) {
     TRY_ASSIGN(const run::Plan plan, try_plan(faults_of(system)->front(), system, flags, place));
     if (plan.objects.model) {
-      return Error{"--rate: the kubernetes workload has a rate of its own; give a number of nodes"};
+      return Error::invalid("--rate: the kubernetes workload has a rate of its own")
+          .advise("give a number of nodes");
     }
     for (const char* option :
          {"fault", "check", "mode", "rate", "burst", "arrival", "max-inflight"}) {
@@ -229,7 +230,7 @@ Result<RateOfSystem> rates_at(double share, const SweepSchedule& throughputs,
     const auto row = std::ranges::find(rows, point.name(), &analysis::SweepRow::folder);
     if (row == rows.end() || row->rig == RigStatus::kInvalid || !row->failure.empty() ||
         row->achieved_per_s.value_or(0) <= 0) {
-      return Error{fmt::format("The throughput of {} is not known", point.system)};
+      return Error::invalid("The throughput of {} is not known", point.system);
     }
     const double per_s = std::max(1.0, share * *row->achieved_per_s);
     const double unit = std::pow(10, std::max(0.0, std::floor(std::log10(per_s)) - 2));

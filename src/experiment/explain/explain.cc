@@ -337,9 +337,8 @@ Result<ExplainPlan> plan_explain(const std::vector<std::string>& systems, const 
   for (const std::string& system : plan.systems) {
     TRY_ASSIGN(const auto described, cluster::find_system(place.root, system));
     if (is_service(described)) {
-      return Error{fmt::format(
-          "{} describes a running service; to delay its syncs it needs [start] and no `nodes`",
-          system)};
+      return Error::invalid("{} describes a running service", system)
+          .advise("to delay its syncs it needs [start] and no `nodes`");
     }
     TRY(plan_delayed(plan, system, {}, false, place));
     TRY(plan_delayed(plan, system, {.is_loaded = true, .knobs = described.distant}, true, place));

@@ -318,7 +318,7 @@ class RandomChaos {
       return false;
     }
     if (std::vector<std::string>& checks = plan_.repertoire.checks; checks.front() == "writes") {
-      outcome_.left_out.push_back(error->message.substr(0, error->message.find(';')));
+      outcome_.left_out.push_back(error->problem);
       checks = {checks.size() > 1 ? checks.back() : "off"};
     }
     return true;

@@ -87,8 +87,8 @@ Result<void> plan_pace(const cluster::SystemDescriptor& system, RandomPlan& plan
                           ? std::chrono::floor<milliseconds>(plan.flags.duration("measure"))
                           : std::max(milliseconds{10'000}, 30 * timeout + 2 * repertoire.start_up);
   if (repertoire.window < 10 * timeout) {
-    return Error{fmt::format("--measure: a round needs ten election timeouts; use at least {}",
-                             format_duration(10 * timeout))};
+    return Error::invalid("--measure: a round needs ten election timeouts")
+        .advise("use at least {}", format_duration(10 * timeout));
   }
   if (const auto most = system.in_flight_max.value_or(0); most > 0) {
     repertoire.clients_max = std::min(repertoire.clients_max, static_cast<std::uint32_t>(most));
@@ -153,9 +153,8 @@ Result<void> plan_defects(const cluster::SystemDescriptor& system, RandomPlan& p
     }
     for (const std::string& code : defect.findings) {
       if (conclude::find_definition(code) == nullptr) {
-        return Error{
-            fmt::format("defects.{}.findings: {} is no finding; use one such as node_exited", name,
-                        in_quotes(code))};
+        return Error::invalid("defects.{}.findings: {} is no finding", name, in_quotes(code))
+            .advise("use one such as node_exited");
       }
     }
   }
@@ -230,9 +229,9 @@ Result<void> plan_possible_faults(const std::vector<std::string>& without, const
   // A request of a round may take ten election timeouts, and no option takes more than a day.
   if (const auto timeout = plan.repertoire.election_timeout;
       std::max<load::Duration>(10 * timeout, plan.repertoire.window) > std::chrono::hours{24}) {
-    return Error{fmt::format(
-        "--random: an election timeout of {} is too long for a round; lower it with --set",
-        format_duration(timeout))};
+    return Error::invalid("--random: an election timeout of {} is too long for a round",
+                          format_duration(timeout))
+        .advise("lower it with --set");
   }
   Options options = plan.flags;
   TRY_ASSIGN(const run::Plan plain, run::make_plan(options, plan.system, place));
@@ -256,8 +255,8 @@ Result<void> plan_possible_faults(const std::vector<std::string>& without, const
     return each.second.nodes > 0 && !repertoire.faults.contains(each.second.nodes);
   });
   if (repertoire.sizes.empty()) {
-    return Error{"--random: no fault is possible: " +
-                 (by_reason.empty() ? "--without leaves none" : by_reason.begin()->first)};
+    return Error::invalid("--random: no fault is possible: " +
+                          (by_reason.empty() ? "--without leaves none" : by_reason.begin()->first));
   }
   if (!without.empty()) {
     plan.left_out.push_back(fmt::format("{}: --without", fmt::join(without, ", ")));
@@ -376,10 +375,10 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags,
     TRY(prefixed("--without: ", fault::check_kind(kind)));
   }
   if (flags.given("fault")) {
-    return Error{"--random: it draws its own faults; omit --fault"};
+    return Error::invalid("--random: it draws its own faults").advise("omit --fault");
   }
-  const Error not_here{
-      "--random: each round starts a new cluster on this machine; omit --nodes and --on fleet"};
+  const Error not_here = Error::invalid("--random: each round starts a new cluster on this machine")
+                             .advise("omit --nodes and --on fleet");
   if (flags.has_value("nodes") || flags.text("on") == "fleet") {
     return not_here;
   }

@@ -249,9 +249,10 @@ Result<SearchPlan> plan_search(const std::string& system, const Options& options
   TRY(run::check_timed_parts(options, open.session));
   const load::Duration least = kRunsMin * sweep::Timetable().expected(system, closed.length());
   if (plan.within < least) {
-    return Error{fmt::format("--within {}: {} runs alone take more time; give at least {}",
-                             format_duration(plan.within), kRunsMin,
-                             format_duration(std::chrono::ceil<std::chrono::seconds>(least)))};
+    return Error::invalid("--within {}: {} runs alone take more time", format_duration(plan.within),
+                          kRunsMin)
+        .advise("give at least {}",
+                format_duration(std::chrono::ceil<std::chrono::seconds>(least)));
   }
   return plan;
 }

@@ -227,7 +227,7 @@ Result<StubRun> run_against(const std::filesystem::path& program,
                             Client client = Client::kRuns) {
   auto stub = stub::StubProcess::start(program, arguments);
   if (!stub) {
-    return Error{"raftperf-stub: " + stub.error()};
+    return stub.failure().prefixed("raftperf-stub: ");
   }
   drivers::DriverFactory factory = **drivers::find_driver("wire", {});
   factory.create = client == Client::kRuns ? factory.create : StoppedClient::create;

@@ -35,7 +35,7 @@ std::optional<analysis::SweepRow> Runner::store(const RunRequest& request,
   analysis::SweepRow row = row_of(request, result);
   const auto write = [&]() -> Result<void> {
     if (!result.trouble.empty()) {
-      return Error{fmt::format("{}: {}", request.name, result.trouble)};
+      return Error::io("{}: {}", request.name, result.trouble);
     }
     if (row.is_alarming() && !request.repeat_file.empty()) {
       TRY(write_file(result.folder / "repeat.toml", request.repeat_file));

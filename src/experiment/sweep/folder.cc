@@ -95,8 +95,9 @@ Result<SweepRow> recorded_row(const fs::path& run) {
   const auto version = json->find("record_version");
   if (version != json->end() && version->is_number() &&
       version->get<double>() > record::kRecordVersion) {
-    return Error{fmt::format("{}: {}; resume with the release that wrote it", file.string(),
-                             record.error())};
+    return record.failure()
+        .prefixed("{}: ", file.string())
+        .advise("resume with the release that wrote it");
   }
   return SweepRow{};
 }
@@ -123,7 +124,7 @@ Result<SweepTable> read_table(const fs::path& folder, std::set<std::string>& reb
   const bool is_cut_in_header = analysis::sweep_csv_header().starts_with(text);
   auto table = is_cut_in_header ? SweepTable() : analysis::read_sweep_csv(text);
   if (!table) {
-    return Error{fmt::format("{}: {}", file.string(), table.error())};
+    return table.failure().prefixed("{}: ", file.string());
   }
   std::set<std::string> listed;
   for (const SweepRow& row : table->rows) {
@@ -165,17 +166,17 @@ Result<SweepFolder> SweepFolder::open(const fs::path& path) {
   std::error_code code;
   fs::create_directories(path, code);
   if (code) {
-    return Error{fmt::format("{}: {}", path.string(), code.message())};
+    return Error::io("{}: {}", path.string(), code.message());
   }
   FileDescriptor lock(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!lock.valid()) {
     return system_error(path.string());
   }
   if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
-    return Error{fmt::format("{}: another sweep is writing there", path.string())};
+    return Error::conflict("{}: another sweep is writing there", path.string());
   }
   if (holds_something_else(path)) {
-    return Error{fmt::format("{}: holds files, but no {}", path.string(), kTable)};
+    return Error::conflict("{}: holds files, but no {}", path.string(), kTable);
   }
   std::set<std::string> rebuilt;
   TRY_ASSIGN(SweepTable table, read_table(path, rebuilt));
@@ -192,9 +193,8 @@ Result<fs::path> SweepFolder::make_room(const std::string& name) const {
   fs::path place = path_ / name;
   TRY_ASSIGN(const SweepRow earlier, recorded_row(place));
   if (earlier.is_alarming() || has_alarm(table_, name)) {
-    return Error{
-        fmt::format("{}: holds a safety violation or a failure; repeat the run with another --out",
-                    place.string())};
+    return Error::conflict("{}: holds a safety violation or a failure", place.string())
+        .advise("repeat the run with another --out");
   }
   TRY(supersede(place));
   return place;

@@ -55,7 +55,7 @@ class PlanReader {
       TRY(read_key(key.str(), node, plan));
     }
     if (!systems_) {
-      return Error{fmt::format("{}: systems: is missing; {}", file_, kSystemsExample)};
+      return Error::invalid("{}: systems: is missing", file_).advise(kSystemsExample);
     }
     for (const std::string& system : *systems_) {
       plan.systems.push_back({.system = system,
@@ -78,7 +78,7 @@ class PlanReader {
     }
     const auto base = vocabulary_.base ? vocabulary_.base(name) : PlanText();
     if (!base) {
-      return node == nullptr ? Error{base.error()} : mistake(*node, "extends", base.error());
+      return node == nullptr ? base.failure() : mistake(*node, "extends", base.error());
     }
     if (base->file.empty()) {
       return {};
@@ -494,7 +494,7 @@ Result<void> check_count(const Plan& plan) {
   }
   return count <= kPointsMax
              ? Result<void>()
-             : Error{fmt::format("more than {} points; shorten its lists", kPointsMax)};
+             : Error::invalid("more than {} points", kPointsMax).advise("shorten its lists");
 }
 
 Result<void> check_names(const std::vector<Point>& points) {
@@ -502,16 +502,14 @@ Result<void> check_names(const std::vector<Point>& points) {
   for (const Point& point : points) {
     const std::string name = point.name();
     if (name.size() > kNameMax) {
-      return Error{
-          fmt::format("{:.40}...: its directory name would be too long; write what does "
-                      "not vary as one value instead of a list",
-                      name)};
+      return Error::invalid("{:.40}...: its directory name would be too long", name)
+          .advise("write what does not vary as one value instead of a list");
     }
     if (!names.insert(name).second) {
-      return Error{
-          fmt::format("two points would be called {}: they differ only in characters "
-                      "that a file name cannot contain",
-                      name)};
+      return Error::invalid(
+          "two points would be called {}: they differ only in characters "
+          "that a file name cannot contain",
+          name);
     }
   }
   return {};

@@ -29,8 +29,9 @@ Result<std::string> read_text(const std::string& file, const std::filesystem::pa
   std::error_code ignored;
   const bool is_own = std::filesystem::exists(file, ignored);
   auto text = read_text_file(is_own ? std::filesystem::path(file) : root / file);
-  return text || is_own ? std::move(text)
-                        : Error{fmt::format("{}: no such file; example: sweep/local.toml", file)};
+  return text || is_own
+             ? std::move(text)
+             : Error::not_found("{}: no such file", file).advise("example: sweep/local.toml");
 }
 
 /// What else happens to be built must not change how the wanted systems are measured. If one of
@@ -130,8 +131,8 @@ Result<void> keep_systems(sweep::Plan& plan, const std::vector<std::string>& wan
       if (const auto system = cluster::find_system(place.root, name)) {
         TRY(run::check_built(*system, flags, place));
       }
-      return Error{fmt::format("system {} is not in the plan, which has {}{}", in_quotes(name),
-                               fmt::join(planned, ", "), did_you_mean(name, planned))};
+      return Error::invalid("system {} is not in the plan, which has {}{}", in_quotes(name),
+                            fmt::join(planned, ", "), did_you_mean(name, planned));
     }
   }
   if (!wanted.empty()) {
@@ -245,7 +246,7 @@ Result<std::vector<SweepRun>> plan_runs(const sweep::Plan& plan, const std::stri
   for (const sweep::Point& point : points) {
     auto run = plan_run(plan, point, flags, place);
     if (!run) {
-      return Error{fmt::format("{}:{}{}", file, place_of(run.error(), point), run.error())};
+      return run.failure().prefixed("{}:{}", file, place_of(run.error(), point));
     }
     runs.push_back(*std::move(run));
   }

@@ -110,7 +110,7 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
     }
     const auto point = point_of(row, points, by_name);
     if (point == points.end()) {
-      return Error{fmt::format("{} was measured, and the plan has no such point", row.folder)};
+      return Error::conflict("{} was measured, and the plan has no such point", row.folder);
     }
     const auto record =
         row.rig == RigStatus::kInvalid && !row.is_alarming() ? Error{} : read_record(row.folder);
@@ -120,7 +120,7 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
     const auto index = static_cast<std::size_t>(point - points.begin());
     if (const std::string what = record ? difference(*record, *point, options_of(index)) : "";
         !what.empty()) {
-      return Error{fmt::format("{}: {}", row.folder, what)};
+      return Error::conflict("{}: {}", row.folder, what);
     }
     // A plan with more repeats has a point with the name of the earlier check of drift.
     if (point->point.name() == row.folder &&

@@ -81,8 +81,8 @@ Result<void> check_no_other_system(const fs::path& folder, const SweepSchedule& 
   }
   for (const analysis::SweepRow& row : rows) {
     if (!named.contains(row.system)) {
-      return Error{fmt::format("{} has results of {}, which this command does not name",
-                               folder.string(), row.system)};
+      return Error::conflict("{} has results of {}, which this command does not name",
+                             folder.string(), row.system);
     }
   }
   return {};
@@ -92,7 +92,7 @@ Result<void> check_no_other_system(const fs::path& folder, const SweepSchedule& 
 Result<std::vector<analysis::SweepRow>> own_rows_in(const fs::path& folder,
                                                     const SweepSchedule& plan) {
   if (!sweep::is_available(folder)) {
-    return Error{folder.string() + " is in use, or holds other files"};
+    return Error::conflict(folder.string() + " is in use, or holds other files");
   }
   TRY_ASSIGN(auto rows, sweep::read_rows_of(folder));
   TRY(check_no_other_system(folder, plan, rows));
@@ -114,16 +114,16 @@ Result<void> check_reusable(const fs::path& folder, const SweepSchedule& plan,
     const Coverage coverage =
         stored.contains(point.name()) ? coverage_of(run.session) : Coverage::kComplete;
     if (coverage == Coverage::kUndeclared) {
-      return Error{fmt::format(
+      return Error::conflict(
           "{} has results of {}, whose server may have changed since: its executable may run "
           "files that the system definition does not list in `files`",
-          folder.string(), point.system)};
+          folder.string(), point.system);
     }
     // The user can declare nothing here, so an interrupted command may still continue.
     if (coverage == Coverage::kOutOfReach && finished.contains(point.name())) {
-      return Error{
-          fmt::format("{} has finished results of {}, whose servers or load may have changed since",
-                      folder.string(), point.system)};
+      return Error::conflict(
+          "{} has finished results of {}, whose servers or load may have changed since",
+          folder.string(), point.system);
     }
   }
   return {};
@@ -147,7 +147,7 @@ Result<sweep::Progress> progress_in(const fs::path& folder, const SweepSchedule&
     return found;
   });
   if (!progress) {
-    return Error{fmt::format("{}: {}", folder.string(), progress.error())};
+    return progress.failure().prefixed("{}: ", folder.string());
   }
   if (plan.pairs) {
     add_partners(plan.runs, *progress);
@@ -162,7 +162,7 @@ Result<fs::path> find_resumable(const fs::path& wanted, const SweepSchedule& pla
     const auto whole = rows && plan.sequel ? plan.sequel(*rows) : Error{};
     const SweepSchedule& known = whole ? *whole : plan;
     const auto progress =
-        rows ? progress_in(folder, known, *rows, [](const std::string&) {}) : Error{rows.error()};
+        rows ? progress_in(folder, known, *rows, [](const std::string&) {}) : rows.failure();
     if (!progress) {
       reason = reason.empty() ? progress.error() : reason;
       continue;
@@ -173,11 +173,11 @@ Result<fs::path> find_resumable(const fs::path& wanted, const SweepSchedule& pla
     });
     // The runs of a first phase may all be done while the command is not.
     if (is_repeated || (progress->to_do.empty() && !known.sequel)) {
-      return Error{folder.string() + " has the finished results of this command"};
+      return Error::conflict(folder.string() + " has the finished results of this command");
     }
     return folder;
   }
-  return Error{reason};
+  return Error::conflict(reason);
 }
 
 }  // namespace raftperf::experiment

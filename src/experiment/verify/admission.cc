@@ -445,7 +445,7 @@ Strategy check_admission(Admission admission, CheckNames wanted,
   Examination examination(admission, made, std::move(base));
   co_yield examination.run();
   if (!examination.problem().empty() && !examination.has_measured()) {
-    checks = Error{examination.problem()};
+    checks = Error::bad_response(examination.problem());
     co_return;
   }
   checks = std::vector<Check>();

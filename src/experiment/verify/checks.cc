@@ -55,8 +55,8 @@ Result<std::vector<Second>> read_seconds(const fs::path& folder) {
     }
   }
   if (seconds.size() != slow.size()) {
-    return Error{fmt::format("{}: timeline.csv has {} seconds, run.hlog {}", folder.string(),
-                             seconds.size(), slow.size())};
+    return Error::bad_response("{}: timeline.csv has {} seconds, run.hlog {}", folder.string(),
+                               seconds.size(), slow.size());
   }
   return seconds;
 }
@@ -320,7 +320,7 @@ Steps check_modes(std::string system, Published published, std::uint64_t chains,
   co_yield closed_step(std::max<std::uint64_t>(1, chains), 1s, 5s);
   const Measured closed = last;
   if (closed.record.window.achieved_per_s <= 0) {
-    checked = Error{system + " completed no operation in a closed loop"};
+    checked = Error::bad_response(system + " completed no operation in a closed loop");
     co_return;
   }
   const double rate = std::round(closed.record.window.achieved_per_s * 1000) / 1000;
@@ -360,7 +360,7 @@ Result<fs::path> library(const fs::path& cache) {
                    "-DoutputDirectory=" + fs::absolute(cache).string()},
                   cache / "maven.log", kMavenTime));
   return fs::exists(jar, error) ? Result<fs::path>(jar)
-                                : Result<fs::path>(Error{"Maven did not fetch HdrHistogram"});
+                                : Result<fs::path>(Error::io("Maven did not fetch HdrHistogram"));
 }
 
 Result<std::vector<std::int64_t>> recompute(const Measured& measured, const fs::path& cache) {
@@ -378,7 +378,7 @@ Result<std::vector<std::int64_t>> recompute(const Measured& measured, const fs::
   if (auto percentiles = total_percentiles(text)) {
     return *std::move(percentiles);
   }
-  return Error{"its tool wrote no percentiles"};
+  return Error::bad_response("its tool wrote no percentiles");
 }
 
 }  // namespace

@@ -47,9 +47,9 @@ class VerifyStrategy {
   /// REQUIRES: the series has ended.
   [[nodiscard]] Result<std::vector<Check>> checks() const {
     if (series_.is_over() || !problem_.empty()) {
-      return Error{series_.is_interrupted() ? "interrupted"
-                   : problem_.empty()       ? series_.problem()
-                                            : problem_};
+      return Error::unavailable(series_.is_interrupted() ? "interrupted"
+                                : problem_.empty()       ? series_.problem()
+                                                         : problem_);
     }
     std::vector<Check> all = of_measurement_;
     if (modes_) {
@@ -84,17 +84,17 @@ class VerifyStrategy {
   Result<Measured> take(const RunReport& report, bool core_of_its_own) {
     const run::SessionResult& result = report.result;
     if (series_.is_over()) {
-      return Error{series_.is_interrupted() ? "interrupted" : series_.problem()};
+      return Error::unavailable(series_.is_interrupted() ? "interrupted" : series_.problem());
     }
     if (result.error) {
       statements_.push_back(conclude::statement(
           report.outcome == run::RunOutcome::kWrongUsage ? "bad_options" : "no_cluster"));
-      return Error{result.error->message};
+      return Error::unavailable(result.error->message);
     }
     auto seconds = verify::read_seconds(result.folder);
     if (!seconds) {
       statements_.push_back(conclude::statement("not_written"));
-      return Error{seconds.error()};
+      return seconds.failure();
     }
     if (idle_p50_.count() == 0) {
       idle_p50_ = load::Duration{result.record.cluster.idle_p50_ns.value_or(0)};
@@ -114,7 +114,7 @@ class VerifyStrategy {
       const auto planned = plan(step->request);
       if (!planned) {
         statements_.push_back(conclude::statement("bad_options"));
-        last_ = Error{planned.error()};
+        last_ = planned.failure();
         co_return;
       }
       co_yield measure(*step, *planned);
@@ -253,8 +253,8 @@ Result<verify::CheckNames> parse_verify_checks(const std::string& text) {
   std::istringstream words(text.empty() ? "" : text + ",");
   for (std::string word; std::getline(words, word, ',');) {
     if (std::ranges::count(known, word) == 0) {
-      return Error{
-          fmt::format("--only {}: unknown check; use {}", in_quotes(word), fmt::join(known, ", "))};
+      return Error::invalid("--only {}: unknown check", in_quotes(word))
+          .advise("use {}", fmt::join(known, ", "));
     }
     for (const std::string_view name : known) {
       if (name != "admission" && (name == word || (word == "admission" && is_admission(name)))) {

@@ -66,7 +66,7 @@ class SlowDisk final : public Effect {
 Result<void> parse_delay(Fault& fault) {
   return delay_of(fault) >= 100us && delay_of(fault) <= 2s
              ? Result<void>()
-             : Error{"expected a delay from 100us to 2s"};
+             : Error::invalid("expected a delay from 100us to 2s");
 }
 
 }  // namespace

@@ -53,7 +53,7 @@ class PowerLoss final : public Kill {
 };
 
 Result<void> parse_pause(Fault& fault) {
-  return fault.length ? Result<void>() : Error{"missing pause duration"};
+  return fault.length ? Result<void>() : Error::invalid("missing pause duration");
 }
 
 Result<void> parse_kill(Fault& fault) {
@@ -100,7 +100,7 @@ Result<void> Halt::await_sync(const SupervisedFault& trap) const {
       return {};
     }
     if (std::chrono::steady_clock::now() >= deadline || controls_.is_interrupted()) {
-      return Error{fmt::format("no sync came within {} s", kSyncPatience.count())};
+      return Error::unavailable("no sync came within {} s", kSyncPatience.count());
     }
     std::this_thread::sleep_for(kSyncLook);
   }

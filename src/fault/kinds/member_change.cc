@@ -52,7 +52,7 @@ NodeView MemberChange::view_of(int node) const {
 
 Result<std::uint64_t> MemberChange::id_of(int node) {
   TRY(repeat("reading the members", [&]() -> Result<void> {
-    return view_of(node).listed_id ? Result<void>() : Error{"no node lists them"};
+    return view_of(node).listed_id ? Result<void>() : Error::unavailable("no node lists them");
   }));
   return view_of(node).listed_id.value_or(0);
 }
@@ -66,7 +66,7 @@ Result<int> MemberChange::other_voter() const {
       return node;
     }
   }
-  return Error{"no other member responds"};
+  return Error::unavailable("no other member responds");
 }
 
 bool MemberChange::is_taken_anywhere() const {
@@ -78,7 +78,7 @@ Result<void> MemberChange::send(const Request& request) {
   asked_ = controls_.monitor->current_leader();
   TRY_ASSIGN(const int node, is_taken_anywhere() ? other_voter() : Result<int>(asked_.leader));
   if (node < 0) {
-    return Error{"no leader is known"};
+    return Error::unavailable("no leader is known");
   }
   const net::Endpoint address = controls_.monitor->addresses()[static_cast<std::size_t>(node)];
   TRY_ASSIGN(const auto probes, cluster::make_probes(controls_.status, {address}));
@@ -95,11 +95,11 @@ Result<void> MemberChange::repeat(std::string_view what, const Attempt& attempt)
     const bool is_joining = started_ && Clock::now() < *started_ + controls_.patience &&
                             controls_.monitor->current_leader().leader >= 0;
     if (controls_.is_overdue() && tolerance_of(all) < 0) {
-      return Error{fmt::format("the quorum was lost: {} of {} voters responded",
-                               std::ranges::count_if(all, responds), cluster::count_voters(all))};
+      return Error::unavailable("the quorum was lost: {} of {} voters responded",
+                                std::ranges::count_if(all, responds), cluster::count_voters(all));
     }
     if (controls_.is_overdue() && !is_joining) {
-      return Error{fmt::format("{} did not succeed: {}", what, controls_.redact(done.error()))};
+      return Error::unavailable("{} did not succeed: {}", what, controls_.redact(done.error()));
     }
   }
 }
@@ -127,7 +127,7 @@ Result<void> MemberChange::request_once(std::string action, const Request& reque
       break;
     }
     if (is_late()) {
-      return Error{"the leader did not take it: " + controls_.redact(done.error())};
+      return Error::unavailable("the leader did not take it: " + controls_.redact(done.error()));
     }
     attempt_ = is_taken_anywhere() ? Step::now(controls_.monitor) : attempt_;
   }
@@ -187,11 +187,11 @@ Result<void> MemberChange::confirm(std::size_t step, std::string action, const S
                       "show it",
                       fault_.text, leader));
       is_failure_logged_ = true;
-      return Error{evidence};
+      return Error::unavailable(evidence);
     }
     if (controls_.is_interrupted() || (Clock::now() >= earliest_end && is_late())) {
       evidence = "it was acknowledged, but no leader was seen to have it";
-      return Error{evidence};
+      return Error::unavailable(evidence);
     }
   }
   set_done(step, std::move(action));
@@ -242,7 +242,7 @@ Result<std::uint64_t> MemberChange::add() {
     log(cluster::EventCode::kHealingAbandoned, node_,
         fmt::format("{} was not completed: {}", fault_.text, joined.error()));
     is_failure_logged_ = true;
-    return Error{joined.error()};
+    return joined.failure();
   }
   started_ = Clock::now();
   return member.id;
@@ -264,10 +264,11 @@ Result<void> MemberChange::await_catch_up() {
     }
     const NodeView own = view_of(node_);
     if (!own.last || own.asked < since) {
-      return Error{"the new member does not respond"};
+      return Error::unavailable("the new member does not respond");
     }
-    return goal && own.last->applied_index >= *goal ? Result<void>()
-                                                    : Error{"the new member is behind"};
+    return goal && own.last->applied_index >= *goal
+               ? Result<void>()
+               : Error::unavailable("the new member is behind");
   });
 }
 
@@ -310,7 +311,7 @@ Result<void> MemberChange::admit() {
                            : record::ReturnRecord{.snapshots_unknown = installed.error()};
   // The next fault and the checks after the load rely on the monitor.
   return repeat("the new member's status", [this]() -> Result<void> {
-    return responds(view_of(node_)) ? Result<void>() : Error{"no response"};
+    return responds(view_of(node_)) ? Result<void>() : Error::unavailable("no response");
   });
 }
 

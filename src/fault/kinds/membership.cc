@@ -23,10 +23,10 @@ class Replacement final : public MemberChange {
   Result<void> inject() override {
     node_ = targets_.empty() ? static_cast<int>(views().size()) : targets_[0];
     if (node_ >= std::ssize(controls_.peers)) {
-      return Error{"no spare node is left"};
+      return Error::unavailable("no spare node is left");
     }
     if (!targets_.empty() && cluster::count_voters(views()) < 2) {
-      return Error{"it was the only voter"};
+      return Error::unavailable("it was the only voter");
     }
     return carry_out([this]() -> Result<void> {
       TRY(fault_.argument == kWithTransfer ? hand_over() : Result<void>());
@@ -47,7 +47,7 @@ class Replacement final : public MemberChange {
     TRY(probe.transfer_leader(successor, kHandoverPatience));
     TRY(repeat("the transfer", [&]() -> Result<void> {
       const bool is_seen = controls_.monitor->current_leader().leader == successor;
-      return is_seen ? Result<void>() : Error{"the new leader did not respond"};
+      return is_seen ? Result<void>() : Error::unavailable("the new leader did not respond");
     }));
     note("transferred", fmt::format("node{} leads", successor));
     return {};
@@ -62,7 +62,8 @@ class Replacement final : public MemberChange {
     steps_[step].is_event = true;
     TRY(confirm(step, "removed", lacks_member(id), controls_.is_overdue));
     return repeat("the removal", [&]() -> Result<void> {
-      return view_of(node_).is_removed() ? Result<void>() : Error{"the member is still listed"};
+      return view_of(node_).is_removed() ? Result<void>()
+                                         : Error::unavailable("the member is still listed");
     });
   }
 };
@@ -74,7 +75,7 @@ class Removal final : public MemberChange {
   Result<void> inject() override {
     node_ = targets_.front();
     if (cluster::count_voters(views()) < 2) {
-      return Error{"it was the only voter"};
+      return Error::unavailable("it was the only voter");
     }
     TRY_ASSIGN(const std::uint64_t id, id_of(node_));
     return request_once(
@@ -107,7 +108,8 @@ class NewVoters final : public MemberChange {
     std::vector<std::uint64_t> ids;
     for (const int node : wanted) {
       if (view_of(node).is_removed()) {
-        return Error{fmt::format("node{} was no member; put restore-members before it", node)};
+        return Error::unavailable("node{} was no member", node)
+            .advise("put restore-members before it");
       }
       TRY_ASSIGN(ids.emplace_back(), id_of(node));
     }
@@ -120,7 +122,7 @@ class NewVoters final : public MemberChange {
              std::ranges::count(members, false, &cluster::Member::is_learner) == std::ssize(ids);
     };
     if (is_listed(are_voters)) {
-      return Error{"those were the voters already"};
+      return Error::unavailable("those were the voters already");
     }
     return request_once(
         "changed",
@@ -152,7 +154,8 @@ class Restoration final : public MemberChange {
       } else if (!view.is_voter() || view.votes != cluster::kBothVotes) {
         TRY(promote(view.listed_id.value_or(0)));
         TRY(repeat("promotion", [this]() -> Result<void> {
-          return view_of(node_).is_voter() ? Result<void>() : Error{"it is not listed as a voter"};
+          return view_of(node_).is_voter() ? Result<void>()
+                                           : Error::unavailable("it is not listed as a voter");
         }));
       }
     }
@@ -163,26 +166,28 @@ class Restoration final : public MemberChange {
 Result<void> parse_replacement(Fault& fault) {
   return fault.argument.empty() || fault.argument == kWithTransfer
              ? Result<void>()
-             : Error{"only `transfer` may follow the colon"};
+             : Error::invalid("only `transfer` may follow the colon");
 }
 
 Result<void> check_removal(const Fault& /*fault*/, int nodes) {
-  return nodes > 1 ? Result<void>() : Error{"the only member cannot be removed; use add-learner"};
+  return nodes > 1 ? Result<void>()
+                   : Error::invalid("the only member cannot be removed").advise("use add-learner");
 }
 
 Result<void> parse_voters(Fault& fault) {
   return nodes_in(fault.argument).empty()
-             ? Error{"expected different nodes after ':', joined by '+'"}
+             ? Error::invalid("expected different nodes after ':', joined by '+'")
              : Result<void>();
 }
 
 Result<void> check_voters(const Fault& fault, int nodes) {
   const int last = *nodes_in(fault.argument).rbegin();
   if (nodes == 1) {
-    return Error{"a cluster of one node has no other voters; raise --cluster-size"};
+    return Error::invalid("a cluster of one node has no other voters")
+        .advise("raise --cluster-size");
   }
   return last < nodes ? Result<void>()
-                      : Error{fmt::format("there is no node{}; raise --cluster-size", last)};
+                      : Error::invalid("there is no node{}", last).advise("raise --cluster-size");
 }
 
 constexpr std::string_view kChanges = "membership changes";

@@ -51,7 +51,7 @@ Result<void> parse_loss(Fault& fault) {
   const bool takes_none = name_of(fault).example.empty();
   return takes_none || per_mille_of(fault.argument) > 0
              ? Result<void>()
-             : Error{"expected a loss from 0.1% to 100%"};
+             : Error::invalid("expected a loss from 0.1% to 100%");
 }
 
 Result<void> check_filters(const Fault& /*fault*/, const Controls& controls) {

@@ -70,12 +70,12 @@ class Partition : public Effect {
   Result<void> cut(const LinkSet& links) {
     auto stages = std::exchange(stages_, {});
     if (links.empty()) {
-      return Error{"both ends of its links were the same node"};
+      return Error::unavailable("both ends of its links were the same node");
     }
     const cluster::Keepers& keepers = controls_.nodes.keepers();
     for (const int node : ends_of(links)) {
       if (!keepers.nodes.at(static_cast<std::size_t>(node))) {
-        return Error{fmt::format("node{} has no supervisor", node)};
+        return Error::unsupported("node{} has no supervisor", node);
       }
     }
     TRY_ASSIGN(auto stage, SupervisedFault::apply(keepers, drop_commands(links, 1000, keepers)));
@@ -130,7 +130,8 @@ class ConstrainedElection final : public Partition {
     TRY(cut(links_among({leader(), hub()})));
     if (!await_commit()) {
       abandon();
-      return Error{"the leader committed nothing without its follower, so no log became stale"};
+      return Error::invalid(
+          "the leader committed nothing without its follower, so no log became stale");
     }
     return cut(links_without_hub());
   }
@@ -166,8 +167,8 @@ Result<void> parse_links(Fault& fault) {
 
 Result<void> check_size(const Fault& fault, int nodes, int least) {
   if (nodes < least) {
-    return Error{fmt::format("{} needs at least {} nodes, not {}; use a larger cluster", fault.name,
-                             least, nodes)};
+    return Error::invalid("{} needs at least {} nodes, not {}", fault.name, least, nodes)
+        .advise("use a larger cluster");
   }
   return {};
 }
@@ -182,7 +183,8 @@ Result<void> check_star(const Fault& fault, int nodes) {
 
 Result<void> check_chain(const Fault& /*fault*/, int nodes) {
   if (nodes != kChainNodes) {
-    return Error{fmt::format("chained needs {} nodes, not {}; use cut-link", kChainNodes, nodes)};
+    return Error::invalid("chained needs {} nodes, not {}", kChainNodes, nodes)
+        .advise("use cut-link");
   }
   return {};
 }

@@ -73,7 +73,7 @@ class UserProgram final : public Effect {
     if (standby_) {
       standby_->dismiss();
     }
-    return healed ? Result<void>() : Error{healing_.evidence};
+    return healed ? Result<void>() : Error::unavailable(healing_.evidence);
   }
 
  private:
@@ -116,14 +116,14 @@ class UserProgram final : public Effect {
 };
 
 Result<void> parse_program(Fault& fault) {
-  return fault.argument.empty() ? Error{"expected a program after ':'"} : Result<void>();
+  return fault.argument.empty() ? Error::invalid("expected a program after ':'") : Result<void>();
 }
 
 /// On a fleet, the plan was made on another machine.
 Result<void> find_user_program(const Fault& fault, const Controls& /*controls*/) {
   const auto found = cluster::find_program(fault.argument);
   if (!found || !cluster::is_program(*found)) {
-    return Error{fault.argument + " is not an executable file on the client machine"};
+    return Error::invalid(fault.argument + " is not an executable file on the client machine");
   }
   return cluster::check_line_ends(*found);
 }

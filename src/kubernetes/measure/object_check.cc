@@ -10,9 +10,9 @@
 namespace raftperf::run {
 namespace {
 
-Result<void> compare_all(const SessionState& state, load::Objects& objects) {
-  TRY_ASSIGN(const auto store, open_store(state));
-  const std::vector<load::Group>& groups = state.load.workload.mix.groups;
+Result<void> compare_all(const SessionContext& context, load::Objects& objects) {
+  TRY_ASSIGN(const auto store, open_store(context));
+  const std::vector<load::Group>& groups = context.load.workload.mix.groups;
   for (std::size_t group = 0; group < groups.size(); ++group) {
     if (groups[group].objects > 0) {
       TRY_ASSIGN(const auto stored, store->stored(groups[group]));
@@ -24,11 +24,11 @@ Result<void> compare_all(const SessionState& state, load::Objects& objects) {
 
 }  // namespace
 
-record::CheckRecord check_objects(SessionState& state, load::Objects& objects) {
-  const auto read = compare_all(state, objects);
+record::CheckRecord check_objects(const SessionContext& context, load::Objects& objects,
+                                  record::VerificationRecord& record) {
+  const auto read = compare_all(context, objects);
   const load::Objects::Comparison found = objects.comparison();
   record::CheckRecord check{.name = "objects"};
-  record::VerificationRecord& record = state.record.verification;
   if (found.wrong > 0) {
     check.status = SafetyStatus::kViolated;
     check.detail = fmt::format("{} objects are wrong: {}", found.wrong, found.example);
@@ -38,7 +38,7 @@ record::CheckRecord check_objects(SessionState& state, load::Objects& objects) {
   } else if (!read) {
     check.status = SafetyStatus::kUndecided;
     check.detail =
-        "the objects could not be read: " + without_known_credentials(state, read.error());
+        "the objects could not be read: " + without_known_credentials(context, read.error());
     check.has_failed = true;
     if (!record.replicas_differ) {
       record.status = VerificationStatus::kNotDone;

@@ -2,13 +2,14 @@
 #pragma once
 
 #include "kubernetes/load/objects.h"
-#include "measure/session_state.h"
+#include "measure/session_context.h"
 #include "record/safety.h"
 
 namespace raftperf::run {
 
 /// The write check of a mix, whose deletions leave nothing to count: compares the revision of every
-/// object with the last one that was acknowledged. Completes the record's `verification`.
-record::CheckRecord check_objects(SessionState& state, load::Objects& objects);
+/// object with the last one that was acknowledged. Completes `record`.
+record::CheckRecord check_objects(const SessionContext& context, load::Objects& objects,
+                                  record::VerificationRecord& record);
 
 }  // namespace raftperf::run

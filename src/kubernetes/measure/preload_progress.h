@@ -6,15 +6,15 @@
 #include <string_view>
 
 #include "measure/room.h"
-#include "measure/session_state.h"
+#include "measure/session_context.h"
 
 namespace raftperf::run {
 
 /// Shows the progress of one part of a preload once a second, and at its end.
 class PreloadProgress {
  public:
-  PreloadProgress(const SessionState& state, std::uint64_t total, std::string_view unit)
-      : state_(state), total_(total), unit_(unit) {}
+  PreloadProgress(const SessionContext& context, std::uint64_t total, std::string_view unit)
+      : context_(context), total_(total), unit_(unit) {}
 
   /// An Error if the preload must stop.
   Result<void> add(std::uint64_t count) {
@@ -22,13 +22,13 @@ class PreloadProgress {
     if (const auto now = std::chrono::steady_clock::now();
         now - shown_ >= std::chrono::seconds(1) || done_ == total_) {
       shown_ = now;
-      state_.callbacks.step(preload_progress(done_, total_, unit_));
+      context_.callbacks.step(preload_progress(done_, total_, unit_));
     }
-    return state_.load_signals->stopping() ? Error{"interrupted"} : Result<void>();
+    return context_.load_signals->stopping() ? Error::interrupted("interrupted") : Result<void>();
   }
 
  private:
-  const SessionState& state_;
+  const SessionContext& context_;
   std::uint64_t total_;
   std::string_view unit_;
   std::uint64_t done_ = 0;

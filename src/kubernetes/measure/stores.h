@@ -9,16 +9,16 @@
 #include <vector>
 
 #include "kubernetes/drivers/object_store.h"
-#include "measure/session_state.h"
+#include "measure/session_context.h"
 
 namespace raftperf::run {
 
 /// The voters that respond.
-std::vector<std::uint32_t> serving_nodes(const SessionState& state);
+std::vector<std::uint32_t> serving_nodes(const SessionContext& context);
 
-Result<std::unique_ptr<drivers::ObjectStore>> open_store(const SessionState& state,
+Result<std::unique_ptr<drivers::ObjectStore>> open_store(const SessionContext& context,
                                                          std::uint32_t node);
 /// On the leader, or on any node that serves.
-Result<std::unique_ptr<drivers::ObjectStore>> open_store(const SessionState& state);
+Result<std::unique_ptr<drivers::ObjectStore>> open_store(const SessionContext& context);
 
 }  // namespace raftperf::run

@@ -79,7 +79,7 @@ class Watchers::Feed {
     TRY(connect());
     TRY(all_.from_ == WatchFrom::kNow ? resume_all() : restart_all());
     for (const TimePoint deadline = clock_.now() + kEstablishWait; !feed_->is_established();) {
-      TRY(clock_.now() < deadline ? exchange() : Error{"no response"});
+      TRY(clock_.now() < deadline ? exchange() : Error::unavailable("no response"));
     }
     return {};
   }
@@ -219,7 +219,7 @@ class Watchers::Feed {
     // The timestamp is that of the last byte. Earlier ones came while the thread was away.
     deliver(arrival, std::max(now - arrival, now - std::exchange(read_at_, now) - waited));
     if (!stamp) {
-      return Error{stamp.error()};
+      return stamp.failure();
     }
     for (const WatchNotice& notice : notices_) {
       if (notice.kind == WatchNotice::Kind::kCompacted) {
@@ -227,7 +227,7 @@ class Watchers::Feed {
       }
     }
     if (is_stuck(now)) {
-      return Error{"it was silent although it owed events"};
+      return Error::unavailable("it was silent although it owed events");
     }
     return may_restart(now) ? restart_all() : ask_the_quiet(now);
   }
@@ -296,7 +296,7 @@ Result<void> Watchers::start() {
     }
   }
   if (feeds_.empty()) {
-    return Error{"no member responds"};
+    return Error::unavailable("no member responds");
   }
   for (std::uint32_t watcher = 0; watcher < count(); ++watcher) {
     feeds_[watcher % feeds_.size()]->add(watcher);

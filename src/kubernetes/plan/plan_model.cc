@@ -81,7 +81,7 @@ std::chrono::seconds shortest_window(double rate_per_s) {
 
 Result<void> check_object_count(const load::Mix& mix) {
   return mix.objects() > kObjectsMax
-             ? Error{fmt::format("it has more than {} objects", report::count_text(kObjectsMax))}
+             ? Error::invalid("it has more than {} objects", report::count_text(kObjectsMax))
              : Result<void>();
 }
 
@@ -92,7 +92,7 @@ Result<KubernetesLoad> kubernetes_load(const Options& options) {
   if (const auto argument = workload_argument(options)) {
     const auto nodes = parse_count(*argument);
     if (!nodes || *nodes < 1 || *nodes > kModelNodesMax) {
-      return Error{fmt::format("from 1 to {} nodes; example: kubernetes:500", kModelNodesMax)};
+      return Error::invalid("from 1 to {} nodes", kModelNodesMax).advise("example: kubernetes:500");
     }
     load.nodes = *nodes;
   }
@@ -119,7 +119,8 @@ Result<void> plan_kubernetes(Options& options) {
   TRY_ASSIGN(const KubernetesLoad load, kubernetes_load(options));
   const bool has_other_load = options.given("rate") || options.given("threads");
   if (load.nodes && has_other_load) {
-    return Error{"the number of nodes sets the rate; omit it, or --rate and --threads"};
+    return Error::invalid("the number of nodes sets the rate")
+        .advise("omit it, or --rate and --threads");
   }
   if (!load.nodes && !has_other_load && !options.has_value("mode")) {
     options.set_default("mode", "closed", "default");
@@ -143,13 +144,14 @@ Result<void> plan_kubernetes_mix(const Options& options, Plan& plan) {
   const load::ScheduleOptions& schedule = plan.load.schedule;
   const bool is_open = plan.load.mode == load::LoadMode::kOpen;
   if (is_open && schedule.is_changing()) {
-    return Error{"a cluster of one size has one rate; compare sizes with `raftperf search`"};
+    return Error::invalid("a cluster of one size has one rate")
+        .advise("compare sizes with `raftperf search`");
   }
   const double rate = schedule.rate.per_second();
   if (const double count = rate * seconds_of(schedule.measure);
       is_open && count < kJudgedOperationsMin) {
-    return Error{fmt::format("{:.0f} operations are too few to be judged; use --measure {}",
-                             std::floor(count), format_duration(shortest_window(rate)))};
+    return Error::invalid("{:.0f} operations are too few to be judged", std::floor(count))
+        .advise("use --measure {}", format_duration(shortest_window(rate)));
   }
   const std::uint64_t nodes = chosen.nodes.value_or(
       is_open ? static_cast<std::uint64_t>(std::max(1.0, std::round(rate / model.per_node_per_s())))

@@ -37,18 +37,20 @@ Result<load::Mix> parse_mix(const std::string& text, const load::WorkloadOptions
     const std::string name = entry.substr(0, entry.find('='));
     const auto known = std::ranges::find(verbs, name);
     if (known == verbs.end()) {
-      return Error{fmt::format("{} is not one of {}", in_quotes(name), fmt::join(verbs, ", "))};
+      return Error::invalid("{} is not one of {}", in_quotes(name), fmt::join(verbs, ", "));
     }
     const auto verb = static_cast<Verb>(known - verbs.begin());
     const double weight =
         name == entry ? 1 : parse_digits<double>(entry.substr(name.size() + 1)).value_or(0);
     if (!(weight > 0 && weight <= 1e9) || mix.weight_of(verb) > 0) {
-      return Error{fmt::format("{} needs one weight above 0; example: update=90,get=10", name)};
+      return Error::invalid("{} needs one weight above 0", name)
+          .advise("example: update=90,get=10");
     }
     mix.shares.push_back({.verb = verb, .weight = weight});
   }
   if (mix.weight_of(Verb::kDelete) > mix.weight_of(Verb::kCreate) + mix.weight_of(Verb::kLease)) {
-    return Error{"it would run out of objects; give create at least the weight of delete"};
+    return Error::invalid("it would run out of objects")
+        .advise("give create at least the weight of delete");
   }
   return mix;
 }
@@ -63,8 +65,8 @@ Result<void> plan_pages(const Options& options, load::Mix& mix) {
   for (const load::Group& group : mix.groups) {
     const std::uint64_t fitting = kResponseBytesMax / load::listed_bytes(group.value_size);
     if (group.objects > fitting && (mix.page_size == 0 || mix.page_size > fitting)) {
-      return Error{
-          fmt::format("a response may have 256 MiB; use a --page-size from 1 to {}", fitting)};
+      return Error::invalid("a response may have 256 MiB")
+          .advise("use a --page-size from 1 to {}", fitting);
     }
   }
   return {};
@@ -74,7 +76,7 @@ Result<void> plan_leases(const Options& options, load::Mix& mix) {
   if (options.has_value("lease-ttl")) {
     mix.lease_ttl = std::chrono::floor<std::chrono::seconds>(options.duration("lease-ttl"));
     if (mix.lease_ttl != options.duration("lease-ttl")) {
-      return Error{"etcd counts --lease-ttl in whole seconds; example: 5s"};
+      return Error::invalid("etcd counts --lease-ttl in whole seconds").advise("example: 5s");
     }
   }
   if (options.has_value("keys-per-lease")) {
@@ -89,7 +91,7 @@ Result<void> check_kinds(const Options& options, const load::Mix& mix) {
                                    {"lease-ttl", Verb::kLease},
                                    {"keys-per-lease", Verb::kLease}}) {
     if (options.has_value(name) && !is_kubernetes(options) && mix.weight_of(verb) == 0) {
-      return Error{fmt::format("--{}: needs `{}` in --mix", name, to_string(verb))};
+      return Error::invalid("--{}: needs `{}` in --mix", name, to_string(verb));
     }
   }
   return {};
@@ -103,7 +105,7 @@ Result<void> plan_mix_of_objects(const Options& options, Plan& plan) {
   for (const char* name : {is_model ? "mix" : "workload", is_model ? "keys" : "reads", "reads",
                            "key-size", "key-distribution", "check"}) {
     if (options.given(name) && options.text(name) != "off") {
-      return Error{fmt::format("it chooses its own operations and keys; omit --{}", name)};
+      return Error::invalid("it chooses its own operations and keys").advise("omit --{}", name);
     }
   }
   if (is_model) {
@@ -127,13 +129,14 @@ Result<void> plan_watchers(const Options& options, Plan& plan) {
   }
   if (!objects.has_watchers(load.workload.mix)) {
     return objects.watch_from == WatchFrom::kNow ? Result<void>()
-                                                 : Error{"--watch-from: needs --watchers"};
+                                                 : Error::invalid("--watch-from: needs --watchers");
   }
   const std::vector<Verb> verbs = load.workload.mix.verbs();
   const bool only_reads =
       verbs.empty() ? load.workload.read_percent == 100 : std::ranges::all_of(verbs, load::is_read);
-  return only_reads ? Error{"--watchers: this load only reads, so they would receive nothing"}
-                    : Result<void>();
+  return only_reads
+             ? Error::invalid("--watchers: this load only reads, so they would receive nothing")
+             : Result<void>();
 }
 
 Result<void> plan_compaction(const Options& options, Plan& plan) {
@@ -150,7 +153,8 @@ Result<void> plan_compaction(const Options& options, Plan& plan) {
     return {};
   }
   if (plan.is_external) {
-    return Error{"--compact-every: raftperf compacts only a cluster that it started; omit --nodes"};
+    return Error::invalid("--compact-every: raftperf compacts only a cluster that it started")
+        .advise("omit --nodes");
   }
   if (plan.starts_nodes && plan.servers->knobs.contains(kRetentionKnob)) {
     plan.start.knobs.emplace(kRetentionKnob, "0");
@@ -174,7 +178,7 @@ Result<void> plan_objects(const Options& options, Plan& plan) {
   for (const char* name :
        {"pods-per-node", "pod-lifetime", "api-servers", "list-every", "preload-history"}) {
     if (options.has_value(name) && !is_kubernetes(options)) {
-      return Error{fmt::format("--{}: needs --workload kubernetes", name)};
+      return Error::invalid("--{}: needs --workload kubernetes", name);
     }
   }
   const std::string_view option = object_option(options);
@@ -187,11 +191,12 @@ Result<void> plan_objects(const Options& options, Plan& plan) {
   const std::string& protocol = plan.status_protocol.protocol;
   if (drivers::protocol_named(protocol).make_store == nullptr || plan.protocol != "grpc" ||
       assign_key_prefix(protocol, plan.key_root, driver).empty()) {
-    return Error{fmt::format("{}needs etcd's API and keys below raftperf/, which {} does not have",
-                             prefix, plan.system)};
+    return Error::invalid("{}needs etcd's API and keys below raftperf/, which {} does not have",
+                          prefix, plan.system);
   }
   if (options.has_value("client-hosts")) {
-    return Error{prefix + "needs one client process; use --workers instead of --client-hosts"};
+    return Error::invalid(prefix + "needs one client process")
+        .advise("use --workers instead of --client-hosts");
   }
   TRY(prefixed(prefix, plan_mix_of_objects(options, plan)));
   TRY(check_kinds(options, plan.load.workload.mix));
@@ -211,8 +216,8 @@ Result<void> check_timed_parts(const Options& options, const Plan& plan) {
         is_watch ? objects.has_watchers(load.workload.mix) && objects.watch_from == WatchFrom::kNow
                  : std::ranges::count(load.workload.mix.verbs(), static_cast<Verb>(part)) > 0;
     if (limits.at(part) && !is_timed) {
-      return Error{fmt::format("--p99-of {}: this load has none; add {}", record::kParts.at(part),
-                               is_watch ? "--watchers, without --watch-from" : "it to --mix")};
+      return Error::invalid("--p99-of {}: this load has none", record::kParts.at(part))
+          .advise("add {}", is_watch ? "--watchers, without --watch-from" : "it to --mix");
     }
   }
   return {};

@@ -5,10 +5,7 @@
 
 #include <algorithm>
 
-#include "fault/impact.h"
-#include "fault/injector.h"
 #include "fault/outcome.h"
-#include "fault/undisturbed.h"
 #include "load/leader_tracker.h"
 #include "measure/node_logs.h"
 
@@ -69,211 +66,176 @@ std::vector<std::string> late_events(const std::vector<fault::Step>& steps,
   return reasons;
 }
 
-class FaultHook final : public SessionHook {
- public:
-  explicit FaultHook(SessionState& state)
-      : state_(state),
-        is_condition_(lasts_throughout(state.plan.faults.schedule, state.load.schedule.measure)),
-        undisturbed_(is_condition_ ? load::Duration::max()
-                                   : state.plan.faults.schedule.front().at) {
-    state.record.fault_is_condition = is_condition_;
+}  // namespace
+
+Result<void> FaultHook::start() {
+  const fault::Schedule& schedule = context_.plan.faults.schedule;
+  const fault::Controls controls = make_controls();
+  if (const auto prepared = fault::prepare_faults(schedule, controls); !prepared) {
+    return prepared.failure().prefixed("--fault: ").as(ErrorCode::kRefused);
   }
-
-  Result<void> before_load() override {
-    const fault::Schedule& schedule = state_.plan.faults.schedule;
-    const fault::Controls controls = make_controls();
-    if (const auto prepared = fault::prepare_faults(schedule, controls); !prepared) {
-      state_.refuse();
-      return Error{"--fault: " + prepared.error()};
-    }
-    if (state_.monitor) {
-      state_.monitor->set_interval(kMonitorInterval);
-    }
-    injector_.emplace(schedule, controls);
-    return {};
+  if (context_.monitor) {
+    context_.monitor->set_interval(kMonitorInterval);
   }
+  injector_.emplace(schedule, controls);
+  return {};
+}
 
-  void window_started() override { injector_->window_started(); }
-
-  void served(load::TimePoint sent) override { injector_->served(sent); }
-
-  [[nodiscard]] bool ends_load() const override { return injector_->ends_load(); }
-
-  /// Notes when the cluster commits. On the user's own cluster, other clients may be the reason.
-  void sampled() override {
-    if (!state_.monitor || state_.plan.is_external) {
-      return;
-    }
-    const std::uint64_t before = applied_;
-    for (const cluster::NodeView& node : state_.monitor->nodes()) {
-      applied_ = std::max(
-          applied_, node.last ? node.last->operation_count.value_or(node.last->applied_index) : 0);
-    }
-    if (applied_ > before) {
-      commits_.push_back(state_.clock.now());
-    }
+void FaultHook::sampled() {
+  if (!context_.monitor || context_.plan.is_external) {
+    return;
   }
+  const std::uint64_t before = applied_;
+  for (const cluster::NodeView& node : context_.monitor->nodes()) {
+    applied_ = std::max(
+        applied_, node.last ? node.last->operation_count.value_or(node.last->applied_index) : 0);
+  }
+  if (applied_ > before) {
+    commits_.push_back(context_.clock.now());
+  }
+}
 
-  void second(const SecondReport& report) override { undisturbed_.add(report.interval); }
-
-  void after_load(const RunResult& result, load::Surroundings& surroundings) override {
-    const std::uint64_t changes_at_end = state_.monitor ? state_.monitor->elections() : 0;
-    auto outcome = injector_->settle([this] { return state_.signals.stopping(); },
-                                     [this](const std::string& fault) {
-                                       state_.callbacks.notice("waiting for the end of " + fault);
-                                     });
-    state_.record.undisturbed = undisturbed_.response();
-    if (const auto& apart = undisturbed_.seconds();
-        apart && apart->response->at(load::kP99) > state_.plan.faults.p99_target) {
-      surroundings.slow_apart_from_faults = apart;
-    }
-    std::ranges::move(late_events(outcome.steps, result), std::back_inserter(outcome.missed));
-    if (!outcome.missed.empty()) {
-      surroundings.observed.push_back({"fault_missed", static_cast<double>(outcome.missed.size())});
-    }
-    for (const std::string& reason : outcome.missed) {
-      state_.events.record(cluster::EventCode::kNote, std::nullopt,
+FaultResults FaultHook::finish(const RunResult& result) {
+  const std::uint64_t changes_at_end = context_.monitor ? context_.monitor->elections() : 0;
+  auto outcome = injector_->settle([this] { return context_.signals.stopping(); },
+                                   [this](const std::string& fault) {
+                                     context_.callbacks.notice("waiting for the end of " + fault);
+                                   });
+  FaultResults found{.undisturbed = undisturbed_.response()};
+  if (const auto& apart = undisturbed_.seconds();
+      apart && apart->response->at(load::kP99) > context_.plan.faults.p99_target) {
+    found.slow_apart_from_faults = apart;
+  }
+  std::ranges::move(late_events(outcome.steps, result), std::back_inserter(outcome.missed));
+  if (!outcome.missed.empty()) {
+    found.findings.push_back({"fault_missed", static_cast<double>(outcome.missed.size())});
+  }
+  for (const std::string& reason : outcome.missed) {
+    context_.events.record(cluster::EventCode::kNote, std::nullopt,
                            "the planned fault did not happen: " + reason);
-    }
-    announce_missed(outcome.missed);
-    surroundings.fault_planned = !outcome.steps.empty();
-    if (surroundings.fault_planned) {
-      surroundings.leader_changes_unplanned =
-          outcome.steps.front().leader_changes - state_.changes_before;
-    }
-    fault::Service service = service_of(result.summary, state_.plan.faults.p99_target);
-    fault::separate_overload(commits_since(result.start + result.summary.window.start), service);
-    std::vector<record::FaultRecord>& records = state_.record.faults;
-    for (auto step = outcome.steps.begin(); step != outcome.steps.end(); ++step) {
-      const double at_s = seconds(step->time - (result.start + result.summary.window.start));
-      if (step->record.healing && !step->record.confirmed) {
-        state_.callbacks.notice("cannot undo " + step->record.fault + ": " + step->record.evidence);
-      }
-      if (step->record.healing && !step->record.joined && at_s >= service.length_s) {
-        note_late_step(step->record);
-        continue;  // No load was there to measure it.
-      }
-      const std::uint64_t changes =
-          step + 1 == outcome.steps.end() ? changes_at_end : step[1].elections;
-      records.push_back(step->record);
-      records.back().at_s = at_s;
-      records.back().elections = changes - std::min(changes, step->elections);
-      records.back().knows_elections = records.back().elections > 0 || sees_terms();
-    }
-    fault::attribute_impact(service, records);
-    fault::judge_outcomes(service, records);
-    note_outages(service);
-    if (!state_.plan.reuses_nodes && !is_condition_) {  // A search asks for no recovery time.
-      judge_recovery(service, surroundings);
-    }
   }
-
- private:
-  [[nodiscard]] bool sees_terms() const {
-    return state_.monitor && std::ranges::any_of(state_.monitor->nodes(), [](const auto& node) {
-             return node.last && node.last->term > 0;
-           });
+  announce_missed(outcome.missed);
+  if (!outcome.steps.empty()) {
+    found.leader_changes_before_first =
+        outcome.steps.front().leader_changes - context_.changes_before;
   }
-
-  [[nodiscard]] std::vector<double> commits_since(load::TimePoint start) const {
-    std::vector<double> times(commits_.size());
-    std::ranges::transform(commits_, times.begin(),
-                           [start](auto at) { return seconds(at - start); });
-    return times;
+  fault::Service service = service_of(result.summary, context_.plan.faults.p99_target);
+  fault::separate_overload(commits_since(result.start + result.summary.window.start), service);
+  std::vector<record::FaultRecord>& records = found.steps;
+  for (auto step = outcome.steps.begin(); step != outcome.steps.end(); ++step) {
+    const double at_s = seconds(step->time - (result.start + result.summary.window.start));
+    if (step->record.healing && !step->record.confirmed) {
+      context_.callbacks.notice("cannot undo " + step->record.fault + ": " + step->record.evidence);
+    }
+    if (step->record.healing && !step->record.joined && at_s >= service.length_s) {
+      note_late_step(step->record);
+      continue;  // No load was there to measure it.
+    }
+    const std::uint64_t changes =
+        step + 1 == outcome.steps.end() ? changes_at_end : step[1].elections;
+    records.push_back(step->record);
+    records.back().at_s = at_s;
+    records.back().elections = changes - std::min(changes, step->elections);
+    records.back().knows_elections = records.back().elections > 0 || sees_terms();
   }
-
-  void note_outages(const fault::Service& service) const {
-    judge::LoadEvidence& load = state_.evidence.load;
-    for (const fault::Service::Outage& outage : service.outages) {
-      load.outages.push_back({outage.start_s, outage.end_s});
-    }
-    // A monitor asks every node who leads. Without one, only a timeout ends the wait for a reply.
-    load.tries_another_node_s = seconds(std::max(
-        load::LeaderTracker::kErrorsFor, state_.monitor ? load::Duration{0} : state_.load.timeout));
+  fault::attribute_impact(service, records);
+  fault::judge_outcomes(service, records);
+  note_outages(service, found);
+  if (!context_.plan.reuses_nodes && !is_condition_) {  // A search asks for no recovery time.
+    judge_recovery(service, found);
   }
+  return found;
+}
 
-  void judge_recovery(const fault::Service& service, load::Surroundings& surroundings) const {
-    const std::vector<record::FaultRecord>& records = state_.record.faults;
-    const bool ends_in_scenario =
-        !records.empty() && !records.back().healing &&
-        std::ranges::any_of(state_.plan.faults.schedule, [&](const fault::Fault& each) {
-          return each.kind().is_scenario && each.text == records.back().fault;
-        });
-    if (state_.plan.target.gives_p99() && !ends_in_scenario &&
-        fault::missed_recovery(service, records)) {
-      surroundings.observed.push_back(
-          {"slow_recovery", service.length_s - records.back().at_s, 0, "s"});
-    }
-    if (!records.empty() && std::ranges::none_of(records, &record::FaultRecord::outage_open) &&
-        std::ranges::none_of(service.seconds, &fault::Service::Second::within_target)) {
-      state_.callbacks.notice(
-          "no recovery time: no second of the run met the p99 target; raise --p99");
-    }
+bool FaultHook::sees_terms() const {
+  return context_.monitor && std::ranges::any_of(context_.monitor->nodes(), [](const auto& node) {
+           return node.last && node.last->term > 0;
+         });
+}
+
+std::vector<double> FaultHook::commits_since(load::TimePoint start) const {
+  std::vector<double> times(commits_.size());
+  std::ranges::transform(commits_, times.begin(), [start](auto at) { return seconds(at - start); });
+  return times;
+}
+
+void FaultHook::note_outages(const fault::Service& service, FaultResults& found) const {
+  judge::LoadEvidence& load = found.load;
+  for (const fault::Service::Outage& outage : service.outages) {
+    load.outages.push_back({outage.start_s, outage.end_s});
   }
+  // A monitor asks every node who leads. Without one, only a timeout ends the wait for a reply.
+  load.tries_another_node_s =
+      seconds(std::max(load::LeaderTracker::kErrorsFor,
+                       context_.monitor ? load::Duration{0} : context_.load.timeout));
+}
 
-  void announce_missed(const std::vector<std::string>& reasons) const {
-    constexpr std::size_t kShown = 2;
-    for (std::size_t i = 0; i < std::min(reasons.size(), kShown); ++i) {
-      state_.callbacks.notice("--fault: " + reasons[i]);
-    }
-    if (reasons.size() > kShown) {
-      state_.callbacks.notice(
-          fmt::format("--fault: run.json lists {} more without effect", reasons.size() - kShown));
-    }
+void FaultHook::judge_recovery(const fault::Service& service, FaultResults& found) const {
+  const std::vector<record::FaultRecord>& records = found.steps;
+  const bool ends_in_scenario =
+      !records.empty() && !records.back().healing &&
+      std::ranges::any_of(context_.plan.faults.schedule, [&](const fault::Fault& each) {
+        return each.kind().is_scenario && each.text == records.back().fault;
+      });
+  if (context_.plan.target.gives_p99() && !ends_in_scenario &&
+      fault::missed_recovery(service, records)) {
+    found.findings.push_back({"slow_recovery", service.length_s - records.back().at_s, 0, "s"});
   }
+  if (!records.empty() && std::ranges::none_of(records, &record::FaultRecord::outage_open) &&
+      std::ranges::none_of(service.seconds, &fault::Service::Second::within_target)) {
+    context_.callbacks.notice(
+        "no recovery time: no second of the run met the p99 target; raise --p99");
+  }
+}
 
-  /// What a program reported belongs in the record even if its step does not.
-  void note_late_step(const record::FaultRecord& step) {
-    if (!step.action.empty()) {
-      state_.events.record(cluster::EventCode::kNote, std::nullopt,
+void FaultHook::announce_missed(const std::vector<std::string>& reasons) const {
+  constexpr std::size_t kShown = 2;
+  for (std::size_t i = 0; i < std::min(reasons.size(), kShown); ++i) {
+    context_.callbacks.notice("--fault: " + reasons[i]);
+  }
+  if (reasons.size() > kShown) {
+    context_.callbacks.notice(
+        fmt::format("--fault: run.json lists {} more without effect", reasons.size() - kShown));
+  }
+}
+
+void FaultHook::note_late_step(const record::FaultRecord& step) {
+  if (!step.action.empty()) {
+    context_.events.record(cluster::EventCode::kNote, std::nullopt,
                            step.fault + " was " + step.action + " after the load" +
                                (step.evidence.empty() ? "" : ": " + step.evidence) +
                                (step.output.empty() ? "" : "; output: " + step.output));
-    }
   }
+}
 
-  [[nodiscard]] fault::Controls make_controls() const {
-    const Plan& plan = state_.plan;
-    const std::vector<net::Endpoint>& clients = state_.load.driver.nodes;
-    cluster::Endpoints with_spares = clients;
-    std::ranges::copy(state_.running.spares, std::back_inserter(with_spares));
-    const auto pattern = plan.log_patterns.find("snapshot_installed");
-    return {.nodes = *state_.nodes,
-            .log = state_.events,
-            .monitor = state_.monitor.get(),
-            .network = state_.network,
-            .persistent = !plan.starts_nodes || plan.reuses_nodes,
-            .clients = clients,
-            .status = plan.status_protocol,
-            .status_nodes = cluster::status_endpoints(clients, plan.status_port_offset),
-            .snapshots = {.log_pattern = pattern == plan.log_patterns.end() ? "" : pattern->second,
-                          .keepers = state_.running.keepers,
-                          .metrics = plan.metrics,
-                          .clients = with_spares,
-                          .access = plan.status_protocol},
-            .snapshot_file = plan.servers ? plan.servers->snapshots.file : "",
-            .redact =
-                [&state = state_](std::string text) {
-                  return without_known_credentials(state, std::move(text));
-                },
-            .peers = state_.running.peers,
-            .patience = plan.faults.patience,
-            .seed = plan.load.workload.salt,
-            .has_learners = plan.faults.has_learners};
-  }
-
-  SessionState& state_;
-  const bool is_condition_;
-  fault::Undisturbed undisturbed_;
-  std::uint64_t applied_ = 0;  ///< The most writes, or else the highest index, of any node.
-  std::vector<load::TimePoint> commits_;
-  std::optional<fault::Injector> injector_;
-};
-
-}  // namespace
-
-std::unique_ptr<SessionHook> make_fault_hook(SessionState& state) {
-  return state.plan.faults.schedule.empty() ? nullptr : std::make_unique<FaultHook>(state);
+fault::Controls FaultHook::make_controls() const {
+  const ClientPlan& plan = context_.plan;
+  const std::vector<net::Endpoint>& clients = context_.load.driver.nodes;
+  cluster::Endpoints with_spares = clients;
+  std::ranges::copy(context_.running.spares, std::back_inserter(with_spares));
+  const auto pattern = plan.log_patterns.find("snapshot_installed");
+  return {.nodes = *context_.nodes,
+          .log = context_.events,
+          .monitor = context_.monitor.get(),
+          .network = context_.network,
+          .persistent = !context_.is_fresh_cluster(),
+          .clients = clients,
+          .status = plan.status_protocol,
+          .status_nodes = cluster::status_endpoints(clients, plan.status_port_offset),
+          .snapshots = {.log_pattern = pattern == plan.log_patterns.end() ? "" : pattern->second,
+                        .keepers = context_.running.keepers,
+                        .metrics = plan.metrics,
+                        .clients = with_spares,
+                        .access = plan.status_protocol},
+          .snapshot_file = plan.snapshot_file,
+          .redact =
+              [&context = context_](std::string text) {
+                return without_known_credentials(context, std::move(text));
+              },
+          .peers = context_.running.peers,
+          .patience = plan.faults.patience,
+          .seed = plan.load.workload.salt,
+          .has_learners = plan.faults.has_learners};
 }
 
 }  // namespace raftperf::run

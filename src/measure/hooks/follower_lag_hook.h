@@ -1,14 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <memory>
-
-#include "measure/session_hooks.h"
+#include "measure/hooks/hook.h"
+#include "observe/follower_lag.h"
 
 namespace raftperf::run {
 
-/// Records how far the followers trail the leader. Null for a run in turns, whose followers catch
-/// up while it rests, and behind a proxy.
-std::unique_ptr<SessionHook> make_follower_lag_hook(SessionState& state);
+/// Samples how far the followers trail the leader.
+class FollowerLagHook final : public Hook {
+ public:
+  explicit FollowerLagHook(const SessionContext& context) : context_(context) {}
+
+  void window_started() override { is_in_window_ = true; }
+  void window_ended() override { is_in_window_ = false; }
+
+  void sampled() override {
+    if (is_in_window_ && context_.monitor) {
+      lag_.add(context_.monitor->nodes());
+    }
+  }
+
+  [[nodiscard]] std::vector<record::FollowerLagRecord> lags() const { return lag_.lags(); }
+
+ private:
+  const SessionContext& context_;
+  observe::FollowerLag lag_;
+  bool is_in_window_ = false;
+};
 
 }  // namespace raftperf::run

@@ -4,35 +4,18 @@
 #include <algorithm>
 
 namespace raftperf::run {
-namespace {
 
-class ProgressHook final : public SessionHook {
- public:
-  void second(const SecondReport& report) override {
-    const load::Interval& interval = report.interval;
-    if (const load::Histogram& service = interval.histograms.service; !service.empty()) {
-      const load::Duration least{hdr_min(service.hdr())};
-      fastest_ = std::min(fastest_.value_or(least), least);
-    }
-    if (interval.phase == load::Phase::kMeasurement && interval.index >= 0) {
-      const auto index = static_cast<std::size_t>(interval.index);
-      completed_.resize(std::max(completed_.size(), index + 1));
-      completed_[index] = report.ok_by_completion;
-    }
+void ProgressHook::second(const SecondReport& report) {
+  const load::Interval& interval = report.interval;
+  if (const load::Histogram& service = interval.histograms.service; !service.empty()) {
+    const load::Duration least{hdr_min(service.hdr())};
+    fastest_ = std::min(fastest_.value_or(least), least);
   }
-
-  void after_load(const RunResult& /*result*/, load::Surroundings& surroundings) override {
-    surroundings.fastest_service = fastest_;
-    surroundings.completed_by_second = completed_;
+  if (interval.phase == load::Phase::kMeasurement && interval.index >= 0) {
+    const auto index = static_cast<std::size_t>(interval.index);
+    completed_.resize(std::max(completed_.size(), index + 1));
+    completed_[index] = report.ok_by_completion;
   }
-
- private:
-  std::optional<load::Duration> fastest_;
-  std::vector<std::uint64_t> completed_;
-};
-
-}  // namespace
-
-std::unique_ptr<SessionHook> make_progress_hook() { return std::make_unique<ProgressHook>(); }
+}
 
 }  // namespace raftperf::run
