@@ -45,7 +45,7 @@ void list_rounds(const experiment::RandomPlan& plan, load::Duration within, Outp
     blocks += report::field(fmt::format("round {}", number), {round.text()}) +
               report::fields("", {printable_text(plan.settings_text(round.variations))});
     rounds.push_back(
-        {{"summary", round.text()}, {"faults", round.faults}, {"variations", round.variations}});
+        {{"summary", round.text()}, {"faults", round.faults()}, {"variations", round.variations}});
   }
   const record::Json json{{"seed", plan.seed}, {"left_out", plan.left_out}, {"planned", rounds}};
   say(stdout, "{}", output == Output::kJson ? json_text(json) + "\n" : printed(blocks));

@@ -194,7 +194,7 @@ void SessionHooks::after_load(const RunResult& result, load::Surroundings& surro
 void SessionHooks::finish_observers(const RunResult& result, load::Surroundings& surroundings) {
   surroundings.fastest_service = progress_.fastest();
   surroundings.completed_by_second = progress_.completed();
-  NodeUsage usage = usage_->finish();
+  UsageResults usage = usage_->finish();
   surroundings.nodes = std::move(usage.activity);
   record_.cost = std::move(usage.cost);
   add_all(record_.cluster.events, usage.events);

@@ -13,13 +13,11 @@ namespace {
 
 /// Pauses the leader, so that the next sync of its followers is that of a term or a vote. They
 /// restart at once, while the election may still go on.
-std::vector<std::string> during_election(const std::string& entry, std::int64_t at,
-                                         std::int64_t timeout, Dice& dice) {
-  std::vector<std::string> entries{fmt::format("stop-leader@{}ms+{}ms", at, 4 * timeout)};
-  for (auto left = dice.between(1, 2); left > 0; --left) {
-    entries.push_back(fmt::format("{}@{}ms+0ms", entry, at + timeout / 2));
-  }
-  return entries;
+void add_during_election(const DrawnFault& fault, std::int64_t at, std::int64_t timeout, Dice& dice,
+                         std::vector<DrawnFault>& faults) {
+  faults.push_back({.type = "stop-leader", .at = at, .length = 4 * timeout});
+  faults.insert(faults.end(), static_cast<std::size_t>(dice.between(1, 2)),
+                fault.timed(at + timeout / 2));
 }
 
 }  // namespace
@@ -28,8 +26,8 @@ Entries draw_kinds(const Entries& possible, Dice& dice) {
   // Most documented bugs of Raft need a change of the leader, so faults that force one weigh more.
   constexpr std::size_t kElectionWeight = 5;
   Entries urn;
-  for (const std::string& entry : possible) {
-    const bool forces_election = entry.ends_with("-leader");
+  for (const FaultType entry : possible) {
+    const bool forces_election = entry->name.ends_with("-leader");
     urn.insert(urn.end(), forces_election ? kElectionWeight : 1, entry);
   }
   Entries kinds;
@@ -42,15 +40,15 @@ Entries draw_kinds(const Entries& possible, Dice& dice) {
 Entries draw_storage_kinds(const Entries& storage, const Entries& general, std::uint64_t turn,
                            Dice& dice) {
   std::vector<const fault::Kind*> all;
-  for (const std::string& entry : storage) {
-    if (const fault::Kind* kind = table_row(entry).kind; std::ranges::count(all, kind) == 0) {
+  for (const FaultType entry : storage) {
+    if (const fault::Kind* kind = entry->kind; std::ranges::count(all, kind) == 0) {
       all.push_back(kind);
     }
   }
   const std::array chosen{all[2 * turn % all.size()], all[(2 * turn + 1) % all.size()]};
   Entries kinds;
-  std::ranges::copy_if(storage, std::back_inserter(kinds), [&chosen](const std::string& entry) {
-    return std::ranges::count(chosen, table_row(entry).kind) > 0;
+  std::ranges::copy_if(storage, std::back_inserter(kinds), [&chosen](const FaultType entry) {
+    return std::ranges::count(chosen, entry->kind) > 0;
   });
   if (!general.empty() && dice.one_in(2)) {
     kinds.push_back(dice.one_of(general));
@@ -58,43 +56,41 @@ Entries draw_storage_kinds(const Entries& storage, const Entries& general, std::
   return kinds;
 }
 
-std::vector<std::string> draw_dense_schedule(const Repertoire& repertoire, int nodes,
-                                             const Entries& kinds, bool may_pause, Dice& dice) {
+Episode draw_dense_schedule(const Repertoire& repertoire, int nodes, const Entries& kinds,
+                            bool may_pause, Dice& dice) {
   const std::int64_t timeout = repertoire.election_timeout.count();
   // The rest of the window is for the recovery, and for faults that had to wait for a leader.
   const std::int64_t end = repertoire.window.count() * 85 / 100;
-  std::vector<std::string> entries;
+  std::vector<DrawnFault> entries;
   std::int64_t at = dice.between(timeout, 2 * timeout);
   std::int64_t all_healed = 0;
   while (entries.size() < fault::kFaultsMax) {
-    const std::string entry = draw_argument(dice.one_of(kinds), repertoire, nodes, dice).text;
-    const fault::Name& row = table_row(entry);
-    if (row.kind->awaits_sync && row.target == fault::Target::kFollower && may_pause &&
+    const DrawnFault entry = draw_argument(dice.one_of(kinds), repertoire, nodes, dice);
+    const FaultType row = entry.type;
+    if (row->kind->awaits_sync && row->target == fault::Target::kFollower && may_pause &&
         dice.one_in(2) && std::max(at, all_healed) + 5 * timeout <= end &&
         entries.size() + 3 <= fault::kFaultsMax) {
       at = std::max(at, all_healed + 1);
-      std::ranges::move(during_election(entry, at, timeout, dice), std::back_inserter(entries));
+      add_during_election(entry, at, timeout, dice, entries);
       all_healed = at + 4 * timeout;
       at = all_healed + dice.between(1, 3 * timeout) + repertoire.start_up.count();
       continue;
     }
-    const std::int64_t length = row.kind->heals ? dice.of_any_size(timeout / 2, 5 * timeout) : 0;
+    const std::int64_t length = row->kind->heals ? dice.of_any_size(timeout / 2, 5 * timeout) : 0;
     const bool hits_all =
-        row.target == fault::Target::kAll || row.target == fault::Target::kCluster;
+        row->target == fault::Target::kAll || row->target == fault::Target::kCluster;
     at = hits_all ? std::max(at, all_healed + 1) : at;
     if (at + length > end) {
       break;
     }
-    entries.push_back(
-        fmt::format("{}@{}ms{}", entry, at, row.kind->heals ? fmt::format("+{}ms", length) : ""));
+    entries.push_back(entry.timed(at, length));
     all_healed = std::max(all_healed, at + length);
     const bool overlaps_next = !hits_all && dice.one_in(3);
     at += overlaps_next ? dice.between(1, length + 1)
                         : length + dice.of_any_size(timeout / 8, 3 * timeout);
-    at += row.kind->needs.durable_log ? repertoire.start_up.count() : 0;
+    at += row->kind->needs.durable_log ? repertoire.start_up.count() : 0;
   }
-  entries.push_back(recovery_after(end / 2, repertoire));
-  return entries;
+  return {entries, recovery_after(end / 2, repertoire)};
 }
 
 }  // namespace raftperf::experiment

@@ -16,9 +16,9 @@ Entries draw_kinds(const Entries& possible, Dice& dice);
 Entries draw_storage_kinds(const Entries& storage, const Entries& general, std::uint64_t turn,
                            Dice& dice);
 
-/// Entries of --fault, in the order of their times. `may_pause` allows a pause of the leader, so
-/// that a fault at a sync meets an election.
-std::vector<std::string> draw_dense_schedule(const Repertoire& repertoire, int nodes,
-                                             const Entries& kinds, bool may_pause, Dice& dice);
+/// One episode, whose faults are in the order of their times. `may_pause` allows a pause of the
+/// leader, so that a fault at a sync meets an election.
+Episode draw_dense_schedule(const Repertoire& repertoire, int nodes, const Entries& kinds,
+                            bool may_pause, Dice& dice);
 
 }  // namespace raftperf::experiment

@@ -12,8 +12,8 @@ namespace raftperf::experiment {
 
 /// An episode that only changes or restores the membership has no condition.
 struct Pair {
-  std::string condition;
-  std::string event;
+  FaultType condition;
+  FaultType event;
 
   friend auto operator<=>(const Pair&, const Pair&) = default;
 };
@@ -31,8 +31,8 @@ struct Setting {
   bool has_frequent_snapshots = false;
 };
 
-/// Entries of --fault, of which each episode's last is `recover`.
-std::vector<std::string> draw_episodes(const std::vector<Pair>& pairs, const Entries& possible,
-                                       const Repertoire& repertoire, Setting setting, Dice& dice);
+/// One episode for each pair.
+std::vector<Episode> draw_episodes(const std::vector<Pair>& pairs, const Entries& possible,
+                                   const Repertoire& repertoire, Setting setting, Dice& dice);
 
 }  // namespace raftperf::experiment

@@ -17,14 +17,14 @@ std::size_t parts_of(const RandomRound& round) {
 FollowUp::FollowUp(const RandomRound& failed, int episode, const Repertoire& repertoire)
     : repertoire_(&repertoire), failed_(failed), smallest_(failed) {
   // A change of the members depends on the episodes before it.
-  if (episode > 0 && failed.pairs.size() > 1 && !failed.pairs[1].condition.empty()) {
+  if (episode > 0 && failed.pairs.size() > 1 && failed.pairs[1].condition) {
     focused_ = failed.only_episode(episode);
   }
   enqueue_repeats();
 }
 
 void FollowUp::enqueue(const RandomRound& round, std::uint64_t tries) {
-  if (!round.faults.empty()) {
+  if (!round.episodes.empty()) {
     queue_.insert(queue_.end(), tries, round);
   }
 }

@@ -17,8 +17,8 @@ std::chrono::milliseconds idle_write_interval(const Repertoire& repertoire) {
          2 * repertoire.start_up;
 }
 
-std::vector<std::string> draw_idle_schedule(const Entries& possible, const Repertoire& repertoire,
-                                            int nodes, Dice& dice) {
+std::vector<Episode> draw_idle_schedule(const Entries& possible, const Repertoire& repertoire,
+                                        int nodes, Dice& dice) {
   constexpr std::int64_t kAttemptsMax = 3;
   constexpr std::int64_t kWritesPerAttempt = 3;
   const std::int64_t interval = idle_write_interval(repertoire).count();
@@ -28,15 +28,19 @@ std::vector<std::string> draw_idle_schedule(const Entries& possible, const Reper
     return {};
   }
   // If the nodes do not report their leader, each attempt guesses their roles.
-  const bool knows_roles = std::ranges::count(possible, "kill-node", fault_name) == 0;
+  const bool knows_roles = std::ranges::count(possible, FaultType("kill-node")) == 0;
   std::vector<int> order(static_cast<std::size_t>(nodes));
   std::iota(order.begin(), order.end(), 0);
-  std::vector<std::string> entries;
-  const auto add = [&](std::string_view fault, int place, std::int64_t from, std::int64_t until) {
-    const std::string target = knows_roles
-                                   ? (place == 0 ? "leader" : "follower")
-                                   : fmt::format("node:{}", order[static_cast<std::size_t>(place)]);
-    entries.push_back(fmt::format("{}-{}@{}ms+{}ms", fault, target, from, until - from));
+  std::vector<DrawnFault> faults;
+  bool is_possible = true;
+  const auto add = [&](const char* of_role, const char* of_node, int place, std::int64_t from,
+                       std::int64_t until) {
+    faults.push_back(
+        {.type = knows_roles ? of_role : of_node,
+         .argument = knows_roles ? "" : std::to_string(order[static_cast<std::size_t>(place)]),
+         .at = from,
+         .length = until - from});
+    is_possible = is_possible && std::ranges::count(possible, faults.back().type) > 0;
   };
   const std::int64_t attempts =
       std::clamp<std::int64_t>(window / (kWritesPerAttempt * interval), 1, kAttemptsMax);
@@ -48,23 +52,19 @@ std::vector<std::string> draw_idle_schedule(const Entries& possible, const Reper
     // The write needs every follower that is left, and none of them completes its sync.
     for (int place = 1; place < nodes; ++place) {
       if (place > nodes / 2) {
-        add("kill", place, write - interval / 2, cut + timeout);
+        add("kill-follower", "kill-node", place, write - interval / 2, cut + timeout);
       } else {
-        add("kill-before-sync", place, trap, trap);
-        add("power-loss", place, cut, cut + timeout);
+        add("kill-before-sync-follower", "kill-before-sync-node", place, trap, trap);
+        add("power-loss-follower", "power-loss-node", place, cut, cut + timeout);
       }
     }
     // Only the leader still has the entry, so the others must elect one without it.
-    add("kill", 0, cut + timeout / 8, cut + 6 * timeout + repertoire.start_up.count());
-  }
-  if (!std::ranges::all_of(entries, [&possible](const std::string& entry) {
-        return std::ranges::count(possible, fault_name(entry), fault_name) > 0;
-      })) {
-    return {};
+    add("kill-leader", "kill-node", 0, cut + timeout / 8,
+        cut + 6 * timeout + repertoire.start_up.count());
   }
   // The first writes after the faults may meet an election.
-  entries.push_back(recovery_after(2 * interval, repertoire));
-  return entries;
+  return is_possible ? std::vector<Episode>{{faults, recovery_after(2 * interval, repertoire)}}
+                     : std::vector<Episode>();
 }
 
 }  // namespace raftperf::experiment

@@ -20,8 +20,8 @@ inline constexpr std::string_view kIdleRoundTests = "missing syncs at a restart"
 /// The time between two writes, of which the first is sent at the start of the window.
 std::chrono::milliseconds idle_write_interval(const Repertoire& repertoire);
 
-/// Entries of --fault for that load. Empty if the faults, the size or the window do not allow them.
-std::vector<std::string> draw_idle_schedule(const Entries& possible, const Repertoire& repertoire,
-                                            int nodes, Dice& dice);
+/// One episode for that load; none if the faults, the size or the window do not allow it.
+std::vector<Episode> draw_idle_schedule(const Entries& possible, const Repertoire& repertoire,
+                                        int nodes, Dice& dice);
 
 }  // namespace raftperf::experiment

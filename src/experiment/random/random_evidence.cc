@@ -98,11 +98,11 @@ void RandomEvidence::add(const RandomRound& round, const run::Plan& plan, const 
   for (int episode = 1; const Pair& pair : round.pairs) {
     const auto is_missed = [&](const fault::Fault& each) {
       const bool is_needed =
-          each.name == fault_name(pair.event) || table_row(each.text).part != fault::Part::kEvent;
+          each.name == pair.event->name || name_of(each).part != fault::Part::kEvent;
       return each.episode_number() == episode && is_needed &&
              !happened.contains({episode, each.name});
     };
-    if (!pair.condition.empty() && std::ranges::none_of(plan.faults.schedule, is_missed)) {
+    if (pair.condition && std::ranges::none_of(plan.faults.schedule, is_missed)) {
       ++episodes[pair];
     }
     ++episode;

@@ -169,14 +169,12 @@ std::map<int, Entries> possible_of(const Entries& candidates, const std::set<int
                                    ByReason& by_reason) {
   std::map<int, Entries> possible;
   Dice dice(0);
-  for (const std::string& entry : candidates) {
+  for (const FaultType entry : candidates) {
     std::vector<std::string> errors;
     for (const int nodes : sizes) {
-      const std::string fault =
-          fmt::format("{}@0s{}", draw_argument(entry, plan.repertoire, nodes, dice).text,
-                      table_row(entry).kind->heals ? "+1ms" : "");
+      const DrawnFault fault = draw_argument(entry, plan.repertoire, nodes, dice).timed(0, 1);
       const RandomRound round{
-          .nodes = nodes, .check = plan.repertoire.checks.front(), .faults = {fault}};
+          .nodes = nodes, .check = plan.repertoire.checks.front(), .episodes = {{{fault}}}};
       if (const auto tried = plan.run_of(round, place)) {
         possible[nodes].push_back(entry);
       } else {
@@ -184,7 +182,7 @@ std::map<int, Entries> possible_of(const Entries& candidates, const std::set<int
       }
     }
     if (errors.size() == sizes.size()) {
-      by_reason[without_option(errors.back())].push_back(fault_name(entry));
+      by_reason[without_option(errors.back())].emplace_back(entry->name);
     }
   }
   return possible;
@@ -210,16 +208,16 @@ std::vector<std::string> by_family(const std::vector<std::string>& names) {
 /// `plain` is a run without faults, in the durability class of the rounds.
 Entries candidates_for(const run::Plan& plain, const std::vector<std::string>& without) {
   Entries entries = safe_for({.unsafe_with = without}, candidate_faults());
-  std::erase_if(entries, [&](const std::string& entry) {
-    if (entry.find("{node}") != std::string::npos) {
+  std::erase_if(entries, [&](FaultType entry) {
+    if (entry->target == fault::Target::kNode) {
       return !plain.status_protocol.is_untold();
     }
-    const fault::Schedule alone{{.name = fault_name(entry)}};
+    const fault::Schedule alone{{.name = std::string(entry->name)}};
     if (plain.status_protocol.is_untold() && needs(alone, &fault::Needs::leader)) {
       return true;
     }
     // Class page-cache promises nothing about a power loss.
-    return entry.starts_with("power-loss") && plain.durability == "page-cache";
+    return entry->name.starts_with("power-loss") && plain.durability == "page-cache";
   });
   return entries;
 }
@@ -311,7 +309,7 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
   std::map<std::string, std::string> drawn{
       {"cluster-size", std::to_string(round.nodes)},
       {"check", round.check},
-      {"fault", fmt::to_string(fmt::join(round.faults, ","))},
+      {"fault", fmt::to_string(fmt::join(round.faults(), ","))},
       {"leader", "any"},
       {"send-to", "all"},  // Two leaders overlap for less time than a client needs to move.
       {"warmup", "0s"},

@@ -64,7 +64,7 @@ std::set<Pair> possible_pairs(const Repertoire& repertoire) {
 }
 
 std::string pair_text(const Pair& pair) {
-  return fmt::format("{} during {}", fault_name(pair.event), fault_name(pair.condition));
+  return fmt::format("{} during {}", pair.event->name, pair.condition->name);
 }
 
 /// The classes of bug about which the passed rounds say nothing.

@@ -40,12 +40,10 @@ constexpr std::array kLanes{Lane{.has_episodes = true, .has_reads = true},
                             Lane{.has_episodes = true},
                             Lane{.is_of_storage = true, .is_idle = true}};
 
-bool is_recover(const std::string& entry) { return fault_name(entry) == fault::kRecover; }
-
-bool kills(const Pair& pair) { return table_row(pair.event).kind->needs.durable_log; }
+bool kills(const Pair& pair) { return pair.event->kind->needs.durable_log; }
 
 Entries of_rounds(Entries entries, fault::Rounds rounds) {
-  std::erase_if(entries, [rounds](const auto& entry) { return table_row(entry).rounds != rounds; });
+  std::erase_if(entries, [rounds](const auto& entry) { return entry->rounds != rounds; });
   return entries;
 }
 
@@ -124,8 +122,8 @@ bool make_idle(const Entries& possible, const Repertoire& repertoire, RandomRoun
                Dice& dice) {
   // With the shortest timers, the leader would step down while its only follower restarts.
   const Repertoire paced = repertoire.has_slow_timers ? repertoire.slowed() : repertoire;
-  round.faults = draw_idle_schedule(possible, paced, round.nodes, dice);
-  if (round.faults.empty()) {
+  round.episodes = draw_idle_schedule(possible, paced, round.nodes, dice);
+  if (round.episodes.empty()) {
     return false;
   }
   round.rate = round.clients = 0;
@@ -147,8 +145,8 @@ std::vector<Pair> candidate_pairs(const Entries& possible, const Lane& lane, boo
   if (lane.has_reads || lane.changes_members) {
     // Both depend on what the leader hears from the others.
     std::ranges::copy_if(std::vector(pairs), std::back_inserter(pairs), [](const Pair& pair) {
-      const fault::Name& condition = table_row(pair.condition);
-      return condition.target == fault::Target::kLeader && condition.kind->needs.network();
+      return pair.condition->target == fault::Target::kLeader &&
+             pair.condition->kind->needs.network();
     });
   }
   return pairs;
@@ -156,9 +154,9 @@ std::vector<Pair> candidate_pairs(const Entries& possible, const Lane& lane, boo
 
 std::vector<Pair> changes_alone(const Entries& possible) {
   std::vector<Pair> pairs;
-  for (const std::string& entry : possible) {
-    if (table_row(entry).part == fault::Part::kEvent) {
-      pairs.push_back({.condition = "", .event = entry});
+  for (const FaultType entry : possible) {
+    if (entry->part == fault::Part::kEvent) {
+      pairs.push_back({.condition = {}, .event = entry});
     }
   }
   return pairs;
@@ -166,44 +164,41 @@ std::vector<Pair> changes_alone(const Entries& possible) {
 
 }  // namespace
 
+std::vector<std::string> RandomRound::faults() const {
+  std::vector<std::string> entries;
+  for (const Episode& episode : episodes) {
+    std::ranges::transform(episode.faults, std::back_inserter(entries), &DrawnFault::text);
+    if (episode.recovers_within) {
+      entries.push_back(fmt::format("{}:{}ms", fault::kRecover, episode.recovers_within->count()));
+    }
+  }
+  return entries;
+}
+
 std::vector<std::string> RandomRound::kinds() const {
   std::set<std::string> names;
-  for (const std::string& entry : faults) {
-    names.insert(fault_name(entry));
+  for (const Episode& episode : episodes) {
+    for (const DrawnFault& each : episode.faults) {
+      names.emplace(each.type->name);
+    }
   }
-  names.erase(std::string(fault::kRecover));
   return {names.begin(), names.end()};
 }
 
 RandomRound RandomRound::without_kind(const std::string& kind) const {
   RandomRound fewer = *this;
-  fewer.faults.clear();
   fewer.pairs.clear();
-  for (const std::string& entry : faults) {
-    const bool ends_nothing =
-        is_recover(entry) && (fewer.faults.empty() || is_recover(fewer.faults.back()));
-    if (fault_name(entry) != kind && !ends_nothing) {
-      fewer.faults.push_back(entry);
-    }
+  for (Episode& episode : fewer.episodes) {
+    std::erase_if(episode.faults, [&kind](const auto& each) { return each.type->name == kind; });
   }
+  std::erase_if(fewer.episodes, [](const Episode& each) { return each.faults.empty(); });
   return fewer;
 }
 
 RandomRound RandomRound::only_episode(int episode) const {
-  std::vector<std::string> own;
-  int number = 1;
-  for (const std::string& entry : faults) {
-    if (number == episode) {
-      own.push_back(entry);
-    }
-    number += is_recover(entry) ? 1 : 0;
-  }
   RandomRound focused = *this;
-  focused.faults.clear();
   focused.pairs.clear();
-  for (; number > 1; --number) {
-    std::ranges::copy(own, std::back_inserter(focused.faults));
-  }
+  focused.episodes.assign(episodes.size(), episodes.at(static_cast<std::size_t>(episode - 1)));
   return focused;
 }
 
@@ -213,10 +208,9 @@ std::string RandomRound::text() const {
                            : write_interval.count() > 0
                                ? "a write every " + format_duration(write_interval)
                                : "your load";
-  const auto episodes = std::ranges::count_if(faults, is_recover);
-  const auto count = episodes > 1 ? episodes : std::ssize(faults) - episodes;
+  const auto count = episodes.size() == 1 ? episodes[0].faults.size() : episodes.size();
   return fmt::format("{} node{}, {}, check {}, {} {}{}{}", nodes, nodes == 1 ? "" : "s", load,
-                     check, count, episodes > 1 ? "episode" : "fault", count == 1 ? "" : "s",
+                     check, count, episodes.size() > 1 ? "episode" : "fault", count == 1 ? "" : "s",
                      pairs.empty() ? fmt::format(" ({})", fmt::join(kinds(), ", ")) : "");
 }
 
@@ -247,13 +241,15 @@ RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::ui
     const Repertoire paced = round.has_slow_timers ? repertoire.slowed() : repertoire;
     round.pairs = deal(deck, paced, scramble(scramble(~seed) + sort), turn);
     const bool has_snapshots = std::ranges::count(round.variations, kFrequentSnapshots) > 0;
-    round.faults = draw_episodes(round.pairs, possible, paced, {round.nodes, has_snapshots}, dice);
+    round.episodes =
+        draw_episodes(round.pairs, possible, paced, {round.nodes, has_snapshots}, dice);
     return round;
   }
   const Entries kinds =
       is_of_storage ? draw_storage_kinds(storage, general, turn, dice) : draw_kinds(general, dice);
-  round.faults = draw_dense_schedule(repertoire, round.nodes, kinds,
-                                     std::ranges::count(general, "stop-leader") > 0, dice);
+  round.episodes = {draw_dense_schedule(repertoire, round.nodes, kinds,
+                                        std::ranges::count(general, FaultType("stop-leader")) > 0,
+                                        dice)};
   return round;
 }
 

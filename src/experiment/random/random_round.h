@@ -22,9 +22,12 @@ struct RandomRound {
   std::chrono::milliseconds write_interval{0};  ///< Of an idle round, in place of `rate`.
   bool has_slow_timers = false;
   std::vector<std::string> variations{};  ///< Of those that set one knob, the first wins.
-  std::vector<std::string> faults{};      ///< Entries of --fault; the last is `recover`.
-  std::vector<Pair> pairs{};              ///< Of each episode, as the round was drawn.
+  std::vector<Episode> episodes{};
+  std::vector<Pair>
+      pairs{};  ///< The pair of each episode; empty unless the round was drawn from pairs.
 
+  /// The entries of --fault.
+  [[nodiscard]] std::vector<std::string> faults() const;
   /// The names of the faults, sorted and without repetitions.
   [[nodiscard]] std::vector<std::string> kinds() const;
   [[nodiscard]] RandomRound without_kind(const std::string& kind) const;

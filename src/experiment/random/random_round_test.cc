@@ -19,13 +19,13 @@ Repertoire repertoire_with(std::chrono::milliseconds timeout, std::chrono::milli
                         .checks = {"writes", "linearizable"},
                         .election_timeout = timeout,
                         .window = window};
-  std::erase(repertoire.faults[3], "quorum-loss");
-  std::erase(repertoire.faults[5], "chained");
+  std::erase(repertoire.faults[3], FaultType("quorum-loss"));
+  std::erase(repertoire.faults[5], FaultType("chained"));
   return repertoire;
 }
 
 fault::Schedule schedule_of(const RandomRound& round) {
-  return fault::parse_schedule(fmt::to_string(fmt::join(round.faults, ","))).value();
+  return fault::parse_schedule(fmt::to_string(fmt::join(round.faults(), ","))).value();
 }
 
 TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
@@ -35,7 +35,7 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
       const RandomRound drawn = draw_round(repertoire, seed, 1 + seed % 16);
       for (const RandomRound& round :
            {drawn, drawn.without_kind(drawn.kinds().at(0)), drawn.only_episode(1)}) {
-        const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults, ",")));
+        const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults(), ",")));
         ASSERT_TRUE(schedule) << schedule.error();
         const auto valid = check_schedule(*schedule, 3 * repertoire.window, round.nodes);
         ASSERT_TRUE(valid) << valid.error();
@@ -46,16 +46,16 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
 
 TEST(RandomRounds, CanBeDrawnFromAnySingleFault) {
   EXPECT_FALSE(can_fill_round({"restore-members"}));
-  for (const std::string& entry : candidate_faults()) {
+  for (const FaultType entry : candidate_faults()) {
     Repertoire repertoire = repertoire_with(100ms, 10s);
     repertoire.sizes = {3};
     repertoire.faults = {{3, {entry, "restore-members"}}};
     // It must not be drawn, because it would leave nothing but the restoration.
-    repertoire.variations = {{"unsafe", {.unsafe_with = {fault_name(entry)}}}};
+    repertoire.variations = {{"unsafe", {.unsafe_with = {std::string(entry->name)}}}};
     for (std::uint64_t number = 1; number <= 22 && entry != "restore-members"; ++number) {
       const RandomRound round = draw_round(repertoire, 1, number);
-      EXPECT_EQ(schedule_of(round).at(0).name, fault_name(entry)) << number;
-      EXPECT_TRUE(round.variations.empty()) << entry;
+      EXPECT_EQ(schedule_of(round).at(0).name, entry->name) << number;
+      EXPECT_TRUE(round.variations.empty()) << entry->name;
     }
   }
 }
@@ -129,8 +129,8 @@ TEST(RandomRounds, ChangeTheMembersOnceInAnEpisodeAndRestoreThemInTheNext) {
 
 TEST(RandomRounds, InterruptAChangeThatASlowLinkDrawsOut) {
   Repertoire repertoire = repertoire_with(100ms, 10s);
-  repertoire.faults[2] = {"slow-leader:{delay}", "cut-link",    "stop-follower",  "kill-leader",
-                          "remove-leader",       "restart-all", "restore-members"};
+  repertoire.faults[2] = {"slow-leader",   "cut-link",    "stop-follower",  "kill-leader",
+                          "remove-leader", "restart-all", "restore-members"};
   repertoire.sizes = {2};
   std::set<std::string> shapes;
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
@@ -152,7 +152,7 @@ TEST(RandomRounds, DrawDelaysFromFarBelowToAboveTheElectionTimeout) {
   Dice dice(1);
   std::set<std::int64_t> delays;
   for (int i = 0; i < 1000; ++i) {
-    delays.insert(draw_argument("slow-leader:{delay}", repertoire, 3, dice).delay_ms);
+    delays.insert(draw_argument("slow-leader", repertoire, 3, dice).delay);
   }
   EXPECT_LT(*delays.begin(), 10);
   EXPECT_GT(*delays.rbegin(), 150);
@@ -166,7 +166,7 @@ TEST(RandomRounds, NeverCombineASettingWithWhatIsUnsafeForIt) {
   for (std::uint64_t number = 1; number <= 400; ++number) {
     RandomRound round = draw_round(repertoire, 3, number);
     const bool pauses = std::ranges::any_of(
-        round.faults, [](const std::string& entry) { return entry.starts_with("stop-"); });
+        round.faults(), [](const std::string& entry) { return entry.starts_with("stop-"); });
     EXPECT_FALSE(std::ranges::count(round.variations, "lease") > 0 && pauses) << number;
     EXPECT_FALSE(std::ranges::count(round.variations, "resume") > 0 && round.check != "writes");
     std::ranges::sort(round.variations);

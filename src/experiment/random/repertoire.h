@@ -16,8 +16,26 @@
 
 namespace raftperf::experiment {
 
-/// Entries of --fault without their times, and with the placeholders of `fault::Name::drawn`.
-using Entries = std::vector<std::string>;
+/// A row of the table of faults, or none.
+class FaultType {
+ public:
+  FaultType() = default;
+  FaultType(const fault::Name& row) : row_(&row) {}  // NOLINT: implicit on purpose
+  /// REQUIRES: the table has a row of this name.
+  FaultType(const char* name);  // NOLINT: implicit on purpose
+
+  explicit operator bool() const { return row_ != nullptr; }
+  const fault::Name* operator->() const { return row_; }
+  friend bool operator==(FaultType, FaultType) = default;
+  friend auto operator<=>(FaultType a, FaultType b) {
+    return (a ? a->name : "") <=> (b ? b->name : "");
+  }
+
+ private:
+  const fault::Name* row_ = nullptr;
+};
+
+using Entries = std::vector<FaultType>;
 using Variation = cluster::SystemDescriptor::Variation;
 
 /// The variation that `snapshots.frequent` gives.
@@ -48,25 +66,39 @@ struct Repertoire {
 /// The rows of the table of faults that rounds may have.
 Entries candidate_faults();
 
-std::string fault_name(const std::string& entry);
-/// REQUIRES: the entry is a fault.
-const fault::Name& table_row(const std::string& entry);
-
 /// Whether a round can be drawn from these. Restoring the members needs a change before it.
 bool can_fill_round(const Entries& entries);
 
 Entries safe_for(const Variation& variation, Entries entries);
 
+/// One fault of a round. Its times are in milliseconds.
 struct DrawnFault {
-  std::string text;
-  std::int64_t delay_ms = 0;  ///< That it adds to a link or a disk.
+  FaultType type;
+  std::string argument{};
+  std::int64_t delay = 0;   ///< The delay that it adds to a link or a disk.
+  std::int64_t at = 0;      ///< Since the start of its episode.
+  std::int64_t length = 0;  ///< Ignored if it is not removed again.
+
+  [[nodiscard]] DrawnFault timed(std::int64_t start, std::int64_t duration = 0) const {
+    return {type, argument, delay, start, type->kind->heals ? duration : 0};
+  }
+  /// Its entry of --fault.
+  [[nodiscard]] std::string text() const;
+  friend bool operator==(const DrawnFault&, const DrawnFault&) = default;
 };
 
-/// Fills in the placeholders of an entry.
-DrawnFault draw_argument(const std::string& entry, const Repertoire& repertoire, int nodes,
-                         Dice& dice);
+/// Draws the argument of a fault, if it takes one.
+DrawnFault draw_argument(FaultType type, const Repertoire& repertoire, int nodes, Dice& dice);
 
-/// The entry `recover`, after faults that may have kept nodes apart for so long.
-std::string recovery_after(std::int64_t apart_ms, const Repertoire& repertoire);
+/// Faults after which the cluster must serve again.
+struct Episode {
+  std::vector<DrawnFault> faults;
+  std::optional<std::chrono::milliseconds> recovers_within{};
+
+  friend bool operator==(const Episode&, const Episode&) = default;
+};
+
+/// The limit for the recovery from faults that may have kept nodes apart for so long.
+std::chrono::milliseconds recovery_after(std::int64_t apart_ms, const Repertoire& repertoire);
 
 }  // namespace raftperf::experiment

@@ -59,7 +59,7 @@ bool matches(const Defect& defect, const Symptom& symptom, const record::RunReco
   };
   const auto was_injected = [&record](const std::string& kind) {
     return std::ranges::any_of(record.faults, [&kind](const record::FaultRecord& step) {
-      return fault::is_of_kind(fault_name(step.fault), kind);
+      return fault::is_of_kind(step.fault.substr(0, step.fault.find_first_of(":@")), kind);
     });
   };
   return (defect.findings.empty() || std::ranges::count(defect.findings, symptom.finding) > 0) &&

@@ -49,8 +49,8 @@ void UsageHook::window_ended() {
   bystanders_.read_usage();
 }
 
-NodeUsage UsageHook::finish() {
-  NodeUsage usage{.activity = watch_.whole()};
+UsageResults UsageHook::finish() {
+  UsageResults usage{.activity = watch_.whole()};
   usage.cost = cost_.finish(watch_);
   usage.events = cost_.events();
   return usage;

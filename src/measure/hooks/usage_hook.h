@@ -8,7 +8,7 @@
 
 namespace raftperf::run {
 
-struct NodeUsage {
+struct UsageResults {
   std::vector<std::optional<load::NodeActivity>> activity;
   std::vector<record::NodeCostRecord> cost{};  ///< Without the metrics for each operation.
   EventList events{};                          ///< What the nodes' metrics showed.
@@ -26,7 +26,7 @@ class UsageHook final : public Hook {
   void drained() override { cost_.drained(); }
 
   /// Waits for the last readings.
-  NodeUsage finish();
+  UsageResults finish();
 
   /// The cost for each operation. REQUIRES: `finish` was called, and the record has its
   /// window and its cluster.
