@@ -177,7 +177,7 @@ Json to_json(const Contrast& contrast) {
           {"low", number(interval.low)},
           {"high", number(interval.high)},
           {"decided", contrast.decided()},
-          {"standing", to_string(contrast.standing())},
+          {"standing", to_string(contrast.verdict())},
           {"basis",
            contrast.change ? Json(enum_name(contrast.basis, {"apart", "rounds"})) : Json(nullptr)}};
 }

@@ -447,7 +447,19 @@ std::optional<std::uint64_t> common_max_inflight(const PointRuns& runs) {
                                                                                 : std::nullopt;
 }
 
-void measure(const Runs& a, const Runs& b, Comparison& comparison) {
+/// Whether the two sides ran at the same time, as in `ab`.
+bool overlap_in_time(const PointRuns& point) {
+  const auto [a_first, a_last] = std::ranges::minmax(point.a, {}, &SweepRow::start_utc);
+  const auto [b_first, b_last] = std::ranges::minmax(point.b, {}, &SweepRow::start_utc);
+  return !a_first->start_utc.empty() && !b_first->start_utc.empty() &&
+         a_first->start_utc < b_last->start_utc && b_first->start_utc < a_last->start_utc;
+}
+
+void measure(const Runs& a, const Runs& b, bool is_one_table, Comparison& comparison) {
+  const auto pairing_of = [is_one_table](const std::vector<PointRuns>& points) {
+    return is_one_table || std::ranges::all_of(points, overlap_in_time) ? Pairing::kByRound
+                                                                        : Pairing::kNone;
+  };
   std::map<std::pair<double, Asked>, PointRuns> matched;
   for (const Run& run : a) {
     matched[{load_of(*run.row), run.asked}].a.push_back(run.row);
@@ -458,7 +470,7 @@ void measure(const Runs& a, const Runs& b, Comparison& comparison) {
   std::vector<PointRuns> points;
   std::vector<Effects> effects;
   for (const auto& [key, runs] : matched) {
-    effects.push_back(effects_at(runs));
+    effects.push_back(effects_at(runs, pairing_of({runs})));
     comparison.points.push_back({.asked = key.second,
                                  .runs_a = runs.a.size(),
                                  .runs_b = runs.b.size(),
@@ -467,7 +479,8 @@ void measure(const Runs& a, const Runs& b, Comparison& comparison) {
                                  .costs = cost_effects({runs})});
     points.push_back(runs);
   }
-  comparison.together = points.size() == 1 ? effects.front() : effects_over(points, effects);
+  comparison.together =
+      points.size() == 1 ? effects.front() : effects_over(points, effects, pairing_of(points));
   comparison.costs = cost_effects(points);
 }
 
@@ -515,7 +528,7 @@ Result<Comparison> compare(const Side& a, const Side& b) {
   }
   note_suspects(runs_a, "A", comparison.notes);
   note_suspects(runs_b, "B", comparison.notes);
-  measure(runs_a, runs_b, comparison);
+  measure(runs_a, runs_b, !a.table.empty() && a.table == b.table, comparison);
   return comparison;
 }
 

@@ -19,47 +19,48 @@
 
 namespace raftperf::analysis {
 
-/// A `Standing` in the words of the JSON field `verdict`, which say why it is unresolved.
-enum class Verdict : std::uint8_t {
-  kBetter,
-  kWorse,
-  kMixed,         ///< Better at one point and worse at another.
-  kNoDifference,  ///< None was seen; `Effect::visible` says which one would have been.
-  kFewRuns,       ///< Cannot tell, as the next two: so few runs decide nothing.
-  kFailed,        ///< Percentiles are of what was answered, and too much was not.
+/// What keeps an effect from being resolved, other than the spread of the runs.
+enum class Obstacle : std::uint8_t {
+  kNone,
+  kMixed,  ///< It is better at one point and worse at another.
+  kFewRuns,
+  kFailed,  ///< Percentiles are of what was answered, and too much was not.
   kNotMeasured,
 };
-
-/// "better", "worse", "mixed", "no difference seen", or "cannot tell: " and a word for why.
-std::string_view to_string(Verdict verdict) noexcept;
 
 /// What became of one metric. Latencies are in ns, `achieved` is per second, `failed` the share of
 /// the scheduled operations that were not answered ok.
 struct Effect : Contrast {
-  std::optional<double> a{};  ///< Median of the runs; none for several points together.
+  std::optional<double> a{};  ///< By `value_of_side`; none for several points together.
   std::optional<double> b{};
   /// The smallest change that would have shown: a factor, up or down; of `failed` a difference.
   std::optional<double> visible{};
-  Verdict verdict = Verdict::kNotMeasured;
+  /// The contrast's verdict, unless single points or a test without a ratio say otherwise.
+  Verdict stated = Verdict::kUnresolved;
+  Obstacle obstacle = Obstacle::kNotMeasured;
+
+  /// Makes it unresolved if it is better at one of the single points and worse at another.
+  void weigh_points(const std::vector<Verdict>& at_points);
+  /// The JSON field `verdict`: "better", "worse", "mixed", "no difference seen", or "cannot tell: "
+  /// and a word for why.
+  [[nodiscard]] std::string_view words() const;
 };
 
 Effect effect_from(const Contrast& contrast);
 
-/// Follows `verdict`, which may also rest on single points or on a test without a ratio.
-Standing standing_of(const Effect& effect);
-
 /// Whether anybody expects this effect: nobody does of reads where there are none.
 [[nodiscard]] constexpr bool applies(Metric metric, const Effect& effect) noexcept {
-  return metric <= Metric::kFailed || effect.verdict != Verdict::kNotMeasured;
+  return metric <= Metric::kFailed || effect.obstacle != Obstacle::kNotMeasured;
 }
 
 using Effects = std::array<Effect, kMetrics.size()>;  ///< In the order of `kMetrics`.
 
-Effects effects_at(const PointRuns& point);
+Effects effects_at(const PointRuns& point, Pairing pairing);
 
 /// Over several points, each compared only with itself, if the change is the same factor at all
 /// of them. `at_points` has the effects of each.
-Effects effects_over(const std::vector<PointRuns>& points, const std::vector<Effects>& at_points);
+Effects effects_over(const std::vector<PointRuns>& points, const std::vector<Effects>& at_points,
+                     Pairing pairing);
 
 struct CostFigure;
 
@@ -93,6 +94,7 @@ struct Side {
   std::vector<SweepRow> rows;
   /// "set=pipeline=4": only the runs of which this was asked. Empty: all.
   std::string only;
+  std::string table{};  ///< Where the rows were read from. The rounds of one table are paired.
 };
 
 /// The rows that a side compares.

@@ -28,8 +28,8 @@ std::vector<SweepRow> operator+(std::vector<SweepRow> left, const std::vector<Sw
   return left;
 }
 
-Verdict verdict(const Effects& effects, Metric metric) {
-  return effects.at(static_cast<std::size_t>(metric)).verdict;
+std::string_view verdict(const Effects& effects, Metric metric) {
+  return effects.at(static_cast<std::size_t>(metric)).words();
 }
 
 std::string refusal(const Side& a, const Side& b) {
@@ -41,12 +41,12 @@ TEST(Comparison, SaysWhatGotBetterAndWhatWouldHaveShown) {
   const auto found = compare({.rows = repeats(5, 1000, 500)}, {.rows = repeats(5, 1000, 400)});
   ASSERT_TRUE(found) << found.error();
   const Effect& p50 = found->together.front();
-  EXPECT_EQ(p50.verdict, Verdict::kBetter);
+  EXPECT_EQ(p50.words(), "better");
   EXPECT_NEAR(*p50.change, 0.8, 0.01);
   EXPECT_LT(p50.interval->high, 0.85);
   EXPECT_LT(*p50.visible, 1.05);
-  EXPECT_EQ(verdict(found->together, Metric::kAchieved), Verdict::kNoDifference);
-  EXPECT_EQ(verdict(found->together, Metric::kFailed), Verdict::kNoDifference);
+  EXPECT_EQ(verdict(found->together, Metric::kAchieved), "no difference seen");
+  EXPECT_EQ(verdict(found->together, Metric::kFailed), "no difference seen");
 }
 
 TEST(Comparison, ComparesReadsWithReadsAndWritesWithWrites) {
@@ -63,8 +63,9 @@ TEST(Comparison, ComparesReadsWithReadsAndWritesWithWrites) {
   };
   const auto found = compare({.rows = mixed(300, 200)}, {.rows = mixed(200, 180)});
   ASSERT_TRUE(found) << found.error();
-  EXPECT_EQ(verdict(found->together, Metric::kReadsP99), Verdict::kBetter);
-  EXPECT_EQ(verdict(found->together, Metric::kWritesP50), Verdict::kFailed) << "a tenth of them";
+  EXPECT_EQ(verdict(found->together, Metric::kReadsP99), "better");
+  EXPECT_EQ(verdict(found->together, Metric::kWritesP50), "cannot tell: failed")
+      << "a tenth of them";
   const auto without = compare({.rows = repeats(5, 1000, 500)}, {.rows = repeats(5, 1000, 400)});
   EXPECT_FALSE(applies(Metric::kReadsP50, without->together.at(4)));
 }
@@ -73,17 +74,17 @@ TEST(Comparison, ThreeRepeatsTellNothingAloneAndSomethingTogether) {
   const auto a = repeats(3, 1000, 500) + repeats(3, 2000, 600);
   const auto b = repeats(3, 1000, 600) + repeats(3, 2000, 720);
   const auto alone = compare({.rows = a}, {.rows = repeats(3, 1000, 600)});
-  EXPECT_EQ(verdict(alone->together, Metric::kP50), Verdict::kFewRuns);
+  EXPECT_EQ(verdict(alone->together, Metric::kP50), "cannot tell: runs");
   const auto both = compare({.rows = a}, {.rows = b});
   ASSERT_EQ(both->points.size(), 2U);
-  EXPECT_EQ(verdict(both->points.front().effects, Metric::kP50), Verdict::kFewRuns);
-  EXPECT_EQ(verdict(both->together, Metric::kP50), Verdict::kWorse);
+  EXPECT_EQ(verdict(both->points.front().effects, Metric::kP50), "cannot tell: runs");
+  EXPECT_EQ(verdict(both->together, Metric::kP50), "worse");
 }
 
 TEST(Comparison, BetterHereAndWorseThereIsMixed) {
   const auto found = compare({.rows = repeats(5, 1000, 500) + repeats(5, 2000, 600)},
                              {.rows = repeats(5, 1000, 400) + repeats(5, 2000, 900)});
-  EXPECT_EQ(verdict(found->together, Metric::kP50), Verdict::kMixed);
+  EXPECT_EQ(verdict(found->together, Metric::kP50), "mixed");
 }
 
 TEST(Comparison, InvalidRigsNeverCount) {
@@ -94,7 +95,7 @@ TEST(Comparison, InvalidRigsNeverCount) {
   }
   const auto found = compare({.rows = repeats(5, 1000, 500)}, {.rows = b});
   EXPECT_EQ(found->points.front().runs_b, 5U);
-  EXPECT_EQ(verdict(found->together, Metric::kP50), Verdict::kNoDifference);
+  EXPECT_EQ(verdict(found->together, Metric::kP50), "no difference seen");
   EXPECT_EQ(found->notes.front(), "20 runs of B left out: measurement INVALID");
 }
 
@@ -105,13 +106,13 @@ TEST(Comparison, PercentilesOfWhatIsLeftAreNoProgress) {  // C41
     row.ok = 20'000;
   }
   const auto found = compare({.rows = repeats(5, 1000, 500)}, {.rows = b});
-  EXPECT_EQ(verdict(found->together, Metric::kP50), Verdict::kFailed);
-  EXPECT_EQ(verdict(found->together, Metric::kP99), Verdict::kFailed);
-  EXPECT_EQ(verdict(found->together, Metric::kFailed), Verdict::kWorse);
+  EXPECT_EQ(verdict(found->together, Metric::kP50), "cannot tell: failed");
+  EXPECT_EQ(verdict(found->together, Metric::kP99), "cannot tell: failed");
+  EXPECT_EQ(verdict(found->together, Metric::kFailed), "worse");
 
   // A side whose slow ones failed and that is slower all the same would be slower still with them.
   const auto back = compare({.rows = b}, {.rows = repeats(5, 1000, 50)});
-  EXPECT_EQ(verdict(back->together, Metric::kP99), Verdict::kBetter);
+  EXPECT_EQ(verdict(back->together, Metric::kP99), "better");
 }
 
 TEST(Comparison, ASingleOptionOrSystemIsTheChange) {
@@ -149,7 +150,7 @@ TEST(Comparison, AnotherPromiseIsComparedOnlyIfChosen) {
                               {.rows = one_folder, .only = "durability=fsync"});
   ASSERT_TRUE(chosen) << chosen.error();
   EXPECT_EQ(chosen->changes.front().b, "fsync");
-  EXPECT_EQ(verdict(chosen->together, Metric::kP50), Verdict::kWorse);
+  EXPECT_EQ(verdict(chosen->together, Metric::kP50), "worse");
   EXPECT_EQ(choices_in(one_folder),
             (std::vector<std::string>{"durability=fsync", "durability=memory"}));
 }
@@ -165,7 +166,7 @@ TEST(Comparison, DefaultCapsKeepNobodyFromComparing) {
   }
   const auto found = compare({.rows = a}, {.rows = b});
   ASSERT_TRUE(found) << found.error();
-  EXPECT_EQ(verdict(found->together, Metric::kP50), Verdict::kWorse);
+  EXPECT_EQ(verdict(found->together, Metric::kP50), "worse");
   EXPECT_EQ(found->changes.front().what, "system");
   ASSERT_EQ(found->unlike.size(), 1U);
   EXPECT_EQ(found->unlike.front().what, "max_inflight");

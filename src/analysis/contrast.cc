@@ -92,7 +92,21 @@ std::vector<double> known_figures(const std::vector<const SweepRow*>& rows, Metr
   return figures;
 }
 
-Contrast uncensored_contrast(const std::vector<PointRuns>& points, Metric metric, Pairing pairing) {
+bool is_censored(const std::vector<const SweepRow*>& rows, Metric metric) {
+  std::vector<double> failed;
+  for (const SweepRow* row : rows) {
+    if (const auto share = failed_share(*row, metric)) {
+      failed.push_back(*share);
+    }
+  }
+  const bool is_median =
+      metric == Metric::kP50 || metric == Metric::kReadsP50 || metric == Metric::kWritesP50;
+  // A tenth of what lies beyond the percentile. For p99 that is the limit of a sustained load.
+  return is_latency(metric) && !failed.empty() &&
+         median(failed) >= (is_median ? 0.05 : load::kFailedShareMax);
+}
+
+Contrast contrast_over(const std::vector<PointRuns>& points, Metric metric, Pairing pairing) {
   if (pairing == Pairing::kByRound) {
     const Rounds a = side_rounds(points, &PointRuns::a);
     const Rounds b = side_rounds(points, &PointRuns::b);
@@ -112,8 +126,8 @@ Contrast uncensored_contrast(const std::vector<PointRuns>& points, Metric metric
 
 }  // namespace
 
-std::string_view to_string(Standing standing) noexcept {
-  return enum_name(standing, {"better", "worse", "equal", "unresolved"});
+std::string_view to_string(Verdict verdict) noexcept {
+  return enum_name(verdict, {"better", "equal", "unresolved", "worse"});
 }
 
 bool Contrast::decided() const {
@@ -121,21 +135,21 @@ bool Contrast::decided() const {
   return interval && (interval->low > same || interval->high < same);
 }
 
-Standing Contrast::standing() const {
+Verdict Contrast::verdict() const {
   if (!interval) {
-    return Standing::kUnresolved;
+    return Verdict::kUnresolved;
   }
   const bool is_share = metric == Metric::kFailed;
   const double shift = on_scale(*change, metric);
   if (decided() && std::abs(shift) >= (is_share ? load::kFailedShareMax : std::log(kRatioMin))) {
     const bool is_better = (shift > 0) == (metric == Metric::kAchieved);
-    const Standing seen = is_better ? Standing::kBetter : Standing::kWorse;
-    return (is_better ? b_is_censored : a_is_censored) ? Standing::kUnresolved : seen;
+    const Verdict seen = is_better ? Verdict::kBetter : Verdict::kWorse;
+    return (is_better ? b_is_censored : a_is_censored) ? Verdict::kUnresolved : seen;
   }
   const double allowed = is_share ? load::kFailedShareMax : std::log1p(kEqualMargin);
   const bool is_inside =
       on_scale(interval->low, metric) >= -allowed && on_scale(interval->high, metric) <= allowed;
-  return is_inside && !a_is_censored && !b_is_censored ? Standing::kEqual : Standing::kUnresolved;
+  return is_inside && !a_is_censored && !b_is_censored ? Verdict::kEqual : Verdict::kUnresolved;
 }
 
 Contrast Contrast::reversed() const {
@@ -197,8 +211,30 @@ TimedRate timed_rate(std::span<const SweepRow* const> round) {
   return rate;
 }
 
-Contrast contrast_of(const std::vector<PointRuns>& points, Metric metric, Pairing pairing) {
-  Contrast contrast = uncensored_contrast(points, metric, pairing);
+std::optional<double> value_of_side(const std::vector<std::span<const SweepRow* const>>& rounds,
+                                    Metric metric) {
+  std::vector<double> values;
+  std::map<std::uint64_t, TimedRate> rates;
+  for (const auto& round : rounds) {
+    if (const auto value = figure_of(round, metric)) {
+      values.push_back(*value);
+    }
+    rates.emplace(rates.size(), timed_rate(round));
+  }
+  return values.empty()
+             ? std::nullopt
+             : std::optional(metric == Metric::kAchieved ? pooled(rates).estimate : median(values));
+}
+
+Contrast compare_sides(const std::vector<PointRuns>& points, Metric metric, Pairing pairing) {
+  std::vector<PointRuns> whole = points;
+  std::erase_if(whole, [metric](const PointRuns& point) {
+    return is_censored(point.a, metric) || is_censored(point.b, metric);
+  });
+  if (!whole.empty()) {
+    return contrast_over(whole, metric, pairing);
+  }
+  Contrast contrast = contrast_over(points, metric, pairing);
   for (const PointRuns& point : points) {
     contrast.a_is_censored = contrast.a_is_censored || is_censored(point.a, metric);
     contrast.b_is_censored = contrast.b_is_censored || is_censored(point.b, metric);
@@ -221,24 +257,10 @@ Contrast unpaired_contrast(std::vector<Samples> points, Metric metric) {
   return contrast_from(shift_of(points, kConfidence), metric, Contrast::Basis::kApart);
 }
 
-bool is_censored(const std::vector<const SweepRow*>& rows, Metric metric) {
-  std::vector<double> failed;
-  for (const SweepRow* row : rows) {
-    if (const auto share = failed_share(*row, metric)) {
-      failed.push_back(*share);
-    }
-  }
-  const bool is_median =
-      metric == Metric::kP50 || metric == Metric::kReadsP50 || metric == Metric::kWritesP50;
-  // A tenth of what lies beyond the percentile. For p99 that is the limit of a sustained load.
-  return is_latency(metric) && !failed.empty() &&
-         median(failed) >= (is_median ? 0.05 : load::kFailedShareMax);
-}
-
-void Ranking::add(std::size_t first, std::size_t second, Standing standing) {
-  if (standing == Standing::kBetter || standing == Standing::kWorse) {
-    --ranges_.at(standing == Standing::kBetter ? first : second).worst;
-    ++ranges_.at(standing == Standing::kBetter ? second : first).best;
+void Ranking::add(std::size_t first, std::size_t second, Verdict verdict) {
+  if (is_different(verdict)) {
+    --ranges_.at(verdict == Verdict::kBetter ? first : second).worst;
+    ++ranges_.at(verdict == Verdict::kBetter ? second : first).best;
   }
 }
 

@@ -26,11 +26,15 @@ inline constexpr double kRatioMin = 1.01;
 /// Two sides are equal if they certainly differ by less than this share.
 inline constexpr double kEqualMargin = 0.05;
 
-/// Of B, seen from A.
-enum class Standing : std::uint8_t { kBetter, kWorse, kEqual, kUnresolved };
+/// How B compares with A, for every command. A later value is less favourable to B.
+enum class Verdict : std::uint8_t { kBetter, kEqual, kUnresolved, kWorse };
 
-/// "better", "worse", "equal" or "unresolved".
-std::string_view to_string(Standing standing) noexcept;
+/// "better", "equal", "unresolved" or "worse".
+std::string_view to_string(Verdict verdict) noexcept;
+
+constexpr bool is_different(Verdict verdict) noexcept {
+  return verdict == Verdict::kBetter || verdict == Verdict::kWorse;
+}
 
 struct Contrast {
   /// What the two sides had in common, and so what the interval cancels.
@@ -47,7 +51,7 @@ struct Contrast {
   bool b_is_censored = false;
 
   /// A censored side looks faster than it is, so it can be worse, but neither better nor equal.
-  [[nodiscard]] Standing standing() const;
+  [[nodiscard]] Verdict verdict() const;
   /// Whether the interval says which side is greater.
   [[nodiscard]] bool decided() const;
   /// A against B.
@@ -80,19 +84,24 @@ std::optional<double> figure_of(std::span<const SweepRow* const> round, Metric m
 /// The throughput of a round, with the time that its runs measured; 0/s if a run lacks it.
 TimedRate timed_rate(std::span<const SweepRow* const> round);
 
+/// The value of a side with these rounds. Its throughput is that of all operations over all the
+/// time, and any other metric is the median of the rounds. None if no round has the metric.
+std::optional<double> value_of_side(const std::vector<std::span<const SweepRow* const>>& rounds,
+                                    Metric metric);
+
 enum class Pairing : std::uint8_t { kByRound, kNone };
 
 /// Over all points, each compared only with itself. Runs are paired if that is asked for and they
 /// share two rounds. The ratio of throughput is then the quotient of both sides' pooled rounds.
-Contrast contrast_of(const std::vector<PointRuns>& points, Metric metric, Pairing pairing);
+///
+/// A percentile is censored where so many operations failed that they can have moved it. Such
+/// points are left out, unless all are; then the result says which side is censored.
+Contrast compare_sides(const std::vector<PointRuns>& points, Metric metric, Pairing pairing);
 
 /// `a[i]` and `b[i]` are of the same round. REQUIRES: they are positive, except of `failed`.
 Contrast paired_contrast(const Samples& rounds, Metric metric);
 /// For values that have no partner. REQUIRES: as above.
 Contrast unpaired_contrast(std::vector<Samples> points, Metric metric);
-
-/// Whether so much failed in these runs that it can have moved the percentile.
-bool is_censored(const std::vector<const SweepRow*>& rows, Metric metric);
 
 /// The places that a contender may have, from 1.
 struct RankRange {
@@ -105,8 +114,8 @@ class Ranking {
  public:
   explicit Ranking(std::size_t contenders) : ranges_(contenders, {1, contenders}) {}
 
-  /// `standing` is that of `first` against `second`. REQUIRES: each pair once.
-  void add(std::size_t first, std::size_t second, Standing standing);
+  /// `verdict` is that of `first` against `second`. REQUIRES: each pair once.
+  void add(std::size_t first, std::size_t second, Verdict verdict);
   [[nodiscard]] RankRange of(std::size_t contender) const { return ranges_.at(contender); }
 
  private:

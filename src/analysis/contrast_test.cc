@@ -29,28 +29,28 @@ TEST(Contrast, HasFourStandings) {
     return Contrast{
         .metric = metric, .change = (low + high) / 2, .interval = Shift::Interval{low, high}};
   };
-  EXPECT_EQ(of(Metric::kAchieved, 1.02, 1.3).standing(), Standing::kBetter);
-  EXPECT_EQ(of(Metric::kAchieved, 1.02, 1.3).reversed().standing(), Standing::kWorse);
-  EXPECT_EQ(of(Metric::kP50, 1.02, 1.3).standing(), Standing::kWorse);
-  EXPECT_EQ(of(Metric::kAchieved, 0.96, 1.04).standing(), Standing::kEqual);
-  EXPECT_EQ(of(Metric::kAchieved, 1.001, 1.003).standing(), Standing::kEqual);
-  EXPECT_EQ(of(Metric::kAchieved, 0.96, 1.06).standing(), Standing::kUnresolved);
-  EXPECT_EQ(of(Metric::kFailed, 0.002, 0.004).standing(), Standing::kWorse);
-  EXPECT_EQ(of(Metric::kFailed, -0.0005, 0.0005).standing(), Standing::kEqual);
-  EXPECT_EQ(Contrast().standing(), Standing::kUnresolved);
+  EXPECT_EQ(of(Metric::kAchieved, 1.02, 1.3).verdict(), Verdict::kBetter);
+  EXPECT_EQ(of(Metric::kAchieved, 1.02, 1.3).reversed().verdict(), Verdict::kWorse);
+  EXPECT_EQ(of(Metric::kP50, 1.02, 1.3).verdict(), Verdict::kWorse);
+  EXPECT_EQ(of(Metric::kAchieved, 0.96, 1.04).verdict(), Verdict::kEqual);
+  EXPECT_EQ(of(Metric::kAchieved, 1.001, 1.003).verdict(), Verdict::kEqual);
+  EXPECT_EQ(of(Metric::kAchieved, 0.96, 1.06).verdict(), Verdict::kUnresolved);
+  EXPECT_EQ(of(Metric::kFailed, 0.002, 0.004).verdict(), Verdict::kWorse);
+  EXPECT_EQ(of(Metric::kFailed, -0.0005, 0.0005).verdict(), Verdict::kEqual);
+  EXPECT_EQ(Contrast().verdict(), Verdict::kUnresolved);
 }
 
 TEST(Contrast, ASideThatLostItsSlowOperationsCanOnlyBeWorse) {
-  const auto standing = [](double ratio) {
+  const auto verdict = [](double ratio) {
     return Contrast{.metric = Metric::kP99,
                     .change = ratio,
                     .interval = Shift::Interval{ratio - 0.01, ratio + 0.01},
                     .b_is_censored = true}
-        .standing();
+        .verdict();
   };
-  EXPECT_EQ(standing(0.5), Standing::kUnresolved);
-  EXPECT_EQ(standing(1), Standing::kUnresolved);
-  EXPECT_EQ(standing(2), Standing::kWorse);
+  EXPECT_EQ(verdict(0.5), Verdict::kUnresolved);
+  EXPECT_EQ(verdict(1), Verdict::kUnresolved);
+  EXPECT_EQ(verdict(2), Verdict::kWorse);
 }
 
 TEST(ThroughputContrast, IsTheQuotientOfAllOperationsOverAllTheTime) {
@@ -67,9 +67,9 @@ TEST(ThroughputContrast, IsTheQuotientOfAllOperationsOverAllTheTime) {
       (is_b ? point.b : point.a).push_back(&row);
     }
   }
-  const Contrast found = contrast_of({point}, Metric::kAchieved, Pairing::kByRound);
+  const Contrast found = compare_sides({point}, Metric::kAchieved, Pairing::kByRound);
   EXPECT_NEAR(found.change.value(), 12.0 / 16, 1e-9);
-  EXPECT_EQ(found.standing(), Standing::kUnresolved);
+  EXPECT_EQ(found.verdict(), Verdict::kUnresolved);
 }
 
 }  // namespace

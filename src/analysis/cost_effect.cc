@@ -33,11 +33,9 @@ Effect effect_without_ratio(const std::vector<Samples>& points, bool more_is_bet
     return {};
   }
   Effect effect{{.confidence_max = shift->confidence_max}};
-  effect.verdict = Verdict::kNoDifference;
-  if (!shift->interval) {
-    effect.verdict = Verdict::kFewRuns;
-  } else if (shift->interval->low > 0 || shift->interval->high < 0) {
-    effect.verdict = (shift->estimate > 0) == more_is_better ? Verdict::kBetter : Verdict::kWorse;
+  effect.obstacle = shift->interval ? Obstacle::kNone : Obstacle::kFewRuns;
+  if (shift->interval && (shift->interval->low > 0 || shift->interval->high < 0)) {
+    effect.stated = (shift->estimate > 0) == more_is_better ? Verdict::kBetter : Verdict::kWorse;
   }
   return effect;
 }
@@ -56,14 +54,11 @@ std::vector<CostEffect> cost_effects(const std::vector<PointRuns>& points) {
   std::vector<CostEffect> effects;
   for (const CostFigure& figure : kCostFigures) {
     std::vector<Samples> samples;
-    bool better = false;
-    bool worse = false;
+    std::vector<Verdict> verdicts;
     for (const PointRuns& point : points) {
       Samples both{.a = known_values(point.a, figure), .b = known_values(point.b, figure)};
       if (!both.a.empty() && !both.b.empty()) {
-        const Verdict verdict = cost_effect({both}, figure).verdict;
-        better = better || verdict == Verdict::kBetter;
-        worse = worse || verdict == Verdict::kWorse;
+        verdicts.push_back(cost_effect({both}, figure).stated);
         samples.push_back(std::move(both));
       }
     }
@@ -75,9 +70,7 @@ std::vector<CostEffect> cost_effects(const std::vector<PointRuns>& points) {
       effect.a = median(samples.front().a);
       effect.b = median(samples.front().b);
     }
-    if (better && worse) {
-      effect.verdict = Verdict::kMixed;
-    }
+    effect.weigh_points(verdicts);
     effects.push_back({.figure = &figure, .effect = effect});
   }
   return effects;

@@ -10,34 +10,13 @@
 namespace raftperf::analysis {
 namespace {
 
-std::optional<double> median_figure(const std::vector<const SweepRow*>& rows, Metric metric) {
-  std::vector<double> values;
-  for (const SweepRow* row : rows) {
-    if (const auto value = figure_of(*row, metric)) {
-      values.push_back(*value);
-    }
+std::optional<double> value_at(const std::vector<const SweepRow*>& rows, Metric metric) {
+  std::vector<std::span<const SweepRow* const>> rounds;
+  rounds.reserve(rows.size());
+  for (const SweepRow* const& row : rows) {
+    rounds.emplace_back(&row, 1);
   }
-  return values.empty() ? std::nullopt : std::optional(median(values));
-}
-
-/// Whether the two sides ran at the same time, as in `ab`.
-bool took_turns(const PointRuns& point) {
-  const auto span_of = [](const std::vector<const SweepRow*>& rows) {
-    const auto [first, last] = std::ranges::minmax(rows, {}, &SweepRow::start_utc);
-    return std::pair(first->start_utc, last->start_utc);
-  };
-  if (point.a.empty() || point.b.empty()) {
-    return false;
-  }
-  const auto [a_first, a_last] = span_of(point.a);
-  const auto [b_first, b_last] = span_of(point.b);
-  return !a_first.empty() && !b_first.empty() && a_first < b_last && b_first < a_last;
-}
-
-/// What the runs of these points show together.
-Effect effect_of(const std::vector<PointRuns>& points, Metric metric) {
-  const bool is_paired = std::ranges::all_of(points, took_turns);
-  return effect_from(contrast_of(points, metric, is_paired ? Pairing::kByRound : Pairing::kNone));
+  return value_of_side(rounds, metric);
 }
 
 }  // namespace
@@ -51,57 +30,49 @@ Effect effect_from(const Contrast& contrast) {
             ? std::max({interval->high - change, change - interval->low, load::kFailedShareMax})
             : std::max({interval->high / change, change / interval->low, kRatioMin});
   }
-  const Standing standing = contrast.standing();
-  effect.verdict = standing == Standing::kBetter                      ? Verdict::kBetter
-                   : standing == Standing::kWorse                     ? Verdict::kWorse
-                   : contrast.a_is_censored || contrast.b_is_censored ? Verdict::kFailed
-                   : contrast.interval                                ? Verdict::kNoDifference
-                   : contrast.change                                  ? Verdict::kFewRuns
-                                                                      : Verdict::kNotMeasured;
+  effect.stated = contrast.verdict();
+  effect.obstacle = effect.stated != Verdict::kUnresolved              ? Obstacle::kNone
+                    : contrast.a_is_censored || contrast.b_is_censored ? Obstacle::kFailed
+                    : contrast.interval                                ? Obstacle::kNone
+                    : contrast.change                                  ? Obstacle::kFewRuns
+                                                                       : Obstacle::kNotMeasured;
   return effect;
 }
 
-Standing standing_of(const Effect& effect) {
-  return effect.verdict == Verdict::kBetter         ? Standing::kBetter
-         : effect.verdict == Verdict::kWorse        ? Standing::kWorse
-         : effect.verdict == Verdict::kNoDifference ? effect.standing()
-                                                    : Standing::kUnresolved;
+void Effect::weigh_points(const std::vector<Verdict>& at_points) {
+  if (std::ranges::count(at_points, Verdict::kBetter) > 0 &&
+      std::ranges::count(at_points, Verdict::kWorse) > 0) {
+    stated = Verdict::kUnresolved;
+    obstacle = Obstacle::kMixed;
+  }
 }
 
-std::string_view to_string(Verdict verdict) noexcept {
-  return enum_name(verdict, {"better", "worse", "mixed", "no difference seen", "cannot tell: runs",
-                             "cannot tell: failed", "cannot tell: none"});
+std::string_view Effect::words() const {
+  return is_different(stated)
+             ? to_string(stated)
+             : enum_name(obstacle, {"no difference seen", "mixed", "cannot tell: runs",
+                                    "cannot tell: failed", "cannot tell: none"});
 }
 
-Effects effects_at(const PointRuns& point) {
+Effects effects_at(const PointRuns& point, Pairing pairing) {
   Effects effects;
   for (std::size_t i = 0; i < kMetrics.size(); ++i) {
-    effects[i] = effect_of({point}, kMetrics[i]);
-    effects[i].a = median_figure(point.a, kMetrics[i]);
-    effects[i].b = median_figure(point.b, kMetrics[i]);
+    effects[i] = effect_from(compare_sides({point}, kMetrics[i], pairing));
+    effects[i].a = value_at(point.a, kMetrics[i]);
+    effects[i].b = value_at(point.b, kMetrics[i]);
   }
   return effects;
 }
 
-Effects effects_over(const std::vector<PointRuns>& points, const std::vector<Effects>& at_points) {
+Effects effects_over(const std::vector<PointRuns>& points, const std::vector<Effects>& at_points,
+                     Pairing pairing) {
   Effects effects;
+  std::vector<Verdict> verdicts(at_points.size());
   for (std::size_t i = 0; i < kMetrics.size(); ++i) {
-    std::vector<PointRuns> whole;
-    std::copy_if(points.begin(), points.end(), std::back_inserter(whole),
-                 [&](const PointRuns& point) {
-                   return !is_censored(point.a, kMetrics[i]) && !is_censored(point.b, kMetrics[i]);
-                 });
-    effects[i] = effect_of(whole, kMetrics[i]);
-    if (whole.empty()) {
-      effects[i].verdict = Verdict::kFailed;
-    }
-    const auto any = [&](Verdict verdict) {
-      return std::any_of(at_points.begin(), at_points.end(),
-                         [&](const Effects& at) { return at[i].verdict == verdict; });
-    };
-    if (any(Verdict::kBetter) && any(Verdict::kWorse)) {
-      effects[i].verdict = Verdict::kMixed;
-    }
+    std::ranges::transform(at_points, verdicts.begin(),
+                           [i](const auto& at) { return at[i].stated; });
+    effects[i] = effect_from(compare_sides(points, kMetrics[i], pairing));
+    effects[i].weigh_points(verdicts);
   }
   return effects;
 }

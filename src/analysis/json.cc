@@ -191,8 +191,8 @@ Json effect_json(const Effect& effect, double unit) {
           {"high", end(&Shift::Interval::high)},
           {"visible", optional_json(effect.visible)},
           {"confidence_max", effect.confidence_max},
-          {"verdict", to_string(effect.verdict)},
-          {"standing", to_string(standing_of(effect))}};
+          {"verdict", effect.words()},
+          {"standing", to_string(effect.stated)}};
 }
 
 Json costs_json(const std::vector<CostEffect>& costs) {

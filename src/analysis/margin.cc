@@ -13,8 +13,6 @@
 namespace raftperf::analysis {
 namespace {
 
-using MarginOutcome = MarginResult::Outcome;
-
 std::size_t index_of_build(const ValueComparison& comparison, const std::string& side) {
   const auto found = std::ranges::find(comparison.values, side, [&side](const ValueResult& each) {
     return ab_side(each.asked, side);
@@ -23,16 +21,16 @@ std::size_t index_of_build(const ValueComparison& comparison, const std::string&
 }
 
 /// `least` and `most` bound what the candidate loses.
-MarginOutcome outcome_of(double least, double most, double allowed) {
-  return least > allowed   ? MarginOutcome::kWorse
-         : most <= allowed ? MarginOutcome::kWithin
-                           : MarginOutcome::kUndecided;
+Verdict outcome_of(double least, double most, double allowed) {
+  return least > allowed   ? Verdict::kWorse
+         : most <= allowed ? Verdict::kEqual
+                           : Verdict::kUnresolved;
 }
 
 /// `a` is the candidate, here and below. A share below that of a carried load is always allowed.
-MarginOutcome judge_failures(const ValuePair& pair, double margin) {
+Verdict judge_failures(const ValuePair& pair, double margin) {
   if (pair.repeats > 1 && pair.a_failed_more == pair.repeats) {
-    return MarginOutcome::kWorse;
+    return Verdict::kWorse;
   }
   // The margin applies both to the share that fails and to the share that is served.
   std::vector<double> differences(pair.failed.a.size());
@@ -42,11 +40,11 @@ MarginOutcome judge_failures(const ValuePair& pair, double margin) {
                          });
   const auto excess = paired_mean(differences, kConfidence);
   if (!excess) {
-    return MarginOutcome::kUndecided;
+    return Verdict::kUnresolved;
   }
   const bool is_overloaded_more = 2 * pair.a_failed_more >= pair.repeats;
   return std::max(outcome_of(excess->low, excess->high, load::kFailedShareMax),
-                  is_overloaded_more ? MarginOutcome::kUndecided : MarginOutcome::kWithin);
+                  is_overloaded_more ? Verdict::kUnresolved : Verdict::kEqual);
 }
 
 MarginResult judge_ratio(const ValuePair& pair, Metric metric, double margin) {
@@ -55,10 +53,10 @@ MarginResult judge_ratio(const ValuePair& pair, Metric metric, double margin) {
   }
   const Contrast& ratio = pair.contrasts.at(metric);
   const auto [low, high] = *ratio.interval;
-  const MarginOutcome outcome = is_latency(metric) ? outcome_of(low - 1, high - 1, margin)
-                                                   : outcome_of(1 - high, 1 - low, margin);
+  const Verdict outcome = is_latency(metric) ? outcome_of(low - 1, high - 1, margin)
+                                             : outcome_of(1 - high, 1 - low, margin);
   // A baseline that fails its slow operations looks quicker than it is.
-  if (outcome == MarginOutcome::kWorse && is_latency(metric) && pair.reversed().a_is_flattered()) {
+  if (outcome == Verdict::kWorse && ratio.a_is_censored) {
     return {};
   }
   return {.outcome = outcome, .metric = metric, .margin = margin, .ratio = ratio};
@@ -68,7 +66,7 @@ MarginResult judge_tail(const ValuePair& pair, Metric main, const MarginCheck& c
   // At a fixed rate the margin is about latency. The default allows for scatter, not for a loss.
   if (is_latency(main) && !check.p99_margin) {
     MarginResult strict = judge_ratio(pair, Metric::kP99, check.margin);
-    if (strict.outcome == MarginOutcome::kWorse) {
+    if (strict.outcome == Verdict::kWorse) {
       return strict;
     }
   }
@@ -87,8 +85,8 @@ MarginResult margin_result(const ValuePair& pair, Metric main, const MarginCheck
   if (MarginResult tail = judge_tail(pair, main, check); tail.outcome > result.outcome) {
     result = std::move(tail);
   }
-  if (const MarginOutcome failures = judge_failures(pair, check.margin);
-      failures > result.outcome || failures == MarginOutcome::kWorse) {
+  if (const Verdict failures = judge_failures(pair, check.margin);
+      failures > result.outcome || failures == Verdict::kWorse) {
     result = {.outcome = failures};
   }
   result.repeats = pair.repeats;
@@ -97,7 +95,7 @@ MarginResult margin_result(const ValuePair& pair, Metric main, const MarginCheck
   result.fails_more = pair.reversed().b_fails_more();
   for (const auto& [metric, ratio] : pair.contrasts) {
     const bool is_shown = is_latency(metric) || metric == main;
-    if (is_shown && ratio.standing() == Standing::kWorse) {
+    if (is_shown && ratio.verdict() == Verdict::kWorse) {
       result.got_worse[metric] = ratio;
     }
   }
@@ -117,8 +115,8 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
   }
   result.turn_check = check_turns(rows, check.margin);
   if (!result.turn_check.is_settled() &&
-      (result.outcome == MarginOutcome::kWithin || !result.turn_check.contradictions.empty())) {
-    result.outcome = MarginOutcome::kUndecided;
+      (result.outcome == Verdict::kEqual || !result.turn_check.contradictions.empty())) {
+    result.outcome = Verdict::kUnresolved;
   }
   std::set<std::string> of_candidate;
   std::set<std::string> of_baseline;
@@ -131,7 +129,7 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
   }
   if (result.failed_runs + result.failed_runs_baseline > 0) {
     result.fails_more = !std::ranges::includes(of_baseline, of_candidate);
-    result.outcome = result.fails_more ? MarginOutcome::kWorse : MarginOutcome::kUndecided;
+    result.outcome = result.fails_more ? Verdict::kWorse : Verdict::kUnresolved;
     result.metric = Metric::kFailed;
     result.margin.reset();
     result.ratio.reset();
@@ -151,7 +149,7 @@ record::Json to_json(const MarginCheck& check, const MarginResult& result) {
   return {{"baseline", check.baseline},
           {"candidate", check.candidate},
           {"margin", check.margin},
-          {"outcome", enum_name(result.outcome, {"within", "undecided", "worse"})},
+          {"outcome", enum_name(result.outcome, {"within", "within", "undecided", "worse"})},
           {"metric", result.ratio ? record::Json(metric_word(result.metric)) : record::Json()},
           {"ratio", ratio["ratio"]},
           {"low", ratio["low"]},

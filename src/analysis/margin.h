@@ -32,9 +32,8 @@ struct MarginCheck {
 };
 
 struct MarginResult {
-  enum class Outcome : std::uint8_t { kWithin, kUndecided, kWorse };
-
-  Outcome outcome = Outcome::kUndecided;
+  /// The verdict on the candidate. Anything that is not worse by more than the margin is equal.
+  Verdict outcome = Verdict::kUnresolved;
   Metric metric = Metric::kFailed;  ///< The one that decided; `kFailed` has no ratio.
   std::optional<double> margin{};   ///< That `ratio` was held against.
   std::optional<Contrast> ratio{};  ///< Candidate / baseline.

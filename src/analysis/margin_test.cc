@@ -10,8 +10,6 @@
 namespace raftperf::analysis {
 namespace {
 
-using Gate = MarginResult::Outcome;
-
 struct Build {
   double per_s = 1000;
   double p50_ns = 1e6;
@@ -50,11 +48,11 @@ MarginResult gate(const std::vector<SweepRow>& rows, std::optional<double> p99_m
 
 TEST(Gate, PassesAnEqualBuildAndFailsOneThatRefusesMore) {
   for (const bool is_closed : {false, true}) {
-    EXPECT_EQ(gate(runs_of({}, {}, is_closed)).outcome, Gate::kWithin);
+    EXPECT_EQ(gate(runs_of({}, {}, is_closed)).outcome, Verdict::kEqual);
     EXPECT_EQ(gate(runs_of({.failed = 0.005}, {.failed = 0.005}, is_closed)).outcome,
-              Gate::kWithin);
+              Verdict::kEqual);
     const MarginResult result = gate(runs_of({.failed = 0.005}, {.failed = 0.5}, is_closed));
-    EXPECT_EQ(result.outcome, Gate::kWorse);
+    EXPECT_EQ(result.outcome, Verdict::kWorse);
     EXPECT_NEAR(result.failed.value_or(0), 0.5, 0.03);
     const auto values =
         compare_values(runs_of({.failed = 0.005}, {.p50_ns = 5e5, .failed = 0.5}, is_closed)).at(0);
@@ -71,14 +69,14 @@ TEST(Gate, TheMarginAlsoAppliesToTheShareThatIsServed) {
     }
     return gate(rows).outcome;
   };
-  EXPECT_EQ(outcome_with(13'000), Gate::kWorse) << "35 % less is served, and 9 % more fails";
-  EXPECT_EQ(outcome_with(18'000), Gate::kWithin);
+  EXPECT_EQ(outcome_with(13'000), Verdict::kWorse) << "35 % less is served, and 9 % more fails";
+  EXPECT_EQ(outcome_with(18'000), Verdict::kEqual);
 }
 
 TEST(Gate, ABaselineThatFailsDoesNotExcuseASlowCandidate) {
-  EXPECT_EQ(gate(runs_of({.failed = 0.002}, {.per_s = 100}, true)).outcome, Gate::kWorse);
-  EXPECT_NE(gate(runs_of({.failed = 0.002}, {.p50_ns = 1e7}, false)).outcome, Gate::kWithin);
-  EXPECT_EQ(gate(runs_of({.failed = 0.002}, {}, false)).outcome, Gate::kWithin);
+  EXPECT_EQ(gate(runs_of({.failed = 0.002}, {.per_s = 100}, true)).outcome, Verdict::kWorse);
+  EXPECT_NE(gate(runs_of({.failed = 0.002}, {.p50_ns = 1e7}, false)).outcome, Verdict::kEqual);
+  EXPECT_EQ(gate(runs_of({.failed = 0.002}, {}, false)).outcome, Verdict::kEqual);
 }
 
 TEST(Gate, AFewRefusalsOfTheBaselineMakeNoSlowBuildBetter) {
@@ -86,7 +84,7 @@ TEST(Gate, AFewRefusalsOfTheBaselineMakeNoSlowBuildBetter) {
     const Build slow = is_closed ? Build{.per_s = 100} : Build{.p50_ns = 1e7};
     const ValueComparison values =
         compare_values(runs_of({.failed = 0.002}, slow, is_closed)).at(0);
-    EXPECT_EQ(values.pairs.at(0).standing(values.metrics), Standing::kUnresolved);
+    EXPECT_EQ(values.pairs.at(0).verdict(values.metrics), Verdict::kUnresolved);
   }
 }
 
@@ -94,38 +92,38 @@ TEST(Gate, ACandidateIsWorseOnlyByAFailureThatTheBaselineDoesNotShare) {
   auto rows = runs_of({}, {}, true);
   rows[0].findings.add("stopped_serving");
   rows[1].findings.add("stopped_serving");
-  EXPECT_EQ(gate(rows).outcome, Gate::kUndecided);
+  EXPECT_EQ(gate(rows).outcome, Verdict::kUnresolved);
   rows[3].findings.add("node_exited");
-  EXPECT_EQ(gate(rows).outcome, Gate::kWorse);
+  EXPECT_EQ(gate(rows).outcome, Verdict::kWorse);
 }
 
 TEST(Gate, FailsABuildWhoseTailAloneIsMuchWorse) {
   for (const bool is_closed : {false, true}) {
     const auto rows = runs_of({}, {.p99_ns = 5.6 * 3e6}, is_closed);
-    EXPECT_EQ(gate(rows).outcome, Gate::kWorse);
+    EXPECT_EQ(gate(rows).outcome, Verdict::kWorse);
     EXPECT_EQ(gate(rows).metric, Metric::kP99);
-    EXPECT_EQ(gate(rows, 9).outcome, Gate::kWithin);
+    EXPECT_EQ(gate(rows, 9).outcome, Verdict::kEqual);
   }
 }
 
 TEST(Gate, AClosedLoopNamesATailThatItAllows) {
   const auto rows = runs_of({}, {.p99_ns = 6e6}, true);
-  EXPECT_EQ(gate(rows).outcome, Gate::kWithin);
+  EXPECT_EQ(gate(rows).outcome, Verdict::kEqual);
   EXPECT_EQ(gate(rows).metric, Metric::kAchieved);
   EXPECT_NEAR(*gate(rows).got_worse.at(Metric::kP99).change, 2, 0.2);
-  EXPECT_EQ(gate(rows, 0.5).outcome, Gate::kWorse);
-  EXPECT_EQ(gate(runs_of({}, {}, true), 0.5).outcome, Gate::kWithin);
+  EXPECT_EQ(gate(rows, 0.5).outcome, Verdict::kWorse);
+  EXPECT_EQ(gate(runs_of({}, {}, true), 0.5).outcome, Verdict::kEqual);
 }
 
 TEST(Gate, AnOpenLoopFailsATailThatIsCertainlyBeyondTheMargin) {
   const MarginResult result = gate(runs_of({}, {.p99_ns = 6e6}, false));
-  EXPECT_EQ(result.outcome, Gate::kWorse);
+  EXPECT_EQ(result.outcome, Verdict::kWorse);
   EXPECT_EQ(result.margin, 0.2);
 }
 
 TEST(Gate, TheTailNeverHasLessRoomThanTheMargin) {
   const MarginCheck check{.baseline = "old", .candidate = "new", .margin = 4};
-  EXPECT_EQ(check_margin(runs_of({}, {.p99_ns = 12e6}, false), check).outcome, Gate::kWithin);
+  EXPECT_EQ(check_margin(runs_of({}, {.p99_ns = 12e6}, false), check).outcome, Verdict::kEqual);
 }
 
 /// How many of 200 comparisons pass a build with that multiple of the p99. The logarithm of a run's
@@ -139,7 +137,7 @@ int passes_with_noisy_tail(double multiple, bool is_closed) {
     for (SweepRow& row : rows) {
       row.p99_ns = std::llround(static_cast<double>(row.p99_ns.value()) * noise(random));
     }
-    passed += gate(rows).outcome == Gate::kWithin ? 1 : 0;
+    passed += gate(rows).outcome == Verdict::kEqual ? 1 : 0;
   }
   return passed;
 }
@@ -168,7 +166,7 @@ TEST(Gate, AWorseCandidateNeverTurnsAFailureIntoAPass) {
     const Build baseline = any_build();
     const Build candidate = any_build();
     const auto passes = [&](const Build& build) {
-      return gate(runs_of(baseline, build, seed % 2 == 0, seed), 0.2).outcome == Gate::kWithin;
+      return gate(runs_of(baseline, build, seed % 2 == 0, seed), 0.2).outcome == Verdict::kEqual;
     };
     if (passes(candidate)) {
       ++passed;
@@ -184,20 +182,6 @@ TEST(Gate, AWorseCandidateNeverTurnsAFailureIntoAPass) {
   }
   EXPECT_GT(passed, 30);
   EXPECT_GT(failed, 30);
-}
-
-TEST(Gate, CompareHasTheSameIntervalOfTheSameRuns) {
-  const auto rows = runs_of({.failed = 0.0001}, {.p99_ns = 4e6, .failed = 0.0002}, false);
-  PointRuns point;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    (i % 2 == 0 ? point.a : point.b).push_back(&rows[i]);
-  }
-  const auto p99 =
-      static_cast<std::size_t>(std::ranges::find(kMetrics, Metric::kP99) - kMetrics.begin());
-  const Shift::Interval interval = effects_at(point).at(p99).interval.value();
-  const Shift::Interval ratio = gate(rows).got_worse.at(Metric::kP99).interval.value();
-  EXPECT_NEAR(interval.low, ratio.low, 1e-9);
-  EXPECT_NEAR(interval.high, ratio.high, 1e-9);
 }
 
 }  // namespace

@@ -13,6 +13,22 @@ std::optional<double> positive(const std::optional<T>& value) {
 
 }  // namespace
 
+std::optional<double> scheduled_operations(const SweepRow& row) {
+  return row.scheduled
+             ? positive(row.scheduled)
+             : positive(std::optional(row.offered_per_s.value_or(0) * row.measure_s.value_or(0)));
+}
+
+std::optional<std::uint64_t> failed_operations(const SweepRow& row) {
+  if (row.scheduled && row.ok) {
+    return *row.scheduled - std::min(*row.ok, *row.scheduled);
+  }
+  return row.dropped || row.rejected || row.unknown
+             ? std::optional(row.dropped.value_or(0) + row.rejected.value_or(0) +
+                             row.unknown.value_or(0))
+             : std::nullopt;
+}
+
 std::optional<double> failed_share(const SweepRow& row, Metric metric) {
   const bool reads = metric == Metric::kReadsP50 || metric == Metric::kReadsP99;
   const bool writes = metric == Metric::kWritesP50 || metric == Metric::kWritesP99;
@@ -23,10 +39,9 @@ std::optional<double> failed_share(const SweepRow& row, Metric metric) {
   if (scheduled && ok) {
     return 1 - static_cast<double>(*ok) / *scheduled;
   }
-  if (row.dropped && positive(row.offered_per_s) && positive(row.measure_s)) {
-    return static_cast<double>(*row.dropped) / (*row.offered_per_s * *row.measure_s);
-  }
-  return std::nullopt;
+  const auto due = scheduled_operations(row);
+  const auto failed = failed_operations(row);
+  return due && failed ? std::optional(static_cast<double>(*failed) / *due) : std::nullopt;
 }
 
 std::optional<double> figure_of(const SweepRow& row, Metric metric) {

@@ -27,6 +27,12 @@ inline constexpr std::array kMetrics{Metric::kP50,       Metric::kP99,      Metr
                                      Metric::kFailed,    Metric::kReadsP50, Metric::kReadsP99,
                                      Metric::kWritesP50, Metric::kWritesP99};
 
+/// The operations that were due in the window, by their count or else by the rate. None if the row
+/// does not say, or there were none.
+std::optional<double> scheduled_operations(const SweepRow& row);
+/// Those that were dropped, rejected or of unknown outcome, by whichever columns the row has.
+std::optional<std::uint64_t> failed_operations(const SweepRow& row);
+
 /// Which share of the scheduled operations that the metric is about was not answered ok; none: the
 /// row does not say.
 std::optional<double> failed_share(const SweepRow& row, Metric metric = Metric::kFailed);

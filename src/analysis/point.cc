@@ -6,15 +6,12 @@
 #include <map>
 
 #include "analysis/comparison.h"
+#include "analysis/metric.h"
 #include "metrics/achieved_limit.h"
 #include "metrics/judgement.h"
 
 namespace raftperf::analysis {
 namespace {
-
-double scheduled(const SweepRow& row) {
-  return row.scheduled ? static_cast<double>(*row.scheduled) : *row.offered_per_s * *row.measure_s;
-}
 
 std::optional<double> own_share(const std::optional<std::int64_t>& service,
                                 const std::optional<std::int64_t>& response) {
@@ -29,7 +26,7 @@ std::optional<double> own_share(const std::optional<std::int64_t>& service,
 Point point_of(const SweepRow& row) {
   Point point{.offered_per_s = *row.offered_per_s,
               .achieved_per_s = *row.achieved_per_s,
-              .scheduled = scheduled(row),
+              .scheduled = scheduled_operations(row).value_or(0),
               .p50_ns = row.p50_ns,
               .p99_ns = row.p99_ns,
               .p95_ns = row.p95_ns,
@@ -55,7 +52,7 @@ Point point_of(const SweepRow& row) {
   point.achieved_share = point.achieved_per_s / due_per_s;
   point.dropped_per_s = static_cast<double>(*row.dropped) / *row.measure_s;
   point.dropped_share = static_cast<double>(*row.dropped) / point.scheduled;
-  const std::uint64_t failed = row.rejected.value_or(0) + row.unknown.value_or(0);
+  const std::uint64_t failed = std::max(*failed_operations(row), *row.dropped) - *row.dropped;
   point.failed_share = static_cast<double>(failed) / point.scheduled;
   return point;
 }

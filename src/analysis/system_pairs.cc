@@ -160,7 +160,7 @@ Contrast throughput_contrast(const SystemAnswer& first, const SystemAnswer& seco
     return {};
   }
   const double quotient = a.throughput->estimate_per_s / b.throughput->estimate_per_s;
-  if (const Contrast paired = contrast_of({rounds.runs}, Metric::kAchieved, rounds.pairing());
+  if (const Contrast paired = compare_sides({rounds.runs}, Metric::kAchieved, rounds.pairing());
       paired.basis != Contrast::Basis::kApart) {
     return opened(paired.stated_as(quotient), first, second, &Capacity::throughput_bound, true);
   }
@@ -185,7 +185,7 @@ Contrast latency_contrast(const Turns& turns, const std::set<double>& rates) {
       std::erase_if(*side, [rate](const SweepRow* row) { return row->offered_per_s != rate; });
     }
   }
-  return contrast_of(points, Metric::kP50, turns.pairing());
+  return compare_sides(points, Metric::kP50, turns.pairing());
 }
 
 /// The reference rates that all systems with such trials have.
@@ -210,7 +210,7 @@ std::set<double> compared_rates(const std::vector<SweepRow>& rows) {
 void rank_by(Question question, Answer& answer) {
   Ranking ranking(answer.systems.size());
   for (const SystemPair& pair : answer.pairs) {
-    ranking.add(pair.a, pair.b, pair.contrasts.at(question).standing());
+    ranking.add(pair.a, pair.b, pair.contrasts.at(question).verdict());
   }
   for (std::size_t i = 0; i < answer.systems.size(); ++i) {
     SystemAnswer& system = answer.systems[i];

@@ -107,8 +107,7 @@ void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& 
     if (!std::ranges::all_of(contender.rounds, is_alone)) {
       std::erase_if(contender.rounds, is_alone);
     }
-    std::map<Metric, std::vector<double>> figures;
-    std::map<std::uint64_t, TimedRate> rates;
+    std::vector<std::span<const SweepRow* const>> rounds;
     std::vector<double> leader_cpu_us;
     for (const auto& [round, runs] : contender.rounds) {
       for (const SweepRow* run : runs) {
@@ -116,17 +115,13 @@ void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& 
           leader_cpu_us.push_back(*run->leader_cpu_us);
         }
       }
-      rates.emplace(rates.size(), timed_rate(runs));
+      rounds.emplace_back(runs);
       contender.value.overloaded_runs += overloaded_runs(runs);
-      for (const Metric metric : kValueMetrics) {
-        if (const auto figure = figure_of(runs, metric)) {
-          figures[metric].push_back(*figure);
-        }
-      }
     }
-    for (const auto& [metric, each] : figures) {
-      contender.value.figures[metric] =
-          metric == Metric::kAchieved ? pooled(rates).estimate : median(each);
+    for (const Metric metric : kValueMetrics) {
+      if (const auto value = value_of_side(rounds, metric)) {
+        contender.value.figures[metric] = *value;
+      }
     }
     if (!leader_cpu_us.empty()) {
       contender.value.leader_cpu_us = median(leader_cpu_us);
@@ -156,7 +151,7 @@ ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<doub
     return PointRuns{.a = b.rows.at(load), .b = a.rows.at(load)};
   });
   for (const Metric metric : kValueMetrics) {
-    if (const Contrast contrast = contrast_of(points, metric, Pairing::kByRound);
+    if (const Contrast contrast = compare_sides(points, metric, Pairing::kByRound);
         contrast.basis != Contrast::Basis::kApart) {
       pair.contrasts[metric] =
           metric == Metric::kAchieved
@@ -191,8 +186,8 @@ void order_contenders(std::vector<Contender>& contenders, const ValueComparison&
   std::ranges::stable_sort(contenders, {}, [&comparison](const Contender& each) {
     return order_of(each.value, comparison.metrics);
   });
-  if (pair_of(contenders[0], contenders[1], comparison.loads).standing(comparison.metrics) ==
-      Standing::kWorse) {
+  if (pair_of(contenders[0], contenders[1], comparison.loads).verdict(comparison.metrics) ==
+      Verdict::kWorse) {
     std::swap(contenders[0], contenders[1]);
   }
 }
@@ -206,7 +201,7 @@ void rank_contenders(const std::vector<Contender>& contenders, ValueComparison& 
           comparison.pairs.emplace_back(pair_of(contenders[a], contenders[b], comparison.loads));
       pair.a = a;
       pair.b = b;
-      ranking.add(a, b, pair.standing(comparison.metrics));
+      ranking.add(a, b, pair.verdict(comparison.metrics));
       comparison.repeats = std::max(comparison.repeats, pair.repeats);
     }
   }
@@ -382,53 +377,49 @@ bool ValuePair::b_fails_more() const {
   }
   return (repeats > 1 && b_failed_more == repeats) ||
          (contrasts.contains(Metric::kFailed) &&
-          contrasts.at(Metric::kFailed).standing() == Standing::kBetter);
+          contrasts.at(Metric::kFailed).verdict() == Verdict::kBetter);
 }
 
 bool ValuePair::a_wins_by_failures() const {
   const auto is_worse = [this](Metric metric) {
     const auto found = contrasts.find(metric);
-    return found != contrasts.end() && found->second.standing() == Standing::kWorse &&
+    return found != contrasts.end() && found->second.verdict() == Verdict::kWorse &&
            std::abs(found->second.change.value() - 1) > kEqualMargin;
   };
-  // Failures never raise a throughput, and only many of them can lower a median.
-  constexpr double kShareThatMovesMedian = 0.1;
-  const bool is_median_fair =
-      std::ranges::all_of(failed.b, [](double share) { return share < kShareThatMovesMedian; });
-  return b_fails_more() && !is_worse(Metric::kAchieved) &&
-         !(is_median_fair && is_worse(Metric::kP50));
+  // Failures never raise a throughput, and a median that they may have lowered is censored.
+  return b_fails_more() && !is_worse(Metric::kAchieved) && !is_worse(Metric::kP50);
 }
 
-bool ValuePair::a_is_flattered() const {
+bool ValuePair::a_may_fail_more() const {
   return a_has_failed || 2 * a_failed_more >= repeats ||
          (contrasts.contains(Metric::kFailed) &&
           contrasts.at(Metric::kFailed).change >= kFailedShareMax);
 }
 
 std::optional<Metric> ValuePair::a_wins_by(const std::vector<Metric>& metrics) const {
-  const auto first_that_is = [&](Standing wanted) {
+  const auto first_that_is = [&](Verdict wanted) {
     return std::ranges::find_if(metrics, [&](Metric metric) {
-      return contrasts.contains(metric) && contrasts.at(metric).standing() == wanted;
+      return contrasts.contains(metric) && contrasts.at(metric).verdict() == wanted;
     });
   };
-  const auto better = first_that_is(Standing::kBetter);
-  const bool wins = better != metrics.end() && first_that_is(Standing::kWorse) == metrics.end();
-  return wins && !a_is_flattered() ? std::optional(*better) : std::nullopt;
+  const auto better = first_that_is(Verdict::kBetter);
+  const bool wins = better != metrics.end() && first_that_is(Verdict::kWorse) == metrics.end();
+  return wins && !a_may_fail_more() ? std::optional(*better) : std::nullopt;
 }
 
-Standing ValuePair::standing(const std::vector<Metric>& metrics) const {
+Verdict ValuePair::verdict(const std::vector<Metric>& metrics) const {
   const ValuePair other = reversed();
   if (a_wins_by_failures() || a_wins_by(metrics)) {
-    return Standing::kBetter;
+    return Verdict::kBetter;
   }
   if (other.a_wins_by_failures() || other.a_wins_by(metrics)) {
-    return Standing::kWorse;
+    return Verdict::kWorse;
   }
   const bool is_equal = std::ranges::all_of(metrics, [&](Metric metric) {
-    return contrasts.contains(metric) && contrasts.at(metric).standing() == Standing::kEqual;
+    return contrasts.contains(metric) && contrasts.at(metric).verdict() == Verdict::kEqual;
   });
-  return is_equal && !a_is_flattered() && !other.a_is_flattered() ? Standing::kEqual
-                                                                  : Standing::kUnresolved;
+  return is_equal && !a_may_fail_more() && !other.a_may_fail_more() ? Verdict::kEqual
+                                                                    : Verdict::kUnresolved;
 }
 
 bool ValueComparison::varies_payload() const {
@@ -457,7 +448,7 @@ std::optional<ValuePair> ValueComparison::pair(std::size_t a, std::size_t b) con
 std::vector<std::size_t> ValueComparison::leaders() const {
   std::vector<std::size_t> found{0};
   for (const ValuePair& each : pairs) {
-    if (each.a == 0 && each.standing(metrics) != Standing::kBetter) {
+    if (each.a == 0 && each.verdict(metrics) != Verdict::kBetter) {
       found.push_back(each.b);
     }
   }

@@ -48,12 +48,13 @@ struct ValuePair {
   [[nodiscard]] bool b_fails_more() const;
   /// That holds, and `a` is not slower in a figure that those failures cannot have improved.
   [[nodiscard]] bool a_wins_by_failures() const;
-  /// Percentiles improve when slow operations fail, so then the figures of `a` prove no advantage.
-  [[nodiscard]] bool a_is_flattered() const;
+  /// Whether `a` has failed, was overloaded more often in half of the repeats, or seems to fail
+  /// more operations. Then it neither wins nor ties, whatever its other metrics say.
+  [[nodiscard]] bool a_may_fail_more() const;
   /// The first of `metrics` in which `a` is better, if it is worse in none.
   [[nodiscard]] std::optional<Metric> a_wins_by(const std::vector<Metric>& metrics) const;
   /// Of `a`: by failures, or else by all of `metrics`.
-  [[nodiscard]] Standing standing(const std::vector<Metric>& metrics) const;
+  [[nodiscard]] Verdict verdict(const std::vector<Metric>& metrics) const;
 };
 
 struct ValueComparison {

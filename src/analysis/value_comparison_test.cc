@@ -17,7 +17,6 @@ namespace {
 
 using Speeds = std::map<std::string, double>;  // By variant.
 using Sweep = std::vector<SweepRow>;
-using MarginIs = MarginResult::Outcome;
 
 constexpr int kSeeds = 400;
 
@@ -73,7 +72,7 @@ TEST(BestValue, IsNeverToWriteNoLog) {
   EXPECT_EQ(winner_of(rows), "durability=memory");
 }
 
-MarginIs outcome_of(const Sweep& rows, double margin) {
+Verdict outcome_of(const Sweep& rows, double margin) {
   return check_margin(rows, {.baseline = "old", .candidate = "new", .margin = margin}).outcome;
 }
 
@@ -93,7 +92,7 @@ TEST(ValueComparison, OrdersValuesAFifthApartAndRarelyEqualOnes) {
 
 TEST(ValueComparison, TheMarginDecidesByTheInterval) {
   for (const bool is_open : {false, true}) {
-    std::map<double, std::map<MarginIs, int>> counts;
+    std::map<double, std::map<Verdict, int>> counts;
     const double at_margin = is_open ? 1000 / 1.1 : 900;
     for (int seed = 0; seed < kSeeds; ++seed) {
       for (const double speed : {700.0, at_margin, 1000.0, 1300.0}) {
@@ -101,12 +100,12 @@ TEST(ValueComparison, TheMarginDecidesByTheInterval) {
         ++counts[speed][outcome_of(noisy_sweep(speeds, seed, is_open), 0.1)];
       }
     }
-    EXPECT_GE(counts[700][MarginIs::kWorse], 0.98 * kSeeds);
-    EXPECT_EQ(counts[700][MarginIs::kWithin], 0);
-    EXPECT_GE(counts[at_margin][MarginIs::kUndecided], 0.92 * kSeeds);
-    EXPECT_EQ(counts[1000][MarginIs::kWorse], 0);
-    EXPECT_GE(counts[1000][MarginIs::kWithin], 0.5 * kSeeds);
-    EXPECT_EQ(counts[1300][MarginIs::kWithin], kSeeds);
+    EXPECT_GE(counts[700][Verdict::kWorse], 0.98 * kSeeds);
+    EXPECT_EQ(counts[700][Verdict::kEqual], 0);
+    EXPECT_GE(counts[at_margin][Verdict::kUnresolved], 0.92 * kSeeds);
+    EXPECT_EQ(counts[1000][Verdict::kWorse], 0);
+    EXPECT_GE(counts[1000][Verdict::kEqual], 0.5 * kSeeds);
+    EXPECT_EQ(counts[1300][Verdict::kEqual], kSeeds);
   }
 }
 
@@ -150,10 +149,10 @@ TEST(ValueComparison, FailingOperationsWinNothing) {
   EXPECT_EQ(winner_of(rows), "new");
   overload_until(3);
   EXPECT_EQ(winner_of(rows), "tie");
-  EXPECT_EQ(outcome_of(rows, 0.1), MarginIs::kUndecided);
+  EXPECT_EQ(outcome_of(rows, 0.1), Verdict::kUnresolved);
   overload_until(6);
   EXPECT_EQ(winner_of(rows), "tie") << "the other has a third of its throughput";
-  EXPECT_EQ(outcome_of(rows, 0.1), MarginIs::kWorse);
+  EXPECT_EQ(outcome_of(rows, 0.1), Verdict::kWorse);
 }
 
 TEST(ValueComparison, AnInvalidRunLosesOnlyItsRepeat) {
@@ -165,8 +164,8 @@ TEST(ValueComparison, AnInvalidRunLosesOnlyItsRepeat) {
   EXPECT_NEAR(*comparison.pairs.at(0).contrasts.at(Metric::kAchieved).change, 2, 0.15);
   EXPECT_EQ(comparison.notes.at(0), "1 run left out: measurement INVALID");
   rows.resize(4);
-  EXPECT_EQ(outcome_of(rows, 0.1), MarginIs::kUndecided);
-  EXPECT_EQ(outcome_of({}, 0.1), MarginIs::kUndecided);
+  EXPECT_EQ(outcome_of(rows, 0.1), Verdict::kUnresolved);
+  EXPECT_EQ(outcome_of({}, 0.1), Verdict::kUnresolved);
 }
 
 TEST(ValueComparison, SeveralLoadsCountAlikeAndABetterMedianNeedsNoWorseTail) {

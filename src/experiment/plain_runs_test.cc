@@ -102,14 +102,14 @@ TEST_F(PlainRuns, ThatScatterLeaveAbUndecided) {
     }
   };
   EXPECT_EQ(conclusion_of(ab().statements).status, kInvalid);
-  EXPECT_EQ(gate().outcome, analysis::MarginResult::Outcome::kUndecided);
+  EXPECT_EQ(gate().outcome, analysis::Verdict::kUnresolved);
 }
 
 TEST_F(PlainRuns, AreNeededForAPass) {
   let_rival({});
   ab();
   std::erase_if(rows_, analysis::is_plain);
-  EXPECT_EQ(gate().outcome, analysis::MarginResult::Outcome::kUndecided);
+  EXPECT_EQ(gate().outcome, analysis::Verdict::kUnresolved);
 }
 
 TEST_F(PlainRuns, KeepAFailureOfTheirOwn) {
@@ -119,7 +119,7 @@ TEST_F(PlainRuns, KeepAFailureOfTheirOwn) {
     }
   };
   EXPECT_NE(conclusion_of(ab().statements).status, kDone);
-  EXPECT_EQ(gate().outcome, analysis::MarginResult::Outcome::kWorse);
+  EXPECT_EQ(gate().outcome, analysis::Verdict::kWorse);
 }
 
 TEST_F(PlainRuns, RankABenchInWhichASystemGainsFromResting) {

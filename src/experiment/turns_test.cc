@@ -11,20 +11,18 @@
 namespace raftperf::experiment {
 namespace {
 
-using analysis::Standing;
-using GateOutcome = analysis::MarginResult::Outcome;
+using analysis::Verdict;
 
 TEST_F(InTurns, AQuickBenchGivesEachVerdictByTheQuotientOfItsThroughputs) {
-  for (const auto& [speed, noise, standing, words] :
-       {std::tuple(1.06, 0.01, Standing::kBetter, "mine completes the most writes: 1.0"),
-        {0.94, 0.01, Standing::kWorse, "libraft completes the most writes: 1.0"},
-        {1.0, 0.005, Standing::kEqual, " are equal within 5 %."},
-        {1.0, 0.15, Standing::kUnresolved, " cannot be told apart."}}) {
+  for (const auto& [speed, noise, verdict, words] :
+       {std::tuple(1.06, 0.01, Verdict::kBetter, "mine completes the most writes: 1.0"),
+        {0.94, 0.01, Verdict::kWorse, "libraft completes the most writes: 1.0"},
+        {1.0, 0.005, Verdict::kEqual, " are equal within 5 %."},
+        {1.0, 0.15, Verdict::kUnresolved, " cannot be told apart."}}) {
     simulate(speed, noise);
     const analysis::Answer answer = bench();
     const std::size_t mine = answer.systems.at(0).label == "mine" ? 0 : 1;
-    EXPECT_EQ(answer.contrast(mine, 1 - mine, analysis::Question::kThroughput).standing(),
-              standing);
+    EXPECT_EQ(answer.contrast(mine, 1 - mine, analysis::Question::kThroughput).verdict(), verdict);
     EXPECT_NE(summary(answer).find(words), std::string::npos) << summary(answer);
     const auto json = to_json(answer);
     EXPECT_DOUBLE_EQ(json["pairs"][0]["max_throughput"]["ratio"].get<double>(),
@@ -54,15 +52,15 @@ TEST_F(InTurns, ThreeRoundsArePairedInAnyOrder) {
 
 TEST_F(InTurns, AnUnsettledSystemLosesOnlyIfItHasStoppedCompiling) {
   bench();
-  const auto standing = [this] {
+  const auto verdict = [this] {
     return to_json(analysis::answer(rows_))["pairs"][0]["max_throughput"]["standing"];
   };
   std::ranges::find(rows_, "mine", &analysis::SweepRow::system)->auto_warmup = "unsettled";
-  EXPECT_EQ(standing(), "better");
+  EXPECT_EQ(verdict(), "better");
   for (analysis::SweepRow& row : rows_) {
     row.rig_reasons = conclude::Codes(row.system == "mine" ? "jit" : "");
   }
-  EXPECT_EQ(standing(), "unresolved");
+  EXPECT_EQ(verdict(), "unresolved");
 }
 
 TEST_F(InTurns, OneDisturbedTrialDoesNotChangeTheClients) {
@@ -177,7 +175,7 @@ TEST_F(InTurns, AbTakesLongOnesIfTwoClustersCannotRunAtOnce) {
   ab();
   EXPECT_EQ(rows_.size(), 12U);
   EXPECT_TRUE(notices_.ends_with(": address in use; continuing with one cluster at a time\n"));
-  EXPECT_EQ(gate().outcome, GateOutcome::kWithin);
+  EXPECT_EQ(gate().outcome, analysis::Verdict::kEqual);
 }
 
 /// The parameter is the code of a failure that the faster side has once. tests/e2e checks that
@@ -242,7 +240,7 @@ TEST_P(FailureInTurns, IsKeptAtAnyMomentOfAb) {
     SCOPED_TRACE(moment);
     plant(moment);
     expect_kept(ab(), {"No regression", "equal"});
-    EXPECT_EQ(gate().outcome, GateOutcome::kWorse);
+    EXPECT_EQ(gate().outcome, analysis::Verdict::kWorse);
   }
 }
 

@@ -378,8 +378,8 @@ TEST(CapacityText, ASystemDoesNotSustainTheMostIfAnotherHasAHigherConfirmedRate)
   EXPECT_TRUE(answer_sentence(analysis::answer(rows))
                   .ends_with("a has the highest estimated limit, but only 9,000/s is confirmed."));
   std::ranges::find(rows, "confirmation", &SweepRow::trial)->p99_ns = 50'000'000;
-  EXPECT_EQ(analysis::answer(rows).contrast(0, 1, Question::kEdge).standing(),
-            analysis::Standing::kUnresolved);
+  EXPECT_EQ(analysis::answer(rows).contrast(0, 1, Question::kEdge).verdict(),
+            analysis::Verdict::kUnresolved);
 }
 
 TEST(CapacityText, ASystemThatHadToKeepItsDisturbedPassesCannotLoseToOneThatDidNot) {

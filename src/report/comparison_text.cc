@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/enum_name.h"
 #include "base/numbers.h"
 #include "base/table.h"
 #include "record/options.h"
@@ -24,6 +25,7 @@ using analysis::Effect;
 using analysis::Effects;
 using analysis::kMetrics;
 using analysis::Metric;
+using analysis::Obstacle;
 using analysis::Verdict;
 
 /// One line, or one for each side where it would be too long.
@@ -69,14 +71,10 @@ std::string head_of(Metric metric) {
              : fmt::format("{} {}", to_string(metric), is_latency(metric) ? "ms" : "%");
 }
 
-/// Its standing; the remarks explain the word that says why it is unresolved.
+/// The verdict, and the word for why it is unresolved, which the remarks explain.
 std::string verdict_text(const Effect& effect) {
-  const std::string reason(to_string(effect.verdict));
-  const std::size_t colon = reason.find(':');
-  return std::string(to_string(standing_of(effect))) +
-         (effect.verdict == Verdict::kMixed ? ": mixed"
-          : colon == std::string::npos      ? ""
-                                            : reason.substr(colon));
+  return std::string(to_string(effect.stated))
+      .append(enum_name(effect.obstacle, {"", ": mixed", ": runs", ": failed", ": none"}));
 }
 
 /// `first` has the row's title and both medians.
@@ -158,28 +156,27 @@ std::string common_text(const std::vector<ComparedPoint>& points,
 
 /// What a reader must know of the words in the last column.
 std::string remarks(const Comparison& comparison) {
-  const auto any = [&](Verdict verdict) {
+  const auto any = [&](Obstacle obstacle) {
     return std::any_of(comparison.points.begin(), comparison.points.end(), [&](const auto& point) {
       return std::any_of(kMetrics.begin(), kMetrics.end(), [&](Metric metric) {
         const Effect& effect = point.effects[static_cast<std::size_t>(metric)];
-        return applies(metric, effect) && effect.verdict == verdict;
+        return applies(metric, effect) && effect.obstacle == obstacle;
       });
     });
   };
   std::string text;
-  if (std::ranges::count(comparison.together, analysis::Standing::kEqual, analysis::standing_of) >
-      0) {
+  if (std::ranges::count(comparison.together, Verdict::kEqual, &Effect::stated) > 0) {
     text += fmt::format("equal: {}, or for failed within 0.1 % of the operations\n", margin_text());
   }
-  if (any(Verdict::kFewRuns)) {
+  if (any(Obstacle::kFewRuns)) {
     const std::size_t needed = analysis::repeats_needed(analysis::kConfidence);
     text += fmt::format("runs: too few for {:.0f} % confidence; use {} of A and {} of B\n",
                         100 * analysis::kConfidence, needed, needed);
   }
-  if (any(Verdict::kFailed)) {
+  if (any(Obstacle::kFailed)) {
     text += "failed: too many operations failed for the percentiles to be comparable\n";
   }
-  if (any(Verdict::kNotMeasured)) {
+  if (any(Obstacle::kNotMeasured)) {
     text += "none: the runs lack this metric\n";
   }
   return text;
@@ -192,7 +189,7 @@ std::string answer(const Effects& effects) {
     if (!applies(kMetrics[i], effects[i])) {
       continue;
     }
-    const std::string verdict(to_string(standing_of(effects[i])));
+    const std::string verdict(to_string(effects[i].stated));
     const std::string metric(to_string(kMetrics[i]));
     const auto group = std::find_if(groups.begin(), groups.end(),
                                     [&](const auto& each) { return each.first == verdict; });
@@ -213,13 +210,12 @@ std::string answer(const Effects& effects) {
 std::string at_single_points(const Comparison& comparison, const std::set<std::string>& keys) {
   std::string text;
   for (std::size_t i = 0; i < comparison.together.size(); ++i) {
-    const Verdict together = comparison.together[i].verdict;
-    if (together == Verdict::kBetter || together == Verdict::kWorse) {
+    if (is_different(comparison.together[i].stated)) {
       continue;
     }
     for (const ComparedPoint& point : comparison.points) {
-      const Verdict verdict = point.effects[i].verdict;
-      if (verdict == Verdict::kBetter || verdict == Verdict::kWorse) {
+      const Verdict verdict = point.effects[i].stated;
+      if (is_different(verdict)) {
         text += fmt::format("{} in {} at {}\n", to_string(verdict), to_string(kMetrics[i]),
                             title_of(point, keys));
       }

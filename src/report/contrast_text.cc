@@ -27,9 +27,9 @@ std::string ratio_text(const analysis::Contrast& contrast) {
 
 std::string margin_text() { return fmt::format("within {:g} %", 100 * analysis::kEqualMargin); }
 
-Cell standing_cell(analysis::Standing standing) {
-  return {std::string(to_string(standing)),
-          standing == analysis::Standing::kUnresolved ? Tone::kQuiet : Tone::kPlain};
+Cell comparison_cell(analysis::Verdict verdict) {
+  return {std::string(to_string(verdict)),
+          verdict == analysis::Verdict::kUnresolved ? Tone::kQuiet : Tone::kPlain};
 }
 
 }  // namespace raftperf::report

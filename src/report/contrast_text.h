@@ -19,6 +19,6 @@ std::string ratio_text(const analysis::Contrast& contrast);
 /// "within 5 %".
 std::string margin_text();
 
-Cell standing_cell(analysis::Standing standing);
+Cell comparison_cell(analysis::Verdict verdict);
 
 }  // namespace raftperf::report

@@ -53,7 +53,7 @@ TEST(CostTable, TwoRunsDecideNothing) {
   ASSERT_TRUE(found) << found.error();
   ASSERT_EQ(found->costs.size(), 3U);
   for (const analysis::CostEffect& cost : found->costs) {
-    EXPECT_EQ(cost.effect.verdict, analysis::Verdict::kFewRuns);
+    EXPECT_EQ(cost.effect.words(), "cannot tell: runs");
   }
 }
 

@@ -19,8 +19,8 @@ namespace {
 using analysis::Answer;
 using analysis::Contrast;
 using analysis::Question;
-using analysis::Standing;
 using analysis::SystemAnswer;
+using analysis::Verdict;
 using Positions = std::vector<std::size_t>;
 
 constexpr std::size_t kAllPairsUpTo = 3;  // Systems.
@@ -48,10 +48,10 @@ std::optional<Lead> lead_in(Question question, const Answer& answer) {
   }
   Lead lead{.first = order.front(), .level = {order.front()}};
   for (const std::size_t other : std::span(order).subspan(1)) {
-    const Standing standing = answer.contrast(lead.first, other, question).standing();
-    (standing == Standing::kBetter ? lead.beaten : lead.level).push_back(other);
+    const Verdict verdict = answer.contrast(lead.first, other, question).verdict();
+    (verdict == Verdict::kBetter ? lead.beaten : lead.level).push_back(other);
     lead.are_equal =
-        lead.are_equal && standing != Standing::kWorse && standing != Standing::kUnresolved;
+        lead.are_equal && verdict != Verdict::kWorse && verdict != Verdict::kUnresolved;
   }
   return lead;
 }
@@ -330,7 +330,7 @@ Table pair_table(const Answer& answer) {
         const Contrast contrast = answer.contrast(order[i], order[j], question);
         table.rows.push_back(
             {answer.systems[order[i]].label + " / " + answer.systems[order[j]].label,
-             ratio_text(contrast), standing_cell(contrast.standing())});
+             ratio_text(contrast), comparison_cell(contrast.verdict())});
       }
     }
   }

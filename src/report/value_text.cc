@@ -59,8 +59,8 @@ std::string winner_text(const ValueComparison& comparison) {
   bool are_equal = true;
   for (const std::size_t i : comparison.leaders()) {
     tied.push_back(values[i].label);
-    are_equal = are_equal && (i == 0 || comparison.pair(0, i)->standing(comparison.metrics) ==
-                                            analysis::Standing::kEqual);
+    are_equal = are_equal && (i == 0 || comparison.pair(0, i)->verdict(comparison.metrics) ==
+                                            analysis::Verdict::kEqual);
   }
   if (tied.size() > 1) {
     return (tied.size() > kTiedNamedMax ? fmt::format("{} values", tied.size()) : listed(tied)) +
@@ -150,7 +150,7 @@ Table values_table(const ValueComparison& comparison) {
     const bool is_ranked = pair && !comparison.varies_payload();
     std::vector<Cell> row{{value.label, Tone::kStrong},
                           value.failed_runs > 0 ? Cell("FAILED", Tone::kBad)
-                          : is_ranked           ? standing_cell(pair->standing(comparison.metrics))
+                          : is_ranked           ? comparison_cell(pair->verdict(comparison.metrics))
                                                 : Cell(comparison.baseline ? "baseline" : "-")};
     for (const Metric metric : shown) {
       row.push_back(figure_cell(value, metric));
@@ -244,7 +244,7 @@ std::string also_worse(const analysis::MarginCheck& check, const analysis::Margi
   std::vector<std::string> parts;
   for (const auto& [metric, ratio] : result.got_worse) {
     if (!result.ratio || metric != result.metric) {
-      const bool has_passed = result.outcome == analysis::MarginResult::Outcome::kWithin;
+      const bool has_passed = result.outcome == analysis::Verdict::kEqual;
       const std::string judged =
           metric == Metric::kP50 && result.metric == Metric::kAchieved ? ", which was not judged"
           : metric == Metric::kP99 && has_passed
@@ -304,17 +304,16 @@ Section values_section(const ValueComparisons& comparisons, const analysis::Answ
 
 conclude::Statement margin_statement(const analysis::MarginCheck& check,
                                      const analysis::MarginResult& result) {
-  using Outcome = analysis::MarginResult::Outcome;
   const std::string claim = fmt::format("more than {:g} % worse than {}",
                                         100 * result.margin.value_or(check.margin), check.baseline);
   const std::string reason =
       margin_reason(result) +
       (result.failed_runs > 0 ? "" : also_worse(check, result) + turn_check_reason(result));
-  if (result.outcome == Outcome::kWorse) {
+  if (result.outcome == analysis::Verdict::kWorse) {
     return conclude::statement("worse_than_margin", fmt::format("REGRESSION: {} is {}: {}",
                                                                 check.candidate, claim, reason));
   }
-  if (result.outcome == Outcome::kWithin) {
+  if (result.outcome == analysis::Verdict::kEqual) {
     const bool is_mixed = is_slower_to_answer(result);
     conclude::Statement within =
         conclude::statement("within_margin", fmt::format("No regression{}: {} is not {}: {}",
