@@ -36,10 +36,10 @@ validate-ratios: libraries := libraft etcd-raft openraft raft-rs hashicorp-raft 
 validate-ratios: folder := $(abspath $(BUILD))/bench-ratios$(if $(filter-out 0,$(QUICK)),-quick)
 validate-ratios:
 	@$(MAKE) --no-print-directory build SYSTEMS='$(libraries)'
-	cmake --build $(BUILD) -j $(JOBS) --target raftperf-turn-lengths
+	cmake --build $(BUILD) -j $(JOBS) --target raftperf-slice-lengths
 	test -e $(folder)/bench/figures.json || { rm -rf $(folder) && $(RAFTPERF) bench $(libraries) --quick \
 	  $(if $(filter-out 0,$(QUICK)),,--warmup auto --measure 1s --within 3m) --out $(folder)/bench; }
-	$(BUILD)/raftperf-turn-lengths $(folder)/bench $(folder)/plain $(if $(filter-out 0,$(QUICK)),1 3s,4 auto) $(libraries)
+	$(BUILD)/raftperf-slice-lengths $(folder)/bench $(folder)/plain $(if $(filter-out 0,$(QUICK)),1 3s,4 auto) $(libraries)
 validate-gate:
 	node bench/gate.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)
 

@@ -13,7 +13,7 @@
 #include "bench/bench.h"
 #include "bench/peer_tools.h"
 #include "engine/run.h"
-#include "host/pause_witness.h"
+#include "host/pause_detector.h"
 #include "host/process.h"
 #include "stub/stub_process.h"
 
@@ -91,8 +91,8 @@ Result<void> print_http_rows(const Load& load) {
   TRY(require_all(rounds));
   std::string label = load.rate > 0 ? grouped(std::to_string(load.rate)) + "/s" : "closed loop";
   for (const Tool& tool : tools) {
-    const auto median = [&](const char* figure, int digits) {
-      return rounds.median(tool.name, figure, digits);
+    const auto median = [&](const char* number, int digits) {
+      return rounds.median(tool.name, number, digits);
     };
     fmt::print("| {} | {} | {} | {} | {} | {} | {} |\n", label, tool.name,
                grouped(median("req/s", 0)), median("cpu us", 1), median("cpu us ratio", 2),
@@ -191,7 +191,7 @@ Result<void> print_witness_table() {
     double without = 0;
     for (int i = 0; i < 2 * kPairsPerBlock; ++i) {
       const bool is_watched = i % 4 == 1 || i % 4 == 2;
-      std::list<cluster::PauseWitness> witnesses;
+      std::list<cluster::PauseDetector> witnesses;
       while (is_watched && witnesses.size() < kWitnesses) {
         witnesses.emplace_back(load::TimePoint{}, cluster::Stops::kIgnore);
         std::this_thread::sleep_for(400us);  // Wakes at one instant would share their interrupt.

@@ -231,10 +231,10 @@ Rounds interleave(const std::vector<Tool>& tools,
         continue;
       }
       first = first.empty() ? *sample : first;
-      for (const auto& [figure, value] : *sample) {
-        rounds.samples[tool.name][figure].push_back(value);
-        if (first[figure] > 0) {
-          rounds.samples[tool.name][figure + " ratio"].push_back(value / first[figure]);
+      for (const auto& [number, value] : *sample) {
+        rounds.samples[tool.name][number].push_back(value);
+        if (first[number] > 0) {
+          rounds.samples[tool.name][number + " ratio"].push_back(value / first[number]);
         }
       }
     }
@@ -242,11 +242,11 @@ Rounds interleave(const std::vector<Tool>& tools,
   return rounds;
 }
 
-std::string Rounds::median(const std::string& tool, const std::string& figure, int digits) const {
-  if (!samples.contains(tool) || !samples.at(tool).contains(figure)) {
+std::string Rounds::median(const std::string& tool, const std::string& number, int digits) const {
+  if (!samples.contains(tool) || !samples.at(tool).contains(number)) {
     return "-";
   }
-  std::vector<double> values = samples.at(tool).at(figure);
+  std::vector<double> values = samples.at(tool).at(number);
   std::sort(values.begin(), values.end());
   return fmt::format("{:.{}f}", values[values.size() / 2], digits);
 }

@@ -47,7 +47,7 @@ struct Rounds {
   std::map<std::string, std::string> problems;                                ///< By tool.
 
   /// "-" if the tool did not report the figure.
-  [[nodiscard]] std::string median(const std::string& tool, const std::string& figure,
+  [[nodiscard]] std::string median(const std::string& tool, const std::string& number,
                                    int digits) const;
 };
 

@@ -103,7 +103,7 @@ TEST(Agreement, CompareASweepAndAMarginGiveTheSameRatiosAndVerdicts) {
       expect_same(effect, pair.contrasts.at(metric));
       seen.insert(effect.verdict());
       if (table.loads == 1) {
-        EXPECT_NEAR(*effect.b, values.values[candidate].figures.at(metric), 1e-6);
+        EXPECT_NEAR(*effect.b, values.values[candidate].metrics.at(metric), 1e-6);
       }
       if (is_latency(metric) || metric == values.metrics.front()) {
         EXPECT_EQ(margin.got_worse.contains(metric), effect.verdict() == Verdict::kWorse);

@@ -25,7 +25,7 @@ namespace {
 using Limit = SystemAnswer::Limit;
 
 /// Whether more than half of the runs are in doubt, and why.
-std::string doubt_of(const Point& point) {
+std::string caveat_of(const Point& point) {
   if (!point.judged) {
     return "not judged";
   }
@@ -135,7 +135,7 @@ SystemAnswer answer_of(const Series& series, const Target& target) {
     system.limit = limit_of(points[above], target);
   }
   system.at = above > 0 ? points[above - 1] : shown_of(points, system.limit);
-  system.doubt = doubt_of(system.at);
+  system.doubt = caveat_of(system.at);
   if (above > 0) {
     system.rate_per_s = system.at.offered_per_s;
   }
@@ -267,8 +267,8 @@ void Answer::add_unmeasured(const std::string& system, const std::string& why) {
 
 Answer answer(const std::vector<SweepRow>& all_rows, const Target& target) {
   const RisingRounds rising = rising_rounds(all_rows);
-  Answer answer{.target = target, .turn_check = check_turns(all_rows)};
-  answer.rising_rounds = answer.turn_check.overrules ? 0 : rising.last;
+  Answer answer{.target = target, .slice_check = check_slices(all_rows)};
+  answer.rising_rounds = answer.slice_check.overrules ? 0 : rising.last;
   const std::vector<SweepRow> rows = deciding_rows(all_rows);
   std::map<Conditions, std::vector<const SweepRow*>> by_conditions;
   std::vector<const SweepRow*> peaks;
@@ -293,7 +293,7 @@ Answer answer(const std::vector<SweepRow>& all_rows, const Target& target) {
                          [&](const SweepRow* row) { return belongs_to(*row, series.conditions); });
     take_search(own, answer, system);
     system.drift = speed_drift(all_rows, series.conditions.system);
-    if (rising.still_rising.contains(series.conditions.system) && !answer.turn_check.overrules) {
+    if (rising.still_rising.contains(series.conditions.system) && !answer.slice_check.overrules) {
       system.is_compiling = true;
       system.throughput_doubt = "SUSPECT: it was still rising in the last rounds";
     }

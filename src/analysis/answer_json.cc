@@ -56,8 +56,8 @@ Json common_json(const SystemAnswer& system) {
             {"p99_us", micros_json(point->p99_ns)},
             {"client_cpu_us", optional_json(point->client_cpu_us)},
             {"rank_range", ranks_json(system, Question::kLatency)}};
-  for (std::size_t i = 0; i < kCostFigures.size(); ++i) {
-    json[std::string(kCostFigures[i].key)] = optional_json(point->costs[i]);
+  for (std::size_t i = 0; i < kCostMetrics.size(); ++i) {
+    json[std::string(kCostMetrics[i].key)] = optional_json(point->costs[i]);
   }
   return json;
 }
@@ -82,10 +82,11 @@ Json curve_json(const SystemAnswer& system) {
 Json other_targets_json(const SystemAnswer& system) {
   Json others = Json::array();
   for (const auto& [target, capacity] : system.other_targets) {
-    const auto& edge = capacity.within_target;
-    others.push_back({{"target", to_json(target)},
-                      {"rate_per_s", edge ? Json(edge->estimate_per_s) : Json(nullptr)},
-                      {"range_per_s", range_json(edge)}});
+    const auto& estimated_limit = capacity.within_target;
+    others.push_back(
+        {{"target", to_json(target)},
+         {"rate_per_s", estimated_limit ? Json(estimated_limit->estimate_per_s) : Json(nullptr)},
+         {"range_per_s", range_json(estimated_limit)}});
   }
   return others;
 }
@@ -207,7 +208,7 @@ Json to_json(const Answer& answer) {
           {"unlike", answer.unlike},
           {"systems", systems},
           {"pairs", pairs_json(answer)},
-          {"turn_check", to_json(answer.turn_check)},
+          {"turn_check", to_json(answer.slice_check)},
           {"rising_rounds", answer.rising_rounds}};
 }
 

@@ -128,52 +128,53 @@ void find_throughput(const Counted& counted, Capacity& capacity) {
     log_sum += std::log(per_s);
   }
   const auto count = static_cast<double>(most.size());
-  PassScatter scatter{.estimate = std::exp(log_sum / count), .without = {}};
+  PassSpread spread{.estimate = std::exp(log_sum / count), .without = {}};
   for (const auto& [pass, per_s] : most) {
-    scatter.without[pass] = std::exp((log_sum - std::log(per_s)) / std::max(1.0, count - 1));
+    spread.without[pass] = std::exp((log_sum - std::log(per_s)) / std::max(1.0, count - 1));
   }
   if (capacity.rounds > 0) {
     std::map<std::uint64_t, TimedRate> rounds;
     for (const Trial& peak : counted.trials) {
       rounds[peak.group] = timed_rate({&peak.row, 1});
     }
-    scatter = pooled(rounds);
+    spread = pooled(rounds);
   }
-  const double factor = scatter.factor();
+  const double factor = spread.factor();
   capacity.throughput =
-      rounded_range(scatter.estimate, scatter.estimate / factor, scatter.estimate * factor);
+      rounded_range(spread.estimate, spread.estimate / factor, spread.estimate * factor);
   capacity.degrades = achieved.size() >= (capacity.rounds > 0 ? kTrendRoundsMin : kPassesMin) &&
                       !counted.is_disturbed && falls_steadily(achieved);
   if (counted.passes == 0 || capacity.rounds > 0) {
-    scatter.without.clear();
+    spread.without.clear();
   }
-  capacity.throughput_scatter = std::move(scatter);
+  capacity.throughput_spread = std::move(spread);
 }
 
 /// The edge without each pass in turn. Like the edge, it is at most the maximum throughput.
-PassScatter edge_scatter(const std::vector<Rung>& rungs, double edge, const Trials& trials,
-                         const Capacity& capacity) {
-  const PassScatter& throughput = capacity.throughput_scatter;
+PassSpread limit_spread(const std::vector<Rung>& rungs, double estimated_limit,
+                        const Trials& trials, const Capacity& capacity) {
+  const PassSpread& throughput = capacity.throughput_spread;
   const bool has_passes = capacity.passes > 0;
-  PassScatter scatter{.estimate = edge, .without = {}};
+  PassSpread spread{.estimate = estimated_limit, .without = {}};
   for (const Trial& trial : trials) {
     if (const std::uint64_t pass = trial.group;
-        !scatter.without.contains(pass) && !(has_passes && trial.pass() == 0)) {
+        !spread.without.contains(pass) && !(has_passes && trial.pass() == 0)) {
       const double most = throughput.without.size() > 1 && throughput.without.contains(pass)
                               ? throughput.without.at(pass)
                               : throughput.estimate;
-      scatter.without[pass] =
-          std::min(edge_of(rungs, pass).value_or(rungs.front().rate_per_s), most);
+      spread.without[pass] =
+          std::min(estimated_limit_of(rungs, pass).value_or(rungs.front().rate_per_s), most);
     }
   }
-  return scatter;
+  return spread;
 }
 
 /// `trials` are sorted by rate. REQUIRES: one passed, and there is a throughput.
-void find_range(const Trials& trials, const std::vector<Rung>& rungs, double edge,
+void find_range(const Trials& trials, const std::vector<Rung>& rungs, double estimated_limit,
                 Capacity& capacity) {
   const Trials passed = only(trials, &Trial::passed);
-  const auto next = std::ranges::upper_bound(passed, rounded_rate(edge), {}, &Trial::rate_per_s);
+  const auto next =
+      std::ranges::upper_bound(passed, rounded_rate(estimated_limit), {}, &Trial::rate_per_s);
   const double passing = (next == passed.begin() ? next : next - 1)->rate_per_s;
   capacity.passing_per_s = passing;
   const Trials failed = only(trials, [](const Trial& each) { return !each.passed(); });
@@ -182,10 +183,11 @@ void find_range(const Trials& trials, const std::vector<Rung>& rungs, double edg
     capacity.within_target = rounded_range(passing, passing, passing);
     return;
   }
-  PassScatter scatter = edge_scatter(rungs, edge, trials, capacity);
-  const double factor = scatter.factor();
-  double low = edge / factor;
-  double high = std::min(edge * factor, std::max(edge, capacity.throughput->high_per_s));
+  PassSpread spread = limit_spread(rungs, estimated_limit, trials, capacity);
+  const double factor = spread.factor();
+  double low = estimated_limit / factor;
+  double high = std::min(estimated_limit * factor,
+                         std::max(estimated_limit, capacity.throughput->high_per_s));
   const bool all_agree =
       next == passed.end() && (failing == failed.begin() || (failing - 1)->rate_per_s < passing);
   capacity.is_between = all_agree || !failing->is(Purpose::kLadder) || capacity.passes < 2;
@@ -193,13 +195,13 @@ void find_range(const Trials& trials, const std::vector<Rung>& rungs, double edg
     low = std::min(low, passing);
     high = std::max(high, std::min(failing->rate_per_s, capacity.throughput->high_per_s));
   } else {
-    capacity.edge_scatter = std::move(scatter);
+    capacity.limit_spread = std::move(spread);
   }
   if (capacity.passes < 2) {  // Single trials: as far as their outcomes overlap.
     low = std::min(low, failed.front().rate_per_s);
     high = std::max(high, passed.back().rate_per_s);
   }
-  capacity.within_target = rounded_range(edge, low, high);
+  capacity.within_target = rounded_range(estimated_limit, low, high);
 }
 
 /// The limit and the rate to plan with, from continuous runs. `runs` are sorted by rate.
@@ -241,7 +243,7 @@ void find_limit(const Trials& runs, Capacity& capacity) {
 /// The same from the short trials and the long runs of a release up to 0.8.
 void find_stored_limit(const Trials& trials, const Trials& long_runs, Capacity& capacity) {
   const std::vector<Rung> rungs = rungs_of(trials);
-  if (const auto crossing = edge_of(rungs); crossing && capacity.throughput) {
+  if (const auto crossing = estimated_limit_of(rungs); crossing && capacity.throughput) {
     find_range(trials, rungs, std::min(*crossing, capacity.throughput->estimate_per_s), capacity);
   }
   capacity.held = capacity.within_target ? held_rate(long_runs) : std::nullopt;

@@ -12,7 +12,7 @@
 
 #include "analysis/confirmation.h"
 #include "analysis/limit_fit.h"
-#include "analysis/pass_scatter.h"
+#include "analysis/pass_spread.h"
 #include "analysis/target.h"
 
 namespace raftperf::analysis {
@@ -39,8 +39,8 @@ struct Capacity {
   std::optional<RateRange> throughput;  ///< At any latency. None: nothing succeeded.
   Bound throughput_bound = Bound::kUntried;
   // For pairs. They have no passes if the ranges have another source.
-  PassScatter edge_scatter{};
-  PassScatter throughput_scatter{};
+  PassSpread limit_spread{};
+  PassSpread throughput_spread{};
   // The trials next to the estimate.
   std::optional<double> passing_per_s;
   std::optional<double> failing_per_s;

@@ -62,11 +62,11 @@ Effects effects_at(const PointRuns& point, Pairing pairing);
 Effects effects_over(const std::vector<PointRuns>& points, const std::vector<Effects>& at_points,
                      Pairing pairing);
 
-struct CostFigure;
+struct CostMetric;
 
 /// What became of a cost. It explains the other effects, and counts for no verdict.
 struct CostEffect {
-  const CostFigure* figure = nullptr;  ///< One of `kCostFigures`.
+  const CostMetric* figure = nullptr;  ///< One of `kCostMetrics`.
   Effect effect;
 };
 

@@ -21,11 +21,11 @@ bool can_confirm(const SweepRow& row) {
 
 std::optional<HeldRate> planned_rate(std::span<const Trial> runs, double rate_per_s) {
   HeldRate held{.runs = 0};
-  const Trial* witness = nullptr;
+  const Trial* detector = nullptr;
   double cycles = 0;
   for (const Trial& run : runs) {
-    if (run.passed() && (witness == nullptr || witness->rate_per_s < rate_per_s)) {
-      witness = &run;
+    if (run.passed() && (detector == nullptr || detector->rate_per_s < rate_per_s)) {
+      detector = &run;
     }
     if (run.pass() > 0) {
       ++held.runs;
@@ -33,11 +33,11 @@ std::optional<HeldRate> planned_rate(std::span<const Trial> runs, double rate_pe
       cycles += run.measure_s() / snapshot_cycle_s(*run.row, run.rate_per_s).value_or(HUGE_VAL);
     }
   }
-  if (witness == nullptr || held.runs < kPassesMin || held.measure_s < kConfirmationMinS) {
+  if (detector == nullptr || held.runs < kPassesMin || held.measure_s < kConfirmationMinS) {
     return std::nullopt;
   }
-  const SweepRow& row = *witness->row;
-  held.rate_per_s = rounded_rate(std::min(rate_per_s, witness->rate_per_s));
+  const SweepRow& row = *detector->row;
+  held.rate_per_s = rounded_rate(std::min(rate_per_s, detector->rate_per_s));
   held.max_inflight = row.max_inflight;
   held.folder = row.folder;
   held.command =

@@ -51,9 +51,9 @@ Contrast paired_at(const Samples& rounds, Metric metric, double confidence) {
 Samples by_round(const Rounds& a, const Rounds& b, Metric metric) {
   Samples samples;
   for (const auto& [round, of_a] : a) {
-    const std::optional<double> own = figure_of(of_a, metric);
+    const std::optional<double> own = metric_of(of_a, metric);
     const std::optional<double> other =
-        b.contains(round) ? figure_of(b.at(round), metric) : std::nullopt;
+        b.contains(round) ? metric_of(b.at(round), metric) : std::nullopt;
     if (own && other) {
       samples.a.push_back(*own);
       samples.b.push_back(*other);
@@ -82,11 +82,11 @@ Rounds side_rounds(const std::vector<PointRuns>& points,
   return rounds_of(runs);
 }
 
-std::vector<double> known_figures(const std::vector<const SweepRow*>& rows, Metric metric) {
+std::vector<double> known_metrics(const std::vector<const SweepRow*>& rows, Metric metric) {
   std::vector<double> figures;
   for (const SweepRow* row : rows) {
-    if (const auto figure = figure_of(*row, metric)) {
-      figures.push_back(*figure);
+    if (const auto number = metric_of(*row, metric)) {
+      figures.push_back(*number);
     }
   }
   return figures;
@@ -119,7 +119,7 @@ Contrast contrast_over(const std::vector<PointRuns>& points, Metric metric, Pair
   std::vector<Samples> samples;
   samples.reserve(points.size());
   for (const PointRuns& point : points) {
-    samples.push_back({.a = known_figures(point.a, metric), .b = known_figures(point.b, metric)});
+    samples.push_back({.a = known_metrics(point.a, metric), .b = known_metrics(point.b, metric)});
   }
   return unpaired_contrast(std::move(samples), metric);
 }
@@ -190,21 +190,21 @@ Rounds rounds_of(const std::vector<std::vector<const SweepRow*>>& points) {
   return rounds;
 }
 
-std::optional<double> figure_of(std::span<const SweepRow* const> round, Metric metric) {
+std::optional<double> metric_of(std::span<const SweepRow* const> round, Metric metric) {
   const double weight = 1 / static_cast<double>(round.size());
   double mean = off_scale(0, metric);
   for (const SweepRow* row : round) {
-    const auto figure = figure_of(*row, metric);
-    if (!figure) {
+    const auto number = metric_of(*row, metric);
+    if (!number) {
       return std::nullopt;
     }
-    mean = metric == Metric::kFailed ? mean + *figure * weight : mean * std::pow(*figure, weight);
+    mean = metric == Metric::kFailed ? mean + *number * weight : mean * std::pow(*number, weight);
   }
   return mean;
 }
 
 TimedRate timed_rate(std::span<const SweepRow* const> round) {
-  TimedRate rate{.per_s = figure_of(round, Metric::kAchieved).value_or(0), .seconds = 0};
+  TimedRate rate{.per_s = metric_of(round, Metric::kAchieved).value_or(0), .seconds = 0};
   for (const SweepRow* row : round) {
     rate.seconds += row->measure_s > 0 ? row->measure_s.value_or(1) : 1;
   }
@@ -216,7 +216,7 @@ std::optional<double> value_of_side(const std::vector<std::span<const SweepRow* 
   std::vector<double> values;
   std::map<std::uint64_t, TimedRate> rates;
   for (const auto& round : rounds) {
-    if (const auto value = figure_of(round, metric)) {
+    if (const auto value = metric_of(round, metric)) {
       values.push_back(*value);
     }
     rates.emplace(rates.size(), timed_rate(round));

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "analysis/metric.h"
-#include "analysis/pass_scatter.h"
+#include "analysis/pass_spread.h"
 #include "analysis/shift.h"
 
 namespace raftperf::analysis {
@@ -79,7 +79,7 @@ Rounds rounds_of(const std::vector<std::vector<const SweepRow*>>& points);
 
 /// The geometric mean over the runs of a round, so that each point counts alike; of `failed` the
 /// arithmetic mean. None if a run lacks the figure.
-std::optional<double> figure_of(std::span<const SweepRow* const> round, Metric metric);
+std::optional<double> metric_of(std::span<const SweepRow* const> round, Metric metric);
 
 /// The throughput of a round, with the time that its runs measured; 0/s if a run lacks it.
 TimedRate timed_rate(std::span<const SweepRow* const> round);
@@ -112,11 +112,11 @@ struct RankRange {
 /// Ranks from the standings of pairs.
 class Ranking {
  public:
-  explicit Ranking(std::size_t contenders) : ranges_(contenders, {1, contenders}) {}
+  explicit Ranking(std::size_t sides) : ranges_(sides, {1, sides}) {}
 
   /// `verdict` is that of `first` against `second`. REQUIRES: each pair once.
   void add(std::size_t first, std::size_t second, Verdict verdict);
-  [[nodiscard]] RankRange of(std::size_t contender) const { return ranges_.at(contender); }
+  [[nodiscard]] RankRange of(std::size_t side) const { return ranges_.at(side); }
 
  private:
   std::vector<RankRange> ranges_;

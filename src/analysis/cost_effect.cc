@@ -3,16 +3,16 @@
 
 #include <algorithm>
 
-#include "analysis/cost_figures.h"
+#include "analysis/cost_metrics.h"
 
 namespace raftperf::analysis {
 namespace {
 
 std::vector<double> known_values(const std::vector<const SweepRow*>& rows,
-                                 const CostFigure& figure) {
+                                 const CostMetric& cost_metric) {
   std::vector<double> values;
   for (const SweepRow* row : rows) {
-    if (const auto value = figure.of(*row)) {
+    if (const auto value = cost_metric.of(*row)) {
       values.push_back(*value);
     }
   }
@@ -40,8 +40,8 @@ Effect effect_without_ratio(const std::vector<Samples>& points, bool more_is_bet
   return effect;
 }
 
-Effect cost_effect(const std::vector<Samples>& points, const CostFigure& figure) {
-  const bool more_is_better = figure.quantity == CostFigure::Quantity::kEntriesPerSync;
+Effect cost_effect(const std::vector<Samples>& points, const CostMetric& cost_metric) {
+  const bool more_is_better = cost_metric.quantity == CostMetric::Quantity::kEntriesPerSync;
   return all_values(points, [](double value) { return value > 0; })
              ? effect_from(
                    unpaired_contrast(points, more_is_better ? Metric::kAchieved : Metric::kP50))
@@ -52,26 +52,27 @@ Effect cost_effect(const std::vector<Samples>& points, const CostFigure& figure)
 
 std::vector<CostEffect> cost_effects(const std::vector<PointRuns>& points) {
   std::vector<CostEffect> effects;
-  for (const CostFigure& figure : kCostFigures) {
+  for (const CostMetric& cost_metric : kCostMetrics) {
     std::vector<Samples> samples;
     std::vector<Verdict> verdicts;
     for (const PointRuns& point : points) {
-      Samples both{.a = known_values(point.a, figure), .b = known_values(point.b, figure)};
+      Samples both{.a = known_values(point.a, cost_metric),
+                   .b = known_values(point.b, cost_metric)};
       if (!both.a.empty() && !both.b.empty()) {
-        verdicts.push_back(cost_effect({both}, figure).stated);
+        verdicts.push_back(cost_effect({both}, cost_metric).stated);
         samples.push_back(std::move(both));
       }
     }
     if (all_values(samples, [](double value) { return value == 0; })) {
       continue;
     }
-    Effect effect = cost_effect(samples, figure);
+    Effect effect = cost_effect(samples, cost_metric);
     if (points.size() == 1) {
       effect.a = median(samples.front().a);
       effect.b = median(samples.front().b);
     }
     effect.weigh_points(verdicts);
-    effects.push_back({.figure = &figure, .effect = effect});
+    effects.push_back({.figure = &cost_metric, .effect = effect});
   }
   return effects;
 }

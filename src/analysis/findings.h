@@ -13,10 +13,10 @@
 
 #include "analysis/capacity.h"
 #include "analysis/comfort_zone.h"
+#include "analysis/configuration_labels.h"
 #include "analysis/contrast.h"
 #include "analysis/latency_tail.h"
-#include "analysis/set_up_labels.h"
-#include "analysis/turn_check.h"
+#include "analysis/slice_check.h"
 #include "conclude/conclusion.h"
 #include "record/sweep_row.h"
 
@@ -227,7 +227,7 @@ struct Answer {
   std::vector<SystemPair> pairs{};    ///< In the order of `a`, then `b`.
   std::set<double> compared_per_s{};  ///< The rates behind `Question::kLatency`.
   bool has_reads = false;
-  TurnCheck turn_check{};
+  SliceCheck slice_check{};
   std::uint64_t rising_rounds = 0;  ///< The first ones, which do not count.
 
   /// Whether a headline may give the system's figures. Beside others, one that failed is left out.

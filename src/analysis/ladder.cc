@@ -70,7 +70,8 @@ std::vector<Rung> rungs_of(std::span<const Trial> trials) {
   return rungs;
 }
 
-std::optional<double> edge_of(std::span<const Rung> rungs, std::optional<std::uint64_t> without) {
+std::optional<double> estimated_limit_of(std::span<const Rung> rungs,
+                                         std::optional<std::uint64_t> without) {
   const std::vector<Pool> pools = rising_pools(rungs, without);
   const auto above = std::ranges::upper_bound(pools, 1.0, {}, &Pool::excess);
   if (above == pools.begin()) {

@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "analysis/pass_scatter.h"
+#include "analysis/pass_spread.h"
 #include "analysis/trial.h"
 
 namespace raftperf::analysis {
@@ -27,7 +27,7 @@ std::vector<Rung> rungs_of(std::span<const Trial> trials);
 
 /// The rate at which the merged excess crosses 1, or the highest rate if it stays below. None if it
 /// is above 1 from the start. The trials of the group `without` do not count.
-std::optional<double> edge_of(std::span<const Rung> rungs,
-                              std::optional<std::uint64_t> without = std::nullopt);
+std::optional<double> estimated_limit_of(std::span<const Rung> rungs,
+                                         std::optional<std::uint64_t> without = std::nullopt);
 
 }  // namespace raftperf::analysis

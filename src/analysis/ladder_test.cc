@@ -49,9 +49,9 @@ TEST(MergedRungs, ConfirmNoRateHoweverCleanTheyAre) {
   EXPECT_FALSE(found.held);
 }
 
-TEST(PassScatter, ASharedDriftWidensEachIntervalButNotThatOfTheRatio) {
-  const PassScatter a{.estimate = 200, .without = {{1, 180}, {2, 200}, {3, 220}}};
-  const PassScatter b{.estimate = 100, .without = {{1, 90}, {2, 100}, {3, 110}}};
+TEST(PassSpread, ASharedDriftWidensEachIntervalButNotThatOfTheRatio) {
+  const PassSpread a{.estimate = 200, .without = {{1, 180}, {2, 200}, {3, 220}}};
+  const PassSpread b{.estimate = 100, .without = {{1, 90}, {2, 100}, {3, 110}}};
   EXPECT_NEAR(a.factor(), std::exp(2.920 * 0.1004 * 2 / std::sqrt(3)), 0.005);
   EXPECT_NEAR(paired_contrast(pseudo_values(b, a), Metric::kAchieved).interval->low, 2, 1e-9);
 }

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "analysis/pass_scatter.h"
+#include "analysis/pass_spread.h"
 
 namespace raftperf::analysis {
 

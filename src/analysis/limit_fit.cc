@@ -6,7 +6,7 @@
 #include <cmath>
 #include <vector>
 
-#include "analysis/pass_scatter.h"
+#include "analysis/pass_spread.h"
 
 namespace raftperf::analysis {
 namespace {

@@ -113,9 +113,9 @@ MarginResult check_margin(const std::vector<SweepRow>& rows, const MarginCheck& 
       break;
     }
   }
-  result.turn_check = check_turns(rows, check.margin);
-  if (!result.turn_check.is_settled() &&
-      (result.outcome == Verdict::kEqual || !result.turn_check.contradictions.empty())) {
+  result.slice_check = check_slices(rows, check.margin);
+  if (!result.slice_check.is_settled() &&
+      (result.outcome == Verdict::kEqual || !result.slice_check.contradictions.empty())) {
     result.outcome = Verdict::kUnresolved;
   }
   std::set<std::string> of_candidate;

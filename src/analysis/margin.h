@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "analysis/turn_check.h"
+#include "analysis/slice_check.h"
 #include "analysis/value_comparison.h"
 
 namespace raftperf::analysis {
@@ -45,7 +45,7 @@ struct MarginResult {
   bool fails_more = false;      ///< Likewise.
   std::size_t failed_runs = 0;  ///< In which the candidate failed or violated safety.
   std::size_t failed_runs_baseline = 0;
-  TurnCheck turn_check{};
+  SliceCheck slice_check{};
 };
 
 /// Worse if the whole interval of one judged figure is beyond its margin. Within only if the

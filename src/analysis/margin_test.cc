@@ -173,10 +173,10 @@ TEST(Gate, AWorseCandidateNeverTurnsAFailureIntoAPass) {
       continue;
     }
     ++failed;
-    for (double Build::*figure : {&Build::per_s, &Build::p50_ns, &Build::p99_ns, &Build::failed}) {
+    for (double Build::*number : {&Build::per_s, &Build::p50_ns, &Build::p99_ns, &Build::failed}) {
       Build worse = candidate;
-      worse.*figure = figure == &Build::per_s ? worse.per_s / (1 + up_to(1))
-                                              : worse.*figure * (1 + up_to(1)) + up_to(0.01);
+      worse.*number = number == &Build::per_s ? worse.per_s / (1 + up_to(1))
+                                              : worse.*number * (1 + up_to(1)) + up_to(0.01);
       EXPECT_FALSE(passes(worse)) << seed;
     }
   }

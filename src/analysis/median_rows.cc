@@ -6,8 +6,8 @@
 #include <tuple>
 
 #include "analysis/comparison.h"
+#include "analysis/slice_check.h"
 #include "analysis/trial.h"
-#include "analysis/turn_check.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -15,14 +15,14 @@ namespace {
 using Rows = std::vector<const SweepRow*>;
 
 template <typename T>
-void take_median(const Rows& repeats, std::optional<T> SweepRow::*figure, SweepRow& joined) {
+void take_median(const Rows& repeats, std::optional<T> SweepRow::*number, SweepRow& joined) {
   std::vector<double> values;
   for (const SweepRow* row : repeats) {
-    if (const std::optional<T>& value = row->*figure) {
+    if (const std::optional<T>& value = row->*number) {
       values.push_back(static_cast<double>(*value));
     }
   }
-  joined.*figure =
+  joined.*number =
       values.empty() ? std::nullopt : std::optional(static_cast<T>(median(std::move(values))));
 }
 
@@ -37,10 +37,10 @@ const SweepRow& most_usual(const Rows& repeats, Status SweepRow::*verdict) {
 SweepRow joined(const Rows& repeats) {
   SweepRow row = most_usual(repeats, &SweepRow::rig);
   row.load = most_usual(repeats, &SweepRow::load).load;
-  for (const auto figure :
+  for (const auto number :
        {&SweepRow::p50_ns, &SweepRow::p99_ns, &SweepRow::p99_99_ns, &SweepRow::max_ns,
         &SweepRow::lag_p50_ns, &SweepRow::lag_p99_ns, &SweepRow::lag_max_ns}) {
-    take_median(repeats, figure, row);
+    take_median(repeats, number, row);
   }
   take_median(repeats, &SweepRow::dropped, row);
   take_median(repeats, &SweepRow::scheduled, row);

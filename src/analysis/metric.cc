@@ -44,7 +44,7 @@ std::optional<double> failed_share(const SweepRow& row, Metric metric) {
   return due && failed ? std::optional(static_cast<double>(*failed) / *due) : std::nullopt;
 }
 
-std::optional<double> figure_of(const SweepRow& row, Metric metric) {
+std::optional<double> metric_of(const SweepRow& row, Metric metric) {
   switch (metric) {
     case Metric::kP50:
       return positive(row.p50_ns);

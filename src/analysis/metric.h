@@ -38,7 +38,7 @@ std::optional<std::uint64_t> failed_operations(const SweepRow& row);
 std::optional<double> failed_share(const SweepRow& row, Metric metric = Metric::kFailed);
 
 /// Latencies are in ns. None: the row has none, or for a ratio none above 0.
-std::optional<double> figure_of(const SweepRow& row, Metric metric);
+std::optional<double> metric_of(const SweepRow& row, Metric metric);
 
 /// "p50", "p99", "achieved", "failed", "reads p50", ...
 std::string_view to_string(Metric metric) noexcept;

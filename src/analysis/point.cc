@@ -41,8 +41,8 @@ Point point_of(const SweepRow& row) {
               .own_share_p99 = own_share(row.service_p99_ns, row.p99_ns),
               .runs = 1,
               .judged = row.rig != RigStatus::kNone};
-  std::ranges::transform(kCostFigures, point.costs.begin(),
-                         [&](const CostFigure& figure) { return figure.of(row); });
+  std::ranges::transform(kCostMetrics, point.costs.begin(),
+                         [&](const CostMetric& figure) { return figure.of(row); });
   if (row.rig == RigStatus::kSuspect) {
     point.suspect = 1;
     point.doubts = reasons_of(row);

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "analysis/cost_figures.h"
+#include "analysis/cost_metrics.h"
 #include "analysis/target.h"
 
 namespace raftperf::analysis {

@@ -6,7 +6,7 @@
 #include <map>
 #include <vector>
 
-#include "analysis/pass_scatter.h"
+#include "analysis/pass_spread.h"
 #include "analysis/trial.h"
 
 namespace raftperf::analysis {
@@ -43,8 +43,8 @@ std::map<std::string, LogRates> relative_jvms(std::span<const SweepRow> rows) {
       }
     }
     for (auto& [round, log_rate] : own) {
-      for (const LogRates* witness : witnesses) {
-        log_rate -= witness->at(round) / static_cast<double>(witnesses.size());
+      for (const LogRates* detector : witnesses) {
+        log_rate -= detector->at(round) / static_cast<double>(witnesses.size());
       }
     }
   }

@@ -179,14 +179,14 @@ void take_timings(const Rows& faulted, FaultScore& score) {
 /// A violation counts in any run, but only runs with the fault can show that it was survived.
 void take_safety(const Rows& all, const Rows& faulted, FaultScore& score) {
   const auto violated = std::ranges::find_if(all, &SweepRow::is_violation);
-  const auto doubtful = std::ranges::find_if(
+  const auto questionable = std::ranges::find_if(
       faulted, [](const SweepRow* row) { return row->safety != SafetyStatus::kOk; });
   if (violated == all.end() && faulted.empty()) {
     return;
   }
-  const SweepRow* worst = violated != all.end()       ? *violated
-                          : doubtful != faulted.end() ? *doubtful
-                                                      : faulted.front();
+  const SweepRow* worst = violated != all.end()           ? *violated
+                          : questionable != faulted.end() ? *questionable
+                                                          : faulted.front();
   score.safety = worst->safety;
   score.safety_detail = worst->safety_detail;
   score.not_checked = worst->not_checked;

@@ -9,7 +9,7 @@
 #include <map>
 
 #include "analysis/ladder.h"
-#include "analysis/scatter_cause.h"
+#include "analysis/spread_cause.h"
 #include "kubernetes/record/sizing.h"
 
 namespace raftperf::analysis {
@@ -27,18 +27,18 @@ std::string finding_of(std::vector<Trial> trials, const std::vector<Trial>& long
     return "";
   }
   trials.insert(trials.end(), long_runs.begin(), long_runs.end());
-  const ScatterCause cause = scatter_cause(trials, capacity);
-  return cause.source == ScatterCause::Source::kOwnStalls     ? cause.finding
-         : capacity.within_target && long_runs.empty()        ? ""
-         : cause.source == ScatterCause::Source::kUnexplained ? "search_scatter"
-                                                              : "search_no_hold";
+  const SpreadCause cause = spread_cause(trials, capacity);
+  return cause.source == SpreadCause::Source::kOwnStalls     ? cause.finding
+         : capacity.within_target && long_runs.empty()       ? ""
+         : cause.source == SpreadCause::Source::kUnexplained ? "search_scatter"
+                                                             : "search_no_hold";
 }
 
 bool is_on_curve(const Trial& trial) {
   return trial.is(Purpose::kSteady) || trial.is(Purpose::kLadder);
 }
 
-std::vector<Trial> next_to_edge(std::vector<Trial> trials, const Capacity& capacity) {
+std::vector<Trial> next_to_limit(std::vector<Trial> trials, const Capacity& capacity) {
   std::erase_if(trials, [&capacity](const Trial& each) {
     return each.rate_per_s != capacity.passing_per_s &&
            !capacity.limiting_per_s.contains(each.rate_per_s);
@@ -47,7 +47,7 @@ std::vector<Trial> next_to_edge(std::vector<Trial> trials, const Capacity& capac
 }
 
 /// What most of the trials have against them.
-std::string doubt_of(const std::vector<Trial>& trials) {
+std::string caveat_of(const std::vector<Trial>& trials) {
   int balance = 0;
   std::set<std::string> reasons;
   for (const Trial& trial : trials) {
@@ -59,14 +59,14 @@ std::string doubt_of(const std::vector<Trial>& trials) {
 }
 
 /// A finding about the system itself is a result; any other is a doubt about the measurement.
-void take_doubts(const std::string& finding, const std::vector<Trial>& nearest,
-                 SystemAnswer& system) {
-  const bool is_doubt =
+void take_caveats(const std::string& finding, const std::vector<Trial>& nearest,
+                  SystemAnswer& system) {
+  const bool is_caveat =
       !finding.empty() && conclude::definition_of(finding).effect == conclude::Effect::kSuspect;
-  system.doubt = is_doubt ? "" : doubt_of(nearest);
+  system.doubt = is_caveat ? "" : caveat_of(nearest);
   if (system.capacity->is_throughput_only()) {
     system.doubt = "SUSPECT: only the throughput was repeated";
-  } else if (is_doubt) {
+  } else if (is_caveat) {
     system.add_doubt(finding);
   } else {
     system.varies_by = finding;
@@ -208,16 +208,16 @@ void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
   system.missed_per_s = capacity.failing_per_s;
   system.missed.clear();
   system.missed_below_per_s.clear();
-  const std::vector<Trial> nearest = next_to_edge(trials, capacity);
+  const std::vector<Trial> nearest = next_to_limit(trials, capacity);
   system.stalled_share = stalled_share_of(nearest);
   const std::vector<Trial> peaks = counted_peaks(searched).trials;
-  system.throughput_doubt = doubt_of(peaks);
+  system.throughput_doubt = caveat_of(peaks);
   system.is_compiling =
       2 * std::ranges::count_if(
               peaks, [](const Trial& each) { return each.row->rig_reasons.has("jit"); }) >
       std::ssize(peaks);
   const std::vector<Trial> long_runs = confirmation_runs(searched, answer.target);
-  take_doubts(finding_of(trials, long_runs, capacity), nearest, system);
+  take_caveats(finding_of(trials, long_runs, capacity), nearest, system);
   std::vector<const SweepRow*> common;
   // Saturated trials too: they have the largest batches, and so the lowest cost.
   for (const std::vector<Trial>* some : {&trials, &peaks}) {

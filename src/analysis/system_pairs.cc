@@ -12,7 +12,7 @@ namespace {
 
 using Runs = std::vector<const SweepRow*>;
 
-constexpr std::size_t kTurnsMin = 3;
+constexpr std::size_t kAlternationsMin = 3;
 
 /// Which question a trial serves. Up to release 0.4 the passes gave the throughput too.
 Question question_of(const SweepRow& row) {
@@ -22,7 +22,7 @@ Question question_of(const SweepRow& row) {
 }
 
 /// The trials of two systems for one question.
-struct Turns {
+struct PairRuns {
   PointRuns runs;  ///< `b` has those of the first system, so that a contrast is first / second.
   /// The machine changed hands between the two often enough for a drift to affect both.
   bool interleaved = false;
@@ -44,11 +44,11 @@ RunsByQuestion trials_of(const std::vector<SweepRow>& rows, const SystemAnswer& 
   return trials;
 }
 
-Turns turns_of(RunsByQuestion& first, RunsByQuestion& second, Question question) {
+PairRuns pair_runs_of(RunsByQuestion& first, RunsByQuestion& second, Question question) {
   const Runs& of_first = first[question];
   Runs both;
   std::ranges::set_union(of_first, second[question], std::back_inserter(both));
-  Turns turns;
+  PairRuns turns;
   std::size_t changes = 0;
   const Runs* last = nullptr;
   for (const SweepRow* row : both) {
@@ -60,15 +60,15 @@ Turns turns_of(RunsByQuestion& first, RunsByQuestion& second, Question question)
   }
   // In shuffled rounds, one system may end a round and begin the next.
   const std::size_t rounds = std::min(turns.runs.a.size(), turns.runs.b.size());
-  turns.interleaved = changes >= 2 * kTurnsMin ||
+  turns.interleaved = changes >= 2 * kAlternationsMin ||
                       (question == Question::kThroughput && rounds > 1 && changes > rounds);
   return turns;
 }
 
 /// Of a figure that all passes give together. Without turns, its range is the only measure of the
 /// machine's drift.
-Contrast by_passes(const RateRange& first, const PassScatter& of_first, const RateRange& second,
-                   const PassScatter& of_second, bool interleaved) {
+Contrast by_passes(const RateRange& first, const PassSpread& of_first, const RateRange& second,
+                   const PassSpread& of_second, bool interleaved) {
   if (interleaved && std::min(of_first.without.size(), of_second.without.size()) >= kPassesMin) {
     return paired_contrast(pseudo_values(of_second, of_first), Metric::kAchieved);
   }
@@ -113,7 +113,7 @@ Contrast opened(Contrast contrast, const SystemAnswer& first, const SystemAnswer
 }
 
 /// Whether neither left out disturbed passes that the other had to keep.
-bool share_passes(const SystemAnswer& first, const SystemAnswer& second, const Turns& turns) {
+bool share_passes(const SystemAnswer& first, const SystemAnswer& second, const PairRuns& turns) {
   return turns.interleaved && first.capacity->left_out == 0 && second.capacity->left_out == 0;
 }
 
@@ -133,7 +133,8 @@ Contrast checked(Contrast contrast, const Capacity& a, const Capacity& b) {
   return contrast;
 }
 
-Contrast edge_contrast(const SystemAnswer& first, const SystemAnswer& second, const Turns& turns) {
+Contrast limit_contrast(const SystemAnswer& first, const SystemAnswer& second,
+                        const PairRuns& turns) {
   const Capacity& a = *first.capacity;
   const Capacity& b = *second.capacity;
   if (!a.confirmed || !b.confirmed || !a.within_target) {
@@ -146,14 +147,14 @@ Contrast edge_contrast(const SystemAnswer& first, const SystemAnswer& second, co
   const Contrast contrast =
       a.is_continuous && b.within_target && turns.interleaved
           ? by_intervals(*a.within_target, *b.within_target)
-          : checked(by_passes(*a.within_target, a.edge_scatter, b.within_target.value_or(none),
-                              b.edge_scatter, turns.interleaved),
+          : checked(by_passes(*a.within_target, a.limit_spread, b.within_target.value_or(none),
+                              b.limit_spread, turns.interleaved),
                     a, b);
   return opened(contrast, first, second, &Capacity::bound, share_passes(first, second, turns));
 }
 
 Contrast throughput_contrast(const SystemAnswer& first, const SystemAnswer& second,
-                             const Turns& rounds, const Turns& passes) {
+                             const PairRuns& rounds, const PairRuns& passes) {
   const Capacity& a = *first.capacity;
   const Capacity& b = *second.capacity;
   if (!a.throughput || !b.throughput) {
@@ -170,14 +171,14 @@ Contrast throughput_contrast(const SystemAnswer& first, const SystemAnswer& seco
   if (!is_repeated(a) || !is_repeated(b)) {  // Its range says nothing.
     return {.change = quotient};
   }
-  return opened(by_passes(*a.throughput, a.throughput_scatter, *b.throughput, b.throughput_scatter,
+  return opened(by_passes(*a.throughput, a.throughput_spread, *b.throughput, b.throughput_spread,
                           passes.interleaved)
                     .stated_as(quotient),
                 first, second, &Capacity::throughput_bound,
                 a.rounds == 0 && share_passes(first, second, passes));
 }
 
-Contrast latency_contrast(const Turns& turns, const std::set<double>& rates) {
+Contrast latency_contrast(const PairRuns& turns, const std::set<double>& rates) {
   std::vector<PointRuns> points;
   for (const double rate : rates) {
     PointRuns& point = points.emplace_back(turns.runs);
@@ -252,9 +253,9 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
       if (!a.capacity || !b.capacity || a.failed_runs + b.failed_runs > 0) {
         continue;
       }
-      const Turns rounds = turns_of(trials[i], trials[j], Question::kThroughput);
-      const Turns references = turns_of(trials[i], trials[j], Question::kLatency);
-      const Turns passes = turns_of(trials[i], trials[j], Question::kEdge);
+      const PairRuns rounds = pair_runs_of(trials[i], trials[j], Question::kThroughput);
+      const PairRuns references = pair_runs_of(trials[i], trials[j], Question::kLatency);
+      const PairRuns passes = pair_runs_of(trials[i], trials[j], Question::kEdge);
       answer.pairs.push_back(
           {.a = i,
            .b = j,
@@ -262,7 +263,7 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
                a.capacity->is_throughput_only() ? rounds.interleaved : passes.interleaved,
            .contrasts = {{Question::kThroughput, throughput_contrast(a, b, rounds, passes)},
                          {Question::kLatency, latency_contrast(references, answer.compared_per_s)},
-                         {Question::kEdge, edge_contrast(a, b, passes)}}});
+                         {Question::kEdge, limit_contrast(a, b, passes)}}});
     }
   }
   for (const Question question : kQuestions) {

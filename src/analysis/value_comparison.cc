@@ -10,9 +10,9 @@
 #include <set>
 #include <tuple>
 
-#include "analysis/set_up_labels.h"
+#include "analysis/configuration_labels.h"
 #include "analysis/similar_names.h"
-#include "analysis/turn_check.h"
+#include "analysis/slice_check.h"
 #include "analysis/value_labels.h"
 #include "base/json_text.h"
 #include "base/units.h"
@@ -26,57 +26,57 @@ using load::kFailedShareMax;
 constexpr std::size_t kAllPairsUpTo = 32;  // Values; their pairs grow with the square.
 constexpr std::array kValueMetrics{Metric::kAchieved, Metric::kP50, Metric::kP99, Metric::kFailed};
 
-struct Contender {
+struct ValueSide {
   ValueResult value;
   std::map<double, std::vector<const SweepRow*>> rows{};  ///< By load.
   Rounds rounds{};                                        ///< Over the common loads.
 };
 
-std::vector<Contender> contenders_of(const std::vector<const SweepRow*>& rows) {
-  std::map<std::pair<Asked, Conditions>, Contender> by_value;
+std::vector<ValueSide> sides_of(const std::vector<const SweepRow*>& rows) {
+  std::map<std::pair<Asked, Conditions>, ValueSide> by_value;
   for (const SweepRow* row : rows) {
     Asked asked = asked_of(*row);
     asked.erase("rate");
     asked.erase("threads");
-    Contender& contender = by_value[{asked, row->conditions()}];
+    ValueSide& side = by_value[{asked, row->conditions()}];
     const auto size = number_of(ValueType::Kind::kSize, value_of(asked, "value_size"));
     if (const auto bytes =
             size ? std::optional(static_cast<std::uint64_t>(*size)) : row->payload_bytes) {
-      contender.value.payload_bytes = static_cast<double>(*bytes);
+      side.value.payload_bytes = static_cast<double>(*bytes);
     }
-    contender.value.nodes = row->nodes;
-    contender.value.asked = std::move(asked);
-    contender.rows[row->offered_per_s.value_or(static_cast<double>(row->outstanding.value_or(0)))]
+    side.value.nodes = row->nodes;
+    side.value.asked = std::move(asked);
+    side.rows[row->offered_per_s.value_or(static_cast<double>(row->outstanding.value_or(0)))]
         .push_back(row);
   }
-  std::vector<Contender> contenders;
-  contenders.reserve(by_value.size());
-  for (auto& [asked, contender] : by_value) {
-    contenders.push_back(std::move(contender));
+  std::vector<ValueSide> sides;
+  sides.reserve(by_value.size());
+  for (auto& [asked, side] : by_value) {
+    sides.push_back(std::move(side));
   }
-  return contenders;
+  return sides;
 }
 
-std::size_t failed_runs_of(const Contender& contender, const std::vector<SweepRow>& all) {
+std::size_t failed_runs_of(const ValueSide& side, const std::vector<SweepRow>& all) {
   // A cluster that has failed may not have told its version, so this cannot go by `Asked`.
   const auto setting = [](const SweepRow& row) {
     return std::tie(row.system, row.variant, row.profile, row.durability, row.nodes, row.fault);
   };
-  const SweepRow& own = *contender.rows.begin()->second.front();
+  const SweepRow& own = *side.rows.begin()->second.front();
   return static_cast<std::size_t>(std::ranges::count_if(
       all, [&](const SweepRow& row) { return setting(row) == setting(own) && row.is_alarming(); }));
 }
 
-std::vector<double> common_loads(const std::vector<Contender>& contenders) {
+std::vector<double> common_loads(const std::vector<ValueSide>& sides) {
   std::map<double, std::size_t> values_at;
-  for (const Contender& contender : contenders) {
-    for (const auto& [load, rows] : contender.rows) {
+  for (const ValueSide& side : sides) {
+    for (const auto& [load, rows] : side.rows) {
       ++values_at[load];
     }
   }
   std::vector<double> loads;
   for (const auto& [load, count] : values_at) {
-    if (count == contenders.size()) {
+    if (count == sides.size()) {
       loads.push_back(load);
     }
   }
@@ -90,47 +90,47 @@ std::size_t overloaded_runs(const std::vector<const SweepRow*>& round) {
   }));
 }
 
-void take_rounds(std::vector<Contender>& contenders, const std::vector<double>& loads) {
+void take_rounds(std::vector<ValueSide>& sides, const std::vector<double>& loads) {
   std::map<Round, std::size_t> values_in;
-  for (Contender& contender : contenders) {
+  for (ValueSide& side : sides) {
     std::vector<std::vector<const SweepRow*>> points(loads.size());
     std::ranges::transform(loads, points.begin(),
-                           [&contender](double load) { return contender.rows.at(load); });
-    contender.rounds = rounds_of(points);
-    for (const auto& [round, runs] : contender.rounds) {
+                           [&side](double load) { return side.rows.at(load); });
+    side.rounds = rounds_of(points);
+    for (const auto& [round, runs] : side.rounds) {
       ++values_in[round];
     }
   }
   // Such as the run that checks for drift: it would move one value's medians alone.
   const auto is_alone = [&values_in](const auto& each) { return values_in[each.first] == 1; };
-  for (Contender& contender : contenders) {
-    if (!std::ranges::all_of(contender.rounds, is_alone)) {
-      std::erase_if(contender.rounds, is_alone);
+  for (ValueSide& side : sides) {
+    if (!std::ranges::all_of(side.rounds, is_alone)) {
+      std::erase_if(side.rounds, is_alone);
     }
     std::vector<std::span<const SweepRow* const>> rounds;
     std::vector<double> leader_cpu_us;
-    for (const auto& [round, runs] : contender.rounds) {
+    for (const auto& [round, runs] : side.rounds) {
       for (const SweepRow* run : runs) {
         if (run->leader_cpu_us) {
           leader_cpu_us.push_back(*run->leader_cpu_us);
         }
       }
       rounds.emplace_back(runs);
-      contender.value.overloaded_runs += overloaded_runs(runs);
+      side.value.overloaded_runs += overloaded_runs(runs);
     }
     for (const Metric metric : kValueMetrics) {
       if (const auto value = value_of_side(rounds, metric)) {
-        contender.value.figures[metric] = *value;
+        side.value.metrics[metric] = *value;
       }
     }
     if (!leader_cpu_us.empty()) {
-      contender.value.leader_cpu_us = median(leader_cpu_us);
+      side.value.leader_cpu_us = median(leader_cpu_us);
     }
-    contender.value.repeats = contender.rounds.size();
+    side.value.repeats = side.rounds.size();
   }
 }
 
-ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<double>& loads) {
+ValuePair pair_of(const ValueSide& a, const ValueSide& b, const std::vector<double>& loads) {
   ValuePair pair{.a_has_failed = a.value.failed_runs > 0, .b_has_failed = b.value.failed_runs > 0};
   for (const auto& [round, of_a] : a.rounds) {
     if (!b.rounds.contains(round)) {
@@ -140,8 +140,8 @@ ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<doub
     ++pair.repeats;
     pair.a_failed_more += overloaded_runs(of_a) > overloaded_runs(of_b) ? 1U : 0U;
     pair.b_failed_more += overloaded_runs(of_b) > overloaded_runs(of_a) ? 1U : 0U;
-    const auto failed_of_a = figure_of(of_a, Metric::kFailed);
-    if (const auto failed_of_b = figure_of(of_b, Metric::kFailed); failed_of_a && failed_of_b) {
+    const auto failed_of_a = metric_of(of_a, Metric::kFailed);
+    if (const auto failed_of_b = metric_of(of_b, Metric::kFailed); failed_of_a && failed_of_b) {
       pair.failed.a.push_back(*failed_of_a);
       pair.failed.b.push_back(*failed_of_b);
     }
@@ -155,7 +155,7 @@ ValuePair pair_of(const Contender& a, const Contender& b, const std::vector<doub
         contrast.basis != Contrast::Basis::kApart) {
       pair.contrasts[metric] =
           metric == Metric::kAchieved
-              ? contrast.stated_as(a.value.figures.at(metric) / b.value.figures.at(metric))
+              ? contrast.stated_as(a.value.metrics.at(metric) / b.value.metrics.at(metric))
               : contrast;
     }
   }
@@ -168,13 +168,13 @@ std::tuple<std::size_t, double, double> order_of(const ValueResult& value,
                                                  const std::vector<Metric>& metrics) {
   double cost = 0;
   for (const Metric metric : metrics) {
-    const auto figure = value.figures.find(metric);
-    cost += figure == value.figures.end() || figure->second <= 0
+    const auto number = value.metrics.find(metric);
+    cost += number == value.metrics.end() || number->second <= 0
                 ? HUGE_VAL
-                : (is_latency(metric) ? 1 : -1) * std::log(figure->second);
+                : (is_latency(metric) ? 1 : -1) * std::log(number->second);
   }
   const double failed =
-      value.figures.contains(Metric::kFailed) ? value.figures.at(Metric::kFailed) : 0;
+      value.metrics.contains(Metric::kFailed) ? value.metrics.at(Metric::kFailed) : 0;
   return {value.repeats == 0 || value.failed_runs > 0
               ? SIZE_MAX
               : (2 * value.overloaded_runs + value.repeats) / (2 * value.repeats),
@@ -182,31 +182,31 @@ std::tuple<std::size_t, double, double> order_of(const ValueResult& value,
 }
 
 /// Paired latencies may show another order than their medians.
-void order_contenders(std::vector<Contender>& contenders, const ValueComparison& comparison) {
-  std::ranges::stable_sort(contenders, {}, [&comparison](const Contender& each) {
+void order_sides(std::vector<ValueSide>& sides, const ValueComparison& comparison) {
+  std::ranges::stable_sort(sides, {}, [&comparison](const ValueSide& each) {
     return order_of(each.value, comparison.metrics);
   });
-  if (pair_of(contenders[0], contenders[1], comparison.loads).verdict(comparison.metrics) ==
+  if (pair_of(sides[0], sides[1], comparison.loads).verdict(comparison.metrics) ==
       Verdict::kWorse) {
-    std::swap(contenders[0], contenders[1]);
+    std::swap(sides[0], sides[1]);
   }
 }
 
-void rank_contenders(const std::vector<Contender>& contenders, ValueComparison& comparison) {
-  const bool has_all_pairs = contenders.size() <= kAllPairsUpTo;
-  Ranking ranking(contenders.size());
-  for (std::size_t a = 0; a < (has_all_pairs ? contenders.size() : 1); ++a) {
-    for (std::size_t b = a + 1; b < contenders.size(); ++b) {
+void rank_sides(const std::vector<ValueSide>& sides, ValueComparison& comparison) {
+  const bool has_all_pairs = sides.size() <= kAllPairsUpTo;
+  Ranking ranking(sides.size());
+  for (std::size_t a = 0; a < (has_all_pairs ? sides.size() : 1); ++a) {
+    for (std::size_t b = a + 1; b < sides.size(); ++b) {
       ValuePair& pair =
-          comparison.pairs.emplace_back(pair_of(contenders[a], contenders[b], comparison.loads));
+          comparison.pairs.emplace_back(pair_of(sides[a], sides[b], comparison.loads));
       pair.a = a;
       pair.b = b;
       ranking.add(a, b, pair.verdict(comparison.metrics));
       comparison.repeats = std::max(comparison.repeats, pair.repeats);
     }
   }
-  for (std::size_t i = 0; i < contenders.size(); ++i) {
-    ValueResult& value = comparison.values.emplace_back(contenders[i].value);
+  for (std::size_t i = 0; i < sides.size(); ++i) {
+    ValueResult& value = comparison.values.emplace_back(sides[i].value);
     if (comparison.repeats > 1 && value.repeats > 1 && (has_all_pairs || ranking.of(i).best == 1)) {
       value.rank = ranking.of(i).best;
     }
@@ -214,12 +214,12 @@ void rank_contenders(const std::vector<Contender>& contenders, ValueComparison& 
 }
 
 /// Whether some value's runs were all over before those of another began.
-bool ran_apart(const std::vector<Contender>& contenders) {
+bool ran_apart(const std::vector<ValueSide>& sides) {
   std::set<std::string> firsts;
   std::set<std::string> lasts;
-  for (const Contender& contender : contenders) {
+  for (const ValueSide& side : sides) {
     std::set<std::string> starts;
-    for (const auto& [round, runs] : contender.rounds) {
+    for (const auto& [round, runs] : side.rounds) {
       starts.insert(runs.front()->start_utc);
     }
     starts.erase("");
@@ -231,7 +231,7 @@ bool ran_apart(const std::vector<Contender>& contenders) {
   return !firsts.empty() && *lasts.begin() < *firsts.rbegin();
 }
 
-void note_doubtful_runs(const std::vector<const SweepRow*>& rows, ValueComparison& comparison) {
+void note_suspect_runs(const std::vector<const SweepRow*>& rows, ValueComparison& comparison) {
   std::set<std::string> measured;
   std::size_t suspect = 0;
   std::map<std::string, std::size_t> left_out;
@@ -259,17 +259,17 @@ void note_doubtful_runs(const std::vector<const SweepRow*>& rows, ValueCompariso
 }
 
 /// Values of which the same was asked differ in their servers.
-void label_twins(const std::vector<Contender>& contenders, std::vector<ValueResult>& values) {
+void label_twins(const std::vector<ValueSide>& sides, std::vector<ValueResult>& values) {
   std::map<Asked, std::vector<std::size_t>> twins;
   for (std::size_t i = 0; i < values.size(); ++i) {
     twins[values[i].asked].push_back(i);
   }
   for (const auto& [asked, indices] : twins) {
-    std::vector<Conditions> set_ups;
+    std::vector<Conditions> configurations;
     for (const std::size_t i : indices) {
-      set_ups.push_back(contenders[i].rows.begin()->second.front()->conditions());
+      configurations.push_back(sides[i].rows.begin()->second.front()->conditions());
     }
-    const std::vector<std::string> labels = all_apart(set_ups);
+    const std::vector<std::string> labels = all_apart(configurations);
     for (std::size_t i = 0; indices.size() > 1 && i < indices.size(); ++i) {
       std::string& label = values[indices[i]].label;
       label = twins.size() == 1 ? labels[i] : fmt::format("{}, {}", label, labels[i]);
@@ -281,61 +281,61 @@ std::optional<ValueComparison> compare_group(const std::vector<const SweepRow*>&
                                              const std::vector<SweepRow>& all) {
   std::vector<const SweepRow*> usable = rows;
   std::erase_if(usable, [](const SweepRow* row) { return !disturbance(*row).empty(); });
-  std::vector<Contender> contenders = contenders_of(usable);
+  std::vector<ValueSide> sides = sides_of(usable);
   ValueComparison comparison{.system = rows.front()->system,
                              .metrics = rows.front()->mode == "closed"
                                             ? std::vector{Metric::kAchieved}
                                             : std::vector{Metric::kP50, Metric::kP99},
-                             .loads = common_loads(contenders)};
-  if (contenders.size() < 2 || comparison.loads.empty()) {
+                             .loads = common_loads(sides)};
+  if (sides.size() < 2 || comparison.loads.empty()) {
     return std::nullopt;
   }
-  for (Contender& contender : contenders) {
-    contender.value.failed_runs = failed_runs_of(contender, all);
+  for (ValueSide& side : sides) {
+    side.value.failed_runs = failed_runs_of(side, all);
   }
-  take_rounds(contenders, comparison.loads);
-  order_contenders(contenders, comparison);
-  rank_contenders(contenders, comparison);
+  take_rounds(sides, comparison.loads);
+  order_sides(sides, comparison);
+  rank_sides(sides, comparison);
   if (comparison.varies_payload()) {
     for (ValueResult& value : comparison.values) {
       value.rank.reset();
     }
   }
   label_values(comparison.values);
-  label_twins(contenders, comparison.values);
+  label_twins(sides, comparison.values);
   comparison.conditions = usable.front()->conditions();
-  for (std::size_t i = 0; i < 2 && contenders.size() == 2 && !rows.front()->baseline.empty(); ++i) {
+  for (std::size_t i = 0; i < 2 && sides.size() == 2 && !rows.front()->baseline.empty(); ++i) {
     if (ab_side(comparison.values[i].asked, rows.front()->baseline) == rows.front()->baseline) {
       comparison.baseline = i;
     }
   }
-  comparison.is_interleaved = !ran_apart(contenders);
+  comparison.is_interleaved = !ran_apart(sides);
   if (!comparison.is_interleaved) {
     comparison.notes.emplace_back(
         "NOT INTERLEAVED: the values ran at different times, so a change of the machine would look "
         "like theirs");
   }
-  note_doubtful_runs(rows, comparison);
+  note_suspect_runs(rows, comparison);
   return comparison;
 }
 
 record::Json value_json(const ValueResult& value) {
-  const auto figure = [&value](Metric metric, double unit) {
-    return value.figures.contains(metric) ? record::Json(value.figures.at(metric) / unit)
+  const auto number = [&value](Metric metric, double unit) {
+    return value.metrics.contains(metric) ? record::Json(value.metrics.at(metric) / unit)
                                           : record::Json(nullptr);
   };
   return {
       {"label", value.label},
       {"rank", optional_json(value.rank)},
       {"repeats", value.repeats},
-      {"achieved_per_s", figure(Metric::kAchieved, 1)},
-      {"p50_us", figure(Metric::kP50, 1000)},
-      {"p99_us", figure(Metric::kP99, 1000)},
-      {"failed_share", figure(Metric::kFailed, 1)},
+      {"achieved_per_s", number(Metric::kAchieved, 1)},
+      {"p50_us", number(Metric::kP50, 1000)},
+      {"p99_us", number(Metric::kP99, 1000)},
+      {"failed_share", number(Metric::kFailed, 1)},
       {"overloaded_runs", value.overloaded_runs},
       {"failed_runs", value.failed_runs},
       {"payload_bytes_per_s",
-       value.payload_bytes ? figure(Metric::kAchieved, 1 / *value.payload_bytes) : record::Json()},
+       value.payload_bytes ? number(Metric::kAchieved, 1 / *value.payload_bytes) : record::Json()},
       {"leader_cpu_us", optional_json(value.leader_cpu_us)}};
 }
 
@@ -477,7 +477,7 @@ std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
   for (const auto& [fixed, group] : groups) {
     if (auto comparison = compare_group(group, rows)) {
       if (comparison->baseline) {
-        std::ranges::copy(to_lines(check_turns(rows)), std::back_inserter(comparison->notes));
+        std::ranges::copy(to_lines(check_slices(rows)), std::back_inserter(comparison->notes));
       }
       comparisons.push_back(*std::move(comparison));
     }

@@ -20,7 +20,7 @@ struct ValueResult {
   std::string label;  ///< What sets it apart: "batch_max=64", or the path of a build.
   Asked asked;        ///< Without the load.
   std::size_t repeats = 0;
-  std::map<Metric, double> figures{};
+  std::map<Metric, double> metrics{};
   std::size_t overloaded_runs = 0;    ///< Also those with many failed operations.
   std::optional<std::size_t> rank{};  ///< One more than the number of values that beat it.
   /// The runs with a failure or a violation, whether their figures count or not.

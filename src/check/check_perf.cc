@@ -22,10 +22,10 @@ record::CheckPerfRecord judge_check_perf(const std::string& size, const load::Su
   const double offered = summary.offered.value_or(load::MicroHertz()).per_second();
   std::vector<std::string> all;
   std::vector<std::string> failed;
-  const auto judge = [&](bool holds, const std::string& figure, std::string_view limit) {
-    all.push_back(figure);
+  const auto judge = [&](bool holds, const std::string& number, std::string_view limit) {
+    all.push_back(number);
     if (!holds) {
-      failed.push_back(fmt::format("{} ({})", figure, limit));
+      failed.push_back(fmt::format("{} ({})", number, limit));
     }
   };
   judge(errors == 0, fmt::format("{} errors", errors), "none is allowed");

@@ -44,9 +44,9 @@ void merge(std::vector<Finding>& findings, const std::optional<Finding>& other) 
   }
 }
 
-bool is_invalid_by_lateness(const RigJudgement& judgement) {
-  return judgement.status == RigStatus::kInvalid &&
-         std::ranges::all_of(judgement.reasons, [](const Finding& reason) {
+bool is_invalid_by_lateness(const RigJudgement& verdict) {
+  return verdict.status == RigStatus::kInvalid &&
+         std::ranges::all_of(verdict.reasons, [](const Finding& reason) {
            return reason.effect() > conclude::Effect::kInvalid ||
                   conclude::definition_of(reason.code).in_search == conclude::InSearch::kOnlyWorse;
          });

@@ -48,7 +48,7 @@ class Paused : public testing::Test {
       options.client_stalls.push_back({.at = at, .length = rhythm.length});
     }
   }
-  void witness(Rhythm rhythm) {
+  void detector(Rhythm rhythm) {
     for (Duration at = rhythm.first; at < options.schedule.measure; at += rhythm.every) {
       surroundings.machines.back().pauses.push_back({.start = at, .end = at + rhythm.length});
     }
@@ -56,7 +56,7 @@ class Paused : public testing::Test {
   /// As under a quota, which exempts a client of real-time priority.
   void pause_machine(Rhythm rhythm) {
     pause_server(rhythm);
-    witness(rhythm);
+    detector(rhythm);
   }
 
   /// "SUSPECT steal"
@@ -153,7 +153,7 @@ TEST_F(Paused, AQuotaIsOneFindingAndNotThree) {
 
 TEST_F(Paused, AFollowersMachineCountsOnlyIfOperationsWaitForIt) {
   surroundings.machines = {{.name = "client"}, {.name = "node2", .is_decisive = false}};
-  witness({30ms, 100ms});
+  detector({30ms, 100ms});
   EXPECT_EQ(verdict(), "VALID");
   pause_server({30ms, 100ms});
   EXPECT_EQ(verdict(), "SUSPECT machine_pauses");
@@ -163,9 +163,9 @@ TEST_F(Paused, AFollowersMachineCountsOnlyIfOperationsWaitForIt) {
 TEST_F(Paused, AnOutageIsInDoubtIfTheMachineStoodStillInMuchOfIt) {
   surroundings.fault_planned = true;
   pause_server({1s, 20s, 2s});
-  witness({100ms, 20s, 2100ms});
+  detector({100ms, 20s, 2100ms});
   EXPECT_EQ(verdict(), "VALID");
-  witness({300ms, 20s, 2500ms});
+  detector({300ms, 20s, 2500ms});
   EXPECT_EQ(verdict(), "SUSPECT machine_pauses");
 }
 

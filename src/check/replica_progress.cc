@@ -28,7 +28,7 @@ void ReplicaProgress::observe(const std::vector<cluster::NodeView>& views, int l
   last_change_ = replicas_.empty() ? now : last_change_;
   leaderless_since_ = leader < 0 ? std::optional(leaderless_since_.value_or(now)) : std::nullopt;
   replicas_.resize(views.size(), {.still_since = now, .differing_since = now});
-  standings_.resize(views.size(), Standing::kBehind);
+  states_.resize(views.size(), ReplicaState::kBehind);
   const std::vector<Replica> before = replicas_;
   for (std::size_t node = 0; node < views.size(); ++node) {
     replicas_[node].status = views[node].last.value_or(before[node].status);
@@ -41,7 +41,7 @@ void ReplicaProgress::observe(const std::vector<cluster::NodeView>& views, int l
     Replica& replica = replicas_[node];
     const StatusPair own = pair_of(node);
     const bool was_behind =
-        standings_[node] == Standing::kBehind || standings_[node] == Standing::kStuck;
+        states_[node] == ReplicaState::kBehind || states_[node] == ReplicaState::kStuck;
     if (!was_behind || !own.keeps_count() || own.now.applied_index > own.before.applied_index ||
         own.now.commit_index > own.before.commit_index) {
       replica.still_since = now;
@@ -50,33 +50,34 @@ void ReplicaProgress::observe(const std::vector<cluster::NodeView>& views, int l
       replica.differing_since = now;
     }
     last_change_ = own.keeps_count() ? last_change_ : now;
-    standings_[node] =
-        standing_of(views[node], leader < 0 ? nullptr : &replicas_[leading].status, replica, now);
+    states_[node] = replica_state_of(views[node], leader < 0 ? nullptr : &replicas_[leading].status,
+                                     replica, now);
   }
 }
 
-Standing ReplicaProgress::standing_of(const cluster::NodeView& view,
-                                      const cluster::NodeStatus* leader, const Replica& replica,
-                                      Clock::time_point now) const {
+ReplicaState ReplicaProgress::replica_state_of(const cluster::NodeView& view,
+                                               const cluster::NodeStatus* leader,
+                                               const Replica& replica,
+                                               Clock::time_point now) const {
   if (view.contact == cluster::NodeView::Contact::kGone) {
-    return Standing::kGone;
+    return ReplicaState::kGone;
   }
   if (leader == nullptr) {
-    return Standing::kAhead;
+    return ReplicaState::kAhead;
   }
   if (view.last && view.last->operation_count == leader->operation_count) {
-    return Standing::kLevel;
+    return ReplicaState::kLevel;
   }
   if (replica.differing_since < now) {
-    return now - replica.differing_since >= kDivergedAfter ? Standing::kDiverged
-                                                           : Standing::kBehind;
+    return now - replica.differing_since >= kDivergedAfter ? ReplicaState::kDiverged
+                                                           : ReplicaState::kBehind;
   }
   if (view.last &&
       (view.last->applied_index > leader->applied_index ||
        (leader->applied_index == 0 && view.last->operation_count > leader->operation_count))) {
-    return Standing::kAhead;
+    return ReplicaState::kAhead;
   }
-  return now - replica.still_since >= standstill_ ? Standing::kStuck : Standing::kBehind;
+  return now - replica.still_since >= standstill_ ? ReplicaState::kStuck : ReplicaState::kBehind;
 }
 
 }  // namespace raftperf::run

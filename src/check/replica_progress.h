@@ -12,7 +12,7 @@
 namespace raftperf::run {
 
 /// Where a replica stands in relation to its leader, after the load.
-enum class Standing : std::uint8_t {
+enum class ReplicaState : std::uint8_t {
   kGone,
   kLevel,     ///< It has applied as many writes.
   kDiverged,  ///< It has applied another number of writes at the same log index.
@@ -22,8 +22,8 @@ enum class Standing : std::uint8_t {
 };
 
 /// Whether the replica has applied the leader's whole log.
-inline bool is_caught_up(Standing standing) {
-  return standing == Standing::kLevel || standing == Standing::kDiverged;
+inline bool is_caught_up(ReplicaState replica_state) {
+  return replica_state == ReplicaState::kLevel || replica_state == ReplicaState::kDiverged;
 }
 
 /// Follows the replicas from one look to the next. No I/O and no clock.
@@ -39,7 +39,7 @@ class ReplicaProgress {
   /// `leader` is the node whose count is final, or -1.
   void observe(const std::vector<cluster::NodeView>& views, int leader, Clock::time_point now);
 
-  [[nodiscard]] const std::vector<Standing>& standings() const { return standings_; }
+  [[nodiscard]] const std::vector<ReplicaState>& states() const { return states_; }
   /// When the write count of any node last changed, or else the time of the first look.
   /// While there is no leader, its loss counts as a change, so that the election gets its time.
   [[nodiscard]] Clock::time_point last_change() const {
@@ -53,15 +53,15 @@ class ReplicaProgress {
     Clock::time_point differing_since{};  ///< At the leader's index, with another count.
   };
 
-  [[nodiscard]] Standing standing_of(const cluster::NodeView& view,
-                                     const cluster::NodeStatus* leader, const Replica& replica,
-                                     Clock::time_point now) const;
+  [[nodiscard]] ReplicaState replica_state_of(const cluster::NodeView& view,
+                                              const cluster::NodeStatus* leader,
+                                              const Replica& replica, Clock::time_point now) const;
 
   Clock::duration standstill_;
   Clock::time_point last_change_{};
   std::optional<Clock::time_point> leaderless_since_;
   std::vector<Replica> replicas_;
-  std::vector<Standing> standings_;
+  std::vector<ReplicaState> states_;
 };
 
 }  // namespace raftperf::run

@@ -18,37 +18,37 @@ cluster::NodeView replica_at(std::uint64_t index, std::uint64_t count) {
 }
 
 /// The standing of node1 after one look in each second.
-Standing follower_after(std::uint64_t seconds, const Looks& looks) {
+ReplicaState follower_after(std::uint64_t seconds, const Looks& looks) {
   ReplicaProgress progress(std::chrono::seconds{20});
   for (std::uint64_t second = 0; second <= seconds; ++second) {
     progress.observe(looks(second), 0,
                      ReplicaProgress::Clock::time_point(std::chrono::seconds(second)));
   }
-  return progress.standings().at(1);
+  return progress.states().at(1);
 }
 
 TEST(ReplicaProgress, ASlowReplicaIsNeverStuck) {
   const Looks slow = [](auto s) {
     return std::vector{replica_at(99, 99), replica_at(s / 19, s / 19)};
   };
-  EXPECT_EQ(follower_after(94, slow), Standing::kBehind);
+  EXPECT_EQ(follower_after(94, slow), ReplicaState::kBehind);
 }
 
 TEST(ReplicaProgress, AStandstillCountsFromTheMomentOfFallingBehind) {
   const Looks late = [](auto s) {
     return std::vector{s < 30 ? replica_at(9, 9) : replica_at(10, 10), replica_at(9, 9)};
   };
-  EXPECT_EQ(follower_after(29, late), Standing::kLevel);
-  EXPECT_EQ(follower_after(49, late), Standing::kBehind);
-  EXPECT_EQ(follower_after(50, late), Standing::kStuck);
+  EXPECT_EQ(follower_after(29, late), ReplicaState::kLevel);
+  EXPECT_EQ(follower_after(49, late), ReplicaState::kBehind);
+  EXPECT_EQ(follower_after(50, late), ReplicaState::kStuck);
 }
 
 TEST(ReplicaProgress, DivergenceShowsWhileOtherClientsMoveTheIndex) {
   const Looks moving = [](auto s) {
     return std::vector{replica_at(100 + 10 * s, 9), replica_at(105 + 10 * s, 8)};
   };
-  EXPECT_EQ(follower_after(2, moving), Standing::kBehind);
-  EXPECT_EQ(follower_after(3, moving), Standing::kDiverged);
+  EXPECT_EQ(follower_after(2, moving), ReplicaState::kBehind);
+  EXPECT_EQ(follower_after(3, moving), ReplicaState::kDiverged);
 }
 
 TEST(ReplicaProgress, NodesWithoutAnIndexDoNotDiverge) {
@@ -56,7 +56,7 @@ TEST(ReplicaProgress, NodesWithoutAnIndexDoNotDiverge) {
                            [](auto) {
                              return std::vector{replica_at(0, 9), replica_at(0, 8)};
                            }),
-            Standing::kBehind);
+            ReplicaState::kBehind);
 }
 
 TEST(ReplicaProgressWait, BeginsAgainWhileTheLeaderIsMissing) {

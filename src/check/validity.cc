@@ -56,9 +56,9 @@ struct Part {
   std::span<const SecondLatency> seconds;
 };
 
-class RigJudge {
+class ValidityJudge {
  public:
-  RigJudge(const Summary& summary, const Surroundings& surroundings)
+  ValidityJudge(const Summary& summary, const Surroundings& surroundings)
       : summary_(summary),
         surroundings_(surroundings),
         load_(judge_load(summary, surroundings).status),
@@ -95,12 +95,12 @@ class RigJudge {
     }
     cluster();
     steps();
-    return std::move(judgement_);
+    return std::move(verdict_);
   }
 
  private:
   void find(const Finding& finding) {
-    judgement_.add(finding, circumstances_of(summary_.mode, surroundings_));
+    verdict_.add(finding, circumstances_of(summary_.mode, surroundings_));
   }
 
   /// SUSPECT if it could change the result, and otherwise a note.
@@ -123,25 +123,25 @@ class RigJudge {
     std::vector<RigJudgement> judged;
     judged.reserve(summary_.steps.size());
     for (const StepSummary& step : summary_.steps) {
-      RigJudge own = *this;
+      ValidityJudge own = *this;
       own.timing({step.books, step.histograms, step.by_second});
       const auto from_s = static_cast<double>(step.step.first);
       own.pauses({step.histograms.response, step.by_second, {from_s, from_s + step.length_s}});
       own.cap(step.books, step.histograms);
-      judged.push_back(std::move(own.judgement_));
+      judged.push_back(std::move(own.verdict_));
     }
     if (judged.empty()) {
       return;
     }
-    judgement_ = *std::ranges::max_element(judged, {}, &RigJudgement::status);
+    verdict_ = *std::ranges::max_element(judged, {}, &RigJudgement::status);
     const auto invalid = std::ranges::count(judged, RigStatus::kInvalid, &RigJudgement::status);
     if (invalid > 0 && invalid < std::ssize(judged)) {
-      judgement_.status = RigStatus::kSuspect;
+      verdict_.status = RigStatus::kSuspect;
       Finding step{"step", static_cast<double>(invalid)};
       step.remedy = advice_for(conclude::definition_of(step.code), conclude::kAlways);
-      judgement_.reasons.insert(judgement_.reasons.begin(), step);
+      verdict_.reasons.insert(verdict_.reasons.begin(), step);
     }
-    judgement_.steps = std::move(judged);
+    verdict_.steps = std::move(judged);
   }
 
   /// Finds fault with what should never happen at all.
@@ -237,7 +237,7 @@ class RigJudge {
 
   /// After `timing`, whose findings the pauses may explain.
   void pauses(const PauseJudge::Part& part) {
-    for (const Finding& finding : pauses_.findings(part, judgement_)) {
+    for (const Finding& finding : pauses_.findings(part, verdict_)) {
       find(finding);
     }
   }
@@ -311,7 +311,7 @@ class RigJudge {
                           std::max(kDriftShareMax * lower, micros(kDriftMin)), "us"};
       const double margin = drift_margin() * lower;
       if (drift.measured > std::max(drift.limit, margin)) {
-        judgement_.change = describe_p50_change(summary_);
+        verdict_.change = describe_p50_change(summary_);
       }
       // Only a cluster that becomes quicker was still warming up. A decline is a result.
       if (last < first) {
@@ -329,10 +329,10 @@ class RigJudge {
                        ? find_throughput_change(summary_, surroundings_.completed_by_second)
                        : find_p50_change(summary_);
       if (found) {
-        judgement_.change = std::move(found);
+        verdict_.change = std::move(found);
       }
     }
-    if (const auto& found = judgement_.change) {
+    if (const auto& found = verdict_.change) {
       find({"changed", found->after, found->before, found->quantity == "p50_us" ? "us" : "/s"});
     }
   }
@@ -358,8 +358,8 @@ class RigJudge {
     }
     if (summary_.mode == LoadMode::kOpen) {
       const double mean = summary_.in_flight.mean().value_or(0);
-      const double scatter = kLittleStandardErrors * summary_.in_flight.standard_error();
-      if (std::abs(*ratio - 1) * mean <= scatter) {
+      const double spread = kLittleStandardErrors * summary_.in_flight.standard_error();
+      if (std::abs(*ratio - 1) * mean <= spread) {
         return;
       }
     }
@@ -474,13 +474,13 @@ class RigJudge {
   const Surroundings& surroundings_;
   LoadStatus load_;
   PauseJudge pauses_;
-  RigJudgement judgement_;
+  RigJudgement verdict_;
 };
 
 }  // namespace
 
 RigJudgement judge_rig(const Summary& summary, const Surroundings& surroundings) {
-  return RigJudge(summary, surroundings).judge();
+  return ValidityJudge(summary, surroundings).judge();
 }
 
 }  // namespace raftperf::load

@@ -135,12 +135,12 @@ bool reports_no_count(const NodeView& view) {
 }  // namespace
 
 std::string unconfirmed_replicas(const std::vector<NodeView>& views,
-                                 const std::vector<Standing>& standings, std::size_t members) {
+                                 const std::vector<ReplicaState>& states, std::size_t members) {
   for (std::size_t i = 0; i < views.size(); ++i) {
     if (views[i].contact == Contact::kSilent) {
       return fmt::format("node{} did not report its state in time", i);
     }
-    if (standings[i] == Standing::kAhead) {
+    if (states[i] == ReplicaState::kAhead) {
       return fmt::format("node{} is running but has not converged", i);
     }
   }
@@ -150,20 +150,18 @@ std::string unconfirmed_replicas(const std::vector<NodeView>& views,
   if (const std::string_view reason = unreachable_members(views, members); !reason.empty()) {
     return std::string(reason);
   }
-  if (cluster::beyond_majority(views, [&](std::size_t i) { return is_caught_up(standings[i]); }) <
-      0) {
+  if (cluster::beyond_majority(views, [&](std::size_t i) { return is_caught_up(states[i]); }) < 0) {
     return "no majority confirmed the writes";
   }
-  const auto behind = std::ranges::find(standings, Standing::kBehind);
-  return behind == standings.end()
-             ? ""
-             : fmt::format("node{} had not caught up", behind - standings.begin());
+  const auto behind = std::ranges::find(states, ReplicaState::kBehind);
+  return behind == states.end() ? ""
+                                : fmt::format("node{} had not caught up", behind - states.begin());
 }
 
 Verification Verification::after_load(cluster::StatusSource source,
                                       const std::vector<net::Endpoint>& nodes) {
   Verification verification;
-  if (source.is_untold()) {
+  if (source.is_unreported()) {
     verification.problem_ = "the nodes do not report a write count";
     return verification;
   }
@@ -277,7 +275,7 @@ std::vector<record::StuckReplica> Verification::await_replicas() {
 std::vector<record::StuckReplica> Verification::stuck_in(const FinalState& state) const {
   std::vector<record::StuckReplica> stuck;
   for (std::size_t node = 0; node < state.views.size(); ++node) {
-    if (state.standings[node] == Standing::kStuck && patience_.should_answer(node)) {
+    if (state.states[node] == ReplicaState::kStuck && patience_.should_answer(node)) {
       const auto& status = state.views[node].last;
       stuck.push_back({static_cast<int>(node),
                        status ? "has applied " + position_of(*status, state.applied.value_or(0))
@@ -305,7 +303,7 @@ record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
                                                     record::VerificationRecord& record,
                                                     std::size_t members) const {
   record::SafetyEvidence evidence{
-      .unconfirmed = unconfirmed_replicas(state.views, state.standings, members),
+      .unconfirmed = unconfirmed_replicas(state.views, state.states, members),
       .stuck = stuck_in(state),
       .lacks_addresses = !unreachable_members(state.views, members).empty()};
   std::string difference;
@@ -318,19 +316,21 @@ record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
   }
   for (std::size_t i = 0; i < state.views.size(); ++i) {
     const int node = static_cast<int>(i);
-    const Standing standing = state.standings[i];
+    const ReplicaState replica_state = state.states[i];
     const auto& status = state.views[i].last;
-    if (is_caught_up(standing) && !is_behind_proxy(state.views[i])) {
+    if (is_caught_up(replica_state) && !is_behind_proxy(state.views[i])) {
       evidence.replicas.push_back(node);
     }
-    if (status && standing == Standing::kDiverged) {
+    if (status && replica_state == ReplicaState::kDiverged) {
       record.differing_nodes.push_back(node);
       difference = fmt::format("at log index {}, node{} has applied {}", status->applied_index,
                                node, position_of(*status, *state.applied));
-    } else if (status && (standing == Standing::kBehind || standing == Standing::kStuck)) {
+    } else if (status &&
+               (replica_state == ReplicaState::kBehind || replica_state == ReplicaState::kStuck)) {
       record.lagging_nodes.push_back(node);
-      lag += fmt::format("; node{} {}", node,
-                         standing == Standing::kStuck ? "is stuck" : "was still catching up");
+      lag +=
+          fmt::format("; node{} {}", node,
+                      replica_state == ReplicaState::kStuck ? "is stuck" : "was still catching up");
     }
   }
   record.equal_checksums = checksums_at(*state.applied, state.views);
@@ -345,7 +345,7 @@ record::SafetyEvidence Verification::judge_replicas(const FinalState& state,
 
 bool Verification::awaits_replica(const FinalState& state) const {
   for (std::size_t i = 0; i < state.views.size(); ++i) {
-    if (state.standings[i] == Standing::kBehind &&
+    if (state.states[i] == ReplicaState::kBehind &&
         (state.views[i].last || patience_.should_answer(i))) {
       return true;
     }
@@ -370,14 +370,14 @@ Verification::FinalState Verification::await_convergence(std::uint64_t complete,
     const std::vector<NodeView> before = std::exchange(state.views, look());
     const auto now = Clock::now();
     progress_.observe(state.views, settled_leader(state.views), now);
-    state.standings = progress_.standings();
+    state.states = progress_.states();
     state.applied = applied_by_leader(state.views);
     state.replicas_differ = differ(unchanged(before, state.views));
     const auto running =
-        std::ssize(state.views) - std::ranges::count(state.standings, Standing::kGone);
+        std::ssize(state.views) - std::ranges::count(state.states, ReplicaState::kGone);
     const bool is_settled =
         state.applied && (state.applied == complete || state.applied == applied_by_leader(before));
-    state.is_converged = std::ranges::count(state.standings, Standing::kLevel) == running &&
+    state.is_converged = std::ranges::count(state.states, ReplicaState::kLevel) == running &&
                          differ(state.views) == state.replicas_differ;
     // The first look finds a restarted node gone, because it uses the old connection.
     const bool is_certain = !before.empty() || running == std::ssize(state.views);
@@ -444,7 +444,7 @@ record::SafetyEvidence Verification::finish(record::VerificationRecord& record,
     record.detail = "the new leader did not confirm its write count: " + state.error();
     return {.unconfirmed = record.detail};
   }
-  const auto& [views, standings, applied, is_converged, replicas_differ, own_writes] = *state;
+  const auto& [views, states, applied, is_converged, replicas_differ, own_writes] = *state;
   if (!applied) {
     record.detail = "no leader reported its operation count after the run";
     return {.unconfirmed = record.detail};

@@ -19,7 +19,7 @@ namespace raftperf::run {
 /// Why `views` do not show the state of all running replicas, and of a majority of the cluster's
 /// `members`. Empty if they do. Only replicas that have caught up count towards that majority.
 std::string unconfirmed_replicas(const std::vector<cluster::NodeView>& views,
-                                 const std::vector<Standing>& standings, std::size_t members);
+                                 const std::vector<ReplicaState>& states, std::size_t members);
 
 /// How long a verification waits for the replicas.
 struct Patience {
@@ -85,7 +85,7 @@ class Verification {
  private:
   struct FinalState {
     std::vector<cluster::NodeView> views;
-    std::vector<Standing> standings;
+    std::vector<ReplicaState> states;
     std::optional<std::uint64_t> applied;  ///< By the leader.
     bool is_converged = false;             ///< Every running replica has the leader's count.
     bool replicas_differ = false;

@@ -61,7 +61,7 @@ std::optional<std::uint64_t> Verification::streams_begun() {
 Verification::Lists Verification::read_lists(const FinalState& state, const SentStream& sent) {
   Lists lists;
   for (std::size_t node = 0; node < state.views.size(); ++node) {
-    const Standing standing = state.standings[node];
+    const ReplicaState replica_state = state.states[node];
     const auto& status = state.views[node].last;
     if (!status || !status->operation_count) {
       continue;
@@ -75,7 +75,8 @@ Verification::Lists Verification::read_lists(const FinalState& state, const Sent
     } else if (list->streams_begun > sent.streams_before + wire::kStreamsKept) {
       lists.problem = fmt::format("other runs have displaced this one from node{}'s ledger", node);
     } else {
-      lists.replicas.push_back({static_cast<int>(node), is_caught_up(standing), *std::move(list)});
+      lists.replicas.push_back(
+          {static_cast<int>(node), is_caught_up(replica_state), *std::move(list)});
     }
   }
   return lists;
@@ -86,7 +87,7 @@ bool Verification::is_at_rest(const FinalState& state) {
   for (std::size_t node = 0; node < now.size(); ++node) {
     const auto& earlier = state.views[node].last;
     const auto& later = now[node].last;
-    if (is_caught_up(state.standings[node]) && earlier && later &&
+    if (is_caught_up(state.states[node]) && earlier && later &&
         earlier->operation_count != later->operation_count) {
       return false;
     }

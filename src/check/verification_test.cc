@@ -22,18 +22,18 @@ NodeView at(std::uint64_t count) {
 TEST(Verification, NeedsEveryRunningReplicaAndAMajority) {
   const NodeView gone{.contact = NodeView::Contact::kGone, .last = {}};
   const NodeView silent{.contact = NodeView::Contact::kSilent, .last = {}};
-  const auto doubt = [](const std::vector<NodeView>& views) {
+  const auto caveat = [](const std::vector<NodeView>& views) {
     ReplicaProgress progress(std::chrono::seconds{1});
     progress.observe(views, 0, {});
-    return unconfirmed_replicas(views, progress.standings(), 3);
+    return unconfirmed_replicas(views, progress.states(), 3);
   };
-  EXPECT_EQ(doubt({at(9), at(9), at(9)}), "");
-  EXPECT_EQ(doubt({at(9), gone, at(9)}), "");
-  EXPECT_EQ(doubt({at(9), at(9), at(8)}), "node2 had not caught up");
-  EXPECT_EQ(doubt({at(9), at(9), at(10)}), "node2 is running but has not converged");
-  EXPECT_EQ(doubt({at(9), silent, at(9)}), "node1 did not report its state in time");
-  EXPECT_EQ(doubt({at(9), at(8), at(8)}), "no majority confirmed the writes");
-  EXPECT_EQ(doubt({at(9), gone, gone}), "no majority confirmed the writes");
+  EXPECT_EQ(caveat({at(9), at(9), at(9)}), "");
+  EXPECT_EQ(caveat({at(9), gone, at(9)}), "");
+  EXPECT_EQ(caveat({at(9), at(9), at(8)}), "node2 had not caught up");
+  EXPECT_EQ(caveat({at(9), at(9), at(10)}), "node2 is running but has not converged");
+  EXPECT_EQ(caveat({at(9), silent, at(9)}), "node1 did not report its state in time");
+  EXPECT_EQ(caveat({at(9), at(8), at(8)}), "no majority confirmed the writes");
+  EXPECT_EQ(caveat({at(9), gone, gone}), "no majority confirmed the writes");
 }
 
 TEST(Verification, OnlyVotersCountForTheMajorityThatServes) {

@@ -40,7 +40,7 @@ Result<StoredSide> read_side(const fs::path& path, const std::string& only) {
   }
   std::erase_if(inputs.runs, [&only](const report::RunInput& run) {
     return run.record.flamegraphs.empty() ||
-           analysis::chosen_of({.rows = {run.row}, .only = only, .table = path}).empty();
+           analysis::chosen_of({.rows = {run.row}, .only = only}).empty();
   });
   return StoredSide{{.rows = analysis::deciding_rows(inputs.rows), .only = only, .table = path},
                     std::move(inputs.runs)};

@@ -85,7 +85,7 @@ void Console::round_started(std::uint64_t round, std::uint64_t count) {
   step("throughput", fmt::format("throughput: round {} of at most {}", round, count));
 }
 
-void Console::plain_round_started(std::uint64_t round) {
+void Console::continuous_round_started(std::uint64_t round) {
   step("plain", round <= analysis::kCheckRounds
                     ? "throughput: checking the turns with plain runs"
                     : "throughput: plain runs replace the turns, which they contradict");

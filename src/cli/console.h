@@ -40,7 +40,7 @@ class Console final : public experiment::Listener {
   void system_started(const std::string& system, std::size_t position, std::size_t count) override;
   void warmed_up(const record::AutoWarmupRecord& warmup) override;
   void round_started(std::uint64_t round, std::uint64_t count) override;
-  void plain_round_started(std::uint64_t round) override;
+  void continuous_round_started(std::uint64_t round) override;
   void throughput_measured(const std::vector<analysis::SweepRow>& rows) override;
   void steady_run_started(const std::string& system, const experiment::TrialRequest& run,
                           load::Duration left) override;

@@ -3,7 +3,7 @@
 #include "cli/command.h"
 #include "cli/options.h"
 #include "engine/signals.h"
-#include "machine/inquiry.h"
+#include "machine/survey_request.h"
 
 namespace raftperf::cli {
 namespace {
@@ -14,7 +14,7 @@ class MachineCommand final : public Command {
   explicit MachineCommand(const Arguments& root)
       : Command(root, "machine", "Check what this machine can measure, or a disk for etcd"),
         directory_(arguments()
-                       .add_option("--dir", inquiry_.directory,
+                       .add_option("--dir", request_.directory,
                                    "check only whether this disk is fast enough for etcd")
                        .type_name("DIR")) {
     arguments().add_flag("--json", json_, "print JSON");
@@ -27,21 +27,21 @@ class MachineCommand final : public Command {
   Result<int> execute(const Place& place) override {
     TRY(options_.resolve());
     TRY_ASSIGN(const analysis::Target target, target_of(options_));
-    inquiry_.is_about_disk = directory_.given();
-    if (inquiry_.is_about_disk && options_.source("p99") == "flag") {
+    request_.is_about_disk = directory_.given();
+    if (request_.is_about_disk && options_.source("p99") == "flag") {
       return Error::invalid("--p99 does not apply to --dir, whose limit is etcd's")
           .advise("leave it out");
     }
-    inquiry_.length = options_.duration("measure");
-    inquiry_.p99_target = load::Duration(target.p99_max_ns.value());
+    request_.length = options_.duration("measure");
+    request_.p99_target = load::Duration(target.p99_max_ns.value());
     const Interrupts interrupts(signals_);
     const auto interrupted = [this] { return signals_.stopping(); };
     if (options_.text("on") != "fleet") {
-      TRY_ASSIGN(const auto reply, machine::inquire_here(inquiry_, interrupted));
+      TRY_ASSIGN(const auto reply, machine::survey_here(request_, interrupted));
       return print(reply);
     }
     TRY_ASSIGN(const auto fleet, cluster::read_inventory(place.env, place.root));
-    const auto reply = machine::inquire_fleet(fleet, inquiry_, interrupted);
+    const auto reply = machine::survey_fleet(fleet, request_, interrupted);
     return reply ? print(*reply) : refused(reply.error(), kNoCluster);
   }
 
@@ -54,7 +54,7 @@ class MachineCommand final : public Command {
   Options options_{[](const OptionSpec& spec) {
     return spec.name == "measure" || spec.name == "p99" || spec.name == "on";
   }};
-  machine::Inquiry inquiry_;
+  machine::SurveyRequest request_;
   Argument directory_;
   run::Signals signals_;
   bool json_ = false;

@@ -21,7 +21,7 @@
 #include "cli/variables.h"
 #include "cluster/host_main.h"
 #include "engine/distributed/clients.h"
-#include "machine/inquiry.h"
+#include "machine/survey_request.h"
 #include "net/socket.h"
 
 namespace raftperf::cli {
@@ -98,8 +98,8 @@ int main(int argc, char** argv) {
   exit_on_exhaustion();
   // What this program does for itself, and for a raftperf elsewhere, is no subcommand.
   if (argc > 2 && std::string_view(argv[1]) == "host") {
-    return std::string_view(argv[2]) == "inquire"
-               ? machine::inquire_main()
+    return std::string_view(argv[2]) == "survey"
+               ? machine::survey_main()
                : cluster::host_main(argc - 2, argv + 2, Place::find().executable);
   }
   if (argc == 2 && std::string_view(argv[1]) == "client") {

@@ -37,8 +37,8 @@ Result<experiment::RandomChoices> choices_of(const RandomRequest& request, std::
 void list_rounds(const experiment::RandomPlan& plan, load::Duration within, Output output) {
   constexpr std::int64_t kListedMax = 1000;
   const auto count = static_cast<std::uint64_t>(
-      std::clamp<std::int64_t>(within / plan.repertoire.window, 1, kListedMax));
-  report::Blocks blocks = random_set_up(plan, plan.left_out);
+      std::clamp<std::int64_t>(within / plan.config.window, 1, kListedMax));
+  report::Blocks blocks = random_configuration(plan, plan.left_out);
   record::Json rounds = record::Json::array();
   for (std::uint64_t number = 1; number <= count; ++number) {
     const experiment::RandomRound round = plan.round(number);
@@ -77,11 +77,11 @@ Result<int> execute_random_chaos(const RandomRequest& request, const Options& op
       options.given("seed") ? options.count("seed") : std::random_device()() % kSeeds;
   TRY_ASSIGN(const auto choices, choices_of(request, seed));
   TRY_ASSIGN(const auto plan, experiment::plan_random(request.system, options, choices, place));
-  if (const load::Duration round = plan.repertoire.window; within <= round) {
+  if (const load::Duration round = plan.config.window; within <= round) {
     say(stderr,
         "raftperf: note: with an election timeout of {}, a round takes about {}, so --within {} "
         "allows only one, which may last longer\n",
-        format_duration(plan.repertoire.election_timeout), format_duration(round), request.within);
+        format_duration(plan.config.election_timeout), format_duration(round), request.within);
   }
   if (place.is_dry_run) {
     list_rounds(plan, within, request.output);

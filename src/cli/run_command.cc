@@ -131,7 +131,7 @@ Result<int> run_once(Options& options, const std::string& system, const Place& p
   }
   const conclude::Conclusion conclusion =
       report::run_conclusion(result.record, session.target, statements);
-  return client.accepts_doubtful && conclusion.is_only_doubtful ? kDone : conclusion.status;
+  return client.accepts_doubtful && conclusion.has_only_caveats ? kDone : conclusion.status;
 }
 
 std::unique_ptr<Command> make_run_command(const Arguments& root) {

@@ -114,7 +114,7 @@ class VerifyCommand final : public Command {
     TRY_ASSIGN(const auto only, experiment::parse_verify_checks(only_));
     run::reserve_namespaces(options_);
     if (only.empty() || only.contains("round-trip")) {
-      verify::reserve_admission_namespaces(options_);
+      verify::reserve_conformance_namespaces(options_);
     }
     Console console(place, json_ ? Output::kJson : Output::kText, Console::Shows::kEverySecond);
     TRY(console.set_up(options_));

@@ -81,7 +81,7 @@ Conclusion conclusion_of(Statements statements, std::string_view result) {
   std::ranges::stable_sort(statements, {}, &Statement::effect);
   Conclusion conclusion{.advice = advice_of(statements)};
   conclusion.status = exit_status_of(statements);
-  conclusion.is_only_doubtful =
+  conclusion.has_only_caveats =
       !statements.empty() &&
       (statements.front().effect == Effect::kInvalid ||
        statements.front().effect == Effect::kOverloaded) &&

@@ -34,7 +34,7 @@ struct Conclusion {
   std::string advice;                 ///< Empty if there is none.
   ExitStatus status = kDone;
   /// The status says no more than that the run is OVERLOADED or INVALID.
-  bool is_only_doubtful = false;
+  bool has_only_caveats = false;
 };
 
 /// `result` is the command's own answer in whole sentences, and may be empty.

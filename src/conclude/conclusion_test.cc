@@ -21,9 +21,9 @@ TEST(Conclusion, TheMostSeriousFindingDecidesTheExitStatus) {
   EXPECT_EQ(of_codes({"steal", "changed", "interrupted"}).status, kDone);
   EXPECT_EQ(of_codes({"command_interrupted", "safety_violated"}).status, kInvalid);
   EXPECT_EQ(of_codes({"node_exited", "safety_violated"}).status, kInvalid);
-  EXPECT_TRUE(of_codes({"books"}).is_only_doubtful);
+  EXPECT_TRUE(of_codes({"books"}).has_only_caveats);
   for (const char* worse : {"node_exited", "safety_violated", "check_unfinished", "not_written"}) {
-    EXPECT_FALSE(of_codes({"books", worse}).is_only_doubtful) << worse;
+    EXPECT_FALSE(of_codes({"books", worse}).has_only_caveats) << worse;
   }
   EXPECT_EQ(of_codes({"books", "check_timed_out", "node_exited"}).status, kOverloaded);
   EXPECT_EQ(of_codes({"check_unfinished", "command_interrupted"}).status, kInterrupted);

@@ -69,7 +69,7 @@ std::string describe(const NodeStatus& status) {
 }
 
 Result<Probes> make_probes(const StatusSource& source, const Endpoints& endpoints) {
-  if (source.is_untold()) {
+  if (source.is_unreported()) {
     return make_each<PortProbe>(endpoints);
   }
   if (const auto make = drivers::protocol_named(source.protocol).make_probes) {

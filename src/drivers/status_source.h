@@ -20,7 +20,7 @@ struct StatusSource {
   StatusSource(std::string_view name) : protocol(name) {}
   StatusSource(std::string name) : protocol(std::move(name)) {}
 
-  [[nodiscard]] bool is_untold() const noexcept { return protocol == kUntoldState; }
+  [[nodiscard]] bool is_unreported() const noexcept { return protocol == kUntoldState; }
   /// Empty if it is not set.
   [[nodiscard]] std::string setting(const std::string& name) const;
 

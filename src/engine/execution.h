@@ -18,7 +18,7 @@ class Execution {
 
   Result<void> connect(const RunPlan& plan, const drivers::DriverFactory& factory);
   /// `gate` is null for an uninterrupted run.
-  void start(load::TimePoint start, const ObserverCallbacks& callbacks, TurnGate* gate);
+  void start(load::TimePoint start, const ObserverCallbacks& callbacks, SliceGate* gate);
   /// Blocks until the load is over.
   RunResult finish();
 

@@ -14,20 +14,20 @@ namespace raftperf::run {
 class LoadedClock {
  public:
   /// REQUIRES: the calls of these two alternate, with rising times.
-  void begin_rest(load::TimePoint time) {
+  void begin_idle(load::TimePoint time) {
     const std::scoped_lock lock(mutex_);
-    rests_.push_back({.from = time});
+    idle_periods_.push_back({.from = time});
   }
-  void end_rest(load::TimePoint time) {
+  void end_idle(load::TimePoint time) {
     const std::scoped_lock lock(mutex_);
-    rests_.back().until = time;
+    idle_periods_.back().until = time;
   }
 
   /// What this clock showed at a monotonic time.
   [[nodiscard]] load::TimePoint at(load::TimePoint time) const {
     const std::scoped_lock lock(mutex_);
     load::Duration rested{0};
-    for (const Rest& rest : rests_) {
+    for (const IdlePeriod& rest : idle_periods_) {
       rested += std::clamp(time, rest.from, rest.until) - rest.from;
     }
     return time - rested;
@@ -39,13 +39,13 @@ class LoadedClock {
   [[nodiscard]] load::TimePoint now() const { return at(std::chrono::steady_clock::now()); }
 
  private:
-  struct Rest {
+  struct IdlePeriod {
     load::TimePoint from;
     load::TimePoint until = load::kNever;
   };
 
   mutable std::mutex mutex_;
-  std::vector<Rest> rests_;  // GUARDED_BY mutex_
+  std::vector<IdlePeriod> idle_periods_;  // GUARDED_BY mutex_
 };
 
 /// The clock of every run without turns.

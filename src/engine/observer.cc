@@ -28,7 +28,7 @@ std::vector<load::LatencyRecorder*> recorders_of(const std::vector<load::Worker*
 }  // namespace
 
 Observer::Observer(std::vector<load::Worker*> workers, load::Window window, TimePoint start,
-                   const Signals& signals, ObserverCallbacks callbacks, TurnGate* gate)
+                   const Signals& signals, ObserverCallbacks callbacks, SliceGate* gate)
     : workers_(std::move(workers)),
       window_(window),
       start_(start),

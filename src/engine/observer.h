@@ -11,7 +11,7 @@
 
 #include "engine/progress.h"
 #include "engine/signals.h"
-#include "engine/turn_gate.h"
+#include "engine/slice_gate.h"
 #include "load/summary_builder.h"
 
 namespace raftperf::load {
@@ -46,7 +46,7 @@ struct ObserverCallbacks {
 class Observer {
  public:
   Observer(std::vector<load::Worker*> workers, load::Window window, load::TimePoint start,
-           const Signals& signals, ObserverCallbacks callbacks, TurnGate* gate = nullptr);
+           const Signals& signals, ObserverCallbacks callbacks, SliceGate* gate = nullptr);
   ~Observer();
   Observer(const Observer&) = delete;
   Observer& operator=(const Observer&) = delete;
@@ -91,7 +91,7 @@ class Observer {
   Progress latest_;  ///< What emitted seconds say.
   std::uint64_t progress_completed_ = 0;
   std::uint64_t progress_latency_ns_ = 0;
-  TurnGate* gate_;  ///< Null for an uninterrupted run.
+  SliceGate* gate_;  ///< Null for an uninterrupted run.
   load::Duration rested_{0};
   std::atomic<bool> ending_{false};
   std::thread thread_;

@@ -136,7 +136,7 @@ Result<void> Execution::connect(const RunPlan& plan, const drivers::DriverFactor
   return {};
 }
 
-void Execution::start(load::TimePoint start, const ObserverCallbacks& callbacks, TurnGate* gate) {
+void Execution::start(load::TimePoint start, const ObserverCallbacks& callbacks, SliceGate* gate) {
   std::vector<load::Worker*> workers;
   workers.reserve(threads_.size());
   for (const auto& thread : threads_) {

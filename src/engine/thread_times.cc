@@ -37,7 +37,7 @@ void ThreadStopwatch::toggle() noexcept {
   runs_ = !runs_;
 }
 
-TurnTime split_turn_time(load::Duration turns, const ThreadTimes& times) noexcept {
+IterationTime split_iteration_time(load::Duration turns, const ThreadTimes& times) noexcept {
   const load::Duration busy = std::min(turns, times.ran);
   const load::Duration cpu_wait = std::clamp(times.cpu_wait, load::Duration{0}, turns - busy);
   return {.busy = busy, .cpu_wait = cpu_wait, .overslept = turns - busy - cpu_wait};

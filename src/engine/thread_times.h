@@ -36,13 +36,13 @@ class ThreadStopwatch {
 };
 
 /// The time of the turns that had something to do, by what the thread did in it.
-struct TurnTime {
+struct IterationTime {
   load::Duration busy{0};  ///< CPU time.
   load::Duration cpu_wait{0};
   load::Duration overslept{0};  ///< The rest: it woke late, or was paused.
 };
 
 /// `times` also cover the idle turns, in which a worker may spin. So they only bound the parts.
-TurnTime split_turn_time(load::Duration turns, const ThreadTimes& times) noexcept;
+IterationTime split_iteration_time(load::Duration turns, const ThreadTimes& times) noexcept;
 
 }  // namespace raftperf::run

@@ -13,12 +13,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(TurnTime, IsCpuTimeThenWaitingAndThenTheRest) {
-  const TurnTime late = split_turn_time(950ms, {.ran = 290ms, .cpu_wait = 400ms});
+TEST(IterationTime, IsCpuTimeThenWaitingAndThenTheRest) {
+  const IterationTime late = split_iteration_time(950ms, {.ran = 290ms, .cpu_wait = 400ms});
   EXPECT_EQ(late.busy, 290ms);
   EXPECT_EQ(late.cpu_wait, 400ms);
   EXPECT_EQ(late.overslept, 260ms);
-  const TurnTime spinning = split_turn_time(100ms, {.ran = 990ms, .cpu_wait = 10ms});
+  const IterationTime spinning = split_iteration_time(100ms, {.ran = 990ms, .cpu_wait = 10ms});
   EXPECT_EQ(spinning.busy, 100ms);
   EXPECT_EQ(spinning.cpu_wait + spinning.overslept, 0ms);
 }
@@ -34,7 +34,7 @@ class SleepsInEachSend final : public drivers::SimDriver {
   }
 };
 
-TEST(TurnTime, AWorkerThatSleepsIsNotBusy) {
+TEST(IterationTime, AWorkerThatSleepsIsNotBusy) {
   RunPlan plan;
   plan.mode = load::LoadMode::kClosed;
   plan.schedule = {.measure = 1s};

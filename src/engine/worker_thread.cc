@@ -45,7 +45,7 @@ WorkerThread::~WorkerThread() {
 
 Result<void> WorkerThread::connected() { return connected_.get_future().get(); }
 
-void WorkerThread::start(load::TimePoint start, TurnGate* gate) {
+void WorkerThread::start(load::TimePoint start, SliceGate* gate) {
   gate_ = gate;
   start_given_ = true;
   start_.set_value(start);
@@ -98,7 +98,7 @@ void WorkerThread::run(const drivers::DriverFactory& factory) {
   report_.transport = (*driver)->transport();
   report_.refusal = sink.refusal();
   report_.totals = worker_->totals();
-  const TurnTime turns = split_turn_time(report_.totals->facts.busy, in_window.total());
+  const IterationTime turns = split_iteration_time(report_.totals->facts.busy, in_window.total());
   report_.totals->facts.busy = turns.busy;
   report_.cpu_wait = turns.cpu_wait;
   report_.overslept = turns.overslept;

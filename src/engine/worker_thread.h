@@ -14,8 +14,8 @@
 #include "engine/pacer.h"
 #include "engine/run_result.h"
 #include "engine/signals.h"
+#include "engine/slice_gate.h"
 #include "engine/thread_times.h"
-#include "engine/turn_gate.h"
 #include "load/worker.h"
 
 namespace raftperf::run {
@@ -41,7 +41,7 @@ class WorkerThread {
   /// Blocks until the driver is connected, or says why it is not.
   Result<void> connected();
   /// Lets a connected worker begin. Once. With a `gate`, which is open, it loads in turns.
-  void start(load::TimePoint start, TurnGate* gate = nullptr);
+  void start(load::TimePoint start, SliceGate* gate = nullptr);
   void join();
   /// Its connections stay open until `join`. REQUIRES: it was started.
   void await_end_of_load();
@@ -71,8 +71,8 @@ class WorkerThread {
   std::latch load_ended_{1};
   std::latch may_disconnect_{1};
   bool start_given_ = false;
-  TurnGate* gate_ = nullptr;  ///< Set before `start_`.
-  TurnGate::Opening opening_;
+  SliceGate* gate_ = nullptr;  ///< Set before `start_`.
+  SliceGate::Opening opening_;
   std::thread thread_;
 };
 

@@ -31,7 +31,7 @@ class SimulatedMeasurer final : public run::Measurer {
   run::SessionResult measure(const run::Plan& plan,
                              const run::SessionCallbacks& /*callbacks*/) override {
     for (const auto& [number, state] : states_) {
-      crowded_runs += number != selected_ && state == State::kRunning && !is_in_turns_ ? 1 : 0;
+      crowded_runs += number != selected_ && state == State::kRunning && !is_in_slices_ ? 1 : 0;
       runs_after_a_stop += number != selected_ && state == State::kStopped ? 1 : 0;
     }
     now += states_[selected_] == State::kFrozen ? thaw : 0s;
@@ -48,15 +48,16 @@ class SimulatedMeasurer final : public run::Measurer {
         plan.starts_nodes && plan.reuses_nodes && !result.error ? State::kRunning : State::kStopped;
     return result;
   }
-  std::vector<run::SessionResult> measure_in_turns(std::span<const run::TurnPlan> round) override {
-    is_in_turns_ = true;
+  std::vector<run::SessionResult> measure_in_slices(
+      std::span<const run::SlicedPlan> round) override {
+    is_in_slices_ = true;
     std::vector<run::SessionResult> results;
-    for (const run::TurnPlan& each : round) {
+    for (const run::SlicedPlan& each : round) {
       select(each.cluster);
       results.push_back(measure(each.plan, each.callbacks));
     }
-    is_in_turns_ = false;
-    ++rounds_in_turns;
+    is_in_slices_ = false;
+    ++rounds_in_slices;
     return results;
   }
   void begin_job(std::size_t number, const run::Plan& plan,
@@ -94,7 +95,7 @@ class SimulatedMeasurer final : public run::Measurer {
   void fail_afterwards(const std::string& code) { defects_[selected_] = code; }
   /// For `change`: whether this run began with the start of its cluster.
   [[nodiscard]] bool starts() const { return states_.at(selected_) == State::kStopped; }
-  [[nodiscard]] bool is_in_turns() const { return is_in_turns_; }
+  [[nodiscard]] bool is_in_slices() const { return is_in_slices_; }
 
   /// Adds a failure of the system, as a session does.
   static void fail(record::RunRecord& record, const std::string& code) {
@@ -120,7 +121,7 @@ class SimulatedMeasurer final : public run::Measurer {
   std::function<void(const run::Plan&, run::SessionResult&)> change = [](auto&, auto&) {};
 
   std::vector<run::Plan> plans;
-  int rounds_in_turns = 0;
+  int rounds_in_slices = 0;
   std::vector<int> cluster_of_run;  ///< From 1.
   int clusters = 0;
   int freezes = 0;
@@ -142,7 +143,7 @@ class SimulatedMeasurer final : public run::Measurer {
     made.durability = plan.durability;
     made.options = plan.options;
     made.window.measure_s = std::chrono::duration<double>(plan.load.schedule.measure).count();
-    made.window.turns = is_in_turns_ ? std::optional(10U) : std::nullopt;
+    made.window.turns = is_in_slices_ ? std::optional(10U) : std::nullopt;
     made.window.offered_per_s = is_open ? std::optional(offered) : std::nullopt;
     made.window.achieved_per_s = std::min(offered, capacity);
     made.books.scheduled = static_cast<std::uint64_t>(offered * made.window.measure_s);
@@ -160,7 +161,7 @@ class SimulatedMeasurer final : public run::Measurer {
   std::map<std::size_t, State> states_;
   std::size_t selected_ = 0;
   std::map<std::size_t, std::string> defects_;
-  bool is_in_turns_ = false;
+  bool is_in_slices_ = false;
 };
 
 /// Plans with the shipped descriptions, of which libraft counts as built. Nothing is started.

@@ -23,7 +23,7 @@ constexpr auto kSlowHealing = 1s;
 
 // Between the nodes of `Target::kEach`. Failed operations are counted by the second, so each node
 // needs one of its own.
-constexpr auto kBetweenTurns = 1s;
+constexpr auto kBetweenSlices = 1s;
 
 /// Null unless the fault keeps nodes from the log and lets them return during the load.
 std::unique_ptr<SnapshotWatch> watch_snapshots(const Fault& fault, const Effect& effect,
@@ -117,7 +117,7 @@ void Injector::become(Entry& entry, State state, std::string reason) {
   entry.reason = std::move(reason);
 }
 
-std::size_t Injector::turns_of(const Entry& entry) const {
+std::size_t Injector::pair_runs_of(const Entry& entry) const {
   if (entry.fault.target() != Target::kEach) {
     return 1;
   }
@@ -182,8 +182,8 @@ void Injector::report(const Entry& entry, Outcome& outcome) const {
   }
   const bool is_named = entries_.size() > 1 || !entry.steps.empty();
   const std::string progress =
-      turns_of(entry) > 1 && !entry.visited.empty()
-          ? fmt::format("it reached {} of {} nodes: ", entry.visited.size(), turns_of(entry))
+      pair_runs_of(entry) > 1 && !entry.visited.empty()
+          ? fmt::format("it reached {} of {} nodes: ", entry.visited.size(), pair_runs_of(entry))
           : "";
   outcome.missed.push_back((is_named ? entry.fault.text + ": " : "") + progress + entry.reason);
 }
@@ -215,10 +215,10 @@ void Injector::run(Entry& entry) {
     return;
   }
   // A node that does not come back ends the series, as it would for an operator.
-  for (bool is_back = true; is_back; due = Clock::now() + kBetweenTurns) {
-    is_back = take_turn(entry, due, last_chance_of(entry.fault, begun));
-    if (entry.state != State::kHealed || turns_of(entry) == 1 ||
-        entry.visited.size() >= turns_of(entry)) {
+  for (bool is_back = true; is_back; due = Clock::now() + kBetweenSlices) {
+    is_back = run_slice(entry, due, last_chance_of(entry.fault, begun));
+    if (entry.state != State::kHealed || pair_runs_of(entry) == 1 ||
+        entry.visited.size() >= pair_runs_of(entry)) {
       return;
     }
     if (!is_back && (entry.gave_up || has_exited(entry.steps.back()))) {
@@ -229,7 +229,7 @@ void Injector::run(Entry& entry) {
   }
 }
 
-bool Injector::take_turn(Entry& entry, Clock::time_point due, Clock::time_point last_chance) {
+bool Injector::run_slice(Entry& entry, Clock::time_point due, Clock::time_point last_chance) {
   const Fault& fault = entry.fault;
   do {
     if (due > last_chance || !wait_until(due)) {
@@ -373,7 +373,7 @@ bool Injector::heal(Entry& entry) {
                       fmt::format("{} was not completed: {}", entry.fault.text, healed.error()));
   }
   Step& healing = entry.steps.emplace_back(std::move(step));
-  entry.is_undone = turns_of(entry) == 1;
+  entry.is_undone = pair_runs_of(entry) == 1;
   const bool is_back = healed && await_catch_up(entry, before, healing);
   if (healed && entry.snapshots && !interrupted_) {
     healing.record.returned = return_of(*entry.snapshots, healing.record);

@@ -14,7 +14,7 @@
 namespace raftperf::conclude {
 
 /// Whose problem a finding is. Only the first three can make a measurement SUSPECT.
-enum class Subject : std::uint8_t { kLoadGenerator, kEnvironment, kSetUp, kSystem };
+enum class Subject : std::uint8_t { kLoadGenerator, kEnvironment, kConfiguration, kSystem };
 
 /// What a finding does to verdicts and to the exit status. An earlier one takes precedence.
 enum class Effect : std::uint8_t {
@@ -66,7 +66,7 @@ struct Advice {
 
 struct Definition {
   std::string_view code;
-  Subject subject = Subject::kSetUp;
+  Subject subject = Subject::kConfiguration;
   Effect effect = Effect::kInvalid;
   InSearch in_search = InSearch::kSpoils;
   std::string_view words;  ///< A clause: "the leader changed".

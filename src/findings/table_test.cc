@@ -20,8 +20,8 @@ TEST(Findings, HaveOneRowEach) {
 
 TEST(Findings, OfTheSystemNeverCastDoubtOnTheMeasurement) {
   for (const Definition& finding : definitions()) {
-    const bool doubts = finding.effect == Effect::kSuspect || finding.effect == Effect::kInvalid;
-    EXPECT_FALSE(doubts && finding.subject == Subject::kSystem) << finding.code;
+    const bool caveats = finding.effect == Effect::kSuspect || finding.effect == Effect::kInvalid;
+    EXPECT_FALSE(caveats && finding.subject == Subject::kSystem) << finding.code;
   }
 }
 

@@ -93,7 +93,7 @@ class Keeper {
   struct Caller {
     FileDescriptor connection;
     std::string request;  ///< What has arrived so far.
-    std::unique_ptr<PauseWitness> witness{};
+    std::unique_ptr<PauseDetector> witness{};
     Witnessed untold{};
   };
 
@@ -304,7 +304,7 @@ class Keeper {
                                     .spent = own + cpu_of_ended_ + cpu_of_running_});
     }
     if (!spec_.word.empty() && caller.request == spec_.word + " witness") {
-      caller.witness = std::make_unique<PauseWitness>(load::TimePoint{}, Stops::kCount);
+      caller.witness = std::make_unique<PauseDetector>(load::TimePoint{}, Stops::kCount);
       return std::string(kKeeperDone);
     }
     if (caller.request == "pauses") {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "host/pause_witness.h"
+#include "host/pause_detector.h"
 
 namespace raftperf::cluster {
 

@@ -14,15 +14,15 @@ Verdict verdict_of(const Account& account, const Evidence& evidence) {
     if (rule.rank == Rank::kSymptom && has_cause) {
       continue;
     }
-    for (Ruling& ruling : rule.apply({account, evidence})) {
+    for (RuleVerdict& rule_verdict : rule.apply({account, evidence})) {
       record::FailureRecord failure{.code = std::string(rule.code),
-                                    .node = ruling.node,
-                                    .at_s = ruling.at_s,
-                                    .detail = std::move(ruling.detail),
-                                    .exit_status = ruling.exit.status,
-                                    .signal = ruling.exit.signal,
-                                    .log_range = ruling.exit.log_range};
-      switch (ruling.answer) {
+                                    .node = rule_verdict.node,
+                                    .at_s = rule_verdict.at_s,
+                                    .detail = std::move(rule_verdict.detail),
+                                    .exit_status = rule_verdict.exit.status,
+                                    .signal = rule_verdict.exit.signal,
+                                    .log_range = rule_verdict.exit.log_range};
+      switch (rule_verdict.answer) {
         case Answer::kPassed:
           verdict.excused.push_back(std::move(failure));
           break;
@@ -31,7 +31,7 @@ Verdict verdict_of(const Account& account, const Evidence& evidence) {
           verdict.failures.push_back(std::move(failure));
           break;
         case Answer::kUndecided:
-          verdict.doubt = verdict.doubt.empty() ? failure.detail : verdict.doubt;
+          verdict.caveat = verdict.caveat.empty() ? failure.detail : verdict.caveat;
           break;
         case Answer::kWait:
           has_cause = has_cause || rule.rank == Rank::kCause;

@@ -14,29 +14,30 @@ namespace {
 using NodeProcess = NodeAccount::Process;
 
 template <typename Rule>
-Rulings for_each_node(const Account& account, const Rule& rule) {
-  Rulings rulings;
+RuleVerdicts for_each_node(const Account& account, const Rule& rule) {
+  RuleVerdicts rule_verdicts;
   for (int number = 0; number < std::ssize(account.nodes); ++number) {
     const NodeAccount& node = account.nodes[static_cast<std::size_t>(number)];
-    if (std::optional<Ruling> ruling = node.should_be_up() ? rule(number, node) : std::nullopt) {
-      ruling->node = number;
-      rulings.push_back(*std::move(ruling));
+    if (std::optional<RuleVerdict> rule_verdict =
+            node.should_be_up() ? rule(number, node) : std::nullopt) {
+      rule_verdict->node = number;
+      rule_verdicts.push_back(*std::move(rule_verdict));
     }
   }
-  return rulings;
+  return rule_verdicts;
 }
 
 bool any_step(const AbandonedStep& /*step*/) { return true; }
 
-Rulings abandoned_steps(const Account& account, cluster::EventCode code,
-                        bool (*counts)(const AbandonedStep&) = any_step) {
-  Rulings rulings;
+RuleVerdicts abandoned_steps(const Account& account, cluster::EventCode code,
+                             bool (*counts)(const AbandonedStep&) = any_step) {
+  RuleVerdicts rule_verdicts;
   for (const AbandonedStep& step : account.abandoned) {
     if (step.code == code && counts(step)) {
-      rulings.push_back({.node = step.node, .at_s = step.at_s, .detail = step.reason});
+      rule_verdicts.push_back({.node = step.node, .at_s = step.at_s, .detail = step.reason});
     }
   }
-  return rulings;
+  return rule_verdicts;
 }
 
 std::string standstill_text(int node, const Limits& limits, const std::string& state) {
@@ -46,18 +47,18 @@ std::string standstill_text(int node, const Limits& limits, const std::string& s
 
 }  // namespace
 
-Rulings hangs_at_restart(const Case& run) {
-  Rulings given_up = does_not_rejoin(run);
+RuleVerdicts hangs_at_restart(const Case& run) {
+  RuleVerdicts given_up = does_not_rejoin(run);
   std::ranges::copy(is_not_healed(run), std::back_inserter(given_up));  // It was never started.
   const std::optional<Look>& look = run.evidence.look;
   const double limit_s = run.evidence.limits.restart_s;
   return for_each_node(
-      run.account, [&](int number, const NodeAccount& node) -> std::optional<Ruling> {
+      run.account, [&](int number, const NodeAccount& node) -> std::optional<RuleVerdict> {
         if (!look || node.process != NodeProcess::kRestarting ||
-            std::ranges::count(given_up, number, &Ruling::node) > 0) {
+            std::ranges::count(given_up, number, &RuleVerdict::node) > 0) {
           return std::nullopt;
         }
-        return Ruling{
+        return RuleVerdict{
             .answer = look->at_s < node.restarted_s + limit_s ? Answer::kWait : Answer::kFailed,
             .at_s = node.restarted_s,
             .detail = fmt::format("node{} did not respond within {:g} s of its restart {}", number,
@@ -65,40 +66,40 @@ Rulings hangs_at_restart(const Case& run) {
       });
 }
 
-Rulings does_not_rejoin(const Case& run) {
+RuleVerdicts does_not_rejoin(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kRejoinAbandoned);
 }
 
-Rulings does_not_join(const Case& run) {
+RuleVerdicts does_not_join(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kChangeAbandoned,
                          [](const AbandonedStep& step) { return !step.was_prevented; });
 }
 
-Rulings ignores_change(const Case& run) {
+RuleVerdicts ignores_change(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kMembersDiffer,
                          [](const AbandonedStep& step) { return step.fault_id != 0; });
 }
 
-Rulings differs_on_members(const Case& run) {
+RuleVerdicts differs_on_members(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kMembersDiffer,
                          [](const AbandonedStep& step) { return step.fault_id == 0; });
 }
 
-Rulings is_not_healed(const Case& run) {
+RuleVerdicts is_not_healed(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kHealingAbandoned);
 }
 
-Rulings stalls_after_episode(const Case& run) {
+RuleVerdicts stalls_after_episode(const Case& run) {
   return abandoned_steps(run.account, cluster::EventCode::kServiceAbandoned);
 }
 
-Rulings retries_sync(const Case& run) {
+RuleVerdicts retries_sync(const Case& run) {
   return for_each_node(
-      run.account, [](int number, const NodeAccount& node) -> std::optional<Ruling> {
+      run.account, [](int number, const NodeAccount& node) -> std::optional<RuleVerdict> {
         if (!node.retried_sync_s) {
           return std::nullopt;
         }
-        return Ruling{
+        return RuleVerdict{
             .at_s = *node.retried_sync_s,
             .detail = fmt::format("node{} retried a failed sync {} and then acknowledged writes, "
                                   "although Linux may have dropped that sync's data",
@@ -106,22 +107,22 @@ Rulings retries_sync(const Case& run) {
       });
 }
 
-Rulings is_down_unchecked(const Case& run) {
+RuleVerdicts is_down_unchecked(const Case& run) {
   return for_each_node(
-      run.account, [&run](int number, const NodeAccount& node) -> std::optional<Ruling> {
+      run.account, [&run](int number, const NodeAccount& node) -> std::optional<RuleVerdict> {
         if (node.should_answer() && !run.evidence.closed.contains(number)) {
           return std::nullopt;
         }
-        return Ruling{
+        return RuleVerdict{
             .answer = Answer::kUndecided,
             .detail = fmt::format("node{} went down unplanned and was not checked", number)};
       });
 }
 
-Rulings stays_silent(const Case& run) {
+RuleVerdicts stays_silent(const Case& run) {
   const Evidence& evidence = run.evidence;
   return for_each_node(
-      run.account, [&](int number, const NodeAccount& node) -> std::optional<Ruling> {
+      run.account, [&](int number, const NodeAccount& node) -> std::optional<RuleVerdict> {
         if (!evidence.look || node.process != NodeProcess::kRunning || !node.silent_since_s ||
             evidence.closed.contains(number)) {
           return std::nullopt;
@@ -133,23 +134,25 @@ Rulings stays_silent(const Case& run) {
         const bool may_be_starting =
             evidence.restarts_end_at_port && node.restarted_s > 0 &&
             evidence.look->at_s < node.restarted_s + evidence.limits.restart_s;
-        return Ruling{.answer = evidence.look->at_s < due_s || may_be_starting ? Answer::kWait
-                                                                               : Answer::kFailed,
-                      .at_s = due_s,
-                      .detail = standstill_text(number, evidence.limits, "does not respond")};
+        return RuleVerdict{.answer = evidence.look->at_s < due_s || may_be_starting
+                                         ? Answer::kWait
+                                         : Answer::kFailed,
+                           .at_s = due_s,
+                           .detail = standstill_text(number, evidence.limits, "does not respond")};
       });
 }
 
-Rulings stands_still(const Case& run) {
+RuleVerdicts stands_still(const Case& run) {
   const Evidence& evidence = run.evidence;
-  return for_each_node(run.account, [&](int number, const NodeAccount&) -> std::optional<Ruling> {
-    const auto stuck = std::ranges::find(evidence.stuck, number, &record::StuckReplica::node);
-    if (stuck == evidence.stuck.end()) {
-      return std::nullopt;
-    }
-    return Ruling{.at_s = evidence.stuck_at_s,
-                  .detail = standstill_text(number, evidence.limits, stuck->state)};
-  });
+  return for_each_node(
+      run.account, [&](int number, const NodeAccount&) -> std::optional<RuleVerdict> {
+        const auto stuck = std::ranges::find(evidence.stuck, number, &record::StuckReplica::node);
+        if (stuck == evidence.stuck.end()) {
+          return std::nullopt;
+        }
+        return RuleVerdict{.at_s = evidence.stuck_at_s,
+                           .detail = standstill_text(number, evidence.limits, stuck->state)};
+      });
 }
 
 }  // namespace raftperf::judge

@@ -36,24 +36,25 @@ bool is_under(cluster::FaultNature nature, const Account& account, const ExitAcc
   });
 }
 
-Ruling ruling_on(const Account& account, const ExitAccount& exit) {
-  Ruling ruling{.node = exit.node, .at_s = exit.at_s, .exit = exit.how};
+RuleVerdict verdict_on(const Account& account, const ExitAccount& exit) {
+  RuleVerdict rule_verdict{.node = exit.node, .at_s = exit.at_s, .exit = exit.how};
   std::string when = time_clause(exit.at_s);
   if (follows_disk_error(account, exit)) {
-    ruling.answer = exit.how.may_be_deliberate() ? Answer::kPassed : Answer::kFailed;
+    rule_verdict.answer = exit.how.may_be_deliberate() ? Answer::kPassed : Answer::kFailed;
     when += ", on a failing disk";
   } else if (is_under(cluster::FaultNature::kFullDisk, account, exit) &&
              exit.how.may_be_deliberate()) {
-    ruling.answer = Answer::kUndecided;  // An allocation that fails as a whole leaves no trace.
+    rule_verdict.answer =
+        Answer::kUndecided;  // An allocation that fails as a whole leaves no trace.
     when += ", but nothing shows that it met its full disk";
   } else if (is_under(cluster::FaultNature::kFailedSyncs, account, exit) &&
              !has_met_disk_error(account, exit)) {
     when = "before any of its syncs had failed";
   }
-  ruling.detail = fmt::format("node{} {}{} {}", exit.node,
-                              exit.occasion == Occasion::kAtRestart ? "failed to restart and " : "",
-                              exit.manner, when);
-  return ruling;
+  rule_verdict.detail = fmt::format(
+      "node{} {}{} {}", exit.node,
+      exit.occasion == Occasion::kAtRestart ? "failed to restart and " : "", exit.manner, when);
+  return rule_verdict;
 }
 
 /// A disk that fails is a nearer cause of an exit than a torn write before it.
@@ -63,14 +64,14 @@ Occasion occasion_of(const Account& account, const ExitAccount& exit) {
              : exit.occasion;
 }
 
-Rulings rulings_on(Occasion occasion, const Account& account) {
-  Rulings rulings;
+RuleVerdicts verdicts_on(Occasion occasion, const Account& account) {
+  RuleVerdicts rule_verdicts;
   for (const ExitAccount& exit : account.exits) {
     if (occasion_of(account, exit) == occasion) {
-      rulings.push_back(ruling_on(account, exit));
+      rule_verdicts.push_back(verdict_on(account, exit));
     }
   }
-  return rulings;
+  return rule_verdicts;
 }
 
 /// Whether this refusal keeps a voter down, and the refusals together leave no majority.
@@ -80,7 +81,7 @@ bool costs_majority(const Account& account, const ExitAccount& exit) {
          exit.at_s >= node.restarted_s && account.has_lost_majority_to_refusals();
 }
 
-Ruling refusal(const ExitAccount& exit, Answer answer) {
+RuleVerdict refusal(const ExitAccount& exit, Answer answer) {
   return {.answer = answer,
           .node = exit.node,
           .at_s = exit.at_s,
@@ -89,7 +90,7 @@ Ruling refusal(const ExitAccount& exit, Answer answer) {
           .exit = exit.how};
 }
 
-Ruling after_sigterm(const ExitAccount& exit, Answer answer) {
+RuleVerdict after_sigterm(const ExitAccount& exit, Answer answer) {
   return {.answer = answer,
           .node = exit.node,
           .at_s = exit.at_s - exit.after_s,
@@ -98,7 +99,7 @@ Ruling after_sigterm(const ExitAccount& exit, Answer answer) {
           .exit = exit.how};
 }
 
-Ruling ruling_on(const cluster::NodeEnding& ending, std::string_view when, double at_s) {
+RuleVerdict verdict_on(const cluster::NodeEnding& ending, std::string_view when, double at_s) {
   return {
       .node = ending.node,
       .at_s = at_s,
@@ -108,74 +109,78 @@ Ruling ruling_on(const cluster::NodeEnding& ending, std::string_view when, doubl
 
 }  // namespace
 
-Rulings exits_at_start(const Case& run) {
-  Rulings rulings;
+RuleVerdicts exits_at_start(const Case& run) {
+  RuleVerdicts rule_verdicts;
   for (const cluster::NodeEnding& ending : run.evidence.exits_at_start) {
-    rulings.push_back(ruling_on(ending, "at its start", 0));
+    rule_verdicts.push_back(verdict_on(ending, "at its start", 0));
   }
   // A crash comes first, since the other nodes may have given up because of it.
-  std::ranges::stable_sort(rulings, {}, [](const Ruling& each) { return !each.exit.is_crash(); });
-  return rulings;
+  std::ranges::stable_sort(rule_verdicts, {},
+                           [](const RuleVerdict& each) { return !each.exit.is_crash(); });
+  return rule_verdicts;
 }
 
-Rulings hangs_at_start(const Case& run) {
+RuleVerdicts hangs_at_start(const Case& run) {
   const std::string& error = run.evidence.hang_at_start;
-  return error.empty() ? Rulings() : Rulings{{.detail = "the cluster hung at its start: " + error}};
+  return error.empty() ? RuleVerdicts()
+                       : RuleVerdicts{{.detail = "the cluster hung at its start: " + error}};
 }
 
-Rulings exits_while_running(const Case& run) {
-  return rulings_on(Occasion::kWhileRunning, run.account);
+RuleVerdicts exits_while_running(const Case& run) {
+  return verdicts_on(Occasion::kWhileRunning, run.account);
 }
 
-Rulings exits_at_restart(const Case& run) { return rulings_on(Occasion::kAtRestart, run.account); }
+RuleVerdicts exits_at_restart(const Case& run) {
+  return verdicts_on(Occasion::kAtRestart, run.account);
+}
 
-Rulings refuses_torn_write(const Case& run) {
-  Rulings rulings;
+RuleVerdicts refuses_torn_write(const Case& run) {
+  RuleVerdicts rule_verdicts;
   for (const ExitAccount& exit : run.account.exits) {
     if (occasion_of(run.account, exit) == Occasion::kAfterTornWrite &&
         !costs_majority(run.account, exit)) {
-      rulings.push_back(refusal(exit, Answer::kPassed));
+      rule_verdicts.push_back(refusal(exit, Answer::kPassed));
     }
   }
-  return rulings;
+  return rule_verdicts;
 }
 
-Rulings majority_refuses_torn_write(const Case& run) {
-  Rulings rulings;
+RuleVerdicts majority_refuses_torn_write(const Case& run) {
+  RuleVerdicts rule_verdicts;
   for (const ExitAccount& exit : run.account.exits) {
     if (exit.occasion == Occasion::kAfterTornWrite && costs_majority(run.account, exit)) {
-      rulings.push_back(refusal(exit, Answer::kFailed));
-      rulings.back().detail += "; the refusals leave no majority";
+      rule_verdicts.push_back(refusal(exit, Answer::kFailed));
+      rule_verdicts.back().detail += "; the refusals leave no majority";
     }
   }
-  return rulings;
+  return rule_verdicts;
 }
 
-Rulings crashes_after_sigterm(const Case& run) {
-  Rulings rulings;
+RuleVerdicts crashes_after_sigterm(const Case& run) {
+  RuleVerdicts rule_verdicts;
   for (const ExitAccount& exit : run.account.exits) {
     if (exit.occasion == Occasion::kAfterSigterm && exit.how.is_crash_after_sigterm()) {
-      rulings.push_back(after_sigterm(exit, Answer::kFailed));
+      rule_verdicts.push_back(after_sigterm(exit, Answer::kFailed));
     }
   }
   for (const cluster::NodeEnding& ending : run.evidence.exits_at_stop) {
     if (ending.exit.is_crash_at_stop()) {
-      rulings.push_back(
-          ruling_on(ending, "when it was stopped after the run", run.evidence.load.length_s));
+      rule_verdicts.push_back(
+          verdict_on(ending, "when it was stopped after the run", run.evidence.load.length_s));
     }
   }
-  return rulings;
+  return rule_verdicts;
 }
 
-Rulings outlasts_sigterm(const Case& run) {
-  Rulings rulings;
+RuleVerdicts outlasts_sigterm(const Case& run) {
+  RuleVerdicts rule_verdicts;
   for (const ExitAccount& exit : run.account.exits) {
     if (exit.occasion == Occasion::kAfterSigterm && exit.how.fatal_signal() == SIGKILL) {
-      rulings.push_back(
+      rule_verdicts.push_back(
           after_sigterm(exit, run.evidence.may_stop_slowly ? Answer::kPassed : Answer::kFailed));
     }
   }
-  return rulings;
+  return rule_verdicts;
 }
 
 }  // namespace raftperf::judge

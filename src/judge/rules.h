@@ -18,7 +18,7 @@ namespace raftperf::judge {
 enum class Answer : std::uint8_t { kPassed, kFailed, kUndecided, kWait };
 
 /// A rule's answer about one exit, one node or the cluster.
-struct Ruling {
+struct RuleVerdict {
   Answer answer = Answer::kFailed;
   std::optional<int> node{};
   double at_s = 0;
@@ -27,7 +27,7 @@ struct Ruling {
 };
 
 /// Empty if the run has passed, and there is nothing to excuse.
-using Rulings = std::vector<Ruling>;
+using RuleVerdicts = std::vector<RuleVerdict>;
 
 struct Case {
   const Account& account;
@@ -42,7 +42,7 @@ enum class Rank : std::uint8_t {
 struct Rule {
   std::string_view code;  ///< The finding of its failures.
   Rank rank = Rank::kCause;
-  Rulings (*apply)(const Case&) = nullptr;
+  RuleVerdicts (*apply)(const Case&) = nullptr;
 };
 
 std::span<const Rule> rules();
@@ -51,35 +51,35 @@ std::span<const Rule> rules();
 std::string time_clause(double at_s);
 
 // process_rules.cc
-Rulings exits_at_start(const Case& run);
-Rulings hangs_at_start(const Case& run);
-Rulings exits_while_running(const Case& run);
-Rulings exits_at_restart(const Case& run);
-Rulings refuses_torn_write(const Case& run);
-Rulings majority_refuses_torn_write(const Case& run);
-Rulings crashes_after_sigterm(const Case& run);
-Rulings outlasts_sigterm(const Case& run);
+RuleVerdicts exits_at_start(const Case& run);
+RuleVerdicts hangs_at_start(const Case& run);
+RuleVerdicts exits_while_running(const Case& run);
+RuleVerdicts exits_at_restart(const Case& run);
+RuleVerdicts refuses_torn_write(const Case& run);
+RuleVerdicts majority_refuses_torn_write(const Case& run);
+RuleVerdicts crashes_after_sigterm(const Case& run);
+RuleVerdicts outlasts_sigterm(const Case& run);
 
 // node_rules.cc
-Rulings hangs_at_restart(const Case& run);
-Rulings does_not_rejoin(const Case& run);
-Rulings does_not_join(const Case& run);
-Rulings ignores_change(const Case& run);
-Rulings differs_on_members(const Case& run);
-Rulings is_not_healed(const Case& run);
-Rulings stalls_after_episode(const Case& run);
-Rulings retries_sync(const Case& run);
-Rulings is_down_unchecked(const Case& run);
-Rulings stays_silent(const Case& run);
-Rulings stands_still(const Case& run);
+RuleVerdicts hangs_at_restart(const Case& run);
+RuleVerdicts does_not_rejoin(const Case& run);
+RuleVerdicts does_not_join(const Case& run);
+RuleVerdicts ignores_change(const Case& run);
+RuleVerdicts differs_on_members(const Case& run);
+RuleVerdicts is_not_healed(const Case& run);
+RuleVerdicts stalls_after_episode(const Case& run);
+RuleVerdicts retries_sync(const Case& run);
+RuleVerdicts is_down_unchecked(const Case& run);
+RuleVerdicts stays_silent(const Case& run);
+RuleVerdicts stands_still(const Case& run);
 
 // service_rules.cc
-Rulings is_held_down(const Case& run);
-Rulings does_not_recover(const Case& run);
-Rulings refuses_requests(const Case& run);
-Rulings ignores_requests(const Case& run);
-Rulings takes_no_write_after_faults(const Case& run);
-Rulings takes_no_write_after_load(const Case& run);
-Rulings stops_before_load(const Case& run);
+RuleVerdicts is_held_down(const Case& run);
+RuleVerdicts does_not_recover(const Case& run);
+RuleVerdicts refuses_requests(const Case& run);
+RuleVerdicts ignores_requests(const Case& run);
+RuleVerdicts takes_no_write_after_faults(const Case& run);
+RuleVerdicts takes_no_write_after_load(const Case& run);
+RuleVerdicts stops_before_load(const Case& run);
 
 }  // namespace raftperf::judge

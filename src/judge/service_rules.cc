@@ -87,8 +87,8 @@ Answer outlook_of(const Case& run, const Look& look) {
   const LoadEvidence& load = run.evidence.load;
   const Limits& limits = run.evidence.limits;
   const std::optional<double>& step_s = run.account.last_step_s;
-  const bool is_in_doubt = load.no_service_since_s || (step_s && *step_s >= load.length_s);
-  if (!is_in_doubt || !run.account.is_meant_to_serve()) {
+  const bool is_uncertain = load.no_service_since_s || (step_s && *step_s >= load.length_s);
+  if (!is_uncertain || !run.account.is_meant_to_serve()) {
     return Answer::kPassed;
   }
   const auto alive = std::ranges::count_if(run.account.nodes, [](const NodeAccount& node) {
@@ -111,7 +111,7 @@ Answer outlook_of(const Case& run, const Look& look) {
                                                                            : Answer::kFailed;
 }
 
-Rulings failed_final_write(const Evidence& evidence) {
+RuleVerdicts failed_final_write(const Evidence& evidence) {
   if (evidence.final_write_error.empty()) {
     return {};
   }
@@ -121,8 +121,8 @@ Rulings failed_final_write(const Evidence& evidence) {
 
 }  // namespace
 
-Rulings is_held_down(const Case& run) {
-  Rulings rulings;
+RuleVerdicts is_held_down(const Case& run) {
+  RuleVerdicts rule_verdicts;
   for (const FaultAccount& fault : run.account.faults) {
     if (!has_run_on(run.account, fault)) {
       continue;
@@ -130,7 +130,7 @@ Rulings is_held_down(const Case& run) {
     // What the user's program does to the other nodes is not known.
     const auto certain = outage_under(fault, run, true);
     if (const auto down = certain ? certain : outage_under(fault, run, false)) {
-      rulings.push_back(
+      rule_verdicts.push_back(
           {.answer = certain ? Answer::kFailed : Answer::kUndecided,
            .node = fault.tag.nodes.front(),
            .at_s = down->until_s,
@@ -141,17 +141,17 @@ Rulings is_held_down(const Case& run) {
                                          : "but your own event may be the cause")});
     }
   }
-  return rulings;
+  return rule_verdicts;
 }
 
-Rulings does_not_recover(const Case& run) {
+RuleVerdicts does_not_recover(const Case& run) {
   const std::optional<Look>& look = run.evidence.look;
   const Answer answer = look ? outlook_of(run, *look) : Answer::kPassed;
   if (!look || answer == Answer::kPassed) {
     return {};
   }
   const LoadEvidence& load = run.evidence.load;
-  const Rulings stalls = stalls_after_episode(run);
+  const RuleVerdicts stalls = stalls_after_episode(run);
   return {{.answer = answer,
            .at_s = look->at_s,  // So that it follows the exits that caused it.
            .detail = !stalls.empty()
@@ -160,7 +160,7 @@ Rulings does_not_recover(const Case& run) {
                                        load.no_service_since_s.value_or(load.length_s))}};
 }
 
-Rulings refuses_requests(const Case& run) {
+RuleVerdicts refuses_requests(const Case& run) {
   constexpr std::uint64_t kRefusalsMin = 10;  // A short trial has few operations.
   for (const RequestEvidence& each : run.evidence.requests) {
     // An overloaded server may shed load with errors, about as much as it fails to answer.
@@ -179,7 +179,7 @@ Rulings refuses_requests(const Case& run) {
   return {};
 }
 
-Rulings ignores_requests(const Case& run) {
+RuleVerdicts ignores_requests(const Case& run) {
   for (const RequestEvidence& each : run.evidence.requests) {
     if (each.ignored > 0 && each.ignored >= each.slots) {
       return {
@@ -191,17 +191,18 @@ Rulings ignores_requests(const Case& run) {
   return {};
 }
 
-Rulings takes_no_write_after_faults(const Case& run) {
-  return run.evidence.load.had_faults ? failed_final_write(run.evidence) : Rulings();
+RuleVerdicts takes_no_write_after_faults(const Case& run) {
+  return run.evidence.load.had_faults ? failed_final_write(run.evidence) : RuleVerdicts();
 }
 
-Rulings takes_no_write_after_load(const Case& run) {
-  return run.evidence.load.had_faults ? Rulings() : failed_final_write(run.evidence);
+RuleVerdicts takes_no_write_after_load(const Case& run) {
+  return run.evidence.load.had_faults ? RuleVerdicts() : failed_final_write(run.evidence);
 }
 
-Rulings stops_before_load(const Case& run) {
+RuleVerdicts stops_before_load(const Case& run) {
   const std::string& error = run.evidence.error_before_load;
-  return error.empty() ? Rulings() : Rulings{{.detail = "the cluster stopped serving: " + error}};
+  return error.empty() ? RuleVerdicts()
+                       : RuleVerdicts{{.detail = "the cluster stopped serving: " + error}};
 }
 
 }  // namespace raftperf::judge

@@ -26,23 +26,23 @@ constexpr load::Duration kPlausibleSyncMin = std::chrono::microseconds{20};
 
 /// A write waits for the sync in progress and for its own, on the leader and on a follower: hence
 /// four times the limit of a sync.
-std::string confirming_command(const DiskFigures& disk) {
+std::string confirming_command(const DiskResults& disk) {
   return fmt::format(
       "RAFTPERF_STATE_DIR={} raftperf run etcd --durability fsync --rate 500 --p99 40ms",
       cluster::shell_word((disk.directory / "raftperf").string()));
 }
 
 /// "4 of 10,029 syncs took 1 s or more (up to 1.5 s)"
-std::string stall_words(const DiskFigures& disk, load::Duration limit) {
+std::string stall_words(const DiskResults& disk, load::Duration limit) {
   const auto count = std::ranges::count_if(disk.slow, [limit](auto time) { return time >= limit; });
   return fmt::format("{} of {} syncs took {} or more (up to {})", count,
                      report::count_text(disk.syncs), latency_text(limit.count()),
                      latency_text(disk.max.count()));
 }
 
-Answer judge_disk(const DiskFigures& disk) {
+Answer judge_disk(const DiskResults& disk) {
   const std::string p99 = latency_text(disk.p99.count());
-  const std::string figure = fmt::format("p99 of fdatasync is {}, and etcd needs less than {} ms",
+  const std::string number = fmt::format("p99 of fdatasync is {}, and etcd needs less than {} ms",
                                          p99, kSyncP99Limit / std::chrono::milliseconds{1});
   if (disk.is_interrupted) {
     return {.findings = {statement("command_interrupted", "No answer: the check was interrupted")}};
@@ -56,12 +56,12 @@ Answer judge_disk(const DiskFigures& disk) {
     return {.findings = {statement("disk_slow", "This disk can cost etcd its leader: " +
                                                     stall_words(disk, kEtcdElectionTimeout) +
                                                     ", which is its election timeout")},
-            .result = "The " + figure + "."};
+            .result = "The " + number + "."};
   }
   // So many slow syncs would decide p99 of a full sample too.
   if (constexpr std::size_t kSlowOfAThousand = 10;
       disk.p99 >= kSyncP99Limit && disk.slow.size() > kSlowOfAThousand) {
-    return {.findings = {statement("disk_slow", "This disk is too slow for etcd: " + figure)}};
+    return {.findings = {statement("disk_slow", "This disk is too slow for etcd: " + number)}};
   }
   if (load::is_thin(disk.syncs, load::kP99)) {
     auto unfinished = statement(
@@ -79,19 +79,19 @@ Answer judge_disk(const DiskFigures& disk) {
   if (disk.max >= kEtcdHeartbeat) {
     return {.findings = {statement("disk_stalls", "This disk can delay etcd's heartbeats: " +
                                                       stall_words(disk, kEtcdHeartbeat))},
-            .result = "Otherwise it is fast enough: " + figure + "."};
+            .result = "Otherwise it is fast enough: " + number + "."};
   }
-  return {.result = "This disk is fast enough for etcd: " + figure + "."};
+  return {.result = "This disk is fast enough for etcd: " + number + "."};
 }
 
 }  // namespace
 
-Result<DiskFigures> check_disk(const std::filesystem::path& directory, load::Duration limit,
+Result<DiskResults> check_disk(const std::filesystem::path& directory, load::Duration limit,
                                const cluster::Interrupted& interrupted) {
   TRY_ASSIGN(const Medium medium, inspect_directory(directory));
   TRY_ASSIGN(SyncedLog log, SyncedLog::create(directory));
   std::error_code error;
-  DiskFigures disk{.directory = std::filesystem::canonical(directory, error), .medium = medium};
+  DiskResults disk{.directory = std::filesystem::canonical(directory, error), .medium = medium};
   if (error) {
     return Error::io(error.message());
   }
@@ -112,7 +112,7 @@ Result<DiskFigures> check_disk(const std::filesystem::path& directory, load::Dur
   return disk;
 }
 
-Answer disk_answer(const DiskFigures& disk) {
+Answer disk_answer(const DiskResults& disk) {
   Answer answer = judge_disk(disk);
   answer.details =
       report::line("directory", {disk.directory.string()}) +
@@ -129,7 +129,7 @@ Answer disk_answer(const DiskFigures& disk) {
   return answer;
 }
 
-nlohmann::ordered_json disk_json(const DiskFigures& disk) {
+nlohmann::ordered_json disk_json(const DiskResults& disk) {
   const bool in_memory = disk.medium == Medium::kMemory;
   return {{"directory", disk.directory.string()},
           {"in_memory", in_memory},

@@ -20,7 +20,7 @@ inline constexpr load::Duration kSyncP99Limit = std::chrono::milliseconds{10};
 inline constexpr load::Duration kEtcdHeartbeat = std::chrono::milliseconds{100};
 inline constexpr load::Duration kEtcdElectionTimeout = std::chrono::seconds{1};
 
-struct DiskFigures {
+struct DiskResults {
   std::filesystem::path directory;
   Medium medium = Medium::kDisk;
   std::uint64_t syncs = 0;  ///< At least one.
@@ -33,10 +33,10 @@ struct DiskFigures {
 };
 
 /// Appends to a log in `directory` until it is full or `limit` has passed.
-Result<DiskFigures> check_disk(const std::filesystem::path& directory, load::Duration limit,
+Result<DiskResults> check_disk(const std::filesystem::path& directory, load::Duration limit,
                                const cluster::Interrupted& interrupted);
 
-Answer disk_answer(const DiskFigures& disk);
-nlohmann::ordered_json disk_json(const DiskFigures& disk);
+Answer disk_answer(const DiskResults& disk);
+nlohmann::ordered_json disk_json(const DiskResults& disk);
 
 }  // namespace raftperf::machine

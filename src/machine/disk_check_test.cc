@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-DiskFigures good_disk() {
+DiskResults good_disk() {
   return {.directory = "/var/lib/my etcd",
           .syncs = kLogEntries,
           .elapsed = 8s,
@@ -34,7 +34,7 @@ TEST(DiskAnswer, NamesTheFigureTheLimitAndTheCommandThatConfirmsIt) {
 }
 
 TEST(DiskAnswer, IsNoFromTheLimitOn) {
-  DiskFigures disk = good_disk();
+  DiskResults disk = good_disk();
   disk.p99 = 10ms - 1ns;
   EXPECT_EQ(disk_answer(disk).conclusion().status, kDone);
   disk.p99 = 10ms;
@@ -48,7 +48,7 @@ TEST(DiskAnswer, IsNoFromTheLimitOn) {
 }
 
 TEST(DiskAnswer, AYesNeedsAThousandSyncs) {
-  DiskFigures disk = good_disk();
+  DiskResults disk = good_disk();
   disk.syncs = 1000;
   EXPECT_EQ(disk_answer(disk).conclusion().status, kDone);
   disk.syncs = 999;
@@ -57,7 +57,7 @@ TEST(DiskAnswer, AYesNeedsAThousandSyncs) {
 }
 
 TEST(DiskAnswer, DoubtsSyncsThatNoDeviceCouldMake) {
-  DiskFigures disk = good_disk();
+  DiskResults disk = good_disk();
   disk.p50 = 20us;
   EXPECT_TRUE(disk_answer(disk).findings.empty());
   disk.p50 = 19us;
@@ -67,7 +67,7 @@ TEST(DiskAnswer, DoubtsSyncsThatNoDeviceCouldMake) {
 }
 
 TEST(DiskAnswer, MemoryIsNoDisk) {
-  DiskFigures disk = good_disk();
+  DiskResults disk = good_disk();
   disk.medium = Medium::kMemory;
   const auto json = answer_json(disk_answer(disk), disk_json(disk));
   EXPECT_EQ(json["findings"], nlohmann::ordered_json::array({"disk_in_memory"}));
@@ -90,7 +90,7 @@ TEST(DiskCheck, StopsWhenInterruptedAndLeavesNothing) {
 }
 
 TEST(DiskAnswer, LeadsWithTheWorstSyncsWhateverItsP99) {
-  DiskFigures disk = good_disk();
+  DiskResults disk = good_disk();
   disk.slow = {20ms, 150ms};
   disk.max = 150ms;
   EXPECT_TRUE(disk_answer(disk).conclusion().headline.starts_with(

@@ -10,7 +10,7 @@
 #include "base/cpu_quota.h"
 #include "base/machine_cpu.h"
 #include "diagnose/stalls.h"
-#include "host/pause_witness.h"
+#include "host/pause_detector.h"
 #include "machine/synced_log.h"
 
 namespace raftperf::machine {
@@ -114,9 +114,9 @@ Result<Phase> run_phase(const PhaseRequest& request) {
   const auto machine_from = machine_cpu();
   const auto quota_from = cpu_quota();
   const load::TimePoint start = steady_clock::now();
-  cluster::PauseWitness witness(start, cluster::Stops::kCount);
+  cluster::PauseDetector detector(start, cluster::Stops::kCount);
   Phase phase{.strain = request.strain, .speeds = speeds_of_slices(strainers, request)};
-  const std::vector<load::Pause> pauses = witness.finish().pauses;
+  const std::vector<load::Pause> pauses = detector.finish().pauses;
   phase.length = steady_clock::now() - start;
   phase.syncs_per_s = static_cast<double>(strainers.syncs()) / seconds_of(phase.length);
   phase.steal_share = steal_share(machine_from, machine_cpu());

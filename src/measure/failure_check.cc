@@ -183,11 +183,11 @@ std::string FailureCheck::caveat() {
     note_closed_ports(context_.monitor->nodes());
   }
   const judge::Account account = account_of(context_);
-  const std::string doubt = judge::verdict_of(account, evidence_).doubt;
+  const std::string caveat = judge::verdict_of(account, evidence_).caveat;
   const std::vector<int> unread = is_impaired() ? std::vector<int>() : account.survivors();
-  return doubt.empty() && !unread.empty()
+  return caveat.empty() && !unread.empty()
              ? fmt::format("node{} was not restarted after its disk had failed", unread.front())
-             : doubt;
+             : caveat;
 }
 
 bool FailureCheck::is_impaired() const {
@@ -256,9 +256,9 @@ FindingList FailureCheck::after_verification(const RunResult& result, std::uint6
 }
 
 void FailureCheck::try_final_write(const load::Summary& summary, bool is_access_denied) {
-  const bool is_in_doubt = context_.plan.preflight && !is_access_denied && has_served_ &&
-                           summary.books.rejected + summary.books.unknown_total() > 0;
-  if (!(evidence_.load.had_faults || is_in_doubt) || is_impaired() || has_port_conflict_ ||
+  const bool is_uncertain = context_.plan.preflight && !is_access_denied && has_served_ &&
+                            summary.books.rejected + summary.books.unknown_total() > 0;
+  if (!(evidence_.load.had_faults || is_uncertain) || is_impaired() || has_port_conflict_ ||
       summary.interrupted || !context_.has_cluster || context_.load.workload.read_percent == 100 ||
       !account_of(context_).is_meant_to_serve()) {
     return;

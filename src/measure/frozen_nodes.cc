@@ -55,7 +55,7 @@ RaftStates settled_states(const std::vector<cluster::NodeView>& views) {
 bool survives_freeze(const Plan& plan) {
   // A thaw may start an election. The new leader of a JVM would run code that is not compiled yet,
   // and without a status nobody could wait for it.
-  return plan.starts_here() && !plan.status_protocol.is_untold() &&
+  return plan.starts_here() && !plan.status_protocol.is_unreported() &&
          (!runs_on_jvm(plan.servers.value()) || ignores_freeze(plan));
 }
 

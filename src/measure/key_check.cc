@@ -52,7 +52,7 @@ record::CheckRecord KeyCheck::check_lists(const RunPlan& plan, const ExpectedKey
   source.settings["key_per_write"] = "on";
   Verification verification = Verification::after_load(
       source, cluster::status_endpoints(plan.driver.nodes, context_.plan.status_port_offset));
-  if (source.is_untold()) {
+  if (source.is_unreported()) {
     verification.use_markers(listed_cluster(context_, source, plan));
   }
   SentStream sent = expected.sent();

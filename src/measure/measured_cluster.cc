@@ -53,7 +53,7 @@ class Search {
         notice_(notice) {}
 
   Result<FoundCluster> run(const Admission& admit) {
-    if (options_.status_protocol.is_untold()) {
+    if (options_.status_protocol.is_unreported()) {
       return find_untold("[leader] find = \"none\"", admit);
     }
     auto monitor = cluster::Monitor::start(options_.status_protocol, status_nodes_, events_, {});

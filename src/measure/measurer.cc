@@ -12,11 +12,11 @@
 #include "measure/cluster_lease.h"
 #include "measure/failed_start.h"
 #include "measure/frozen_nodes.h"
+#include "measure/idle_watch.h"
 #include "measure/jobs.h"
 #include "measure/measure_here.h"
 #include "measure/measure_on_fleet.h"
-#include "measure/rest_watch.h"
-#include "measure/turn_order.h"
+#include "measure/slice_order.h"
 #include "observe/neighbours.h"
 #include "plan/plan_faults.h"
 
@@ -41,7 +41,7 @@ class ClusterMeasurer final : public Measurer {
       given_nodes_ = cluster::PortReservation::for_client(plan.load.driver.nodes);
     }
     Held& held = selected();
-    held.end_rest();
+    held.end_idle();
     thaw(held, plan);
     const Plan adapted = adapt(plan, held);
     SessionResult result = plan.fleet ? measure_on_fleet(adapted, held.lease, signals_, callbacks)
@@ -52,7 +52,7 @@ class ClusterMeasurer final : public Measurer {
         add_failed_stop(adapted, stop, result);
       }
     } else if (plan.starts_here()) {
-      held.begin_rest();
+      held.begin_idle();
     }
     return with_failed_start(std::move(result), adapted, held);
   }
@@ -83,49 +83,49 @@ class ClusterMeasurer final : public Measurer {
     return !is_sound;
   }
 
-  std::vector<SessionResult> measure_in_turns(std::span<const TurnPlan> plans) override {
+  std::vector<SessionResult> measure_in_slices(std::span<const SlicedPlan> plans) override {
     thaw_together(plans);
-    std::deque<Rival> rivals;
-    for (const TurnPlan& each : plans) {
+    std::deque<SlicedRun> sliced_runs;
+    for (const SlicedPlan& each : plans) {
       Held& held = held_at(each.cluster);
       held.rest = {};  // Only the rests between these turns count.
-      Rival& rival = rivals.emplace_back(held, adapt(each.plan, held), signals_);
-      if (const auto network = needs_emulated_network(rival.plan)
-                                   ? held.lease.emulate_network(rival.plan)
+      SlicedRun& sliced = sliced_runs.emplace_back(held, adapt(each.plan, held), signals_);
+      if (const auto network = needs_emulated_network(sliced.plan)
+                                   ? held.lease.emulate_network(sliced.plan)
                                    : Result(std::shared_ptr<fault::EmulatedNetwork>());
           !network) {
-        rival.error = {SessionFailure::kCluster, "cannot emulate the network: " + network.error()};
+        sliced.error = {SessionFailure::kCluster, "cannot emulate the network: " + network.error()};
         continue;
       }
-      while_awake(rival, [&] {
-        rival.session =
-            begin_session_in_turns(rival.plan, held.lease, rival.signals, each.callbacks);
+      while_awake(sliced, [&] {
+        sliced.session =
+            begin_sliced_session(sliced.plan, held.lease, sliced.signals, each.callbacks);
       });
     }
-    std::vector<TurnTaker> takers;
-    takers.reserve(rivals.size());
-    for (Rival& rival : rivals) {
+    std::vector<SliceTaker> takers;
+    takers.reserve(sliced_runs.size());
+    for (SlicedRun& sliced : sliced_runs) {
       takers.push_back(
-          {.loaded = [&rival] { return rival.session ? rival.session->loaded() : std::nullopt; },
-           .take_turn =
-               [this, &rival, others = cpu_beside(rival.held)] {
-                 rival.held.end_rest();
-                 while_awake(rival, [&] { rival.session->take_turn(others); });
-                 rival.held.begin_rest();
+          {.loaded = [&sliced] { return sliced.session ? sliced.session->loaded() : std::nullopt; },
+           .run_slice =
+               [this, &sliced, others = cpu_beside(sliced.held)] {
+                 sliced.held.end_idle();
+                 while_awake(sliced, [&] { sliced.session->run_slice(others); });
+                 sliced.held.begin_idle();
                }});
     }
-    give_turns(std::move(takers), ++rounds_);
+    give_slices(std::move(takers), ++rounds_);
     std::vector<SessionResult> results;
-    for (Rival& rival : rivals) {
-      while_awake(rival, [&] {
-        results.push_back(rival.session ? rival.session->finish()
-                                        : SessionResult{.error = rival.error});
+    for (SlicedRun& sliced : sliced_runs) {
+      while_awake(sliced, [&] {
+        results.push_back(sliced.session ? sliced.session->finish()
+                                         : SessionResult{.error = sliced.error});
       });
-      results.back().resting_cores = rival.held.rest.take_cores();
+      results.back().resting_cores = sliced.held.rest.take_cores();
       if (results.back().error) {
-        rival.held.release();
+        sliced.held.release();
       }
-      results.back() = with_failed_start(std::move(results.back()), rival.plan, rival.held);
+      results.back() = with_failed_start(std::move(results.back()), sliced.plan, sliced.held);
     }
     return results;
   }
@@ -164,11 +164,11 @@ class ClusterMeasurer final : public Measurer {
       return lease.take_failed_stop();
     }
 
-    void begin_rest() { rest.begin(cpu_s(), RestWatch::Clock::now()); }
+    void begin_idle() { rest.begin(cpu_s(), IdleWatch::Clock::now()); }
 
-    void end_rest() {
-      if (rest.is_resting()) {
-        rest.end(cpu_s(), RestWatch::Clock::now());
+    void end_idle() {
+      if (rest.is_idle()) {
+        rest.end(cpu_s(), IdleWatch::Clock::now());
       }
     }
 
@@ -181,19 +181,19 @@ class ClusterMeasurer final : public Measurer {
     }
 
     ClusterLease lease;
-    RestWatch rest;
+    IdleWatch rest;
     bool is_frozen = false;
   };
 
   /// One of the runs that take turns.
-  struct Rival {
-    Rival(Held& cluster, Plan adapted, Signals& user)
+  struct SlicedRun {
+    SlicedRun(Held& cluster, Plan adapted, Signals& user)
         : held(cluster), plan(std::move(adapted)), signals(&user) {}
 
     Held& held;
     const Plan plan;
     Signals signals;  ///< They carry the leader of this cluster.
-    std::unique_ptr<SessionInTurns> session;
+    std::unique_ptr<SlicedSession> session;
     std::optional<SessionError> error;  ///< In place of a session.
   };
 
@@ -215,9 +215,9 @@ class ClusterMeasurer final : public Measurer {
   }
 
   /// Thaws the clusters that may then hold an election, so that all elections overlap.
-  void thaw_together(std::span<const TurnPlan> plans) {
+  void thaw_together(std::span<const SlicedPlan> plans) {
     std::vector<std::future<void>> thaws;
-    for (const TurnPlan& each : plans) {
+    for (const SlicedPlan& each : plans) {
       if (Held& held = held_at(each.cluster); held.is_frozen && !ignores_freeze(each.plan)) {
         thaws.push_back(
             std::async(std::launch::async, [this, &held, &each] { thaw(held, each.plan); }));
@@ -225,11 +225,11 @@ class ClusterMeasurer final : public Measurer {
     }
   }
 
-  void while_awake(Rival& rival, const std::function<void()>& step) const {
-    thaw(rival.held, rival.plan);
-    rival.held.as_client(step);
-    if (ignores_freeze(rival.plan)) {
-      rival.held.freeze();
+  void while_awake(SlicedRun& sliced, const std::function<void()>& step) const {
+    thaw(sliced.held, sliced.plan);
+    sliced.held.as_client(step);
+    if (ignores_freeze(sliced.plan)) {
+      sliced.held.freeze();
     }
   }
 
@@ -271,7 +271,7 @@ class ClusterMeasurer final : public Measurer {
 
 }  // namespace
 
-bool can_take_short_turns(const Plan& plan) {
+bool can_be_sliced(const Plan& plan) {
   return plan.starts_here() && plan.load.mode == load::LoadMode::kClosed && !plan.client_hosts &&
          plan.faults.schedule.empty() && !plan.flamegraph && plan.load.workload.mix.empty() &&
          plan.objects.watchers == 0 && plan.objects.compact_every.count() == 0;

@@ -15,11 +15,11 @@ namespace raftperf::run {
 
 /// Whether the plan is a closed loop that can share this machine with others in short turns. It
 /// cannot if something beside the load, such as a fault or a profiler, follows the wall clock.
-bool can_take_short_turns(const Plan& plan);
+bool can_be_sliced(const Plan& plan);
 
-struct TurnPlan {
+struct SlicedPlan {
   std::size_t cluster = 0;
-  Plan plan;  ///< REQUIRES: `can_take_short_turns`, and `reuses_nodes`.
+  Plan plan;  ///< REQUIRES: `can_be_sliced`, and `reuses_nodes`.
   SessionCallbacks callbacks{};
 };
 
@@ -58,7 +58,7 @@ class Measurer {
 
   /// As `measure` for each plan, but their loads alternate in short turns. A cluster that
   /// `ignores_freeze` is frozen outside its turns, and stays so.
-  virtual std::vector<SessionResult> measure_in_turns(std::span<const TurnPlan> plans) = 0;
+  virtual std::vector<SessionResult> measure_in_slices(std::span<const SlicedPlan> plans) = 0;
 
   /// Begins `measure` on a cluster of its own, beside other jobs, and returns at once.
   /// REQUIRES: the plan `starts_here`, and does not reuse its nodes.

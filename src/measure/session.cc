@@ -10,7 +10,7 @@
 
 #include "base/exhaustion.h"
 #include "check/validity.h"
-#include "engine/load_in_turns.h"
+#include "engine/sliced_load.h"
 #include "measure/baseline.h"
 #include "measure/cluster_lease.h"
 #include "measure/data_verdict.h"
@@ -33,7 +33,7 @@
 namespace raftperf::run {
 namespace {
 
-class Session final : public SessionInTurns {
+class Session final : public SlicedSession {
  public:
   Session(const Plan& plan, ClusterLease& lease, Signals& signals,
           const SessionCallbacks& callbacks)
@@ -58,7 +58,7 @@ class Session final : public SessionInTurns {
     return finish();
   }
 
-  void begin_in_turns() {
+  void begin_in_slices() {
     context_.is_interleaved = true;
     begin();
     tell_monitor(&cluster::Monitor::pause);
@@ -66,17 +66,17 @@ class Session final : public SessionInTurns {
 
   [[nodiscard]] std::optional<load::Duration> loaded() const override {
     return error_ || result_ ? std::nullopt
-                             : std::optional(turns_ ? turns_->loaded() : load::Duration{0});
+                             : std::optional(slices_ ? slices_->loaded() : load::Duration{0});
   }
 
-  void take_turn(const CpuSeconds& others) override {
+  void run_slice(const CpuSeconds& others) override {
     tell_monitor(&cluster::Monitor::resume);
-    attempt([&] { return load_for_one_turn(others); });
+    attempt([&] { return load_for_one_slice(others); });
     tell_monitor(&cluster::Monitor::pause);
   }
 
   SessionResult finish() override {
-    turns_.reset();
+    slices_.reset();
     leader_changes_.reset();
     tell_monitor(&cluster::Monitor::resume);
     attempt([this] {
@@ -315,8 +315,8 @@ class Session final : public SessionInTurns {
   ObserverCallbacks follow_load() {
     ObserverCallbacks observed{.progress = context_.callbacks.progress};
     observed.second = [this](const SecondReport& second) {
-      if (turns_) {
-        outputs_->set_window_length(turns_->loaded() - context_.load.schedule.warmup);
+      if (slices_) {
+        outputs_->set_window_length(slices_->loaded() - context_.load.schedule.warmup);
       }
       outputs_->on_second(second);
       call_hooks(&Hook::second, second);
@@ -353,17 +353,17 @@ class Session final : public SessionInTurns {
     return {};
   }
 
-  Result<void> load_for_one_turn(const CpuSeconds& others) {
-    if (!turns_) {
+  Result<void> load_for_one_slice(const CpuSeconds& others) {
+    if (!slices_) {
       context_.others_cpu = others;
-      turns_.emplace(writes_.numbered(context_.load), footprint_.signals(), context_.clock);
-      TRY(turns_->connect(*context_.factory, follow_load()));
+      slices_.emplace(writes_.numbered(context_.load), footprint_.signals(), context_.clock);
+      TRY(slices_->connect(*context_.factory, follow_load()));
     }
-    call_hooks(&Hook::turn_started);
-    turns_->take_turn(ignores_freeze(plan_) ? kTurnAfterThaw : kTurn);
-    call_hooks(&Hook::turn_ended);
-    if (turns_->is_complete()) {
-      result_ = turns_->finish();
+    call_hooks(&Hook::slice_started);
+    slices_->run_slice(ignores_freeze(plan_) ? kSliceAfterThaw : kSlice);
+    call_hooks(&Hook::slice_ended);
+    if (slices_->is_complete()) {
+      result_ = slices_->finish();
     }
     return {};
   }
@@ -444,7 +444,7 @@ class Session final : public SessionInTurns {
   std::optional<SessionHooks> hooks_;
   std::vector<ClientReport> clients_;  ///< Where there are several.
   std::optional<cluster::Monitor::Subscription> leader_changes_;
-  std::optional<LoadInTurns> turns_;
+  std::optional<SlicedLoad> slices_;
   std::optional<RunResult> result_;
   std::optional<Error> error_;
   bool is_wrong_usage_ = false;
@@ -458,11 +458,11 @@ SessionResult run_session(const Plan& plan, ClusterLease& lease, Signals& signal
   return Session(plan, lease, signals, callbacks).run();
 }
 
-std::unique_ptr<SessionInTurns> begin_session_in_turns(const Plan& plan, ClusterLease& lease,
-                                                       Signals& signals,
-                                                       const SessionCallbacks& callbacks) {
+std::unique_ptr<SlicedSession> begin_sliced_session(const Plan& plan, ClusterLease& lease,
+                                                    Signals& signals,
+                                                    const SessionCallbacks& callbacks) {
   auto session = std::make_unique<Session>(plan, lease, signals, callbacks);
-  session->begin_in_turns();
+  session->begin_in_slices();
   return session;
 }
 

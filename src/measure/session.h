@@ -22,24 +22,24 @@ SessionResult run_session(const Plan& plan, ClusterLease& lease, Signals& signal
                           const SessionCallbacks& callbacks);
 
 /// A session whose closed loop runs in turns, between which the caller loads other clusters.
-class SessionInTurns {
+class SlicedSession {
  public:
-  SessionInTurns() = default;
-  virtual ~SessionInTurns() = default;
-  SessionInTurns(const SessionInTurns&) = delete;
-  SessionInTurns& operator=(const SessionInTurns&) = delete;
+  SlicedSession() = default;
+  virtual ~SlicedSession() = default;
+  SlicedSession(const SlicedSession&) = delete;
+  SlicedSession& operator=(const SlicedSession&) = delete;
 
   /// The loaded time so far; none once the load is over or has failed to start.
   [[nodiscard]] virtual std::optional<load::Duration> loaded() const = 0;
   /// Blocks until the turn's last reply. `others` is of the clusters that rest meanwhile.
-  virtual void take_turn(const CpuSeconds& others) = 0;
+  virtual void run_slice(const CpuSeconds& others) = 0;
   /// The steps of `run_session` after the load. REQUIRES: the load is over.
   virtual SessionResult finish() = 0;
 };
 
 /// The steps of `run_session` before the load. All arguments must outlive the session.
-std::unique_ptr<SessionInTurns> begin_session_in_turns(const Plan& plan, ClusterLease& lease,
-                                                       Signals& signals,
-                                                       const SessionCallbacks& callbacks);
+std::unique_ptr<SlicedSession> begin_sliced_session(const Plan& plan, ClusterLease& lease,
+                                                    Signals& signals,
+                                                    const SessionCallbacks& callbacks);
 
 }  // namespace raftperf::run

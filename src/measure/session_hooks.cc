@@ -6,7 +6,7 @@
 #include "base/json_text.h"
 #include "check/check_perf.h"
 #include "diagnose/machine_pauses.h"
-#include "fault/network_judgement.h"
+#include "fault/network_findings.h"
 #include "kubernetes/measure/ageing.h"
 #include "kubernetes/measure/object_check.h"
 #include "kubernetes/measure/preloaded_objects.h"

@@ -9,7 +9,7 @@
 
 #include "base/units.h"
 #include "measure/client_record.h"
-#include "plan/set_up.h"
+#include "plan/configuration.h"
 #include "record/environment.h"
 #include "record/secrets.h"
 
@@ -215,10 +215,10 @@ void describe_failure_before_load(const Plan& plan, const SessionContext& contex
   if (context.load.mode == load::LoadMode::kOpen) {
     result.summary.offered = context.load.schedule.rate;
   }
-  load::RigJudgement judgement;
-  judgement.add({"few_scheduled", 0}, conclude::kAlways);
-  judgement.add({record.failures.front().code, 1}, conclude::kAlways);
-  record.take(result.summary, judgement, {.status = LoadStatus::kNone, .reasons = {}});
+  load::RigJudgement verdict;
+  verdict.add({"few_scheduled", 0}, conclude::kAlways);
+  verdict.add({record.failures.front().code, 1}, conclude::kAlways);
+  record.take(result.summary, verdict, {.status = LoadStatus::kNone, .reasons = {}});
   record.safety = {SafetyStatus::kUndecided, "not checked: the load did not begin"};
   describe_events(context, record, result);
   describe_run(plan, context, record, result);

@@ -52,7 +52,7 @@ Result<HistoryCheck> WriteCheck::prepare() {
   const bool is_planned = context_.load.check == HistoryCheck::kWrites;
   std::optional<std::uint64_t> streams_before;
   if (context_.load.has_key_per_write()) {
-    streams_before = context_.monitor || context_.plan.status_protocol.is_untold()
+    streams_before = context_.monitor || context_.plan.status_protocol.is_unreported()
                          ? std::optional(0)
                          : std::nullopt;
   } else if (proof == WriteProof::kLedger) {
@@ -173,7 +173,7 @@ void WriteCheck::restart_survivors() {
 }
 
 record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
-  if (stream_ && context_.plan.status_protocol.is_untold()) {
+  if (stream_ && context_.plan.status_protocol.is_unreported()) {
     verification_->use_markers(
         listed_cluster(context_, footprint_.status_protocol(), numbered(context_.load)));
   }
@@ -238,8 +238,9 @@ std::vector<record::CheckRecord> WriteCheck::finish(
     record_.status = VerificationStatus::kNotDone;
     record_.detail = conflict.empty() ? std::string(why_not_counted()) : conflict;
   }
-  if (const std::string doubt = conflict.empty() ? failures_.caveat() : conflict; !doubt.empty()) {
-    evidence_.unconfirmed = doubt;
+  if (const std::string caveat = conflict.empty() ? failures_.caveat() : conflict;
+      !caveat.empty()) {
+    evidence_.unconfirmed = caveat;
   }
   // A write of earlier load that timed out can be applied at any later time.
   evidence_.sole_writer =

@@ -130,7 +130,7 @@ std::vector<std::string> explaining_lines(std::string_view log) {
   return {chosen.begin(), chosen.end()};
 }
 
-std::string gist_of(const std::vector<std::string>& explaining) {
+std::string summary_of(const std::vector<std::string>& explaining) {
   if (explaining.empty()) {
     return "";
   }
@@ -141,20 +141,20 @@ std::string gist_of(const std::vector<std::string>& explaining) {
   std::ranges::replace_if(
       text, [](unsigned char c) { return std::isalnum(c) == 0; }, ' ');
   std::istringstream words(text);
-  std::string gist;
+  std::string summary;
   for (std::string word; words >> word;) {
     if (word.find_first_of("0123456789") == std::string::npos) {
-      gist.append(word).append(" ");
+      summary.append(word).append(" ");
     }
   }
-  return gist;
+  return summary;
 }
 
 std::string complaint_of(const std::vector<std::string>& explaining) {
   std::map<std::string, std::size_t> counts;
   for (const std::string& line : explaining) {
-    if (std::string gist = gist_of({line}); ++counts[gist] > kExplainingMax / 2) {
-      return gist;
+    if (std::string summary = summary_of({line}); ++counts[summary] > kExplainingMax / 2) {
+      return summary;
     }
   }
   return "";

@@ -29,7 +29,7 @@ std::vector<std::string> explaining_lines(std::string_view log);
 
 /// What of those lines tells one cause from another: the report of a crash, or else the last line.
 /// Words with digits, such as times and indices, are left out.
-std::string gist_of(const std::vector<std::string>& explaining);
+std::string summary_of(const std::vector<std::string>& explaining);
 
 /// Likewise for a node that runs on: the gist that most of those lines share, if there is one.
 std::string complaint_of(const std::vector<std::string>& explaining);

@@ -41,7 +41,7 @@ class MachineWatch {
 
   const cluster::MachineIdentity here_ = cluster::machine_identity();
   std::vector<Post> posts_;  ///< That of the client's machine first, unless `own_` watches it.
-  std::optional<cluster::PauseWitness> own_;
+  std::optional<cluster::PauseDetector> own_;
 };
 
 }  // namespace raftperf::observe

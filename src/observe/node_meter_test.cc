@@ -90,7 +90,7 @@ TEST(NodeMeter, LeavesAFollowerAloneAfterTheFirstScrape) {
 TEST(NodeMeter, TakesItsFirstScrapeBeforeTheWindow) {
   const FileDescriptor listener = *net::listen_on("127.0.0.1", 0);
   run::LoadedClock clock;
-  clock.begin_rest(std::chrono::steady_clock::now());  // So the window never starts.
+  clock.begin_idle(std::chrono::steady_clock::now());  // So the window never starts.
   NodeMeter meter({.window = 1s,
                    .metrics_address = net::Endpoint{"127.0.0.1", net::bound_port(listener.get())},
                    .metrics = {.path = "/metrics"},

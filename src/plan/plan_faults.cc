@@ -196,7 +196,7 @@ Result<void> plan_schedule(const Options& options, Plan& plan) {
         "--fault: the nodes of --nodes cannot be stopped: raftperf has not started them on this "
         "machine");
   }
-  if (needs(schedule, &fault::Needs::leader) && plan.status_protocol.is_untold()) {
+  if (needs(schedule, &fault::Needs::leader) && plan.status_protocol.is_unreported()) {
     return Error::invalid("--fault: {} does not report its leader", plan.system)
         .advise(
             "give its description a leader.status_path, or name a node (example: "

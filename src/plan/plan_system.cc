@@ -139,7 +139,7 @@ Result<void> plan_leader(const Options& options, Plan& plan) {
   if (!plan.servers || leader == "any") {
     return {};
   }
-  if (plan.status_protocol.is_untold()) {
+  if (plan.status_protocol.is_unreported()) {
     return Error::invalid("--leader {}: {} does not report its leader ([leader] find = \"none\")",
                           leader, plan.system);
   }

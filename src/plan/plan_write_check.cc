@@ -39,8 +39,8 @@ WriteProof best_proof(const ProfileRequests& requests, const ClientPlan& plan) {
   }
   const bool carries_identity =
       protocol.is_templated() ? has_ledger(requests.settings) : protocol.identity_size > 0;
-  return carries_identity && !plan.status_protocol.is_untold() ? WriteProof::kLedger
-                                                               : WriteProof::kNone;
+  return carries_identity && !plan.status_protocol.is_unreported() ? WriteProof::kLedger
+                                                                   : WriteProof::kNone;
 }
 
 /// Another profile whose writes can be checked; empty if there is none.
@@ -65,7 +65,7 @@ std::string missing_for_lists(const Plan& plan) {
     return "use --profile " + other;
   }
   if (plan.protocol != "http") {
-    return plan.status_protocol.is_untold()
+    return plan.status_protocol.is_unreported()
                ? "its description needs another leader.find than \"none\""
                : "see \"Every write\" in docs/SAFETY.md";
   }

@@ -31,7 +31,7 @@ using SeriesRows = std::map<std::pair<std::string, std::size_t>, std::vector<Ser
 double in_seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
 
 /// The mark in "1.200" may group thousands, unless another value shows that it is decimal.
-class GroupingDoubts {
+class GroupingAmbiguity {
  public:
   void note(const std::string& cell, char separator, std::size_t line) {
     const std::size_t at = cell.find_first_of(",.");
@@ -40,18 +40,18 @@ class GroupingDoubts {
     }
     const bool is_decimal =
         cell[at] == '.' ? separator == ',' || separator == kNoSeparator : separator == ';';
-    auto& doubt = by_mark_.try_emplace(cell[at], line, cell).first->second;
+    auto& caveat = by_mark_.try_emplace(cell[at], line, cell).first->second;
     if (is_decimal || at == 0 || at > 3 || cell.size() != at + 4 || cell.front() == '0') {
-      doubt.first = 0;
+      caveat.first = 0;
     }
   }
 
   [[nodiscard]] Result<void> check(Refuser& refuse) const {
-    for (const auto& [mark, doubt] : by_mark_) {
-      if (doubt.first != 0) {
+    for (const auto& [mark, caveat] : by_mark_) {
+      if (caveat.first != 0) {
         return refuse(
-            {.line = doubt.first,
-             .problem = in_quotes(doubt.second) + " may have a decimal mark or group thousands",
+            {.line = caveat.first,
+             .problem = in_quotes(caveat.second) + " may have a decimal mark or group thousands",
              .edit = "save it without grouping",
              .needs_all_rows = true});
       }
@@ -129,7 +129,7 @@ class SeriesReader {
                       .edit = "export plain numbers",
                       .options = one_of("arrival-as", {"rates"})});
     }
-    doubts_.note(value->digits, table.separator(), line);
+    ambiguity_.note(value->digits, table.separator(), line);
     return value->number / in_seconds(column.unit.value_or(1s));
   }
 
@@ -164,7 +164,7 @@ class SeriesReader {
       labels_.note(*row);
     }
     TRY(table.check_end(refuse_));
-    return doubts_.check(refuse_);
+    return ambiguity_.check(refuse_);
   }
 
   /// Rows of several series that are read as one would cut each other short.
@@ -227,7 +227,7 @@ class SeriesReader {
                            RateChanges& changes) {
     constexpr double kHoleFrom = 1.8;  // One missing row doubles the distance, give or take jitter.
     const bool is_counter = is(Meaning::kCounter);
-    auto edge = changes.begin();  // A hint, which saves a search for each row.
+    auto estimated_limit = changes.begin();  // A hint, which saves a search for each row.
     for (std::size_t i = 0; i + (is_counter ? 1 : 0) < rows.size(); ++i) {
       load::Duration length = i + 1 < rows.size() ? rows[i + 1].time - rows[i].time : usual;
       if (!is_counter && in_seconds(length) > kHoleFrom * in_seconds(usual)) {
@@ -250,10 +250,10 @@ class SeriesReader {
       if (per_s > kSeriesRateMax) {
         return refuse_({.line = rows[i].line, .problem = "that is more than any client can send"});
       }
-      edge = changes.try_emplace(edge, rows[i].time);
-      edge->second += per_s;
-      edge = changes.try_emplace(std::next(edge), rows[i].time + length);
-      edge->second -= per_s;
+      estimated_limit = changes.try_emplace(estimated_limit, rows[i].time);
+      estimated_limit->second += per_s;
+      estimated_limit = changes.try_emplace(std::next(estimated_limit), rows[i].time + length);
+      estimated_limit->second -= per_s;
     }
     return {};
   }
@@ -262,7 +262,7 @@ class SeriesReader {
   const TraceForm& form_;
   Refuser& refuse_;
   SeriesLabels labels_;
-  GroupingDoubts doubts_;
+  GroupingAmbiguity ambiguity_;
   SeriesRows all_;
 };
 
@@ -282,10 +282,11 @@ Result<RateSeries> read_rate_series(TraceTable& table, const SeriesLayout& layou
   long double per_s = 0;
   long double due = 0;
   for (const auto& [time, change] : changes) {
-    const load::Duration edge = time - changes.begin()->first;
-    due +=
-        series.edges.empty() ? 0 : std::max(0.0L, per_s) * in_seconds(edge - series.edges.back());
-    series.edges.push_back(edge);
+    const load::Duration estimated_limit = time - changes.begin()->first;
+    due += series.edges.empty()
+               ? 0
+               : std::max(0.0L, per_s) * in_seconds(estimated_limit - series.edges.back());
+    series.edges.push_back(estimated_limit);
     series.before.push_back(static_cast<std::uint64_t>(std::min(std::round(due), 1e18L)));
     per_s += change;
     series.highest_per_s = std::max(series.highest_per_s, static_cast<double>(per_s));

@@ -33,7 +33,7 @@ Result<void> check_key_root(std::string_view root) {
 }
 
 cluster::StatusSource key_source(cluster::StatusSource status, const std::string& client_protocol) {
-  if (status.is_untold()) {
+  if (status.is_unreported()) {
     status.protocol = client_protocol;
   }
   return status;

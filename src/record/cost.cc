@@ -8,11 +8,11 @@ namespace {
 
 template <typename T>
 std::optional<T> mean_of(const std::vector<NodeCostRecord>& nodes, std::string_view role,
-                         std::optional<T> NodeCostRecord::*figure) {
+                         std::optional<T> NodeCostRecord::*number) {
   T sum = 0;
   T count = 0;
   for (const NodeCostRecord& node : nodes) {
-    if (const std::optional<T>& value = node.*figure; value && node.role == role) {
+    if (const std::optional<T>& value = node.*number; value && node.role == role) {
       sum += *value;
       ++count;
     }
@@ -49,13 +49,13 @@ NodeCostRecord mean_cost(const std::vector<NodeCostRecord>& nodes, std::string_v
   using Node = NodeCostRecord;
   Node mean;
   mean.role = role;
-  for (const auto figure : {&Node::cpu_us_per_operation, &Node::disk_bytes_per_operation,
+  for (const auto number : {&Node::cpu_us_per_operation, &Node::disk_bytes_per_operation,
                             &Node::network_bytes_per_operation, &Node::packets_per_operation,
                             &Node::entries_per_sync, &Node::sync_mean_us}) {
-    mean.*figure = mean_of(nodes, role, figure);
+    mean.*number = mean_of(nodes, role, number);
   }
-  for (const auto figure : {&Node::resident_start_bytes, &Node::resident_end_bytes}) {
-    mean.*figure = mean_of(nodes, role, figure);
+  for (const auto number : {&Node::resident_start_bytes, &Node::resident_end_bytes}) {
+    mean.*number = mean_of(nodes, role, number);
   }
   return mean;
 }

@@ -16,10 +16,10 @@
 #include "kubernetes/report/kubernetes_text.h"
 #include "report/answer_parts.h"
 #include "report/capacity_text.h"
+#include "report/configuration.h"
 #include "report/printed.h"
 #include "report/ranking.h"
 #include "report/sections.h"
-#include "report/set_up.h"
 
 namespace raftperf::report {
 namespace {

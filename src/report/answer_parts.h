@@ -42,7 +42,7 @@ inline bool is_throughput_only(const analysis::Answer& answer) {
 }
 
 /// Of the figure that is the system's result.
-inline const std::string& doubt_of(const analysis::SystemAnswer& system) {
+inline const std::string& caveat_of(const analysis::SystemAnswer& system) {
   return system.capacity && system.capacity->is_throughput_only() ? system.throughput_doubt
                                                                   : system.doubt;
 }

@@ -33,7 +33,7 @@ Cell carried_cell(const SystemAnswer& system) {
 }
 
 Cell belief_cell(const SystemAnswer& system) {
-  if (doubt_of(system).empty()) {
+  if (caveat_of(system).empty()) {
     return {"yes", Tone::kGood};
   }
   if (system.doubt == "not judged") {
@@ -130,7 +130,7 @@ Table capacity_table(const Answer& answer) {
   if (is_throughput_only(answer)) {
     systems.add({{"range of the throughput, /s"}, limit}, throughput_cells);
   } else {
-    systems.add({{edge_title(answer.systems.front().per_node_per_s)}, {"stalled"}, limit},
+    systems.add({{limit_title(answer.systems.front().per_node_per_s)}, {"stalled"}, limit},
                 capacity_cells);
   }
   systems.add({{"valid", Align::kText}}, belief_cell);

@@ -11,9 +11,9 @@
 #include "report/answer.h"
 #include "report/answer_parts.h"
 #include "report/capacity_text.h"
+#include "report/configuration.h"
 #include "report/cost_table.h"
 #include "report/ranking.h"
-#include "report/set_up.h"
 
 namespace raftperf::report {
 namespace {
@@ -88,13 +88,13 @@ std::vector<std::string> variation_of(const SystemAnswer& system) {
                                   : std::vector{"the " + variation_text(system)};
 }
 
-std::vector<std::string> doubts_about(const SystemAnswer& system) {
-  std::vector<std::string> doubts;
-  if (!doubt_of(system).empty() && doubt_of(system) != "not judged") {
-    doubts.push_back(doubt_of(system));
+std::vector<std::string> caveats_about(const SystemAnswer& system) {
+  std::vector<std::string> caveats;
+  if (!caveat_of(system).empty() && caveat_of(system) != "not judged") {
+    caveats.push_back(caveat_of(system));
   }
-  if (!system.throughput_doubt.empty() && system.throughput_doubt != doubt_of(system)) {
-    doubts.push_back("the throughput is " + system.throughput_doubt);
+  if (!system.throughput_doubt.empty() && system.throughput_doubt != caveat_of(system)) {
+    caveats.push_back("the throughput is " + system.throughput_doubt);
   }
   std::vector<std::string> rates;
   rates.reserve(system.missed_below_per_s.size());
@@ -102,13 +102,13 @@ std::vector<std::string> doubts_about(const SystemAnswer& system) {
     rates.push_back(load_text(system, rate));
   }
   if (!rates.empty()) {
-    doubts.push_back(listed(rates) + " missed the target although higher rates met it");
+    caveats.push_back(listed(rates) + " missed the target although higher rates met it");
   }
   if (system.changed) {
-    doubts.emplace_back(
+    caveats.emplace_back(
         "p50 changed during a run at the sustained rate, so a longer run may differ");
   }
-  return doubts;
+  return caveats;
 }
 
 /// Each text of each system, after the names of all systems that have it.
@@ -242,7 +242,7 @@ std::vector<std::string> failed_operations_of(const SystemAnswer& system) {
 }
 
 /// What the systems have in common, or how they differ.
-Blocks set_up_line(const Answer& answer) {
+Blocks configuration_line(const Answer& answer) {
   std::vector parts{
       alike_note(answer, "payload", "payload", payload_text),
       alike_note(answer, "durability", "durability",
@@ -266,8 +266,8 @@ Blocks set_up_line(const Answer& answer) {
 }
 
 /// A check that agrees with the turns is a detail. That of two builds is among their notes.
-Blocks turn_check_blocks(const Answer& answer) {
-  const analysis::TurnCheck& check = answer.turn_check;
+Blocks slice_check_blocks(const Answer& answer) {
+  const analysis::SliceCheck& check = answer.slice_check;
   std::vector<std::string> lines = to_lines(check);
   if (answer.rising_rounds > 0) {
     lines.push_back(fmt::format("rounds count from number {}, since a JVM was still speeding up",
@@ -286,7 +286,7 @@ Blocks answer_blocks(const Answer& answer) {
   }
   const bool is_quick = is_throughput_only(answer);
   // Else the caveats are in the headline.
-  const bool has_figure = is_quick || std::ranges::any_of(answer.systems, is_known);
+  const bool has_metric = is_quick || std::ranges::any_of(answer.systems, is_known);
   const Blocks cpu_legend =
       fields("", {has_cpu(answer) ? "leader, follower, client: CPU time per operation" : ""});
   const Blocks limits = fields("limit", by_system(answer, limit_of));
@@ -301,10 +301,10 @@ Blocks answer_blocks(const Answer& answer) {
       table_block(summary_table(answer)) + (is_searched(answer) ? Blocks() : cpu_legend) +
       (shows_limits ? limits : Blocks()) + fields("drift", by_system(answer, drift_of)) + ranges +
       sizing_blocks(answer) + fields("confirming", by_system(answer, confirmation_remarks)) +
-      turn_check_blocks(answer) + fields("failed", by_system(answer, failed_operations_of)) +
-      fields("caveat", by_system(answer, doubts_about)) +
-      (has_figure ? fields("note", capacity_caveats(answer)) : Blocks()) +
-      fields("estimate", {is_quick ? "" : core_note(answer)}) + set_up_line(answer) +
+      slice_check_blocks(answer) + fields("failed", by_system(answer, failed_operations_of)) +
+      fields("caveat", by_system(answer, caveats_about)) +
+      (has_metric ? fields("note", capacity_caveats(answer)) : Blocks()) +
+      fields("estimate", {is_quick ? "" : core_note(answer)}) + configuration_line(answer) +
       fields("setting", by_system(answer, settings_of)) + repeat_commands(answer);
   const Blocks ratios = table_block(pair_table(answer));
   const Blocks capacity =
@@ -315,12 +315,12 @@ Blocks answer_blocks(const Answer& answer) {
                       : ""});
   const Blocks latency =
       table_block(common_rate_table(answer)) + (answer.common_per_s ? cpu_legend : Blocks());
-  const Blocks set_up =
-      table_block(set_up_table(answer)) + fields("limitation", by_system(answer, limitations_of));
+  const Blocks configuration = table_block(configuration_table(answer)) +
+                               fields("limitation", by_system(answer, limitations_of));
   return summary + details(ratios, "Ratios") + details(capacity, "Limit") +
          details(table_block(other_targets_table(answer)), "Other targets") +
          details(latency, "Latency") + details(table_block(common_cost_table(answer)), "Cost") +
-         details(set_up, "Set-up");
+         details(configuration, "Set-up");
 }
 
 }  // namespace raftperf::report

@@ -59,7 +59,7 @@ std::string limit_text(const SystemAnswer& system) {
 }
 
 /// A ladder shows only that an edge beyond its ends is there.
-std::string other_edge_text(const SystemAnswer& system, const analysis::Capacity& capacity) {
+std::string other_limit_text(const SystemAnswer& system, const analysis::Capacity& capacity) {
   const auto& range = capacity.within_target;
   if (!range) {
     return capacity.failing_per_s ? "< " + load_text(system, *capacity.failing_per_s, Rounding::kUp)
@@ -85,7 +85,7 @@ std::string range_text(const analysis::RateRange& range, PerNode per_node_per_s)
                          : bare_rate(range.high_per_s));
 }
 
-std::string edge_title(PerNode per_node_per_s) {
+std::string limit_title(PerNode per_node_per_s) {
   return per_node_per_s ? "limit, nodes" : "limit, /s";
 }
 
@@ -241,7 +241,7 @@ Table other_targets_table(const analysis::Answer& answer) {
     }
     table.rows.push_back({Cell(system.label, Tone::kStrong)});
     for (const auto& [target, capacity] : system.other_targets) {
-      table.rows.back().emplace_back(other_edge_text(system, capacity));
+      table.rows.back().emplace_back(other_limit_text(system, capacity));
       if (table.rows.size() == 1) {
         analysis::Target overall = target;
         overall.p99_of_max_ns = {};

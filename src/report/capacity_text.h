@@ -21,7 +21,7 @@ std::string bare_rate(double per_s, PerNode per_node_per_s = {});
 
 /// "19,000 to 21,500".
 std::string range_text(const analysis::RateRange& range, PerNode per_node_per_s = {});
-std::string edge_title(PerNode per_node_per_s);
+std::string limit_title(PerNode per_node_per_s);
 
 /// The rate to plan with if there is one, otherwise `rate_per_s`.
 std::optional<double> headline_rate(const analysis::SystemAnswer& system);

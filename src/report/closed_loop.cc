@@ -28,7 +28,7 @@ std::string clients_text(const SweepRow& row) {
 }
 
 std::vector<NamedPoint> named(std::vector<SweepRow> rows) {
-  const std::vector<std::string> names = set_up_names({rows.begin(), rows.end()});
+  const std::vector<std::string> names = configuration_names({rows.begin(), rows.end()});
   std::vector<NamedPoint> points;
   points.reserve(rows.size());
   for (std::size_t i = 0; i < rows.size(); ++i) {
@@ -70,7 +70,7 @@ std::vector<Cell> modes_row(const std::string& name, const SweepRow& closed, con
           fmt::format("{:+.1f} %", 100 * apart),
           micros_brief_text(open.lag_p50_ns),
           micros_brief_text(open.lag_max_ns),
-          doubt_cell(open)};
+          caveat_cell(open)};
 }
 
 /// The median over the point's runs. A table without records has only the one rate.
@@ -176,8 +176,8 @@ Section closed_section(const Subject& subject) {
   std::erase_if(points, [](const NamedPoint& point) { return !point.row.p50_ns; });
   if (points.size() > 1) {
     section.add(Figures{
-        ranges_figure(subject, "Latency from p50 to maximum",
-                      "The red line is the target. Rings: the measurement is suspect.", points)});
+        ranges_chart(subject, "Latency from p50 to maximum",
+                     "The red line is the target. Rings: the measurement is suspect.", points)});
   }
   section.add(closed_table(subject.inputs.rows));
   return section;
@@ -203,9 +203,10 @@ Section paused_section(const Subject& subject) {
   if (std::ranges::all_of(points, is_closed) || std::ranges::none_of(points, is_closed)) {
     return section;
   }
-  std::vector<analysis::Conditions> set_ups;
-  std::ranges::transform(points, std::back_inserter(set_ups), analysis::without_loop_options);
-  const std::vector<std::string> names = set_up_names(set_ups);
+  std::vector<analysis::Conditions> configurations;
+  std::ranges::transform(points, std::back_inserter(configurations),
+                         analysis::without_loop_options);
+  const std::vector<std::string> names = configuration_names(configurations);
   Table table{.columns = {{"system", Align::kText},
                           {"load", Align::kText},
                           {"slowest second"},

@@ -11,7 +11,7 @@
 namespace raftperf::report {
 namespace {
 
-using Quantity = analysis::CostFigure::Quantity;
+using Quantity = analysis::CostMetric::Quantity;
 
 std::string brief_number(double value) {
   if (value >= 999'500) {
@@ -57,7 +57,7 @@ std::string quantity_text(Quantity quantity, std::optional<double> value) {
   }
 }
 
-std::string group_title(analysis::CostFigure::Group group) {
+std::string group_title(analysis::CostMetric::Group group) {
   return std::string(
       enum_name(group, {"leader, per operation", "follower, per operation", "all nodes"}));
 }

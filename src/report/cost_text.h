@@ -4,18 +4,18 @@
 #include <optional>
 #include <string>
 
-#include "analysis/cost_figures.h"
+#include "analysis/cost_metrics.h"
 
 namespace raftperf::report {
 
 /// With its unit: "net B", "sync ms".
-std::string quantity_title(analysis::CostFigure::Quantity quantity);
+std::string quantity_title(analysis::CostMetric::Quantity quantity);
 
 /// A value in the unit of its sweep column, as three digits in the unit of the title: "0.52",
 /// "4,096", "12.3k"; "-" if it is unknown.
-std::string quantity_text(analysis::CostFigure::Quantity quantity, std::optional<double> value);
+std::string quantity_text(analysis::CostMetric::Quantity quantity, std::optional<double> value);
 
 /// "leader, per operation".
-std::string group_title(analysis::CostFigure::Group group);
+std::string group_title(analysis::CostMetric::Group group);
 
 }  // namespace raftperf::report

@@ -186,7 +186,7 @@ Blocks waits_blocks(const Explained& explained) {
   return {{waits_table(explained)}, {std::move(notes)}};
 }
 
-Figures waits_figures(const Explained& explained) {
+Figures waits_charts(const Explained& explained) {
   constexpr std::size_t kSeriesColours = 12;  // Of page.css.
   record::Json bars = record::Json::array();
   record::Json lines = record::Json::array();
@@ -260,7 +260,7 @@ Document explanation_document(const Explained& explained) {
   std::vector<Section> sections;
   if (!explained.systems.empty()) {
     sections.push_back({.id = "waits", .blocks = waits_blocks(explained)});
-    for (Figure& figure : waits_figures(explained)) {
+    for (Figure& figure : waits_charts(explained)) {
       sections.back().add(Figures{std::move(figure)});
     }
   }

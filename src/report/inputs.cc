@@ -25,7 +25,7 @@
 #include "record/csv_lines.h"
 #include "record/results_folder.h"
 #include "record/secrets.h"
-#include "report/equal_set_ups.h"
+#include "report/equal_configurations.h"
 #include "report/stored_search.h"
 
 namespace raftperf::report {

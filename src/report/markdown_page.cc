@@ -47,7 +47,7 @@ class Writer {
     for (const Block& block : section.blocks) {
       if (const auto* figures = std::get_if<Figures>(&block.content)) {
         add(printed(std::exchange(text, {}), Format::kMarkdown));
-        add_figures(*figures);
+        add_metrics(*figures);
       } else {
         text.push_back(block);
       }
@@ -59,7 +59,7 @@ class Writer {
   [[nodiscard]] std::string text() const { return text_.substr(0, text_.size() - 1); }
 
  private:
-  void add_figures(const Figures& figures) {
+  void add_metrics(const Figures& figures) {
     for (const Figure& figure : figures) {
       add(fmt::format("![{}]({}/{}.svg)\n", markdown_text(figure.title), charts_, figure.file));
     }

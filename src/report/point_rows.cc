@@ -15,10 +15,10 @@ namespace raftperf::report {
 using analysis::Conditions;
 using analysis::SweepRow;
 
-std::vector<std::string> set_up_names(const std::vector<Conditions>& set_ups) {
+std::vector<std::string> configuration_names(const std::vector<Conditions>& configurations) {
   std::map<std::string, std::set<Conditions>> by_system;
   std::set<std::optional<std::uint64_t>> versions;
-  for (const Conditions& each : set_ups) {
+  for (const Conditions& each : configurations) {
     by_system[each.system].insert(each);
     versions.insert(each.measurement_version);
   }
@@ -37,15 +37,15 @@ std::vector<std::string> set_up_names(const std::vector<Conditions>& set_ups) {
     }
   }
   std::vector<std::string> names;
-  names.reserve(set_ups.size());
-  for (const Conditions& each : set_ups) {
+  names.reserve(configurations.size());
+  for (const Conditions& each : configurations) {
     names.push_back(known.at(each));
   }
   return names;
 }
 
-Figure ranges_figure(const Subject& subject, std::string title, std::string caption,
-                     const std::vector<NamedPoint>& points) {
+Figure ranges_chart(const Subject& subject, std::string title, std::string caption,
+                    const std::vector<NamedPoint>& points) {
   record::Json rows = record::Json::array();
   for (const auto& [name, row] : points) {
     rows.push_back({{"series", row.system},
@@ -71,7 +71,7 @@ std::string achieved_text(const SweepRow& row) {
   return row.achieved_per_s ? rate_text(*row.achieved_per_s) : "-";
 }
 
-Cell doubt_cell(const SweepRow& row) {
+Cell caveat_cell(const SweepRow& row) {
   std::vector<std::string_view> words;
   if (row.load == LoadStatus::kOverloaded) {
     words.push_back(to_string(row.load));

@@ -12,7 +12,7 @@
 namespace raftperf::report {
 
 /// For each set-up its system and version, and what tells it from that system's others.
-std::vector<std::string> set_up_names(const std::vector<analysis::Conditions>& set_ups);
+std::vector<std::string> configuration_names(const std::vector<analysis::Conditions>& set_ups);
 
 /// A row of `analysis::median_rows`, with the words that tell it from the others.
 struct NamedPoint {
@@ -21,12 +21,12 @@ struct NamedPoint {
 };
 
 /// A line for each point, from its p50 to its farthest known percentile.
-Figure ranges_figure(const Subject& subject, std::string title, std::string caption,
-                     const std::vector<NamedPoint>& points);
+Figure ranges_chart(const Subject& subject, std::string title, std::string caption,
+                    const std::vector<NamedPoint>& points);
 
 std::string achieved_text(const analysis::SweepRow& row);
 
 /// OVERLOADED, SUSPECT, or both; empty for a point without either.
-Cell doubt_cell(const analysis::SweepRow& row);
+Cell caveat_cell(const analysis::SweepRow& row);
 
 }  // namespace raftperf::report

@@ -104,7 +104,7 @@ std::string latency_sentence(const Lead& lead, const Answer& answer) {
              : fmt::format("In p50, {}.", undecided_text(lead, answer));
 }
 
-std::string edge_sentence(const Lead& lead, const Answer& answer) {
+std::string estimated_limit_sentence(const Lead& lead, const Answer& answer) {
   const SystemAnswer& first = answer.systems[lead.first];
   // A confirmed rate lies a step or more below the capacity, so another's can be higher.
   const bool has_highest_rate = std::ranges::none_of(lead.beaten, [&](std::size_t other) {
@@ -135,7 +135,7 @@ std::string left_out_of(Question question, const Answer& answer) {
 }
 
 /// Empty without evidence, as is the next.
-std::string cause_of_lower_edge(const SystemAnswer& system) {
+std::string cause_of_lower_limit(const SystemAnswer& system) {
   if (system.bottleneck_code == "stalls" && system.stalled_share > 0) {
     return fmt::format("it stalls for {} of the time", percent_text(*system.stalled_share));
   }
@@ -167,7 +167,7 @@ std::string disagreement(Question question, const Lead& lead, const Answer& answ
   }
   const SystemAnswer& system = answer.systems[most->first];
   const std::string cause = question == Question::kEdge
-                                ? cause_of_lower_edge(system)
+                                ? cause_of_lower_limit(system)
                                 : cause_of_later_answer(system, answer.systems[lead.first]);
   return fmt::format(" {} {}{}.", system.label,
                      question == Question::kEdge ? "sustains less" : "has a higher one",
@@ -283,7 +283,7 @@ std::string throughput_sentence(const Answer& answer) {
 std::string ranking_sentences(const Answer& answer) {
   std::string text = throughput_sentence(answer);
   for (const auto& [question, sentence] : {std::pair(Question::kLatency, &latency_sentence),
-                                           std::pair(Question::kEdge, &edge_sentence)}) {
+                                           std::pair(Question::kEdge, &estimated_limit_sentence)}) {
     if (const auto lead = lead_in(question, answer)) {
       text += " " + sentence(*lead, answer) + left_out_of(question, answer) +
               disagreement(question, *lead, answer);

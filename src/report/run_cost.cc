@@ -22,14 +22,14 @@ namespace {
 
 using record::NodeCostRecord;
 using Nodes = std::vector<NodeCostRecord>;
-using Quantity = analysis::CostFigure::Quantity;
+using Quantity = analysis::CostMetric::Quantity;
 
 constexpr std::size_t kNodeRowsMax = 7;
 // Less is what a cache or a garbage collector's heap does in any run.
 constexpr double kNotableGrowthBytes = 32 * 0x1p20;
 constexpr double kNotableGrowthShare = 0.25;
 
-std::vector<std::pair<Quantity, std::optional<double>>> figures_of(const NodeCostRecord& node) {
+std::vector<std::pair<Quantity, std::optional<double>>> metrics_of(const NodeCostRecord& node) {
   return {{Quantity::kCpu, node.cpu_us_per_operation},
           {Quantity::kDisk, node.disk_bytes_per_operation},
           {Quantity::kNetwork, node.network_bytes_per_operation},
@@ -39,19 +39,19 @@ std::vector<std::pair<Quantity, std::optional<double>>> figures_of(const NodeCos
           {Quantity::kMemory, std::optional<double>(node.resident_end_bytes)}};
 }
 
-bool has_figure(const NodeCostRecord& node) {
-  return std::ranges::any_of(figures_of(node),
-                             [](const auto& figure) { return figure.second.has_value(); });
+bool has_metric(const NodeCostRecord& node) {
+  return std::ranges::any_of(
+      metrics_of(node), [](const auto& cost_metric) { return cost_metric.second.has_value(); });
 }
 
 Blocks cost_table(const Nodes& nodes, std::optional<double> client_cpu_us) {
   Table table{.columns = {{"cost per op", Align::kText}}};
-  for (const auto& [quantity, value] : figures_of({})) {
+  for (const auto& [quantity, value] : metrics_of({})) {
     table.columns.push_back({quantity_title(quantity)});
   }
   const auto add = [&table](const std::string& label, const NodeCostRecord& node) {
     table.rows.push_back({Cell(label)});
-    for (const auto& [quantity, value] : figures_of(node)) {
+    for (const auto& [quantity, value] : metrics_of(node)) {
       table.rows.back().emplace_back(quantity_text(quantity, value));
     }
   };
@@ -229,7 +229,7 @@ Blocks run_cost_text(const record::RunRecord& record, std::optional<double> clie
       member_lines(nodes) + slow_disk_line(nodes) + slow_syncs_line(nodes) +
       maintenance_lines(record) +
       (record.faults.empty() ? details(memory_line(nodes, record.window.measure_s)) : Blocks());
-  if (std::ranges::any_of(nodes, has_figure)) {
+  if (std::ranges::any_of(nodes, has_metric)) {
     return text + details(cost_table(nodes, client_cpu_us) + unknown_lines(nodes));
   }
   if (!client_cpu_us) {

@@ -28,8 +28,8 @@ std::string multiple_text(Metric metric, const analysis::Contrast& ratio, const 
 }
 
 std::optional<double> megabytes_per_s(const ValueResult& value) {
-  return value.payload_bytes && value.figures.contains(Metric::kAchieved)
-             ? std::optional(*value.payload_bytes * value.figures.at(Metric::kAchieved) / 1e6)
+  return value.payload_bytes && value.metrics.contains(Metric::kAchieved)
+             ? std::optional(*value.payload_bytes * value.metrics.at(Metric::kAchieved) / 1e6)
              : std::nullopt;
 }
 
@@ -84,16 +84,16 @@ std::string winner_text(const ValueComparison& comparison) {
                                : "failed more of its operations"));
 }
 
-Cell figure_cell(const ValueResult& value, Metric metric) {
-  if (!value.figures.contains(metric)) {
+Cell metric_cell(const ValueResult& value, Metric metric) {
+  if (!value.metrics.contains(metric)) {
     return "-";
   }
-  const double figure = value.figures.at(metric);
+  const double number = value.metrics.at(metric);
   if (metric == Metric::kFailed) {
-    return figure > 0 ? Cell(percent_text(figure), Tone::kBad) : Cell("0");
+    return number > 0 ? Cell(percent_text(number), Tone::kBad) : Cell("0");
   }
-  return is_latency(metric) ? millis_text(std::llround(figure))
-                            : count_text(static_cast<std::uint64_t>(std::llround(figure)));
+  return is_latency(metric) ? millis_text(std::llround(number))
+                            : count_text(static_cast<std::uint64_t>(std::llround(number)));
 }
 
 Cell relative_cell(const std::optional<analysis::ValuePair>& pair, Metric metric) {
@@ -103,10 +103,10 @@ Cell relative_cell(const std::optional<analysis::ValuePair>& pair, Metric metric
 
 /// What the figures per operation leave out where the payload or the size of the cluster varies.
 void add_context_columns(const ValueComparison& comparison, Table& table) {
-  const auto add = [&](const char* title, std::optional<double> (*figure)(const ValueResult&)) {
+  const auto add = [&](const char* title, std::optional<double> (*number_of)(const ValueResult&)) {
     table.columns.push_back({title});
     for (std::size_t line = 0; line < comparison.values.size(); ++line) {
-      const auto number = figure(
+      const auto number = number_of(
           comparison.values[(comparison.baseline.value_or(0) + line) % comparison.values.size()]);
       table.rows[line].emplace_back(number ? number_text(*number) : "-");
     }
@@ -124,7 +124,7 @@ Table values_table(const ValueComparison& comparison) {
   Table table{.columns = {{comparison.system, Align::kText}, {"verdict", Align::kText}}};
   std::vector shown{Metric::kP50, Metric::kP99};
   if (std::ranges::any_of(comparison.values, [](const ValueResult& value) {
-        return value.figures.contains(Metric::kFailed) && value.figures.at(Metric::kFailed) > 0;
+        return value.metrics.contains(Metric::kFailed) && value.metrics.at(Metric::kFailed) > 0;
       })) {
     shown.push_back(Metric::kFailed);
   }
@@ -153,7 +153,7 @@ Table values_table(const ValueComparison& comparison) {
                           : is_ranked           ? comparison_cell(pair->verdict(comparison.metrics))
                                                 : Cell(comparison.baseline ? "baseline" : "-")};
     for (const Metric metric : shown) {
-      row.push_back(figure_cell(value, metric));
+      row.push_back(metric_cell(value, metric));
       if (decides(metric)) {
         row.push_back(relative_cell(pair, metric));
       }
@@ -182,10 +182,11 @@ std::vector<std::string> values_notes(const ValueComparison& comparison) {
                 "{} of {} repeats {}; ratios are paired by repeat, with 95 % confidence",
                 comparison.is_closed() ? "overall throughput and median latencies" : "medians",
                 comparison.repeats, at)};
-  if (const analysis::Conditions& set_up = comparison.conditions;
-      comparison.baseline && set_up.nodes) {
-    notes.push_back(fmt::format("set-up: {} node{}, profile {}, durability {}", *set_up.nodes,
-                                *set_up.nodes == 1 ? "" : "s", set_up.profile, set_up.durability));
+  if (const analysis::Conditions& configuration = comparison.conditions;
+      comparison.baseline && configuration.nodes) {
+    notes.push_back(fmt::format("set-up: {} node{}, profile {}, durability {}",
+                                *configuration.nodes, *configuration.nodes == 1 ? "" : "s",
+                                configuration.profile, configuration.durability));
   }
   for (const ValueResult& value : comparison.values) {
     if (value.overloaded_runs > 0) {
@@ -260,8 +261,8 @@ std::string also_worse(const analysis::MarginCheck& check, const analysis::Margi
 }
 
 /// Empty unless the turns gave no verdict, or not the only one.
-std::string turn_check_reason(const analysis::MarginResult& result) {
-  const analysis::TurnCheck& check = result.turn_check;
+std::string slice_check_reason(const analysis::MarginResult& result) {
+  const analysis::SliceCheck& check = result.slice_check;
   return check.overrules ? ". That is from plain runs alone, because the turns failed their check"
          : check.is_settled() ? ""
                               : ". That is from turns, which too few plain runs have checked";
@@ -308,7 +309,7 @@ conclude::Statement margin_statement(const analysis::MarginCheck& check,
                                         100 * result.margin.value_or(check.margin), check.baseline);
   const std::string reason =
       margin_reason(result) +
-      (result.failed_runs > 0 ? "" : also_worse(check, result) + turn_check_reason(result));
+      (result.failed_runs > 0 ? "" : also_worse(check, result) + slice_check_reason(result));
   if (result.outcome == analysis::Verdict::kWorse) {
     return conclude::statement("worse_than_margin", fmt::format("REGRESSION: {} is {}: {}",
                                                                 check.candidate, claim, reason));

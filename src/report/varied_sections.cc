@@ -50,12 +50,12 @@ std::vector<NamedPoint> varied_points(const std::vector<SweepRow>& points, Colum
     }
   }
   std::erase_if(groups, [](const auto& group) { return group.second.size() < 2; });
-  std::vector<Conditions> set_ups;
-  set_ups.reserve(groups.size());
+  std::vector<Conditions> configurations;
+  configurations.reserve(groups.size());
   for (const auto& [key, group] : groups) {
-    set_ups.push_back(key.first);
+    configurations.push_back(key.first);
   }
-  const std::vector<std::string> names = set_up_names(set_ups);
+  const std::vector<std::string> names = configuration_names(configurations);
   std::vector<NamedPoint> found;
   auto name = names.begin();
   for (const auto& [key, group] : groups) {
@@ -70,20 +70,20 @@ std::vector<NamedPoint> varied_points(const std::vector<SweepRow>& points, Colum
 }
 
 /// The points at whose rate their system has another set-up.
-std::vector<NamedPoint> points_by_set_up(const std::vector<SweepRow>& points) {
+std::vector<NamedPoint> points_by_configuration(const std::vector<SweepRow>& points) {
   std::map<std::pair<std::string, double>, std::vector<const SweepRow*>> groups;
   for (const SweepRow& row : points) {
     groups[{row.system, row.offered_per_s.value_or(0)}].push_back(&row);
   }
   std::vector<NamedPoint> found;
-  std::vector<Conditions> set_ups;
+  std::vector<Conditions> configurations;
   for (const auto& [key, group] : groups) {
     for (std::size_t i = 0; group.size() > 1 && i < group.size(); ++i) {
       found.push_back({" at " + offered_text(key.second), *group[i]});
-      set_ups.push_back(group[i]->conditions());
+      configurations.push_back(group[i]->conditions());
     }
   }
-  const std::vector<std::string> names = set_up_names(set_ups);
+  const std::vector<std::string> names = configuration_names(configurations);
   for (std::size_t i = 0; i < found.size(); ++i) {
     found[i].name.insert(0, names[i]);
   }
@@ -111,7 +111,7 @@ Table points_table(const std::vector<NamedPoint>& points) {
                           has_share ? percent_text(static_cast<double>(row.dropped.value_or(0)) /
                                                    static_cast<double>(row.scheduled.value_or(1)))
                                     : "-",
-                          doubt_cell(row)});
+                          caveat_cell(row)});
   }
   return table;
 }
@@ -123,7 +123,7 @@ Section comparisons_section(const Subject& subject) {
   const auto add = [&](const std::vector<NamedPoint>& named, const char* about, const char* title,
                        const char* caption) {
     if (!named.empty()) {
-      Figure figure = ranges_figure(subject, title, caption, named);
+      Figure figure = ranges_chart(subject, title, caption, named);
       figure.about = about;
       section.add(Figures{std::move(figure)});
       section.add(points_table(named));
@@ -135,7 +135,7 @@ Section comparisons_section(const Subject& subject) {
   add(varied_points(points, &SweepRow::max_inflight, "cap"), "cap", "Latency by in-flight limit",
       "If latency follows the limit at equal rates, it measures the limit and not the system.");
   if (section.blocks.empty() && !subject.has_curves()) {
-    add(points_by_set_up(points), "set-up", "Latency by set-up",
+    add(points_by_configuration(points), "set-up", "Latency by set-up",
         "The red line is the target. Rings: the measurement is suspect.");
   }
   return section;

@@ -8,7 +8,7 @@ foreach(test IN LISTS e2e_test_TESTS fleet_e2e_test_TESTS)
     set_tests_properties("${test}" PROPERTIES PROCESSORS 2)
   endif()
   # On a starved machine the admission checks lengthen their runs.
-  if(test MATCHES "Admission")
+  if(test MATCHES "Of/Conformance")
     set_tests_properties("${test}" PROPERTIES TIMEOUT 900)
   endif()
 endforeach()

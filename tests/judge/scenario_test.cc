@@ -161,8 +161,8 @@ std::vector<std::string> lines_of(const Story& story) {
   for (const record::FailureRecord& failure : verdict.failures) {
     lines.push_back(failure.code + ": " + failure.detail);
   }
-  if (!verdict.doubt.empty() && lines.empty()) {
-    lines.push_back("undecided: " + verdict.doubt);
+  if (!verdict.caveat.empty() && lines.empty()) {
+    lines.push_back("undecided: " + verdict.caveat);
   }
   if (verdict.waits) {
     lines.emplace_back("wait");

@@ -388,7 +388,7 @@ TEST(JudgeOfASimulation, NeverAccusesACorrectCluster) {
     SimulatedCluster cluster(seed, Defect::kNone);
     const Verdict verdict = cluster.run();
     ASSERT_TRUE(verdict.failures.empty()) << seed << ": " << verdict.failures.front().detail;
-    ASSERT_TRUE(verdict.doubt.empty() || cluster.has(Blow::kProgram)) << seed << verdict.doubt;
+    ASSERT_TRUE(verdict.caveat.empty() || cluster.has(Blow::kProgram)) << seed << verdict.caveat;
   }
 }
 
@@ -414,7 +414,7 @@ TEST(JudgeOfASimulation, FindsEachDefectThatCameIntoPlay) {
       const Verdict verdict = cluster.run();
       // An orderly exit on a full disk cannot be told from a reaction to it.
       if (cluster.has_failed() && verdict.failures.empty() && defect == Defect::kQuit) {
-        ASSERT_TRUE(cluster.has(Blow::kFillDisk) && !verdict.doubt.empty());
+        ASSERT_TRUE(cluster.has(Blow::kFillDisk) && !verdict.caveat.empty());
         continue;
       }
       ASSERT_EQ(!verdict.failures.empty(), cluster.has_failed());

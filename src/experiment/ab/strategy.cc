@@ -6,15 +6,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "analysis/slice_check.h"
 #include "analysis/trial.h"
-#include "analysis/turn_check.h"
 #include "measure/frozen_nodes.h"
 
 namespace raftperf::experiment {
 namespace {
 
 constexpr std::size_t kBuilds = 2;
-constexpr const char* kPlainSuffix = "-plain";
+constexpr const char* kContinuousSuffix = "-plain";
 constexpr auto kCheckLeadIn =
     std::chrono::round<load::Duration>(std::chrono::duration<double>(analysis::kCheckLeadInS));
 constexpr auto kCheckMeasure =
@@ -43,7 +43,7 @@ class AbStrategy {
       co_yield measure_repeat(repeat);
     }
     if (apart_.empty() && runs_.front().session.starts_here()) {
-      co_yield check_turns();
+      co_yield check_slices();
     }
     Order stop_both{.stop = {0, 1}};
     co_yield std::move(stop_both);
@@ -53,7 +53,7 @@ class AbStrategy {
 
   [[nodiscard]] SweepOutcome outcome() const {
     SweepOutcome outcome = sweep_.outcome();
-    outcome.added = plain_runs_;
+    outcome.added = continuous_runs_;
     return outcome;
   }
 
@@ -68,8 +68,7 @@ class AbStrategy {
 
   /// In short turns where that is possible, and otherwise one whole run after the other.
   Strategy measure_repeat(std::vector<std::size_t> repeat) {
-    const std::size_t at_once =
-        can_take_short_turns(runs_[repeat.front()].session) ? repeat.size() : 1;
+    const std::size_t at_once = can_be_sliced(runs_[repeat.front()].session) ? repeat.size() : 1;
     for (std::size_t first = 0; first < repeat.size(); first += at_once) {
       Order order;
       for (std::size_t i = 0; i < at_once; ++i) {
@@ -83,28 +82,29 @@ class AbStrategy {
   }
 
   /// Makes the plain runs that the rows so far call for, and that earlier sessions did not make.
-  Strategy check_turns() {
+  Strategy check_slices() {
     const std::uint64_t repeats = runs_.size() / kBuilds;
-    const analysis::TurnCheck at_rest = analysis::check_turns(series_.rows());
-    if (at_rest.had_turns && !is_contradicted(at_rest)) {
-      co_yield measure_plain(1, std::min(repeats, analysis::kCheckRounds));
+    const analysis::SliceCheck at_rest = analysis::check_slices(series_.rows());
+    if (at_rest.had_slices && !is_contradicted(at_rest)) {
+      co_yield measure_continuous(1, std::min(repeats, analysis::kCheckRounds));
     }
-    if (const auto check = analysis::check_turns(series_.rows(), margin_); is_contradicted(check)) {
-      co_yield measure_plain(analysis::kCheckRounds + 1, repeats);
+    if (const auto check = analysis::check_slices(series_.rows(), margin_);
+        is_contradicted(check)) {
+      co_yield measure_continuous(analysis::kCheckRounds + 1, repeats);
     }
   }
 
-  static bool is_contradicted(const analysis::TurnCheck& check) {
+  static bool is_contradicted(const analysis::SliceCheck& check) {
     return check.overrules || !check.contradictions.empty();
   }
 
   /// Rounds of one plain run for each build. They take turns at going first.
-  Strategy measure_plain(std::uint64_t first, std::uint64_t rounds) {
+  Strategy measure_continuous(std::uint64_t first, std::uint64_t rounds) {
     std::vector<SweepRun> missing;
     for (std::uint64_t round = first; round < first + rounds; ++round) {
       for (std::size_t i = 0; i < kBuilds; ++i) {
         SweepRun run = runs_[(round + i + 1) % kBuilds];
-        run.planned.point.conditions += kPlainSuffix;
+        run.planned.point.conditions += kContinuousSuffix;
         run.planned.point.repeat = round;
         const auto row = std::ranges::find(series_.rows(), run.planned.point.name(),
                                            &analysis::SweepRow::folder);
@@ -117,12 +117,12 @@ class AbStrategy {
     for (std::size_t i = 0; i < missing.size() && can_go_on() &&
                             std::ranges::none_of(series_.rows(), &analysis::SweepRow::is_alarming);
          ++i) {
-      Order order = plain_order(missing[i]);
+      Order order = continuous_order(missing[i]);
       const load::ScheduleOptions& schedule = order.runs.front().plan.load.schedule;
       series_.listener().point_started(
           missing[i].planned.point.name(), i, missing.size(),
           (schedule.warmup + schedule.measure) * static_cast<std::int64_t>(missing.size() - i));
-      ++plain_runs_;
+      ++continuous_runs_;
       co_yield std::move(order);
       sweep_.take(missing[i], series_.last().front());
     }
@@ -130,7 +130,7 @@ class AbStrategy {
 
   /// The other build is frozen. If it cannot be, it idles during the check, which follows only if
   /// neither is busier at rest, and each run that replaces the turns gets the machine alone.
-  [[nodiscard]] Order plain_order(const SweepRun& run) const {
+  [[nodiscard]] Order continuous_order(const SweepRun& run) const {
     const bool is_check = run.planned.point.repeat <= analysis::kCheckRounds;
     const run::Plan& planned = run.session;
     // A thaw can move the leader.
@@ -201,14 +201,14 @@ class AbStrategy {
   const std::vector<std::size_t> to_do_;
   SweepStrategy sweep_;
   std::vector<std::size_t> apart_;  ///< The runs that need the machine for their cluster alone.
-  std::size_t plain_runs_ = 0;
+  std::size_t continuous_runs_ = 0;
 };
 
 }  // namespace
 
 load::Duration check_time(const SweepSchedule& schedule) {
   const auto runs = std::min<std::size_t>(schedule.runs.size(), kBuilds * analysis::kCheckRounds);
-  return can_take_short_turns(schedule.runs.front().session)
+  return can_be_sliced(schedule.runs.front().session)
              ? (kCheckLeadIn + kCheckMeasure) * static_cast<std::int64_t>(runs)
              : load::Duration{0};
 }

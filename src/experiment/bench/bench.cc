@@ -64,7 +64,7 @@ Result<std::vector<SearchPlan>> plan_bench(const std::vector<std::string>& syste
     }
     TRY_ASSIGN(auto plan, plan_search(system, own, goal, place));
     plan.is_bench = true;
-    TRY(distinct.size() > 1 ? plan_turns(plan, place) : Result<void>());
+    TRY(distinct.size() > 1 ? plan_slices(plan, place) : Result<void>());
     plans.push_back(std::move(plan));
   }
   return plans;

@@ -302,7 +302,7 @@ TEST_F(Bench, RepeatsATrialWithAnElectionAfterAThaw) {
   bool is_first = true;
   measurer_.change = [&](const run::Plan& /*plan*/, run::SessionResult& result) {
     result.record.cluster.leader_changes =
-        measurer_.thaws() && !measurer_.is_in_turns() && std::exchange(is_first, false) ? 1 : 0;
+        measurer_.thaws() && !measurer_.is_in_slices() && std::exchange(is_first, false) ? 1 : 0;
   };
   ASSERT_EQ(bench({"libraft", describe("mine")}), kDone) << notices_;
   EXPECT_TRUE(notices_.ends_with(": an election followed the freeze; repeating the trial\n"));
@@ -353,7 +353,7 @@ TEST_F(Bench, FreezesAJvmOnlyIfItKeepsItsLeader) {
   const std::string mine = read_file(describe("mine")).value() + java;
   EXPECT_FALSE(plan_bench({write("plain.toml", mine), "libraft"}, options_, goal_, place_)
                    .value()[0]
-                   .takes_turns);
+                   .is_interleaved);
   ASSERT_EQ(bench({write("tolerant.toml", mine + knob), "libraft"}), kDone) << notices_;
   EXPECT_TRUE(measurer_.plans.front().start.knobs.contains("max_pause"));
   EXPECT_TRUE(analysis::answer(results_.rows()).pairs.at(0).interleaved);

@@ -6,7 +6,7 @@
 
 #include <compare>
 
-#include "experiment/random/repertoire.h"
+#include "experiment/random/round_config.h"
 
 namespace raftperf::experiment {
 
@@ -19,12 +19,12 @@ struct Pair {
 };
 
 /// Those of one sort of round. A change of the members meets no fault of storage.
-std::vector<Pair> pairs_of(const Entries& possible, fault::Rounds sort);
+std::vector<Pair> pairs_of(const FaultTypes& possible, fault::Rounds sort);
 
-/// The pairs of a round. `turn` counts from 0, and no pair returns before all have been dealt.
-/// REQUIRES: `deck` is not empty.
-std::vector<Pair> deal(const std::vector<Pair>& deck, const Repertoire& repertoire,
-                       std::uint64_t seed, std::uint64_t turn);
+/// The pairs of a round. `round_index` counts from 0, and no pair returns before all have been
+/// dealt. REQUIRES: `candidates` is not empty.
+std::vector<Pair> sample_fault_pairs(const std::vector<Pair>& candidates, const RoundConfig& config,
+                                     std::uint64_t seed, std::uint64_t round_index);
 
 struct Setting {
   int nodes = 3;
@@ -32,7 +32,8 @@ struct Setting {
 };
 
 /// One episode for each pair.
-std::vector<Episode> draw_episodes(const std::vector<Pair>& pairs, const Entries& possible,
-                                   const Repertoire& repertoire, Setting setting, Dice& dice);
+std::vector<Episode> draw_episodes(const std::vector<Pair>& pairs, const FaultTypes& possible,
+                                   const RoundConfig& config, Setting setting,
+                                   SeededRandom& random);
 
 }  // namespace raftperf::experiment

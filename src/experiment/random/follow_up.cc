@@ -14,8 +14,8 @@ std::size_t parts_of(const RandomRound& round) {
 
 }  // namespace
 
-FollowUp::FollowUp(const RandomRound& failed, int episode, const Repertoire& repertoire)
-    : repertoire_(&repertoire), failed_(failed), smallest_(failed) {
+FollowUp::FollowUp(const RandomRound& failed, int episode, const RoundConfig& config)
+    : config_(&config), failed_(failed), smallest_(failed) {
   // A change of the members depends on the episodes before it.
   if (episode > 0 && failed.pairs.size() > 1 && failed.pairs[1].condition) {
     focused_ = failed.only_episode(episode);
@@ -71,8 +71,8 @@ HitRate FollowUp::rate_of(const RandomRound& round) const {
 
 RandomRound FollowUp::without_variation(RandomRound round, const std::string& name) const {
   std::erase(round.variations, name);
-  if (repertoire_->variations.at(name).nodes > 0) {
-    round.nodes = repertoire_->sizes.back();
+  if (config_->variations.at(name).nodes > 0) {
+    round.nodes = config_->sizes.back();
   }
   return round;
 }

@@ -23,8 +23,8 @@ struct HitRate {
 /// The tries of one phase can run side by side.
 class FollowUp {
  public:
-  /// `episode` is as in `Symptom`. `repertoire` is borrowed.
-  FollowUp(const RandomRound& failed, int episode, const Repertoire& repertoire);
+  /// `episode` is as in `Symptom`. `config` is borrowed.
+  FollowUp(const RandomRound& failed, int episode, const RoundConfig& config);
 
   /// None if it is over, or needs the results of the tries that it has given out.
   std::optional<RandomRound> next();
@@ -57,7 +57,7 @@ class FollowUp {
   /// `base_` without all that it could spare one at a time.
   [[nodiscard]] RandomRound without_spare_parts() const;
 
-  const Repertoire* repertoire_;
+  const RoundConfig* config_;
   RandomRound failed_;
   std::optional<RandomRound> focused_;  ///< Only the episode that failed.
   RandomRound smallest_;

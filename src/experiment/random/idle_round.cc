@@ -10,20 +10,19 @@
 
 namespace raftperf::experiment {
 
-std::chrono::milliseconds idle_write_interval(const Repertoire& repertoire) {
+std::chrono::milliseconds idle_write_interval(const RoundConfig& config) {
   // A follower must restart, and the leader reach it again, well before the next write.
-  return std::max<std::chrono::milliseconds>(std::chrono::seconds{2},
-                                             5 * repertoire.election_timeout) +
-         2 * repertoire.start_up;
+  return std::max<std::chrono::milliseconds>(std::chrono::seconds{2}, 5 * config.election_timeout) +
+         2 * config.start_up;
 }
 
-std::vector<Episode> draw_idle_schedule(const Entries& possible, const Repertoire& repertoire,
-                                        int nodes, Dice& dice) {
+std::vector<Episode> draw_idle_schedule(const FaultTypes& possible, const RoundConfig& config,
+                                        int nodes, SeededRandom& random) {
   constexpr std::int64_t kAttemptsMax = 3;
   constexpr std::int64_t kWritesPerAttempt = 3;
-  const std::int64_t interval = idle_write_interval(repertoire).count();
-  const std::int64_t timeout = repertoire.election_timeout.count();
-  const std::int64_t window = repertoire.window.count();
+  const std::int64_t interval = idle_write_interval(config).count();
+  const std::int64_t timeout = config.election_timeout.count();
+  const std::int64_t window = config.window.count();
   if (nodes < 3 || 2 * window < 3 * interval) {
     return {};
   }
@@ -45,10 +44,10 @@ std::vector<Episode> draw_idle_schedule(const Entries& possible, const Repertoir
   const std::int64_t attempts =
       std::clamp<std::int64_t>(window / (kWritesPerAttempt * interval), 1, kAttemptsMax);
   for (std::int64_t attempt = 0; attempt < attempts; ++attempt) {
-    dice.shuffle(order);
+    random.shuffle(order);
     const std::int64_t write = (1 + attempt * kWritesPerAttempt) * interval;
     const std::int64_t trap = write - std::min<std::int64_t>(interval / 4, 1000);
-    const std::int64_t cut = write + interval * dice.between(6, 8) / 10;
+    const std::int64_t cut = write + interval * random.between(6, 8) / 10;
     // The write needs every follower that is left, and none of them completes its sync.
     for (int place = 1; place < nodes; ++place) {
       if (place > nodes / 2) {
@@ -60,10 +59,10 @@ std::vector<Episode> draw_idle_schedule(const Entries& possible, const Repertoir
     }
     // Only the leader still has the entry, so the others must elect one without it.
     add("kill-leader", "kill-node", 0, cut + timeout / 8,
-        cut + 6 * timeout + repertoire.start_up.count());
+        cut + 6 * timeout + config.start_up.count());
   }
   // The first writes after the faults may meet an election.
-  return is_possible ? std::vector<Episode>{{faults, recovery_after(2 * interval, repertoire)}}
+  return is_possible ? std::vector<Episode>{{faults, recovery_after(2 * interval, config)}}
                      : std::vector<Episode>();
 }
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "experiment/random/repertoire.h"
+#include "experiment/random/round_config.h"
 
 namespace raftperf::experiment {
 
@@ -18,10 +18,10 @@ namespace raftperf::experiment {
 inline constexpr std::string_view kIdleRoundTests = "missing syncs at a restart";
 
 /// The time between two writes, of which the first is sent at the start of the window.
-std::chrono::milliseconds idle_write_interval(const Repertoire& repertoire);
+std::chrono::milliseconds idle_write_interval(const RoundConfig& config);
 
 /// One episode for that load; none if the faults, the size or the window do not allow it.
-std::vector<Episode> draw_idle_schedule(const Entries& possible, const Repertoire& repertoire,
-                                        int nodes, Dice& dice);
+std::vector<Episode> draw_idle_schedule(const FaultTypes& possible, const RoundConfig& config,
+                                        int nodes, SeededRandom& random);
 
 }  // namespace raftperf::experiment

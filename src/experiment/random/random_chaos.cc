@@ -16,7 +16,7 @@
 namespace raftperf::experiment {
 namespace {
 
-using Standing = RandomFinding::Standing;
+using Status = RandomFinding::Status;
 
 constexpr std::chrono::milliseconds kTick{100};
 constexpr std::uint64_t kTriesAloneMax = 3;
@@ -68,11 +68,11 @@ class RandomChaos {
         reduced->rate = each.follow_up.rate_of(reduced->round);
       }
       each.found.needed = each.follow_up.needed();
-      outcome_.undecided += each.found.standing == Standing::kFailed ? 0 : each.found.count;
+      outcome_.undecided += each.found.status == Status::kFailed ? 0 : each.found.count;
       outcome_.findings.push_back(each.found);
     }
     std::ranges::stable_sort(outcome_.findings, {}, [](const RandomFinding& each) {
-      return std::tuple(each.standing, !each.symptom.known.empty(), each.symptom.statement.effect);
+      return std::tuple(each.status, !each.symptom.known.empty(), each.symptom.statement.effect);
     });
     if (const Ending* ending = series_.ending_of(plan_.name)) {
       outcome_.ending = *ending;
@@ -113,7 +113,7 @@ class RandomChaos {
   [[nodiscard]] load::Duration reserve() const {
     load::Duration needed{0};
     for (const Case& each : cases_) {
-      needed += each.found.standing == Standing::kFailed ? load::Duration{0} : 2 * each.took;
+      needed += each.found.status == Status::kFailed ? load::Duration{0} : 2 * each.took;
     }
     return std::min(needed, within_ / (2 * kTimePerRepeating));
   }
@@ -121,7 +121,7 @@ class RandomChaos {
   [[nodiscard]] bool is_hunting() const {
     return can_go_on() && !has_begun_alone_ &&
            (rounds_begun_ == rounds_withdrawn_ ||
-            elapsed() + plan_.repertoire.window + reserve() <= within_);
+            elapsed() + plan_.config.window + reserve() <= within_);
   }
 
   [[nodiscard]] std::int64_t repetitions_running() const {
@@ -130,21 +130,19 @@ class RandomChaos {
   }
 
   Job next_beside_others() {
-    const load::Duration planned = repeating_ + plan_.repertoire.window *
-                                                    (repetitions_running() + 1) /
-                                                    (std::ssize(running_) + 1);
+    const load::Duration planned =
+        repeating_ + plan_.config.window * (repetitions_running() + 1) / (std::ssize(running_) + 1);
     const bool may_repeat =
         planned <= std::min(elapsed() / kTimePerRepeating, within_ / kTimePerRepeating - reserve());
     // Each new failure has its turn, so that the first does not take all the time.
     for (std::size_t left = may_repeat ? cases_.size() : 0; left > 0; --left) {
-      Case& each = cases_[++case_turns_ % cases_.size()];
+      Case& each = cases_[++case_slices_ % cases_.size()];
       if (auto round = each.found.symptom.known.empty() ? each.follow_up.next() : std::nullopt) {
         return {.round = *std::move(round), .number = each.found.number, .repeats = &each};
       }
     }
     ++rounds_begun_;
-    const bool has_time_for_any =
-        elapsed() + plan_.repertoire.slowed().window + reserve() <= within_;
+    const bool has_time_for_any = elapsed() + plan_.config.slowed().window + reserve() <= within_;
     while (rounds_begun_ > 1 && !has_time_for_any && plan_.round(rounds_begun_).has_slow_timers) {
       ++rounds_begun_;
       ++rounds_withdrawn_;
@@ -157,7 +155,7 @@ class RandomChaos {
     Case* next = nullptr;
     for (Case& each : cases_) {
       const std::uint64_t tries = each.found.tries_alone;
-      if (each.found.standing != Standing::kFailed && tries < kTriesAloneMax &&
+      if (each.found.status != Status::kFailed && tries < kTriesAloneMax &&
           (tries == 0 || (elapsed() + each.took <= within_ &&
                           repeating_ + each.took <= within_ / kTimePerRepeating)) &&
           (next == nullptr || tries < next->found.tries_alone)) {
@@ -265,7 +263,7 @@ class RandomChaos {
           cases_, [&](const Case& each) { return each.found.symptom.is_like(symptom); });
       Case& same = known != cases_.end() ? *known : open_case(symptom, job, run, took);
       same.found.count += job.repeats == nullptr ? 1 : 0;
-      same.found.standing = std::min(same.found.standing, standing_of(symptom, job, result.record));
+      same.found.status = std::min(same.found.status, status_of(symptom, job, result.record));
       is_hit = is_hit || &same == job.repeats;
     }
     std::vector<std::filesystem::path> spare{run.folder};
@@ -285,22 +283,20 @@ class RandomChaos {
     series_.listener().notice(fmt::format(
         "round {} failed after {} s: {}", job.number, elapsed() / std::chrono::seconds{1},
         symptom.known.empty() ? symptom.statement.text : "known: " + symptom.known));
-    return cases_.emplace_back(
-        Case{.found = {.symptom = symptom,
-                       .first = run,
-                       .number = job.number,
-                       .is_of_repetition = job.repeats != nullptr,
-                       .found_after = elapsed(),
-                       .standing = Standing::kExplained},
-             .follow_up = FollowUp(job.round, symptom.episode, plan_.repertoire),
-             .took = took});
+    return cases_.emplace_back(Case{.found = {.symptom = symptom,
+                                              .first = run,
+                                              .number = job.number,
+                                              .is_of_repetition = job.repeats != nullptr,
+                                              .found_after = elapsed(),
+                                              .status = Status::kExplained},
+                                    .follow_up = FollowUp(job.round, symptom.episode, plan_.config),
+                                    .took = took});
   }
 
-  static Standing standing_of(const Symptom& symptom, const Job& job,
-                              const record::RunRecord& record) {
-    return !symptom.is_stall() || !job.was_crowded ? Standing::kFailed
-           : is_machine_to_blame(record)           ? Standing::kExplained
-                                                   : Standing::kUndecided;
+  static Status status_of(const Symptom& symptom, const Job& job, const record::RunRecord& record) {
+    return !symptom.is_stall() || !job.was_crowded ? Status::kFailed
+           : is_machine_to_blame(record)           ? Status::kExplained
+                                                   : Status::kUndecided;
   }
 
   [[nodiscard]] bool is_needed(const std::filesystem::path& folder) const {
@@ -317,7 +313,7 @@ class RandomChaos {
     if (!error || error->kind != run::SessionFailure::kNoLedger || plan_.flags.given("check")) {
       return false;
     }
-    if (std::vector<std::string>& checks = plan_.repertoire.checks; checks.front() == "writes") {
+    if (std::vector<std::string>& checks = plan_.config.checks; checks.front() == "writes") {
       outcome_.left_out.push_back(error->problem);
       checks = {checks.size() > 1 ? checks.back() : "off"};
     }
@@ -333,17 +329,17 @@ class RandomChaos {
     };
     outcome_.slow_stops += events_with("slow_stop");
     outcome_.refused_starts += events_with("damage_refused");
-    const std::string doubt = doubt_about(result);
-    if (doubt.empty()) {
+    const std::string caveat = caveat_about(result);
+    if (caveat.empty()) {
       outcome_.evidence.add(job.round, job.plan, report);
       return true;
     }
-    step_(fmt::format("round {} proves nothing: {}", job.number, doubt));
+    step_(fmt::format("round {} proves nothing: {}", job.number, caveat));
     const bool is_first_unreadable = record::is_data_unreadable(result.record) &&
                                      !std::exchange(outcome_.has_unreadable_data, true);
     if (++outcome_.undecided == 1 || is_first_unreadable) {
-      outcome_.doubt = fmt::format("round {}: {}", job.number, doubt);
-      outcome_.doubt_folder =
+      outcome_.caveat = fmt::format("round {}: {}", job.number, caveat);
+      outcome_.caveat_folder =
           result.error && !result.error->logs.empty() ? out_ / report.job : result.folder;
     }
     return false;
@@ -364,7 +360,7 @@ class RandomChaos {
   std::uint64_t rounds_begun_ = 0;
   std::uint64_t rounds_withdrawn_ = 0;  ///< Interrupted, too long, or with an impossible check.
   std::uint64_t tries_ = 0;             ///< Repetitions of any round.
-  std::size_t case_turns_ = 0;
+  std::size_t case_slices_ = 0;
   std::size_t failures_seen_ = 0;
   load::Duration repeating_{0};  ///< The share of the elapsed time that repetitions have taken.
   bool has_begun_alone_ = false;

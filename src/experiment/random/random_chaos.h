@@ -26,7 +26,7 @@ struct FailedRun {
 
 /// One of the different failures of a search.
 struct RandomFinding {
-  enum class Standing : std::uint8_t {
+  enum class Status : std::uint8_t {
     kFailed,
     kUndecided,  ///< A stall that was seen only beside other rounds.
     kExplained,  ///< Likewise, and the machine was to blame each time.
@@ -38,7 +38,7 @@ struct RandomFinding {
   bool is_of_repetition = false;
   load::Duration found_after{0};
   std::uint64_t count = 0;  ///< Of the rounds that showed it, without repetitions.
-  Standing standing = Standing::kFailed;
+  Status status = Status::kFailed;
   std::uint64_t tries_alone = 0;
   std::optional<FailedRun> reduced{};  ///< With fewer kinds of fault, or fewer variations.
   std::vector<std::string> needed{};   ///< Variations without which it did not occur.
@@ -52,12 +52,12 @@ struct RandomOutcome {
   std::uint64_t faults = 0;  ///< Confirmed, in all those rounds.
   std::size_t jobs = 0;      ///< The most that ran at a time.
   RandomEvidence evidence{};
-  std::uint64_t undecided = 0;           ///< Rounds that neither passed nor failed.
-  bool has_unreadable_data = false;      ///< In one of them, which is then the one described.
-  std::string doubt{};                   ///< The reason for the first of them.
-  std::filesystem::path doubt_folder{};  ///< Of that round; empty if it has no logs.
-  std::uint64_t slow_stops = 0;          ///< Nodes that had to be killed after SIGTERM.
-  std::uint64_t refused_starts = 0;      ///< After a torn write.
+  std::uint64_t undecided = 0;            ///< Rounds that neither passed nor failed.
+  bool has_unreadable_data = false;       ///< In one of them, which is then the one described.
+  std::string caveat{};                   ///< The reason for the first of them.
+  std::filesystem::path caveat_folder{};  ///< Of that round; empty if it has no logs.
+  std::uint64_t slow_stops = 0;           ///< Nodes that had to be killed after SIGTERM.
+  std::uint64_t refused_starts = 0;       ///< After a torn write.
   std::vector<std::string> left_out{};
   /// Failures before stalls that are in doubt; then the new ones first, and violations among them.
   std::vector<RandomFinding> findings{};

@@ -13,7 +13,7 @@
 namespace raftperf::experiment {
 namespace {
 
-using Standing = RandomFinding::Standing;
+using Status = RandomFinding::Status;
 
 bool has(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
@@ -52,7 +52,7 @@ class RandomHunt : public ExperimentTest {
       .system = "libraft",
       .flags = options_,
       .name = "libraft",
-      .repertoire = {
+      .config = {
           .faults = {{3, {"kill-leader", "stop-leader", "stop-follower", "transfer-leader"}}},
           .checks = {"writes"},
           .election_timeout = 100ms}};
@@ -71,7 +71,7 @@ TEST_F(RandomHunt, AnHourOfPassedRoundsLeavesOnlyItsEvidence) {
 }
 
 TEST_F(RandomHunt, APassNamesWhatItDidNotTest) {
-  plan_.repertoire.faults = {{3, {"kill-leader"}}};
+  plan_.config.faults = {{3, {"kill-leader"}}};
   const RandomOutcome outcome = hunt(10s, [](const std::string& schedule, record::RunRecord& run) {
     run.faults.back().fault = schedule.substr(0, schedule.find(','));
   });
@@ -118,8 +118,8 @@ TEST_F(RandomHunt, DoesNotPassWithoutEvidence) {
 }
 
 TEST_F(RandomHunt, APassCountsThePairsThatTookEffectAndTheSettings) {
-  plan_.repertoire.faults = {{3, {"stop-follower", "kill-leader", "transfer-leader"}}};
-  plan_.repertoire.variations["quick"] = {.knobs = {{"heartbeat", "20ms"}}};
+  plan_.config.faults = {{3, {"stop-follower", "kill-leader", "transfer-leader"}}};
+  plan_.config.variations["quick"] = {.knobs = {{"heartbeat", "20ms"}}};
   measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
     for (const fault::Fault& each : plan.faults.schedule) {
       result.record.faults.push_back({.fault = each.text,
@@ -161,8 +161,8 @@ TEST_F(RandomHunt, AddsRoundsUntilTheCoresOrTheMemoryAreUsed) {
 }
 
 TEST_F(RandomHunt, ReducesAnIntermittentFailureToTheKindsAndSettingsThatItNeeds) {
-  plan_.repertoire.variations = {{"quick", {.knobs = {{"heartbeat", "20ms"}}}},
-                                 {"plain", {.knobs = {{"pre_vote", "off"}}}}};
+  plan_.config.variations = {{"quick", {.knobs = {{"heartbeat", "20ms"}}}},
+                             {"plain", {.knobs = {{"pre_vote", "off"}}}}};
   for (plan_.seed = 0; plan_.seed < 8; ++plan_.seed) {
     std::map<std::string, int> chances;
     const RandomOutcome outcome =
@@ -289,7 +289,7 @@ TEST_F(StallAmongRounds, IsUndecidedIfItDoesNot) {
 
 TEST_F(StallAmongRounds, PassesOnlyIfTheMachineExplainsIt) {
   const RandomOutcome outcome = hunt_with_stall(false, record::cause::kMachine);
-  EXPECT_EQ(outcome.findings.at(0).standing, Standing::kExplained);
+  EXPECT_EQ(outcome.findings.at(0).status, Status::kExplained);
   EXPECT_EQ(random_document(plan_, outcome).status, kDone);
 }
 
@@ -303,7 +303,7 @@ TEST_F(RandomHunt, AnUndecidedRoundKeepsItsLogs) {
     }
   };
   const RandomOutcome outcome = run_random_chaos(plan_, 40s, out_, context_, cluster::kNobody);
-  EXPECT_EQ(read_file(outcome.doubt_folder / "logs/node0.log").value(), "too large");
+  EXPECT_EQ(read_file(outcome.caveat_folder / "logs/node0.log").value(), "too large");
   EXPECT_EQ(entries_of(out_).size(), 2U);
 }
 
@@ -318,7 +318,7 @@ TEST_F(RandomHunt, TheUsersSettingsWinAndScaleTheFaults) {
   ASSERT_TRUE(options_.give("set", "election_timeout=400ms,snapshot_threshold=777"));
   ASSERT_TRUE(options_.give("threads", "7"));
   const RandomPlan plan = plan_random("libraft", options_, {.seed = 1}, place_).value();
-  EXPECT_EQ(plan.repertoire.election_timeout, 400ms);
+  EXPECT_EQ(plan.config.election_timeout, 400ms);
   for (std::uint64_t number = 1; number <= 10; ++number) {
     const run::Plan run = plan.run_of(plan.round(number), place_).value();
     EXPECT_EQ(run.start.knobs.at("election_timeout"), "400ms");

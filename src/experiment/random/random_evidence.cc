@@ -60,7 +60,7 @@ std::uint64_t confirmed_faults(const record::RunRecord& record) {
   return injections.size();
 }
 
-std::string doubt_about(const run::SessionResult& result) {
+std::string caveat_about(const run::SessionResult& result) {
   if (result.error) {
     return result.error->message.substr(0, result.error->message.find('\n'));
   }
@@ -110,7 +110,7 @@ void RandomEvidence::add(const RandomRound& round, const run::Plan& plan, const 
   for (const std::string& name : round.variations) {
     ++variations[name];
   }
-  if (!plan.status_protocol.is_untold()) {
+  if (!plan.status_protocol.is_unreported()) {
     elections =
         elections.value_or(0) +
         std::max(record.cluster.leader_changes, report.row ? report.row->elections.value_or(0) : 0);

@@ -33,6 +33,6 @@ struct RandomEvidence {
 std::uint64_t confirmed_faults(const record::RunRecord& record);
 
 /// Why a run without a failure proves nothing; empty if it passed.
-std::string doubt_about(const run::SessionResult& result);
+std::string caveat_about(const run::SessionResult& result);
 
 }  // namespace raftperf::experiment

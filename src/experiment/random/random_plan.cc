@@ -74,24 +74,24 @@ Result<void> plan_pace(const cluster::SystemDescriptor& system, RandomPlan& plan
   for (const auto& [name, value] : given) {
     plan.fast_elections.erase(name);
   }
-  Repertoire& repertoire = plan.repertoire;
+  RoundConfig& config = plan.config;
   plan.slow_elections = slowed_knobs(system, plan.fast_elections);
-  repertoire.has_slow_timers = !plan.slow_elections.empty() && !plan.flags.given("measure");
-  const milliseconds timeout = repertoire.election_timeout = election_timeout_of(system, given);
+  config.has_slow_timers = !plan.slow_elections.empty() && !plan.flags.given("measure");
+  const milliseconds timeout = config.election_timeout = election_timeout_of(system, given);
   plan.runs_on_jvm = runs_on_jvm(system);
-  repertoire.start_up = milliseconds{plan.runs_on_jvm ? 3000 : 0};
-  repertoire.request_timeout = plan.flags.given("timeout")
-                                   ? std::chrono::ceil<milliseconds>(plan.flags.duration("timeout"))
-                                   : std::max(milliseconds{1000}, 10 * timeout);
-  repertoire.window = plan.flags.given("measure")
-                          ? std::chrono::floor<milliseconds>(plan.flags.duration("measure"))
-                          : std::max(milliseconds{10'000}, 30 * timeout + 2 * repertoire.start_up);
-  if (repertoire.window < 10 * timeout) {
+  config.start_up = milliseconds{plan.runs_on_jvm ? 3000 : 0};
+  config.request_timeout = plan.flags.given("timeout")
+                               ? std::chrono::ceil<milliseconds>(plan.flags.duration("timeout"))
+                               : std::max(milliseconds{1000}, 10 * timeout);
+  config.window = plan.flags.given("measure")
+                      ? std::chrono::floor<milliseconds>(plan.flags.duration("measure"))
+                      : std::max(milliseconds{10'000}, 30 * timeout + 2 * config.start_up);
+  if (config.window < 10 * timeout) {
     return Error::invalid("--measure: a round needs ten election timeouts")
         .advise("use at least {}", format_duration(10 * timeout));
   }
   if (const auto most = system.in_flight_max.value_or(0); most > 0) {
-    repertoire.clients_max = std::min(repertoire.clients_max, static_cast<std::uint32_t>(most));
+    config.clients_max = std::min(config.clients_max, static_cast<std::uint32_t>(most));
   }
   return {};
 }
@@ -103,7 +103,7 @@ std::string without_option(const std::string& error) {
 }
 
 void plan_checks(const std::string& consistency, const Place& place, RandomPlan& plan) {
-  std::vector<std::string>& checks = plan.repertoire.checks;
+  std::vector<std::string>& checks = plan.config.checks;
   if (plan.flags.given("check")) {
     checks = {plan.flags.text("check")};
     return;
@@ -127,7 +127,7 @@ void plan_checks(const std::string& consistency, const Place& place, RandomPlan&
 Result<void> plan_variations(const cluster::SystemDescriptor& system, RandomPlan& plan) {
   TRY_ASSIGN(const run::Settings given, run::parse_settings(plan.flags.text("set")));
   const auto is_given = [&given](const auto& knob) { return given.contains(knob.first); };
-  auto& variations = plan.repertoire.variations;
+  auto& variations = plan.config.variations;
   for (const auto& [name, variation] : system.variations) {
     for (const std::string& kind : variation.unsafe_with) {
       TRY(kind == kReads
@@ -164,17 +164,17 @@ Result<void> plan_defects(const cluster::SystemDescriptor& system, RandomPlan& p
 using ByReason = std::map<std::string, std::vector<std::string>>;
 
 /// The names of the faults that no size allows are added to their reason.
-std::map<int, Entries> possible_of(const Entries& candidates, const std::set<int>& sizes,
-                                   const Place& place, const RandomPlan& plan,
-                                   ByReason& by_reason) {
-  std::map<int, Entries> possible;
-  Dice dice(0);
+std::map<int, FaultTypes> possible_of(const FaultTypes& candidates, const std::set<int>& sizes,
+                                      const Place& place, const RandomPlan& plan,
+                                      ByReason& by_reason) {
+  std::map<int, FaultTypes> possible;
+  SeededRandom random(0);
   for (const FaultType entry : candidates) {
     std::vector<std::string> errors;
     for (const int nodes : sizes) {
-      const DrawnFault fault = draw_argument(entry, plan.repertoire, nodes, dice).timed(0, 1);
+      const DrawnFault fault = draw_argument(entry, plan.config, nodes, random).timed(0, 1);
       const RandomRound round{
-          .nodes = nodes, .check = plan.repertoire.checks.front(), .episodes = {{{fault}}}};
+          .nodes = nodes, .check = plan.config.checks.front(), .episodes = {{{fault}}}};
       if (const auto tried = plan.run_of(round, place)) {
         possible[nodes].push_back(entry);
       } else {
@@ -206,14 +206,14 @@ std::vector<std::string> by_family(const std::vector<std::string>& names) {
 }
 
 /// `plain` is a run without faults, in the durability class of the rounds.
-Entries candidates_for(const run::Plan& plain, const std::vector<std::string>& without) {
-  Entries entries = safe_for({.unsafe_with = without}, candidate_faults());
+FaultTypes candidates_for(const run::Plan& plain, const std::vector<std::string>& without) {
+  FaultTypes entries = safe_for({.unsafe_with = without}, candidate_faults());
   std::erase_if(entries, [&](FaultType entry) {
     if (entry->target == fault::Target::kNode) {
-      return !plain.status_protocol.is_untold();
+      return !plain.status_protocol.is_unreported();
     }
     const fault::Schedule alone{{.name = std::string(entry->name)}};
-    if (plain.status_protocol.is_untold() && needs(alone, &fault::Needs::leader)) {
+    if (plain.status_protocol.is_unreported() && needs(alone, &fault::Needs::leader)) {
       return true;
     }
     // Class page-cache promises nothing about a power loss.
@@ -225,34 +225,33 @@ Entries candidates_for(const run::Plan& plain, const std::vector<std::string>& w
 Result<void> plan_possible_faults(const std::vector<std::string>& without, const Place& place,
                                   RandomPlan& plan) {
   // A request of a round may take ten election timeouts, and no option takes more than a day.
-  if (const auto timeout = plan.repertoire.election_timeout;
-      std::max<load::Duration>(10 * timeout, plan.repertoire.window) > std::chrono::hours{24}) {
+  if (const auto timeout = plan.config.election_timeout;
+      std::max<load::Duration>(10 * timeout, plan.config.window) > std::chrono::hours{24}) {
     return Error::invalid("--random: an election timeout of {} is too long for a round",
                           format_duration(timeout))
         .advise("lower it with --set");
   }
   Options options = plan.flags;
   TRY_ASSIGN(const run::Plan plain, run::make_plan(options, plan.system, place));
-  if (plain.status_protocol.is_untold()) {
+  if (plain.status_protocol.is_unreported()) {
     plan.left_out.emplace_back(
         "faults that name a role: the description has no leader.status_path, or another way to "
         "find the leader");
   }
-  Repertoire& repertoire = plan.repertoire;
-  repertoire.sizes =
-      plan.flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5};
-  std::set<int> sizes(repertoire.sizes.begin(), repertoire.sizes.end());
-  for (const auto& [name, variation] : repertoire.variations) {
-    sizes.insert(variation.nodes > 0 ? variation.nodes : repertoire.sizes.front());
+  RoundConfig& config = plan.config;
+  config.sizes = plan.flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5};
+  std::set<int> sizes(config.sizes.begin(), config.sizes.end());
+  for (const auto& [name, variation] : config.variations) {
+    sizes.insert(variation.nodes > 0 ? variation.nodes : config.sizes.front());
   }
   ByReason by_reason;
-  repertoire.faults = possible_of(candidates_for(plain, without), sizes, place, plan, by_reason);
-  std::erase_if(repertoire.faults, [](const auto& each) { return !can_fill_round(each.second); });
-  std::erase_if(repertoire.sizes, [&](int size) { return !repertoire.faults.contains(size); });
-  std::erase_if(repertoire.variations, [&repertoire](const auto& each) {
-    return each.second.nodes > 0 && !repertoire.faults.contains(each.second.nodes);
+  config.faults = possible_of(candidates_for(plain, without), sizes, place, plan, by_reason);
+  std::erase_if(config.faults, [](const auto& each) { return !can_fill_round(each.second); });
+  std::erase_if(config.sizes, [&](int size) { return !config.faults.contains(size); });
+  std::erase_if(config.variations, [&config](const auto& each) {
+    return each.second.nodes > 0 && !config.faults.contains(each.second.nodes);
   });
-  if (repertoire.sizes.empty()) {
+  if (config.sizes.empty()) {
     return Error::invalid("--random: no fault is possible: " +
                           (by_reason.empty() ? "--without leaves none" : by_reason.begin()->first));
   }
@@ -276,7 +275,7 @@ std::string absolute_path(const std::string& path) {
 }  // namespace
 
 RandomRound RandomPlan::round(std::uint64_t number) const {
-  RandomRound drawn = draw_round(repertoire, seed, number);
+  RandomRound drawn = draw_round(config, seed, number);
   if (has_own_load(flags)) {
     drawn.rate = drawn.clients = 0;
     drawn.write_interval = {};
@@ -288,7 +287,7 @@ std::string RandomPlan::settings_text(const std::vector<std::string>& variations
   run::Settings knobs;
   std::vector<std::string> words;
   for (const std::string& each : variations) {
-    const Variation& variation = repertoire.variations.at(each);
+    const Variation& variation = config.variations.at(each);
     knobs.insert(variation.knobs.begin(), variation.knobs.end());
     if (variation.nodes > 0) {
       words.push_back(fmt::format("--cluster-size {}", variation.nodes));
@@ -304,8 +303,7 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
   // The load ends with the last episode, which a slow recovery may put off.
   constexpr int kWindows = 3;
   const auto measure = std::min<milliseconds>(
-      kWindows * (round.has_slow_timers ? repertoire.slowed() : repertoire).window,
-      std::chrono::hours{24});
+      kWindows * (round.has_slow_timers ? config.slowed() : config).window, std::chrono::hours{24});
   std::map<std::string, std::string> drawn{
       {"cluster-size", std::to_string(round.nodes)},
       {"check", round.check},
@@ -314,7 +312,7 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
       {"send-to", "all"},  // Two leaders overlap for less time than a client needs to move.
       {"warmup", "0s"},
       {"measure", format_duration(measure)},
-      {"timeout", format_duration(repertoire.request_timeout)},
+      {"timeout", format_duration(config.request_timeout)},
       {"value-size", round.value_size > 0 ? std::to_string(round.value_size) : ""}};
   if (round.check == "writes" && has_uniform_profile) {
     drawn.emplace("profile", "uniform");  // Its ledger shows the most, over whichever protocol.
@@ -340,7 +338,7 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
   }
   TRY_ASSIGN(run::Settings knobs, run::parse_settings(flags.text("set")));
   for (const std::string& each : round.variations) {
-    const run::Settings& varied = repertoire.variations.at(each).knobs;
+    const run::Settings& varied = config.variations.at(each).knobs;
     knobs.insert(varied.begin(), varied.end());
   }
   const run::Settings& timers = round.has_slow_timers ? slow_elections : fast_elections;
@@ -402,8 +400,7 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags,
   plan_checks(servers.profiles.at(plain.profile).consistency, place, plan);
   TRY(plan_variations(servers, plan));
   TRY(plan_defects(servers, plan));
-  plan.repertoire.has_large_values =
-      plan.run_of({.check = "writes", .value_size = 1024}, place).ok();
+  plan.config.has_large_values = plan.run_of({.check = "writes", .value_size = 1024}, place).ok();
   TRY(plan_possible_faults(choices.without, place, plan));
   return plan;
 }

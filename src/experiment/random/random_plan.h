@@ -20,9 +20,9 @@ struct RandomPlan {
   std::uint64_t seed = 0;
   std::string name{};  ///< Of the system, as in its records.
   bool has_uniform_profile = false;
-  Repertoire repertoire{};
+  RoundConfig config{};
   run::Settings fast_elections{};  ///< Without the knobs that the user set.
-  run::Settings slow_elections{};  ///< Those knobs, for `Repertoire::has_slow_timers`.
+  run::Settings slow_elections{};  ///< Those knobs, for `RoundConfig::has_slow_timers`.
   std::map<std::string, cluster::SystemDescriptor::Defect> defects{};
   std::size_t jobs = 1;  ///< Rounds at a time; 0: as many as the machine bears.
   bool runs_on_jvm = false;

@@ -39,7 +39,7 @@ report::Blocks repeat_block(const FailedRun& failed) {
       .lines = {std::string(report::kIndent, ' ') + printable_text(repeat_command(failed))}}}};
 }
 
-using Standing = RandomFinding::Standing;
+using Status = RandomFinding::Status;
 
 std::string evidence_text(const RandomEvidence& evidence) {
   return fmt::format("{} with {}, {}, {} and {}", counted_noun(evidence.rounds, "round"),
@@ -51,12 +51,12 @@ std::string evidence_text(const RandomEvidence& evidence) {
                      counted_noun(evidence.writes, "checked write"));
 }
 
-std::set<Pair> possible_pairs(const Repertoire& repertoire) {
+std::set<Pair> possible_pairs(const RoundConfig& config) {
   std::set<Pair> all;
-  for (const int size : repertoire.sizes) {
+  for (const int size : config.sizes) {
     for (const auto sort :
          {fault::Rounds::kGeneral, fault::Rounds::kStorage, fault::Rounds::kMembers}) {
-      const auto pairs = pairs_of(repertoire.faults.at(size), sort);
+      const auto pairs = pairs_of(config.faults.at(size), sort);
       all.insert(pairs.begin(), pairs.end());
     }
   }
@@ -89,7 +89,7 @@ std::vector<std::string> not_tested(const RandomPlan& plan, const RandomEvidence
   if (evidence.snapshots == 0U) {
     classes.emplace_back("snapshot transfers");
   }
-  for (const auto& [name, variation] : plan.repertoire.variations) {
+  for (const auto& [name, variation] : plan.config.variations) {
     if (!evidence.variations.contains(name)) {
       classes.push_back(printable_text(name));
     }
@@ -105,7 +105,7 @@ std::string title_of(const RandomPlan& plan, const RandomOutcome& outcome) {
 }
 
 bool has_failed(const RandomOutcome& outcome) {
-  return !outcome.findings.empty() && outcome.findings.front().standing == Standing::kFailed;
+  return !outcome.findings.empty() && outcome.findings.front().status == Status::kFailed;
 }
 
 std::string round_text(const RandomFinding& found) {
@@ -117,7 +117,7 @@ conclude::Statement statement_on(const std::string& title, const RandomFinding& 
   conclude::Statement statement = found.symptom.statement;
   const std::string known =
       found.symptom.known.empty() ? "" : fmt::format(" (known: {})", found.symptom.known);
-  if (found.standing == Standing::kUndecided) {
+  if (found.status == Status::kUndecided) {
     statement = conclude::statement(
         "stall_undecided",
         fmt::format("UNDECIDED: {} stalled in {}, beside other rounds, and not alone: {}{}", title,
@@ -136,10 +136,9 @@ conclude::Statement statement_on(const std::string& title, const RandomFinding& 
 }
 
 std::string findings_text(const RandomOutcome& outcome) {
-  const auto failed =
-      std::ranges::count(outcome.findings, Standing::kFailed, &RandomFinding::standing);
+  const auto failed = std::ranges::count(outcome.findings, Status::kFailed, &RandomFinding::status);
   const auto known = std::ranges::count_if(outcome.findings, [](const RandomFinding& each) {
-    return each.standing == Standing::kFailed && !each.symptom.known.empty();
+    return each.status == Status::kFailed && !each.symptom.known.empty();
   });
   const bool violates_too =
       outcome.findings.front().symptom.statement.effect != conclude::Effect::kViolation &&
@@ -159,7 +158,7 @@ conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutco
   const std::string title = title_of(plan, outcome);
   conclude::Statements statements;
   for (const RandomFinding& found : outcome.findings) {
-    if (found.standing != Standing::kExplained) {
+    if (found.status != Status::kExplained) {
       statements.push_back(statement_on(title, found, statements.empty()));
     }
   }
@@ -198,7 +197,7 @@ conclude::Conclusion random_conclusion(const RandomPlan& plan, const RandomOutco
 std::string rate_text(const RandomFinding& found) {
   const HitRate& rate = found.smallest().rate;
   std::string text = fmt::format("in {} of {} tries", rate.hits, rate.tries);
-  if (found.standing != Standing::kFailed) {
+  if (found.status != Status::kFailed) {
     return fmt::format("(stalled {}, and in 0 of {} alone)", text, found.tries_alone);
   }
   return rate.tries == 0 ? "" : fmt::format("(failed {})", text);
@@ -226,10 +225,10 @@ report::Blocks finding_blocks(const RandomPlan& plan, const RandomFinding& found
   const Symptom& symptom = found.symptom;
   const std::string count =
       found.count == 0 ? "in a repetition" : "in " + counted_noun(found.count, "round");
-  const char* label = found.standing == Standing::kFailed      ? "new"
-                      : found.standing == Standing::kUndecided ? "undecided"
-                                                               : "machine";
-  if (found.standing == Standing::kFailed && !symptom.known.empty()) {
+  const char* label = found.status == Status::kFailed      ? "new"
+                      : found.status == Status::kUndecided ? "undecided"
+                                                           : "machine";
+  if (found.status == Status::kFailed && !symptom.known.empty()) {
     return report::fields("known:", {fmt::format("{}, {}", symptom.known, count)}) +
            repeat_block(found.first);
   }
@@ -252,22 +251,22 @@ report::Blocks evidence_blocks(const RandomPlan& plan, const RandomEvidence& evi
   for (const auto& [name, rounds] : evidence.variations) {
     varied.push_back(fmt::format("{} ({})", printable_text(name), rounds));
   }
-  return report::field(
-             "pairs", {fmt::format("{} of {} pairs of a condition and an event, in {}",
-                                   evidence.episodes.size(), possible_pairs(plan.repertoire).size(),
-                                   counted_noun(episodes, "episode"))}) +
+  return report::field("pairs",
+                       {fmt::format("{} of {} pairs of a condition and an event, in {}",
+                                    evidence.episodes.size(), possible_pairs(plan.config).size(),
+                                    counted_noun(episodes, "episode"))}) +
          report::fields("varied", {fmt::to_string(fmt::join(varied, ", "))}) +
          report::field("not tested", {fmt::to_string(fmt::join(not_tested(plan, evidence), ", "))});
 }
 
 report::Blocks remark_blocks(const RandomOutcome& outcome) {
   report::Blocks blocks;
-  if (!outcome.doubt.empty()) {
+  if (!outcome.caveat.empty()) {
     blocks +=
         report::field("undecided", {fmt::format("{}; {}", counted_noun(outcome.undecided, "round"),
-                                                printable_text(outcome.doubt))});
+                                                printable_text(outcome.caveat))});
     blocks += report::fields(
-        "logs", {outcome.doubt_folder.empty() ? "" : (outcome.doubt_folder / "logs").string()});
+        "logs", {outcome.caveat_folder.empty() ? "" : (outcome.caveat_folder / "logs").string()});
   }
   const auto times = [](std::uint64_t count, const char* what) {
     return count == 0 ? "" : counted_noun(count, "time") + what;
@@ -301,16 +300,17 @@ record::Json finding_json(const RandomFinding& found) {
        {"known", found.symptom.known.empty() ? record::Json() : record::Json(found.symptom.known)},
        {"needs", found.needed},
        {"reduced", found.reduced ? failed_run_json(found, *found.reduced) : record::Json()}});
-  if (found.standing != Standing::kFailed) {
+  if (found.status != Status::kFailed) {
     json.update({{"tries_alone", found.tries_alone},
-                 {"machine_to_blame", found.standing == Standing::kExplained}});
+                 {"machine_to_blame", found.status == Status::kExplained}});
   }
   return json;
 }
 
 }  // namespace
 
-report::Blocks random_set_up(const RandomPlan& plan, const std::vector<std::string>& left_out) {
+report::Blocks random_configuration(const RandomPlan& plan,
+                                    const std::vector<std::string>& left_out) {
   return report::field("seed", {std::to_string(plan.seed)}) +
          report::fields("settings", {spaced_list(run::to_text(plan.fast_elections))}) +
          report::fields("left out", left_out);
@@ -319,15 +319,15 @@ report::Blocks random_set_up(const RandomPlan& plan, const std::vector<std::stri
 report::Document random_document(const RandomPlan& plan, const RandomOutcome& outcome) {
   report::Blocks blocks;
   for (const RandomFinding& found : outcome.findings) {
-    blocks += finding_blocks(plan, found, blocks.empty() && found.standing != Standing::kExplained);
+    blocks += finding_blocks(plan, found, blocks.empty() && found.status != Status::kExplained);
   }
   if (has_failed(outcome)) {
     blocks += report::field("report",
                             {(outcome.findings.front().smallest().folder / "report.html").string() +
                              ", beside the nodes' logs"});
-    blocks += random_set_up(plan, {});
+    blocks += random_configuration(plan, {});
   } else {
-    blocks += random_set_up(plan, outcome.left_out);
+    blocks += random_configuration(plan, outcome.left_out);
     blocks +=
         outcome.evidence.rounds > 0 ? evidence_blocks(plan, outcome.evidence) : report::Blocks();
     blocks += remark_blocks(outcome);
@@ -348,10 +348,10 @@ record::Json random_json(const RandomPlan& plan, const RandomOutcome& outcome) {
   Json failures = Json::array();
   Json stalls = Json::array();
   for (const RandomFinding& found : outcome.findings) {
-    (found.standing == Standing::kFailed ? failures : stalls).push_back(finding_json(found));
+    (found.status == Status::kFailed ? failures : stalls).push_back(finding_json(found));
   }
   Json pairs = Json::object();
-  for (const Pair& pair : possible_pairs(plan.repertoire)) {
+  for (const Pair& pair : possible_pairs(plan.config)) {
     pairs[pair_text(pair)] = evidence.episodes.contains(pair) ? evidence.episodes.at(pair) : 0;
   }
   return {

@@ -9,7 +9,8 @@
 namespace raftperf::experiment {
 
 /// The seed, the knobs that speed the system up, and what is left out.
-report::Blocks random_set_up(const RandomPlan& plan, const std::vector<std::string>& left_out);
+report::Blocks random_configuration(const RandomPlan& plan,
+                                    const std::vector<std::string>& left_out);
 
 report::Document random_document(const RandomPlan& plan, const RandomOutcome& outcome);
 record::Json random_json(const RandomPlan& plan, const RandomOutcome& outcome);

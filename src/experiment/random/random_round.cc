@@ -17,72 +17,72 @@ namespace raftperf::experiment {
 namespace {
 
 /// A sort of round. They take turns.
-struct Lane {
+struct RoundType {
   bool has_episodes = false;
   bool is_of_storage = false;
   bool has_reads = false;  ///< A history misses a loss that is overwritten, so storage has none.
   bool changes_members = false;
   bool is_idle = false;
 
-  friend bool operator==(const Lane&, const Lane&) = default;
+  friend bool operator==(const RoundType&, const RoundType&) = default;
 };
 
-constexpr Lane kLaneOfChanges{.has_episodes = true, .changes_members = true};
-constexpr std::array kLanes{Lane{.has_episodes = true, .has_reads = true},
-                            Lane{.is_of_storage = true},
-                            kLaneOfChanges,
-                            Lane{},
-                            Lane{.has_episodes = true, .is_of_storage = true},
-                            Lane{.has_episodes = true},
-                            Lane{.is_of_storage = true},
-                            Lane{.has_episodes = true, .has_reads = true},
-                            kLaneOfChanges,
-                            Lane{.has_episodes = true},
-                            Lane{.is_of_storage = true, .is_idle = true}};
+constexpr RoundType kMembershipRound{.has_episodes = true, .changes_members = true};
+constexpr std::array kRoundTypes{RoundType{.has_episodes = true, .has_reads = true},
+                                 RoundType{.is_of_storage = true},
+                                 kMembershipRound,
+                                 RoundType{},
+                                 RoundType{.has_episodes = true, .is_of_storage = true},
+                                 RoundType{.has_episodes = true},
+                                 RoundType{.is_of_storage = true},
+                                 RoundType{.has_episodes = true, .has_reads = true},
+                                 kMembershipRound,
+                                 RoundType{.has_episodes = true},
+                                 RoundType{.is_of_storage = true, .is_idle = true}};
 
 bool kills(const Pair& pair) { return pair.event->kind->needs.durable_log; }
 
-Entries of_rounds(Entries entries, fault::Rounds rounds) {
+FaultTypes of_rounds(FaultTypes entries, fault::Rounds rounds) {
   std::erase_if(entries, [rounds](const auto& entry) { return entry->rounds != rounds; });
   return entries;
 }
 
 /// Another size takes some of the dense rounds, and of those that change the members.
-bool draws_size(int nodes, const Repertoire& repertoire, const Lane& lane, Dice& dice) {
+bool draws_size(int nodes, const RoundConfig& config, const RoundType& round_type,
+                SeededRandom& random) {
   constexpr std::int64_t kDenseRound = 8;
-  if (lane.changes_members) {
-    return !pairs_of(repertoire.faults.at(nodes), fault::Rounds::kMembers).empty() &&
-           dice.one_in(2);
+  if (round_type.changes_members) {
+    return !pairs_of(config.faults.at(nodes), fault::Rounds::kMembers).empty() && random.one_in(2);
   }
-  return !lane.has_episodes && !lane.is_idle && dice.one_in(kDenseRound);
+  return !round_type.has_episodes && !round_type.is_idle && random.one_in(kDenseRound);
 }
 
 /// Sets the variations and the size, and returns the faults that they allow.
-Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRound& round,
-                      Dice& dice) {
+FaultTypes draw_settings(const RoundConfig& config, const RoundType& round_type, RandomRound& round,
+                         SeededRandom& random) {
   constexpr std::int64_t kPlainRound = 5;
   // A larger cluster costs more, and needs more faults before its quorum is at stake.
-  round.nodes = dice.one_in(3) ? repertoire.sizes.back() : repertoire.sizes.front();
-  const bool is_plain = dice.one_in(kPlainRound);
+  round.nodes = random.one_in(3) ? config.sizes.back() : config.sizes.front();
+  const bool is_plain = random.one_in(kPlainRound);
   std::vector<std::string> names;
   // A snapshot soon replaces a damaged part of the log, so rounds of storage have fewer.
-  for (const auto& [name, variation] : repertoire.variations) {
-    const bool is_drawn = variation.is_in_every_round  ? true
-                          : name == kFrequentSnapshots ? !dice.one_in(lane.is_of_storage ? 2 : 4)
-                          : variation.nodes > 0
-                              ? draws_size(variation.nodes, repertoire, lane, dice)
-                              : !is_plain && dice.one_in(2);
+  for (const auto& [name, variation] : config.variations) {
+    const bool is_drawn =
+        variation.is_in_every_round  ? true
+        : name == kFrequentSnapshots ? !random.one_in(round_type.is_of_storage ? 2 : 4)
+        : variation.nodes > 0        ? draws_size(variation.nodes, config, round_type, random)
+                                     : !is_plain && random.one_in(2);
     if (is_drawn && !(round.check.starts_with("linearizable") &&
                       std::ranges::count(variation.unsafe_with, kReads) > 0)) {
       names.push_back(name);
       round.nodes = variation.nodes > 0 ? variation.nodes : round.nodes;
     }
   }
-  dice.shuffle(names);
-  Entries possible = repertoire.faults.at(round.nodes);
+  random.shuffle(names);
+  FaultTypes possible = config.faults.at(round.nodes);
   for (const std::string& name : names) {
-    const Variation& variation = repertoire.variations.at(name);
-    if (Entries safe = safe_for(variation, possible);
+    const Variation& variation = config.variations.at(name);
+    if (FaultTypes safe = safe_for(variation, possible);
         can_fill_round(safe) && (variation.nodes == 0 || variation.nodes == round.nodes)) {
       possible = std::move(safe);
       round.variations.push_back(name);
@@ -91,7 +91,8 @@ Entries draw_settings(const Repertoire& repertoire, const Lane& lane, RandomRoun
   return possible;
 }
 
-void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& round, Dice& dice) {
+void draw_load(const RoundConfig& config, const RoundType& round_type, RandomRound& round,
+               SeededRandom& random) {
   // An episode ends with a write, which a cluster that is nearly idle or saturated would delay.
   constexpr std::array<std::uint32_t, 4> kEpisodeRates{400, 400, 1000, 2000};
   constexpr std::array<std::uint32_t, 10> kRates{20, 20, 200, 200, 400, 400, 1000, 2000, 5000, 0};
@@ -101,48 +102,48 @@ void draw_load(const Repertoire& repertoire, const Lane& lane, RandomRound& roun
   const bool has_history = round.check.starts_with("linearizable");
   constexpr std::array<std::uint32_t, 2> kRatesWithReads{1000, 2000};  // Leaders overlap briefly.
   constexpr std::array<std::uint32_t, 4> kRatesWithChanges{200, 200, 400, 1000};
-  round.rate = !lane.has_episodes     ? dice.one_of(kRates)
-               : lane.changes_members ? dice.one_of(kRatesWithChanges)
-               : has_history          ? dice.one_of(kRatesWithReads)
-                                      : dice.one_of(kEpisodeRates);
+  round.rate = !round_type.has_episodes     ? random.one_of(kRates)
+               : round_type.changes_members ? random.one_of(kRatesWithChanges)
+               : has_history                ? random.one_of(kRatesWithReads)
+                                            : random.one_of(kEpisodeRates);
   if (round.rate == 0) {
-    round.clients =
-        has_history
-            ? kHistoryClients
-            : static_cast<std::uint32_t>(dice.of_any_size(
-                  std::min(kHistoryClients, repertoire.clients_max), repertoire.clients_max));
-  } else if (round.check == "writes" && repertoire.has_large_values && dice.one_in(3)) {
+    round.clients = has_history
+                        ? kHistoryClients
+                        : static_cast<std::uint32_t>(random.of_any_size(
+                              std::min(kHistoryClients, config.clients_max), config.clients_max));
+  } else if (round.check == "writes" && config.has_large_values && random.one_in(3)) {
     round.value_size = static_cast<std::uint32_t>(
-        dice.of_any_size(256, std::min(kValueMax, kBytesPerSecondMax / round.rate)));
+        random.of_any_size(256, std::min(kValueMax, kBytesPerSecondMax / round.rate)));
   }
 }
 
 /// Returns false, and leaves the round as it is, if an idle round is not possible.
-bool make_idle(const Entries& possible, const Repertoire& repertoire, RandomRound& round,
-               Dice& dice) {
+bool make_idle(const FaultTypes& possible, const RoundConfig& config, RandomRound& round,
+               SeededRandom& random) {
   // With the shortest timers, the leader would step down while its only follower restarts.
-  const Repertoire paced = repertoire.has_slow_timers ? repertoire.slowed() : repertoire;
-  round.episodes = draw_idle_schedule(possible, paced, round.nodes, dice);
+  const RoundConfig paced = config.has_slow_timers ? config.slowed() : config;
+  round.episodes = draw_idle_schedule(possible, paced, round.nodes, random);
   if (round.episodes.empty()) {
     return false;
   }
   round.rate = round.clients = 0;
   round.write_interval = idle_write_interval(paced);
-  round.has_slow_timers = repertoire.has_slow_timers;
+  round.has_slow_timers = config.has_slow_timers;
   return true;
 }
 
 /// The pairs from which the lane's episodes are sampled; empty if the faults form none.
-std::vector<Pair> candidate_pairs(const Entries& possible, const Lane& lane, bool is_of_storage) {
+std::vector<Pair> candidate_pairs(const FaultTypes& possible, const RoundType& round_type,
+                                  bool is_of_storage) {
   std::vector<Pair> pairs = pairs_of(possible, fault::Rounds::kMembers);
-  if (!lane.changes_members || pairs.empty()) {
+  if (!round_type.changes_members || pairs.empty()) {
     pairs = pairs_of(possible, is_of_storage ? fault::Rounds::kStorage : fault::Rounds::kGeneral);
   }
-  if (lane.has_reads && !std::ranges::all_of(pairs, kills)) {
+  if (round_type.has_reads && !std::ranges::all_of(pairs, kills)) {
     // A stale read needs a former leader that still runs, and does not hear of its successor.
     std::erase_if(pairs, kills);
   }
-  if (lane.has_reads || lane.changes_members) {
+  if (round_type.has_reads || round_type.changes_members) {
     // Both depend on what the leader hears from the others.
     std::ranges::copy_if(std::vector(pairs), std::back_inserter(pairs), [](const Pair& pair) {
       return pair.condition->target == fault::Target::kLeader &&
@@ -152,7 +153,7 @@ std::vector<Pair> candidate_pairs(const Entries& possible, const Lane& lane, boo
   return pairs;
 }
 
-std::vector<Pair> changes_alone(const Entries& possible) {
+std::vector<Pair> changes_alone(const FaultTypes& possible) {
   std::vector<Pair> pairs;
   for (const FaultType entry : possible) {
     if (entry->part == fault::Part::kEvent) {
@@ -214,42 +215,48 @@ std::string RandomRound::text() const {
                      pairs.empty() ? fmt::format(" ({})", fmt::join(kinds(), ", ")) : "");
 }
 
-RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::uint64_t number) {
-  const auto place = static_cast<std::ptrdiff_t>((number - 1) % kLanes.size());
-  const Lane& lane = *(kLanes.begin() + place);
+RandomRound draw_round(const RoundConfig& config, std::uint64_t seed, std::uint64_t number) {
+  const auto place = static_cast<std::ptrdiff_t>((number - 1) % kRoundTypes.size());
+  const RoundType& round_type = *(kRoundTypes.begin() + place);
   // Lanes of one sort go on where the one before has stopped.
-  const auto turn =
-      (number - 1) / kLanes.size() * static_cast<std::uint64_t>(std::ranges::count(kLanes, lane)) +
-      static_cast<std::uint64_t>(std::count(kLanes.begin(), kLanes.begin() + place, lane));
-  Dice dice(scramble(seed) + number);
-  const bool has_reads = lane.has_reads || (lane == Lane() && turn % 2 == 1);
-  RandomRound round{.check = has_reads ? repertoire.checks.back() : repertoire.checks.front()};
-  const Entries possible = draw_settings(repertoire, lane, round, dice);
-  const Entries general = of_rounds(possible, fault::Rounds::kGeneral);
-  const Entries storage = of_rounds(possible, fault::Rounds::kStorage);
+  const auto round_index =
+      (number - 1) / kRoundTypes.size() *
+          static_cast<std::uint64_t>(std::ranges::count(kRoundTypes, round_type)) +
+      static_cast<std::uint64_t>(
+          std::count(kRoundTypes.begin(), kRoundTypes.begin() + place, round_type));
+  SeededRandom random(scramble(seed) + number);
+  const bool has_reads =
+      round_type.has_reads || (round_type == RoundType() && round_index % 2 == 1);
+  RandomRound round{.check = has_reads ? config.checks.back() : config.checks.front()};
+  const FaultTypes possible = draw_settings(config, round_type, round, random);
+  const FaultTypes general = of_rounds(possible, fault::Rounds::kGeneral);
+  const FaultTypes storage = of_rounds(possible, fault::Rounds::kStorage);
   const bool has_only_changes = general.empty() && storage.empty();
-  draw_load(repertoire, has_only_changes ? kLaneOfChanges : lane, round, dice);
-  if (lane.is_idle && make_idle(possible, repertoire, round, dice)) {
+  draw_load(config, has_only_changes ? kMembershipRound : round_type, round, random);
+  if (round_type.is_idle && make_idle(possible, config, round, random)) {
     return round;
   }
-  const bool is_of_storage = general.empty() || (lane.is_of_storage && !storage.empty());
-  const std::vector<Pair> deck =
-      has_only_changes ? changes_alone(possible) : candidate_pairs(possible, lane, is_of_storage);
-  if (has_only_changes || (lane.has_episodes && !deck.empty())) {
-    const auto sort = static_cast<std::uint64_t>(std::ranges::find(kLanes, lane) - kLanes.begin());
-    round.has_slow_timers = repertoire.has_slow_timers && round.check.starts_with("linearizable");
-    const Repertoire paced = round.has_slow_timers ? repertoire.slowed() : repertoire;
-    round.pairs = deal(deck, paced, scramble(scramble(~seed) + sort), turn);
+  const bool is_of_storage = general.empty() || (round_type.is_of_storage && !storage.empty());
+  const std::vector<Pair> candidates = has_only_changes
+                                           ? changes_alone(possible)
+                                           : candidate_pairs(possible, round_type, is_of_storage);
+  if (has_only_changes || (round_type.has_episodes && !candidates.empty())) {
+    const auto sort = static_cast<std::uint64_t>(std::ranges::find(kRoundTypes, round_type) -
+                                                 kRoundTypes.begin());
+    round.has_slow_timers = config.has_slow_timers && round.check.starts_with("linearizable");
+    const RoundConfig paced = round.has_slow_timers ? config.slowed() : config;
+    round.pairs =
+        sample_fault_pairs(candidates, paced, scramble(scramble(~seed) + sort), round_index);
     const bool has_snapshots = std::ranges::count(round.variations, kFrequentSnapshots) > 0;
     round.episodes =
-        draw_episodes(round.pairs, possible, paced, {round.nodes, has_snapshots}, dice);
+        draw_episodes(round.pairs, possible, paced, {round.nodes, has_snapshots}, random);
     return round;
   }
-  const Entries kinds =
-      is_of_storage ? draw_storage_kinds(storage, general, turn, dice) : draw_kinds(general, dice);
-  round.episodes = {draw_dense_schedule(repertoire, round.nodes, kinds,
+  const FaultTypes kinds = is_of_storage ? draw_storage_kinds(storage, general, round_index, random)
+                                         : draw_kinds(general, random);
+  round.episodes = {draw_dense_schedule(config, round.nodes, kinds,
                                         std::ranges::count(general, FaultType("stop-leader")) > 0,
-                                        dice)};
+                                        random)};
   return round;
 }
 

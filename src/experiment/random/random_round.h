@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "experiment/random/episodes.h"
-#include "experiment/random/repertoire.h"
+#include "experiment/random/round_config.h"
 
 namespace raftperf::experiment {
 
@@ -41,6 +41,6 @@ struct RandomRound {
 
 /// Rounds of episodes and dense ones alternate, with faults of storage, changes of the members or
 /// neither. `number` counts from 1. REQUIRES: a window of at least ten election timeouts.
-RandomRound draw_round(const Repertoire& repertoire, std::uint64_t seed, std::uint64_t number);
+RandomRound draw_round(const RoundConfig& config, std::uint64_t seed, std::uint64_t number);
 
 }  // namespace raftperf::experiment

@@ -13,15 +13,15 @@ namespace {
 
 using namespace std::chrono_literals;
 
-Repertoire repertoire_with(std::chrono::milliseconds timeout, std::chrono::milliseconds window) {
-  Repertoire repertoire{.faults = {{3, candidate_faults()}, {5, candidate_faults()}},
-                        .sizes = {3, 5},
-                        .checks = {"writes", "linearizable"},
-                        .election_timeout = timeout,
-                        .window = window};
-  std::erase(repertoire.faults[3], FaultType("quorum-loss"));
-  std::erase(repertoire.faults[5], FaultType("chained"));
-  return repertoire;
+RoundConfig config_with(std::chrono::milliseconds timeout, std::chrono::milliseconds window) {
+  RoundConfig config{.faults = {{3, candidate_faults()}, {5, candidate_faults()}},
+                     .sizes = {3, 5},
+                     .checks = {"writes", "linearizable"},
+                     .election_timeout = timeout,
+                     .window = window};
+  std::erase(config.faults[3], FaultType("quorum-loss"));
+  std::erase(config.faults[5], FaultType("chained"));
+  return config;
 }
 
 fault::Schedule schedule_of(const RandomRound& round) {
@@ -29,15 +29,15 @@ fault::Schedule schedule_of(const RandomRound& round) {
 }
 
 TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
-  for (const Repertoire& repertoire :
-       {repertoire_with(100ms, 10s), repertoire_with(10ms, 1h), repertoire_with(1s, 10s)}) {
+  for (const RoundConfig& config :
+       {config_with(100ms, 10s), config_with(10ms, 1h), config_with(1s, 10s)}) {
     for (std::uint64_t seed = 0; seed < 200; ++seed) {
-      const RandomRound drawn = draw_round(repertoire, seed, 1 + seed % 16);
+      const RandomRound drawn = draw_round(config, seed, 1 + seed % 16);
       for (const RandomRound& round :
            {drawn, drawn.without_kind(drawn.kinds().at(0)), drawn.only_episode(1)}) {
         const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults(), ",")));
         ASSERT_TRUE(schedule) << schedule.error();
-        const auto valid = check_schedule(*schedule, 3 * repertoire.window, round.nodes);
+        const auto valid = check_schedule(*schedule, 3 * config.window, round.nodes);
         ASSERT_TRUE(valid) << valid.error();
       }
     }
@@ -47,13 +47,13 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
 TEST(RandomRounds, CanBeDrawnFromAnySingleFault) {
   EXPECT_FALSE(can_fill_round({"restore-members"}));
   for (const FaultType entry : candidate_faults()) {
-    Repertoire repertoire = repertoire_with(100ms, 10s);
-    repertoire.sizes = {3};
-    repertoire.faults = {{3, {entry, "restore-members"}}};
+    RoundConfig config = config_with(100ms, 10s);
+    config.sizes = {3};
+    config.faults = {{3, {entry, "restore-members"}}};
     // It must not be drawn, because it would leave nothing but the restoration.
-    repertoire.variations = {{"unsafe", {.unsafe_with = {std::string(entry->name)}}}};
+    config.variations = {{"unsafe", {.unsafe_with = {std::string(entry->name)}}}};
     for (std::uint64_t number = 1; number <= 22 && entry != "restore-members"; ++number) {
-      const RandomRound round = draw_round(repertoire, 1, number);
+      const RandomRound round = draw_round(config, 1, number);
       EXPECT_EQ(schedule_of(round).at(0).name, entry->name) << number;
       EXPECT_TRUE(round.variations.empty()) << entry->name;
     }
@@ -61,11 +61,11 @@ TEST(RandomRounds, CanBeDrawnFromAnySingleFault) {
 }
 
 TEST(RandomRounds, CutThePowerOfAFollowerBetweenItsRestartAndTheNextWrite) {
-  Repertoire repertoire = repertoire_with(100ms, 10s);
-  repertoire.sizes = {3};
-  repertoire.faults[3] = {"kill-leader", "kill-follower", "kill-before-sync-follower",
-                          "power-loss-follower"};
-  const RandomRound round = draw_round(repertoire, 1, 11);
+  RoundConfig config = config_with(100ms, 10s);
+  config.sizes = {3};
+  config.faults[3] = {"kill-leader", "kill-follower", "kill-before-sync-follower",
+                      "power-loss-follower"};
+  const RandomRound round = draw_round(config, 1, 11);
   ASSERT_EQ(round.write_interval, 2s);
   EXPECT_TRUE(round.text().starts_with("3 nodes, a write every 2s, check writes")) << round.text();
   std::map<std::string, fault::Fault> faults;
@@ -81,39 +81,40 @@ TEST(RandomRounds, CutThePowerOfAFollowerBetweenItsRestartAndTheNextWrite) {
   EXPECT_LT(faults.at("kill-leader").at, 4s);
   EXPECT_GT(end_of("kill-follower"), faults.at("kill-leader").at);
   EXPECT_GE(end_of("kill-leader"), end_of("power-loss-follower") + 5 * 100ms);
-  repertoire.faults[3].pop_back();
-  EXPECT_EQ(draw_round(repertoire, 1, 11).write_interval, 0s);
+  config.faults[3].pop_back();
+  EXPECT_EQ(draw_round(config, 1, 11).write_interval, 0s);
 }
 
-TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheRepertoire) {
-  const Repertoire repertoire = repertoire_with(100ms, 10s);
+TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheSupportedFaults) {
+  const RoundConfig config = config_with(100ms, 10s);
   std::set<std::string> kinds;
   for (std::uint64_t number = 1; number <= 880; ++number) {
-    const RandomRound round = draw_round(repertoire, 7, number);
-    ASSERT_EQ(round, draw_round(repertoire, 7, number));
-    ASSERT_NE(round, draw_round(repertoire, 8, number));
+    const RandomRound round = draw_round(config, 7, number);
+    ASSERT_EQ(round, draw_round(config, 7, number));
+    ASSERT_NE(round, draw_round(config, 8, number));
     std::ranges::copy(round.kinds(), std::inserter(kinds, kinds.end()));
   }
   EXPECT_EQ(kinds.size(), candidate_faults().size());
 }
 
-TEST(RandomRounds, DealEveryPairBeforeAnyReturns) {
-  const Repertoire repertoire = repertoire_with(100ms, 10s);
-  const std::vector<Pair> deck = pairs_of(repertoire.faults.at(3), fault::Rounds::kGeneral);
+TEST(RandomRounds, SampleEveryPairBeforeAnyReturns) {
+  const RoundConfig config = config_with(100ms, 10s);
+  const std::vector<Pair> candidates = pairs_of(config.faults.at(3), fault::Rounds::kGeneral);
   std::vector<Pair> dealt;
-  for (std::uint64_t turn = 0; dealt.size() < deck.size(); ++turn) {
-    std::ranges::copy(deal(deck, repertoire, 5, turn), std::back_inserter(dealt));
+  for (std::uint64_t round_index = 0; dealt.size() < candidates.size(); ++round_index) {
+    std::ranges::copy(sample_fault_pairs(candidates, config, 5, round_index),
+                      std::back_inserter(dealt));
   }
-  dealt.resize(deck.size());
-  EXPECT_TRUE(std::ranges::is_permutation(dealt, deck));
-  EXPECT_NE(dealt, deck);
+  dealt.resize(candidates.size());
+  EXPECT_TRUE(std::ranges::is_permutation(dealt, candidates));
+  EXPECT_NE(dealt, candidates);
 }
 
 TEST(RandomRounds, ChangeTheMembersOnceInAnEpisodeAndRestoreThemInTheNext) {
-  Repertoire repertoire = repertoire_with(100ms, 10s);
-  repertoire.faults[2] = {"isolate-leader", "kill-leader", "remove-leader", "restore-members"};
-  repertoire.sizes = {2};
-  const RandomRound round = draw_round(repertoire, 1, 3);
+  RoundConfig config = config_with(100ms, 10s);
+  config.faults[2] = {"isolate-leader", "kill-leader", "remove-leader", "restore-members"};
+  config.sizes = {2};
+  const RandomRound round = draw_round(config, 1, 3);
   EXPECT_EQ(round.nodes, 2);
   std::map<int, std::string> episodes;
   for (const fault::Fault& each : schedule_of(round)) {
@@ -128,14 +129,14 @@ TEST(RandomRounds, ChangeTheMembersOnceInAnEpisodeAndRestoreThemInTheNext) {
 }
 
 TEST(RandomRounds, InterruptAChangeThatASlowLinkDrawsOut) {
-  Repertoire repertoire = repertoire_with(100ms, 10s);
-  repertoire.faults[2] = {"slow-leader",   "cut-link",    "stop-follower",  "kill-leader",
-                          "remove-leader", "restart-all", "restore-members"};
-  repertoire.sizes = {2};
+  RoundConfig config = config_with(100ms, 10s);
+  config.faults[2] = {"slow-leader",   "cut-link",    "stop-follower",  "kill-leader",
+                      "remove-leader", "restart-all", "restore-members"};
+  config.sizes = {2};
   std::set<std::string> shapes;
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     std::map<int, std::string> episodes;
-    for (const fault::Fault& each : schedule_of(draw_round(repertoire, seed, 3))) {
+    for (const fault::Fault& each : schedule_of(draw_round(config, seed, 3))) {
       episodes[each.episode] += each.name + " ";
     }
     for (const auto& [number, names] : episodes) {
@@ -148,23 +149,23 @@ TEST(RandomRounds, InterruptAChangeThatASlowLinkDrawsOut) {
 }
 
 TEST(RandomRounds, DrawDelaysFromFarBelowToAboveTheElectionTimeout) {
-  const Repertoire repertoire = repertoire_with(100ms, 10s);
-  Dice dice(1);
+  const RoundConfig config = config_with(100ms, 10s);
+  SeededRandom random(1);
   std::set<std::int64_t> delays;
   for (int i = 0; i < 1000; ++i) {
-    delays.insert(draw_argument("slow-leader", repertoire, 3, dice).delay);
+    delays.insert(draw_argument("slow-leader", config, 3, random).delay);
   }
   EXPECT_LT(*delays.begin(), 10);
   EXPECT_GT(*delays.rbegin(), 150);
 }
 
 TEST(RandomRounds, NeverCombineASettingWithWhatIsUnsafeForIt) {
-  Repertoire repertoire = repertoire_with(100ms, 10s);
-  repertoire.variations = {{"lease", {.knobs = {{"reads", "lease"}}, .unsafe_with = {"stop"}}},
-                           {"resume", {.knobs = {{"resume", "on"}}, .unsafe_with = {"reads"}}}};
+  RoundConfig config = config_with(100ms, 10s);
+  config.variations = {{"lease", {.knobs = {{"reads", "lease"}}, .unsafe_with = {"stop"}}},
+                       {"resume", {.knobs = {{"resume", "on"}}, .unsafe_with = {"reads"}}}};
   std::set<std::vector<std::string>> seen;
   for (std::uint64_t number = 1; number <= 400; ++number) {
-    RandomRound round = draw_round(repertoire, 3, number);
+    RandomRound round = draw_round(config, 3, number);
     const bool pauses = std::ranges::any_of(
         round.faults(), [](const std::string& entry) { return entry.starts_with("stop-"); });
     EXPECT_FALSE(std::ranges::count(round.variations, "lease") > 0 && pauses) << number;
@@ -176,19 +177,19 @@ TEST(RandomRounds, NeverCombineASettingWithWhatIsUnsafeForIt) {
 }
 
 TEST(RandomRounds, AllHaveASettingThatIsForEveryRound) {
-  Repertoire repertoire = repertoire_with(100ms, 10s);
-  repertoire.variations = {{"go-on", {.knobs = {{"errors", "go-on"}}, .is_in_every_round = true}}};
+  RoundConfig config = config_with(100ms, 10s);
+  config.variations = {{"go-on", {.knobs = {{"errors", "go-on"}}, .is_in_every_round = true}}};
   for (std::uint64_t number = 1; number <= 50; ++number) {
-    EXPECT_EQ(draw_round(repertoire, 3, number).variations, std::vector<std::string>{"go-on"});
+    EXPECT_EQ(draw_round(config, 3, number).variations, std::vector<std::string>{"go-on"});
   }
 }
 
 TEST(RandomRounds, CutThePowerInRoundTwoAndSoonTryEveryStorageFault) {
-  const Repertoire repertoire = repertoire_with(100ms, 10s);
+  const RoundConfig config = config_with(100ms, 10s);
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     std::set<std::string_view> tested;
     for (std::uint64_t number = 2; number <= 30; ++number) {
-      for (const fault::Fault& each : schedule_of(draw_round(repertoire, seed, number))) {
+      for (const fault::Fault& each : schedule_of(draw_round(config, seed, number))) {
         tested.insert(each.kind().tests);
       }
       EXPECT_TRUE(tested.contains("missing syncs")) << seed;

@@ -6,7 +6,7 @@
 
 #include "base/escape.h"
 #include "config/log_pattern.h"
-#include "experiment/random/repertoire.h"
+#include "experiment/random/round_config.h"
 #include "observe/kept_log.h"
 #include "record/sweep_row.h"
 
@@ -76,10 +76,11 @@ bool Symptom::is_stall() const { return std::ranges::count(kStalls, finding) > 0
 bool Symptom::is_like(const Symptom& other) const {
   // One crash is the same whether it comes at a restart or later.
   return known == other.known &&
-         (!known.empty() ? is_stall() == other.is_stall()
-                         : gist == other.gist && (!gist.empty() || finding == other.finding) &&
-                               follows_disk_errors == other.follows_disk_errors &&
-                               follows_change == other.follows_change);
+         (!known.empty()
+              ? is_stall() == other.is_stall()
+              : summary == other.summary && (!summary.empty() || finding == other.finding) &&
+                    follows_disk_errors == other.follows_disk_errors &&
+                    follows_change == other.follows_change);
 }
 
 std::string failure_code(const record::RunRecord& record) {
@@ -96,9 +97,9 @@ std::vector<Symptom> symptoms_of(const record::RunRecord& record,
   for (const record::FailureRecord& failure : record.failures) {
     Symptom symptom = symptom_with(failure.code, failure.detail, failure.log);
     if (failure.exit_status || failure.signal) {
-      symptom.gist = observe::gist_of(failure.log);
+      symptom.summary = observe::summary_of(failure.log);
     } else if (!symptom.is_stall()) {
-      symptom.gist = observe::complaint_of(failure.log);
+      symptom.summary = observe::complaint_of(failure.log);
       symptom.follows_disk_errors =
           std::ranges::count(record.cluster.events, "fault_met", &record::EventRecord::code) > 0;
     } else {

@@ -16,9 +16,9 @@ namespace raftperf::experiment {
 struct Symptom {
   /// What happened, with its proof: the operations of a history, or lines of a node's log.
   conclude::Statement statement;
-  std::string finding;  ///< The statement's code, or "stale_read".
-  std::string gist{};   ///< Of a node's last words, or of those that it repeats.
-  std::string known{};  ///< The title of the defect that it matches; empty if it is new.
+  std::string finding;    ///< The statement's code, or "stale_read".
+  std::string summary{};  ///< Of a node's last words, or of those that it repeats.
+  std::string known{};    ///< The title of the defect that it matches; empty if it is new.
   /// Of a node that runs on, whose complaint may be the same for very different causes.
   bool follows_disk_errors = false;
   bool follows_change = false;  ///< A stall in a run that changed the members.

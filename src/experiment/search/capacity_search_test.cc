@@ -8,8 +8,8 @@
 #include <set>
 
 #include "analysis/findings.h"
+#include "experiment/search/joint_search.h"
 #include "experiment/search/model_for_test.h"
-#include "experiment/search/tournament.h"
 #include "experiment/simulation_for_test.h"
 
 namespace raftperf::experiment {
@@ -23,8 +23,8 @@ class LimitSearch : public ExperimentTest {
  protected:
   Capacity search(const Model& model) {
     now_s_ = 0;
-    ModelContestant system("x", model, now_s_, 1);
-    play(Tournament({&system}, Series(context_, results_), 0).search(), {&system});
+    ModelSystem system("x", model, now_s_, 1);
+    play(JointSearch({&system}, Series(context_, results_), 0).search(), {&system});
     rows_ = system.rows();
     truth_ = system.true_limit();
     return analysis::capacity_of(rows_, analysis::kDefaultTarget);
@@ -67,14 +67,14 @@ TEST_F(LimitSearch, GoesOnAfterPeaksInWhichTheClientWasPaused) {
 }
 
 TEST_F(LimitSearch, WithoutNoiseBothResultsAreWithinFivePercent) {
-  for (const double edge : {400, 2500, 10'000, 31'000, 50'000}) {
-    const Capacity found = search({.queueing_per_s = edge});
+  for (const double estimated_limit : {400, 2500, 10'000, 31'000, 50'000}) {
+    const Capacity found = search({.queueing_per_s = estimated_limit});
     expect_truth(found, 0.05);
-    EXPECT_LE(found.within_target->low_per_s, 1.01 * truth_) << edge;
-    EXPECT_GE(found.within_target->high_per_s, 0.99 * truth_) << edge;
+    EXPECT_LE(found.within_target->low_per_s, 1.01 * truth_) << estimated_limit;
+    EXPECT_GE(found.within_target->high_per_s, 0.99 * truth_) << estimated_limit;
     EXPECT_EQ(found.throughput.value().estimate_per_s, 40'000);
     EXPECT_EQ(found.bound, Bound::kSystem);
-    EXPECT_LT(now_s_, 92) << edge;
+    EXPECT_LT(now_s_, 92) << estimated_limit;
   }
 }
 
@@ -279,12 +279,12 @@ TEST_F(LimitSearch, TheMachineIsNamedWhereTheBaselineMissesToo) {
 }
 
 TEST_F(LimitSearch, SaturatedCoresAreTheLimitUnlessTheMissIsFarBelowSaturation) {
-  for (const double edge : {10'000, 1000}) {
-    const Capacity found = search({.queueing_per_s = edge, .change = [](SweepRow& row) {
+  for (const double estimated_limit : {10'000, 1000}) {
+    const Capacity found = search({.queueing_per_s = estimated_limit, .change = [](SweepRow& row) {
                                      row.placement = "sharing this machine with the client";
                                      row.bottleneck_code = "cores";
                                    }});
-    EXPECT_EQ(found.bound, edge > 1000 ? Bound::kCores : Bound::kSystem);
+    EXPECT_EQ(found.bound, estimated_limit > 1000 ? Bound::kCores : Bound::kSystem);
   }
 }
 

@@ -34,8 +34,8 @@ class LimitAccuracy : public ExperimentTest, public ::testing::WithParamInterfac
       model.throughput_per_s *= scale;
       model.queueing_per_s *= scale;
       double now_s = 7.0 * static_cast<double>(seed);
-      ModelContestant system("x", model, now_s, seed);
-      play(Tournament({&system}, Series(context_, results_), seed).search(), {&system});
+      ModelSystem system("x", model, now_s, seed);
+      play(JointSearch({&system}, Series(context_, results_), seed).search(), {&system});
       const analysis::Capacity found = capacity_of(system.rows(), analysis::kDefaultTarget);
       const double truth = system.true_limit();
       const auto range = found.within_target.value_or(analysis::RateRange{});

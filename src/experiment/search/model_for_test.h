@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/random.h"
-#include "experiment/search/tournament.h"
+#include "experiment/search/joint_search.h"
 
 namespace raftperf::experiment {
 
@@ -35,10 +35,10 @@ struct Model {
   std::function<void(analysis::SweepRow&)> change = [](analysis::SweepRow& /*row*/) {};
 };
 
-class ModelContestant final : public Contestant {
+class ModelSystem final : public SearchedSystem {
  public:
   /// `now_s` is the clock of the machine.
-  ModelContestant(std::string name, Model model, double& now_s, std::uint64_t seed)
+  ModelSystem(std::string name, Model model, double& now_s, std::uint64_t seed)
       : name_(std::move(name)),
         model_(std::move(model)),
         now_s_(now_s),
@@ -57,7 +57,7 @@ class ModelContestant final : public Contestant {
   }
   [[nodiscard]] bool can_wait() const override { return true; }
   [[nodiscard]] bool can_stay() const override { return true; }
-  [[nodiscard]] bool takes_short_turns() const override { return false; }
+  [[nodiscard]] bool is_sliced() const override { return false; }
 
   void measure(const TrialRequest& trial) {
     is_burst_ = uniform() < model_.bursts;
@@ -203,10 +203,10 @@ class ModelContestant final : public Contestant {
   std::vector<analysis::SweepRow> rows_;
 };
 
-inline void play(Bouts bouts, const std::vector<ModelContestant*>& contestants) {
-  while (const auto bout = bouts.next()) {
-    for (const auto& [position, trial] : bout->trials) {
-      contestants.at(position)->measure(trial);
+inline void play(TrialBatches requests, const std::vector<ModelSystem*>& searched_systems) {
+  while (const auto request = requests.next()) {
+    for (const auto& [position, trial] : request->trials) {
+      searched_systems.at(position)->measure(trial);
     }
   }
 }

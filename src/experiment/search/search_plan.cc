@@ -109,7 +109,7 @@ Result<SweepRun> SearchPlan::run_of(const TrialRequest& trial, ClusterState stat
   // The memory and the database file of an earlier size would be taken for this one's.
   run.session.reuses_nodes = !(is_open && run.session.objects.model && run.session.starts_nodes);
   run.session.target = search.target;
-  if (takes_turns) {
+  if (is_interleaved) {
     prepare_for_freeze(run.session);
   }
   if (run.session.fleet) {
@@ -187,13 +187,13 @@ std::string fit_into(run::FreeBytes free, SearchPlan& plan, const Place& place) 
   return "";
 }
 
-Result<void> plan_turns(SearchPlan& plan, const Place& place) {
+Result<void> plan_slices(SearchPlan& plan, const Place& place) {
   TRY_ASSIGN(const auto first,
              plan.run_of({.measure_s = plan.search.short_s}, ClusterState::kCold, {}, place));
   // A fleet has room for one cluster.
   plan.stays = !first.session.starts_nodes || first.session.starts_here();
-  plan.takes_turns = !first.session.starts_nodes || survives_freeze(first.session);
-  plan.takes_short_turns = can_take_short_turns(first.session);
+  plan.is_interleaved = !first.session.starts_nodes || survives_freeze(first.session);
+  plan.is_sliced = can_be_sliced(first.session);
   return {};
 }
 

@@ -40,8 +40,8 @@ struct SearchPlan {
   /// Its cluster can stay up while others are measured.
   bool stays = false;
   /// It can also be frozen meanwhile, unless raftperf did not start it, and go on as it was.
-  bool takes_turns = false;
-  bool takes_short_turns = false;  ///< By `run::can_take_short_turns`, for its closed loops.
+  bool is_interleaved = false;
+  bool is_sliced = false;  ///< By `run::can_be_sliced`, for its closed loops.
 
   /// `earlier` are the system's rows so far. The error is a usage mistake.
   [[nodiscard]] Result<SweepRun> run_of(const TrialRequest& trial, ClusterState state,
@@ -63,7 +63,7 @@ struct SearchPlan {
 std::string fit_into(run::FreeBytes free, SearchPlan& plan, const Place& place);
 
 /// Prepares a plan for a comparison with others. The error is a usage mistake.
-Result<void> plan_turns(SearchPlan& plan, const Place& place);
+Result<void> plan_slices(SearchPlan& plan, const Place& place);
 
 /// Refuses options that a trial would not take, and a budget that is too small. Starts nothing.
 /// REQUIRES: resolved options.

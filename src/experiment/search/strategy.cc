@@ -7,22 +7,22 @@ namespace raftperf::experiment {
 
 SearchStrategy::SearchStrategy(std::span<const SearchPlan> plans, const Series& series,
                                std::uint64_t seed)
-    : series_(series), tournament_(enter(plans), series, seed) {}
+    : series_(series), joint_search_(enter(plans), series, seed) {}
 
-std::vector<Contestant*> SearchStrategy::enter(std::span<const SearchPlan> plans) {
-  std::vector<Contestant*> contestants;
-  contestants.reserve(plans.size());
+std::vector<SearchedSystem*> SearchStrategy::enter(std::span<const SearchPlan> plans) {
+  std::vector<SearchedSystem*> searched_systems;
+  searched_systems.reserve(plans.size());
   for (const SearchPlan& plan : plans) {
-    contestants.push_back(&systems_.emplace_back(plan, series_, systems_.size()));
+    searched_systems.push_back(&systems_.emplace_back(plan, series_, systems_.size()));
   }
-  return contestants;
+  return searched_systems;
 }
 
-Strategy SearchStrategy::play(Bouts bouts) {
-  while (const std::optional<Bout> bout = bouts.next()) {
-    Order order{.stop = bout->leaving};
+Strategy SearchStrategy::play(TrialBatches requests) {
+  while (const std::optional<TrialBatch> request = requests.next()) {
+    Order order{.stop = request->leaving};
     std::vector<std::size_t> measured;
-    for (const auto& each : bout->trials) {
+    for (const auto& each : request->trials) {
       if (systems_[each.first].request(each.second, order)) {
         measured.push_back(each.first);
       }

@@ -6,8 +6,8 @@
 #include <deque>
 #include <span>
 
+#include "experiment/search/joint_search.h"
 #include "experiment/search/system_search.h"
-#include "experiment/search/tournament.h"
 
 namespace raftperf::experiment {
 
@@ -16,19 +16,19 @@ class SearchStrategy {
   /// Both are borrowed. `seed` shuffles the turns.
   SearchStrategy(std::span<const SearchPlan> plans, const Series& series, std::uint64_t seed);
 
-  Strategy search() { return play(tournament_.search()); }
-  Strategy bench() { return play(tournament_.bench()); }
+  Strategy search() { return play(joint_search_.search()); }
+  Strategy bench() { return play(joint_search_.bench()); }
 
   /// One for each plan. REQUIRES: the series has ended.
   const std::deque<SystemSearch>& concluded();
 
  private:
-  std::vector<Contestant*> enter(std::span<const SearchPlan> plans);
-  Strategy play(Bouts bouts);
+  std::vector<SearchedSystem*> enter(std::span<const SearchPlan> plans);
+  Strategy play(TrialBatches requests);
 
   const Series& series_;
   std::deque<SystemSearch> systems_;
-  Tournament tournament_;
+  JointSearch joint_search_;
 };
 
 struct SearchOutcome {

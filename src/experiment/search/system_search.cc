@@ -108,7 +108,7 @@ bool SystemSearch::request(const TrialRequest& trial, Order& order) {
   run_ = *std::move(run);
   RunRequest& request = order.runs.emplace_back(run_.request());
   request.cluster = cluster_;
-  request.may_freeze = plan_.takes_turns;
+  request.may_freeze = plan_.is_interleaved;
   request.pass = trial.pass;
   if (trial.purpose == analysis::Purpose::kSteady) {
     request.command = plan_.command_of(run_.session);

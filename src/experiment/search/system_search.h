@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
-#include "experiment/search/contestant.h"
 #include "experiment/search/search_plan.h"
+#include "experiment/search/searched_system.h"
 #include "experiment/series/series.h"
 
 namespace raftperf::experiment {
 
-class SystemSearch final : public Contestant {
+class SystemSearch final : public SearchedSystem {
  public:
   /// Both are borrowed. Searches of one series need different numbers for their `cluster`.
   SystemSearch(const SearchPlan& plan, const Series& series, std::size_t cluster);
@@ -27,9 +27,9 @@ class SystemSearch final : public Contestant {
   [[nodiscard]] load::Duration cost_of(const TrialRequest& trial) const override;
   [[nodiscard]] bool can_stay() const override { return plan_.stays; }
   [[nodiscard]] bool can_wait() const override {
-    return plan_.takes_turns && !series_.cluster(cluster_).failed_after_freeze;
+    return plan_.is_interleaved && !series_.cluster(cluster_).failed_after_freeze;
   }
-  [[nodiscard]] bool takes_short_turns() const override { return plan_.takes_short_turns; }
+  [[nodiscard]] bool is_sliced() const override { return plan_.is_sliced; }
 
   /// Adds the trial's run to the order. False if the search has ended instead.
   bool request(const TrialRequest& trial, Order& order);

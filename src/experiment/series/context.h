@@ -38,7 +38,7 @@ class Listener {
   /// Of the rounds for the throughput, from 1. There may be time for fewer than `count`.
   virtual void round_started(std::uint64_t /*round*/, std::uint64_t /*count*/) {}
   /// Of the plain runs that check those rounds, or replace them.
-  virtual void plain_round_started(std::uint64_t /*round*/) {}
+  virtual void continuous_round_started(std::uint64_t /*round*/) {}
   /// `rows` are those of all systems so far; their limits are measured next.
   virtual void throughput_measured(const std::vector<analysis::SweepRow>& /*rows*/) {}
   /// `left` is the most that all systems which alternate may still take.

@@ -190,7 +190,7 @@ class EveryCommand : public ExperimentTest, public ::testing::WithParamInterface
       .system = "libraft",
       .flags = options_,
       .name = "libraft",
-      .repertoire = {
+      .config = {
           .faults = {{3, {"kill-leader"}}}, .checks = {"writes"}, .election_timeout = 100ms}};
   int folders_ = 0;
 };

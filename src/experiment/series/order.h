@@ -56,7 +56,7 @@ struct Order {
   std::vector<std::size_t> stop{};  ///< Clusters.
   /// Clusters that may be frozen for these runs, although their last request did not allow it.
   std::vector<std::size_t> may_freeze{};
-  /// Several take short turns. REQUIRES: then each `can_take_short_turns` and `reuses_nodes`.
+  /// Several take short turns. REQUIRES: then each `can_be_sliced` and `reuses_nodes`.
   std::vector<RunRequest> runs{};
   /// They run side by side, also with those of earlier orders. REQUIRES: no plan `reuses_nodes`.
   std::vector<RunRequest> jobs{};

@@ -114,7 +114,7 @@ void Runner::attempt(std::vector<Pending>& pending, int number) {
 }
 
 std::vector<run::SessionResult> Runner::call_measurer(std::span<const Pending> pending) {
-  std::vector<run::TurnPlan> plans;
+  std::vector<run::SlicedPlan> plans;
   for (const Pending& each : pending) {
     plans.push_back({.cluster = each.request.cluster,
                      .plan = each.request.plan,
@@ -125,7 +125,7 @@ std::vector<run::SessionResult> Runner::call_measurer(std::span<const Pending> p
     context_.measurer.select(plans.front().cluster);
     results.push_back(context_.measurer.measure(plans.front().plan, plans.front().callbacks));
   } else {
-    results = context_.measurer.measure_in_turns(plans);
+    results = context_.measurer.measure_in_slices(plans);
   }
   context_.listener.run_ended();
   return results;
@@ -142,12 +142,12 @@ std::string Runner::reason_to_repeat(const Pending& run, int attempt, bool is_al
     return "";  // Only a cluster of our own can be replaced.
   }
   // A second start tells whether the system or its set-up is at fault.
-  const bool is_in_doubt = result.error->kind == SessionFailure::kNotStarted;
+  const bool is_uncertain = result.error->kind == SessionFailure::kNotStarted;
   const Need need = run.request.need;
-  const int attempts = !is_in_doubt && result.error->kind != SessionFailure::kCluster ? 1
-                       : is_in_doubt || need == Need::kBesideOthers                   ? 2
-                       : need == Need::kEssential                                     ? kTriesMax
-                                                                                      : 1;
+  const int attempts = !is_uncertain && result.error->kind != SessionFailure::kCluster ? 1
+                       : is_uncertain || need == Need::kBesideOthers                   ? 2
+                       : need == Need::kEssential                                      ? kTriesMax
+                                                                                       : 1;
   const std::string& message = result.error->message;
   return attempt < attempts ? message.substr(0, message.find('\n')) + "; trying again" : "";
 }

@@ -10,7 +10,7 @@
 #include "experiment/series/runner.h"
 #include "experiment/series/stored_row.h"
 #include "measure/failed_start.h"
-#include "plan/set_up.h"
+#include "plan/configuration.h"
 
 namespace raftperf::experiment {
 bool Runner::make_room(RunRequest& request) {
@@ -69,16 +69,17 @@ RunRequest Runner::beside(RunRequest request, std::string_view suffix) {
 }
 
 void Runner::judge_start(const RunRequest& request, run::SessionResult& result) {
-  const analysis::Conditions set_up = run::conditions_of_start(request.plan);
+  const analysis::Conditions configuration = run::conditions_of_start(request.plan);
   if (result.error && result.error->kind == run::SessionFailure::kNotStarted) {
-    if (started_.contains(set_up)) {
+    if (started_.contains(configuration)) {
       result = record_failed_start(request.plan, *result.error);
     } else {
-      failed_starts_.try_emplace(set_up, FailedStart{.request = request, .error = *result.error});
+      failed_starts_.try_emplace(configuration,
+                                 FailedStart{.request = request, .error = *result.error});
     }
   } else if (!result.error && result.record.books.scheduled > 0) {
-    started_.insert(set_up);
-    if (const auto earlier = failed_starts_.extract(set_up)) {
+    started_.insert(configuration);
+    if (const auto earlier = failed_starts_.extract(configuration)) {
       RunRequest failed = beside(earlier.mapped().request, "start");
       if (make_room(failed)) {
         store(failed, record_failed_start(failed.plan, earlier.mapped().error));

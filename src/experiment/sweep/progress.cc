@@ -8,7 +8,7 @@
 #include <map>
 
 #include "analysis/client_limit.h"
-#include "analysis/turn_check.h"
+#include "analysis/slice_check.h"
 #include "record/options.h"
 #include "record/sweep_row.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "plan/set_up.h"
+#include "plan/configuration.h"
 
 namespace raftperf::experiment {
 

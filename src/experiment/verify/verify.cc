@@ -17,8 +17,8 @@ using verify::Check;
 using verify::Measured;
 using verify::Step;
 
-bool is_admission(std::string_view name) {
-  return std::ranges::count(verify::kAdmissionChecks, name) > 0;
+bool is_conformance(std::string_view name) {
+  return std::ranges::count(verify::kConformanceChecks, name) > 0;
 }
 
 class VerifyStrategy {
@@ -38,8 +38,8 @@ class VerifyStrategy {
     if (wanted.contains("modes") && problem_.empty()) {
       co_yield check_modes();
     }
-    if (std::ranges::any_of(wanted, is_admission) && problem_.empty()) {
-      co_yield check_admission(wanted);
+    if (std::ranges::any_of(wanted, is_conformance) && problem_.empty()) {
+      co_yield check_conformance(wanted);
     }
   }
 
@@ -55,7 +55,7 @@ class VerifyStrategy {
     if (modes_) {
       all.push_back(verify::check_percentiles(modes_->open, series_.place().build / "java"));
     }
-    all.insert(all.end(), of_admission_.begin(), of_admission_.end());
+    all.insert(all.end(), of_conformance_.begin(), of_conformance_.end());
     return all;
   }
 
@@ -150,11 +150,11 @@ class VerifyStrategy {
     }
   }
 
-  Strategy check_admission(verify::CheckNames wanted) {
+  Strategy check_conformance(verify::CheckNames wanted) {
     Options options = common_.options;  // These two are for the checks of the measurement.
     options.reset("threads");
     options.reset("warmup");
-    const verify::Admission admission{
+    const verify::ConformanceContext conformance{
         .system = common_.system,
         .options = options,
         .series = series_,
@@ -162,9 +162,9 @@ class VerifyStrategy {
                           run::Plan plan) { return measure(std::move(step), std::move(plan)); },
         .last = last_};
     Result<std::vector<Check>> checks = Error{};
-    co_yield verify::check_admission(admission, wanted, checks);
+    co_yield verify::check_conformance(conformance, wanted, checks);
     if (checks) {
-      of_admission_.insert(of_admission_.end(), checks->begin(), checks->end());
+      of_conformance_.insert(of_conformance_.end(), checks->begin(), checks->end());
     } else {
       leave_undecided("admission", checks.error());
     }
@@ -175,7 +175,7 @@ class VerifyStrategy {
     if (of_measurement_.empty()) {
       problem_ = why;
     } else {
-      of_admission_.push_back(
+      of_conformance_.push_back(
           verify::decided({.name = name, .expected = "runs", .measured = "-"}, false, why));
     }
   }
@@ -187,7 +187,7 @@ class VerifyStrategy {
   Result<Measured> last_ = Error{};
   Result<verify::ModesChecked> modes_ = Error{};
   std::vector<Check> of_measurement_;
-  std::vector<Check> of_admission_;
+  std::vector<Check> of_conformance_;
   std::string problem_;
   conclude::Statements statements_;
 };
@@ -248,7 +248,7 @@ std::string passed_sentence(const std::string& system, const std::vector<Check>&
 
 Result<verify::CheckNames> parse_verify_checks(const std::string& text) {
   std::vector<std::string_view> known{"stall", "modes", "admission"};
-  known.insert(known.end(), verify::kAdmissionChecks.begin(), verify::kAdmissionChecks.end());
+  known.insert(known.end(), verify::kConformanceChecks.begin(), verify::kConformanceChecks.end());
   verify::CheckNames names;
   std::istringstream words(text.empty() ? "" : text + ",");
   for (std::string word; std::getline(words, word, ',');) {
@@ -257,7 +257,7 @@ Result<verify::CheckNames> parse_verify_checks(const std::string& text) {
           .advise("use {}", fmt::join(known, ", "));
     }
     for (const std::string_view name : known) {
-      if (name != "admission" && (name == word || (word == "admission" && is_admission(name)))) {
+      if (name != "admission" && (name == word || (word == "admission" && is_conformance(name)))) {
         names.emplace(name);
       }
     }
@@ -294,7 +294,7 @@ VerifyOutcome run_verify(const VerifyPlan& plan, const Context& context) {
   const auto is_fine = [&plan](const Check& check) {
     return check.outcome == Check::Outcome::kPassed ||
            (check.outcome == Check::Outcome::kUndecided && plan.only.empty() &&
-            is_admission(check.name));
+            is_conformance(check.name));
   };
   if (checked ? !std::ranges::all_of(outcome.checks, is_fine) : statements.empty()) {
     statements.push_back(

@@ -7,7 +7,7 @@
 
 #include "experiment/series/context.h"
 #include "experiment/systems.h"
-#include "experiment/verify/admission.h"
+#include "experiment/verify/conformance.h"
 
 namespace raftperf::experiment {
 

@@ -155,7 +155,7 @@ void Objects::learn(const Operation& operation, const Completion& completion, Ti
   }
   if (!is_ok) {
     const bool is_unknown = completion.outcome == Outcome::kUnknown;
-    object.in_doubt = object.in_doubt || is_unknown;
+    object.is_uncertain = object.is_uncertain || is_unknown;
     object.may_be_gone = object.may_be_gone || (is_unknown && operation.verb == Verb::kDelete);
     return;
   }
@@ -179,8 +179,8 @@ void Objects::check_read(const Operation& operation, const Census& before,
   const std::scoped_lock lock(mutex_);
   const Population& population = groups_[operation.group];
   if (operation.verb == Verb::kList) {
-    const std::uint64_t doubtful = population.census.deletions_sent + leases_.keys_expired(now);
-    const std::uint64_t least = before.created - std::min(before.created, doubtful);
+    const std::uint64_t questionable = population.census.deletions_sent + leases_.keys_expired(now);
+    const std::uint64_t least = before.created - std::min(before.created, questionable);
     const std::uint64_t most = population.next_key - before.deleted;
     if (completion.value < least || completion.value > most) {
       note_wrong(fmt::format("a list of {} returned {} objects, but there were {} {}",
@@ -224,7 +224,8 @@ Objects::Expiry Objects::expiry(TimePoint watched_since, TimePoint now) {
   Expiry expiry{.leases = leases_.confirmed(), .expired = lateness_.count()};
   for (const Population& population : groups_) {
     for (const auto& [key, object] : population.live) {
-      if (object.lease != 0 && !object.in_doubt && leases_.lateness(object.lease, now) > kGrace &&
+      if (object.lease != 0 && !object.is_uncertain &&
+          leases_.lateness(object.lease, now) > kGrace &&
           !leases_.may_have_expired(object.lease, watched_since)) {
         ++expiry.overdue;
         lateness_.record(leases_.lateness(object.lease, now));

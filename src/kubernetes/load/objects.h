@@ -77,12 +77,12 @@ class Objects {
     std::uint64_t revision = 0;
     std::uint64_t lease = 0;
     bool busy = false;
-    bool in_doubt = false;     ///< A write of unknown outcome may have changed it, or yet will.
-    bool may_be_gone = false;  ///< One of them was a deletion.
+    bool is_uncertain = false;  ///< A write of unknown outcome may have changed it, or yet will.
+    bool may_be_gone = false;   ///< One of them was a deletion.
 
     /// Whether the cluster may hold it at this revision; 0: not at all.
     [[nodiscard]] bool explains(std::uint64_t found) const noexcept {
-      return found == 0 ? may_be_gone : found == revision || (in_doubt && found > revision);
+      return found == 0 ? may_be_gone : found == revision || (is_uncertain && found > revision);
     }
   };
   /// Counts that only rise. They bound the number of objects that a list may return.

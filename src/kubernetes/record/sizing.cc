@@ -42,10 +42,10 @@ std::optional<load::Finding> find_eviction(const record::RunRecord& record) {
 }
 
 void raise_sizing(SweepRow& row, const SweepRow& other) {
-  for (const auto figure :
+  for (const auto number :
        {&SweepRow::member_cores, &SweepRow::member_peak_bytes, &SweepRow::member_disk_bytes_per_s,
         &SweepRow::sync_p99_us, &SweepRow::commit_p99_us}) {
-    row.*figure = std::max(row.*figure, other.*figure);
+    row.*number = std::max(row.*number, other.*number);
   }
   const auto fullness = [](const SweepRow& each) {
     return each.database_bytes.value_or(-1) / std::max(1.0, each.quota_bytes.value_or(1));

@@ -46,9 +46,9 @@ std::string node_sentences(const analysis::SystemAnswer& system) {
   if (system.capacity && system.capacity->lacks_hold) {
     text += " (not confirmed)";
   } else if (system.capacity && system.capacity->within_target && is_limit) {
-    const analysis::RateRange& edge = *system.capacity->within_target;
-    text += fmt::format(" (the limit is {} to {})", nodes(edge.low_per_s),
-                        nodes(edge.high_per_s, Rounding::kUp));
+    const analysis::RateRange& estimated_limit = *system.capacity->within_target;
+    text += fmt::format(" (the limit is {} to {})", nodes(estimated_limit.low_per_s),
+                        nodes(estimated_limit.high_per_s, Rounding::kUp));
   }
   if (!is_limit || system.missed.empty()) {
     return text + ".";

@@ -19,8 +19,8 @@ class Hook {
   Hook& operator=(const Hook&) = delete;
 
   // Around each turn of a run that takes turns.
-  virtual void turn_started() {}
-  virtual void turn_ended() {}
+  virtual void slice_started() {}
+  virtual void slice_ended() {}
 
   // On the observer's thread; see ObserverCallbacks.
   virtual void window_started() {}

@@ -14,11 +14,11 @@ MachineHook::MachineHook(const SessionContext& context) : context_(context) {
   }
 }
 
-void MachineHook::turn_ended() {
-  if (const auto to = machine_cpu(); to && turn_from_) {
-    in_turns_.total += to->total - turn_from_->total;
-    in_turns_.busy += to->busy - turn_from_->busy;
-    in_turns_.stolen += to->stolen - turn_from_->stolen;
+void MachineHook::slice_ended() {
+  if (const auto to = machine_cpu(); to && slice_from_) {
+    in_slices_.total += to->total - slice_from_->total;
+    in_slices_.busy += to->busy - slice_from_->busy;
+    in_slices_.stolen += to->stolen - slice_from_->stolen;
   }
 }
 
@@ -26,7 +26,7 @@ MachineUsage MachineHook::finish(const RunResult& result, std::optional<int> lea
   if (context_
           .is_interleaved) {  // The other clusters keep the machine busy while this one is idle.
     from_.machine = MachineCpu();
-    to_.machine = in_turns_;
+    to_.machine = in_slices_;
   }
   MachineUsage usage{.busy_share = busy_share(from_.machine, to_.machine),
                      .steal_share = steal_share(from_.machine, to_.machine),

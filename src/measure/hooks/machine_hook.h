@@ -24,8 +24,8 @@ struct MachineUsage {
 class MachineHook final : public Hook {
  public:
   explicit MachineHook(const SessionContext& context);
-  void turn_started() override { turn_from_ = machine_cpu(); }
-  void turn_ended() override;
+  void slice_started() override { slice_from_ = machine_cpu(); }
+  void slice_ended() override;
   void window_started() override { from_ = read_now(); }
   void window_ended() override { to_ = read_now(); }
 
@@ -46,8 +46,8 @@ class MachineHook final : public Hook {
   std::optional<observe::MachineWatch> watch_;
   Reading from_;
   Reading to_;
-  std::optional<MachineCpu> turn_from_;
-  MachineCpu in_turns_;
+  std::optional<MachineCpu> slice_from_;
+  MachineCpu in_slices_;
 };
 
 }  // namespace raftperf::run

@@ -284,7 +284,7 @@ int RaftNode::transfer(std::int32_t to) {
 }
 
 void RaftNode::watch() {
-  syncs_.turn_ended();
+  syncs_.slice_ended();
   if (!started_ || closing_) {
     return;
   }
