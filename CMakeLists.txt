@@ -50,15 +50,13 @@ endif()
 
 # Each layer may use only those before it (docs/ARCHITECTURE.md).
 set(layers base net findings metrics events record judge workload load drivers stub engine host config cluster observe fault
-  diagnose check engine/distributed plan measure conclude analysis report machine experiment
+  diagnose check distributed plan measure conclude analysis report machine experiment
   cli)
-raftperf_merge_layers(host config cluster observe fault diagnose check distributed plan measure
-  conclude analysis report machine experiment cli)
 set(RAFTPERF_SOURCE "" CACHE PATH "A local checkout of a Raft library to build its server against")
 set(RAFTPERF_SOURCE_SYSTEMS "" CACHE STRING "The systems that are built against RAFTPERF_SOURCE")
 raftperf_subdirectories(wire EXCEPT cpp)  # the kits in other languages
-foreach(layer IN LISTS layers)
-  add_subdirectory(src/${layer})
+foreach(library common findings metrics events record judge workload load drivers stub engine host config cluster observe fault diagnose check distributed plan measure conclude analysis report machine experiment cli)
+  add_subdirectory(src/${library})
 endforeach()
 include(AptInstall)
 add_subdirectory(wire/cpp)

@@ -12,8 +12,8 @@
 #include "bench/bench.h"
 #include "cluster/cluster.h"
 #include "config/system_descriptor.h"
+#include "distributed/clients.h"
 #include "drivers/driver.h"
-#include "engine/distributed/clients.h"
 #include "engine/run.h"
 #include "stub/stub_process.h"
 

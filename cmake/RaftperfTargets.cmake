@@ -23,6 +23,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^1
 endif()
 # gcc would otherwise collect its garbage many times in each batch.
 target_compile_options(raftperf_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
+# A library brings more shared libraries than the stub or a plug-in needs.
+target_link_options(raftperf_options INTERFACE LINKER:--as-needed)
 target_include_directories(raftperf_options INTERFACE
   ${CMAKE_SOURCE_DIR}/src ${CMAKE_SOURCE_DIR})
 if(RAFTPERF_SANITIZE)
@@ -45,6 +47,7 @@ endif()
 
 include(Unity)
 include(PrecompiledHeaders)
+include(Libraries)
 
 # mold links what is never shipped: tests, and everything with a sanitizer.
 find_program(RAFTPERF_MOLD mold)
@@ -85,11 +88,10 @@ macro(raftperf_sources sources tests)
   list(FILTER ${sources} EXCLUDE REGEX "(_test|_fuzz|_plugin|/main)\\.cc$")
 endmacro()
 
-# raftperf_library(name SOURCES ... USES ... [FAST [COLD ...] | FOR_TESTS]): a static library raftperf_<name>.
-# USES lists the only libraries its sources may include from. FAST: it is on the path of an operation,
-# apart from the COLD ones among its sources.
+# raftperf_library(name SOURCES ... USES ... [FAST | FOR_TESTS]): a static library raftperf_<name>.
+# FAST: it is on the path of an operation.
 function(raftperf_library name)
-  cmake_parse_arguments(ARG "FAST;FOR_TESTS" "" "SOURCES;USES;COLD" ${ARGN})
+  cmake_parse_arguments(ARG "FAST;FOR_TESTS" "" "SOURCES;USES" ${ARGN})
   if(name IN_LIST raftperf_merged_layers)
     add_library(raftperf_${name} ALIAS raftperf_layers)
     list(TRANSFORM raftperf_merged_layers PREPEND raftperf_ OUTPUT_VARIABLE itself)
@@ -98,30 +100,42 @@ function(raftperf_library name)
     target_link_libraries(raftperf_layers PUBLIC ${ARG_USES})
     return()
   endif()
-  if(ARG_COLD AND NOT RAFTPERF_SANITIZE)
-    add_library(raftperf_${name}_cold OBJECT ${ARG_COLD})
-    target_link_libraries(raftperf_${name}_cold PRIVATE raftperf_options ${ARG_USES})
-    raftperf_compile_with(raftperf_${name}_cold raftperf_headers)
-    raftperf_unity(raftperf_${name}_cold)
-    list(JOIN ARG_COLD | cold)
-    list(FILTER ARG_SOURCES EXCLUDE REGEX "(^|/)(${cold})$")
-    list(APPEND ARG_SOURCES $<TARGET_OBJECTS:raftperf_${name}_cold>)
-  endif()
   add_library(raftperf_${name} STATIC ${ARG_SOURCES})
   target_link_libraries(raftperf_${name} PUBLIC raftperf_options ${ARG_USES})
-  if(ARG_FAST AND NOT RAFTPERF_SANITIZE STREQUAL thread)
-    raftperf_compile_with(raftperf_${name} raftperf_fast_headers)
-  elseif(ARG_FOR_TESTS)
+  if(ARG_FOR_TESTS)
     target_link_libraries(raftperf_${name} PUBLIC GTest::gtest)
-    raftperf_compile_with(raftperf_${name} raftperf_test_headers)
+    raftperf_link_private_headers(raftperf_${name} PUBLIC ${ARG_USES})
     set_target_properties(raftperf_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+    raftperf_compile_as(raftperf_${name} FOR_TESTS)
+  elseif(ARG_FAST)
+    raftperf_compile_as(raftperf_${name} FAST)
   else()
-    raftperf_compile_with(raftperf_${name} raftperf_headers)
+    raftperf_compile_as(raftperf_${name} COLD)
+  endif()
+endfunction()
+
+# raftperf_compile_as(target FAST|COLD|FOR_TESTS): chooses the optimisation, and whether it has batches.
+function(raftperf_compile_as target kind)
+  if(kind STREQUAL FOR_TESTS)
+    raftperf_compile_with(${target} raftperf_test_headers)
+  elseif(kind STREQUAL FAST AND NOT RAFTPERF_SANITIZE STREQUAL thread)
+    raftperf_compile_with(${target} raftperf_fast_headers)
+  else()
+    raftperf_compile_with(${target} raftperf_headers)
   endif()
   # Batches affect inlining, and the cost of an operation must not depend on them.
-  if(RAFTPERF_SANITIZE OR NOT ARG_FAST)
-    raftperf_unity(raftperf_${name})
+  if(RAFTPERF_SANITIZE OR NOT kind STREQUAL FAST)
+    raftperf_unity(${target})
   endif()
+endfunction()
+
+# raftperf_link_private_headers(target scope library...): lets a test or a validation include the
+# private headers of those libraries that are in src/, and the files of tests/ and wire/ by their paths.
+function(raftperf_link_private_headers target scope)
+  list(FILTER ARGN INCLUDE REGEX "^raftperf_")
+  list(TRANSFORM ARGN REPLACE ".+" "$<TARGET_NAME_IF_EXISTS:\\0_private>")
+  target_link_libraries(${target} ${scope} ${ARGN})
+  target_include_directories(${target} ${scope} ${CMAKE_SOURCE_DIR})
 endfunction()
 
 # raftperf_merge_layers(name...): these libraries become aliases of one, so that a batch can span
@@ -175,6 +189,7 @@ function(raftperf_test name)
   endif()
   add_executable(${name}_test EXCLUDE_FROM_ALL ${ARG_SOURCES})
   target_link_libraries(${name}_test PRIVATE raftperf_options ${ARG_USES} GTest::gtest_main)
+  raftperf_link_private_headers(${name}_test PRIVATE ${ARG_USES})
   raftperf_unity(${name}_test)
   # Of an inline function, mold keeps the first copy. That should be the library's, which is optimised.
   list(FILTER ARG_USES INCLUDE REGEX "^raftperf_")
@@ -214,7 +229,8 @@ endfunction()
 set(RAFTPERF_FUZZ OFF CACHE BOOL "Build the fuzzers; needs clang (presets asan and fuzz)")
 add_custom_target(fuzzers)
 
-# raftperf_fuzz(name SOURCES ... USES ... CORPUS folder [SECONDS 60]): a libFuzzer program
+# raftperf_fuzz(name SOURCES ... USES library [COVERS target... | PARSERS source...] CORPUS folder [SECONDS 60]):
+# a libFuzzer program
 # fuzz_<name>, which defines LLVMFuzzerTestOneInput, and a test fuzz.<name> that runs it that
 # long. CORPUS is small, committed, and what it starts from; what it finds stays in the build
 # folder, an input that crashes it as fuzz/<name>/crash-*. Needs RAFTPERF_FUZZ.
@@ -222,15 +238,20 @@ function(raftperf_fuzz name)
   if(NOT RAFTPERF_FUZZ)
     return()
   endif()
-  cmake_parse_arguments(ARG "" "CORPUS;SECONDS" "SOURCES;USES" ${ARGN})
+  cmake_parse_arguments(ARG "" "CORPUS;SECONDS;USES" "SOURCES;COVERS;PARSERS" ${ARGN})
   raftperf_default(SECONDS 60)
   add_executable(fuzz_${name} ${ARG_SOURCES})
   target_link_libraries(fuzz_${name} PRIVATE raftperf_options ${ARG_USES} -fsanitize=fuzzer)
+  raftperf_link_private_headers(fuzz_${name} PRIVATE ${ARG_USES})
   # Coverage for the parsers only: elsewhere it would slow the tests that share this build.
-  foreach(target fuzz_${name} raftperf_base raftperf_net ${ARG_USES})
-    target_compile_options(${target} PRIVATE
-      -fsanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table)
+  set(coverage -fsanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table)
+  foreach(target fuzz_${name} raftperf_common raftperf_common_hot ${ARG_COVERS})
+    target_compile_options(${target} PRIVATE ${coverage})
   endforeach()
+  if(ARG_PARSERS)
+    get_target_property(directory ${ARG_USES} SOURCE_DIR)
+    set_source_files_properties(${ARG_PARSERS} DIRECTORY ${directory} PROPERTIES COMPILE_OPTIONS ${coverage})
+  endif()
   set(found ${CMAKE_BINARY_DIR}/fuzz/${name})
   file(MAKE_DIRECTORY ${found}/corpus)
   add_test(NAME fuzz.${name} WORKING_DIRECTORY ${found}

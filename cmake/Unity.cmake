@@ -2,7 +2,8 @@
 # so the presets compile sources in batches. tools/unity chooses them.
 option(RAFTPERF_UNITY "Compile sources in batches" OFF)
 
-# raftperf_unity(target): the target's sources may be batched.
+# raftperf_unity(target): the target's sources may be batched. Its property RAFTPERF_BATCH_SIZE
+# replaces the usual size.
 function(raftperf_unity target)
   set_property(GLOBAL APPEND PROPERTY raftperf_unity ${target})
 endfunction()
@@ -12,6 +13,11 @@ function(raftperf_assign_batches)
   foreach(entry IN LISTS targets)
     get_target_property(sources ${entry} SOURCES)
     get_target_property(directory ${entry} SOURCE_DIR)
+    get_target_property(size ${entry} RAFTPERF_BATCH_SIZE)
+    if(size)
+      string(APPEND entry "=${size}")
+    endif()
+    list(FILTER sources INCLUDE REGEX "\\.cc$")
     foreach(source IN LISTS sources)
       cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY ${directory} NORMALIZE)
       get_source_file_property(alone ${source} DIRECTORY ${directory} SKIP_UNITY_BUILD_INCLUSION)

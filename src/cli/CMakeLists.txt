@@ -1,7 +1,7 @@
 raftperf_sources(sources tests)
 raftperf_library(cli
   SOURCES ${sources}
-  USES raftperf_experiment raftperf_machine raftperf_arguments PkgConfig::HTTPLIB)
+  USES raftperf_experiment raftperf_machine raftperf_common PkgConfig::HTTPLIB)
 
 add_executable(raftperf main.cc)
 target_link_libraries(raftperf PRIVATE raftperf_cli)

@@ -20,7 +20,7 @@
 #include "cli/options.h"
 #include "cli/variables.h"
 #include "cluster/host_main.h"
-#include "engine/distributed/clients.h"
+#include "distributed/clients.h"
 #include "machine/survey_request.h"
 #include "net/socket.h"
 

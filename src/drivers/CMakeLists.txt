@@ -11,7 +11,7 @@ endfunction()
 
 raftperf_library(drivers
   SOURCES addresses.cc driver.cc protocol.cc status_probe.cc status_source.cc
-  USES raftperf_load raftperf_net ${CMAKE_DL_LIBS})
+  USES raftperf_load raftperf_common ${CMAKE_DL_LIBS})
 
 # raftperf_protocol(sources... [USES ...]): a protocol's registry entry and control traffic. They are
 # part of the tool even where the driver is a plug-in.

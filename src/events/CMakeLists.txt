@@ -1,1 +1,1 @@
-raftperf_layer(events USES raftperf_base)
+raftperf_layer(events USES raftperf_common)

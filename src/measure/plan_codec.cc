@@ -8,7 +8,7 @@
 
 #include "base/exit_status.h"
 #include "base/json_text.h"
-#include "engine/distributed/run_plan_fields.h"
+#include "distributed/run_plan_fields.h"
 #include "plan/plan_placement.h"
 
 namespace cereal {

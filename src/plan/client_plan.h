@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "cluster/cluster.h"
+#include "distributed/clients.h"
 #include "drivers/status_source.h"
-#include "engine/distributed/clients.h"
 #include "engine/run.h"
 #include "fault/fault_plan.h"
 #include "kubernetes/plan/objects_plan.h"

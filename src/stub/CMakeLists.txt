@@ -1,6 +1,6 @@
 raftperf_library(stub FAST
   SOURCES logs.cc node.cc options.cc server.cc
-  USES raftperf_arguments raftperf_base raftperf_net raftperf_wire fmt::fmt
+  USES raftperf_common raftperf_wire fmt::fmt
        nlohmann_json::nlohmann_json)
 
 add_executable(raftperf-stub main.cc)
@@ -10,7 +10,7 @@ raftperf_compile_with(raftperf-stub raftperf_fast_headers)
 # The program as a child process: for the selftest, and for tests.
 raftperf_library(stub_process
   SOURCES stub_process.cc
-  USES raftperf_base raftperf_net nlohmann_json::nlohmann_json)
+  USES raftperf_common nlohmann_json::nlohmann_json)
 target_compile_definitions(raftperf_stub_process PRIVATE
   RAFTPERF_STUB_PROGRAM="$<TARGET_FILE:raftperf-stub>")
 add_dependencies(raftperf_stub_process raftperf-stub)

@@ -59,5 +59,5 @@ target_link_libraries(raftperf_braft_messages PUBLIC protobuf::libprotobuf)
 add_executable(raftperf-braft-server
   server/main.cc server/options.cc server/replica.cc server/services.cc)
 target_link_libraries(raftperf-braft-server PRIVATE
-  raftperf_server_command_line raftperf_net raftperf_wire raftperf_braft_messages braft::braft)
+  raftperf_server_command_line raftperf_common raftperf_wire raftperf_braft_messages braft::braft)
 raftperf_system(braft TARGETS raftperf-braft-server)

@@ -15,7 +15,7 @@ raftperf_library(libraft FAST
     server/clients.cc server/data_directory.cc server/events.cc server/guarded_io.cc
     server/membership.cc server/options.cc server/proposals.cc server/raft_node.cc
     server/state_machine.cc server/sync_counter.cc
-  USES raftperf_server_command_line raftperf_net raftperf_wire PkgConfig::libraft
+  USES raftperf_server_command_line raftperf_common raftperf_wire PkgConfig::libraft
     nlohmann_json::nlohmann_json)
 
 add_executable(raftperf-libraft-server server/main.cc)

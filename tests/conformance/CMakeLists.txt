@@ -2,4 +2,4 @@
 # harness.
 raftperf_library(conformance FOR_TESTS
   SOURCES conformance.cc kernel_timestamps.cc links.cc operations.cc probe.cc scripted_server.cc stream.cc
-  USES raftperf_load raftperf_net Threads::Threads)
+  USES raftperf_load raftperf_common Threads::Threads)

@@ -1,3 +1,3 @@
-raftperf_test(tidy SOURCES tidy_test.cc USES raftperf_base)
+raftperf_test(tidy SOURCES tidy_test.cc USES raftperf_common)
 target_compile_definitions(tidy_test PRIVATE RAFTPERF_ROOT="${CMAKE_SOURCE_DIR}")
 raftperf_tool_test(tidy.layers COMMAND node --test layers_test.mjs)

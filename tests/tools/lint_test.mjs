@@ -92,7 +92,7 @@ test("a file outside the build gets the flags of the end-to-end tests", () => {
   const box = repository(["tests/fleet/plan_test.cc"]);
   const entry = (file, flag) => ({ directory: box.path, file: `${box.path}/${file}`, command: `c++ ${flag} -c ${file}` });
   box.write("build/compile_commands.json",
-    JSON.stringify([entry("src/base/plan_test.cc", "-Ifew"), entry("tests/e2e/run_test.cc", "-Iall")]));
+    JSON.stringify([entry("src/common/base/plan_test.cc", "-Ifew"), entry("tests/e2e/run_test.cc", "-Iall")]));
   box.mock("clang-tidy-22", "cat build/lint/compile_commands.json; exit 1");
   assert.match(box.run(LINT).output, /c\+\+ -Iall [^}]*tests\/fleet\/plan_test\.cc/);
 });

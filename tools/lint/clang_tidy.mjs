@@ -65,7 +65,7 @@ export function cpp(files, build) {
   const sources = files.filter((file) => file.endsWith(".cc"));
   const text = files.map(read).join("");
   // A header is checked through the files that include it, or else like a source.
-  const alone = headers.filter((file) => !text.includes(`#include "${file.replace(/^src\//, "")}"`));
+  const alone = headers.filter((file) => !text.includes(`#include "${file.replace(/^src\/\w+\/(include\/)?/, "")}"`));
   /** @type {(file: string) => Check} */
   const check = (file) => ({
     name: `clang-tidy ${file}`,

@@ -9,6 +9,8 @@ import fs from "node:fs";
 // and change more often, so their batches are smaller.
 const BATCH_SIZE = 64;
 const TEST_BATCH_SIZE = 32;
+const LIBRARIES = fs.existsSync("src") ? fs.readdirSync("src") : [];
+const INCLUDE_ROOTS = ["", "src/", ...LIBRARIES.flatMap((name) => [`src/${name}/`, `src/${name}/include/`])];
 const LITERAL_OR_COMMENT = /R"(\w*)\([^]*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\.\w*|[^'\\\n])'|\/\/.*|\/\*[^]*?\*\//g;
 const ANONYMOUS_NAMESPACE = /^namespace \{$[^]*?^\} {2}\/\/ namespace$/gm;
 const NAMED_NAMESPACE = /^namespace ([\w:]+) \{$[^]*?^\} {2}\/\/ namespace \1$/gm;
@@ -63,7 +65,7 @@ function scan(file) {
       imports: code.match(/^(using [\w:]+|namespace \w+ = .*);/gm) ?? [],
       aliases: new Map([...code.matchAll(/^using (\w+) = (\w+::.*);/gm)].map(([, name, type]) => [name, type])),
       namespaces: captures(code, /^namespace ([\w:]+) \{/gm),
-      includes: captures(text, /^#include "(.*)"/gm).flatMap((name) => [`src/${name}`, name]).filter(fs.existsSync),
+      includes: captures(text, /^#include "(.*)"/gm).flatMap((name) => INCLUDE_ROOTS.map((root) => root + name)).filter(fs.existsSync),
       hasGlobalCode: /^\w/m.test(text.replace(NAMED_NAMESPACE, "")),
       opensNamespaces: /using namespace (?!\S*literals;)/.test(code),
       mustBeLast: AFFECTS_LATER_FILES.test(code) || internal.flatMap(declarations).includes("operator"),
@@ -113,10 +115,11 @@ function conflict(earlier, later) {
 /**
  * Includes are resolved from the current directory, the repository's root.
  * @param {string[]} files
+ * @param {number} [limit] The most files in a batch, in place of the usual number.
  * @returns {string[][]} Each batch must be compiled in its order.
  */
-export function batches(files) {
-  const size = files.some((file) => file.endsWith("_test.cc")) ? TEST_BATCH_SIZE : BATCH_SIZE;
+export function batches(files, limit) {
+  const size = limit ?? (files.some((file) => file.endsWith("_test.cc")) ? TEST_BATCH_SIZE : BATCH_SIZE);
   /** @type {string[][]} */
   const result = Array.from({ length: Math.ceil(files.length / size) }, () => []);
   const share = files.length / result.length;

@@ -12,7 +12,7 @@ cmake_path(GET bin PARENT_PATH java_home)
 
 raftperf_library(driver_aeron FAST
   SOURCES aeron_driver.cc java_client.cc
-  USES raftperf_load raftperf_net fmt::fmt ${CMAKE_DL_LIBS})
+  USES raftperf_load raftperf_common fmt::fmt ${CMAKE_DL_LIBS})
 target_include_directories(raftperf_driver_aeron SYSTEM PUBLIC 
   ${java_home}/include ${java_home}/include/linux)
 

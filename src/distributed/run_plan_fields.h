@@ -3,7 +3,7 @@
 // The serialised form of a RunPlan, for MPI clients and for the client of a fleet.
 #pragma once
 
-#include "engine/distributed/packing.h"
+#include "distributed/packing.h"
 #include "engine/run.h"
 
 // In this namespace, argument-dependent lookup finds them through the archive.

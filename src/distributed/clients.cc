@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/distributed/clients.h"
+#include "distributed/clients.h"
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -12,10 +12,10 @@
 
 #include "base/fork.h"
 #include "base/units.h"
+#include "distributed/client_messages.h"
+#include "distributed/mpirun.h"
+#include "distributed/ranks.h"
 #include "engine/clock.h"
-#include "engine/distributed/client_messages.h"
-#include "engine/distributed/mpirun.h"
-#include "engine/distributed/ranks.h"
 #include "host/process.h"
 
 namespace raftperf::run {

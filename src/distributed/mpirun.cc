@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/distributed/mpirun.h"
+#include "distributed/mpirun.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,7 +11,7 @@
 #include <sstream>
 
 #include "base/prefixed.h"
-#include "engine/distributed/listen_address.h"
+#include "distributed/listen_address.h"
 #include "host/directories.h"
 #include "host/process.h"
 #include "host/shell_text.h"

@@ -11,7 +11,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "engine/distributed/listen_address.h"
+#include "distributed/listen_address.h"
 
 namespace {
 

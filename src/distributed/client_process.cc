@@ -17,10 +17,10 @@
 #include "base/files.h"
 #include "base/machine_cpu.h"
 #include "check/validity.h"
+#include "distributed/client_messages.h"
+#include "distributed/listen_address.h"
+#include "distributed/ranks.h"
 #include "engine/clock.h"
-#include "engine/distributed/client_messages.h"
-#include "engine/distributed/listen_address.h"
-#include "engine/distributed/ranks.h"
 
 namespace raftperf::run {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/files.h"
-#include "engine/distributed/clients.h"
+#include "distributed/clients.h"
 
 namespace raftperf::run {
 

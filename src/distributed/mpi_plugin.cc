@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "engine/distributed/ranks.h"
+#include "distributed/ranks.h"
 
 namespace raftperf::run {
 namespace {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/files.h"
-#include "engine/distributed/clients.h"
-#include "engine/distributed/run_plan_fields.h"
+#include "distributed/clients.h"
+#include "distributed/run_plan_fields.h"
 #include "metrics/histogram.h"
 
 namespace raftperf::run {
