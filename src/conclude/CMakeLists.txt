@@ -1,1 +1,1 @@
-raftperf_layer(conclude USES raftperf_record)
+raftperf_layer(conclude USES raftperf_results)

@@ -1,1 +1,1 @@
-raftperf_layer(observe USES raftperf_cluster raftperf_record)
+raftperf_layer(observe USES raftperf_cluster raftperf_results)

@@ -1,1 +1,1 @@
-raftperf_layer(workload FAST USES raftperf_metrics)
+raftperf_layer(workload FAST USES raftperf_results)

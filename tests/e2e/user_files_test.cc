@@ -19,7 +19,7 @@ testing::AssertionResult shows(const std::string& text, const std::string& part)
 }
 
 std::string sample(const std::string& name) {
-  return fs::absolute("src/record/csv_corpus/" + name + ".csv");
+  return fs::absolute("src/results/record/csv_corpus/" + name + ".csv");
 }
 
 class UserFiles : public ToolTest {

@@ -144,7 +144,7 @@ export const WITHOUT_VERDICT = {
 
 /** The checks that need more than an HTTP store, and the tests that plant defects for them. */
 export const CHECKED_ELSEWHERE = {
-  totals: "src/record/safety_test.cc",
+  totals: "src/results/record/safety_test.cc",
   chains: "tests/e2e/every_write_test.cc",
   replicas: "src/check/verification_test.cc",
   objects: "src/kubernetes/load/objects_test.cc",

@@ -137,7 +137,7 @@ if (MATRIX === "sample" && !ONLY) {
     });
 
     it("has every check", () => {
-      const [, list] = /kCheckNames =[^{]*\{([^}]*)/.exec(fs.readFileSync(repositoryFile("src/record/safety.h"), "utf8"));
+      const [, list] = /kCheckNames =[^{]*\{([^}]*)/.exec(fs.readFileSync(repositoryFile("src/results/include/record/safety.h"), "utf8"));
       assert.deepEqual(JSON.parse(`[${list}]`).filter((name) => !checksSeen.has(name) && !CHECKED_ELSEWHERE[name]), []);
       assert.deepEqual(Object.values(CHECKED_ELSEWHERE).filter((file) => !fs.existsSync(repositoryFile(file))), []);
     });

@@ -1,1 +1,0 @@
-raftperf_layer(events USES raftperf_common)

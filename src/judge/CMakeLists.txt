@@ -1,1 +1,0 @@
-raftperf_layer(judge USES raftperf_events raftperf_record)

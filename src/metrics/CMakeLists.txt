@@ -1,1 +1,0 @@
-raftperf_layer(metrics FAST USES raftperf_findings hdr_histogram::raftperf)
