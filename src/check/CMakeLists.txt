@@ -1,3 +1,3 @@
 raftperf_layer(check USES raftperf_diagnose raftperf_fault
-  TEST_USES raftperf_engine PkgConfig::HTTPLIB)
+  TEST_USES raftperf_loadgen PkgConfig::HTTPLIB)
 add_subdirectory(porcupine)

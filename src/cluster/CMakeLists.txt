@@ -1,1 +1,1 @@
-raftperf_layer(cluster USES raftperf_config raftperf_host raftperf_drivers TEST_USES raftperf_cluster_fixture)
+raftperf_layer(cluster USES raftperf_config raftperf_host raftperf_loadgen TEST_USES raftperf_cluster_fixture)

@@ -1,1 +1,1 @@
-raftperf_layer(diagnose USES raftperf_observe TEST_USES raftperf_engine)
+raftperf_layer(diagnose USES raftperf_observe TEST_USES raftperf_loadgen)

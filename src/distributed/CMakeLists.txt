@@ -1,4 +1,4 @@
-raftperf_layer(distributed USES cereal::cereal raftperf_engine raftperf_check)
+raftperf_layer(distributed USES cereal::cereal raftperf_loadgen raftperf_check)
 
 # For --client-hosts.
 pkg_check_modules(MPI IMPORTED_TARGET ompi-c)

@@ -40,8 +40,8 @@ function(aeron_test name)
 endfunction()
 
 aeron_test(driver
-  SOURCES ${CMAKE_SOURCE_DIR}/src/drivers/aeron/aeron_driver_test.cc
-  USES raftperf_driver_aeron raftperf_conformance raftperf_stub_process)
+  SOURCES ${CMAKE_SOURCE_DIR}/src/loadgen/drivers/aeron/aeron_driver_test.cc
+  USES raftperf_driver_aeron raftperf_conformance raftperf_loadgen)
 target_compile_definitions(aeron_driver_test PRIVATE RAFTPERF_BUILD="${CMAKE_BINARY_DIR}")
 
 aeron_test(cluster SOURCES cluster_test.cc USES raftperf_e2e_fixture)

@@ -147,7 +147,7 @@ export const CHECKED_ELSEWHERE = {
   totals: "src/results/record/safety_test.cc",
   chains: "tests/e2e/every_write_test.cc",
   replicas: "src/check/verification_test.cc",
-  objects: "src/kubernetes/load/objects_test.cc",
-  watches: "src/kubernetes/load/watch_check_test.cc",
+  objects: "src/loadgen/kubernetes/load/objects_test.cc",
+  watches: "src/loadgen/kubernetes/load/watch_check_test.cc",
   state: "tests/e2e/external_etcd_test.cc",
 };

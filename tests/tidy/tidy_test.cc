@@ -70,38 +70,38 @@ struct Ban {
 };
 
 constexpr std::array kBans{
-    Ban{"system_clock", "src/load/", "time comes in as an argument, and is monotonic", true},
-    Ban{"system_clock", "src/workload/", "time comes in as an argument, and is monotonic", true},
-    Ban{"steady_clock::now", "src/load/", "time comes in as an argument", true},
-    Ban{"steady_clock::now", "src/workload/", "time comes in as an argument", true},
-    Ban{"steady_clock::now", "src/drivers/", "the sink stamps arrivals", false},
-    Ban{"sleep_for", "src/load/", "the core never waits", true},
-    Ban{"sleep_for", "src/workload/", "the core never waits", true},
-    Ban{"sleep_for", "src/drivers/", "a driver never waits: the rig paces", false},
-    Ban{"system_clock", "src/drivers/", "the sink stamps arrivals", true},
+    Ban{"system_clock", "src/loadgen/load/", "time comes in as an argument, and is monotonic", true},
+    Ban{"system_clock", "src/loadgen/workload/", "time comes in as an argument, and is monotonic", true},
+    Ban{"steady_clock::now", "src/loadgen/load/", "time comes in as an argument", true},
+    Ban{"steady_clock::now", "src/loadgen/workload/", "time comes in as an argument", true},
+    Ban{"steady_clock::now", "src/loadgen/drivers/", "the sink stamps arrivals", false},
+    Ban{"sleep_for", "src/loadgen/load/", "the core never waits", true},
+    Ban{"sleep_for", "src/loadgen/workload/", "the core never waits", true},
+    Ban{"sleep_for", "src/loadgen/drivers/", "a driver never waits: the rig paces", false},
+    Ban{"system_clock", "src/loadgen/drivers/", "the sink stamps arrivals", true},
     Ban{"std::cout", "src/", "fmt::print, in src/cli", true},
     Ban{"std::cerr", "src/", "fmt::print(stderr, ...)", true},
     Ban{"std::endl", "", "a newline; flush where it is meant", true},
     Ban{" rand()", "", "a seeded generator", true},
-    Ban{"std::random_device", "src/load/", "a seed that is in the record", true},
-    Ban{"std::random_device", "src/workload/", "a seed that is in the record", true},
+    Ban{"std::random_device", "src/loadgen/load/", "a seed that is in the record", true},
+    Ban{"std::random_device", "src/loadgen/workload/", "a seed that is in the record", true},
     Ban{"pkill", "", "stop by identity: pid, start time, run token", true},
     Ban{"killall", "", "stop by identity: pid, start time, run token", true},
     Ban{"::system(", "", "an argument vector, no shell", true},
     Ban{"popen(", "", "an argument vector, no shell", true},
     Ban{"#include <CLI/", "src/cli/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
-    Ban{"#include <CLI/", "src/stub/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
+    Ban{"#include <CLI/", "src/loadgen/stub/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
     Ban{"#include <CLI/", "systems/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
-    Ban{"#include <iostream>", "src/load/", "no I/O in the core", true},
-    Ban{"#include <iostream>", "src/workload/", "no I/O in the core", true},
+    Ban{"#include <iostream>", "src/loadgen/load/", "no I/O in the core", true},
+    Ban{"#include <iostream>", "src/loadgen/workload/", "no I/O in the core", true},
     Ban{"#include \"load/", "src/cluster/", "cluster never touches a latency", true},
 };
 
 /// Status probes and their blocking clients send no load, and need the clock for their deadlines.
 bool is_probe_deadline(const SourceFile& file, const Ban& ban) {
-  return ban.text == "steady_clock::now" && ban.where == "src/drivers/" &&
-         (file.name.ends_with("_probe.cc") || file.name == "src/drivers/grpc/grpc_client.cc" ||
-          file.name == "src/drivers/tcp/blocking_stream.cc");
+  return ban.text == "steady_clock::now" && ban.where == "src/loadgen/drivers/" &&
+         (file.name.ends_with("_probe.cc") || file.name == "src/loadgen/drivers/grpc/grpc_client.cc" ||
+          file.name == "src/loadgen/drivers/tcp/blocking_stream.cc");
 }
 
 TEST(Tidy, NoBannedWords) {

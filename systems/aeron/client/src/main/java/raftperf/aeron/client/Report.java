@@ -7,7 +7,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * What one poll tells the plug-in, in memory that the plug-in owns: a head, then one answer after
- * the other. src/drivers/aeron/exchange.h has the same layout.
+ * the other. src/loadgen/drivers/aeron/exchange.h has the same layout.
  */
 final class Report {
   private static final int STATE = 0;

@@ -1,1 +1,0 @@
-raftperf_layer(load FAST USES raftperf_workload)

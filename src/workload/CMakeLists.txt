@@ -1,1 +1,0 @@
-raftperf_layer(workload FAST USES raftperf_results)
