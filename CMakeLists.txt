@@ -31,7 +31,7 @@ include(Httplib)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 
 target_link_libraries(raftperf_options INTERFACE fmt::fmt nlohmann_json::nlohmann_json)
-target_compile_definitions(raftperf_options INTERFACE RAFTPERF_VERSION="${PROJECT_VERSION}" TOML_HEADER_ONLY=0)
+target_compile_definitions(raftperf_options INTERFACE RAFTPERF_VERSION="${PROJECT_VERSION}")
 raftperf_headers(raftperf_headers "${raftperf_light}" <nlohmann/json.hpp>)
 raftperf_share_templates(raftperf_headers)
 raftperf_headers(raftperf_fast_headers "${raftperf_fast}")
@@ -55,10 +55,9 @@ set(layers base net findings metrics events record judge workload load drivers s
 set(RAFTPERF_SOURCE "" CACHE PATH "A local checkout of a Raft library to build its server against")
 set(RAFTPERF_SOURCE_SYSTEMS "" CACHE STRING "The systems that are built against RAFTPERF_SOURCE")
 raftperf_subdirectories(wire EXCEPT cpp)  # the kits in other languages
-foreach(library common results loadgen host config cluster observe fault diagnose check distributed plan measure conclude analysis report machine experiment cli)
+foreach(library common results loadgen nodes observe fault diagnose check distributed plan measure conclude analysis report machine experiment cli)
   add_subdirectory(src/${library})
 endforeach()
-include(AptInstall)
 add_subdirectory(wire/cpp)
 string(JOIN , layers ${layers})
 add_custom_target(check-layers VERBATIM COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR}

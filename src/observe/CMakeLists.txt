@@ -1,1 +1,1 @@
-raftperf_layer(observe USES raftperf_cluster raftperf_results)
+raftperf_layer(observe USES raftperf_nodes raftperf_results)

@@ -21,7 +21,7 @@ raftperf_library(libraft FAST
 add_executable(raftperf-libraft-server server/main.cc)
 target_link_libraries(raftperf-libraft-server PRIVATE raftperf_libraft)
 raftperf_compile_with(raftperf-libraft-server raftperf_fast_headers)
-# The version that records report (src/config/built_version.h).
+# The version that records report (src/nodes/include/config/built_version.h).
 set(version ${libraft_raft_VERSION})
 if(version VERSION_GREATER_EQUAL 0.19)
   string(APPEND version " (cowsql fork)")

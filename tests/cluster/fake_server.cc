@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A node for the tests of src/cluster: speaks the wire protocol, commits nothing, and
+// A node for the tests of src/nodes/cluster: speaks the wire protocol, commits nothing, and
 // misbehaves on request. Nodes agree on a leader by a file beside their data.
 #include <fmt/format.h>
 #include <poll.h>

@@ -94,7 +94,7 @@ constexpr std::array kBans{
     Ban{"#include <CLI/", "systems/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
     Ban{"#include <iostream>", "src/loadgen/load/", "no I/O in the core", true},
     Ban{"#include <iostream>", "src/loadgen/workload/", "no I/O in the core", true},
-    Ban{"#include \"load/", "src/cluster/", "cluster never touches a latency", true},
+    Ban{"#include \"load/", "src/nodes/cluster/", "cluster never touches a latency", true},
 };
 
 /// Status probes and their blocking clients send no load, and need the clock for their deadlines.

@@ -8,7 +8,7 @@ import org.agrona.IoUtil;
 
 /**
  * Where a media driver keeps its buffers in memory. The name and the owner's note inside are those
- * by which raftperf removes what a killed process left in /dev/shm (src/host/directories.h).
+ * by which raftperf removes what a killed process left in /dev/shm (src/nodes/include/host/directories.h).
  */
 public final class MediaDirectory implements AutoCloseable {
   private static final Path MEMORY = Path.of("/dev/shm");
@@ -28,7 +28,7 @@ public final class MediaDirectory implements AutoCloseable {
     return new MediaDirectory(directory);
   }
 
-  /** As `this_owner` in src/host/proc.cc: boot, container, pid and start time. */
+  /** As `this_owner` in src/nodes/host/proc.cc: boot, container, pid and start time. */
   private static String thisOwner() throws IOException {
     return String.format(
         "%s/%s %d %s",

@@ -1,1 +1,0 @@
-raftperf_layer(cluster USES raftperf_config raftperf_host raftperf_loadgen TEST_USES raftperf_cluster_fixture)
