@@ -4,7 +4,7 @@ add_executable(raftperf-microbench EXCLUDE_FROM_ALL
   cost.cc instructions.cc main.cc minimal_client.cc null_path_bench.cc peer_tools.cc peers.cc
   wire_bench.cc)
 target_link_libraries(raftperf-microbench PRIVATE
-  raftperf_nodes raftperf_distributed raftperf_loadgen benchmark::benchmark)
+  raftperf_nodes raftperf_run raftperf_loadgen benchmark::benchmark)
 target_compile_definitions(raftperf-microbench PRIVATE
   RAFTPERF_SOURCE_DIR="${CMAKE_SOURCE_DIR}" RAFTPERF_BUILD_DIR="${CMAKE_BINARY_DIR}")
 

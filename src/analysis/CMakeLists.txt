@@ -1,1 +1,1 @@
-raftperf_layer(analysis USES raftperf_conclude TEST_USES raftperf_check)
+raftperf_layer(analysis USES raftperf_conclude TEST_USES raftperf_run)

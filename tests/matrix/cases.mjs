@@ -146,7 +146,7 @@ export const WITHOUT_VERDICT = {
 export const CHECKED_ELSEWHERE = {
   totals: "src/results/record/safety_test.cc",
   chains: "tests/e2e/every_write_test.cc",
-  replicas: "src/check/verification_test.cc",
+  replicas: "src/run/check/verification_test.cc",
   objects: "src/loadgen/kubernetes/load/objects_test.cc",
   watches: "src/loadgen/kubernetes/load/watch_check_test.cc",
   state: "tests/e2e/external_etcd_test.cc",

@@ -6,7 +6,7 @@
 
 /** Other load on the machine can change the outcome of these tests, so they run one at a time. */
 const CLOCK_DEPENDENT = [
-  // A real stall must stand out from those of the machine. src/diagnose tests the rules on fixed samples.
+  // A real stall must stand out from those of the machine. src/run/diagnose tests the rules on fixed samples.
   /^e2e\.(StallCause|StallPeriod|MachinePause|EtcdStall|ZookeeperStall)\./,
   /^e2e\.HowTo\.FindsTheCauseOfSpikes/,
   // A verdict rests on measured rates.

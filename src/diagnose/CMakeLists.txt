@@ -1,1 +1,0 @@
-raftperf_layer(diagnose USES raftperf_observe TEST_USES raftperf_loadgen)

@@ -1,1 +1,0 @@
-raftperf_layer(observe USES raftperf_nodes raftperf_results)

@@ -1,2 +1,0 @@
-raftperf_layer(plan USES raftperf_distributed raftperf_check raftperf_common raftperf_fault
-  raftperf_observe)
