@@ -55,7 +55,7 @@ set(layers base net findings metrics events record judge workload load drivers s
 set(RAFTPERF_SOURCE "" CACHE PATH "A local checkout of a Raft library to build its server against")
 set(RAFTPERF_SOURCE_SYSTEMS "" CACHE STRING "The systems that are built against RAFTPERF_SOURCE")
 raftperf_subdirectories(wire EXCEPT cpp)  # the kits in other languages
-foreach(library common results loadgen nodes run conclude analysis report machine experiment cli)
+foreach(library common results loadgen nodes run reports machine experiment cli)
   add_subdirectory(src/${library})
 endforeach()
 add_subdirectory(wire/cpp)

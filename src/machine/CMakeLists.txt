@@ -1,1 +1,1 @@
-raftperf_layer(machine USES raftperf_report)
+raftperf_layer(machine USES raftperf_reports)

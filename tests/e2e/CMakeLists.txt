@@ -3,7 +3,7 @@
 file(GLOB support CONFIGURE_DEPENDS *.cc)
 list(FILTER support EXCLUDE REGEX "_test.cc$")
 raftperf_library(e2e_fixture FOR_TESTS SOURCES ${support}
-  USES raftperf_analysis raftperf_nodes raftperf_run raftperf_common raftperf_loadgen)
+  USES raftperf_reports raftperf_nodes raftperf_run raftperf_common raftperf_loadgen)
 target_compile_definitions(raftperf_e2e_fixture PUBLIC RAFTPERF_PROGRAM="$<TARGET_FILE:raftperf>"
   RAFTPERF_HAS_LIBRAFT=$<TARGET_EXISTS:raftperf-libraft-server>)
 

@@ -5,6 +5,6 @@ import globals from "globals";
 export default [
   js.configs.recommended,
   { files: ["**/*.mjs"], languageOptions: { globals: globals.node } },
-  { files: ["src/report/page/**", "tests/browser/**"], languageOptions: { globals: globals.browser } },
-  { files: ["src/report/page/*.js"], languageOptions: { sourceType: "script" } }, // joined in one <script>
+  { files: ["src/reports/report/page/**", "tests/browser/**"], languageOptions: { globals: globals.browser } },
+  { files: ["src/reports/report/page/*.js"], languageOptions: { sourceType: "script" } }, // joined in one <script>
 ];

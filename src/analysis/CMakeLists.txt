@@ -1,1 +1,0 @@
-raftperf_layer(analysis USES raftperf_conclude TEST_USES raftperf_run)

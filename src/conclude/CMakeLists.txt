@@ -1,1 +1,0 @@
-raftperf_layer(conclude USES raftperf_results)
