@@ -55,14 +55,13 @@ set(layers base net findings metrics events record judge workload load drivers s
 set(RAFTPERF_SOURCE "" CACHE PATH "A local checkout of a Raft library to build its server against")
 set(RAFTPERF_SOURCE_SYSTEMS "" CACHE STRING "The systems that are built against RAFTPERF_SOURCE")
 raftperf_subdirectories(wire EXCEPT cpp)  # the kits in other languages
-foreach(library common results loadgen nodes run reports machine experiment cli)
+foreach(library common results loadgen nodes run reports commands)
   add_subdirectory(src/${library})
 endforeach()
 add_subdirectory(wire/cpp)
 string(JOIN , layers ${layers})
 add_custom_target(check-layers VERBATIM COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR}
   -DLAYERS=${layers} -P ${CMAKE_SOURCE_DIR}/cmake/CheckLayers.cmake)
-add_dependencies(raftperf check-layers)
 
 add_subdirectory(systems)
 add_subdirectory(examples)

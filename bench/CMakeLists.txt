@@ -9,6 +9,6 @@ target_compile_definitions(raftperf-microbench PRIVATE
   RAFTPERF_SOURCE_DIR="${CMAKE_SOURCE_DIR}" RAFTPERF_BUILD_DIR="${CMAKE_BINARY_DIR}")
 
 add_executable(raftperf-slice-lengths EXCLUDE_FROM_ALL slice_lengths.cc)
-target_link_libraries(raftperf-slice-lengths PRIVATE raftperf_experiment)
+target_link_libraries(raftperf-slice-lengths PRIVATE raftperf_commands)
 target_compile_definitions(raftperf-slice-lengths PRIVATE
   RAFTPERF_SOURCE_DIR="${CMAKE_SOURCE_DIR}" RAFTPERF_BUILD_DIR="${CMAKE_BINARY_DIR}")

@@ -1,5 +1,5 @@
 # `make package`: a Debian package of the tool and of every server that is built here. All of it is
-# in one folder, since the tool looks for its files beside itself (src/cli/command.cc); /usr/bin has
+# in one folder, since the tool looks for its files beside itself (src/commands/cli/command.cc); /usr/bin has
 # a link. CMake runs this file twice: as part of the build's description, and as CPack's
 # configuration, when the servers have been built.
 if(CPACK_GENERATOR)

@@ -25,8 +25,6 @@ endif()
 target_compile_options(raftperf_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 # A library brings more shared libraries than the stub or a plug-in needs.
 target_link_options(raftperf_options INTERFACE LINKER:--as-needed)
-target_include_directories(raftperf_options INTERFACE
-  ${CMAKE_SOURCE_DIR}/src ${CMAKE_SOURCE_DIR})
 if(RAFTPERF_SANITIZE)
   # CI's plain build has every warning as an error; what a sanitizer inserts makes gcc warn of
   # things that are not there.
@@ -78,28 +76,10 @@ macro(raftperf_default name)
   endif()
 endmacro()
 
-# raftperf_sources(sources tests): the library sources and the tests of the current directory, and
-# those of its part of src/kubernetes.
-macro(raftperf_sources sources tests)
-  file(RELATIVE_PATH raftperf_part ${CMAKE_SOURCE_DIR}/src ${CMAKE_CURRENT_SOURCE_DIR})
-  set(raftperf_part ${CMAKE_SOURCE_DIR}/src/kubernetes/${raftperf_part})
-  file(GLOB ${sources} CONFIGURE_DEPENDS *.cc ${raftperf_part}/*.cc)
-  file(GLOB ${tests} CONFIGURE_DEPENDS *_test.cc ${raftperf_part}/*_test.cc)
-  list(FILTER ${sources} EXCLUDE REGEX "(_test|_fuzz|_plugin|/main)\\.cc$")
-endmacro()
-
 # raftperf_library(name SOURCES ... USES ... [FAST | FOR_TESTS]): a static library raftperf_<name>.
 # FAST: it is on the path of an operation.
 function(raftperf_library name)
   cmake_parse_arguments(ARG "FAST;FOR_TESTS" "" "SOURCES;USES" ${ARGN})
-  if(name IN_LIST raftperf_merged_layers)
-    add_library(raftperf_${name} ALIAS raftperf_layers)
-    list(TRANSFORM raftperf_merged_layers PREPEND raftperf_ OUTPUT_VARIABLE itself)
-    list(REMOVE_ITEM ARG_USES ${itself})
-    target_sources(raftperf_layers PRIVATE ${ARG_SOURCES})
-    target_link_libraries(raftperf_layers PUBLIC ${ARG_USES})
-    return()
-  endif()
   add_library(raftperf_${name} STATIC ${ARG_SOURCES})
   target_link_libraries(raftperf_${name} PUBLIC raftperf_options ${ARG_USES})
   if(ARG_FOR_TESTS)
@@ -138,22 +118,6 @@ function(raftperf_link_private_headers target scope)
   target_include_directories(${target} ${scope} ${CMAKE_SOURCE_DIR})
 endfunction()
 
-# raftperf_merge_layers(name...): these libraries become aliases of one, so that a batch can span
-# them and compile their common templates once. Their tests likewise form one program, layers_test.
-# Other builds keep the layers apart, and so check USES.
-macro(raftperf_merge_layers)
-  if(RAFTPERF_UNITY AND NOT RAFTPERF_SANITIZE)
-    raftperf_library(layers)
-    raftperf_test(layers USES raftperf_layers)
-    # gcc needs over 2 GB for each of these batches, which many cores would otherwise compile at once.
-    cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
-    math(EXPR batches_at_once "1 + ${memory_mib} / 4096")
-    set_property(GLOBAL APPEND PROPERTY JOB_POOLS large_batches=${batches_at_once})
-    set_target_properties(raftperf_layers PROPERTIES JOB_POOL_COMPILE large_batches)
-    set(raftperf_merged_layers ${ARGN})
-  endif()
-endmacro()
-
 # Test programs are no part of `all`: who wants to measure need not wait for them. Every unit
 # and scenario test; those of them with threads; the end-to-end tests; those of `make test`.
 add_custom_target(unit-tests)
@@ -169,11 +133,6 @@ function(raftperf_test name)
     return()
   endif()
   cmake_parse_arguments(ARG "THREADED" "" "SOURCES;USES;LABELS" ${ARGN})
-  if(name IN_LIST raftperf_merged_layers)
-    target_sources(layers_test PRIVATE ${ARG_SOURCES})
-    target_link_libraries(layers_test PRIVATE ${ARG_USES})
-    return()
-  endif()
   raftperf_default(LABELS unit)
   if("e2e" IN_LIST ARG_LABELS)
     add_dependencies(e2e-tests ${name}_test)
@@ -210,23 +169,6 @@ function(raftperf_test name)
     TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 300 NO_PRETTY_VALUES
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT 300)
-endfunction()
-
-# raftperf_layer(name USES ... [TEST_USES ...] [FAST] [THREADED]): the library raftperf_<name> and
-# the program <name>_test, from all sources in the current directory.
-function(raftperf_layer name)
-  cmake_parse_arguments(ARG "FAST;THREADED" "" "USES;TEST_USES" ${ARGN})
-  raftperf_sources(sources tests)
-  if(ARG_FAST)
-    list(APPEND sources FAST)
-  endif()
-  raftperf_library(${name} SOURCES ${sources} USES ${ARG_USES})
-  if(ARG_THREADED)
-    list(APPEND ARG_TEST_USES THREADED)
-  endif()
-  if(tests)
-    raftperf_test(${name} SOURCES ${tests} USES raftperf_${name} ${ARG_TEST_USES})
-  endif()
 endfunction()
 
 set(RAFTPERF_FUZZ OFF CACHE BOOL "Build the fuzzers; needs clang (presets asan and fuzz)")

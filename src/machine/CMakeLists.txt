@@ -1,1 +1,0 @@
-raftperf_layer(machine USES raftperf_reports)
