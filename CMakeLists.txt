@@ -69,6 +69,6 @@ if(RAFTPERF_TESTS)
   add_subdirectory(tests)
 endif()
 if(RAFTPERF_BENCHMARKS)
-  add_subdirectory(bench)
+  add_subdirectory(validation)
 endif()
 include(Package)  # make package

@@ -51,12 +51,12 @@ results: build
 	@$(call if_section,verdicts,$(MAKE) --no-print-directory build SYSTEMS=libraft$(comma)etcd-raft$(comma)etcd$(comma)zookeeper)
 	@$(call if_section,history,$(MAKE) --no-print-directory build SYSTEMS=libraft)
 	$(call if_section,generator,cmake --build $(BUILD) -j $(JOBS) --target raftperf-microbench)
-	node bench/results/main.mjs $(BUILD)/raftperf $(systems) $(SECTIONS:%=--sections %) $(MACHINE:%=--machine %)
+	node validation/results/main.mjs $(BUILD)/raftperf $(systems) $(SECTIONS:%=--sections %) $(MACHINE:%=--machine %)
 results-page: build
-	RAFTPERF=$(BUILD)/raftperf node bench/results/main.mjs
+	RAFTPERF=$(BUILD)/raftperf node validation/results/main.mjs
 
 ## make validate     check a claim of docs/VALIDATION.md on this machine; without CLAIM=NAME, list them
--include bench/claims.mk
+-include validation/claims.mk
 
 ## make test         unit, scenario and end-to-end tests of the tool and of SYSTEMS
 ## make test-long    also the tests that take long
@@ -199,7 +199,7 @@ pictures: build deps-test
 
 ## make reference    generate docs/COMMANDS.md, FINDINGS.md, DESCRIPTIONS.md and the lists of systems
 reference: build
-	node bench/system_lists.mjs
+	node validation/system_lists.mjs
 	$(RAFTPERF) manual --markdown >docs/COMMANDS.md
 	cmake --build $(BUILD) --target findings-reference && $(BUILD)/findings-reference >docs/FINDINGS.md
 	cmake --build $(BUILD) --target description-reference && $(BUILD)/description-reference >docs/DESCRIPTIONS.md

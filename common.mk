@@ -47,7 +47,7 @@ OPTIONS := $(if $(strip $(given)),--make$(if $(word 2,$(MAKECMDGOALS)),-chain) $
 # raftperf warns of what it cannot use. The other targets use only the variables that their Makefile names.
 measuring := bench run provision push start init-cluster status logs client transfer-leader stop
 ifeq ($(MAKELEVEL)$(filter $(measuring),$(MAKECMDGOALS)),0)
-named := $(if $(filter results study validate test-rehearsal pictures,$(MAKECMDGOALS)),$(file <$(ROOT)Makefile)$(file <$(ROOT)bench/claims.mk))
+named := $(if $(filter results study validate test-rehearsal pictures,$(MAKECMDGOALS)),$(file <$(ROOT)Makefile)$(file <$(ROOT)validation/claims.mk))
 $(foreach v,$(typed),$(if $(findstring $$($v),$(named))$(findstring $$$(open)$v:,$(named)),,\
   $(warning $v has no effect on make $(or $(MAKECMDGOALS),without a target))))
 endif

@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kFunctionLinesMax = 70;
 constexpr std::array kTypeWords{"class ", "struct ", "enum ", "union ", "namespace", "constexpr "};
-constexpr std::array kFolders{"src", "wire", "systems", "tests", "bench", "docs", "tools"};
+constexpr std::array kFolders{"src", "wire", "systems", "tests", "validation", "docs", "tools"};
 
 struct SourceFile {
   std::string name;  ///< Relative to the root, with slashes.
@@ -70,8 +70,10 @@ struct Ban {
 };
 
 constexpr std::array kBans{
-    Ban{"system_clock", "src/loadgen/load/", "time comes in as an argument, and is monotonic", true},
-    Ban{"system_clock", "src/loadgen/workload/", "time comes in as an argument, and is monotonic", true},
+    Ban{"system_clock", "src/loadgen/load/", "time comes in as an argument, and is monotonic",
+        true},
+    Ban{"system_clock", "src/loadgen/workload/", "time comes in as an argument, and is monotonic",
+        true},
     Ban{"steady_clock::now", "src/loadgen/load/", "time comes in as an argument", true},
     Ban{"steady_clock::now", "src/loadgen/workload/", "time comes in as an argument", true},
     Ban{"steady_clock::now", "src/loadgen/drivers/", "the sink stamps arrivals", false},
@@ -89,8 +91,10 @@ constexpr std::array kBans{
     Ban{"killall", "", "stop by identity: pid, start time, run token", true},
     Ban{"::system(", "", "an argument vector, no shell", true},
     Ban{"popen(", "", "an argument vector, no shell", true},
-    Ban{"#include <CLI/", "src/commands/cli/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
-    Ban{"#include <CLI/", "src/loadgen/stub/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
+    Ban{"#include <CLI/", "src/commands/cli/", "base/arguments.h: CLI11 costs 15 s of compiling",
+        true},
+    Ban{"#include <CLI/", "src/loadgen/stub/", "base/arguments.h: CLI11 costs 15 s of compiling",
+        true},
     Ban{"#include <CLI/", "systems/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
     Ban{"#include <iostream>", "src/loadgen/load/", "no I/O in the core", true},
     Ban{"#include <iostream>", "src/loadgen/workload/", "no I/O in the core", true},
@@ -100,7 +104,8 @@ constexpr std::array kBans{
 /// Status probes and their blocking clients send no load, and need the clock for their deadlines.
 bool is_probe_deadline(const SourceFile& file, const Ban& ban) {
   return ban.text == "steady_clock::now" && ban.where == "src/loadgen/drivers/" &&
-         (file.name.ends_with("_probe.cc") || file.name == "src/loadgen/drivers/grpc/grpc_client.cc" ||
+         (file.name.ends_with("_probe.cc") ||
+          file.name == "src/loadgen/drivers/grpc/grpc_client.cc" ||
           file.name == "src/loadgen/drivers/tcp/blocking_stream.cc");
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// bench/build_time.mjs on a repository whose builds only note that they ran.
+// validation/build_time.mjs on a repository whose builds only note that they ran.
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import test from "node:test";
@@ -18,7 +18,7 @@ function repository() {
   return {
     box,
     /** @type {(...args: string[]) => ReturnType<Sandbox["run"]>} */
-    bench: (...args) => box.run([process.execPath, `${ROOT}bench/build_time.mjs`, ...args]),
+    bench: (...args) => box.run([process.execPath, `${ROOT}validation/build_time.mjs`, ...args]),
     builds: () => fs.readFileSync(`${box.path}/builds`, "utf8").trim().split("\n"),
   };
 }

@@ -15,7 +15,7 @@ test("the command reference is current (update it with: make reference)", () => 
 test("the lists of systems are current (update them with: make reference)", () => {
   const pages = ["README.md", "systems/README.md"].map((name) => [name, fs.readFileSync(ROOT + name, "utf8")]);
   for (const [name, page] of pages) box.write(name, page.replace(/(<!-- generated: systems -->)[^]*?(<!-- end -->)/, "$1$2"));
-  assert.deepEqual(box.run(["node", `${ROOT}bench/system_lists.mjs`]), { status: 0, output: "" });
+  assert.deepEqual(box.run(["node", `${ROOT}validation/system_lists.mjs`]), { status: 0, output: "" });
   for (const [name, page] of pages) assert.equal(fs.readFileSync(path.join(box.path, name), "utf8"), page);
 
   const known = JSON.parse(box.run([RAFTPERF, "systems", "--json"]).output).filter(({ name }) => name !== "sim");

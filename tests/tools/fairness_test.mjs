@@ -4,8 +4,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { costsLatency, median, variations } from "../../bench/knob_values.mjs";
-import { ownerOf, sharesOf } from "../../bench/owners.mjs";
+import { costsLatency, median, variations } from "../../validation/knob_values.mjs";
+import { ownerOf, sharesOf } from "../../validation/owners.mjs";
 
 test("a free knob gets a quarter, four times and every other choice", () => {
   assert.deepEqual(variations({

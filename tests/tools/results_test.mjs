@@ -4,13 +4,13 @@ import fs from "node:fs";
 import process from "node:process";
 import test from "node:test";
 
-import { diskTable } from "../../bench/results/disk_table.mjs";
-import { randomParagraphs } from "../../bench/results/random_table.mjs";
-import { argumentsOf, SECTIONS } from "../../bench/results/sections.mjs";
-import { crashTable, membersTable } from "../../bench/results/tables.mjs";
+import { diskTable } from "../../validation/results/disk_table.mjs";
+import { randomParagraphs } from "../../validation/results/random_table.mjs";
+import { argumentsOf, SECTIONS } from "../../validation/results/sections.mjs";
+import { crashTable, membersTable } from "../../validation/results/tables.mjs";
 import { RAFTPERF, ROOT, Sandbox } from "./sandbox.mjs";
 
-const MAIN = ["node", `${ROOT}bench/results/main.mjs`, "--docs", "docs"];
+const MAIN = ["node", `${ROOT}validation/results/main.mjs`, "--docs", "docs"];
 
 const SYSTEMS = ["etcd", "consul", "libraft", "ratis", "braft"].map((name) =>
   ({ name, built: name !== "braft", remedy: "build it", durability: ["memory", "fsync"] }));

@@ -8,7 +8,7 @@
 namespace raftperf::load {
 namespace {
 
-// Counted on Kubernetes 1.34 with minimal pods; bench/kubernetes.mjs repeats the count.
+// Counted on Kubernetes 1.34 with minimal pods; validation/kubernetes.mjs repeats the count.
 constexpr double kPodUpdatesPerLife = 4.4;
 constexpr double kOwnerUpdatesPerLife = 1.6;
 constexpr double kEventsPerLife = 1.1;
