@@ -17,13 +17,10 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(RaftperfTargets)  # warnings, sanitizers, raftperf_library(), raftperf_test()
 include(HdrHistogram)     # hdr_histogram::raftperf
 include(Llhttp)           # llhttp::raftperf
-include(ReportPage)       # chart library and fonts of the report's page
 
 find_package(Threads REQUIRED)
 find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
-find_package(tomlplusplus REQUIRED)
-find_package(cereal REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(PkgConfig REQUIRED)
@@ -41,25 +38,37 @@ option(RAFTPERF_TESTS "Build the tests" ON)
 option(RAFTPERF_BENCHMARKS "Build the microbenchmarks" OFF)
 if(RAFTPERF_TESTS)
   find_package(GTest REQUIRED)
-  find_package(rapidcheck REQUIRED)
   include(GoogleTest)
   raftperf_headers(raftperf_test_headers -O0 <nlohmann/json.hpp> <regex> <gtest/gtest.h>)
   target_link_libraries(raftperf_test_headers PRIVATE GTest::gtest)
   raftperf_share_templates(raftperf_test_headers)
 endif()
 
-# Each layer may use only those before it (docs/ARCHITECTURE.md).
-set(layers base net findings metrics events record judge workload load drivers stub engine host config cluster observe fault
-  diagnose check distributed plan measure conclude analysis report machine experiment
-  cli)
+# Each library may use only those that it names (docs/ARCHITECTURE.md).
+add_subdirectory(src/common)
+add_subdirectory(src/results)
+add_subdirectory(wire/cpp)
+add_subdirectory(src/loadgen)
+if(RAFTPERF_TESTS)
+  add_subdirectory(tests/conformance)
+endif()
+option(RAFTPERF_ONLY_LOADGEN "Build only the load generator, the stub and their tests" OFF)
+if(RAFTPERF_ONLY_LOADGEN)
+  return()
+endif()
+
 set(RAFTPERF_SOURCE "" CACHE PATH "A local checkout of a Raft library to build its server against")
 set(RAFTPERF_SOURCE_SYSTEMS "" CACHE STRING "The systems that are built against RAFTPERF_SOURCE")
-raftperf_subdirectories(wire EXCEPT cpp)  # the kits in other languages
-foreach(library common results loadgen nodes run reports commands)
-  add_subdirectory(src/${library})
-endforeach()
-add_subdirectory(wire/cpp)
-string(JOIN , layers ${layers})
+raftperf_subdirectories(wire EXCEPT cpp)  # the adapter libraries in other languages
+add_subdirectory(src/nodes)
+add_subdirectory(src/run)
+add_subdirectory(src/reports)
+add_subdirectory(src/commands)
+
+# Within a library, a directory may use only those before it.
+string(JOIN , layers base net  findings metrics events record judge  workload load drivers stub engine
+  host config cluster  observe fault diagnose check distributed plan measure  conclude analysis report
+  machine experiment cli)
 add_custom_target(check-layers VERBATIM COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR}
   -DLAYERS=${layers} -P ${CMAKE_SOURCE_DIR}/cmake/CheckLayers.cmake)
 

@@ -5,8 +5,8 @@ cmake_minimum_required(VERSION 3.22)
 string(REPLACE "," ";" LAYERS "${LAYERS}")
 get_filename_component(src ${ROOT}/src ABSOLUTE)
 
-# The position of the innermost layer that contains the path; -1 if none does. The module
-# src/kubernetes has a directory for each layer that it extends.
+# The position of the innermost layer that contains the path; -1 if none does. A library's kubernetes/
+# has a directory for each layer that it extends.
 function(layer_of path result)
   string(REGEX MATCH "^((common|results|loadgen|nodes|run|reports|commands)/)?(include/)?(kubernetes/)?(.*)" path "${path}")
   set(path ${CMAKE_MATCH_5})
@@ -18,7 +18,7 @@ function(layer_of path result)
   set(${result} ${index} PARENT_SCOPE)
 endfunction()
 
-file(STRINGS ${src}/judge/rules.cc rules REGEX "^ *Rule{")
+file(STRINGS ${src}/results/judge/rules.cc rules REGEX "^ *Rule{")
 list(TRANSFORM rules REPLACE "^[^\"]*\"([a-z_]+)\".*" "\\1")
 list(JOIN rules | failure_codes)
 set(creates_failure "\\.code = [^,]*\"(${failure_codes})\"|FailureRecord( [a-z_]+)? *[{(;]")
@@ -37,9 +37,10 @@ foreach(file IN LISTS files)
   endif()
   file(STRINGS ${src}/${file} includes REGEX "^#include \"")
   foreach(line IN LISTS includes)
-    string(REGEX REPLACE "^#include \"(src/|\\.\\./)*([^\"]+)\".*" "\\2" header "${line}")
+    string(REGEX REPLACE "^#include \"([^\"]+)\".*" "\\1" header "${line}")
     layer_of(${header} used)
-    if(used GREATER own)
+    # A path from the root, or a relative one, would get around the libraries' include directories.
+    if(used GREATER own OR header MATCHES "^(src|\\.\\.)/")
       string(APPEND problems "  src/${file} includes ${header}\n")
     endif()
   endforeach()

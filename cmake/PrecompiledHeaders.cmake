@@ -22,6 +22,8 @@ endfunction()
 function(raftperf_share_templates headers)
   if(RAFTPERF_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL Clang AND raftperf_quick_link)
     target_precompile_headers(${headers} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/common_templates.h)
+    file(GLOB roots ${CMAKE_SOURCE_DIR}/src/*/include)
+    target_include_directories(${headers} PRIVATE ${roots} ${CMAKE_SOURCE_DIR})
     target_link_libraries(${headers} PUBLIC hdr_histogram::raftperf)
     target_compile_options(${headers} PRIVATE -fpch-codegen "SHELL:-Xclang -building-pch-with-obj"
       -ffunction-sections -fdata-sections)

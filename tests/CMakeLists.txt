@@ -1,5 +1,4 @@
 add_subdirectory(cluster)
-add_subdirectory(conformance)
 add_subdirectory(deploy)
 add_subdirectory(browser)
 add_subdirectory(e2e)

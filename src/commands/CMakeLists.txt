@@ -9,4 +9,7 @@ add_dependencies(raftperf raftperf-stub check-layers)
 # A driver plug-in uses symbols of the load generator.
 set_target_properties(raftperf PROPERTIES ENABLE_EXPORTS ON)
 
+if(RAFTPERF_TESTS)
+  find_package(rapidcheck REQUIRED)
+endif()
 raftperf_test(commands SOURCES ${tests} USES raftperf_commands rapidcheck)

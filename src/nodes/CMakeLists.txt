@@ -1,3 +1,4 @@
+find_package(tomlplusplus REQUIRED)
 raftperf_src_library(USES loadgen LINKS OpenSSL::Crypto ZLIB::ZLIB tomlplusplus::tomlplusplus)
 target_compile_definitions(raftperf_nodes PUBLIC TOML_HEADER_ONLY=0)
 raftperf_glob(sources tests host config cluster)

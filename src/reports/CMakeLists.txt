@@ -1,3 +1,4 @@
+include(ReportPage)  # the page's chart library and fonts
 raftperf_src_library(USES results LINKS OpenSSL::Crypto)
 raftperf_glob(sources tests conclude analysis report)
 raftperf_cold(${sources})

@@ -1,3 +1,4 @@
+find_package(cereal REQUIRED)
 raftperf_src_library(USES loadgen nodes LINKS cereal::cereal)
 raftperf_glob(sources tests observe fault diagnose check distributed plan measure)
 list(REMOVE_ITEM sources fault/relay.cc)

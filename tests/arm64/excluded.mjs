@@ -4,10 +4,10 @@
 
 /** @type {[RegExp, string][]} */
 const EXCLUDED = [
-  [/^layers\.(Order\.Of|ConfirmedRate\.Holds|CapacitySearch\.(ThroughputAverages|TheRangeHolds|Scattered))/,
+  [/^commands\.(Order\.Of|ConfirmedRate\.Holds|CapacitySearch\.(ThroughputAverages|TheRangeHolds|Scattered))/,
     "many simulated searches take too long under qemu-user"],
-  [/^layers\.OldKernel\./, "qemu-user does not let a program install seccomp filters"],
-  [/^layers\.ThreadStates\.ShowASystemCall/, "/proc shows the system calls of qemu-user, by their numbers on the host"],
+  [/^nodes\.OldKernel\./, "qemu-user does not let a program install seccomp filters"],
+  [/^nodes\.ThreadStates\.ShowASystemCall/, "/proc shows the system calls of qemu-user, by their numbers on the host"],
 ];
 
 /** @type {(name: string) => string | undefined} */

@@ -9,7 +9,9 @@ raftperf_compile_with(raftperf-cluster-tool raftperf_headers)
 set_target_properties(raftperf-fake-server raftperf-cluster-tool PROPERTIES
   EXCLUDE_FROM_ALL ON RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 raftperf_link_private_headers(raftperf-cluster-tool PRIVATE raftperf_nodes)
-add_dependencies(nodes_test raftperf-fake-server raftperf-cluster-tool)
+foreach(test nodes_test run_test commands_test)
+  add_dependencies(${test} raftperf-fake-server raftperf-cluster-tool)
+endforeach()
 
 raftperf_test(cluster_e2e
   SOURCES libraft_test.cc stub_test.cc

@@ -3,7 +3,7 @@
 file(GLOB support CONFIGURE_DEPENDS *.cc)
 list(FILTER support EXCLUDE REGEX "_test.cc$")
 raftperf_library(e2e_fixture FOR_TESTS SOURCES ${support}
-  USES raftperf_reports raftperf_nodes raftperf_run raftperf_common raftperf_loadgen)
+  USES raftperf_run raftperf_reports)
 target_compile_definitions(raftperf_e2e_fixture PUBLIC RAFTPERF_PROGRAM="$<TARGET_FILE:raftperf>"
   RAFTPERF_HAS_LIBRAFT=$<TARGET_EXISTS:raftperf-libraft-server>)
 
@@ -11,10 +11,10 @@ file(GLOB cases CONFIGURE_DEPENDS *_test.cc)
 list(FILTER cases EXCLUDE REGEX "/(braft|zookeeper)_test.cc$")
 raftperf_test(e2e
   SOURCES ${cases}
-  USES raftperf_e2e_fixture raftperf_loadgen raftperf_run PkgConfig::HTTPLIB
+  USES raftperf_e2e_fixture raftperf_run PkgConfig::HTTPLIB
   LABELS e2e)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/scheduling.cmake)
-# Its list of tests is made after linking, and has admission for each system.
+# Its list of tests is made after linking, and has conformance checks for each system.
 file(GLOB descriptions CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/systems/*/system.toml)
 set_property(TARGET e2e_test APPEND PROPERTY LINK_DEPENDS ${descriptions})
 add_dependencies(e2e_test raftperf raftperf-stub raftperf-fake-server)

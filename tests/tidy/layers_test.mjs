@@ -6,7 +6,7 @@ import { ROOT, Sandbox } from "../tools/sandbox.mjs";
 function check(file, header, code = "") {
   const box = new Sandbox();
   box.write(`src/${file}`, `#include "${header}"\n${code}\n`);
-  box.write("src/judge/rules.cc", '    Rule{"node_exited", kCause, exits},\n');
+  box.write("src/results/judge/rules.cc", '    Rule{"node_exited", kCause, exits},\n');
   return box.run(["cmake", "-DROOT=.", "-DLAYERS=low,high,low/top,judge", "-P", `${ROOT}cmake/CheckLayers.cmake`]);
 }
 
@@ -17,7 +17,7 @@ test("earlier layers may be included", () => {
 });
 
 test("a later layer or an unlisted directory fails and is named", () => {
-  for (const [file, header] of [["low/a.h", "high/b.h"], ["low/a.cc", "../high/b.h"],
+  for (const [file, header] of [["low/a.h", "high/b.h"], ["high/a.cc", "../low/b.h"], ["high/a.cc", "src/low/b.h"], ["run/include/low/a.h", "high/b.h"],
     ["high/a.cc", "low/top/b.h"], ["other/a.cc", "low/b.h"], ["low/a.cc", "kubernetes/high/b.h"],
     ["kubernetes/low/a.cc", "high/b.h"], ["kubernetes/a.cc", "low/b.h"]]) {
     const { status, output } = check(file, header);

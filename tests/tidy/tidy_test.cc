@@ -2,12 +2,15 @@
 //
 // The style of CONTRIBUTING.md as a test: what the compiler and clang-tidy do not say in time.
 // Every finding is printed with file, line and what to do instead.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
+#include <regex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -70,40 +73,37 @@ struct Ban {
 };
 
 constexpr std::array kBans{
-    Ban{"system_clock", "src/loadgen/load/", "time comes in as an argument, and is monotonic",
-        true},
-    Ban{"system_clock", "src/loadgen/workload/", "time comes in as an argument, and is monotonic",
-        true},
-    Ban{"steady_clock::now", "src/loadgen/load/", "time comes in as an argument", true},
-    Ban{"steady_clock::now", "src/loadgen/workload/", "time comes in as an argument", true},
-    Ban{"steady_clock::now", "src/loadgen/drivers/", "the sink stamps arrivals", false},
-    Ban{"sleep_for", "src/loadgen/load/", "the core never waits", true},
-    Ban{"sleep_for", "src/loadgen/workload/", "the core never waits", true},
-    Ban{"sleep_for", "src/loadgen/drivers/", "a driver never waits: the rig paces", false},
-    Ban{"system_clock", "src/loadgen/drivers/", "the sink stamps arrivals", true},
+    Ban{"system_clock", "src/load/", "time comes in as an argument, and is monotonic", true},
+    Ban{"system_clock", "src/workload/", "time comes in as an argument, and is monotonic", true},
+    Ban{"steady_clock::now", "src/load/", "time comes in as an argument", true},
+    Ban{"steady_clock::now", "src/workload/", "time comes in as an argument", true},
+    Ban{"steady_clock::now", "src/drivers/", "the sink stamps arrivals", false},
+    Ban{"sleep_for", "src/load/", "the core never waits", true},
+    Ban{"sleep_for", "src/workload/", "the core never waits", true},
+    Ban{"sleep_for", "src/drivers/", "a driver never waits: the rig paces", false},
+    Ban{"system_clock", "src/drivers/", "the sink stamps arrivals", true},
     Ban{"std::cout", "src/", "fmt::print, in src/commands/cli", true},
     Ban{"std::cerr", "src/", "fmt::print(stderr, ...)", true},
     Ban{"std::endl", "", "a newline; flush where it is meant", true},
     Ban{" rand()", "", "a seeded generator", true},
-    Ban{"std::random_device", "src/loadgen/load/", "a seed that is in the record", true},
-    Ban{"std::random_device", "src/loadgen/workload/", "a seed that is in the record", true},
+    Ban{"std::random_device", "src/load/", "a seed that is in the record", true},
+    Ban{"std::random_device", "src/workload/", "a seed that is in the record", true},
     Ban{"pkill", "", "stop by identity: pid, start time, run token", true},
     Ban{"killall", "", "stop by identity: pid, start time, run token", true},
     Ban{"::system(", "", "an argument vector, no shell", true},
     Ban{"popen(", "", "an argument vector, no shell", true},
-    Ban{"#include <CLI/", "src/commands/cli/", "base/arguments.h: CLI11 costs 15 s of compiling",
-        true},
-    Ban{"#include <CLI/", "src/loadgen/stub/", "base/arguments.h: CLI11 costs 15 s of compiling",
-        true},
+    Ban{"#include <CLI/", "src/cli/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
+    Ban{"#include <CLI/", "src/stub/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
     Ban{"#include <CLI/", "systems/", "base/arguments.h: CLI11 costs 15 s of compiling", true},
-    Ban{"#include <iostream>", "src/loadgen/load/", "no I/O in the core", true},
-    Ban{"#include <iostream>", "src/loadgen/workload/", "no I/O in the core", true},
-    Ban{"#include \"load/", "src/nodes/cluster/", "cluster never touches a latency", true},
+    Ban{"#include <iostream>", "src/load/", "no I/O in the core", true},
+    Ban{"#include <iostream>", "src/workload/", "no I/O in the core", true},
+    Ban{"#include \"load/", "src/cluster/", "cluster never touches a latency", true},
+    Ban{"#include \"metrics/", "src/cluster/", "cluster never touches a latency", true},
 };
 
 /// Status probes and their blocking clients send no load, and need the clock for their deadlines.
 bool is_probe_deadline(const SourceFile& file, const Ban& ban) {
-  return ban.text == "steady_clock::now" && ban.where == "src/loadgen/drivers/" &&
+  return ban.text == "steady_clock::now" && ban.where == "src/drivers/" &&
          (file.name.ends_with("_probe.cc") ||
           file.name == "src/loadgen/drivers/grpc/grpc_client.cc" ||
           file.name == "src/loadgen/drivers/tcp/blocking_stream.cc");
@@ -114,10 +114,10 @@ TEST(Tidy, NoBannedWords) {
     if (!file.is_cpp() || file.name == "tests/tidy/tidy_test.cc") {
       continue;
     }
-    constexpr std::string_view kModule =
-        "src/kubernetes/";  // Its parts follow their layers' rules.
-    const std::string place =
-        file.name.starts_with(kModule) ? "src/" + file.name.substr(kModule.size()) : file.name;
+    // A ban names a directory without its library. The parts of kubernetes/ follow their layers'
+    // rules.
+    static const std::regex kLibrary("^src/\\w+/(include/)?(kubernetes/)?");
+    const std::string place = std::regex_replace(file.name, kLibrary, "src/");
     for (const Ban& ban : kBans) {
       if (!place.starts_with(ban.where) || (file.is_test() && !ban.in_tests) ||
           is_probe_deadline(file, ban)) {
@@ -129,6 +129,69 @@ TEST(Tidy, NoBannedWords) {
         if (at != std::string::npos && at < line.find("//")) {
           report(file, i, std::string(ban.text) + ": instead " + std::string(ban.instead));
         }
+      }
+    }
+  }
+}
+
+/// A word that the code and its comments no longer use, and the term that replaces it.
+using Replacement = std::pair<std::string_view, std::string_view>;
+
+constexpr std::array kReplacedWords{Replacement{"bout", "trial"},
+                                    Replacement{"contestant", "system"},
+                                    Replacement{"contender", "side"},
+                                    Replacement{"rival", "the other system"},
+                                    Replacement{"tournament", "joint search"},
+                                    Replacement{"repertoire", "supported faults"},
+                                    Replacement{"deck", "candidates"},
+                                    Replacement{"dealt", "sampled"},
+                                    Replacement{"dice", "random"},
+                                    Replacement{"gist", "summary"},
+                                    Replacement{"inquiry", "final check, or request"},
+                                    Replacement{"ruling", "verdict"},
+                                    Replacement{"strike", "inject a fault"},
+                                    Replacement{"rightly", "correctly"},
+                                    Replacement{"plain run", "continuous run"},
+                                    Replacement{"last words", "last log lines"},
+                                    Replacement{"lone write", "write on an idle cluster"}};
+
+/// The words of a line in lower case, between spaces, also those inside names. Strings are left
+/// out.
+std::string words_of(const std::string& line) {
+  std::string words = " ";
+  bool is_string = false;
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    const auto c = static_cast<unsigned char>(line[i]);
+    is_string = is_string != (c == '"');
+    if (is_string || std::isalpha(c) == 0 || std::isupper(c) != 0) {
+      words += words.ends_with(' ') ? "" : " ";
+    }
+    if (!is_string && std::isalpha(c) != 0) {
+      words += static_cast<char>(std::tolower(c));
+    }
+  }
+  return words + " ";
+}
+
+TEST(Tidy, LintedCodeUsesStandardTerms) {
+  ASSERT_EQ(words_of("kPlainRuns = \"deck\";  // A bout_of."), " k plain runs a bout of  ");
+  const auto list = std::ranges::find(files(), "tools/lint/exempt.txt", &SourceFile::name);
+  std::set<std::string> exempt(list->lines.begin(), list->lines.end());
+  exempt.insert("tests/tidy/tidy_test.cc");
+  const std::regex riddle(R"((//[/<]*) (Of|Likewise|The same (for|in|as|with|where)|As above)\b)");
+  for (const SourceFile& file : files()) {
+    for (std::size_t i = 0; file.is_cpp() && !exempt.contains(file.name) && i < file.lines.size();
+         ++i) {
+      const std::string words = words_of(file.lines[i]);
+      for (const auto& [word, term] : kReplacedWords) {
+        if (words.find(fmt::format(" {} ", word)) != std::string::npos ||
+            words.find(fmt::format(" {}s ", word)) != std::string::npos) {
+          report(file, i, fmt::format("{}: write {}", word, term));
+        }
+      }
+      if (file.lines[i].find("//") != std::string::npos &&
+          std::regex_search(file.lines[i], riddle)) {
+        report(file, i, "begin a comment with its subject");
       }
     }
   }

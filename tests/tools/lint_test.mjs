@@ -31,15 +31,15 @@ test("every new file is checked, and one finding fails the run", () => {
 });
 
 test("--changed checks what differs from the last release, or everything in a clone without it", () => {
-  const box = repository(["old.cc", "same.cc", "committed.cc", "edited.cc", "removed.cc"]);
+  const box = repository(["old.cc", "same.cc", "committed.cc", "edited.cc", "removed.cc", "moved.cc"]);
   box.mock("clang-tidy-22", "");
   const commit = "git add . && git -c user.name=test -c user.email=test@localhost commit -qm change";
-  box.run(["sh", "-ec", `${commit}; git rev-parse HEAD >tools/lint/last-release.txt
-    echo | tee old.cc committed.cc; rm removed.cc; ${commit}; echo | tee edited.cc untracked.cc`]);
+  box.run(["sh", "-ec", `echo // >moved.cc; ${commit}; git rev-parse HEAD >tools/lint/last-release.txt
+    echo | tee old.cc committed.cc; rm removed.cc; mv moved.cc there.cc; ${commit}; echo | tee edited.cc untracked.cc`]);
   const checked = () => box.run([...LINT, "--changed"]).output.match(/\w+(?=\.cc )/g).sort();
   assert.deepEqual(checked(), ["committed", "edited", "untracked"]);
   box.write("tools/lint/last-release.txt", "1".repeat(40));
-  assert.deepEqual(checked(), ["committed", "edited", "same", "untracked"]);
+  assert.deepEqual(checked(), ["committed", "edited", "same", "there", "untracked"]);
 });
 
 test("a missing linter fails the run", () => {

@@ -22,11 +22,11 @@ const findings = [];
 /** @type {(command: string, ...args: string[]) => string[]} */
 const gitFiles = (command, ...args) => execFileSync("git", [command, "-z", ...args], { encoding: "utf8" }).split("\0");
 
-/** @returns {string[]} The tracked files that differ from the last release; all, if this clone lacks that commit. */
+/** @returns {string[]} The tracked files that differ from the last release by more than their path; all, if this clone lacks that commit. */
 function changedFiles() {
   const release = fs.readFileSync("tools/lint/last-release.txt", "utf8").trim();
   if (spawnSync("git", ["cat-file", "-e", `${release}^{commit}`]).status === 0) {
-    return gitFiles("diff", "--name-only", release, "--");
+    return gitFiles("diff", "--name-only", "-M100%", "--diff-filter=r", release, "--");
   }
   console.log(`lint: this clone does not have the last release (${release}), so every file is checked`);
   return gitFiles("ls-files");

@@ -26,17 +26,17 @@ struct PageHeader {
 
 Result<PageHeader> header_of(std::span<const std::byte> page, std::uint64_t from) {
   if (page.size() < sizeof(PageHeader)) {
-    return Error{fmt::format("a reply of {} bytes is too short", page.size())};
+    return Error::bad_response("a reply of {} bytes is too short", page.size());
   }
   const auto header = load<PageHeader>(page.data());
   if (header.run_count > kRunsMax) {
-    return Error{
-        fmt::format("the list has {} runs, and the limit is {}", header.run_count, kRunsMax)};
+    return Error::bad_response("the list has {} runs, and the limit is {}", header.run_count,
+                               kRunsMax);
   }
   const std::uint64_t runs =
       std::min(header.run_count - std::min(from, header.run_count), kRunsPerPage);
   if (page.size() != sizeof header + runs * sizeof(NumberRun)) {
-    return Error{fmt::format("a reply of {} bytes does not fit its {} runs", page.size(), runs)};
+    return Error::bad_response("a reply of {} bytes does not fit its {} runs", page.size(), runs);
   }
   return header;
 }
@@ -51,21 +51,22 @@ Result<AppliedWrites> read_applied_writes(const FetchPage& fetch) {
     const auto page = std::as_bytes(std::span(body));
     TRY_ASSIGN(const PageHeader header, header_of(page, from));
     if (from > 0 && header != first) {
-      return Error{"the list changed while it was read"};
+      return Error::bad_response("the list changed while it was read");
     }
     first = header;
     for (std::size_t at = sizeof header; at < page.size(); at += sizeof(NumberRun)) {
       const auto run = load<NumberRun>(page.data() + at);
       if (run.first >= run.end || run.end > kWriteNumberEnd ||
           run.end - run.first > header.write_count - applied.count) {
-        return Error{fmt::format("the run from {} to {} is invalid", run.first, run.end)};
+        return Error::bad_response("the run from {} to {} is invalid", run.first, run.end);
       }
       applied.numbers.add(run);
       applied.count += run.end - run.first;
     }
   }
   if (applied.count != first.write_count) {
-    return Error{fmt::format("the list has {} of its {} writes", applied.count, first.write_count)};
+    return Error::bad_response("the list has {} of its {} writes", applied.count,
+                               first.write_count);
   }
   applied.chain = first.chain;
   applied.streams_begun = first.streams_begun;

@@ -121,7 +121,7 @@ Result<Reply> Client::call(Kind kind, std::span<const std::byte> body, Timeout t
 
 Result<Frame> Client::exchange(Kind kind, std::span<const std::byte> body, TimePoint deadline) {
   if (!is_open()) {
-    return Error{fmt::format("{}: the connection has been closed", peer_)};
+    return Error::unavailable("{}: the connection has been closed", peer_);
   }
   TRY(send_request(kind, body, deadline));
   return receive_reply(kind, deadline);
@@ -195,7 +195,7 @@ Result<void> Client::wait_for(short events, TimePoint deadline) {
 
 Error Client::give_up(std::string_view why) {
   socket_.reset();
-  return Error{fmt::format("{}: {}", peer_, why)};
+  return Error::unavailable("{}: {}", peer_, why);
 }
 
 }  // namespace raftperf::wire

@@ -153,7 +153,7 @@ TEST(Client, ATimeOutIsAnErrorAndClosesTheClient) {
   ASSERT_FALSE(status.ok());
   EXPECT_NE(status.error().find("no answer in time"), std::string::npos);
   EXPECT_FALSE(client->is_open());
-  EXPECT_FALSE(client->status(kLong).ok());
+  EXPECT_EQ(client->status(kLong).code(), ErrorCode::kUnavailable);
 }
 
 TEST(Client, HelloIsBoundedByTheTimeOutToo) {
@@ -166,7 +166,7 @@ TEST(Client, HelloIsBoundedByTheTimeOutToo) {
 TEST(Client, AClosedConnectionIsAnError) {
   OneConnection server([](Bytes&, Bytes&) { return false; });
   const auto client = Client::connect(server.endpoint(), kLong);
-  ASSERT_FALSE(client.ok());
+  ASSERT_EQ(client.code(), ErrorCode::kUnavailable);
 }
 
 TEST(Client, ARefusedVersionIsToldWithTheServersText) {
@@ -197,7 +197,7 @@ TEST(Client, ForeignAndMalformedRepliesAreErrors) {
     OneConnection server(session(handler));
     auto client = Client::connect(server.endpoint(), kLong);
     ASSERT_TRUE(client.ok()) << client.error();
-    EXPECT_FALSE(client->get(1, kLong).ok());
+    EXPECT_EQ(client->get(1, kLong).code(), ErrorCode::kUnavailable);
     EXPECT_FALSE(client->is_open());
   }
 }

@@ -88,7 +88,7 @@ Result<Ledger> Ledger::restore(std::span<const std::byte> saved) {
     }
   }
   if (!is_valid || !saved.empty()) {
-    return Error{"the snapshot's list of applied writes is damaged"};
+    return Error::bad_response("the snapshot's list of applied writes is damaged");
   }
   return ledger;
 }

@@ -56,12 +56,12 @@ Result<Change> Change::read(std::span<const std::byte> body, std::size_t nodes) 
   const std::vector<std::uint64_t> words = words_of(body);
   if (words.front() < 1 || words.front() > kSetVoters ||
       (words.front() != kSetVoters && words.size() != 2)) {
-    return Error{"no such action with this number of ids"};
+    return Error::invalid("no such action with this number of ids");
   }
   Change change{static_cast<Action>(words.front()), {words.begin() + 1, words.end()}};
   if (std::ranges::any_of(change.ids,
                           [nodes](auto id) { return id % kIdsPerGeneration >= nodes; })) {
-    return Error{"an id names no node"};
+    return Error::invalid("an id names no node");
   }
   return change;
 }

@@ -104,19 +104,19 @@ void State::write_snapshot(std::span<std::byte> to) const {
 
 Result<void> State::restore(std::span<const std::byte> snapshot) {
   if (snapshot.size() < kSnapshotHeaderSize) {
-    return Error{fmt::format("a snapshot of {} bytes is too short", snapshot.size())};
+    return Error::bad_response("a snapshot of {} bytes is too short", snapshot.size());
   }
   const auto word = [&snapshot](std::size_t i) {
     return load<std::uint64_t>(snapshot.data() + i * sizeof(std::uint64_t));
   };
   const std::uint64_t version = word(1);
   if (word(0) != kSnapshotMagic || version < kSnapshotVersion || version > kSnapshotWithBallast) {
-    return Error{"unknown snapshot format or version"};
+    return Error::bad_response("unknown snapshot format or version");
   }
   const std::uint64_t pairs = word(4);
   const std::size_t body = snapshot.size() - kSnapshotHeaderSize;
   if (pairs > body / kPairSize || (version == kSnapshotVersion && body != pairs * kPairSize)) {
-    return Error{fmt::format("the snapshot says {} keys, but has {} bytes of them", pairs, body)};
+    return Error::bad_response("the snapshot says {} keys, but has {} bytes of them", pairs, body);
   }
   std::unordered_map<std::uint64_t, std::uint64_t> values;
   values.reserve(pairs);
@@ -127,7 +127,7 @@ Result<void> State::restore(std::span<const std::byte> snapshot) {
   std::span<const std::byte> ballast;
   if (version == kSnapshotWithBallast) {
     if (rest.size() < kWordSize || load<std::uint64_t>(rest.data()) > rest.size() - kWordSize) {
-      return Error{"the snapshot ends within its ballast"};
+      return Error::bad_response("the snapshot ends within its ballast");
     }
     ballast = rest.subspan(kWordSize, load<std::uint64_t>(rest.data()));
     rest = rest.subspan(kWordSize + ballast.size());

@@ -2,7 +2,6 @@
 
 #include "analysis/margin.h"
 #include "base/prefixed.h"
-#include "base/units.h"
 #include "cli/sweep_front_end.h"
 #include "experiment/ab/two_builds.h"
 

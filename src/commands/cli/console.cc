@@ -3,16 +3,12 @@
 
 #include <fmt/chrono.h>
 
-#include <utility>
-
 #include "base/numbers.h"
-#include "base/say.h"
 #include "base/table.h"
 #include "experiment/sweep/timetable.h"
 #include "report/answer.h"
 #include "report/capacity_text.h"
 #include "report/ranking.h"
-#include "report/report.h"
 #include "report/terminal.h"
 
 namespace raftperf::cli {

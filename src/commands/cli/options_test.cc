@@ -279,7 +279,7 @@ TEST(StartSettings, AreWhatWasGivenAndADefaultMayBeEmpty) {
 
 TEST(Share, MayExceedTheWholeOnlyWhereItsRangeAllows) {
   EXPECT_EQ(read_share("300%", {.max = 1000}).value(), 3.0);
-  EXPECT_FALSE(read_share("101%").ok());
+  EXPECT_EQ(read_share("101%").code(), ErrorCode::kInvalid);
 }
 
 }  // namespace

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/search_budget.h"
 
-#include <fmt/format.h>
-
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "kubernetes/plan/plan_model.h"

@@ -136,7 +136,7 @@ TEST_F(InSlices, AbComparesTwoSettingsOfOneProgram) {
   const analysis::Answer answer = ab();
   EXPECT_EQ(conclusion_of(answer.statements).status, kSlow) << summary(answer);
   EXPECT_EQ(answer.slice_check.rounds, 4U);
-  EXPECT_FALSE(take_settings({"set=a=1", "server_flags=-a"}, builds_).ok());
+  EXPECT_EQ(take_settings({"set=a=1", "server_flags=-a"}, builds_).code(), ErrorCode::kInvalid);
 }
 
 TEST_F(InSlices, AbStatesOneRatioAgainstTheBaseline) {

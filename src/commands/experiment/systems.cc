@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/systems.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 

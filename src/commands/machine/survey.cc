@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "machine/survey.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/cpu_quota.h"

@@ -2,7 +2,6 @@
 #include "machine/synced_log.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <linux/magic.h>
 #include <sys/vfs.h>
 

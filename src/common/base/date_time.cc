@@ -3,7 +3,6 @@
 
 #include <array>
 #include <cctype>
-#include <cstring>
 #include <ctime>
 
 namespace raftperf {

@@ -6,8 +6,6 @@
 #include <exception>
 #include <new>
 
-#include "base/exit_status.h"
-
 namespace raftperf {
 namespace {
 

@@ -51,7 +51,7 @@ TEST_F(Files, ErrorsNameThePath) {
   EXPECT_EQ(write_file(at("none/file"), "x").error(),
             at("none/file").string() + ": No such file or directory");
   fs::create_symlink("loop", at("loop"));
-  EXPECT_FALSE(write_file(at("loop"), "x").ok());
+  EXPECT_EQ(write_file(at("loop"), "x").code(), ErrorCode::kIo);
   EXPECT_EQ(count(), 2);
 }
 

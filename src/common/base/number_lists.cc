@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/number_lists.h"
 
-#include <algorithm>
 #include <cstdint>
 
 #include "base/numbers.h"

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/periodic_pause.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/units.h"

@@ -8,7 +8,6 @@
 #include <bit>
 #include <cctype>
 #include <cerrno>
-#include <cstdint>
 #include <cstring>
 
 namespace raftperf {

@@ -199,7 +199,7 @@ TEST(Count, ReadsWholeNumbers) {
   for (const std::string_view text :
        {"", "-1", "1.5", "0.5k5", "1Ki", "1_000", "1,000", "10 00", "1.5.2", "1k5", "nan", "inf",
         "1e999", "18446744073709551616", "1e20", "1/s", "100x", "0.0001k"}) {
-    EXPECT_FALSE(parse_count(text).ok()) << text;
+    EXPECT_EQ(parse_count(text).code(), ErrorCode::kInvalid) << text;
   }
 }
 
@@ -217,7 +217,7 @@ TEST(Size, TellsThousandsFromPowersOfTwo) {
   EXPECT_EQ(parse_size("1Gi").value(), 1'073'741'824U);
   for (const std::string_view text : {"", "B", "k", "1ki", "1mi", "1kBB", "1 k", "-1", "0.1", "1k5",
                                       "1T", "1b", "1_000", "1,000", "99999999999G"}) {
-    EXPECT_FALSE(parse_size(text).ok()) << text;
+    EXPECT_EQ(parse_size(text).code(), ErrorCode::kInvalid) << text;
   }
 }
 

@@ -21,9 +21,9 @@ TEST(Endpoint, PrintsWhatItRead) {
 TEST(Endpoint, PortZeroIsForListeningOnly) {
   EXPECT_EQ(*parse_listen_endpoint("127.0.0.1:0"), (Endpoint{"127.0.0.1", 0}));
   EXPECT_EQ(*parse_listen_endpoint("[::1]:8300"), (Endpoint{"::1", 8300}));
-  EXPECT_FALSE(parse_endpoint("127.0.0.1:0").ok());
-  EXPECT_FALSE(parse_listen_endpoint("127.0.0.1:-1").ok());
-  EXPECT_FALSE(parse_listen_endpoint("127.0.0.1:").ok());
+  EXPECT_EQ(parse_endpoint("127.0.0.1:0").code(), ErrorCode::kInvalid);
+  EXPECT_EQ(parse_listen_endpoint("127.0.0.1:-1").code(), ErrorCode::kInvalid);
+  EXPECT_EQ(parse_listen_endpoint("127.0.0.1:").code(), ErrorCode::kInvalid);
 }
 
 // cases C65: the faults other tools had with IPv6 literals and missing ports.
@@ -54,15 +54,15 @@ TEST(Endpoint, ReadsAList) {
   ASSERT_TRUE(list.ok());
   ASSERT_EQ(list->size(), 2U);
   EXPECT_EQ((*list)[1], (Endpoint{"::1", 2}));
-  EXPECT_FALSE(parse_endpoints("a:1,").ok());
-  EXPECT_FALSE(parse_endpoints("").ok());
+  EXPECT_EQ(parse_endpoints("a:1,").code(), ErrorCode::kInvalid);
+  EXPECT_EQ(parse_endpoints("").code(), ErrorCode::kInvalid);
 }
 
 TEST(Endpoint, NodesMustBeDistinct) {
   const auto check = [](const char* text) { return check_distinct(*parse_endpoints(text)); };
   EXPECT_TRUE(check("127.0.0.1:1,127.0.0.1:2,127.0.0.2:1").ok());
-  EXPECT_FALSE(check("[::1]:1,[0::1]:1").ok());
-  EXPECT_FALSE(check("127.0.0.1:1,nowhere.invalid:1").ok());
+  EXPECT_EQ(check("[::1]:1,[0::1]:1").code(), ErrorCode::kInvalid);
+  EXPECT_EQ(check("127.0.0.1:1,nowhere.invalid:1").code(), ErrorCode::kNotFound);
   EXPECT_EQ(check("127.0.0.1:2,127.0.0.1:1,localhost:1").error(),
             "'127.0.0.1:1' and 'localhost:1' are the same address; name each node once");
 }

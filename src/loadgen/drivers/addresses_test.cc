@@ -28,7 +28,8 @@ TEST(Addresses, MalformedListsAreRefused) {
   for (const Protocol* protocol : all_protocols()) {
     for (const char* list : {"", ",", "a:0", "a:1,,b:2", "http://", "http://a,https://b",
                              "http://a/v1", "unix://a:1"}) {
-      EXPECT_FALSE(protocol->parse_addresses(list).ok()) << protocol->name << " " << list;
+      EXPECT_EQ(protocol->parse_addresses(list).code(), ErrorCode::kInvalid)
+          << protocol->name << " " << list;
     }
   }
   for (const char* list : {"0=a:1,0=b:2", "1=a:1", "0=a:1,b:2"}) {

@@ -23,8 +23,10 @@ TEST(KeyValue, GrpcPadsKeysAndReadsValuesBack) {
     EXPECT_FALSE(read.missing);
   }
   EXPECT_TRUE(profile.completion({.method = &profile.get}).missing);
-  EXPECT_FALSE(MessageTemplate::create(request, kWrite.kind, 1, {.size = 4, .max = 100}).ok());
-  EXPECT_FALSE(MessageTemplate::create("1: {key}", kWrite.kind, 1, {.size = 30}).ok());
+  EXPECT_EQ(MessageTemplate::create(request, kWrite.kind, 1, {.size = 4, .max = 100}).code(),
+            ErrorCode::kInvalid);
+  EXPECT_EQ(MessageTemplate::create("1: {key}", kWrite.kind, 1, {.size = 30}).code(),
+            ErrorCode::kInvalid);
 }
 
 TEST(KeyValue, HttpPadsKeysAndReadsValuesBack) {
@@ -52,7 +54,7 @@ TEST(KeyValue, ZnodesAreBucketedAndPadded) {
   EXPECT_TRUE(paths.check().ok());
   EXPECT_EQ(paths.path(7), "/a/00000000000007");
   EXPECT_EQ(paths.path(99'999'999), "/a/b6103/99999999");
-  EXPECT_FALSE(KeyPaths("/a", {.size = 16, .max = 99'999'999}).check().ok());
+  EXPECT_EQ(KeyPaths("/a", {.size = 16, .max = 99'999'999}).check().code(), ErrorCode::kInvalid);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "drivers/driver.h"
 #include "load/history.h"
 
 namespace raftperf::run {

@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "drivers/driver.h"
 #include "stub/stub_process.h"
 
 namespace raftperf::run {

@@ -7,6 +7,7 @@
 #include "engine/run_plan.h"
 #include "engine/turn.h"
 #include "load/latency_recorder.h"
+#include "load/summary_builder.h"
 
 namespace raftperf::run {
 namespace {

@@ -52,18 +52,18 @@ TEST_F(LogsTest, AFullBufferIsWrittenOut) {
 
 TEST_F(LogsTest, AnArrivalLogThatIsNoneIsRefused) {
   const std::string path = directory_ / "arrivals";
-  EXPECT_FALSE(read_arrival_log(path).ok());
+  EXPECT_EQ(read_arrival_log(path).code(), ErrorCode::kInvalid);
   std::ofstream(path) << "something else entirely";
-  EXPECT_FALSE(read_arrival_log(path).ok());
+  EXPECT_EQ(read_arrival_log(path).code(), ErrorCode::kInvalid);
   ASSERT_TRUE(ArrivalLog::create(path).ok());
   std::ofstream(path, std::ios::app) << "half";
-  EXPECT_FALSE(read_arrival_log(path).ok());
+  EXPECT_EQ(read_arrival_log(path).code(), ErrorCode::kInvalid);
 }
 
 TEST_F(LogsTest, FailuresAreToldNotSwallowed) {
-  EXPECT_FALSE(ArrivalLog::create(directory_ / "none" / "arrivals").ok());
-  EXPECT_FALSE(ArrivalLog::create("/dev/full").ok());
-  EXPECT_FALSE(write_counters({}, directory_ / "none" / "counters").ok());
+  EXPECT_EQ(ArrivalLog::create(directory_ / "none" / "arrivals").code(), ErrorCode::kIo);
+  EXPECT_EQ(ArrivalLog::create("/dev/full").code(), ErrorCode::kIo);
+  EXPECT_EQ(write_counters({}, directory_ / "none" / "counters").code(), ErrorCode::kIo);
   const auto full = write_counters({}, "/dev/full");
   ASSERT_FALSE(full.ok());
   EXPECT_NE(full.error().find("/dev/full"), std::string::npos);

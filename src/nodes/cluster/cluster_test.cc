@@ -125,7 +125,7 @@ TEST_F(LocalClusterTest, NodesThatDoNotTellTheirStateAreReadyOnceTheyAcceptConne
   system_.leader_find = SystemDescriptor::LeaderControl::kNone;
   Cluster& cluster = start(options());
   EXPECT_TRUE(cluster.status()->in_service);
-  EXPECT_FALSE(cluster.transfer_leader(1).ok());
+  EXPECT_EQ(cluster.transfer_leader(1).code(), ErrorCode::kUnavailable);
   cluster.stop();
   EXPECT_FALSE(cluster.status()->in_service);
 }
@@ -257,7 +257,7 @@ TEST_F(LocalClusterTest, AFaultIsPlannedAndAnyOtherExitIsNotAndBothAreEventsAtOn
   EXPECT_EQ(log_.events().back().node, 1);
   EXPECT_EQ(log_.events().back().origin, EventOrigin::kUnplanned);
   expect_in(log_.events().back().detail, "signal 6");
-  EXPECT_FALSE(nodes.act(1, Action::kStop).ok()) << "not running";
+  EXPECT_EQ(nodes.act(1, Action::kStop).code(), ErrorCode::kUnavailable) << "not running";
   const pid_t running = pid_of(2);
   EXPECT_TRUE(nodes.act(2, Action::kStart).ok()) << "as when another fault has started it";
   EXPECT_EQ(pid_of(2), running);
@@ -277,7 +277,7 @@ TEST_F(LocalClusterTest, AFaultIsPlannedAndAnyOtherExitIsNotAndBothAreEventsAtOn
 }
 
 TEST_F(LocalClusterTest, OneThatStaysIsFoundStoppedAndForgotten) {
-  EXPECT_FALSE(open(Purpose::kUse).ok());
+  EXPECT_EQ(open(Purpose::kUse).code(), ErrorCode::kNotFound);
   const StartOptions options = this->options();
   Cluster& cluster = keep(options);
   const auto running = cluster.running();
@@ -412,9 +412,9 @@ TEST(StateDirectory, TakesItsPlaceFromTheEnvironment) {
   EXPECT_EQ(*state_directory(), "/home/u/.local/state/raftperf/" + machine);
   ::unsetenv("XDG_STATE_HOME");
   ::unsetenv("HOME");
-  EXPECT_FALSE(state_directory().ok());
+  EXPECT_EQ(state_directory().code(), ErrorCode::kInvalid);
   ::setenv("RAFTPERF_STATE_DIR", "relative", 1);
-  EXPECT_FALSE(state_directory().ok());
+  EXPECT_EQ(state_directory().code(), ErrorCode::kInvalid);
   ::unsetenv("RAFTPERF_STATE_DIR");
   ::setenv("HOME", home.c_str(), 1);  // for the tests that follow in this process
 }

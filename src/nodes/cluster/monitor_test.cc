@@ -133,7 +133,7 @@ TEST_F(MonitorTest, FollowsATransferOfTheLeader) {
   auto moved = probe->transfer_leader(2, milliseconds(10'000));
   ASSERT_TRUE(moved.ok()) << moved.error();
   EXPECT_TRUE(probe->transfer_leader(2, milliseconds(10'000)).ok()) << "it leads already";
-  EXPECT_FALSE(probe->transfer_leader(3, milliseconds(10'000)).ok());
+  EXPECT_EQ(probe->transfer_leader(3, milliseconds(10'000)).code(), ErrorCode::kInvalid);
   EXPECT_TRUE(eventually(
       [&] { return monitor_->current_leader() == (LeaderView{.leader = 2, .term = 2}); }));
   EXPECT_EQ(monitor_->leader_changes(), 1U);

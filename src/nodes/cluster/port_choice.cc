@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The part of a local cluster that chooses and reserves its ports.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>

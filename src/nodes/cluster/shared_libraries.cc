@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cluster/shared_libraries.h"
 
-#include <fmt/format.h>
-
 #include <fstream>
 #include <sstream>
 

@@ -9,7 +9,6 @@
 #include <set>
 #include <utility>
 
-#include "base/files.h"
 #include "base/flag_words.h"
 #include "base/say.h"
 #include "config/placeholders.h"

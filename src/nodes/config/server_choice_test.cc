@@ -17,8 +17,8 @@ TEST(ServerFlags, QuotesHoldWordsTogetherAndNothingIsExpanded) {
             (std::vector<std::string>{"--a=1", "--b", "two words", "--c=it's", "", "*", "$HOME",
                                       "{node}"}));
   EXPECT_TRUE(split_flags(" ")->empty());
-  EXPECT_FALSE(split_flags("--a 'b").ok());
-  EXPECT_FALSE(split_flags("'").ok());
+  EXPECT_EQ(split_flags("--a 'b").code(), ErrorCode::kInvalid);
+  EXPECT_EQ(split_flags("'").code(), ErrorCode::kInvalid);
 }
 
 TEST(ServerFlags, LoseTheirCredentials) {

@@ -66,7 +66,7 @@ TEST(Knobs, SizesKeepTheirReleasedSpellings) {
   EXPECT_EQ(resolve_knobs(aeron, {{"heap", "256m"}})->at("heap"), "256MiB");
   EXPECT_EQ(resolve_knobs(aeron, {{"heap", "1g"}})->at("heap"), "1GiB");
   EXPECT_EQ(resolve_knobs(aeron, {{"term_buffer", "1048576"}})->at("term_buffer"), "1MiB");
-  EXPECT_FALSE(resolve_knobs(aeron, {{"heap", "1m"}}).ok());
+  EXPECT_EQ(resolve_knobs(aeron, {{"heap", "1m"}}).code(), ErrorCode::kInvalid);
 }
 
 TEST_F(SystemDescriptorTest, NamesAMisspelledProtocolAsTheCauseOfUnknownLeaderKeys) {
@@ -176,7 +176,7 @@ TEST_F(SystemDescriptorTest, TheCatalogueShowsWhatIsThereAndWhatIsBroken) {
   ASSERT_EQ(catalogue->systems.size(), 1U);
   EXPECT_EQ(catalogue->broken.size(), 1U);
   EXPECT_EQ(catalogue->names, (std::vector<std::string>{"broken", "fake"}));
-  EXPECT_FALSE(SystemCatalogue::scan(directory_ / "nowhere").ok());
+  EXPECT_EQ(SystemCatalogue::scan(directory_ / "nowhere").code(), ErrorCode::kNotFound);
   EXPECT_TRUE(find_system(directory_, "fake").ok());
   auto unknown = find_system(directory_, "fak");
   ASSERT_FALSE(unknown.ok());
@@ -216,7 +216,7 @@ TEST_F(SystemDescriptorTest, TheLayoutMovesAllPortsTogether) {
   layout = ClusterLayout::on_loopback(system, 3, 20000);
   EXPECT_EQ(layout->ports().at("peer")[2].port, 20102);
   system.ports["peer"] = 8302;
-  EXPECT_FALSE(ClusterLayout::on_loopback(system, 3, std::nullopt).ok());
+  EXPECT_EQ(ClusterLayout::on_loopback(system, 3, std::nullopt).code(), ErrorCode::kInvalid);
   EXPECT_TRUE(ClusterLayout::on_loopback(system, 2, std::nullopt).ok());
 }
 
@@ -253,11 +253,11 @@ TEST_F(SystemDescriptorTest, AKnobTakesValuesOfItsKind) {
       {"real", {.default_value = "0.5", .range = {.kind = Kind::kReal}}},
       {"flag", {.default_value = "true", .unit = "true|false", .range = {.kind = Kind::kWord}}}};
   EXPECT_TRUE(resolve_knobs(system, {{"whole", "-3"}, {"real", "1e3"}, {"flag", "false"}}).ok());
-  EXPECT_FALSE(resolve_knobs(system, {{"whole", "-4"}}).ok());
-  EXPECT_FALSE(resolve_knobs(system, {{"whole", "1.5"}}).ok());
-  EXPECT_FALSE(resolve_knobs(system, {{"whole", ""}}).ok());
-  EXPECT_FALSE(resolve_knobs(system, {{"real", "nan"}}).ok());
-  EXPECT_FALSE(resolve_knobs(system, {{"flag", "yes"}}).ok());
+  EXPECT_EQ(resolve_knobs(system, {{"whole", "-4"}}).code(), ErrorCode::kInvalid);
+  EXPECT_EQ(resolve_knobs(system, {{"whole", "1.5"}}).code(), ErrorCode::kInvalid);
+  EXPECT_EQ(resolve_knobs(system, {{"whole", ""}}).code(), ErrorCode::kInvalid);
+  EXPECT_EQ(resolve_knobs(system, {{"real", "nan"}}).code(), ErrorCode::kInvalid);
+  EXPECT_EQ(resolve_knobs(system, {{"flag", "yes"}}).code(), ErrorCode::kInvalid);
   auto unknown = resolve_knobs(system, {{"whol", "1"}});
   ASSERT_FALSE(unknown.ok());
   EXPECT_NE(unknown.error().find("did you mean 'whole'?"), std::string::npos);
@@ -266,14 +266,15 @@ TEST_F(SystemDescriptorTest, AKnobTakesValuesOfItsKind) {
 TEST_F(SystemDescriptorTest, DataDirectoriesAreOnTheRightMedium) {
   const fs::path disk = directory_ / "data";
   ASSERT_TRUE(create_data_directory(disk, DataMedium::kDisk).ok());
-  EXPECT_FALSE(create_data_directory(disk, DataMedium::kDisk).ok()) << "it is there already";
-  EXPECT_FALSE(create_data_directory(directory_ / "x", DataMedium::kTmpfs).ok());
+  EXPECT_EQ(create_data_directory(disk, DataMedium::kDisk).code(), ErrorCode::kInvalid)
+      << "it is there already";
+  EXPECT_EQ(create_data_directory(directory_ / "x", DataMedium::kTmpfs).code(), ErrorCode::kIo);
   EXPECT_FALSE(fs::exists(directory_ / "x"));
   EXPECT_TRUE(remove_tree(disk).ok());
   EXPECT_TRUE(remove_tree(disk).ok()) << "nothing to do";
-  EXPECT_FALSE(remove_tree("/dev/shm").ok());
-  EXPECT_FALSE(remove_tree("relative/dir").ok());
-  EXPECT_FALSE(remove_tree("/").ok());
+  EXPECT_EQ(remove_tree("/dev/shm").code(), ErrorCode::kIo);
+  EXPECT_EQ(remove_tree("relative/dir").code(), ErrorCode::kIo);
+  EXPECT_EQ(remove_tree("/").code(), ErrorCode::kIo);
 }
 
 }  // namespace

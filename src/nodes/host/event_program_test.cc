@@ -41,7 +41,7 @@ TEST(EventProgram, IsKilledWhenOverdueAndKeepsItsOutput) {
 }
 
 TEST(EventProgram, ThatIsMissingIsAnError) {
-  EXPECT_FALSE(heal_event({.path = "/nonexistent/event", .environment = {}}).ok());
+  EXPECT_EQ(heal_event({.path = "/nonexistent/event", .environment = {}}).code(), ErrorCode::kIo);
 }
 
 }  // namespace

@@ -230,7 +230,7 @@ TEST_F(KeeperTest, EndsItsJobAtTheLimit) {
   const auto started = jobs().start(spec, nullptr);
   ASSERT_TRUE(started.ok()) << started.error();
   EXPECT_TRUE(fs::exists(spec.data));
-  EXPECT_FALSE(jobs().start(spec, nullptr).ok()) << "it runs";
+  EXPECT_EQ(jobs().start(spec, nullptr).code(), ErrorCode::kConflict) << "it runs";
   EXPECT_TRUE(eventually([&] { return processes().empty(); }));
   EXPECT_FALSE(fs::exists(spec.data));
   EXPECT_EQ(jobs().list().front().at("cause"), "limit");
@@ -253,7 +253,7 @@ TEST_F(KeeperTest, LeavesAloneWhoWasGivenThePidOfItsProgram) {
   identity.pid = decoy->identity().pid;
   ASSERT_TRUE(folder.write("program", to_json(identity)).ok());
   EXPECT_EQ(jobs().list().front().at("state"), "not ours");
-  EXPECT_FALSE(jobs().signal(spec.name, SIGKILL).ok());
+  EXPECT_EQ(jobs().signal(spec.name, SIGKILL).code(), ErrorCode::kNotFound);
   const auto stopped = jobs().stop(spec.name);
   EXPECT_NE(stopped->at("outcome").get<std::string>().find("left alone"), std::string::npos);
   EXPECT_FALSE(decoy->ended());

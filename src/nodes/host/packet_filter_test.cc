@@ -54,7 +54,7 @@ TEST_F(PacketFilterTest, AnOwnedTableGoesWithItsKilledHelper) {
       GTEST_SKIP() << "this kernel or nft has no owned tables";
     }
     EXPECT_TRUE(eventually([&] { return !has_table(); }));
-    EXPECT_FALSE(filter.remove().ok()) << "the fault ended early";
+    EXPECT_EQ(filter.remove().code(), ErrorCode::kIo) << "the fault ended early";
   });
 }
 

@@ -95,7 +95,7 @@ TEST_F(ProcessTest, SaysWhyAProgramCannotBeStarted) {
   EXPECT_EQ(missing.error(), "/no/such/program: No such file or directory");
   options = shell("true");
   options.log = directory_ / "no" / "such" / "log";
-  EXPECT_FALSE(Process::start(options).ok());
+  EXPECT_EQ(Process::start(options).code(), ErrorCode::kIo);
   options = shell("true");
   options.before_exec = [](const ProcessIdentity&) -> Result<void> { return Error{"no room"}; };
   auto refused = Process::start(options);
@@ -198,7 +198,7 @@ TEST_F(ProcessTest, ARecycledPidIsNeverTouched) {
   ASSERT_TRUE(other.ok());
   ProcessIdentity wrong = other->identity();
   wrong.start_time += 1;
-  EXPECT_FALSE(Process::open(wrong).ok());
+  EXPECT_EQ(Process::open(wrong).code(), ErrorCode::kConflict);
   EXPECT_EQ(liveness(wrong), Liveness::kNotOurs);
   // The run token of its environment is the one thing that still fits.
   wrong.run_token = 78;

@@ -25,7 +25,9 @@ TEST(ShellWords, SurviveAShell) {
   EXPECT_EQ(*read, words);
 }
 
-TEST(ShellWords, RunNothing) { EXPECT_FALSE(split_words("$(touch /tmp/x)").ok()); }
+TEST(ShellWords, RunNothing) {
+  EXPECT_EQ(split_words("$(touch /tmp/x)").code(), ErrorCode::kInvalid);
+}
 
 TEST(Program, ThatIsMissingIsNamedWithItsPackage) {
   const std::string path = std::getenv("PATH");

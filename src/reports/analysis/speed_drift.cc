@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <vector>
 
 #include "analysis/comparison.h"
 #include "analysis/contrast.h"

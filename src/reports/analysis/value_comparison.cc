@@ -2,7 +2,6 @@
 #include "analysis/value_comparison.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

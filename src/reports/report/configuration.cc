@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/configuration.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <string_view>
 
 #include "base/numbers.h"
 

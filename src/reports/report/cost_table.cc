@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/cost_table.h"
 
-#include <algorithm>
-
 #include "base/numbers.h"
 #include "report/cost_text.h"
 

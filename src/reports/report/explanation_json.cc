@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The result of `explain` as it is stored.
-#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 
@@ -10,7 +9,6 @@
 #include "base/json_text.h"
 #include "base/prefixed.h"
 #include "base/text_input.h"
-#include "conclude/statements.h"
 #include "report/explanation.h"
 
 namespace raftperf::report {

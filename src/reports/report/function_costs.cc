@@ -12,7 +12,6 @@
 #include "base/numbers.h"
 #include "base/table.h"
 #include "report/terminal.h"
-#include "report/wrapping.h"
 
 namespace raftperf::report {
 namespace {

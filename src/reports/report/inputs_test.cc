@@ -63,8 +63,8 @@ TEST_F(PercentileCurves, BrokenLines) {
   const auto curve = percentile_curve(path, "response");
   ASSERT_TRUE(curve.ok());
   EXPECT_EQ(curve->back().one_in, 1000) << "of the 1,000 values in whole lines";
-  EXPECT_FALSE(percentile_curve(path, "service").ok());
-  EXPECT_FALSE(percentile_curve(folder() / "none", "response").ok());
+  EXPECT_EQ(percentile_curve(path, "service").code(), ErrorCode::kInvalid);
+  EXPECT_EQ(percentile_curve(folder() / "none", "response").code(), ErrorCode::kIo);
 }
 
 constexpr std::string_view kHeader =
@@ -134,8 +134,8 @@ TEST_F(SecondRowsOfRun, NonsenseIsNamed) {
       write("timeline.csv", std::string(kHeader) + "0,measurement,x,,,,,\n"), kSpan);
   ASSERT_FALSE(rows.ok());
   EXPECT_NE(rows.error().find("line 2"), std::string::npos);
-  EXPECT_FALSE(read_second_rows(write("other.csv", "a,b\n1,2\n"), kSpan).ok());
-  EXPECT_FALSE(read_second_rows(write("empty.csv", ""), kSpan).ok());
+  EXPECT_EQ(read_second_rows(write("other.csv", "a,b\n1,2\n"), kSpan).code(), ErrorCode::kInvalid);
+  EXPECT_EQ(read_second_rows(write("empty.csv", ""), kSpan).code(), ErrorCode::kInvalid);
 }
 
 }  // namespace

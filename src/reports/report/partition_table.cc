@@ -9,7 +9,6 @@
 #include <map>
 #include <set>
 
-#include "base/escape.h"
 #include "report/terminal.h"
 
 namespace raftperf::report {

@@ -18,7 +18,6 @@
 #include "report/failure_counts.h"
 #include "report/fault_digest.h"
 #include "report/outage_text.h"
-#include "report/run_details.h"
 #include "report/stall_text.h"
 #include "report/terminal.h"
 

@@ -15,7 +15,6 @@
 #include "record/cost.h"
 #include "record/stall_record.h"
 #include "report/cost_text.h"
-#include "report/wrapping.h"
 
 namespace raftperf::report {
 namespace {

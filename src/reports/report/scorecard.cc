@@ -9,7 +9,6 @@
 #include <map>
 #include <set>
 
-#include "base/escape.h"
 #include "base/numbers.h"
 #include "report/outage_text.h"
 #include "report/partition_table.h"

@@ -7,11 +7,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "base/escape.h"
 #include "base/numbers.h"
 #include "report/answer.h"
 #include "report/contrast_text.h"
-#include "report/printed.h"
 
 namespace raftperf::report {
 namespace {

@@ -4,7 +4,6 @@
 // rest of the set-up.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <map>
 #include <regex>
 

@@ -5,7 +5,6 @@
 
 #include "base/enum_name.h"
 #include "base/numbers.h"
-#include "report/wrapping.h"
 
 namespace raftperf::report {
 namespace {

@@ -132,8 +132,8 @@ TEST_F(Files, AFullDiskIsAnError) {
   const auto timeline = Timeline::create("/dev/full");
   ASSERT_FALSE(timeline.ok());
   EXPECT_EQ(timeline.error(), "/dev/full: No space left on device");
-  EXPECT_FALSE(HistogramLog::create("missing/run.hlog", {}).ok());
-  EXPECT_FALSE(Timeline::create("missing/timeline.csv").ok());
+  EXPECT_EQ(HistogramLog::create("missing/run.hlog", {}).code(), ErrorCode::kIo);
+  EXPECT_EQ(Timeline::create("missing/timeline.csv").code(), ErrorCode::kIo);
 }
 
 struct ReadBack {
@@ -221,17 +221,17 @@ TEST_F(Files, ANamedFolderIsNewOrEmpty) {
   ASSERT_FALSE(taken.ok());
   EXPECT_EQ(taken.error(), "a/b/c: exists and is not an empty directory; choose a new one");
   std::ofstream("file") << "x";
-  EXPECT_FALSE(ResultsFolder::create("file", "s", "w", kNow).ok());
-  EXPECT_FALSE(ResultsFolder::create("file/below", "s", "w", kNow).ok());
+  EXPECT_EQ(ResultsFolder::create("file", "s", "w", kNow).code(), ErrorCode::kConflict);
+  EXPECT_EQ(ResultsFolder::create("file/below", "s", "w", kNow).code(), ErrorCode::kIo);
 }
 
 TEST_F(Files, AnUnwritablePlaceIsFoundAtOnce) {  // C77
-  EXPECT_FALSE(ResultsFolder::create("/proc/raftperf", "s", "w", kNow).ok());
+  EXPECT_EQ(ResultsFolder::create("/proc/raftperf", "s", "w", kNow).code(), ErrorCode::kIo);
   if (::geteuid() != 0) {
     fs::create_directory("locked");
     fs::permissions("locked", fs::perms::owner_read | fs::perms::owner_exec);
-    EXPECT_FALSE(ResultsFolder::create("locked", "s", "w", kNow).ok());
-    EXPECT_FALSE(ResultsFolder::create("locked/below", "s", "w", kNow).ok());
+    EXPECT_EQ(ResultsFolder::create("locked", "s", "w", kNow).code(), ErrorCode::kIo);
+    EXPECT_EQ(ResultsFolder::create("locked/below", "s", "w", kNow).code(), ErrorCode::kIo);
     fs::permissions("locked", fs::perms::owner_all);
   }
 }

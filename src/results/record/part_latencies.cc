@@ -8,7 +8,6 @@
 #include <cctype>
 #include <sstream>
 
-#include "base/nearest.h"
 #include "base/units.h"
 #include "record/run_record.h"
 

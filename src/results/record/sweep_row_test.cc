@@ -205,7 +205,7 @@ std::string utf16(const std::string& ascii) {
 TEST(SweepCsv, OtherEncodingsAndSeparatorsChangeNothing) {
   const std::string text = std::string(kHeader) + "braft,10000,9997,620,918,10,30,10\n";
   EXPECT_EQ(rows_of(utf16(text)), std::vector{small_row()});
-  EXPECT_FALSE(read_sweep_csv(utf16(text).substr(2)).ok()) << "without a mark";
+  EXPECT_EQ(read_sweep_csv(utf16(text).substr(2)).code(), ErrorCode::kInvalid) << "without a mark";
   std::string big_endian = utf16(text);
   for (std::size_t i = 0; i < big_endian.size(); i += 2) {
     std::swap(big_endian[i], big_endian[i + 1]);

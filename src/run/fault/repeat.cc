@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "fault/repeat.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/units.h"

@@ -94,7 +94,7 @@ TEST(RoundTrips, CoverEveryPair) {
   EXPECT_EQ(parse_round_trips("0-1:1ms", 3)->at({1, 2}), 0s);
   for (const char* text :
        {"2", "-1ms", "1ms,", "1ms,2ms", "0-3:1ms", "1-1:1ms", "1:1ms", "0-1:", "0-1:1ms,1-0:1ms"}) {
-    EXPECT_FALSE(parse_round_trips(text, 3).ok()) << text;
+    EXPECT_EQ(parse_round_trips(text, 3).code(), ErrorCode::kInvalid) << text;
   }
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/descriptor_limit.h"
 
-#include <fmt/format.h>
 #include <sys/resource.h>
 
 #include <algorithm>

@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <thread>
 
-#include "fault/kind.h"
 #include "host/directories.h"
 #include "host/host.h"
 #include "measure/hooks/preflight.h"

@@ -24,14 +24,14 @@ TEST(RunKeys, RootsArePlainPaths) {
     EXPECT_TRUE(check_key_root(root).ok()) << root;
   }
   for (const char* root : {"", "/", "a//b", "a/../b", "a\"b", "{key}", "a\nb"}) {
-    EXPECT_FALSE(check_key_root(root).ok()) << root;
+    EXPECT_EQ(check_key_root(root).code(), ErrorCode::kInvalid) << root;
   }
 }
 
 TEST(QuotaGuard, LeavesAQuarterOfTheQuota) {
   const cluster::Storage half{.bytes = 500, .quota_bytes = 1000};
   EXPECT_TRUE(check_room(half, {.in_flight = 49, .planned = 200}).ok());
-  EXPECT_FALSE(check_room(half, {.in_flight = 50, .planned = 200}).ok());
+  EXPECT_EQ(check_room(half, {.in_flight = 50, .planned = 200}).code(), ErrorCode::kUnsupported);
 }
 
 TEST(QuotaGuard, CountsWholePagesAndNamesTheMember) {

@@ -54,9 +54,9 @@ TEST(PlanCodec, TheClientGetsTheSamePlanWithItsOwnPrograms) {
 TEST(PlanCodec, RefusesAnythingButAWholePlan) {
   const std::string bytes = encode_plan(sample());
   for (std::size_t size = 0; size < bytes.size(); size += 7) {
-    EXPECT_FALSE(decode_plan(bytes.substr(0, size), kClient).ok()) << size;
+    EXPECT_EQ(decode_plan(bytes.substr(0, size), kClient).code(), ErrorCode::kUnsupported) << size;
   }
-  EXPECT_FALSE(decode_plan("libraft --rate 5000", kClient).ok());
+  EXPECT_EQ(decode_plan("libraft --rate 5000", kClient).code(), ErrorCode::kUnsupported);
 }
 
 TEST(PlanCodec, TheKindOfAFailureSurvivesAsAnExitStatus) {

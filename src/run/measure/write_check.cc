@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/write_check.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "check/chain_audit.h"
@@ -12,7 +10,6 @@
 #include "measure/read_back.h"
 #include "measure/replica_access.h"
 #include "plan/plan_write_check.h"
-#include "plan/run_keys.h"
 #include "record/secrets.h"
 #include "wire/cpp/ledger.h"
 

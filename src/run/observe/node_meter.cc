@@ -2,7 +2,6 @@
 #include "observe/node_meter.h"
 
 #include <algorithm>
-#include <cmath>
 #include <limits>
 
 #include "drivers/http/metrics_probe.h"

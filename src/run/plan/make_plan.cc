@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plan/make_plan.h"
 
-#include "config/server_choice.h"
 #include "config/server_secrets.h"
 #include "kubernetes/plan/plan_objects.h"
 #include "plan/admission_limit.h"

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plan/plan_access.h"
 
-#include <fmt/format.h>
-
 #include <array>
 
 namespace raftperf::run {

@@ -5,6 +5,7 @@
 
 #include "base/prefixed.h"
 #include "check/linearizability.h"
+#include "drivers/driver.h"
 #include "load/history.h"
 #include "plan/plan_write_check.h"
 

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "base/nearest.h"
 #include "base/prefixed.h"
 #include "drivers/protocol.h"
 #include "fault/emulated_network.h"

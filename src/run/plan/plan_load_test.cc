@@ -40,7 +40,7 @@ class ArrivalFile : public testing::Test {
 
 TEST_F(ArrivalFile, HasOneInstantALine) {
   const auto due = read("# of the shop\n0\n0.25 # first\r\n\n  0.25\n1e-3e\n");
-  EXPECT_FALSE(due.ok());
+  EXPECT_EQ(due.code(), ErrorCode::kInvalid);
   EXPECT_EQ(*read("# of the shop\n0\n1e-05\n0.25 # first\r\n\n  0.25\n0.30000000000000004", {}),
             (std::vector<load::Duration>{0s, 10us, 250ms, 250ms, 300ms}));
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plan/plan_nodes.h"
 
-#include <fmt/format.h>
-
 #include <limits>
 
 #include "base/prefixed.h"

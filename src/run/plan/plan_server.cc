@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plan/plan_server.h"
 
-#include <fmt/format.h>
-
 #include "base/prefixed.h"
 #include "config/server_choice.h"
 #include "record/options.h"

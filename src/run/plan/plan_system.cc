@@ -4,14 +4,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <array>
 
 #include "base/nearest.h"
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "config/built_version.h"
-#include "drivers/driver.h"
 #include "drivers/protocol.h"
 #include "drivers/sim/sim_driver.h"
 #include "fault/kind.h"

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plan/plan_target.h"
 
-#include <fmt/format.h>
-
 #include <cctype>
 
 #include "base/prefixed.h"

@@ -123,7 +123,7 @@ TEST_F(TraceForms, TwoReadingsAreRefusedWithTheOptionThatChoosesOne) {
                           {.meaning = Meaning::kGaps, .unit = 1ms},
                           "3 arrivals in 0.06 s"},
                          {ticks, "--arrival-unit", {.unit = kTick}, "2 arrivals in 2 s"}}) {
-    EXPECT_FALSE(read(each.text).ok()) << each.text;
+    EXPECT_EQ(read(each.text).code(), ErrorCode::kInvalid) << each.text;
     EXPECT_NE(outcome_of(each.text).find(each.option), std::string::npos) << outcome_of(each.text);
     EXPECT_TRUE(outcome_of(each.text, each.form).starts_with(each.reading))
         << outcome_of(each.text, each.form);
@@ -151,7 +151,7 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
         {"time\trps\n0\t1.200\n1\t1.500\n", "group thousands"},
         {"time;rps\n0;1.200\n1;1.500\n", "group thousands"},
         {"time,rps\n0,0\n1,0\n", "add up to no operation"}}) {
-    EXPECT_FALSE(read(text).ok()) << text;
+    EXPECT_EQ(read(text).code(), ErrorCode::kInvalid) << text;
     EXPECT_NE(outcome_of(text).find(words), std::string::npos) << outcome_of(text);
   }
   for (const char* text :
@@ -160,7 +160,7 @@ TEST_F(TraceForms, AMistakeInASeriesLosesNoRowInSilence) {
     EXPECT_NE(outcome_of(text).find("offsets from UTC"), std::string::npos) << outcome_of(text);
   }
   EXPECT_NE(outcome_of(start, {.column = "rsp"}).find("did you mean 'rps'"), std::string::npos);
-  EXPECT_FALSE(read(start, {}, 1e18).ok());
+  EXPECT_EQ(read(start, {}, 1e18).code(), ErrorCode::kInvalid);
 }
 
 TEST_F(TraceForms, OnlyAListedNameGivesAUnit) {

@@ -38,7 +38,7 @@ Result<void> claim(int fd, const std::string& path, std::uint16_t node) {
     return {};
   }
   found = found.substr(0, found.find('\n'));
-  return Error{fmt::format("--dir: {} belongs to {}, not to node {}", path, found, node)};
+  return Error::conflict("--dir: {} belongs to {}, not to node {}", path, found, node);
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ Result<DataDirectory> DataDirectory::open(const std::string& path, std::uint16_t
   std::error_code code;
   std::filesystem::create_directories(path, code);
   if (code) {
-    return Error{fmt::format("--dir: {}: {}", path, code.message())};
+    return Error::io("--dir: {}: {}", path, code.message());
   }
   const std::string lock_path = path + "/" + kLockName;
   FileDescriptor lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
@@ -58,7 +58,7 @@ Result<DataDirectory> DataDirectory::open(const std::string& path, std::uint16_t
     return system_error("--dir: " + lock_path);
   }
   if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
-    return errno == EWOULDBLOCK ? Error{fmt::format("--dir: {} is in use by another process", path)}
+    return errno == EWOULDBLOCK ? Error::conflict("--dir: {} is in use by another process", path)
                                 : system_error("--dir: " + lock_path);
   }
   TRY(claim(lock.get(), path, node));

@@ -74,7 +74,7 @@ TEST_F(DataDirectoryTest, SaysItsDurability) {
   }
   std::filesystem::remove_all(pattern);
   const auto proc = DataDirectory::open("/proc", 0);
-  EXPECT_FALSE(proc.ok());
+  EXPECT_EQ(proc.code(), ErrorCode::kIo);
 }
 
 }  // namespace

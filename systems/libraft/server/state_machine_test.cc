@@ -171,7 +171,7 @@ TEST(StateMachine, ABrokenSnapshotIsRefusedAndChangesNothing) {
     broken.back()[offset] ^= std::byte{1};
   }
   for (const Bytes& snapshot : broken) {
-    EXPECT_FALSE(state.restore(snapshot).ok());
+    EXPECT_EQ(state.restore(snapshot).code(), ErrorCode::kBadResponse);
     EXPECT_EQ(state.get(1), 2U);
     EXPECT_EQ(state.checksum(), checksum);
   }

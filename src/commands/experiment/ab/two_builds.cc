@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/ab/two_builds.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "config/server_choice.h"
 #include "experiment/sweep/plan_sweep.h"
-#include "measure/frozen_nodes.h"
 #include "plan/make_plan.h"
 #include "plan/plan_load.h"
 

@@ -10,7 +10,6 @@
 #include "analysis/findings.h"
 #include "experiment/search/strategy.h"
 #include "plan/plan_placement.h"
-#include "plan/plan_system.h"
 
 namespace raftperf::experiment {
 

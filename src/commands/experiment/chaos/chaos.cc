@@ -9,7 +9,6 @@
 
 #include "base/check.h"
 #include "base/units.h"
-#include "experiment/systems.h"
 #include "kubernetes/plan/plan_model.h"
 #include "plan/make_plan.h"
 #include "plan/plan_faults.h"

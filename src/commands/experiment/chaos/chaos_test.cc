@@ -92,7 +92,7 @@ TEST_F(ChaosCheck, OffersAShareOfTheThroughputAndKeepsTheBacklog) {
   ASSERT_EQ(first->runs.size(), 1U);
   EXPECT_EQ(first->runs[0].session.load.mode, load::LoadMode::kClosed);
   EXPECT_TRUE(first->runs[0].session.faults.schedule.empty());
-  EXPECT_FALSE(rates_at(0.3, *first, {}).ok());
+  EXPECT_EQ(rates_at(0.3, *first, {}).code(), ErrorCode::kInvalid);
 
   analysis::SweepRow row;
   row.folder = first->runs[0].planned.point.name();
@@ -106,7 +106,7 @@ TEST_F(ChaosCheck, OffersAShareOfTheThroughputAndKeepsTheBacklog) {
   EXPECT_EQ(plan.runs[0].session.load.workload.read_percent,
             first->runs[0].session.load.workload.read_percent);
   row.rig = RigStatus::kInvalid;
-  EXPECT_FALSE(rates_at(0.3, *first, {row}).ok());
+  EXPECT_EQ(rates_at(0.3, *first, {row}).code(), ErrorCode::kInvalid);
 }
 
 TEST(ShippedProfiles, DeclareReadsThatMayBeStale) {

@@ -3,8 +3,6 @@
 // All times are in milliseconds.
 #include "experiment/random/episodes.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 

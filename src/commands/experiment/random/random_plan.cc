@@ -9,12 +9,10 @@
 #include <set>
 
 #include "base/json_text.h"
-#include "base/nearest.h"
 #include "base/units.h"
 #include "findings/table.h"
 #include "host/namespaces.h"
 #include "plan/make_plan.h"
-#include "plan/plan_preset.h"
 
 namespace raftperf::experiment {
 namespace {

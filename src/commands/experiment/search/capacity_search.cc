@@ -2,7 +2,6 @@
 #include "experiment/search/capacity_search.h"
 
 #include <algorithm>
-#include <cmath>
 
 #include "experiment/search/client_choice.h"
 

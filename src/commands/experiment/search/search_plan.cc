@@ -18,7 +18,6 @@
 #include "load/steady_state.h"
 #include "measure/frozen_nodes.h"
 #include "measure/measurer.h"
-#include "measure/warm_up.h"
 #include "plan/admission_limit.h"
 #include "plan/load_request.h"
 

@@ -56,7 +56,8 @@ TEST_F(SearchInNodes, EndsAtTheLargestClusterThatTheMachineHolds) {
   const run::FreeBytes free{{"memory", 8ULL << 30U}};
   EXPECT_TRUE(fit_into(free, plan, place_).starts_with("the search ends at"));
   EXPECT_TRUE(check_room_here(trial_at(plan, plan.search.highest_per_s), free).ok());
-  EXPECT_FALSE(check_room_here(trial_at(plan, 1.2 * plan.search.highest_per_s), free).ok());
+  EXPECT_EQ(check_room_here(trial_at(plan, 1.2 * plan.search.highest_per_s), free).code(),
+            ErrorCode::kUnsupported);
 }
 
 TEST_F(SearchInNodes, GivesASmallClusterEnoughOperations) {

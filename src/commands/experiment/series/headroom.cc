@@ -2,7 +2,6 @@
 #include "experiment/series/headroom.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "host/directories.h"

@@ -123,7 +123,7 @@ TEST_F(SweepFolderTest, NeverReplacesAViolation) {
   analysis::SweepRow lost = row("x", 1000);
   lost.safety = SafetyStatus::kViolated;
   ASSERT_TRUE(folder->add(lost).ok());
-  EXPECT_FALSE(folder->make_room("x").ok());
+  EXPECT_EQ(folder->make_room("x").code(), ErrorCode::kConflict);
   ASSERT_TRUE(folder->add(row("x", 2000)).ok());
   EXPECT_EQ(read_rows_of(place())->front(), lost);
 }
@@ -133,8 +133,8 @@ TEST_F(SweepFolderTest, ABadPlaceIsNamedBeforeAnythingRuns) {  // C77
   std::ofstream(place() / "notes.txt") << "mine";
   EXPECT_NE(SweepFolder::open(place()).error().find("holds files, but no sweep.csv"),
             std::string::npos);
-  EXPECT_FALSE(SweepFolder::open(place() / "notes.txt").ok()) << "a file";
-  EXPECT_FALSE(SweepFolder::open("/proc/none").ok());
+  EXPECT_EQ(SweepFolder::open(place() / "notes.txt").code(), ErrorCode::kConflict) << "a file";
+  EXPECT_EQ(SweepFolder::open("/proc/none").code(), ErrorCode::kIo);
   std::ofstream(place() / "sweep.csv") << "system,rate\nlibraft,1\n";
   EXPECT_NE(SweepFolder::open(place()).error().find("sweep.csv: column "), std::string::npos);
 }
@@ -145,7 +145,7 @@ TEST_F(SweepFolderTest, AFullDiskLeavesTheTableAsItWas) {
   const std::string before = table();
   // As good as full: the new table cannot be written beside the old.
   fs::create_directories(place() / fmt::format("sweep.csv.{}.part", ::getpid()) / "in the way");
-  EXPECT_FALSE(folder->add(row("y", 2000)).ok());
+  EXPECT_EQ(folder->add(row("y", 2000)).code(), ErrorCode::kIo);
   EXPECT_EQ(table(), before);
   EXPECT_EQ(folder->rows().size(), 1U);
 }
@@ -230,7 +230,7 @@ TEST_F(ProgressTest, OtherNodesAreRefused) {
   measure(0);
   records_.begin()->second.options.push_back({"nodes", "10.0.0.1:1", "flag"});
   options_[0].push_back({"nodes", "10.0.0.9:1", "flag"});
-  EXPECT_FALSE(find().ok());
+  EXPECT_EQ(find().code(), ErrorCode::kConflict);
 }
 
 TEST_F(ProgressTest, OtherOptionsAreRefusedButPlacesMayDiffer) {

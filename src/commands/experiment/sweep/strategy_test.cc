@@ -87,7 +87,7 @@ TEST_F(Sweep, ResumesAfterARunWasFittedToAConnectionLimit) {
   };
   EXPECT_EQ(resume()->done.size(), 1U);
   ASSERT_TRUE(options_.give("max-inflight", "1000").ok());
-  EXPECT_FALSE(resume().ok());
+  EXPECT_EQ(resume().code(), ErrorCode::kConflict);
 }
 
 TEST_F(Sweep, EndsACurveWhereTheClientCannotOfferItsRate) {

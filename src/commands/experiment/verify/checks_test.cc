@@ -77,7 +77,8 @@ TEST(Step, ASecondCountsWhoHasWaited) {
   EXPECT_EQ(seconds->front().ok_by_completion, 5U);
   EXPECT_EQ(seconds->front().slow, 2U);
   std::filesystem::remove(folder / "run.hlog");
-  EXPECT_FALSE(read_seconds(folder).ok()) << "a run without its histograms decides nothing";
+  EXPECT_EQ(read_seconds(folder).code(), ErrorCode::kBadResponse)
+      << "a run without its histograms decides nothing";
   std::filesystem::remove_all(folder);
 }
 

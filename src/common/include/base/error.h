@@ -26,7 +26,7 @@ enum class ErrorCode : std::uint8_t {
   kRefused,      ///< The cluster refuses the workload, and a new cluster would refuse it too.
   kNoLedger,     ///< The nodes cannot list their writes, which the requested check needs.
   kInterrupted,
-  kUnspecified,  ///< A plug-in gave only a message.
+  kUnspecified,  ///< It was made from a message alone, as a plug-in may do.
 };
 
 std::ostream& operator<<(std::ostream& stream, ErrorCode code);

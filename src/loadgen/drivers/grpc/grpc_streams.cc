@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "drivers/grpc/grpc_streams.h"
 
-#include <algorithm>
 #include <array>
 #include <utility>
 

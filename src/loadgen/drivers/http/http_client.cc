@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "drivers/http/http_client.h"
 
-#include <fmt/format.h>
 #include <httplib.h>
 
 #include <future>

@@ -29,7 +29,8 @@ TEST(HttpClient, GivesUpOnAHeaderThatNeverEnds) {
     }
   });
   HttpClient client({.host = "127.0.0.1", .port = net::bound_port(listener->get())}, {});
-  EXPECT_FALSE(client.request("GET", "/metrics", "", std::chrono::milliseconds{300}).ok());
+  EXPECT_EQ(client.request("GET", "/metrics", "", std::chrono::milliseconds{300}).code(),
+            ErrorCode::kUnavailable);
   server.join();
   EXPECT_LT(sent, kSentMax);
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "drivers/tcp/blocking_stream.h"
 
-#include <fmt/format.h>
 #include <poll.h>
 
 #include <algorithm>

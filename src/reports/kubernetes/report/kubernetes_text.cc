@@ -2,7 +2,6 @@
 #include "kubernetes/report/kubernetes_text.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -10,9 +9,7 @@
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "kubernetes/report/run_blocks.h"
-#include "kubernetes/report/sizing_text.h"
 #include "kubernetes/report/watch_text.h"
-#include "report/answer.h"
 #include "report/capacity_text.h"
 
 namespace raftperf::report {

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cmath>
 #include <thread>
-#include <utility>
 
 #include "kubernetes/measure/preload_progress.h"
 #include "kubernetes/measure/stores.h"

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/hooks/machine_hook.h"
 
-#include <algorithm>
-#include <nlohmann/json.hpp>
-
 namespace raftperf::run {
 
 MachineHook::MachineHook(const SessionContext& context) : context_(context) {

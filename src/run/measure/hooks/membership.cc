@@ -2,7 +2,6 @@
 #include "measure/hooks/membership.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "cluster/member_lists.h"
 #include "drivers/protocol.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "measure/hooks/usage_hook.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace raftperf::run {
