@@ -9,6 +9,7 @@
 #include <cctype>
 #include <cstdlib>
 
+#include "base/collections.h"
 #include "base/nearest.h"
 #include "cli/command.h"
 #include "cli/hint.h"
@@ -59,7 +60,7 @@ class VariableReader {
     const std::filesystem::path root = Place::find().root;
     for (const std::string& word : words) {
       if (const auto system = cluster::find_system(root, word)) {
-        std::ranges::copy(keys_of(system->knobs), std::back_inserter(knobs_));
+        append(knobs_, keys_of(system->knobs));
       }
     }
   }
@@ -150,8 +151,7 @@ class VariableReader {
       return Error::invalid("{} on make's command line: unknown option '{}'{}", variable.name, flag,
                             meant);
     } else {
-      std::vector<std::string> names(knobs_.size());
-      std::ranges::transform(knobs_, names.begin(), run::upper_case_name);
+      auto names = to_vector<std::string>(knobs_, run::upper_case_name);
       say(stderr,
           "raftperf: warning: {} has no effect: it is no option, and no knob of this system{}\n",
           one_line(variable.name), did_you_mean(variable.name, names));

@@ -9,6 +9,7 @@
 
 #include "analysis/point.h"
 #include "analysis/scorecard.h"
+#include "base/collections.h"
 #include "base/escape.h"
 #include "base/json_text.h"
 #include "base/prefixed.h"
@@ -41,12 +42,7 @@ using Json = nlohmann::ordered_json;
 using Seconds = std::chrono::duration<double>;
 
 std::vector<sweep::Point> points_of(const std::vector<SweepRun>& runs) {
-  std::vector<sweep::Point> points;
-  points.reserve(runs.size());
-  for (const SweepRun& run : runs) {
-    points.push_back(run.planned.point);
-  }
-  return points;
+  return to_vector<sweep::Point>(runs, [&](const auto& run) { return run.planned.point; });
 }
 
 std::map<std::string, std::string> arguments_of(const std::vector<SweepRun>& runs,
@@ -358,7 +354,7 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
   if (output == Output::kJson) {
     const analysis::Answer answer = analysis::answer(folder.rows(), target);
     conclude::Statements all = answer.statements;
-    all.insert(all.end(), own.begin(), own.end());
+    append(all, own);
     const conclude::Conclusion conclusion = conclusion_of(all);
     say(stream, "{}", printed(report::concluding(conclusion)));
     print_json(outcome, to_do, folder.path(), drift, folder.rows(), plan.left_out,

@@ -6,6 +6,8 @@
 #include <exception>
 #include <new>
 
+#include "base/exit_status.h"
+
 namespace raftperf {
 namespace {
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/collections.h"
 #include "cluster/push.h"
 #include "host/log_text.h"
 #include "host/packages.h"
@@ -155,7 +156,7 @@ Result<std::vector<Difference>> Provisioner::check() {
   TRY(inspect());
   std::vector<Difference> all;
   for (const Software& software : software_) {
-    all.insert(all.end(), software.differences.begin(), software.differences.end());
+    append(all, software.differences);
   }
   return all;
 }
@@ -186,9 +187,7 @@ Result<std::vector<std::string>> Provisioner::prepare(const Notice& notice) {
   } else {
     TRY(verify(notice));
   }
-  std::vector<std::string> executables(software_.size());
-  std::ranges::transform(software_, executables.begin(), &Software::executable);
-  return executables;
+  return to_vector<std::string>(software_, &Software::executable);
 }
 
 }  // namespace raftperf::cluster

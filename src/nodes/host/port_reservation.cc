@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "base/collections.h"
 #include "base/prefixed.h"
 #include "host/abstract_name.h"
 
@@ -55,12 +56,7 @@ PortReservation PortReservation::for_client(const std::vector<net::Endpoint>& no
 }
 
 std::vector<int> PortReservation::descriptors() const {
-  std::vector<int> numbers;
-  numbers.reserve(sockets_.size());
-  for (const FileDescriptor& socket : sockets_) {
-    numbers.push_back(socket.get());
-  }
-  return numbers;
+  return to_vector<int>(sockets_, [&](const auto& socket) { return socket.get(); });
 }
 
 bool port_has_client(std::uint16_t port) {

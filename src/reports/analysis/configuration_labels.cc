@@ -10,6 +10,7 @@
 #include <set>
 
 #include "analysis/comparison.h"
+#include "base/collections.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -44,7 +45,7 @@ Parts parts_of(const Conditions& conditions) {
   Parts parts;
   for (const auto& [key, value] : asked_of(SweepRow{{.variant = conditions.variant}})) {
     if (key == "set") {
-      std::ranges::move(knobs_in(value), std::back_inserter(parts));
+      append(parts, knobs_in(value));
     } else if (key != "system" && key != "mode") {
       parts.push_back(fmt::format("{}{}{}", key, key.empty() ? "" : "=", value));
     }
@@ -69,8 +70,7 @@ std::vector<std::string> without_shared(std::vector<Parts> lists) {
 }
 
 std::vector<Texts> all_texts(const std::vector<Conditions>& all) {
-  std::vector<Parts> variants(all.size());
-  std::ranges::transform(all, variants.begin(), parts_of);
+  auto variants = to_vector<Parts>(all, parts_of);
   const std::vector<std::string> differing = without_shared(std::move(variants));
   std::map<std::string, std::set<std::string>> spellings;
   for (std::size_t i = 0; i < all.size(); ++i) {

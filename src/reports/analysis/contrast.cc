@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "analysis/student.h"
+#include "base/collections.h"
 #include "base/enum_name.h"
 #include "metrics/judgement.h"
 
@@ -77,8 +78,7 @@ Samples throughput_by_round(const Rounds& a, const Rounds& b) {
 
 Rounds side_rounds(const std::vector<PointRuns>& points,
                    std::vector<const SweepRow*> PointRuns::*side) {
-  std::vector<std::vector<const SweepRow*>> runs(points.size());
-  std::ranges::transform(points, runs.begin(), side);
+  auto runs = to_vector<std::vector<const SweepRow*>>(points, side);
   return rounds_of(runs);
 }
 

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "analysis/pass_spread.h"
+#include "base/collections.h"
 
 namespace raftperf::analysis {
 
@@ -57,10 +58,7 @@ double LatencyTail::share_slower(double latency_ns) const {
 LatencyBand merged_latency(std::span<const LatencyTail> trials, double share) {
   const auto count = static_cast<double>(trials.size());
   const double margin = count > 1 ? student_t(count - 1, kPassConfidence) / std::sqrt(count) : 0;
-  double mean_s = 0;
-  for (const LatencyTail& each : trials) {
-    mean_s += each.measure_s() / count;
-  }
+  auto mean_s = sum_of<double>(trials, [&](const auto& each) { return each.measure_s() / count; });
   const auto crossing = [&](double deviations) {
     constexpr int kHalvings = 20;
     double low_ns = 1e2;

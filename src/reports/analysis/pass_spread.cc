@@ -5,15 +5,15 @@
 #include <numeric>
 #include <vector>
 
+#include "base/collections.h"
+
 namespace raftperf::analysis {
 
 Moments moments_of(std::span<const double> values) {
   const auto count = static_cast<double>(values.size());
   const double mean = std::accumulate(values.begin(), values.end(), 0.0) / count;
-  double squares = 0;
-  for (const double value : values) {
-    squares += (value - mean) * (value - mean);
-  }
+  auto squares =
+      sum_of<double>(values, [&](const double value) { return (value - mean) * (value - mean); });
   return {.mean = mean, .deviation = count > 1 ? std::sqrt(squares / (count - 1)) : 0};
 }
 

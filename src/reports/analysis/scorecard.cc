@@ -12,6 +12,7 @@
 
 #include "analysis/comparison.h"
 #include "analysis/findings.h"
+#include "base/collections.h"
 #include "base/json_text.h"
 #include "base/units.h"
 #include "metrics/outage_bound.h"
@@ -80,7 +81,7 @@ std::uint64_t dropped_at_limit_without_leader(const SweepRow& row) {
   if (value_of(asked, "no_leader") == "drop" || !timeout || !row.max_inflight) {
     return 0;
   }
-  const double timeout_s = std::chrono::duration<double>(*timeout).count();
+  const double timeout_s = load::seconds(*timeout);
   const auto slots = static_cast<double>(*row.max_inflight);
   if (row.offered_per_s && slots >= 2 * timeout_s * *row.offered_per_s) {
     return 0;  // Every operation ends before the limit is reached.
@@ -190,10 +191,8 @@ void take_safety(const Rows& all, const Rows& faulted, FaultScore& score) {
   score.safety = worst->safety;
   score.safety_detail = worst->safety_detail;
   score.not_checked = worst->not_checked;
-  std::uint64_t lost = 0;
-  for (const SweepRow* row : all) {
-    lost += row->missing.value_or(0);
-  }
+  auto lost =
+      sum_of<std::uint64_t>(all, [&](const SweepRow* row) { return row->missing.value_or(0); });
   if (lost > 0) {
     score.missing = lost;
   } else if (score.safety == SafetyStatus::kOk || score.safety == SafetyStatus::kNone) {

@@ -10,6 +10,7 @@
 
 #include "analysis/ladder.h"
 #include "analysis/spread_cause.h"
+#include "base/collections.h"
 #include "kubernetes/record/sizing.h"
 
 namespace raftperf::analysis {
@@ -26,7 +27,7 @@ std::string finding_of(std::vector<Trial> trials, const std::vector<Trial>& long
   if (!capacity.lacks_hold) {
     return "";
   }
-  trials.insert(trials.end(), long_runs.begin(), long_runs.end());
+  append(trials, long_runs);
   const SpreadCause cause = spread_cause(trials, capacity);
   return cause.source == SpreadCause::Source::kOwnStalls     ? cause.finding
          : capacity.within_target && long_runs.empty()       ? ""
@@ -136,8 +137,7 @@ void take_rungs(const std::vector<Rung>& rungs, SystemAnswer& system) {
       for (const Trial* trial : rung.trials) {
         raise_sizing(*system.sized, *trial->row);
       }
-      std::vector<const SweepRow*> rows(rung.trials.size());
-      std::ranges::transform(rung.trials, rows.begin(), &Trial::row);
+      auto rows = to_vector<const SweepRow*>(rung.trials, &Trial::row);
       system.at = points_of(rows).front();
     }
     if (rung.rate_per_s == capacity.failing_per_s) {

@@ -11,6 +11,7 @@
 #include "analysis/comparison.h"
 #include "analysis/rising_rounds.h"
 #include "analysis/trial.h"
+#include "base/collections.h"
 #include "base/enum_name.h"
 
 namespace raftperf::analysis {
@@ -228,11 +229,8 @@ std::string to_text(const IdleEffect& effect) {
 }
 
 std::vector<std::string> to_lines(const SliceCheck& check) {
-  std::vector<std::string> lines;
-  lines.reserve(check.contradictions.size() + 1);
-  for (const IdleEffect& effect : check.contradictions) {
-    lines.push_back(to_text(effect));
-  }
+  auto lines = to_vector<std::string>(check.contradictions,
+                                      [&](const auto& effect) { return to_text(effect); });
   if (check.overrules) {
     lines.push_back(fmt::format(
         "the check contradicted the turns, so {} rounds of plain runs alone give these figures",

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "analysis/trial.h"
+#include "base/collections.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -243,9 +244,8 @@ void compare_systems(const std::vector<SweepRow>& rows, Answer& answer) {
     return;
   }
   answer.compared_per_s = compared_rates(rows);
-  std::vector<RunsByQuestion> trials(answer.systems.size());
-  std::ranges::transform(answer.systems, trials.begin(),
-                         [&rows](const SystemAnswer& system) { return trials_of(rows, system); });
+  auto trials = to_vector<RunsByQuestion>(
+      answer.systems, [&rows](const SystemAnswer& system) { return trials_of(rows, system); });
   for (std::size_t i = 0; i < answer.systems.size(); ++i) {
     for (std::size_t j = i + 1; j < answer.systems.size(); ++j) {
       const SystemAnswer& a = answer.systems[i];

@@ -13,6 +13,7 @@
 #include "analysis/similar_names.h"
 #include "analysis/slice_check.h"
 #include "analysis/value_labels.h"
+#include "base/collections.h"
 #include "base/json_text.h"
 #include "base/units.h"
 #include "metrics/judgement.h"
@@ -92,9 +93,8 @@ std::size_t overloaded_runs(const std::vector<const SweepRow*>& round) {
 void take_rounds(std::vector<ValueSide>& sides, const std::vector<double>& loads) {
   std::map<Round, std::size_t> values_in;
   for (ValueSide& side : sides) {
-    std::vector<std::vector<const SweepRow*>> points(loads.size());
-    std::ranges::transform(loads, points.begin(),
-                           [&side](double load) { return side.rows.at(load); });
+    auto points = to_vector<std::vector<const SweepRow*>>(
+        loads, [&side](double load) { return side.rows.at(load); });
     side.rounds = rounds_of(points);
     for (const auto& [round, runs] : side.rounds) {
       ++values_in[round];
@@ -145,10 +145,8 @@ ValuePair pair_of(const ValueSide& a, const ValueSide& b, const std::vector<doub
       pair.failed.b.push_back(*failed_of_b);
     }
   }
-  std::vector<PointRuns> points(loads.size());
-  std::ranges::transform(loads, points.begin(), [&](double load) {
-    return PointRuns{.a = b.rows.at(load), .b = a.rows.at(load)};
-  });
+  auto points = to_vector<PointRuns>(
+      loads, [&](double load) { return PointRuns{.a = b.rows.at(load), .b = a.rows.at(load)}; });
   for (const Metric metric : kValueMetrics) {
     if (const Contrast contrast = compare_sides(points, metric, Pairing::kByRound);
         contrast.basis != Contrast::Basis::kApart) {
@@ -264,10 +262,9 @@ void label_twins(const std::vector<ValueSide>& sides, std::vector<ValueResult>& 
     twins[values[i].asked].push_back(i);
   }
   for (const auto& [asked, indices] : twins) {
-    std::vector<Conditions> configurations;
-    for (const std::size_t i : indices) {
-      configurations.push_back(sides[i].rows.begin()->second.front()->conditions());
-    }
+    auto configurations = to_vector<Conditions>(indices, [&](const std::size_t i) {
+      return sides[i].rows.begin()->second.front()->conditions();
+    });
     const std::vector<std::string> labels = all_apart(configurations);
     for (std::size_t i = 0; indices.size() > 1 && i < indices.size(); ++i) {
       std::string& label = values[indices[i]].label;
@@ -476,13 +473,13 @@ std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
   for (const auto& [fixed, group] : groups) {
     if (auto comparison = compare_group(group, rows)) {
       if (comparison->baseline) {
-        std::ranges::copy(to_lines(check_slices(rows)), std::back_inserter(comparison->notes));
+        append(comparison->notes, to_lines(check_slices(rows)));
       }
       comparisons.push_back(*std::move(comparison));
     }
   }
   if (!comparisons.empty()) {
-    std::ranges::copy(similar_name_notes(rows), std::back_inserter(comparisons.front().notes));
+    append(comparisons.front().notes, similar_name_notes(rows));
   }
   return comparisons;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "analysis/findings.h"
+#include "base/collections.h"
 #include "report/document.h"
 
 namespace raftperf::report {
@@ -53,11 +54,6 @@ inline bool has_cpu(const analysis::Answer& answer) {
       answer.systems.begin(), answer.systems.end(), [](const analysis::SystemAnswer& system) {
         return system.at.leader_cpu_us || system.at.follower_cpu_us || system.at.client_cpu_us;
       });
-}
-
-template <typename T>
-void append(std::vector<T>& to, const std::vector<T>& more) {
-  to.insert(to.end(), more.begin(), more.end());
 }
 
 /// A row for each system, in the order of their throughput.

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <map>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "kubernetes/report/kubernetes_text.h"
 #include "report/answer.h"
@@ -96,11 +97,8 @@ std::vector<std::string> caveats_about(const SystemAnswer& system) {
   if (!system.throughput_doubt.empty() && system.throughput_doubt != caveat_of(system)) {
     caveats.push_back("the throughput is " + system.throughput_doubt);
   }
-  std::vector<std::string> rates;
-  rates.reserve(system.missed_below_per_s.size());
-  for (const double rate : system.missed_below_per_s) {
-    rates.push_back(load_text(system, rate));
-  }
+  auto rates = to_vector<std::string>(system.missed_below_per_s,
+                                      [&](const double rate) { return load_text(system, rate); });
   if (!rates.empty()) {
     caveats.push_back(listed(rates) + " missed the target although higher rates met it");
   }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/collections.h"
 #include "base/enum_name.h"
 #include "base/escape.h"
 #include "base/numbers.h"
@@ -115,11 +116,8 @@ std::vector<std::string> confirmation_remarks(const SystemAnswer& system) {
                             analysis::kPassesMin, analysis::kConfirmationMinS)}
                       : std::vector<std::string>();
   }
-  std::vector<std::string> rates;
-  rates.reserve(capacity.refuted_per_s.size());
-  for (const double rate : capacity.refuted_per_s) {
-    rates.push_back(load_text(system, rate));
-  }
+  auto rates = to_vector<std::string>(capacity.refuted_per_s,
+                                      [&](const double rate) { return load_text(system, rate); });
   if (!rates.empty()) {
     return {fmt::format("{} missed the target at {}{}",
                         rates.size() == 1 ? "a long run" : "long runs", listed(rates),

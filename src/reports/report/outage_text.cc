@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/collections.h"
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "base/units.h"
@@ -15,11 +16,7 @@ namespace raftperf::report {
 namespace {
 
 double overloaded_s(const record::RunRecord& record) {
-  double sum = 0;
-  for (const record::FaultRecord& step : record.faults) {
-    sum += step.overloaded_s;
-  }
-  return sum;
+  return sum_of<double>(record.faults, &record::FaultRecord::overloaded_s);
 }
 
 }  // namespace
@@ -115,9 +112,8 @@ std::vector<std::string> node_event_parts(const record::RunRecord& record) {
 }
 
 std::string no_outage_text(double shortest_s) {
-  return shortest_s > std::chrono::duration<double>(load::kOutageMin).count()
-             ? fmt::format("< {:.2f}", shortest_s)
-             : "none";
+  return shortest_s > load::seconds(load::kOutageMin) ? fmt::format("< {:.2f}", shortest_s)
+                                                      : "none";
 }
 
 }  // namespace raftperf::report

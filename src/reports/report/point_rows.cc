@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "base/collections.h"
 #include "base/json_text.h"
 #include "base/numbers.h"
 
@@ -36,12 +37,7 @@ std::vector<std::string> configuration_names(const std::vector<Conditions>& conf
       known[all[i]] = std::move(name);
     }
   }
-  std::vector<std::string> names;
-  names.reserve(configurations.size());
-  for (const Conditions& each : configurations) {
-    names.push_back(known.at(each));
-  }
-  return names;
+  return to_vector<std::string>(configurations, [&](const auto& each) { return known.at(each); });
 }
 
 Figure ranges_chart(const Subject& subject, std::string title, std::string caption,

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "report/answer.h"
 #include "report/capacity_text.h"
@@ -62,10 +63,8 @@ std::string level_text(const Lead& lead, const Answer& answer) {
     return lead.beaten.empty() ? fmt::format("the {} systems", lead.level.size())
                                : fmt::format("{} of the systems", lead.level.size());
   }
-  std::vector<std::string> labels;
-  for (const std::size_t i : lead.level) {
-    labels.push_back(answer.systems[i].title());
-  }
+  auto labels = to_vector<std::string>(
+      lead.level, [&](const std::size_t i) { return answer.systems[i].title(); });
   return listed(labels);
 }
 
@@ -207,11 +206,8 @@ std::string question_title(Question question, const Answer& answer) {
   if (question != Question::kLatency) {
     return question == Question::kThroughput ? "throughput" : "limit";
   }
-  std::vector<std::string> rates;
-  rates.reserve(answer.compared_per_s.size());
-  for (const double rate : answer.compared_per_s) {
-    rates.push_back(offered_text(rate));
-  }
+  auto rates = to_vector<std::string>(answer.compared_per_s,
+                                      [&](const double rate) { return offered_text(rate); });
   return "p50 at " + listed(rates);
 }
 

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <cmath>
 
+#include "base/collections.h"
 #include "base/escape.h"
 #include "base/text_input.h"
 #include "base/units.h"
@@ -301,10 +302,8 @@ class BodyReader {
     }
     const auto text = style_.normalize(cell_of(line, "offered_per_s"));
     const auto offered = text ? parse_number(*text) : std::nullopt;
-    double sum = 0;
-    for (const SweepRow& row : above) {
-      sum += row.offered_per_s.value_or(0);
-    }
+    auto sum =
+        sum_of<double>(above, [&](const auto& row) { return row.offered_per_s.value_or(0); });
     return offered && std::abs(*offered - sum) <= 1;
   }
 

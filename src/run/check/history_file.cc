@@ -5,15 +5,15 @@
 #include <bit>
 #include <fstream>
 
+#include "base/collections.h"
+
 namespace raftperf::run {
 
 Result<void> write_history(const std::filesystem::path& path, const load::History& history,
                            load::TimePoint origin) {
   static_assert(std::endian::native == std::endian::little);
-  std::uint64_t entries = 0;
-  for (const auto& part : history.parts()) {
-    entries += part.size();
-  }
+  auto entries =
+      sum_of<std::uint64_t>(history.parts(), [&](const auto& part) { return part.size(); });
   std::ofstream file(path, std::ios::binary);
   const auto put = [&file](const auto& items) {
     const auto bytes = std::as_bytes(std::span(items));

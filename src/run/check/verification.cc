@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "check/divergence.h"
 
@@ -78,11 +79,9 @@ bool differ(const std::vector<NodeView>& views) {
 }
 
 std::size_t agreeing_with(std::uint64_t applied, const std::vector<NodeView>& views) {
-  std::size_t count = 0;
-  for (const auto& view : views) {
-    count += view.last && view.last->operation_count == applied ? 1U : 0U;
-  }
-  return count;
+  return sum_of<std::size_t>(views, [&](const auto& view) {
+    return view.last && view.last->operation_count == applied ? 1U : 0U;
+  });
 }
 
 /// How many nodes give a checksum at this count; 0 if any two differ.

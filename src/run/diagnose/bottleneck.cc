@@ -7,6 +7,7 @@
 #include <bit>
 #include <cmath>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "diagnose/stalls.h"
 #include "record/stall_wording.h"
@@ -152,11 +153,8 @@ std::optional<Bottleneck> slow_disk(Latency latency, const Surroundings& surroun
   const auto [p50_s, p99_s] = latency;
   const double beside_network_s =
       p50_s - kRoundTripsPerLatencyMax * distance_in(record, evidence).total_s();
-  std::vector<std::optional<double>> means_us;
-  means_us.reserve(record.cost.size());
-  for (const record::NodeCostRecord& node : record.cost) {
-    means_us.push_back(node.sync_mean_us);
-  }
+  auto means_us =
+      to_vector<std::optional<double>>(record.cost, &record::NodeCostRecord::sync_mean_us);
   if (const auto node = slowest_needed(means_us, surroundings.leader)) {
     const double mean_s = means_us[*node].value_or(0) / 1e6;
     if (mean_s < kSlowSyncS || kSyncsPerLatencyMax * mean_s < std::max(p50_s, p99_s / 2)) {
@@ -268,10 +266,9 @@ bool stalls_decide(const Summary& summary, const record::StallsRecord& stalls) {
       2 * stalls.p99_without_ns.value_or(p99->count()) > p99->count()) {
     return false;
   }
-  double stalled_s = 0;
-  for (const record::CauseRecord& cause : stalls.causes) {
-    stalled_s += static_cast<double>(cause.count) * cause.length_ms.value_or(0) / 1e3;
-  }
+  auto stalled_s = sum_of<double>(stalls.causes, [&](const auto& cause) {
+    return static_cast<double>(cause.count) * cause.length_ms.value_or(0) / 1e3;
+  });
   return static_cast<double>(summary.completed_in_window) >=
          (load::kAchievedShareMin - 1.5 * stalled_s / summary.measure_s()) *
              static_cast<double>(summary.books.scheduled);

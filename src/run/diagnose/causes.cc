@@ -9,6 +9,7 @@
 #include <map>
 #include <utility>
 
+#include "base/collections.h"
 #include "diagnose/event_evidence.h"
 #include "record/stall_wording.h"
 
@@ -93,11 +94,7 @@ Attribution with_events(Attribution seen, const std::vector<EventEvidence>& even
   if (seen.cause == kStopped) {
     return seen;
   }
-  std::vector<EventFit> fits;
-  fits.reserve(events.size());
-  for (const EventEvidence& each : events) {
-    fits.push_back(each.fit(stall));
-  }
+  auto fits = to_vector<EventFit>(events, [&](const auto& each) { return each.fit(stall); });
   const std::string words = is_external ? "" : seen.thread_words;
   for (std::size_t i = 0; i < fits.size(); ++i) {
     if (quorum.is_lost_without(fits[i].exact, stall.from)) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "base/collections.h"
 #include "diagnose/bottleneck.h"
 #include "diagnose/causes.h"
 #include "diagnose/period.h"
@@ -14,11 +15,7 @@ namespace raftperf::diagnose {
 namespace {
 
 double total_s(const std::vector<Stall>& stalls) {
-  double total = 0;
-  for (const Stall& stall : stalls) {
-    total += stall.length_s();
-  }
-  return total;
+  return sum_of<double>(stalls, [&](const auto& stall) { return stall.length_s(); });
 }
 
 /// Sets the median length and the periods. REQUIRES: there is a stall.
@@ -156,10 +153,10 @@ void explain(const load::Summary& summary, const load::Surroundings& surrounding
   // The baseline of an event needs all of its kind, also those that the record does not keep.
   std::vector<record::EventRecord>& events = record.cluster.events;
   const std::size_t others = events.size();
-  events.insert(events.end(), observations.log_events.begin(), observations.log_events.end());
+  append(events, observations.log_events);
   record.stalls = stalls_record(stalls, threads, summary, record);
   events.resize(others);
-  std::ranges::move(most_telling(observations.log_events, stalled), std::back_inserter(events));
+  append(events, most_telling(observations.log_events, stalled));
   record.bottleneck = find_bottleneck(summary, surroundings, record, steady);
 }
 

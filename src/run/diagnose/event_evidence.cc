@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/collections.h"
 #include "diagnose/chance.h"
 #include "diagnose/stalls.h"
 
@@ -78,10 +79,8 @@ EventEvidence::OnNode EventEvidence::on_node(
       on.measured.emplace_back(reach_of(*event, cause_), *event->length_s);
     }
   }
-  double outside_s = 0;
-  for (const Span& span : on.timed.all()) {
-    outside_s += span.length() - stalls_.overlap(span);
-  }
+  auto outside_s = sum_of<double>(
+      on.timed.all(), [&](const auto& span) { return span.length() - stalls_.overlap(span); });
   on.is_rare = outside_s <= kRareCoverage * (window_s_ - stalls_.overlap({0, window_s_}));
   return on;
 }

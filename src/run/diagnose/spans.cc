@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "base/collections.h"
+
 namespace raftperf::diagnose {
 
 Spans::Spans(std::vector<Span> spans) {
@@ -21,11 +23,9 @@ std::span<const Span> Spans::touching(Span other) const {
 }
 
 double Spans::overlap(Span other) const {
-  double total = 0;
-  for (const Span& span : touching(other)) {
-    total += std::min(span.to, other.to) - std::max(span.from, other.from);
-  }
-  return total;
+  return sum_of<double>(touching(other), [&](const auto& span) {
+    return std::min(span.to, other.to) - std::max(span.from, other.from);
+  });
 }
 
 }  // namespace raftperf::diagnose

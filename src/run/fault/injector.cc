@@ -8,9 +8,11 @@
 #include <system_error>
 #include <thread>
 
+#include "base/collections.h"
 #include "fault/catch_up.h"
 #include "fault/repeat.h"
 #include "judge/account.h"
+#include "metrics/window.h"
 
 namespace raftperf::fault {
 namespace {
@@ -169,7 +171,7 @@ Injector::Outcome Injector::settle(const cluster::Interrupted& interrupted,
 }
 
 void Injector::report(const Entry& entry, Outcome& outcome) const {
-  outcome.steps.insert(outcome.steps.end(), entry.steps.begin(), entry.steps.end());
+  append(outcome.steps, entry.steps);
   if (entry.state != State::kPending && entry.state != State::kFailedToStart) {
     return;
   }
@@ -241,7 +243,7 @@ bool Injector::run_slice(Entry& entry, Clock::time_point due, Clock::time_point 
   Step step = Step::now(controls_.monitor);
   const auto injected = entry.effect->inject();
   const std::vector<Step>& procedure = entry.effect->steps();
-  entry.steps.insert(entry.steps.end(), procedure.begin(), procedure.end());
+  append(entry.steps, procedure);
   if (!injected) {
     if (procedure.empty()) {
       entry.effect->withdraw();
@@ -256,7 +258,7 @@ bool Injector::run_slice(Entry& entry, Clock::time_point due, Clock::time_point 
     step.is_event = true;
     entry.steps.push_back(step);
   }
-  entry.visited.insert(entry.visited.end(), step.record.nodes.begin(), step.record.nodes.end());
+  append(entry.visited, step.record.nodes);
   if (!fault.kind().heals) {
     become(entry, step.record.confirmed ? State::kHealed : State::kFailedToStart,
            step.record.evidence);
@@ -441,8 +443,7 @@ bool Injector::await_catch_up(Entry& entry, const std::vector<cluster::NodeView>
     }
     if (catch_up.is_done(views)) {
       if (catch_up.is_observable()) {
-        healing.record.catch_up_s =
-            std::chrono::duration<double>(Clock::now() - healing.time).count();
+        healing.record.catch_up_s = load::seconds(Clock::now() - healing.time);
       }
       return true;
     }
@@ -455,10 +456,9 @@ bool Injector::await_catch_up(Entry& entry, const std::vector<cluster::NodeView>
   }
   if (must_rejoin && !interrupted_) {
     entry.gave_up = true;
-    entry.effect->log(
-        cluster::EventCode::kRejoinAbandoned, nodes.front(),
-        fmt::format("node{} did not rejoin within {:g} s of its restart", nodes.front(),
-                    std::chrono::duration<double>(controls_.patience).count()));
+    entry.effect->log(cluster::EventCode::kRejoinAbandoned, nodes.front(),
+                      fmt::format("node{} did not rejoin within {:g} s of its restart",
+                                  nodes.front(), load::seconds(controls_.patience)));
   }
   return false;
 }

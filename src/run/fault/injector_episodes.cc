@@ -9,6 +9,7 @@
 #include "cluster/member_lists.h"
 #include "fault/injector.h"
 #include "judge/account.h"
+#include "metrics/window.h"
 
 namespace raftperf::fault {
 namespace {
@@ -18,7 +19,7 @@ constexpr std::chrono::milliseconds kEpisodeLook{10};
 /// The account's times count from now. During a membership change, raftperf ends a node's process
 /// before it starts the new member there, and a member may exit before its removal is noticed.
 bool is_a_node_down(const judge::Account& account, bool is_changing) {
-  const double noticed_s = -std::chrono::duration<double>(cluster::kRemovalNoticedWithin).count();
+  const double noticed_s = -load::seconds(cluster::kRemovalNoticedWithin);
   for (int number = 0; number < std::ssize(account.nodes); ++number) {
     const judge::NodeAccount& node = account.nodes[static_cast<std::size_t>(number)];
     const bool may_be_leaving =
@@ -111,8 +112,7 @@ void Injector::report_stall(const Fault& of_episode, Clock::duration length) {
   controls_.log.record(
       cluster::EventCode::kServiceAbandoned, std::nullopt,
       fmt::format("the cluster acknowledged no write for {:.1f} s after the end of episode {} ({})",
-                  std::chrono::duration<double>(length).count(), of_episode.episode_number(),
-                  fmt::join(names, ", ")));
+                  load::seconds(length), of_episode.episode_number(), fmt::join(names, ", ")));
 }
 
 bool Injector::await_recovery(const Fault& of_episode) {

@@ -8,8 +8,6 @@
 namespace raftperf::fault {
 namespace {
 
-double in_seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
-
 /// A leader under which the load went on has only left status requests waiting.
 bool kept_serving(const cluster::Silence& silence, load::Window span,
                   const load::Summary& summary) {
@@ -31,7 +29,7 @@ std::string silence_clause(const cluster::Silence& silence, load::Window span,
                            const load::Summary& summary) {
   const load::Window window = summary.window;
   const auto time = [window](load::Duration at) {
-    return fmt::format("{:.1f} s", in_seconds(at - window.start));
+    return fmt::format("{:.1f} s", load::seconds(at - window.start));
   };
   return fmt::format("node{}{} {} from {} to {}", silence.node,
                      silence.was_leader ? " (leader)" : "",
@@ -50,19 +48,19 @@ std::vector<record::EventRecord> outage_events(const load::Summary& summary,
                                                std::span<const record::FaultRecord> faults) {
   const load::Window window = summary.window;
   const auto is_planned = [&](load::Duration at) {
-    return !faults.empty() && faults.front().at_s <= in_seconds(at - window.start);
+    return !faults.empty() && faults.front().at_s <= load::seconds(at - window.start);
   };
   std::vector<record::EventRecord> events;
   for (const cluster::Silence& silence : silences) {
     const load::Window span{silence.from - start,
                             silence.until ? *silence.until - start : window.end};
     if (span.start < window.end && span.end > window.start) {
-      events.push_back({.at_s = in_seconds(span.start - window.start),
+      events.push_back({.at_s = load::seconds(span.start - window.start),
                         .node = silence.node,
                         .code = "silent",
                         .detail = silence_clause(silence, span, summary),
                         .planned = is_planned(span.end),
-                        .length_s = in_seconds(span.end - span.start)});
+                        .length_s = load::seconds(span.end - span.start)});
     }
   }
   int serving = load::kNoNode;
@@ -73,7 +71,7 @@ std::vector<record::EventRecord> outage_events(const load::Summary& summary,
     }
     serving = each.to;
     if (window.contains(each.at)) {
-      const double at_s = in_seconds(each.at - window.start);
+      const double at_s = load::seconds(each.at - window.start);
       events.push_back(
           {.at_s = at_s,
            .node = each.to,

@@ -155,13 +155,12 @@ record::RelayRecord Relay::take_statistics() {
   const auto lateness_us = [this](const load::Quantile& quantile) {
     return std::chrono::duration<double, std::micro>(lateness_.at(quantile).value_or(0ns)).count();
   };
-  const record::RelayRecord statistics{
-      .cpu_s = cpu_s - cpu_s_,
-      .cpu_share = (cpu_s - cpu_s_) / std::chrono::duration<double>(now - since_).count(),
-      .packets = lateness_.count(),
-      .dropped = std::exchange(dropped_, 0),
-      .lateness_p50_us = lateness_us(load::kP50),
-      .lateness_p99_us = lateness_us(load::kP99)};
+  const record::RelayRecord statistics{.cpu_s = cpu_s - cpu_s_,
+                                       .cpu_share = (cpu_s - cpu_s_) / load::seconds(now - since_),
+                                       .packets = lateness_.count(),
+                                       .dropped = std::exchange(dropped_, 0),
+                                       .lateness_p50_us = lateness_us(load::kP50),
+                                       .lateness_p99_us = lateness_us(load::kP99)};
   cpu_s_ = cpu_s;
   since_ = now;
   lateness_.reset();

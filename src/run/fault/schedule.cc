@@ -11,6 +11,7 @@
 #include "base/units.h"
 #include "fault/kind.h"
 #include "fault/repeat.h"
+#include "metrics/window.h"
 
 namespace raftperf::fault {
 namespace {
@@ -171,8 +172,7 @@ bool lasts_throughout(const Schedule& schedule, std::chrono::nanoseconds window)
 Result<void> check_schedule(const Schedule& schedule, std::chrono::nanoseconds window, int nodes) {
   for (auto fault = schedule.begin(); fault != schedule.end(); ++fault) {
     if (fault->at >= window) {
-      return Error::invalid("the run measures for {} s only",
-                            std::chrono::duration<double>(window).count())
+      return Error::invalid("the run measures for {} s only", load::seconds(window))
           .advise("start the fault earlier or raise --measure");
     }
     if (nodes == 1 && (fault->target() == Target::kFollower || fault->kind().needs.network())) {

@@ -6,6 +6,7 @@
 #include <cereal/types/utility.hpp>
 #include <utility>
 
+#include "base/exit_status.h"
 #include "base/json_text.h"
 #include "distributed/run_plan_fields.h"
 #include "plan/plan_placement.h"

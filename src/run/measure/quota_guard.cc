@@ -56,8 +56,8 @@ std::string usage_of(const Storage& storage) {
 }
 
 double planned_operations(const load::ScheduleOptions& schedule) {
-  const double warmup_s = std::chrono::duration<double>(schedule.warmup).count();
-  const double measure_s = std::chrono::duration<double>(schedule.measure).count();
+  const double warmup_s = load::seconds(schedule.warmup);
+  const double measure_s = load::seconds(schedule.measure);
   double mean_per_s = schedule.changes.empty() ? schedule.rate.per_second() : 0;
   for (const load::RateChange& change : schedule.changes) {
     mean_per_s += (change.from.per_second() + change.to.per_second()) / 2 /
@@ -231,8 +231,7 @@ void QuotaGuard::watch(const std::stop_token& stop, const GrowthEstimate& growth
   SizeForecast forecast(growth);
   const auto began = std::chrono::steady_clock::now();
   while (!stop.stop_requested()) {
-    const double now_s =
-        std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+    const double now_s = load::seconds(std::chrono::steady_clock::now() - began);
     if (const auto sample = sample_of(monitor.nodes(), limits, quota_limit_of(before_), now_s)) {
       forecast.add(*sample);
     }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/collections.h"
 #include "base/json_text.h"
 #include "check/check_perf.h"
 #include "diagnose/machine_pauses.h"
@@ -21,14 +22,6 @@
 #include "measure/replica_access.h"
 
 namespace raftperf::run {
-namespace {
-
-template <typename T>
-void add_all(std::vector<T>& list, const std::vector<T>& more) {
-  list.insert(list.end(), more.begin(), more.end());
-}
-
-}  // namespace
 
 SessionHooks::SessionHooks(SessionContext& context, FailureCheck& failures, SessionOutputs& outputs,
                            record::RunRecord& record)
@@ -179,14 +172,14 @@ void SessionHooks::after_load(const RunResult& result, load::Surroundings& surro
   }
   if (network_) {
     record_.network = network_->measured();
-    add_all(surroundings.observed, fault::network_findings(*record_.network));
+    append(surroundings.observed, fault::network_findings(*record_.network));
   }
   const Refusals refusals = describe_refusals(context_, result, record_.cluster.leader_changes,
                                               surroundings.fault_planned);
   surroundings.circumstances |= refusals.circumstances;
   surroundings.access_denied = refusals.access_denied;
-  add_all(surroundings.observed, refusals.findings);
-  add_all(record_.cluster.events, refusals.events);
+  append(surroundings.observed, refusals.findings);
+  append(record_.cluster.events, refusals.events);
   record_.leases = leases_ ? std::optional(leases_->finish()) : std::nullopt;
   observations_ = diagnosis_->finish(result, record_.cluster.leader_at_end);
 }
@@ -197,7 +190,7 @@ void SessionHooks::finish_observers(const RunResult& result, load::Surroundings&
   UsageResults usage = usage_->finish();
   surroundings.nodes = std::move(usage.activity);
   record_.cost = std::move(usage.cost);
-  add_all(record_.cluster.events, usage.events);
+  append(record_.cluster.events, usage.events);
   const MachineUsage& machine = machine_usage_ = machine_->finish(result, surroundings.leader);
   for (auto& node : surroundings.nodes) {
     const auto share = node ? std::optional(node->cpu_share) : std::nullopt;
@@ -225,18 +218,18 @@ void SessionHooks::finish_faults(const RunResult& result, load::Surroundings& su
   surroundings.fault_planned = faults.leader_changes_before_first.has_value();
   surroundings.leader_changes_unplanned =
       faults.leader_changes_before_first.value_or(surroundings.leader_changes_unplanned);
-  add_all(surroundings.observed, faults.findings);
+  append(surroundings.observed, faults.findings);
   if (sync_delay_) {
     record_.sync_time = sync_delay_->finish(record_.sync_time.value_or(record::SyncTimeRecord()));
     if (have_syncs_escaped(context_.plan, result.summary)) {
       surroundings.observed.push_back({"syncs_escaped", 1});
     }
   }
-  add_all(surroundings.observed, failures_.after_load(result, faults));
+  append(surroundings.observed, failures_.after_load(result, faults));
 }
 
 void SessionHooks::finish_object_hooks(const RunResult& result, load::Surroundings& surroundings) {
-  add_all(record_.cluster.events, compaction_ ? compaction_->finish(result) : EventList());
+  append(record_.cluster.events, compaction_ ? compaction_->finish(result) : EventList());
   if (watches_) {
     context_.load.add_hook = hook_without_watchers_;
     context_.load.driver.revisions = false;
@@ -245,16 +238,15 @@ void SessionHooks::finish_object_hooks(const RunResult& result, load::Surroundin
     record_.watch_lag = watched.lag;
     watch_check_ = watched.check;
     outputs_.write("watch.csv", watched.csv);
-    add_all(surroundings.observed, watched.findings);
+    append(surroundings.observed, watched.findings);
   }
 }
 
 std::vector<record::CheckRecord> SessionHooks::check_data(const RunResult& result,
                                                           load::Surroundings& surroundings) {
-  add_all(surroundings.observed,
-          failures_.after_verification(result, record_.cluster.leader_changes,
-                                       surroundings.access_denied));
-  add_all(record_.cluster.events, describe_outages(context_, result, record_.faults));
+  append(surroundings.observed, failures_.after_verification(result, record_.cluster.leader_changes,
+                                                             surroundings.access_denied));
+  append(record_.cluster.events, describe_outages(context_, result, record_.faults));
   failures_.try_final_write(result.summary, surroundings.access_denied);
   if (const auto eviction = objects_ ? analysis::find_eviction(record_) : std::nullopt) {
     surroundings.observed.push_back(*eviction);
@@ -275,14 +267,14 @@ std::vector<record::CheckRecord> SessionHooks::check_data(const RunResult& resul
     const HistoryResults history = check_recorded_history(context_, result);
     checks.push_back(history.check);
     record_.linearizability = history.linearizability;
-    add_all(surroundings.observed, history.findings);
+    append(surroundings.observed, history.findings);
   }
   return checks;
 }
 
 void SessionHooks::describe(const RunResult& result) {
   record_.cost = usage_->cost(record_, result.summary);
-  add_all(record_.cluster.events, usage_->other_clusters());
+  append(record_.cluster.events, usage_->other_clusters());
   record::Json environment = *record_.environment;
   environment["cpu"]["busy_share_in_window"] = optional_json(machine_usage_.busy_share);
   environment["cpu"]["throttled_periods_in_window"] =

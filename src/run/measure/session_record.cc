@@ -130,7 +130,7 @@ void describe_events(const SessionContext& context, record::RunRecord& record,
   for (const cluster::Event& event : context.dated_events()) {
     const bool planned = event.origin == cluster::EventOrigin::kPlanned;
     record.cluster.events.push_back(
-        {.at_s = std::chrono::duration<double>(event.time - window_start).count(),
+        {.at_s = load::seconds(event.time - window_start),
          .node = event.node,
          .code = std::string(to_string(event.code)),
          .detail = event.detail,
@@ -161,8 +161,7 @@ void describe_run(const Plan& plan, const SessionContext& context, record::RunRe
     record.request_bytes = result.request_bytes;
   }
   record.window.start_utc = record::utc_text(result.window_start_utc);
-  record.window.drain_s =
-      std::chrono::duration<double>(std::max(context.load.drain, context.load.timeout)).count();
+  record.window.drain_s = load::seconds(std::max(context.load.drain, context.load.timeout));
   run::describe(result, record.client);
   if (context.has_cluster) {
     for (const net::Endpoint& node : context.load.driver.nodes) {

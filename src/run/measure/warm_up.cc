@@ -29,10 +29,10 @@ CpuUsed cpu_used(const cluster::NodeUsages& usages) {
     if (!node) {
       continue;
     }
-    used.total += std::chrono::duration<double>(node->cpu).count();
+    used.total += load::seconds(node->cpu);
     for (const cluster::ThreadUsage& thread : node->threads) {
       if (thread.name.find("CompilerThre") != std::string::npos) {
-        used.compiler += std::chrono::duration<double>(thread.ran).count();
+        used.compiler += load::seconds(thread.ran);
       }
     }
   }
@@ -46,7 +46,7 @@ load::MicroHertz own_rate(const load::ScheduleOptions& schedule) {
   }
   const load::Duration length = schedule.warmup + schedule.measure;
   const std::uint64_t due = schedule.recorded->count_before(length);
-  const double per_s = static_cast<double>(due) / std::chrono::duration<double>(length).count();
+  const double per_s = static_cast<double>(due) / load::seconds(length);
   return {.count = static_cast<std::uint64_t>(std::ceil(per_s * load::MicroHertz::kPerHertz))};
 }
 
@@ -107,8 +107,7 @@ record::AutoWarmupRecord warm_up(RunPlan plan, const cluster::Keepers& keepers,
     const CpuUsed before = cpu_used(cluster::read_usage(keepers).get());
     const auto result = run_step(plan);
     const CpuUsed after = cpu_used(cluster::read_usage(keepers).get());
-    record.length_s =
-        std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
+    record.length_s = load::seconds(std::chrono::steady_clock::now() - start);
     if (!result || result->summary.books.ok == 0) {
       break;  // The run that follows reports the cause.
     }

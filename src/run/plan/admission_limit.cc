@@ -23,8 +23,8 @@ std::optional<std::uint64_t> started_knob(const Plan& plan, const std::string& k
 
 /// An operation may wait for one timeout to be sent, and for another to be answered.
 std::uint64_t longest_backlog(const RunPlan& load) {
-  const double waiting = load.schedule.highest_rate().per_second() * 2 *
-                         std::chrono::duration<double>(load.timeout).count();
+  const double waiting =
+      load.schedule.highest_rate().per_second() * 2 * load::seconds(load.timeout);
   return static_cast<std::uint64_t>(std::min<double>(std::ceil(waiting), kInFlightMax));
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "base/collections.h"
 #include "base/text_encoding.h"
 #include "base/units.h"
 #include "plan/trace_filter.h"
@@ -27,8 +28,6 @@ struct SeriesRow {
 };
 /// By the name of the series and the column.
 using SeriesRows = std::map<std::pair<std::string, std::size_t>, std::vector<SeriesRow>>;
-
-double in_seconds(load::Duration time) { return std::chrono::duration<double>(time).count(); }
 
 /// The mark in "1.200" may group thousands, unless another value shows that it is decimal.
 class GroupingAmbiguity {
@@ -130,7 +129,7 @@ class SeriesReader {
                       .options = one_of("arrival-as", {"rates"})});
     }
     ambiguity_.note(value->digits, table.separator(), line);
-    return value->number / in_seconds(column.unit.value_or(1s));
+    return value->number / load::seconds(column.unit.value_or(1s));
   }
 
   Result<void> read_rows(TraceTable& table) {
@@ -170,8 +169,7 @@ class SeriesReader {
   /// Rows of several series that are read as one would cut each other short.
   Result<void> check_labels(const std::vector<SeriesRow>& rows, const TraceTable& table) {
     using Evidence = SeriesLabels::Evidence;
-    std::vector<std::uint32_t> numbers(rows.size());
-    std::ranges::transform(rows, numbers.begin(), &SeriesRow::number);
+    auto numbers = to_vector<std::uint32_t>(rows, &SeriesRow::number);
     std::size_t equal_times = 0;
     for (std::size_t i = 1; i < rows.size(); ++i) {
       equal_times += rows[i].time == rows[i - 1].time ? 1U : 0U;
@@ -198,7 +196,7 @@ class SeriesReader {
       options.push_back({"arrival-series", kNoColumn});
     }
     if (form_.where.empty()) {
-      std::ranges::move(filters_on(column, table), std::back_inserter(options));
+      append(options, filters_on(column, table));
     }
     return refuse_({.problem = fmt::format("column {} may name several series, and the load may "
                                            "be their sum or one of them",
@@ -230,7 +228,7 @@ class SeriesReader {
     auto estimated_limit = changes.begin();  // A hint, which saves a search for each row.
     for (std::size_t i = 0; i + (is_counter ? 1 : 0) < rows.size(); ++i) {
       load::Duration length = i + 1 < rows.size() ? rows[i + 1].time - rows[i].time : usual;
-      if (!is_counter && in_seconds(length) > kHoleFrom * in_seconds(usual)) {
+      if (!is_counter && load::seconds(length) > kHoleFrom * load::seconds(usual)) {
         if (!form_.missing) {
           return refuse_({.line = rows[i].line,
                           .problem = fmt::format("no row of its series follows for {}, or the "
@@ -241,7 +239,7 @@ class SeriesReader {
         length = form_.missing == Missing::kZero ? usual : length;
       }
       const double amount = is_counter ? rows[i + 1].value - rows[i].value : rows[i].value;
-      const double per_s = is(Meaning::kRates) ? amount : amount / in_seconds(length);
+      const double per_s = is(Meaning::kRates) ? amount : amount / load::seconds(length);
       if (amount < 0) {
         return refuse_({.line = rows[i + 1].line,
                         .problem = "the counter falls",
@@ -285,7 +283,7 @@ Result<RateSeries> read_rate_series(TraceTable& table, const SeriesLayout& layou
     const load::Duration estimated_limit = time - changes.begin()->first;
     due += series.edges.empty()
                ? 0
-               : std::max(0.0L, per_s) * in_seconds(estimated_limit - series.edges.back());
+               : std::max(0.0L, per_s) * load::seconds(estimated_limit - series.edges.back());
     series.edges.push_back(estimated_limit);
     series.before.push_back(static_cast<std::uint64_t>(std::min(std::round(due), 1e18L)));
     per_s += change;

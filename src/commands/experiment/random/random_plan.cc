@@ -324,8 +324,7 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
   } else if (round.clients > 0 && !has_own_load(flags)) {
     drawn.emplace("threads", std::to_string(round.clients));
   } else if (round.write_interval.count() > 0) {
-    drawn["rate"] =
-        fmt::format("{:g}", 1 / std::chrono::duration<double>(round.write_interval).count());
+    drawn["rate"] = fmt::format("{:g}", 1 / load::seconds(round.write_interval));
     drawn["timeout"] = format_duration(round.write_interval);
     drawn.erase("send-to");
   }

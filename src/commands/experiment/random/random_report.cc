@@ -295,7 +295,7 @@ record::Json finding_json(const RandomFinding& found) {
   record::Json json = failed_run_json(found, found.first);
   json.update(
       {{"round", found.number},
-       {"found_after_s", std::chrono::duration<double>(found.found_after).count()},
+       {"found_after_s", load::seconds(found.found_after)},
        {"count", found.count},
        {"known", found.symptom.known.empty() ? record::Json() : record::Json(found.symptom.known)},
        {"needs", found.needed},

@@ -48,8 +48,7 @@ std::uint64_t in_flight_limit(const run::Plan& plan, std::span<const analysis::S
   const load::ScheduleOptions& schedule = plan.load.schedule;
   const double needed =
       analysis::InFlightDemand(earlier, target)
-          .slots(schedule.rate.per_second(),
-                 merged * std::chrono::duration<double>(schedule.measure).count());
+          .slots(schedule.rate.per_second(), merged * load::seconds(schedule.measure));
   return static_cast<std::uint64_t>(std::max(standard, std::min(std::ceil(needed), allowed)));
 }
 

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <vector>
 
+#include "base/collections.h"
+
 namespace raftperf::experiment {
 namespace {
 
@@ -33,11 +35,9 @@ constexpr std::ptrdiff_t kGuessRunsMax = 2;
 bool is_steady(const SweepRow& row) { return row.trial == to_string(Purpose::kSteady); }
 
 double measured_s(std::span<const Trial> trials) {
-  double sum = 0;
-  for (const Trial& trial : trials) {
-    sum += trial.is(Purpose::kSteady) ? trial.measure_s() : 0;
-  }
-  return sum;
+  return sum_of<double>(trials, [&](const auto& trial) {
+    return trial.is(Purpose::kSteady) ? trial.measure_s() : 0;
+  });
 }
 
 /// The rate on the grid next to the estimate: above it after a run that met the target, and

@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "base/collections.h"
+
 namespace raftperf::experiment {
 
 SearchStrategy::SearchStrategy(std::span<const SearchPlan> plans, const Series& series,
@@ -10,12 +12,9 @@ SearchStrategy::SearchStrategy(std::span<const SearchPlan> plans, const Series& 
     : series_(series), joint_search_(enter(plans), series, seed) {}
 
 std::vector<SearchedSystem*> SearchStrategy::enter(std::span<const SearchPlan> plans) {
-  std::vector<SearchedSystem*> searched_systems;
-  searched_systems.reserve(plans.size());
-  for (const SearchPlan& plan : plans) {
-    searched_systems.push_back(&systems_.emplace_back(plan, series_, systems_.size()));
-  }
-  return searched_systems;
+  return to_vector<SearchedSystem*>(plans, [&](const auto& plan) {
+    return &systems_.emplace_back(plan, series_, systems_.size());
+  });
 }
 
 Strategy SearchStrategy::play(TrialBatches requests) {

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "base/collections.h"
 #include "base/units.h"
 #include "cluster/server_checksum.h"
 #include "record/results_folder.h"
@@ -131,11 +132,7 @@ Result<sweep::Progress> progress_in(const fs::path& folder, const SweepSchedule&
                                     std::vector<analysis::SweepRow> rows,
                                     const std::function<void(const std::string&)>& warn) {
   std::erase_if(rows, [&plan](const auto& row) { return plan.sequel && !row.fault.empty(); });
-  std::vector<sweep::PlannedPoint> points;
-  points.reserve(plan.runs.size());
-  for (const SweepRun& run : plan.runs) {
-    points.push_back(run.planned);
-  }
+  auto points = to_vector<sweep::PlannedPoint>(plan.runs, &SweepRun::planned);
   const auto options_of = [&plan](std::size_t point) { return plan.runs[point].session.options; };
   auto progress = sweep::find_progress(points, options_of, rows, [&](const std::string& name) {
     auto found = record::read_record(folder / name / "run.json");

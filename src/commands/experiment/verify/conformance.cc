@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "base/units.h"
 #include "drivers/driver.h"
@@ -306,11 +307,8 @@ class Examination {
   }
 
   [[nodiscard]] std::uint64_t writes_on_cluster() const {
-    std::uint64_t writes = 0;
-    for (const Measured& run : runs_on_cluster()) {
-      writes += run.record.books.ok;
-    }
-    return writes;
+    return sum_of<std::uint64_t>(runs_on_cluster(),
+                                 [&](const auto& run) { return run.record.books.ok; });
   }
 
   /// `most`, or less if the kept cluster needs less at its last rate.

@@ -8,6 +8,7 @@
 #include <limits>
 #include <optional>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "record/safety.h"
 
@@ -55,11 +56,7 @@ std::span<const Second> between(const Measured& measured, double from, double to
 }
 
 std::uint64_t completed_in(std::span<const Second> seconds) {
-  std::uint64_t total = 0;
-  for (const Second& second : seconds) {
-    total += second.ok_by_completion;
-  }
-  return total;
+  return sum_of<std::uint64_t>(seconds, &Second::ok_by_completion);
 }
 
 std::uint64_t served_before_fault(const Measured& measured) {

@@ -9,6 +9,7 @@
 
 #include "fault/kinds/halt.h"
 #include "fault/sign_of_life.h"
+#include "metrics/window.h"
 
 namespace raftperf::fault {
 namespace {
@@ -55,11 +56,10 @@ class FailingDisk : public Halt {
     if (injection_.confirmed) {
       injection_.reaction =
           exit && exit->time < healed_ ? record::kStoppedOnDisk : record::kKeptRunning;
-      injection_.evidence +=
-          exit ? fmt::format("; node{} {} after {:.2f} s", node,
-                             cluster::manner_of_exit(exit->detail),
-                             std::chrono::duration<double>(exit->time - begun_).count())
-               : fmt::format("; node{} kept running", node);
+      injection_.evidence += exit ? fmt::format("; node{} {} after {:.2f} s", node,
+                                                cluster::manner_of_exit(exit->detail),
+                                                load::seconds(exit->time - begun_))
+                                  : fmt::format("; node{} kept running", node);
     }
     healing_.action = exit ? "restarted" : "";
     return exit ? act(Action::kStart) : Result<void>();

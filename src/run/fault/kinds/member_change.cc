@@ -8,6 +8,7 @@
 
 #include "drivers/protocol.h"
 #include "fault/missing_change.h"
+#include "metrics/window.h"
 #include "wire/cpp/members.h"
 
 namespace raftperf::fault {
@@ -295,7 +296,7 @@ Result<void> MemberChange::admit() {
   TRY(controls_.has_learners ? Result<void>() : confirm_addition(added, id));
   const record::JoinRecord joined{
       .promoted_s = seconds_since(began),
-      .exposed_s = std::chrono::duration<double>(Clock::duration(exposed_.exchange(0))).count()};
+      .exposed_s = load::seconds(Clock::duration(exposed_.exchange(0)))};
   if (is_taken_anywhere()) {
     const net::Endpoint& address = controls_.snapshots.clients.at(static_cast<std::size_t>(node_));
     TRY_ASSIGN(const auto probes, cluster::make_probes(controls_.status, {address}));

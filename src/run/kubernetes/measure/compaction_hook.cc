@@ -22,7 +22,7 @@ EventList CompactionHook::finish(const RunResult& result) {
   thread_ = {};
   const load::TimePoint start = result.start + result.summary.window.start;
   for (const Round& round : rounds_) {
-    events.push_back({.at_s = std::chrono::duration<double>(round.from - start).count(),
+    events.push_back({.at_s = load::seconds(round.from - start),
                       .node = std::nullopt,
                       .code = std::string(round.problem.empty() ? record::cause::kCompaction
                                                                 : record::kCompactionFailed),
@@ -30,7 +30,7 @@ EventList CompactionHook::finish(const RunResult& result) {
                                     ? fmt::format("up to revision {}", round.revision)
                                     : round.problem,
                       .planned = true,
-                      .length_s = std::chrono::duration<double>(round.to - round.from).count()});
+                      .length_s = load::seconds(round.to - round.from)});
   }
   return events;
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "kubernetes/measure/stores.h"
 #include "measure/node_logs.h"
@@ -21,12 +22,10 @@ constexpr std::chrono::seconds kFeedConnectTimeout{3};
 constexpr double kWatcherBusyPercentMax = 80;
 
 record::CheckRecord verdict_of(const record::WatchRecord& watch, const std::string& problem) {
-  std::vector<std::string> defects;
-  defects.reserve(watch.violations.size());
-  for (const record::WatchViolationRecord& each : watch.violations) {
-    defects.push_back(each.count > 1 ? fmt::format("{} ({} such cases)", each.example, each.count)
-                                     : each.example);
-  }
+  auto defects = to_vector<std::string>(watch.violations, [&](const auto& each) {
+    return each.count > 1 ? fmt::format("{} ({} such cases)", each.example, each.count)
+                          : each.example;
+  });
   if (!defects.empty()) {
     return {"watches", SafetyStatus::kViolated, fmt::format("{}", fmt::join(defects, "; "))};
   }

@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/collections.h"
 #include "engine/clock.h"
 #include "load/completion_sink.h"
 
@@ -59,11 +60,9 @@ load::WatchCheck::Options check_options(const RunPlan& plan, const ObjectsPlan& 
 }
 
 std::vector<std::string> watched_groups(const load::Mix& mix, const ObjectsPlan& objects) {
-  std::vector<std::string> names;
-  for (const auto& group : watcher_groups(mix, objects)) {
-    names.push_back(group ? mix.groups[*group].name : "");
-  }
-  return names;
+  return to_vector<std::string>(watcher_groups(mix, objects), [&](const auto& group) {
+    return group ? mix.groups[*group].name : "";
+  });
 }
 
 }  // namespace

@@ -19,12 +19,10 @@ constexpr std::uint64_t kClosedLoopNodes = 100;
 constexpr std::uint64_t kObjectsMax = 20'000'000;  // The client remembers each.
 constexpr double kJudgedOperationsMin = 100;
 
-double seconds_of(load::Duration time) { return std::chrono::duration<double>(time).count(); }
-
 std::string time_text(load::Duration time) {
   const auto minutes = std::chrono::floor<std::chrono::minutes>(time);
   return minutes == time ? fmt::format("{} min", minutes.count())
-                         : report::seconds_text(std::round(10 * seconds_of(time)) / 10);
+                         : report::seconds_text(std::round(10 * load::seconds(time)) / 10);
 }
 
 /// The first round of lists lies in any run, in the middle of a short one.
@@ -33,9 +31,9 @@ void plan_lists(const load::KubernetesModel& model, const load::ScheduleOptions&
   const double rate = schedule.rate.per_second();
   const load::Duration every = model.list_every / model.api_servers;
   mix.lists_at = static_cast<std::uint64_t>(
-      rate * seconds_of(schedule.warmup + std::min(schedule.measure / 2, every)));
-  mix.lists_every = std::max<std::uint64_t>(mix.groups.size(),
-                                            static_cast<std::uint64_t>(rate * seconds_of(every)));
+      rate * load::seconds(schedule.warmup + std::min(schedule.measure / 2, every)));
+  mix.lists_every = std::max<std::uint64_t>(
+      mix.groups.size(), static_cast<std::uint64_t>(rate * load::seconds(every)));
 }
 
 void plan_history(const Options& options, Plan& plan) {
@@ -51,7 +49,7 @@ void plan_history(const Options& options, Plan& plan) {
                                                            : 2 * every;
   }
   plan.load.workload.mix.history_operations =
-      schedule.rate.per_second() * seconds_of(objects.history);
+      schedule.rate.per_second() * load::seconds(objects.history);
   if (!plan.is_external) {
     const bool is_as_real =
         objects.history > load::Duration{0} || options.has_value("compact-every");
@@ -148,7 +146,7 @@ Result<void> plan_kubernetes_mix(const Options& options, Plan& plan) {
         .advise("compare sizes with `raftperf search`");
   }
   const double rate = schedule.rate.per_second();
-  if (const double count = rate * seconds_of(schedule.measure);
+  if (const double count = rate * load::seconds(schedule.measure);
       is_open && count < kJudgedOperationsMin) {
     return Error::invalid("{:.0f} operations are too few to be judged", std::floor(count))
         .advise("use --measure {}", format_duration(shortest_window(rate)));

@@ -51,7 +51,7 @@ Refusals describe_refusals(const SessionContext& context, const RunResult& resul
   const load::Duration shown =
       refuses_all ? at : context.clock.at(result.refusal.due) - result.start;
   found.events.push_back(
-      {.at_s = std::chrono::duration<double>(shown - window.start).count(),
+      {.at_s = load::seconds(shown - window.start),
        .node = names_node ? std::optional(result.refusal.node) : std::nullopt,
        .code = refuses_all ? "refuses_all" : "refused",
        .detail = record::server_line(without_known_credentials(context, result.refusal.words))});

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/collections.h"
 #include "fault/outcome.h"
 #include "load/leader_tracker.h"
 #include "measure/node_logs.h"
@@ -106,7 +107,7 @@ FaultResults FaultHook::finish(const RunResult& result) {
       apart && apart->response->at(load::kP99) > context_.plan.faults.p99_target) {
     found.slow_apart_from_faults = apart;
   }
-  std::ranges::move(late_events(outcome.steps, result), std::back_inserter(outcome.missed));
+  append(outcome.missed, late_events(outcome.steps, result));
   if (!outcome.missed.empty()) {
     found.findings.push_back({"fault_missed", static_cast<double>(outcome.missed.size())});
   }
@@ -154,9 +155,7 @@ bool FaultHook::sees_terms() const {
 }
 
 std::vector<double> FaultHook::commits_since(load::TimePoint start) const {
-  std::vector<double> times(commits_.size());
-  std::ranges::transform(commits_, times.begin(), [start](auto at) { return seconds(at - start); });
-  return times;
+  return to_vector<double>(commits_, [start](auto at) { return seconds(at - start); });
 }
 
 void FaultHook::note_outages(const fault::Service& service, FaultResults& found) const {
@@ -212,7 +211,7 @@ fault::Controls FaultHook::make_controls() const {
   const ClientPlan& plan = context_.plan;
   const std::vector<net::Endpoint>& clients = context_.load.driver.nodes;
   cluster::Endpoints with_spares = clients;
-  std::ranges::copy(context_.running.spares, std::back_inserter(with_spares));
+  append(with_spares, context_.running.spares);
   const auto pattern = plan.log_patterns.find("snapshot_installed");
   return {.nodes = *context_.nodes,
           .log = context_.events,

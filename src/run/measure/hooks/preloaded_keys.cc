@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/collections.h"
 #include "base/printable.h"
 #include "engine/preload.h"
 #include "load/history.h"
@@ -24,10 +25,8 @@ record::WorkloadRecord workload_of(const RunPlan& plan, const drivers::DriverFac
       .send_to = std::string(to_string(plan.send_to)),
       .state_bytes = plan.state_bytes};
   if (const load::Mix& mix = options.mix; !mix.empty()) {
-    double reads = 0;
-    for (const load::Share& share : mix.shares) {
-      reads += is_read(share.verb) ? share.weight : 0;
-    }
+    auto reads = sum_of<double>(
+        mix.shares, [&](const auto& share) { return is_read(share.verb) ? share.weight : 0; });
     workload.operation = "mix";
     workload.read_percent =
         static_cast<std::uint32_t>(std::lround(100 * reads / mix.total_weight()));
