@@ -78,7 +78,7 @@ std::uint64_t throttled_periods(const std::filesystem::path& folder) {
   return 0;
 }
 
-/// Of the group and all above it that the mount shows.
+/// Adds the quotas of the group and of all groups above it that the mount shows.
 void add_quotas(const GroupMount& mount, const std::string& name, bool version_2,
                 std::optional<CpuQuota>& quota) {
   // In a container the mount may begin at the container's own group.

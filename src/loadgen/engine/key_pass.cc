@@ -73,7 +73,7 @@ class KeyQueue final : public load::OperationHook {
  private:
   const KeyPass& pass_;
   std::uint64_t next_;
-  std::vector<std::optional<load::Operation>> pending_;  ///< By slot.
+  std::vector<std::optional<load::Operation>> pending_;  ///< The operation in each slot.
   std::vector<std::uint64_t> retries_;
 };
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Turns in real time. The limits follow from the order of events, so they hold on a busy machine.
+// Time slices in real time. The limits follow from the order of events, so they hold on a busy
+// machine.
 #include "engine/sliced_load.h"
 
 #include <gtest/gtest.h>

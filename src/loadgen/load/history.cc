@@ -188,12 +188,12 @@ class History::Recorder final : public OperationHook {
   History& history_;
   std::vector<HistoryEntry>& entries_;
   std::size_t entries_max_;
-  std::vector<Pending> pending_;  ///< By slot.
+  std::vector<Pending> pending_;  ///< The operation in each slot.
   std::vector<Group> groups_;
   std::vector<std::uint32_t> with_room_;
   TimePoint now_;
   HistoryEntry latest_write_{.key = kNone};
-  std::array<std::uint32_t, 64> cross_reads_{};  ///< In flight, by node.
+  std::array<std::uint32_t, 64> cross_reads_{};  ///< The number in flight to each node.
 };
 
 std::shared_ptr<OperationHook> History::add_worker(std::uint32_t slots, std::size_t entries_max) {

@@ -26,7 +26,7 @@ class Chains : public testing::Test {
     load_.run(turns, [this](const Operation& operation) { return apply(operation); });
   }
 
-  /// Every write of these turns ends with an unknown outcome.
+  /// Every write in these iterations of the event loop ends with an unknown outcome.
   void fail(int turns, bool applies) {
     load_.run(turns, [&](const Operation& operation) {
       if (applies) {

@@ -27,7 +27,8 @@ using namespace std::chrono_literals;
 using std::chrono::milliseconds;
 
 constexpr int kNodesMax = 99;
-constexpr milliseconds kFirstCommitTimeout = 1s;  // Of one look whether the nodes still run.
+// The longest wait for the first commit between two checks that the nodes still run.
+constexpr milliseconds kFirstCommitTimeout = 1s;
 
 std::string utc_now_text() {
   return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)));
@@ -44,7 +45,7 @@ Error refusal(const Json& job, const JobSpec& spec, const char* where) {
       .advise("`raftperf cluster stop {}{}` ends it", system_argument(spec.about), where);
 }
 
-/// A system's name, or the absolute path of its description.
+/// A system's name, or the absolute path of its definition.
 std::string from_anywhere(const std::string& argument) {
   std::error_code ignored;
   return is_system_path(argument) ? fs::absolute(argument, ignored).lexically_normal().string()
@@ -59,7 +60,8 @@ std::vector<std::string> listens_of(const ClusterLayout& layout, int node) {
   return listens;
 }
 
-/// The likely mistake in a description whose server answers, but not on raftperf's status route.
+/// The likely mistake in a system definition whose server answers, but not on raftperf's status
+/// route.
 const char* advice_for(const std::string& problem) {
   return problem.find("status returned 404") == std::string::npos
              ? ""
@@ -344,7 +346,7 @@ Result<Json> Cluster::launch(int node, const Json& spec) {
 }
 
 Result<void> Cluster::start_jobs(const StartOptions& options, const std::vector<Json>& specs) {
-  // Of two starts that need the same names, the one that gets the first name gets all.
+  // If two starts need the same names, the one that gets the first name gets all.
   const Result<Json> first = launch(0, specs.front());
   if (!first) {
     return first.failure();

@@ -23,7 +23,7 @@ bool takes_part(const NodeView& view) {
          (!view.is_removed() && view.last && view.last->role == NodeStatus::Role::kLeader);
 }
 
-/// 0 for a node that cannot tell the members.
+/// The node's applied index; 0 if it cannot report the membership.
 std::uint64_t progress(const NodeView& view) {
   const bool can_tell = view.contact == NodeView::Contact::kAnswers && takes_part(view);
   return can_tell ? view.last->applied_index : 0;

@@ -15,8 +15,8 @@ namespace raftperf::cluster {
 namespace {
 
 constexpr int kPortBaseStep = 100;
-// A command that searches for ports reserves them for a moment. Likewise, a child that another
-// thread has forked keeps a released reservation until it executes its program.
+// A command that searches for ports reserves them for a moment. Also, a child that another thread
+// has forked keeps a released reservation until it executes its program.
 constexpr int kReservationAttempts = 20;
 constexpr std::chrono::milliseconds kReservationPause{50};
 

@@ -80,7 +80,7 @@ Provisioner::Provisioner(const Cluster& cluster, const ClusterPlace& place, Flee
     }
   }
   if (is_managed_) {
-    node.packages.emplace_back("iputils-ping");  // For the round trips in the record.
+    node.packages.emplace_back("iputils-ping");  // It measures the record's round trips.
     if (features.network_faults) {
       node.packages.emplace_back("nftables");
     }

@@ -228,7 +228,7 @@ class ServerFiles {
     }
   }
 
-  /// That of an interpreter is its first operand that is a file.
+  /// Adds an interpreter's script, which is its first operand that is a file.
   void add_script() {
     for (const std::string& word : std::span(system_.command).subspan(1)) {
       const fs::path path = expanded(word);

@@ -11,7 +11,7 @@ class TomlReader;
 
 namespace raftperf::cluster {
 
-/// A key of a system description. The texts are Markdown.
+/// A key of a system definition. The texts are Markdown.
 struct DescriptionKey {
   std::string_view name;
   std::string_view fallback;  ///< What holds without it; empty: nothing.
@@ -27,7 +27,7 @@ struct DescriptionTable {
 
 /// Every key that the parser may accept, in the order of the reference.
 std::span<const DescriptionTable> description_tables();
-/// REQUIRES: one of them has that path.
+/// REQUIRES: one of `description_tables` has that path.
 std::span<const DescriptionKey> description_keys(std::string_view path);
 
 /// Aborts unless the table lists the key: the parser must not know a key that the reference lacks.

@@ -72,7 +72,7 @@ void add_missing_keys(toml::table& own, const toml::table& base) {
   }
 }
 
-/// A description that says how its server is started or spoken to means that for every run.
+/// A system definition that says how its server is started or spoken to means that for every run.
 void drop_started_protocols(const toml::table& own, toml::table& base) {
   auto* profiles = base["profiles"].as_table();
   if (profiles == nullptr) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A description that `extends` another states only what differs from it.
+// A system definition that `extends` another states only what differs from it.
 #pragma once
 
 #include <filesystem>

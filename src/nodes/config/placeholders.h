@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The placeholders that a description may use.
+// The placeholders that a system definition may use.
 #pragma once
 
 #include <filesystem>
@@ -11,7 +11,7 @@
 
 namespace raftperf::cluster {
 
-/// `build`, `system`, and `system.NAME` for each description that this one extends.
+/// `build`, `system`, and `system.NAME` for each system definition that this one extends.
 inline Placeholders folder_placeholders(const SystemDescriptor& system,
                                         const std::filesystem::path& build) {
   Placeholders folders{{"build", build.string()}, {"system", system.folder.string()}};
@@ -21,7 +21,7 @@ inline Placeholders folder_placeholders(const SystemDescriptor& system,
   return folders;
 }
 
-/// Those of a start command. Only their names are meaningful.
+/// The placeholders of a start command. Only their names are meaningful.
 inline Placeholders start_placeholders(const SystemDescriptor& system) {
   Placeholders known = folder_placeholders(system, {});
   for (const char* name : {"executable", "node", "host", "data_dir", "run_token"}) {

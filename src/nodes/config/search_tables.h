@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tables of a description that `chaos --random` uses.
+// The tables of a system definition that `chaos --random` uses.
 #pragma once
 
 #include <map>
@@ -11,12 +11,12 @@
 
 namespace raftperf::cluster {
 
-/// A table of knobs and their values. REQUIRES, as the next: the knobs have been read.
+/// A table of knobs and their values. REQUIRES: the knobs have been read.
 std::map<std::string, std::string> read_knob_values(TomlReader& parent, const char* key,
                                                     const TomlReader::Mistakes& mistakes,
                                                     const SystemDescriptor& system);
 
-/// Reads `elections`, `vary` and `defects`.
+/// Reads `elections`, `vary` and `defects`. REQUIRES: the knobs have been read.
 void read_search_tables(TomlReader& top, const TomlReader::Mistakes& mistakes,
                         SystemDescriptor& system);
 

@@ -76,7 +76,7 @@ Result<void> check_unchanged(const SystemDescriptor& system, const std::filesyst
   if (system.choice.checksum.empty()) {
     return {};
   }
-  // Without --executable, the description itself has named the build.
+  // Without --executable, the system definition itself has named the build.
   const std::filesystem::path program =
       system.choice.executable.empty()
           ? std::filesystem::path(find_executable(system, build).executable)

@@ -34,7 +34,7 @@ class OutputTail {
     return got != 0;
   }
 
-  /// Without a line whose start is lost: a credential in it would not be recognised.
+  /// The text without a line whose start is lost: a credential in it would not be recognised.
   [[nodiscard]] std::string whole_lines() const {
     if (!is_cut_) {
       return text_;
@@ -108,7 +108,7 @@ Result<HealingStandby> HealingStandby::start(const EventProgram& program) {
 
 int stand_by_to_heal(const std::string& path) {
   const auto told = read_all(STDIN_FILENO, "standard input");
-  // Its children, such as an ssh, could otherwise apply the fault after the healing.
+  // The call's children, such as an ssh, could otherwise apply the fault after its removal.
   if (const pid_t group = parse_digits<pid_t>(last_line(told ? *told : "")).value_or(0);
       group > 1) {
     (void)::kill(-group, SIGKILL);

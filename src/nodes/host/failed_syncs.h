@@ -14,11 +14,11 @@ namespace raftperf::cluster {
 /// since. Linux may have dropped the data, so the second sync proves nothing.
 class FailedSyncs {
  public:
-  /// For how long a failure must be held back, so that any write after it changes the file's time.
+  /// How long a failure must be held back, so that any write after it changes the file's time.
   static std::chrono::nanoseconds delay();
 
   void note_failure(pid_t thread, int descriptor);
-  /// Of a sync that is let through. It forgets that file's failure.
+  /// Whether a sync that is let through only repeats a failed one. Forgets that file's failure.
   bool is_retry(pid_t thread, int descriptor);
 
  private:

@@ -35,8 +35,8 @@ class FullDisk {
   [[nodiscard]] std::filesystem::path filler() const { return root_ / ".raftperf-filler"; }
 
   std::filesystem::path root_;
-  std::uint64_t tmpfs_bytes_ = 0;  ///< Its size before; 0 for another file system.
-  std::uint64_t free_blocks_ = 0;  ///< Once it was full.
+  std::uint64_t tmpfs_bytes_ = 0;  ///< The former size of the tmpfs; 0 for another file system.
+  std::uint64_t free_blocks_ = 0;  ///< The blocks that were free once it was filled.
   std::filesystem::file_time_type filled_;
 };
 

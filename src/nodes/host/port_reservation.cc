@@ -25,7 +25,7 @@ AbstractName port_slot(std::uint16_t port, int slot) {
 
 Result<PortReservation> PortReservation::for_cluster(const std::set<std::uint16_t>& ports) {
   PortReservation reservation;
-  // In ascending order, so that of two who want overlapping ports at once, one gets them.
+  // The order is ascending, so that if two callers want overlapping ports at once, one gets them.
   for (const std::uint16_t port : ports) {
     TRY_ASSIGN(FileDescriptor holder,
                prefixed("cannot reserve ports: ", port_slot(port, kClusterSlot).take()));

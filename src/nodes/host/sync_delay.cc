@@ -41,7 +41,7 @@ bool can_continue_calls(int listener) {
   return ::ioctl(listener, seccomp::kSend, &response) != 0 && errno == ENOENT;
 }
 
-// The same on every architecture; glibc 2.28 lacks its name.
+// This number is the same on every architecture; glibc 2.28 lacks its name.
 constexpr std::uint32_t kIoUringSetup = 425;
 
 /// A system call, which is intercepted if one of `flags` is set in its `argument`, or always.

@@ -18,7 +18,7 @@ namespace raftperf::cluster {
 class FilesBeforeCut {
  public:
   static constexpr std::size_t kSectorBytes = 512;
-  static constexpr std::size_t kBlockBytes = 4096;  ///< Of the file system.
+  static constexpr std::size_t kBlockBytes = 4096;  ///< The file system's block size.
   /// More is not compared. The newest files come first, and the end of each.
   static constexpr std::uint64_t kBytesMax = std::uint64_t{256} << 20U;
 
@@ -32,14 +32,14 @@ class FilesBeforeCut {
 
  private:
   struct Extent {
-    off_t offset = 0;  ///< That of a block.
+    off_t offset = 0;  ///< The start of a block.
     std::string bytes;
   };
   struct File {
     std::filesystem::path path;
     ino_t inode = 0;
     off_t size = 0;
-    std::vector<Extent> extents{};  ///< In the order of their offsets.
+    std::vector<Extent> extents{};  ///< Sorted by offset.
   };
 
   /// A part of an extent that a disk stores whole or not at all.

@@ -218,7 +218,7 @@ constexpr Definition kDefinitions[] = {
     {"search_scatter", kSystem, kResult, kCounts, "the trials disagree, which is unexplained",
      {{{kAlways, "search again with a longer --within, which narrows the range"}}}},
 
-    // Doubts. Those that are observed as severe make the measurement INVALID.
+    // Caveats. Those that are observed as severe make the measurement INVALID.
     {"step", kLoadGenerator, kSuspect, kCounts, "some steps could not be measured",
      {{{kAlways, "ignore those marked INVALID; the others are usable"}}}},
     {"search_unconfirmed", kConfiguration, kSuspect, kCounts, "the search ended before it had repeated its rates",

@@ -288,7 +288,7 @@ class Accountant {
   const Layout& layout_;
   Account account_;
   std::map<int, std::size_t> faults_by_id_;
-  std::map<int, double> terminated_s_;  ///< Of the nodes that have yet to obey a SIGTERM.
+  std::map<int, double> terminated_s_;  ///< When each node that has yet to obey a SIGTERM got it.
 };
 
 }  // namespace

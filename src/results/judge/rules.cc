@@ -15,7 +15,7 @@ constexpr Rank kSymptom = Rank::kSymptom;
 
 constexpr std::array kRules{
     // A node exited before its cluster was ready, or the cluster never became ready. The caller
-    // knows that the set-up is not at fault.
+    // knows that the configuration is not at fault.
     Rule{"node_exited", kCause, exits_at_start},
     Rule{"start_failed", kCause, hangs_at_start},
     // A node exited by itself. That is excused if its disk had given it an error, unless a signal
@@ -37,7 +37,7 @@ constexpr std::array kRules{
     Rule{"join_failed", kCause, does_not_join},
     // A membership change was acknowledged, but the leader's membership does not show it.
     Rule{"change_ignored", kCause, ignores_change},
-    // A member had applied as much as its leader, and kept another list of the members.
+    // A member had applied as much as its leader, and kept another member list.
     Rule{"members_differ", kCause, differs_on_members},
     // A fault could not be undone. That is no failure of the system, but it explains what follows.
     Rule{"heal_failed", kCause, is_not_healed},

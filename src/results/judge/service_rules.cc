@@ -17,7 +17,7 @@ using cluster::FaultNature;
 
 // Several of the usual election timeouts, which are 1 to 2 s.
 constexpr double kHeldDownS = 5;
-// For the node that the clients try next to serve them.
+// The time allowed for the node that the clients try next to serve them.
 constexpr double kAfterTryingS = 1;
 
 /// The times in which something else than `fault` could have cost the majority.

@@ -43,7 +43,7 @@ bool sets_series_apart(const record::OptionRecord& option) {
 }
 
 std::string variant_of(const record::RunRecord& record) {
-  // Whichever option, address or description turned it on.
+  // TLS counts whichever option, address or system definition turned it on.
   const auto has = [&record](const std::string& setting) {
     return !text_of(in_environment(record, "/settings/driver/" + setting)).empty();
   };

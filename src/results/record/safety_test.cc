@@ -8,7 +8,7 @@
 namespace raftperf::record {
 namespace {
 
-/// Of 100 acknowledged writes and 10 of unknown outcome.
+/// The counts after 100 acknowledged writes and 10 of unknown outcome.
 VerificationRecord applied(std::uint64_t count, const std::string& detail = "") {
   return {.status = VerificationStatus::kNone,
           .detail = detail,

@@ -174,7 +174,7 @@ Parts secrets_in(std::string_view name, std::string_view value, std::string_view
   return is_secret ? Parts{value} : embedded_secrets(value);
 }
 
-/// In "--name=value" and in "--name value".
+/// Finds the secrets in "--name=value" and in "--name value".
 Parts flag_secrets(std::string_view flags) {
   Parts secrets;
   std::string_view flag;

@@ -49,7 +49,7 @@ using Member = std::variant<std::string SweepRow::*, Listing, std::optional<doub
 struct Column {
   std::string_view name;
   Member member;
-  const char* place = nullptr;  ///< Of the value in run.json; null: `sweep_row` works it out.
+  const char* place = nullptr;  ///< The value's place in run.json; null: `sweep_row` works it out.
 };
 
 // The first eight are those of the published sweep and have to be there.

@@ -192,7 +192,7 @@ std::size_t count_filled_lines(const CsvLines& lines) {
 }
 
 /// Only for rows of earlier versions and of other programs. Later ones were redacted with the
-/// system's description at hand, which tells a choice from a credential.
+/// system definition at hand, which tells a choice from a credential.
 void redact_variants(std::vector<SweepRow>& rows) {
   constexpr std::uint64_t kFirstTrustedVersion = 6;
   std::vector<SweepRow*> untrusted;

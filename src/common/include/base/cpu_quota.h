@@ -17,7 +17,7 @@ struct CpuQuota {
 /// proc and sys.
 std::optional<CpuQuota> cpu_quota(const std::filesystem::path& root = "/");
 
-/// In how many periods a quota ran out between two readings; nothing without a quota.
+/// The number of periods in which a quota ran out between two readings; nothing without a quota.
 std::optional<std::uint64_t> throttled_between(const std::optional<CpuQuota>& from,
                                                const std::optional<CpuQuota>& to);
 

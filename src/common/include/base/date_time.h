@@ -10,7 +10,7 @@ namespace raftperf {
 
 struct DateTime {
   std::chrono::nanoseconds since_1970{0};
-  std::size_t size = 0;  ///< Of its text.
+  std::size_t size = 0;  ///< The length of its text.
   bool has_seconds = false;
   bool has_fraction = false;
 };

@@ -56,7 +56,7 @@ class NumberRuns {
   // the two lists can be sorted separately, and a value that is in both can be removed.
   mutable std::vector<std::uint64_t> firsts_;
   mutable std::vector<std::uint64_t> ends_;
-  mutable std::size_t compact_size_ = 0;  ///< Of the lists after the last compaction.
+  mutable std::size_t compact_size_ = 0;  ///< The size of the lists after the last compaction.
 };
 
 }  // namespace raftperf

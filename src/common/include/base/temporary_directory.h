@@ -27,7 +27,7 @@ class TemporaryDirectory {
 
   std::filesystem::path path_;
   FileDescriptor lock_;  ///< The directory itself, locked while its owner lives.
-  int slot_ = -1;        ///< In the signal handler's table; -1 if that was full.
+  int slot_ = -1;        ///< The index in the signal handler's table; -1 if that was full.
 };
 
 }  // namespace raftperf

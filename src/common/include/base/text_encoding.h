@@ -20,7 +20,7 @@ Converted convert_text(std::string_view bytes, const char* from, const char* to)
 
 struct Utf8Character {
   char32_t code = 0;
-  std::size_t size = 0;  ///< In bytes.
+  std::size_t size = 0;  ///< The encoded length in bytes.
 };
 /// The character of several bytes at the start of `text`; none for ASCII and invalid bytes.
 std::optional<Utf8Character> multibyte_character(std::string_view text);

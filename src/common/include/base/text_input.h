@@ -24,7 +24,7 @@ inline constexpr TextLimits kConfigLimits{};
 inline constexpr TextLimits kJsonLimits{.bytes = 16 * kMebibyte, .line_bytes = 16 * kMebibyte};
 inline constexpr TextLimits kTableLimits{.bytes = 64 * kMebibyte};
 inline constexpr TextLimits kArrivalLimits{.bytes = 256 * kMebibyte, .lines = 25'000'000};
-/// For JSON and TOML, whose libraries recurse once per level.
+/// The deepest nesting of JSON and TOML, whose libraries recurse once per level.
 inline constexpr std::size_t kNestingMax = 64;
 
 /// Removes a byte order mark, and converts what that marks as UTF-16. All other bytes stay.

@@ -17,7 +17,7 @@ bool says(const GrpcClient::Reply& reply, std::string_view part) {
   return reply.error.find(part) != std::string::npos;
 }
 
-/// By text: the status codes differ between etcd's services and versions.
+/// Goes by the error's text: the status codes differ between etcd's services and versions.
 bool needs_login(const GrpcClient::Reply& reply) {
   return says(reply, "user name is empty") || says(reply, "invalid auth token") ||
          says(reply, " is old") || says(reply, "permission denied") ||

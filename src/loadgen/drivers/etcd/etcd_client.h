@@ -20,7 +20,7 @@ class EtcdClient {
   /// Does nothing without a user.
   Result<void> log_in(Timeout timeout);
 
-  /// Of the last login; empty if none is needed.
+  /// The token of the last login; empty if none is needed.
   [[nodiscard]] const std::string& token() const noexcept { return token_; }
   /// Whether the last error was about TLS settings, credentials or permissions.
   [[nodiscard]] bool denied() const noexcept { return denied_ || client_.tls_failed(); }

@@ -25,7 +25,7 @@ enum RangeRequest : std::uint32_t {
 enum RangeResponse : std::uint32_t { kEntries = 2, kMore = 3 };
 enum KeyValue : std::uint32_t { kLastRevision = 3, kVersion = 4 };
 
-constexpr std::size_t kFirstPageKeys = 16;  // Their size is not known yet.
+constexpr std::size_t kFirstPageKeys = 16;  // Few, because their size is not known yet.
 // Pages are large and may take long: etcd walks its index to the end of the range for each.
 constexpr std::size_t kPageBytes = std::size_t{16} << 20U;
 constexpr EtcdClient::Timeout kTimeout{60'000};

@@ -24,9 +24,9 @@ class EtcdKeys {
 
   Result<void> put(std::string_view name, EtcdClient::Timeout timeout);
   Result<Count> count(Consistency consistency);
-  /// From this member's own copy, for a load with one key per write.
+  /// Reads the writes from this member's own copy, for a load with one key per write.
   Result<wire::AppliedWrites> applied_writes();
-  /// In batches, because etcd applies no other write during a deletion.
+  /// Deletes the keys in batches, because etcd applies no other write during a deletion.
   Result<void> remove();
   /// Takes the KeyValue messages of one page, without values.
   using Visit = std::function<Result<void>(const std::vector<std::string_view>&)>;

@@ -19,7 +19,7 @@ class EtcdRequests {
   explicit EtcdRequests(const DriverConfig& config)
       : config_(config), lists_(config.in_flight_max) {}
 
-  /// Before an operation's first call.
+  /// Call it before an operation's first call.
   void begin(const load::Operation& operation) { lists_[operation.id.slot()] = {}; }
   /// Replaces `message` by that of the operation's next call.
   const GrpcMethod& next(const load::Operation& operation, std::string& message);
@@ -46,8 +46,8 @@ class EtcdRequests {
   [[nodiscard]] const std::string& value_of(const load::Operation& operation);
 
   const DriverConfig& config_;
-  std::vector<List> lists_;    ///< By slot.
-  std::vector<bool> granted_;  ///< By the number of the lease.
+  std::vector<List> lists_;    ///< The list in progress in each slot.
+  std::vector<bool> granted_;  ///< Whether each lease was granted, by its number.
   std::string value_;
 };
 

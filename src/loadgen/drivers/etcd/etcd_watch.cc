@@ -174,10 +174,11 @@ class EtcdFeed final : public WatchFeed {
 
   std::shared_ptr<const TlsClient> tls_;
   WatchedKeys keys_;
-  std::map<std::uint32_t, std::string> prefixes_;  ///< By watcher.
+  std::map<std::uint32_t, std::string> prefixes_;  ///< The key prefix of each watcher.
   BlockingStream socket_;
   GrpcStreams streams_;
-  std::map<std::uint32_t, bool> unconfirmed_;  ///< By watcher: whether it asks for progress then.
+  /// The watchers that the server has yet to confirm, and whether each then asks for progress.
+  std::map<std::uint32_t, bool> unconfirmed_;
   std::vector<std::byte> buffer_ = std::vector<std::byte>(kFeedBufferBytes);
   std::vector<Notice>* notices_ = nullptr;  ///< During `receive`.
   std::string refusal_;

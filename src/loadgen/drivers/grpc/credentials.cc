@@ -19,7 +19,7 @@ Result<Credentials> Credentials::take(std::map<std::string, std::string>& settin
   }
   if (!file.empty()) {
     auto contents = read_text_file(file);
-    if (!contents) {  // Without the name, which may be the password itself.
+    if (!contents) {  // The error omits the file's name, which may be the password itself.
       return Error::invalid("the password file cannot be read" +
                             contents.error().substr(file.size()));
     }

@@ -8,7 +8,7 @@ namespace {
 
 constexpr int kUnauthenticated = 16;
 
-/// `text` between the quotes of a request's description.
+/// `text`, escaped for a quoted string in a request template.
 std::string escaped(const std::string& text) {
   std::string safe;
   for (const char c : text) {

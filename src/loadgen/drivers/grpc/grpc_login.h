@@ -17,7 +17,7 @@ class GrpcLogin {
                                                  const GrpcProfile& profile);
 
   std::span<const std::byte> request() noexcept { return message_.fill({}); }
-  /// From the reply to `request`; empty if the server needs none.
+  /// The token in the reply to `request`; empty if the server needs none.
   [[nodiscard]] Result<std::string> token(const GrpcReply& reply) const;
   /// Whether an operation was refused, and not applied, because its token is no longer valid.
   [[nodiscard]] bool has_expired(const GrpcReply& reply) const noexcept;

@@ -22,7 +22,7 @@ Code without_hostname_error(Code error) {
   return error;
 }
 
-/// The library's own descriptions are single words, such as "Read".
+/// Explains an error. The library's own messages are single words, such as "Read".
 std::string problem_of(httplib::Error error) {
   switch (error) {
     case httplib::Error::Connection:

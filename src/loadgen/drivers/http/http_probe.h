@@ -16,7 +16,7 @@ struct StatusPage {
   std::function<Result<NodeStatus>(std::string_view body)> parse;
 };
 
-/// The same, with a page to use if the first one is not found.
+/// Like `make_http_probes`, with a page to use if the first one is not found.
 Probes make_page_probes(const StatusSource& source, const Endpoints& endpoints,
                         const StatusPage& fallback);
 

@@ -29,7 +29,7 @@ Result<void> check_http_key(const std::string& key, const std::string& value,
                             OperationKind operation) {
   SettingMap settings{{"path", "/"}, {"value", "="}};
   settings[key] = value;
-  if (key == "local_read_path") {  // It takes that one's place.
+  if (key == "local_read_path") {  // It takes the place of `read_path`.
     TRY(HttpProfile::read(settings, operation));
     settings["read_path"] = value;
   }

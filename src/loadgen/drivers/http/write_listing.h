@@ -8,11 +8,11 @@
 
 namespace raftperf::drivers {
 
-/// From a server whose status document announces a ledger.
+/// Reads the writes from a server whose status document announces a ledger.
 Result<wire::AppliedWrites> read_ledger(HttpClient& client, std::uint64_t stream,
                                         std::chrono::milliseconds timeout);
 
-/// From a description's `list_path`, which returns a JSON array of keys.
+/// Reads the writes from a system definition's `list_path`, which returns a JSON array of keys.
 Result<wire::AppliedWrites> list_written_keys(HttpClient& client, const std::string& path,
                                               std::chrono::milliseconds timeout);
 

@@ -18,15 +18,15 @@ class BlockingStream {
   /// `tls` may be null; otherwise it must outlive the stream.
   Result<void> open(const net::Endpoint& endpoint, const TlsClient* tls, Deadline deadline);
   Result<void> send(std::span<const std::byte> bytes, Deadline deadline);
-  /// At least one byte.
+  /// Waits for at least one byte.
   Result<std::size_t> receive(std::span<std::byte> buffer, Deadline deadline);
-  /// Without waiting: 0 if nothing has arrived.
+  /// Does not wait: returns 0 if nothing has arrived.
   Result<std::size_t> receive_available(std::span<std::byte> buffer);
-  /// From now on `last_stamp` is that of `net::Received`, for the last receive.
+  /// From now on `last_stamp` is the `net::Received::stamp` of the last receive.
   void stamp_arrivals() const noexcept { net::stamp_arrivals(socket_.get()); }
   [[nodiscard]] std::chrono::nanoseconds last_stamp() const noexcept { return last_stamp_; }
 
-  // For any thread, while the stream is open.
+  // Any thread may call these two while the stream is open.
   /// Returns when something has arrived, the connection has ended, or the time is over.
   void await_input(std::chrono::milliseconds timeout = std::chrono::milliseconds{-1}) const;
   /// Ends the connection.

@@ -36,7 +36,8 @@ struct KeyFormat {
   }
 };
 
-/// For `DriverConfig::read_values`: a payload needs `bytes` to identify its write.
+/// Checks that, with `DriverConfig::read_values`, a payload has the `bytes` that identify its
+/// write.
 inline Result<void> check_identifiable(const DriverConfig& config, std::uint32_t bytes) {
   if (config.read_values && config.operation == OperationKind::kSet && config.value_size < bytes) {
     return Error::invalid("--value-size {}: too small for --check linearizable", config.value_size)
@@ -45,8 +46,8 @@ inline Result<void> check_identifiable(const DriverConfig& config, std::uint32_t
   return {};
 }
 
-/// For `DriverConfig::digests_values`. The rest of a reply may follow the value's `size` bytes, but
-/// letters and digits that continue it count as part of it.
+/// The hash of a value, for `DriverConfig::digests_values`. The rest of a reply may follow the
+/// value's `size` bytes, but letters and digits that continue it count as part of it.
 inline std::uint64_t digest_of(std::string_view value, std::size_t size) noexcept {
   while (size < value.size() && std::isalnum(static_cast<unsigned char>(value[size])) != 0) {
     ++size;

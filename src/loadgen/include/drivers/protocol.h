@@ -28,12 +28,12 @@ struct Baseline {
   std::vector<std::string> arguments;
 };
 inline Baseline no_baseline(const SettingMap& /*request*/) { return {}; }
-/// For protocols that the stub recognises by their first bytes.
+/// The baseline of a protocol that the stub recognises by its first bytes.
 inline Baseline stub_baseline(const SettingMap& /*request*/) {
   return {.program = "raftperf-stub"};
 }
 
-/// For a protocol whose requests are templates in the system's description.
+/// The syntax of a protocol whose requests are templates in the system definition.
 struct RequestSyntax {
   std::string_view write_key;  ///< Required.
   std::string_view read_key;   ///< Present in a profile that can read.
@@ -41,7 +41,7 @@ struct RequestSyntax {
   Result<void> (*check)(const std::string& key, const std::string& value, OperationKind operation);
 };
 
-/// Whether a protocol's probes list and change the members.
+/// Whether a protocol's probes list and change the membership.
 enum class MemberControl : std::uint8_t {
   kNone,
   /// Only the leader takes a change. The list names nodes, so it shows no member that others add.
@@ -79,7 +79,7 @@ struct Protocol {
   /// Moves the driver's keys below `prefix` and returns the prefix as the servers spell it. Returns
   /// "" and changes nothing if these requests do not allow it.
   std::string (*confine_keys)(const std::string& prefix, SettingMap& driver) = nullptr;
-  /// For mixes and watches; null: it has neither.
+  /// Creates the store that mixes and watches use; null: the protocol has neither.
   Result<std::unique_ptr<ObjectStore>> (*make_store)(const cluster::StatusSource&,
                                                      const net::Endpoint& member) = nullptr;
   MemberControl member_control = MemberControl::kNone;
@@ -96,7 +96,7 @@ struct Protocol {
 std::span<const Protocol* const> all_protocols();
 /// The defaults for a name that is not registered, such as that of a third-party plug-in.
 const Protocol& protocol_named(std::string_view name);
-/// The names of those that have a status probe.
+/// The names of the protocols that have a status probe.
 std::vector<std::string> status_protocols();
 
 }  // namespace raftperf::drivers

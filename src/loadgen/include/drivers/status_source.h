@@ -9,8 +9,8 @@
 
 namespace raftperf::cluster {
 
-/// In place of a protocol: the nodes do not tell their state. The probe then only says whether
-/// a node accepts connections.
+/// The protocol name for nodes that do not report their state. The probe then only says whether a
+/// node accepts connections.
 inline constexpr std::string_view kUntoldState = "none";
 
 /// How to ask the nodes of a cluster for their status. A protocol's name converts to it.
@@ -25,10 +25,10 @@ struct StatusSource {
   [[nodiscard]] std::string setting(const std::string& name) const;
 
   std::string protocol;
-  /// Those of `[leader]` in the description, and the driver's, such as TLS and login settings.
+  /// The settings of `[leader]` in the system definition, and the driver's, such as TLS and login.
   std::map<std::string, std::string> settings;
-  std::string prefix;      ///< Of the run's keys, ending in a slash; empty: the protocol's default.
-  bool counts = false;     ///< Report operation count and checksum even where that is expensive.
+  std::string prefix;   ///< The run's key prefix, ending in a slash; empty: the protocol's default.
+  bool counts = false;  ///< Report operation count and checksum even where that is expensive.
   bool via_proxy = false;  ///< An address may lead to a different member on each request.
 };
 

@@ -9,8 +9,8 @@
 
 namespace raftperf::run {
 
-/// The monotonic clock without the rests between a run's turns. For a run without turns, it is the
-/// monotonic clock itself. Thread-safe.
+/// The monotonic clock without the idle periods between a run's time slices. For a continuous run,
+/// it is the monotonic clock itself. Thread-safe.
 class LoadedClock {
  public:
   /// REQUIRES: the calls of these two alternate, with rising times.
@@ -32,7 +32,7 @@ class LoadedClock {
     }
     return time - rested;
   }
-  /// The same for a reading of CLOCK_MONOTONIC by another process of this machine.
+  /// What this clock showed when another process of this machine read CLOCK_MONOTONIC.
   [[nodiscard]] load::Duration at(load::Duration reading) const {
     return at(load::TimePoint{reading}).time_since_epoch();
   }
@@ -48,7 +48,7 @@ class LoadedClock {
   std::vector<IdlePeriod> idle_periods_;  // GUARDED_BY mutex_
 };
 
-/// The clock of every run without turns.
+/// The clock of every continuous run.
 inline const LoadedClock kUninterrupted{};
 
 }  // namespace raftperf::run

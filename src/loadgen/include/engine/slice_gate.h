@@ -10,24 +10,24 @@
 
 namespace raftperf::run {
 
-/// Holds a run's workers and its observer between the turns of a closed loop. Thread-safe.
+/// Holds a run's workers and its observer between the time slices of a closed loop. Thread-safe.
 class SliceGate {
  public:
   /// One opening of the gate.
   struct Opening {
-    std::uint64_t number = 0;  ///< From 1.
+    std::uint64_t number = 0;  ///< The first opening is number 1.
     load::TimePoint start{};
     load::TimePoint end = load::kNever;  ///< No operation begins after this.
-    load::Duration rested{0};            ///< The sum of all rests before `start`.
+    load::Duration rested{0};            ///< The sum of all idle periods before `start`.
 
     /// An opening without any time for operations ends the run.
     [[nodiscard]] bool is_final() const { return end == start; }
   };
 
-  /// `clock` must outlive the gate, which tells it of every rest.
+  /// `clock` must outlive the gate, which tells it of every idle period.
   SliceGate(std::uint32_t workers, LoadedClock& clock) : clock_(clock), workers_(workers) {}
 
-  /// REQUIRES: this is the first opening, or the run rests.
+  /// REQUIRES: this is the first opening, or the run is idle.
   void open(load::TimePoint start, load::Duration length) {
     const std::scoped_lock lock(mutex_);
     if (opening_.number > 0) {
@@ -38,7 +38,7 @@ class SliceGate {
     changed_.notify_all();
   }
 
-  /// Blocks until every worker has its last reply. Returns the number that can take another turn.
+  /// Blocks until every worker has its last reply. Returns how many can run another time slice.
   std::uint32_t await_rest() {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [this] { return loading_ == 0; });
@@ -50,14 +50,14 @@ class SliceGate {
     const std::scoped_lock lock(mutex_);
     end_loading();
   }
-  /// A worker has finished, and takes no further turn.
+  /// A worker has finished, and runs no further time slice.
   void leave() {
     const std::scoped_lock lock(mutex_);
     --workers_;
     end_loading();
   }
 
-  /// The opening after number `seen`, unless the run still rests after `timeout`.
+  /// The opening after number `seen`, unless the run is still idle after `timeout`.
   std::optional<Opening> await_opening(std::uint64_t seen, load::Duration timeout) {
     std::unique_lock lock(mutex_);
     const bool is_open = changed_.wait_for(lock, timeout, [&] {
@@ -79,7 +79,7 @@ class SliceGate {
   std::condition_variable changed_;
   Opening opening_;            // GUARDED_BY mutex_
   std::uint32_t workers_;      // GUARDED_BY mutex_
-  std::uint32_t loading_ = 0;  // GUARDED_BY mutex_; the run rests while this is 0.
+  std::uint32_t loading_ = 0;  // GUARDED_BY mutex_; the run is idle while this is 0.
 };
 
 }  // namespace raftperf::run

@@ -7,15 +7,15 @@
 
 namespace raftperf::run {
 
-/// The shortest turn. A longer one cancels less of the machine's changes of speed, and a shorter
-/// one lets a cluster defer more of its work into the turns of others.
+/// The shortest time slice. A longer one cancels less of the machine's changes of speed, and a
+/// shorter one lets a cluster defer more of its work into the slices of others.
 inline constexpr load::Duration kSlice = std::chrono::milliseconds{200};
-/// The shortest turn of a cluster that is frozen between its turns. A thawed cluster needs time to
-/// regain its speed: Aeron loses the work of about 30 ms in each turn.
+/// The shortest time slice of a cluster that is frozen between its slices. A thawed cluster needs
+/// time to regain its speed: Aeron loses the work of about 30 ms in each slice.
 inline constexpr load::Duration kSliceAfterThaw = 10 * kSlice;
 
-/// A closed loop that runs in turns and rests between them, with its connections open and nothing
-/// in flight. Its result counts loaded time only, up to the last reply of the last turn.
+/// A closed loop that runs in time slices and is idle between them, with its connections open and
+/// nothing in flight. Its result counts loaded time only, up to the last reply of the last slice.
 class SlicedLoad {
  public:
   /// `signals` and `clock` must outlive it.
@@ -25,11 +25,11 @@ class SlicedLoad {
   SlicedLoad& operator=(const SlicedLoad&) = delete;
 
   Result<void> connect(const drivers::DriverFactory& factory, ObserverCallbacks callbacks);
-  /// Blocks until the last reply of one more turn. REQUIRES: it is connected, and not complete.
+  /// Blocks until the last reply of one more slice. REQUIRES: it is connected, and not complete.
   void run_slice(load::Duration shortest = kSlice);
 
-  // The following require a first turn.
-  /// The time of all turns so far, including the warm-up. The observer's callbacks may ask too.
+  // The following require a first slice.
+  /// The time of all slices so far, including the warm-up. The observer's callbacks may ask too.
   [[nodiscard]] load::Duration loaded() const { return clock_.now() - start_; }
   /// Whether the plan's warm-up and window are over, or a signal has stopped the load.
   [[nodiscard]] bool is_complete() const { return is_stopped_ || loaded() >= planned(); }

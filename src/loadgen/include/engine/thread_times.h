@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the kernel knows of a worker's time. The worker itself sees only how long its turns took.
+// What the kernel knows of a worker's time. The worker itself sees only how long the iterations of
+// its event loop took.
 #pragma once
 
 #include "base/files.h"
@@ -35,14 +36,15 @@ class ThreadStopwatch {
   ThreadTimes total_;
 };
 
-/// The time of the turns that had something to do, by what the thread did in it.
+/// The time of the iterations that had something to do, by what the thread did in it.
 struct IterationTime {
   load::Duration busy{0};  ///< CPU time.
   load::Duration cpu_wait{0};
   load::Duration overslept{0};  ///< The rest: it woke late, or was paused.
 };
 
-/// `times` also cover the idle turns, in which a worker may spin. So they only bound the parts.
+/// Splits `turns`, the time of those iterations. `times` also cover the idle iterations, in which a
+/// worker may spin, so they only bound the parts.
 IterationTime split_iteration_time(load::Duration turns, const ThreadTimes& times) noexcept;
 
 }  // namespace raftperf::run

@@ -18,7 +18,7 @@ struct HistoryEntry {
   std::int64_t call_ns = 0;
   std::int64_t return_ns = 0;
   std::uint64_t observed = 0;  ///< The value read, or expected by a swap; 0: no such key.
-  std::uint64_t written = 0;   ///< Of a mismatch, the value that it expected.
+  std::uint64_t written = 0;   ///< The value written; for a mismatch, the value that it expected.
   std::uint32_t key = 0;       ///< Relative to the history's first key.
   std::uint16_t node = 0;
   Kind kind = Kind::kRead;

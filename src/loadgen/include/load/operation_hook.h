@@ -6,7 +6,7 @@
 
 namespace raftperf::load {
 
-/// For workloads whose requests depend on earlier responses. Called on the worker's thread.
+/// A hook for workloads whose requests depend on earlier responses. Called on the worker's thread.
 class OperationHook {
  public:
   virtual ~OperationHook() = default;

@@ -39,7 +39,7 @@ class AnswerPauses {
   /// What is known of an answer beside its time.
   struct Answer {
     Duration due{0};
-    std::uint64_t in_flight = 0;  ///< Itself included.
+    std::uint64_t in_flight = 0;  ///< The count includes this operation.
     std::uint64_t answered_before = 0;
     bool has_backlog = false;  ///< Operations become due during a pause: an open loop.
   };
@@ -70,7 +70,8 @@ class AnswerPauses {
     last_.store(std::max(last(), at), std::memory_order_relaxed);
   }
 
-  /// Those inside `window`, in order, cut to it; with what is left of it after the last answer.
+  /// The pauses inside `window`, in order and cut to it, including the part of the window after the
+  /// last answer.
   [[nodiscard]] std::vector<Pause> inside(Window window) const;
 
   // Readable from any thread.
@@ -100,9 +101,9 @@ class AnswerPauses {
   Duration gate_ = kStallMin;  ///< The minimum of its type while a backlog drains.
   PauseList pauses_;
   Duration backlog_until_{0};    ///< What was due before this stands in the backlog.
-  Duration backlog_latency_{0};  ///< Of the answer that moved `backlog_until_`.
+  Duration backlog_latency_{0};  ///< The latency of the answer that moved `backlog_until_`.
   std::uint64_t backlog_answers_ = 0;
-  std::uint64_t delayed_without_service_ = 0;  ///< In the current pause.
+  std::uint64_t delayed_without_service_ = 0;  ///< The count for the current pause.
   Window
       failures_;  ///< The latest series, from the first one's due time. Over if it ends by `start`.
   Duration closed_until_{0};  ///< The end of the last series that became a pause of its own.

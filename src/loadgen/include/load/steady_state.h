@@ -9,14 +9,15 @@
 
 namespace raftperf::load {
 
-/// Three JVMs of Ratis compile for minutes on two cores.
+/// The longest warm-up. Three JVMs of Ratis compile for minutes on two cores.
 inline constexpr std::chrono::seconds kWarmupMax{480};
 inline constexpr std::chrono::seconds kWarmupMaxWithoutJit{40};
 
 /// One second of warm-up.
 struct WarmupSample {
   double achieved_per_s = 0;
-  std::optional<double> cpu_us;    ///< Per operation, over all nodes; none where it cannot be read.
+  /// CPU time of all nodes per operation; none if it cannot be read.
+  std::optional<double> cpu_us;
   double compiler_share = 0;       ///< The part of that CPU time spent in a JIT compiler.
   std::optional<double> p50_us{};  ///< Only at a fixed rate, where throughput cannot rise.
 };

@@ -15,15 +15,16 @@ namespace raftperf::load {
 /// What one key may hold.
 struct ChainEnd {
   std::uint64_t key = 0;
-  std::uint64_t value = 0;            ///< The latest that the cluster confirmed; 0: none yet.
-  std::vector<std::uint64_t> open{};  ///< Of the writes of unknown outcome that expected `value`.
+  std::uint64_t value = 0;  ///< The latest value that the cluster confirmed; 0: none yet.
+  /// The values of the writes of unknown outcome that expected `value`.
+  std::vector<std::uint64_t> open{};
 
   [[nodiscard]] bool allows(std::uint64_t found) const;
 };
 
 /// The chains of one worker.
 struct SentChains {
-  std::vector<ChainEnd> ends{};  ///< Of the keys that have a confirmed value.
+  std::vector<ChainEnd> ends{};  ///< One for each key that has a confirmed value.
   std::uint64_t breaks = 0;      ///< How often a key held a value that it must not hold.
   std::uint64_t first_broken_key = 0;
   Duration first_break{0};  ///< Since the start of the load.
@@ -49,7 +50,7 @@ class SwapChains {
   [[nodiscard]] SentChains sent() const;
 
  private:
-  std::vector<ChainEnd> chains_;  ///< By slot.
+  std::vector<ChainEnd> chains_;  ///< The chain of each slot.
   SentChains found_;
 };
 

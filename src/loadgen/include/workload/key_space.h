@@ -22,7 +22,7 @@ class KeySpace {
 
   [[nodiscard]] std::uint64_t key(std::uint64_t k) const noexcept;
 
-  /// The Zipfian key of a popularity rank, from 0. A permutation that scatters the hot keys.
+  /// The Zipfian key of a popularity rank, from 0. A permutation that spreads out the hot keys.
   [[nodiscard]] std::uint64_t key_of_rank(std::uint64_t rank) const noexcept;
 
  private:
@@ -30,7 +30,7 @@ class KeySpace {
   struct Bucket {
     std::uint32_t first = 0;
     std::uint32_t size = 0;
-    std::uint32_t keep_below = 0;  ///< In 2^-32: the probability of not taking the alias.
+    std::uint32_t keep_below = 0;  ///< The probability of not taking the alias, in units of 2^-32.
     std::uint32_t alias = 0;
   };
 

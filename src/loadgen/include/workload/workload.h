@@ -12,7 +12,7 @@
 namespace raftperf::load {
 
 struct WorkloadOptions {
-  OperationKind kind = OperationKind::kAppend;  ///< Of all operations that do not read.
+  OperationKind kind = OperationKind::kAppend;  ///< The kind of all operations but reads.
   std::uint32_t read_percent = 0;               ///< So many of a hundred read, on average.
   std::uint32_t value_size = 64;                ///< Bytes of an append, set or echo.
   std::uint64_t key_first = 0;                  ///< The first key; the run's keys follow it.
@@ -27,7 +27,7 @@ struct WorkloadOptions {
   }
 };
 
-/// Without a key space, an open loop takes turns on this many slots and their keys.
+/// Without a key space, an open loop cycles through this many slots and their keys.
 inline constexpr std::uint32_t kOpenLoopChains = 1000;
 
 /// Kind, value and key are functions of the operation's number k. Without a key space the key is
@@ -61,7 +61,7 @@ class Workload {
     return operation;
   }
 
-  /// The same in place, which saves a copy.
+  /// Like `operation`, but in place, which saves a copy.
   void fill(Operation& operation, std::uint64_t k, std::uint64_t global_slot,
             std::uint64_t last_known) const noexcept {
     operation.kind = is_read(k) ? OperationKind::kGet : options_.kind;

@@ -27,7 +27,8 @@ class ElectionCount {
   }
 
   [[nodiscard]] std::uint64_t count() const { return count_; }
-  /// With the terms in which no leader was seen, because none won or it lost again at once.
+  /// The count plus the terms in which no leader was seen, because none won or it lost again at
+  /// once.
   [[nodiscard]] std::uint64_t count_with_unseen() const { return count_ + unseen_; }
 
  private:

@@ -11,10 +11,10 @@
 
 namespace raftperf::cluster {
 
-/// Only of a start in which the nodes had all that they need: their machines, programs and ports.
+/// Describes only a start in which the nodes had all that they need: machines, programs and ports.
 struct FailedStart {
   std::vector<NodeEnding> exits;  ///< Empty: all nodes ran, but did not become ready in time.
-  std::vector<std::string> logs;  ///< Of each node, without the credentials of its knobs.
+  std::vector<std::string> logs;  ///< Each node's log, without the credentials of its knobs.
 };
 
 /// The nodes that crashed after the SIGTERM which was to end them.

@@ -10,7 +10,8 @@ namespace raftperf::cluster {
 /// The clusters of this user on this machine that stay until `stop`, each with the nodes that run.
 std::vector<RunningNodes> find_clusters_here();
 
-/// The one of them that `clients` belong to, in the order of these; without keepers if it is none.
+/// The cluster of `find_clusters_here` that `clients` belong to, with its nodes in their order. The
+/// result has no supervisors if there is no such cluster.
 RunningNodes find_cluster_here(const std::vector<net::Endpoint>& clients);
 
 }  // namespace raftperf::cluster

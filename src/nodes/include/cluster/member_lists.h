@@ -8,7 +8,7 @@
 
 namespace raftperf::cluster {
 
-/// As the system's own logs spell it.
+/// A member's id as the system's own logs spell it.
 std::string id_text(std::uint64_t member, const StatusSource& source);
 
 /// Logs `kMembersDiffer` and returns false if a member keeps another list than its leader's,

@@ -38,13 +38,14 @@ class MemberWatch {
   void note_member(int node, const Member& member, bool is_new);
 
   const StatusSource source_;
-  Endpoints planned_;  ///< Of the first nodes and the spare ones.
+  Endpoints planned_;  ///< The addresses of the first nodes and the spare ones.
   Monitor& monitor_;
   EventLog& log_;
   const Listener listener_;
-  std::map<std::size_t, Probes> probes_;  ///< By node, one each.
-  std::map<std::uint64_t, int> nodes_;    ///< By the id of each member that is followed.
-  std::set<std::uint64_t> first_voters_;  ///< Of the first list. The run may not reach them all.
+  std::map<std::size_t, Probes> probes_;  ///< One probe for each node.
+  std::map<std::uint64_t, int> nodes_;    ///< The node of each followed member, by its id.
+  /// The voters of the first list. The run may not reach them all.
+  std::set<std::uint64_t> first_voters_;
   std::set<std::uint64_t> first_learners_;
   std::uint64_t listed_at_ = 0;  ///< The applied index of the node that gave the last list.
   Endpoints serving_;

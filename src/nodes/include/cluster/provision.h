@@ -51,7 +51,7 @@ class Provisioner {
   const SystemDescriptor& system_;
   const bool is_managed_;
   const Interrupted interrupted_;
-  std::vector<Software> software_;  ///< For each of `hosts_`.
+  std::vector<Software> software_;  ///< One entry for each of `hosts_`.
 };
 
 /// The version in a program's output: the first number after the word "version", or else the first

@@ -9,7 +9,7 @@
 namespace raftperf::cluster {
 
 /// The first line of the file `EXECUTABLE.version`, which a build writes where the version depends
-/// on the machine's libraries. Without that file, the version in the description.
+/// on the machine's libraries. Without that file, the version in the system definition.
 std::string built_version(const SystemDescriptor& system, const std::filesystem::path& build);
 
 }  // namespace raftperf::cluster

@@ -12,11 +12,11 @@ class TomlReader;
 
 namespace raftperf::cluster {
 
-/// `[metrics]` of a description: the Prometheus metrics that a node publishes. An empty name is a
-/// figure that it does not.
+/// `[metrics]` of a system definition: the Prometheus metrics that a node publishes. A name is
+/// empty if the node does not publish that metric.
 struct MetricsSource {
-  std::string path;           ///< Empty: the description has no such table.
-  int port_offset = 0;        ///< From the client port.
+  std::string path;           ///< Empty: the system definition has no such table.
+  int port_offset = 0;        ///< The metrics port minus the client port.
   bool started_only = false;  ///< Nodes that raftperf did not start are not asked.
   // Histograms or summaries of durations; the name ends in the unit.
   std::string syncs;
@@ -28,8 +28,8 @@ struct MetricsSource {
   std::string cpu_seconds;
   std::string resident_bytes;
   std::vector<std::string> network_bytes;  ///< Added up.
-  std::string snapshots_installed;         ///< Those received from a leader.
-  // Of the database behind the log.
+  std::string snapshots_installed;         ///< Snapshots received from a leader.
+  // Metrics of the database behind the log.
   std::string commits{};  ///< A histogram of durations.
   std::string database_bytes{};
   std::string quota_bytes{};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Starts a described system with another build of its server, or with more arguments.
+// Starts a system with another build of its server, or with more arguments.
 #pragma once
 
 #include <filesystem>
@@ -21,8 +21,8 @@ Result<std::string> checksum_of_program(const std::filesystem::path& program);
 /// The absolute path of the program that a user names: a file, or a bare name in PATH.
 Result<std::filesystem::path> find_own_build(const std::string& path);
 
-/// Makes `executable` the user's own build, and drops what the description says about its usual
-/// one.
+/// Makes `executable` the user's own build, and drops what the system definition says about its
+/// usual one.
 void use_own_build(SystemDescriptor& system, std::string executable);
 
 /// Applies the value of `--executable`.

@@ -18,13 +18,13 @@ namespace raftperf::record {
 std::string public_knobs(const cluster::SystemDescriptor& system);
 
 /// The names and values in a server's knobs, command line and environment, for `redact_echo`.
-/// `knobs` overrides the description's defaults.
+/// `knobs` overrides the system definition's defaults.
 using ServerSettings = std::vector<std::pair<std::string, std::string>>;
 ServerSettings server_settings(const cluster::SystemDescriptor& system,
                                const std::map<std::string, std::string>& knobs);
 
 /// Removes from a server's output the credentials in its knobs, command line and environment.
-/// `knobs` overrides the description's defaults.
+/// `knobs` overrides the system definition's defaults.
 std::string without_server_credentials(std::string text, const cluster::SystemDescriptor& system,
                                        const std::map<std::string, std::string>& knobs);
 

@@ -32,7 +32,7 @@ class ClientAccess {
  private:
   Host* first_;
   std::vector<Host*> others_;
-  std::string name_;  ///< Of the key, and of its directory in ~/raftperf on each machine.
+  std::string name_;  ///< The name of the key, and of its directory in ~/raftperf on each machine.
 };
 
 }  // namespace raftperf::cluster

@@ -40,7 +40,7 @@ class HealingStandby {
   /// REQUIRES: this process is raftperf, which the standby runs as `raftperf host heal PROGRAM`.
   static Result<HealingStandby> start(const EventProgram& program);
 
-  /// For `EventProgram::standby`.
+  /// The value for `EventProgram::standby`.
   [[nodiscard]] int descriptor() const noexcept { return lifeline_.get(); }
   /// Call it at most once.
   void dismiss() const { process_.kill(); }

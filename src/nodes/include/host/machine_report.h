@@ -13,13 +13,13 @@ namespace raftperf::cluster {
 
 /// Processes with the same kernel and control groups are paused together.
 struct MachineIdentity {
-  std::string kernel;  ///< Its boot id.
+  std::string kernel;  ///< The kernel's boot id.
   std::string groups;
 
   friend bool operator==(const MachineIdentity&, const MachineIdentity&) = default;
 };
 
-/// Of the calling process.
+/// The identity of the calling process's machine.
 MachineIdentity machine_identity();
 
 struct MachineReading {

@@ -15,7 +15,7 @@ namespace raftperf::cluster {
 
 struct LogPiece {
   std::string text;        ///< Raw bytes, not redacted; may begin and end inside a line.
-  std::uint64_t size = 0;  ///< Of the whole log, which only grows, also across restarts.
+  std::uint64_t size = 0;  ///< The size of the whole log, which only grows, also across restarts.
   std::vector<std::uint64_t> restarts{};  ///< The offsets at the latest restarts, in order.
 };
 

@@ -19,8 +19,8 @@ namespace raftperf::cluster {
 enum class Stops : std::uint8_t { kCount, kIgnore };
 
 struct Witnessed {
-  std::vector<load::Pause> pauses;      ///< In order. Only `start` and `end` have a meaning.
-  std::optional<double> quota_cores{};  ///< Of a control group that used up its quota meanwhile.
+  std::vector<load::Pause> pauses;  ///< The pauses in order. Only `start` and `end` have a meaning.
+  std::optional<double> quota_cores{};  ///< The quota of a control group that used it up meanwhile.
 };
 
 /// A thread on each of up to four cores wakes every few milliseconds, and notes when it is late. A
@@ -39,7 +39,8 @@ class PauseDetector {
  private:
   struct Core {
     load::PauseList late;
-    load::PauseList absent;  ///< Those of `late` that this kernel's scheduler does not explain.
+    /// The pauses in `late` that this kernel's scheduler does not explain.
+    load::PauseList absent;
   };
 
   static void watch(const std::stop_token& stop, load::TimePoint origin, Stops stops, Core& core);

@@ -19,11 +19,11 @@ namespace raftperf::cluster {
 /// descriptor ends, so nothing is ever left to clean up.
 class PortReservation {
  public:
-  /// For the nodes of a new cluster. Reserves all of the ports, or none if there is a `conflict`.
+  /// Reserves all of the ports for the nodes of a new cluster, or none if there is a `conflict`.
   static Result<PortReservation> for_cluster(const std::set<std::uint16_t>& ports);
 
-  /// For a client of nodes that it did not start: no new cluster gets their ports, even if theirs
-  /// is stopped meanwhile. Never conflicts, and ignores the nodes on other machines.
+  /// Reserves the ports of nodes that a client uses but did not start: no new cluster gets them,
+  /// even if theirs is stopped meanwhile. Never conflicts, and ignores the nodes on other machines.
   static PortReservation for_client(const std::vector<net::Endpoint>& nodes);
 
   /// The lowest port that was reserved already.

@@ -29,7 +29,7 @@ class SyncDelay {
   /// Changes the delay of each later call; it is 0 at first.
   void add(std::chrono::nanoseconds delay) { delay_ns_ += delay.count(); }
   [[nodiscard]] std::uint64_t delayed_calls() const { return delayed_; }
-  /// For how long those calls were really held, added up.
+  /// The total time for which the delayed calls were really held.
   [[nodiscard]] std::uint64_t held_ns() const { return held_ns_; }
   /// The calls that `FailedSyncs` has taken for retries.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }

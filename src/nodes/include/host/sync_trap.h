@@ -12,7 +12,7 @@ class SyncTrap {
  public:
   enum class Fate : std::uint8_t {
     kPass,
-    kFail,      ///< With EIO, and without being executed.
+    kFail,      ///< The sync fails with EIO, and is not executed.
     kFailOnce,  ///< As kFail, but only the first one.
     kHold,      ///< It is not executed while the trap is set.
   };
@@ -48,10 +48,11 @@ class SyncTrap {
     return fate_ != Fate::kPass && ++met_ > spared_ ? fate_ : Fate::kPass;
   }
 
-  /// Around the delay of a sync that was spared.
+  /// Call these two around the delay of a sync that was spared.
   void begin_delay() {
     const std::scoped_lock lock(mutex_);
-    delayed_ += fate_ == Fate::kFailOnce ? 0 : 1;  // Those that pass then follow the failure.
+    // With kFailOnce, the syncs that pass come after the failure.
+    delayed_ += fate_ == Fate::kFailOnce ? 0 : 1;
   }
   void end_delay() {
     const std::scoped_lock lock(mutex_);

@@ -8,7 +8,7 @@
 namespace raftperf::cluster {
 
 /// What names a job's system on a command line, quoted for a shell: its name, or the path of its
-/// description. `about` is the JSON object `JobSpec::about`.
+/// definition. `about` is the JSON object `JobSpec::about`.
 template <typename Json>
 std::string system_argument(const Json& about) {
   return shell_word(about.value("argument", ""));

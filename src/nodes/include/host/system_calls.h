@@ -6,7 +6,8 @@
 
 namespace raftperf::cluster {
 
-/// By this machine's numbers: "fsync", or "system call 312" for one that servers rarely block in.
+/// The name of a call by this machine's numbers: "fsync", or "system call 312" for one that servers
+/// rarely block in.
 std::string system_call_name(long number);
 
 /// Whether threads sleep in this call when they have nothing to do.

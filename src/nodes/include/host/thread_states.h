@@ -19,7 +19,7 @@ namespace raftperf::cluster {
 
 enum class ThreadActivity : std::uint8_t {
   kIdle,      ///< Waits for work: in epoll, a futex or a read from a socket, say.
-  kSleeping,  ///< In any other system call that a signal can interrupt.
+  kSleeping,  ///< Blocked in any other system call that a signal can interrupt.
   kRunnable,  ///< Runs, or waits for a CPU.
   kUninterruptible,
   kStopped,
@@ -36,11 +36,12 @@ struct ThreadState {
 };
 
 struct ThreadSample {
-  std::chrono::nanoseconds at{0};      ///< CLOCK_MONOTONIC there.
-  std::chrono::nanoseconds wall{0};    ///< CLOCK_REALTIME there, which dates the node's log.
-  std::chrono::nanoseconds span{0};    ///< Since the previous sample; 0 for the first.
-  std::chrono::nanoseconds stolen{0};  ///< By the hypervisor in that time, of all CPUs together.
-  /// The most active 24. Left out are those that are idle and have not run.
+  std::chrono::nanoseconds at{0};    ///< CLOCK_MONOTONIC there.
+  std::chrono::nanoseconds wall{0};  ///< CLOCK_REALTIME there, which dates the node's log.
+  std::chrono::nanoseconds span{0};  ///< Since the previous sample; 0 for the first.
+  /// The time that the hypervisor took from all CPUs together during `span`.
+  std::chrono::nanoseconds stolen{0};
+  /// The 24 most active threads. Left out are those that are idle and have not run.
   std::vector<ThreadState> threads{};
 };
 

@@ -12,7 +12,7 @@
 
 namespace raftperf::cluster {
 
-/// Sent and received together.
+/// Traffic sent and received together.
 struct TrafficCount {
   std::uint64_t bytes = 0;
   std::uint64_t packets = 0;
@@ -26,7 +26,8 @@ struct NodeTraffic {
   std::optional<TrafficCount> tcp;
   std::uint64_t closed_bytes = 0;        ///< The part of `tcp` whose connections have closed.
   std::vector<std::uint16_t> listening;  ///< Its TCP ports.
-  /// Of its machine's or namespace's devices, with headers; none if it is reached over loopback.
+  /// The traffic of the devices of the node's machine or namespace, with headers; none if the node
+  /// is reached over loopback.
   std::optional<TrafficCount> devices;
 };
 
@@ -38,7 +39,7 @@ class TrafficMeter {
   NodeTraffic read(const std::vector<pid_t>& processes);
 
  private:
-  std::map<std::uint64_t, TrafficCount> open_;  ///< By the socket's inode, as last seen.
+  std::map<std::uint64_t, TrafficCount> open_;  ///< Each socket's count as last seen, by its inode.
   TrafficCount closed_;
 };
 

@@ -37,7 +37,7 @@ class VolatileDisk {
   Result<void> check_written(const std::string& pattern) const;
   /// REQUIRES: no process uses the file system.
   Result<void> discard_unsynced() const;
-  /// Likewise, but some sectors of that data stay. Returns their number.
+  /// Like `discard_unsynced`, but some sectors of the unsynced data stay. Returns their number.
   [[nodiscard]] Result<std::uint64_t> tear_unsynced(std::uint64_t seed) const;
 
  private:

@@ -31,7 +31,8 @@ struct NodeExit {
   /// Whether it neither ended in order nor had to be killed. In order, Consul exits with 1, and
   /// etcd raises the signal again.
   [[nodiscard]] bool is_crash_after_sigterm() const noexcept;
-  /// The same for a node that is not needed again, which may end with any status but a panic's.
+  /// Like `is_crash_after_sigterm`, for a node that is not needed again and so may end with any
+  /// status but a panic's.
   [[nodiscard]] bool is_crash_at_stop() const noexcept;
 };
 

@@ -13,7 +13,7 @@ namespace raftperf::conclude {
 class Codes {
  public:
   Codes() = default;
-  /// From a cell of a sweep table, which has a blank between them.
+  /// Parses a cell of a sweep table, which has a blank between the codes.
   explicit Codes(std::string_view cell);
   [[nodiscard]] std::string cell() const;
 

@@ -28,7 +28,7 @@ enum class Effect : std::uint8_t {
   kOverloaded,
   kSlow,
   kNotWritten,
-  kCutShort,  ///< Of stored results: it is stated first, and fails nothing.
+  kCutShort,  ///< A stored result was cut short. That is stated first, and fails nothing.
   kResult,
   kSuspect,
 };
@@ -75,13 +75,14 @@ struct Definition {
 };
 
 /// Among findings that compete for the one piece of advice, the earlier wins: a cause stands
-/// before its symptoms, and both before doubts.
+/// before its symptoms, and both before caveats.
 std::span<const Definition> definitions() noexcept;
 
 /// Null for a code that this release does not know.
 const Definition* find_definition(std::string_view code) noexcept;
 
-/// For a code from a stored result. An unknown one stands for itself and spoils a trial.
+/// The definition of a code from a stored result. An unknown code stands for itself and spoils a
+/// trial.
 Definition definition_of(std::string_view code) noexcept;
 
 /// Whether the finding is that a whole machine stood still.

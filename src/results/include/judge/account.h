@@ -43,8 +43,8 @@ struct NodeAccount {
     kRunning,
     kPaused,
     kRestarting,  ///< It was started again, and has not answered since.
-    kEnded,       ///< By raftperf, after a torn write, or because it is no member.
-    kExited,      ///< By itself, or by a signal from outside.
+    kEnded,       ///< Ended by raftperf, after a torn write, or because it is no member.
+    kExited,      ///< Exited by itself, or by a signal from outside.
     kOff,         ///< It was down before the load, and raftperf did not start it.
   };
   enum class Role : std::uint8_t { kVoter, kLearner, kNoMember };
@@ -53,13 +53,13 @@ struct NodeAccount {
   enum class Damage : std::uint8_t {
     kNone,
     kTorn,      ///< No process has answered on those files yet.
-    kAnswered,  ///< The present process has. Its successor can no longer refuse them.
+    kAnswered,  ///< The present process has answered. Its successor can no longer refuse them.
     kRefused,   ///< The latest process exited in order.
   };
 
   Process process = Process::kRunning;
   Role role = Role::kVoter;
-  std::uint8_t votes = 3;  ///< Of a voter, as in `cluster::Event`.
+  std::uint8_t votes = 3;  ///< A voter's votes, as in `cluster::Event`.
   double restarted_s = 0;
   Damage damage = Damage::kNone;
   std::optional<double> retried_sync_s{};
@@ -81,7 +81,7 @@ struct FaultAccount {
   std::map<int, double> met_until_s{};
 };
 
-/// A step of a fault that raftperf gave up, or its wait for the nodes to agree on the members.
+/// A step of a fault that raftperf gave up, or its wait for the nodes to agree on the membership.
 struct AbandonedStep {
   cluster::EventCode code = cluster::EventCode::kHealingAbandoned;
   std::optional<int> node;
@@ -100,7 +100,7 @@ struct Account {
   /// The times in which a set of voters had fewer than three, and so could spare none.
   std::vector<Span> without_spare_voter{};
   std::vector<double> membership_changes_s{};
-  std::optional<double> last_step_s{};  ///< Of any fault, or of a restart.
+  std::optional<double> last_step_s{};  ///< The time of the last step of any fault or restart.
 
   /// The nodes that have got errors from their disk, and have run on ever since.
   [[nodiscard]] std::vector<int> survivors() const;
@@ -112,10 +112,10 @@ struct Account {
 
 /// What the events do not say.
 struct Layout {
-  std::size_t nodes = 0;  ///< The first members.
+  std::size_t nodes = 0;  ///< The number of initial members.
   std::chrono::steady_clock::time_point window_start{};
   double load_start_s = 0;
-  bool were_started = false;  ///< By raftperf for this command, so that all of them were up.
+  bool were_started = false;  ///< raftperf started the nodes for this command, so all were up.
 };
 
 /// `events` are in the order in which they were noticed.

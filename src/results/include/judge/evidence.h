@@ -18,9 +18,10 @@ namespace raftperf::judge {
 
 /// How long a system is waited for. `--patience` sets the first, and the others follow it.
 struct Limits {
-  double restart_s = 60;  ///< For a node to answer, and for service after the last fault.
-  double after_load_s = restart_s / 4;  ///< For service after the load.
-  /// For a replica that does not advance. A leader may wait 10 s before it tries a follower again.
+  double restart_s = 60;  ///< The wait for a node to answer, and for service after the last fault.
+  double after_load_s = restart_s / 4;  ///< The wait for service after the load.
+  /// The wait for a replica that does not advance. A leader may wait 10 s before it tries a
+  /// follower again.
   double standstill_s = restart_s / 3;
 };
 
@@ -28,8 +29,8 @@ struct Limits {
 struct LoadEvidence {
   double length_s = 0;
   bool had_faults = false;
-  std::optional<double> no_service_since_s{};  ///< Of an outage that lasted to the end.
-  std::vector<Span> outages{};                 ///< Only of a run with faults.
+  std::optional<double> no_service_since_s{};  ///< The start of an outage that lasted to the end.
+  std::vector<Span> outages{};                 ///< Set only in a run with faults.
   double tries_another_node_s = 0;  ///< The longest that they stay with a node that serves nobody.
 };
 
@@ -37,11 +38,12 @@ struct LoadEvidence {
 struct RequestEvidence {
   double at_s = 0;
   std::uint64_t scheduled = 0;
-  std::uint64_t refused = 0;     ///< With an error.
-  std::uint64_t unanswered = 0;  ///< Dropped, or timed out.
+  std::uint64_t refused = 0;     ///< Requests that got an error.
+  std::uint64_t unanswered = 0;  ///< Requests that were dropped, or timed out.
   bool has_served = false;       ///< Any request has succeeded, in this run or before.
-  std::string reply{};           ///< To one that was refused.
-  /// Of a load in turns under one leader: those that timed out while nothing else was answered.
+  std::string reply{};           ///< The reply to a request that was refused.
+  /// Requests that timed out while nothing else was answered. Counted only for a load in time
+  /// slices under one leader.
   std::uint64_t ignored = 0;
   std::uint64_t slots = 0;
   std::chrono::nanoseconds timeout{0};
@@ -58,8 +60,9 @@ struct Evidence {
   bool may_stop_slowly = false;  ///< The faults can keep a node from handing over at a SIGTERM.
 
   std::vector<cluster::NodeEnding> exits_at_start{};
-  std::string hang_at_start{};      ///< The error of a start at which no node exited.
-  std::string error_before_load{};  ///< Of nodes of ours that have served, and no longer do.
+  std::string hang_at_start{};  ///< The error of a start at which no node exited.
+  /// Set if a cluster that raftperf started served requests, and then failed before the load.
+  std::string error_before_load{};
 
   std::vector<RequestEvidence> requests{};
   LoadEvidence load{};

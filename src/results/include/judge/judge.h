@@ -14,7 +14,7 @@
 namespace raftperf::judge {
 
 struct Verdict {
-  std::vector<record::FailureRecord> failures;  ///< In the order of time, without `log`.
+  std::vector<record::FailureRecord> failures;  ///< Sorted by time; their `log` is empty.
   std::vector<record::FailureRecord> excused;   ///< What would be a failure in other conditions.
   std::string caveat;  ///< Why the run cannot pass although nothing has failed; empty if it can.
   bool waits = false;  ///< A node or the cluster still has time: look again.

@@ -18,7 +18,7 @@ std::optional<double> per_operation(std::optional<double> per_s, const WindowRec
 /// Each node's role and CPU time, which is all that a record without `cost` holds.
 std::vector<NodeCostRecord> derive_cost(const RunRecord& record);
 
-/// The mean of each figure over the nodes that have this role and that figure. Has no latency, no
+/// The mean of each metric over the nodes that have this role and that metric. Has no latency, no
 /// counts and no reasons.
 NodeCostRecord mean_cost(const std::vector<NodeCostRecord>& nodes, std::string_view role);
 

@@ -8,10 +8,10 @@
 
 namespace raftperf::record {
 
-/// Response latency of the operations that one member answered ok.
+/// Response latency, in ns, of the operations that one member answered ok.
 struct MemberLatencyRecord {
   std::uint64_t count = 0;
-  std::optional<std::int64_t> p50;  ///< In ns, as are the others.
+  std::optional<std::int64_t> p50;
   std::optional<std::int64_t> p99;
   std::optional<std::int64_t> max;
 };
@@ -22,21 +22,21 @@ struct SlowestSyncsRecord {
   double over_us = 0;  ///< The bucket's lower bound.
 };
 
-/// Why a group of figures is absent.
+/// Why a group of metrics is absent.
 struct UnknownCostRecord {
   std::string figures;  ///< cpu, disk, network, packets, sync or memory.
   std::string reason;   ///< A clause: "the node restarted in the window".
 };
 
 /// What one node used in the window. An operation is one that the cluster answered ok, whichever
-/// node it was sent to. An absent figure is unknown.
+/// node it was sent to. An absent metric is unknown.
 struct NodeCostRecord {
   std::string role;  ///< leader or follower; empty if unknown, or if the leader changed.
   std::optional<double> cpu_us_per_operation;
-  std::optional<double> disk_bytes_per_operation;     ///< Dirtied: an upper bound.
+  std::optional<double> disk_bytes_per_operation;     ///< Bytes written: an upper bound.
   std::optional<double> network_bytes_per_operation;  ///< Sent and received.
-  std::optional<double> packets_per_operation;        ///< Likewise.
-  std::optional<double> entries_per_sync;             ///< Of the Raft log.
+  std::optional<double> packets_per_operation;        ///< Sent and received.
+  std::optional<double> entries_per_sync;             ///< Entries per sync of the Raft log.
   std::optional<double> sync_mean_us;
   std::optional<std::uint64_t> resident_start_bytes;
   std::optional<std::uint64_t> resident_end_bytes;
@@ -45,8 +45,9 @@ struct NodeCostRecord {
   std::optional<MemberLatencyRecord> response;  ///< Only with `--send-to all`.
   std::vector<UnknownCostRecord> unknown;
   std::optional<SlowestSyncsRecord> slowest_syncs{};
-  std::optional<double> sync_p99_us{};    ///< By the node's own histogram, as the next.
-  std::optional<double> commit_p99_us{};  ///< Of its database.
+  std::optional<double> sync_p99_us{};  ///< The p99 of log syncs, by the node's own histogram.
+  /// The p99 of database commits, by the node's own histogram.
+  std::optional<double> commit_p99_us{};
   std::optional<std::uint64_t> resident_peak_bytes{};  ///< The highest reading, one a second.
   std::optional<std::uint64_t> disk_read_bytes{};
   std::optional<std::uint64_t> database_bytes{};  ///< At the end.

@@ -18,7 +18,7 @@ struct RunRecord;
 /// The verbs are in the order of `load::Verb`.
 inline constexpr std::array<std::string_view, 8> kParts{"put",    "get",  "create", "update",
                                                         "delete", "list", "lease",  "watch"};
-/// In ns, by the index into `kParts`.
+/// Latencies in ns, indexed like `kParts`.
 using PartLatencies = std::array<std::optional<std::int64_t>, kParts.size()>;
 inline constexpr std::size_t kListPart = 5;
 inline constexpr std::size_t kWatchPart = 7;
@@ -31,7 +31,7 @@ std::size_t part_named(std::string_view name);
 /// "update=20ms,watch=1s"
 std::string to_text(const PartLatencies& latencies);
 Result<PartLatencies> parse_part_latencies(std::string_view text);
-/// Of a stored result, in which a text that somebody has spoilt counts as empty.
+/// Parses the text of a stored result, in which a malformed text counts as empty.
 PartLatencies stored_part_latencies(std::string_view text);
 
 PartLatencies p99_of_parts(const RunRecord& record);

@@ -22,7 +22,7 @@ struct SafetyEvidence {
   std::string unconfirmed{};     ///< Why the replicas are not known to agree; empty if they are.
   std::vector<StuckReplica> stuck{};
   std::uint64_t unidentified = 0;  ///< Writes applied during the run beside its identified ones.
-  std::vector<int> replicas{};     ///< Those that had caught up, and were compared.
+  std::vector<int> replicas{};     ///< The replicas that had caught up, and were compared.
   bool has_sent_contents = false;  ///< The replicas' checksum is that of the payloads as sent.
   bool has_list_failed = false;    ///< A node gave no usable list of its writes.
   /// `unconfirmed` is about members that raftperf has no address of.

@@ -18,7 +18,7 @@ namespace raftperf::record {
 /// parameters `exempt` below take its value.
 inline constexpr std::string_view kPublicKnobsOption = "public_knobs";
 
-/// By its ending, so that `password_file` and `token_ttl` stay readable.
+/// Decides by the name's ending, so that `password_file` and `token_ttl` stay readable.
 bool is_secret_name(std::string_view name);
 
 /// The value of one driver setting or server knob.
@@ -32,7 +32,7 @@ std::string redact_log_line(std::string_view line);
 /// The filter for every line that a server or a user's program wrote, before it is shown or
 /// recorded: without credentials, and without what a terminal would act on.
 std::string server_line(std::string_view line);
-/// The same for each line of a text.
+/// Applies `server_line` to each line of a text.
 std::string server_text(std::string_view text);
 
 /// The value of `--set`: "a=1,token=x" becomes "a=1,token=[redacted]".

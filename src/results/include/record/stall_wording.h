@@ -8,8 +8,8 @@
 
 namespace raftperf::diagnose {
 
-/// Of the stalls of the main cause: "for 34 ms every 1.7 s", "once, for 320 ms", "5 times, for
-/// about 34 ms". REQUIRES: there is a cause.
+/// Describes the stalls of the main cause: "for 34 ms every 1.7 s", "once, for 320 ms", "5 times,
+/// for about 34 ms". REQUIRES: there is a cause.
 std::string rhythm_words(const record::StallsRecord& stalls);
 
 /// "34 ms", "1.3 s".

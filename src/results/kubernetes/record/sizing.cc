@@ -28,7 +28,7 @@ void take_sizing(const record::RunRecord& record, SweepRow& row) {
 
 std::optional<load::Finding> find_eviction(const record::RunRecord& record) {
   constexpr double kShareMax = 0.02;
-  constexpr double kProgramMib = 4;  // Its own code is paged in too.
+  constexpr double kProgramMib = 4;  // The server's own code is paged in too.
   const auto mib = [](const auto& bytes) {
     return static_cast<double>(bytes.value_or(0)) / 0x1p20;
   };

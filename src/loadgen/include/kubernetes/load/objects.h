@@ -30,10 +30,10 @@ class Objects {
     std::string example{};
   };
   struct Expiry {
-    std::uint64_t leases = 0;   ///< Granted.
-    std::uint64_t expired = 0;  ///< Keys, as the next.
-    std::uint64_t overdue = 0;  ///< Still there more than a second after their time.
-    /// Of both; the overdue ones are later still.
+    std::uint64_t leases = 0;   ///< Leases that were granted.
+    std::uint64_t expired = 0;  ///< Keys that expired.
+    std::uint64_t overdue = 0;  ///< Keys still there more than a second after their time.
+    /// The lateness of the expired and the overdue keys; the overdue ones are later still.
     std::optional<Duration> late_p50{};
     std::optional<Duration> late_p99{};
     std::optional<Duration> late_max{};
@@ -46,14 +46,13 @@ class Objects {
   /// The next `count` keys of the group, from 0 on, were created at this revision.
   void preloaded(std::uint16_t group, std::uint64_t count, std::uint64_t revision);
 
-  /// Up to `count` different keys that are on no lease, in turns. REQUIRES, as the next: no load
-  /// runs.
+  /// Up to `count` different keys that are on no lease, round-robin. REQUIRES: no load runs.
   std::vector<std::uint64_t> next_keys(std::uint16_t group, std::uint64_t count);
-  /// They were written again at this revision, on this lease.
+  /// Notes that `keys` were written again at this revision, on this lease. REQUIRES: no load runs.
   void rewritten(std::uint16_t group, std::span<const std::uint64_t> keys, std::uint64_t revision,
                  std::uint64_t lease = 0);
 
-  /// For one worker. `objects` must not be null.
+  /// The hook of one worker. `objects` must not be null.
   static std::shared_ptr<OperationHook> hook(std::shared_ptr<Objects> objects, std::uint32_t slots);
 
   /// Compares what the cluster holds of a group with what it acknowledged. REQUIRES: no load runs.
@@ -68,7 +67,7 @@ class Objects {
   }
   /// A watcher has seen the deletion of this key.
   void deleted(std::uint16_t group, std::uint64_t key, TimePoint now);
-  /// Once. Every deletion from `watched_since` until `now` was told.
+  /// Call it once. REQUIRES: every deletion from `watched_since` until `now` was reported.
   Expiry expiry(TimePoint watched_since, TimePoint now);
 
  private:
@@ -78,7 +77,7 @@ class Objects {
     std::uint64_t lease = 0;
     bool busy = false;
     bool is_uncertain = false;  ///< A write of unknown outcome may have changed it, or yet will.
-    bool may_be_gone = false;   ///< One of them was a deletion.
+    bool may_be_gone = false;   ///< One of those writes was a deletion.
 
     /// Whether the cluster may hold it at this revision; 0: not at all.
     [[nodiscard]] bool explains(std::uint64_t found) const noexcept {
@@ -87,8 +86,8 @@ class Objects {
   };
   /// Counts that only rise. They bound the number of objects that a list may return.
   struct Census {
-    std::uint64_t created = 0;  ///< Acknowledged, as the next.
-    std::uint64_t deleted = 0;
+    std::uint64_t created = 0;  ///< Acknowledged creations.
+    std::uint64_t deleted = 0;  ///< Acknowledged deletions.
     std::uint64_t deletions_sent = 0;
   };
   struct Population {
@@ -96,7 +95,7 @@ class Objects {
     std::map<std::uint64_t, Object> live{};
     std::set<std::uint64_t> unsure{};  ///< May exist, and are not used again.
     std::uint64_t next_key = 0;
-    std::uint64_t cursor = 0;  ///< Updates and reads take turns from here.
+    std::uint64_t cursor = 0;  ///< Updates and reads go round-robin from this key.
     Census census{};
   };
 
@@ -105,9 +104,10 @@ class Objects {
   void learn(const Operation& operation, const Completion& completion, TimePoint now);
   void check_read(const Operation& operation, const Census& before, const Completion& completion,
                   TimePoint now);
-  /// REQUIRES, as the next: mutex_ held.
+  /// REQUIRES: mutex_ held.
   void note_wrong(const Population& population, std::uint64_t key, std::uint64_t acknowledged,
                   std::uint64_t found);
+  /// REQUIRES: mutex_ held.
   void note_wrong(std::string example);
 
   mutable std::mutex mutex_;  // Guards all below.

@@ -17,8 +17,8 @@ namespace raftperf::load {
 /// What happened on a watcher's stream, in any protocol.
 struct WatchNotice {
   enum class Kind : std::uint8_t {
-    kOpened,     ///< By the client, from `revision` on. It is owed what it was owed before.
-    kRestarted,  ///< The same, but it is owed the events from `revision` on, and no others.
+    kOpened,     ///< The client opened it at `revision`. It is owed what it was owed before.
+    kRestarted,  ///< Like kOpened, but it is owed the events from `revision` on, and no others.
     kEvent,      ///< `key` was written or deleted at `revision`.
     kProgress,   ///< The server claims to have sent every event up to `revision`.
     kCompacted,  ///< The stream ends, because events before `revision` are no longer stored.
@@ -30,7 +30,7 @@ struct WatchNotice {
   std::uint64_t key = 0;
   std::uint32_t member = 0;
   TimePoint arrival{};
-  // Of an event.
+  // The remaining members apply to kEvent.
   KeyChange change = KeyChange::kPut;
   std::optional<std::uint16_t> group{};  ///< None if the key is in none.
   bool has_previous = true;              ///< It carries the value that it replaces.
@@ -59,23 +59,23 @@ class WatchCheck {
   };
   struct Totals {
     std::uint64_t events = 0;       ///< Received, warm-up included.
-    std::uint64_t matched = 0;      ///< Those of them that belong to an acknowledged write.
+    std::uint64_t matched = 0;      ///< The events that belong to an acknowledged write.
     std::uint64_t undelivered = 0;  ///< Still owed when the wait for them ended.
     std::uint64_t compacted = 0;    ///< Skipped, as the server said, for a compaction.
     std::uint64_t unchecked = 0;  ///< Unmatched, but a write that we do not know may explain them.
     std::map<Defect, Violation> violations{};
   };
   struct Options {
-    /// For each watcher its group; none: all keys.
+    /// The group of each watcher; none: all keys.
     std::vector<std::optional<std::uint16_t>> watchers;
-    std::vector<std::string> groups{};  ///< Their names; empty if the keys have no groups.
-    std::uint64_t revision = 0;         ///< The cluster's before the load.
+    std::vector<std::string> groups{};  ///< The groups' names; empty if the keys have no groups.
+    std::uint64_t revision = 0;         ///< The cluster's revision before the load.
     Duration retention{0};
     bool records_lag = true;
     // What else can cause an event.
     bool writes_one_key = true;       ///< Otherwise a write may change any number.
     bool has_leases = false;          ///< They delete keys.
-    bool has_earlier_writes = false;  ///< Of unknown outcome, from before the load.
+    bool has_earlier_writes = false;  ///< Writes of unknown outcome from before the load.
   };
 
   explicit WatchCheck(Options options);
@@ -83,7 +83,7 @@ class WatchCheck {
   void add(const WatchNotice& notice);
   /// Takes further writes, and checks the streams as far as the writes are known.
   void settle(const WriteLog::Settled& settled, TimePoint now);
-  /// Once every write has ended and was settled.
+  /// Call it once every write has ended and was settled.
   void finish(TimePoint now);
   /// After `finish`. An event may lack its previous value if that was compacted, so this asks which
   /// revisions the cluster still has.
@@ -93,7 +93,7 @@ class WatchCheck {
   [[nodiscard]] std::optional<TimePoint> owed_since(std::uint32_t watcher) const;
   /// Whether this watcher has every event that it is owed up to that revision.
   [[nodiscard]] bool has_passed(std::uint32_t watcher, std::uint64_t revision) const;
-  /// That of the last write that is known.
+  /// The revision of the last known write.
   [[nodiscard]] std::uint64_t latest_revision() const noexcept {
     return writes_.empty() ? forgotten_ : writes_.back().revision;
   }
@@ -133,7 +133,8 @@ class WatchCheck {
   [[nodiscard]] const LoggedWrite* next_owed(const Stream& stream) const;
   /// Moves on to the first write at or after `revision`, and returns those of its group before it.
   std::vector<LoggedWrite> pass_before(Stream& stream, std::uint64_t revision);
-  /// Their lag is at least the time until `now`. Returns their number.
+  /// Gives up on the events that the stream is owed before `revision`, and returns their number.
+  /// Their lag is at least the time until `now`.
   std::uint64_t give_up_before(Stream& stream, std::uint64_t revision, TimePoint now);
   [[nodiscard]] std::string key_of(std::optional<std::uint16_t> group, std::uint64_t key) const;
   void report(Defect defect, std::string example);

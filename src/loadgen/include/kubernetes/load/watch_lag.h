@@ -42,9 +42,9 @@ class WatchLag {
   void take_recent(const std::function<void(const Histogram&)>& take);
 
   [[nodiscard]] const Histogram& total() const noexcept { return total_; }
-  /// Those that are closed, in order.
+  /// The seconds that are closed, in order.
   [[nodiscard]] const std::vector<Second>& seconds() const noexcept { return closed_; }
-  /// In order; those of several watchers are joined where they overlap.
+  /// The stalls in order; those of several watchers are joined where they overlap.
   [[nodiscard]] std::vector<Stall> stalls() const;
 
  private:
@@ -55,7 +55,8 @@ class WatchLag {
   std::map<std::pair<std::int64_t, std::uint32_t>, Histogram> open_;
   std::int64_t first_open_ = 0;
   std::vector<Second> closed_;
-  std::map<TimePoint, TimePoint> gaps_;  ///< From start to end; none overlaps another.
+  /// The end of each gap by its start; none overlaps another.
+  std::map<TimePoint, TimePoint> gaps_;
   Duration gap_min_ = std::chrono::milliseconds{20};
 };
 

@@ -13,7 +13,7 @@ namespace raftperf::load {
 
 /// What a write, or its event, does to a key.
 enum class KeyChange : std::uint8_t {
-  kPut,  ///< Either of the next two.
+  kPut,  ///< A creation or an update.
   kCreation,
   kUpdate,
   kDeletion,
@@ -24,7 +24,8 @@ struct LoggedWrite {
   std::uint64_t key = 0;
   std::uint16_t group = 0;
   TimePoint due{};
-  std::int64_t second = 0;  ///< Of `due` in the window; negative in the warm-up.
+  /// The second of the window in which it was due; negative in the warm-up.
+  std::int64_t second = 0;
   KeyChange change = KeyChange::kPut;
 };
 
@@ -32,7 +33,7 @@ struct LoggedWrite {
 class WriteLog {
  public:
   struct Settled {
-    std::vector<LoggedWrite> writes;  ///< By rising revision.
+    std::vector<LoggedWrite> writes;  ///< Sorted by rising revision.
     std::uint64_t revision = 0;       ///< No later call returns a write up to this one.
     bool is_complete = true;  ///< No write so far can have been applied without being returned.
   };
@@ -40,7 +41,7 @@ class WriteLog {
   /// `revision` is the cluster's before the load.
   explicit WriteLog(std::uint64_t revision) : latest_(revision) {}
 
-  /// For one worker whose driver reports revisions. It calls `inner` too, unless that is null.
+  /// The hook of one worker whose driver reports revisions. It calls `inner` too, if not null.
   static std::shared_ptr<OperationHook> hook(std::shared_ptr<WriteLog> log, std::uint32_t slots,
                                              std::shared_ptr<OperationHook> inner);
 

@@ -48,14 +48,14 @@ struct Mix {
   double history_operations = 0;
 
   [[nodiscard]] bool empty() const noexcept { return shares.empty(); }
-  /// Each once, in the order of `Verb`.
+  /// The verbs of the shares, each once, in the order of `Verb`.
   [[nodiscard]] std::vector<Verb> verbs() const;
   [[nodiscard]] double total_weight() const noexcept;
   [[nodiscard]] std::uint64_t objects() const noexcept;
   [[nodiscard]] double weight_of(Verb verb) const noexcept;
   /// The revisions of `history_operations` in one group.
   [[nodiscard]] std::uint64_t old_revisions(std::size_t group) const noexcept;
-  /// Of the values of the objects and their old revisions.
+  /// The total size of the values of the objects and of their old revisions.
   [[nodiscard]] std::uint64_t preload_bytes() const noexcept;
 
   /// What operation number `k` does. The shares hold over any short stretch, not only on average,

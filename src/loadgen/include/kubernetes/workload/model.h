@@ -12,7 +12,7 @@
 namespace raftperf::load {
 
 struct KubernetesModel {
-  static constexpr std::uint64_t kSupportedNodes = 5000;  ///< By Kubernetes itself.
+  static constexpr std::uint64_t kSupportedNodes = 5000;  ///< The limit of Kubernetes itself.
   static constexpr Duration kCompactionInterval = std::chrono::minutes{5};
 
   double pods_per_node = 30;

@@ -34,7 +34,7 @@ struct WatchRecord {
   std::uint64_t undelivered = 0;
   std::uint64_t compacted = 0;
   std::uint64_t reconnects = 0;
-  double cpu_s = 0;  ///< Of the watchers' threads.
+  double cpu_s = 0;  ///< The CPU time of the watchers' threads.
   std::uint64_t unchecked = 0;
   std::vector<WatchStallRecord> stalls{};
   std::vector<WatchViolationRecord> violations{};
@@ -60,7 +60,7 @@ struct KubernetesRecord {
   std::string assumptions;
 };
 
-// Their fields in run.json.
+// The fields of these records in run.json.
 void list(const Fields& fields, WatchViolationRecord& violation);
 void list(const Fields& fields, WatchStallRecord& stall);
 void list(const Fields& fields, WatchRecord& watch);
