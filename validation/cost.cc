@@ -166,8 +166,8 @@ Result<void> print_protocol_table() {
   return {};
 }
 
-/// The same closed loop with and without witnesses of pauses, in short runs of alternating order.
-/// The machine's changes of speed would hide the cost of one witness, so several run at once.
+/// Runs one closed loop with and without pause detectors, in short runs of alternating order. The
+/// machine's changes of speed would hide the cost of one detector, so several run at once.
 Result<void> print_witness_table() {
   constexpr int kWitnesses = 10;
   constexpr int kBlocks = 50;
@@ -176,7 +176,7 @@ Result<void> print_witness_table() {
   std::optional<ReservedCore> core(std::in_place);
   TRY_ASSIGN(const auto server, stub::StubProcess::start({}));
   plan.cpus = core->cpus();
-  core.reset();  // The witness watches the worker's core too.
+  core.reset();  // The pause detector watches the worker's core too.
   plan.schedule.warmup = 10ms;
   plan.schedule.measure = 50ms;
   plan.workload.kind = load::OperationKind::kAppend;

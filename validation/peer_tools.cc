@@ -73,7 +73,7 @@ double milliseconds_after(const std::string& text, const std::string& mark) {
   return unit == nullptr || *unit == 'm' ? value : *unit == 'u' ? value / 1000 : value * 1000;
 }
 
-/// It has no rate.
+/// wrk cannot run at a fixed rate.
 Result<Sample> run_wrk(const Load& load) {
   Sample sample;
   TRY_ASSIGN(const std::string text,
@@ -89,7 +89,7 @@ Result<Sample> run_wrk(const Load& load) {
   return sample;
 }
 
-/// At a rate it makes as many workers as it wants.
+/// At a fixed rate, vegeta makes as many workers as it wants.
 Result<Sample> run_vegeta(const Load& load) {
   const std::string targets = load.folder / "targets";
   std::ofstream(targets) << "GET " << load.url() << "\n";
@@ -128,7 +128,8 @@ Result<Sample> run_oha(const Load& load) {
   return sample;
 }
 
-/// Its percentiles are in its log only, which costs it time: at a rate alone.
+/// h2load has percentiles only in its log, which costs it time, so only a run at a fixed rate
+/// writes one.
 Result<Sample> run_h2load(const Load& load) {
   const std::string log = load.folder / "h2load";
   std::vector<std::string> arguments{"h2load", "--h1", "-t1", fmt::format("-c{}", kConnections),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs raftperf and other load generators on the same load, and collects comparable figures.
+// Runs raftperf and other load generators on the same load, and collects comparable metrics.
 #pragma once
 
 #include <sys/types.h>
@@ -26,7 +26,7 @@ inline constexpr std::chrono::seconds kMeasure{4};
 struct Load {
   net::Endpoint server;
   unsigned rate = 0;             ///< Requests per second; 0: a closed loop on `kConnections`.
-  std::filesystem::path folder;  ///< For the tool's files.
+  std::filesystem::path folder;  ///< The directory for the tool's files.
   std::chrono::seconds length = kMeasure;
   unsigned in_flight = kConnections;  ///< raftperf's limit.
   unsigned burst = 1;                 ///< raftperf's --burst.
@@ -34,7 +34,7 @@ struct Load {
   [[nodiscard]] std::string url() const { return "http://" + to_string(server) + "/"; }
 };
 
-/// The figures that one run reported, by name.
+/// The metrics that one run reported, by name.
 using Sample = std::map<std::string, double>;
 
 struct Tool {
@@ -43,16 +43,17 @@ struct Tool {
 };
 
 struct Rounds {
-  std::map<std::string, std::map<std::string, std::vector<double>>> samples;  ///< By tool.
-  std::map<std::string, std::string> problems;                                ///< By tool.
+  /// The values of all rounds, by tool and then by metric.
+  std::map<std::string, std::map<std::string, std::vector<double>>> samples;
+  std::map<std::string, std::string> problems;  ///< Error messages, by tool.
 
-  /// "-" if the tool did not report the figure.
+  /// The median of a metric as text; "-" if the tool did not report it.
   [[nodiscard]] std::string median(const std::string& tool, const std::string& number,
                                    int digits) const;
 };
 
-/// Measures the tools in turn, `kRounds` times. Adds "FIGURE ratio", relative to the first tool in
-/// the same round.
+/// Measures the tools in turn, `kRounds` times. Adds "METRIC ratio" for each metric, relative to
+/// the first tool in the same round.
 Rounds interleave(const std::vector<Tool>& tools,
                   const std::function<Result<Sample>(const Tool&)>& measure);
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks that the ranking of a `bench` holds in plain runs. Its systems take turns in uninterrupted
-// runs of 15 s, on warm clusters, while all others are frozen. Prints Markdown, and exits 1 if a
-// relative throughput differs by more than 15 %. It needs an idle machine. With the same directory,
-// it adds the rounds that are missing there.
+// Checks that the ranking of a `bench` holds in continuous runs. Its systems alternate in
+// uninterrupted runs of 15 s, on warm clusters, while all others are frozen. Prints Markdown, and
+// exits 1 if a relative throughput differs by more than 15 %. It needs an idle machine. With the
+// same directory, it adds the rounds that are missing there.
 //   raftperf-slice-lengths BENCH_DIRECTORY DIRECTORY ROUNDS WARMUP SYSTEM SYSTEM...
 #include <fmt/format.h>
 
@@ -24,7 +24,7 @@ constexpr double kLeadInS = 2;
 constexpr double kDifferenceMax = 0.15;
 constexpr const char* kLong = "long";
 
-/// By system.
+/// The capacity of each system, by name.
 using Capacities = std::map<std::string, analysis::Capacity>;
 
 class PrintedNotices final : public Listener {

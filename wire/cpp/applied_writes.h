@@ -19,7 +19,8 @@ struct AppliedWrites {
   std::uint64_t count = 0;  ///< Including repetitions.
   /// Depends on the order of the writes. None if the replica shows neither order nor repetitions.
   std::optional<std::uint64_t> chain{};
-  std::uint64_t streams_begun = 0;  ///< Of a ledger, which keeps only the latest streams.
+  /// How many streams the replica's ledger has begun. It keeps only the latest ones.
+  std::uint64_t streams_begun = 0;
 };
 
 /// Returns the body of the reply that starts at this run.

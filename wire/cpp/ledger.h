@@ -13,14 +13,14 @@ namespace raftperf::wire {
 
 /// The upper half of every stream's id.
 inline constexpr std::uint64_t kStreamTag = 0x31575052;
-/// Of the stream's id and the write's number, with which a payload begins.
+/// The size of the stream's id and the write's number, with which a payload begins.
 inline constexpr std::uint32_t kIdentitySize = 16;
 inline constexpr std::uint64_t kWriteNumberEnd = std::uint64_t{1} << 62U;
 inline constexpr std::uint64_t kStreamsKept = 4;
 inline constexpr std::uint64_t kRunsPerPage = 4096;
 
-/// Which identified writes a replica has applied, and in what order (SPEC.md section 7). One
-/// thread.
+/// Records which identified writes a replica has applied, and in what order (SPEC.md section 7).
+/// Not thread-safe.
 class Ledger {
  public:
   /// Ignores a payload without an identity. `mix` is what the append adds to the checksum.

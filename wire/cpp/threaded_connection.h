@@ -58,7 +58,7 @@ class ThreadedConnection {
 
   std::mutex mutex_;  // Guards those below. It is never held in a virtual call.
   Bytes output_;
-  bool is_flushing_ = false;  ///< From `start_flush` until `flush` finds nothing to send.
+  bool is_flushing_ = false;  ///< True from `start_flush` until `flush` finds nothing to send.
   bool is_finished_ = false;
 };
 

@@ -130,8 +130,8 @@ TEST(Agreement, TwoSystemsAreComparedLikeTwoBuilds) {
     const std::size_t candidate = found.systems[0].conditions.system == "new" ? 0 : 1;
     const Contrast systems = found.contrast(candidate, 1 - candidate, Question::kThroughput);
     EXPECT_NEAR(systems.change.value(), *builds.change, 1e-9);
-    // Between systems the interval is at least 1 % wide, and open where a throughput is a lower
-    // bound.
+    // Between systems the confidence interval is at least 1 % wide, and open where a throughput is
+    // a lower bound.
     EXPECT_TRUE(systems.verdict() == builds.verdict() || systems.verdict() == Verdict::kUnresolved);
     EXPECT_LE(systems.interval.value().low, builds.interval.value().low + 1e-9);
     EXPECT_GE(systems.interval->high, builds.interval->high - 1e-9);

@@ -28,7 +28,7 @@ Trials only(Trials trials, Keep keep) {
   return trials;
 }
 
-/// By the majority of the trials that failed.
+/// What limited the majority of the trials that failed.
 Bound bound_of(const Trials& failed, const InFlightDemand& demand, bool is_disturbed) {
   const auto most = [&failed](auto holds) {
     return 2 * only(failed, holds).size() > failed.size();
@@ -70,7 +70,8 @@ bool baseline_misses(const Trials& trials, const Target& target) {
          });
 }
 
-/// By the share of pairs in which the later value is lower, so that noise does not hide a trend.
+/// Judges by the share of pairs in which the later value is lower, so that noise does not hide a
+/// trend.
 bool falls_steadily(std::span<const double> values) {
   double pairs = 0;
   double falling = 0;
@@ -150,7 +151,8 @@ void find_throughput(const Counted& counted, Capacity& capacity) {
   capacity.throughput_spread = std::move(spread);
 }
 
-/// The edge without each pass in turn. Like the edge, it is at most the maximum throughput.
+/// The estimated limit without each pass in turn. Like the limit itself, it is at most the maximum
+/// throughput.
 PassSpread limit_spread(const std::vector<Rung>& rungs, double estimated_limit,
                         const Trials& trials, const Capacity& capacity) {
   const PassSpread& throughput = capacity.throughput_spread;
@@ -240,7 +242,8 @@ void find_limit(const Trials& runs, Capacity& capacity) {
   capacity.held = planned_rate(runs, failed.empty() ? top : kPlannedShare * estimate);
 }
 
-/// The same from the short trials and the long runs of a release up to 0.8.
+/// The limit and the rate to plan with, from the short trials and the long runs of a release up to
+/// 0.8.
 void find_stored_limit(const Trials& trials, const Trials& long_runs, Capacity& capacity) {
   const std::vector<Rung> rungs = rungs_of(trials);
   if (const auto crossing = estimated_limit_of(rungs); crossing && capacity.throughput) {

@@ -53,7 +53,7 @@ Parts parts_of(const Conditions& conditions) {
   return parts;
 }
 
-/// For each list, the parts that not all of them have.
+/// The parts of each list that not all lists have.
 std::vector<std::string> without_shared(std::vector<Parts> lists) {
   std::map<std::string, std::size_t> lists_with;
   for (const Parts& parts : lists) {
@@ -125,8 +125,8 @@ unsigned known_of(const Texts& texts) {
   return known;
 }
 
-/// Among set-ups with the same known conditions, two examples of each condition's values tell as
-/// much as all of them.
+/// Among configurations with the same known conditions, two examples of each condition's values
+/// tell as much as all of them.
 std::vector<std::string> labels_of(const std::vector<Texts>& all) {
   std::map<unsigned, std::vector<std::size_t>> by_known;
   std::map<std::pair<std::size_t, std::string>, std::set<std::string>> values;

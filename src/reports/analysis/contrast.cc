@@ -48,7 +48,7 @@ Contrast paired_at(const Samples& rounds, Metric metric, double confidence) {
   return contrast_from(shift, metric, Contrast::Basis::kRounds);
 }
 
-/// Of the rounds in which both sides have a figure.
+/// The values of the rounds in which both sides have the metric.
 Samples by_round(const Rounds& a, const Rounds& b, Metric metric) {
   Samples samples;
   for (const auto& [round, of_a] : a) {

@@ -22,7 +22,7 @@ struct Rung {
   [[nodiscard]] Moments excess() const;
 };
 
-/// By rising rate. `trials` must outlive the result.
+/// The trials grouped by rate, in rising order. `trials` must outlive the result.
 std::vector<Rung> rungs_of(std::span<const Trial> trials);
 
 /// The rate at which the merged excess crosses 1, or the highest rate if it stays below. None if it

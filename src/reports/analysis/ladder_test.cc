@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The figures of a search, against arithmetic that a spreadsheet can repeat.
+// The results of a search, against arithmetic that a spreadsheet can repeat.
 #include "analysis/ladder.h"
 
 #include <gtest/gtest.h>
@@ -14,7 +14,7 @@
 namespace raftperf::analysis {
 namespace {
 
-/// By rate: the excess in each pass.
+/// `excesses` has the excess in each pass, by rate.
 Capacity of_passes(const std::map<double, std::vector<double>>& excesses) {
   std::vector<SweepRow> rows;
   for (const auto& [rate, at_rate] : excesses) {
@@ -73,8 +73,8 @@ TEST(StoredSearch, KeepsItsTrialsAndItsHoldsAndGetsAnInterpolatedEdge) {
   const auto rows =
       read_sweep_csv(read_file("tests/releases/67e7a605/bench/sweep.csv").value()).value().rows;
   const Answer stored = answer(rows);
-  // The highest hold below every miss, and the range of the edge in that release. etcd missed its
-  // lowest rate once.
+  // The highest hold below every miss, and the range of the estimated limit in that release. etcd
+  // missed its lowest rate once.
   const std::map<std::string, std::array<double, 3>> expected{
       {"etcd-raft", {12'100, 12'400, 27'600}},
       {"openraft", {9590, 8510, 21'700}},

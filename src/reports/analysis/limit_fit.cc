@@ -36,7 +36,7 @@ struct WeightedRun {
 
 bool keeps_up(const Trial& run) { return !run.saturated() && 2 * run.excess < kExcessOfAll; }
 
-/// Those of `runs` up to this rate.
+/// The runs up to `highest_per_s`, weighted by their length.
 std::vector<WeightedRun> weighted(std::span<const Trial> runs, double highest_per_s) {
   std::vector<WeightedRun> all;
   double longest_s = 0;
@@ -73,7 +73,8 @@ double log_density(std::span<const WeightedRun> runs, double log_limit) {
   }
   const double power = -(static_cast<double>(runs.size()) + kPriorRuns) / 2;
   double sum = 0;
-  double scale = -HUGE_VAL;  // Of `sum`, which would underflow with hundreds of runs.
+  // The logarithm of the scale of `sum`, which would underflow with hundreds of runs.
+  double scale = -HUGE_VAL;
   for (std::size_t i = 0; i < kExponents.size(); ++i) {
     // The curve may bend upwards at the limit, but hardly downwards.
     const std::size_t first = std::max<std::size_t>(i, 1) - 1;

@@ -63,7 +63,7 @@ MarginResult judge_ratio(const ValuePair& pair, Metric metric, double margin) {
 }
 
 MarginResult judge_tail(const ValuePair& pair, Metric main, const MarginCheck& check) {
-  // At a fixed rate the margin is about latency. The default allows for scatter, not for a loss.
+  // At a fixed rate the margin is about latency. The default allows for variance, not for a loss.
   if (is_latency(main) && !check.p99_margin) {
     MarginResult strict = judge_ratio(pair, Metric::kP99, check.margin);
     if (strict.outcome == Verdict::kWorse) {

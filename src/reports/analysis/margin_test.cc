@@ -17,7 +17,7 @@ struct Build {
   double failed = 0;
 };
 
-/// Six repeats of two builds that take turns. Each figure of each run has its own noise.
+/// Six interleaved repeats of two builds. Each metric of each run has its own noise.
 std::vector<SweepRow> runs_of(const Build& old_build, const Build& new_build, bool is_closed,
                               unsigned seed = 1) {
   std::mt19937 random(seed);

@@ -14,7 +14,7 @@ namespace {
 
 TEST(PairDifferences, EqualTheSortedListOfAllPairs) {
   std::uint64_t seed = 0;
-  const auto values = [&seed](std::size_t count) {  // With ties.
+  const auto values = [&seed](std::size_t count) {  // The values have ties.
     std::vector<double> drawn(count);
     std::ranges::generate(
         drawn, [&seed] { return std::log(1 + static_cast<double>(scramble(++seed) % 12)); });

@@ -12,14 +12,16 @@
 namespace raftperf::analysis {
 namespace {
 
-// From the earlier half of the rounds to the later. Single rounds of a JVM scatter by as much.
+// The largest rise allowed from the earlier half of the rounds to the later. Single rounds of a JVM
+// vary by as much.
 constexpr double kRiseMax = 1.1;
 constexpr std::size_t kRoundsKeptMin = 4;
 
 /// Logarithms of throughputs, by round.
 using LogRates = std::map<std::uint64_t, double>;
 
-/// Those of each JVM, relative to the other systems, which show how the machine's speed changed.
+/// The log throughputs of each JVM, relative to the other systems, which show how the machine's
+/// speed changed.
 std::map<std::string, LogRates> relative_jvms(std::span<const SweepRow> rows) {
   std::set<std::string> names;
   for (const SweepRow& row : rows) {

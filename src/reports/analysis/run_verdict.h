@@ -15,8 +15,8 @@ struct RunVerdict {
   /// With faults, percentiles are those apart from them; with steps, those of the first step that
   /// misses. Parts are timed over the whole run.
   std::vector<Failure> missed{};
-  std::vector<std::string_view> unmeasured{};  ///< As `Tail::unmeasured`.
-  bool has_responses = true;                   ///< To take the percentiles from.
+  std::vector<std::string_view> unmeasured{};  ///< See `Tail::unmeasured`.
+  bool has_responses = true;                   ///< Percentiles need responses.
   /// The time after the last fault, if p99 should have returned to the target in it and did not.
   std::optional<double> unrecovered_s{};
 

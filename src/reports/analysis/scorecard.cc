@@ -26,7 +26,7 @@ using record::Json;
 using Rows = std::vector<const SweepRow*>;
 
 bool had_fault(const SweepRow* row) {
-  // A node that does not restart leaves the healing unconfirmed, yet the fault took effect.
+  // A node that does not restart leaves the fault's removal unconfirmed, yet the fault took effect.
   return row->load == LoadStatus::kFaulted &&
          (row->faults_unconfirmed.value_or(0) == 0 || !row->failure.empty());
 }
@@ -36,7 +36,7 @@ std::string load_text(const SweepRow& row) {
                               : value_of(asked_of(row), "rate") + "/s";
 }
 
-/// Without the fault, which the scorecard names anyway.
+/// The row's conditions without the fault, which the scorecard names anyway.
 Conditions conditions_beside_fault(const SweepRow& row) {
   Conditions conditions = row.conditions();
   if (!row.has_fault_event()) {

@@ -59,7 +59,7 @@ std::string caveat_of(const std::vector<Trial>& trials) {
   return balance > 0 ? fmt::format("SUSPECT: {}", fmt::join(reasons, ", ")) : "";
 }
 
-/// A finding about the system itself is a result; any other is a doubt about the measurement.
+/// A finding about the system itself is a result; any other is a caveat on the measurement.
 void take_caveats(const std::string& finding, const std::vector<Trial>& nearest,
                   SystemAnswer& system) {
   const bool is_caveat =
@@ -72,7 +72,7 @@ void take_caveats(const std::string& finding, const std::vector<Trial>& nearest,
   } else {
     system.varies_by = finding;
   }
-  // It grows with the load, so the passing trials next to the edge would outvote it.
+  // Eviction grows with the load, so the passing trials next to the limit would outvote it.
   if (system.doubt.empty() && std::ranges::any_of(nearest, [](const Trial& each) {
         return !each.passed() && each.row->rig_reasons.has("database_evicted");
       })) {

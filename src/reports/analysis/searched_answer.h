@@ -10,7 +10,7 @@ namespace raftperf::analysis {
 /// The highest reference rate that the most systems were measured at.
 std::optional<double> common_rate(const std::vector<SweepRow>& rows);
 
-/// Replaces the figures of `system` by those of its search; does nothing if `rows` hold no trial.
+/// Replaces the results in `system` by those of its search; does nothing if `rows` hold no trial.
 void take_search(const std::vector<const SweepRow*>& rows, const Answer& answer,
                  SystemAnswer& system);
 

@@ -17,7 +17,7 @@
 namespace raftperf::analysis {
 namespace {
 
-/// The largest differences that do not contradict the turns.
+/// The largest differences that do not contradict the time slices.
 struct IdleTolerance {
   double ratio = 1;
   double cores = 0;
@@ -39,7 +39,7 @@ struct SliceSide {
 
 using MetricByRound = std::map<std::uint64_t, double>;
 
-/// Whether the row is one of those between which a cluster may have rested.
+/// Whether the row is one of the runs between which a cluster may have been idle.
 bool is_rested(const SweepRow& row) {
   return is_closed_peak(row) || (row.trial.empty() && !row.baseline.empty());
 }
@@ -60,7 +60,7 @@ std::map<Conditions, SliceSide> slice_sides(std::span<const SweepRow> rows) {
       (is_plain(row) ? side.plain : side.rested).push_back(&row);
     }
   }
-  // A system that was measured on its own had no rests.
+  // A system that was measured on its own had no idle periods.
   std::erase_if(sides, [](const auto& each) {
     const SliceSide& side = each.second;
     return side.plain.empty() && std::ranges::none_of(side.rested, [](const SweepRow* row) {
@@ -88,7 +88,8 @@ MetricByRound idle_cores_of(const SliceSide& side) {
   return cores;
 }
 
-/// The logarithm of its throughput in turns over that in each plain run of the check.
+/// The logarithm of the side's throughput in time slices over that in each continuous run of the
+/// check.
 MetricByRound log_gains_of(const SliceSide& side) {
   const double in_slices = throughput_of(side.rested);
   MetricByRound gains;
@@ -100,8 +101,8 @@ MetricByRound log_gains_of(const SliceSide& side) {
   return gains;
 }
 
-/// By how much the figure of `own` exceeds the median of the others, in the median round; 0 with
-/// fewer than two rounds. Medians keep one disturbed run or one odd system from deciding.
+/// The amount by which the metric of `own` exceeds the median of the others, in the median round; 0
+/// with fewer than two rounds. Medians keep one disturbed run or one odd system from deciding.
 double excess_over_others(const SliceSide& own, const std::map<Conditions, SliceSide>& sides,
                           MetricByRound (*metrics_of)(const SliceSide&)) {
   std::map<std::uint64_t, std::vector<double>> others;
@@ -119,14 +120,15 @@ double excess_over_others(const SliceSide& own, const std::map<Conditions, Slice
   return excesses.size() < 2 ? 0 : median(excesses);
 }
 
-/// Rests that help the baseline matter only if the turns make the other build look slower.
+/// Idle periods that help the baseline matter only if the time slices make the other build look
+/// slower.
 bool can_mislead(const SliceSide& gainer, const std::map<Conditions, SliceSide>& sides) {
   return !gainer.is_baseline || std::ranges::any_of(sides, [&gainer](const auto& each) {
     return throughput_of(each.second.rested) < (1 - kEqualMargin) * throughput_of(gainer.rested);
   });
 }
 
-/// Whether the build is within the margin only thanks to its `gain` from the turns.
+/// Whether the build is within the margin only thanks to its `gain` from the time slices.
 bool owes_pass_to(double gain, const SliceSide& build, const std::map<Conditions, SliceSide>& sides,
                   double margin) {
   return !build.is_baseline && std::ranges::any_of(sides, [&](const auto& each) {
@@ -145,7 +147,7 @@ std::vector<IdleEffect> contradictions_in(const std::map<Conditions, SliceSide>&
   for (const auto& [conditions, side] : sides) {
     const double cores = excess_over_others(side, sides, idle_cores_of);
     const double gain = std::exp(excess_over_others(side, sides, log_gains_of));
-    // Of two sides, one loses what the other gains.
+    // With only two sides, one loses what the other gains.
     const bool loses = sides.size() > 2 && gain < 1 / tolerance.ratio;
     if (cores > tolerance.cores) {
       found.push_back({side.name, IdleEffect::Evidence::kIdleCores, cores});
@@ -169,14 +171,14 @@ SliceCheck check_of(const std::map<Conditions, SliceSide>& sides,
     in_slices +=
         std::ranges::any_of(side.rested, [](const auto* row) { return row->turns > 0U; }) ? 1U : 0U;
     check.rounds = std::min(check.rounds, side.plain.size());
-    // Further turns must not bring back a verdict that plain runs have replaced.
+    // Further time slices must not bring back a verdict that continuous runs have replaced.
     was_contradicted = was_contradicted || std::ranges::any_of(side.plain, [](const auto* row) {
                          return row->repeat > kCheckRounds;
                        });
   }
   check.had_slices = in_slices > 1;
-  // Only a gate knows its margin, so its doubt overrules nothing until it has made those plain
-  // runs.
+  // Only a gate knows its margin, so a contradiction that depends on it overrules nothing until the
+  // gate has made those continuous runs.
   check.overrules = was_contradicted && check.rounds >= 2;
   return check;
 }

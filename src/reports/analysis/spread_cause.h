@@ -16,7 +16,7 @@ struct SpreadCause {
   enum class Source : std::uint8_t { kMachineOrClient, kUnexplained, kOwnStalls };
 
   Source source = Source::kUnexplained;
-  std::string finding{};  ///< For `kOwnStalls`: the stalls' finding, such as "stall_snapshot".
+  std::string finding{};  ///< The stalls' finding for `kOwnStalls`, such as "stall_snapshot".
 };
 
 /// Looks at the trials that missed the target although another met it at the same or a higher rate.

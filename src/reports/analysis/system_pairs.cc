@@ -15,7 +15,7 @@ using Runs = std::vector<const SweepRow*>;
 
 constexpr std::size_t kAlternationsMin = 3;
 
-/// Which question a trial serves. Up to release 0.4 the passes gave the throughput too.
+/// The question that a trial serves. Up to release 0.4 the passes gave the throughput too.
 Question question_of(const SweepRow& row) {
   return is_closed_peak(row)                           ? Question::kThroughput
          : row.trial == to_string(Purpose::kReference) ? Question::kLatency
@@ -66,8 +66,8 @@ PairRuns pair_runs_of(RunsByQuestion& first, RunsByQuestion& second, Question qu
   return turns;
 }
 
-/// Of a figure that all passes give together. Without turns, its range is the only measure of the
-/// machine's drift.
+/// The contrast in a result that all passes give together. Without interleaving, the result's range
+/// is the only measure of the machine's drift.
 Contrast by_passes(const RateRange& first, const PassSpread& of_first, const RateRange& second,
                    const PassSpread& of_second, bool interleaved) {
   if (interleaved && std::min(of_first.without.size(), of_second.without.size()) >= kPassesMin) {
@@ -78,8 +78,9 @@ Contrast by_passes(const RateRange& first, const PassSpread& of_first, const Rat
                                       first.high_per_s / second.low_per_s}};
 }
 
-/// Of two limits from continuous runs, whose errors are independent. Their 90 % intervals allow
-/// for heavy tails, and are wide enough that this one reaches 95 % in simulated comparisons.
+/// The contrast of two limits from continuous runs, whose errors are independent. Their 90 %
+/// confidence intervals allow for heavy tails, and are wide enough that this one reaches 95 % in
+/// simulated comparisons.
 Contrast by_intervals(const RateRange& first, const RateRange& second) {
   const auto factor = [](double a, double b) {
     return std::exp(std::hypot(std::log(a), std::log(b)));
@@ -92,8 +93,8 @@ Contrast by_intervals(const RateRange& first, const RateRange& second) {
                                                      second.estimate_per_s / second.low_per_s)}};
 }
 
-/// A figure that is only a lower bound leaves one end of the interval open, and so does one of a
-/// system that was still warming up. Other programs do not, if `shares_interference`.
+/// A result that is only a lower bound leaves one end of the confidence interval open, and so does
+/// that of a system that was still warming up. Other programs do not, if `shares_interference`.
 Contrast opened(Contrast contrast, const SystemAnswer& first, const SystemAnswer& second,
                 Bound Capacity::*limit, bool shares_interference) {
   const auto is_open = [&](const SystemAnswer& system) {
@@ -141,7 +142,8 @@ Contrast limit_contrast(const SystemAnswer& first, const SystemAnswer& second,
   if (!a.confirmed || !b.confirmed || !a.within_target) {
     return {};
   }
-  // Where scatter left no edge, it may be above the lowest rate that failed, up to the throughput.
+  // Where variance left no estimated limit, the limit may be above the lowest rate that failed, up
+  // to the throughput.
   const RateRange none{.high_per_s = !b.lacks_hold  ? b.failing_per_s.value_or(HUGE_VAL)
                                      : b.throughput ? b.throughput->high_per_s
                                                     : HUGE_VAL};
@@ -169,7 +171,7 @@ Contrast throughput_contrast(const SystemAnswer& first, const SystemAnswer& seco
   const auto is_repeated = [](const Capacity& each) {
     return each.rounds > 0 ? each.rounds >= kPassesMin : each.confirmed;
   };
-  if (!is_repeated(a) || !is_repeated(b)) {  // Its range says nothing.
+  if (!is_repeated(a) || !is_repeated(b)) {  // Too few repeats for a meaningful range.
     return {.change = quotient};
   }
   return opened(by_passes(*a.throughput, a.throughput_spread, *b.throughput, b.throughput_spread,

@@ -18,9 +18,9 @@ namespace raftperf::analysis {
 namespace {
 
 constexpr double kSaturatedShare = 0.95;
-// For stored trials that had no witness of pauses. A short burst sets a trial's p99 long before its
-// mean steal time makes the run SUSPECT. Less than this is a tick or two of the kernel's
-// accounting.
+// The limit on steal time for stored trials that had no pause detector. A short burst sets a
+// trial's p99 long before its mean steal time makes the run SUSPECT. Less than this is a tick or
+// two of the kernel's accounting.
 constexpr double kStealPercentMax = 2;
 
 bool has_reason(const SweepRow& row, conclude::InSearch meaning) {

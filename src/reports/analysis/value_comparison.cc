@@ -28,8 +28,8 @@ constexpr std::array kValueMetrics{Metric::kAchieved, Metric::kP50, Metric::kP99
 
 struct ValueSide {
   ValueResult value;
-  std::map<double, std::vector<const SweepRow*>> rows{};  ///< By load.
-  Rounds rounds{};                                        ///< Over the common loads.
+  std::map<double, std::vector<const SweepRow*>> rows{};  ///< The runs, by load.
+  Rounds rounds{};                                        ///< The rounds at the common loads.
 };
 
 std::vector<ValueSide> sides_of(const std::vector<const SweepRow*>& rows) {
@@ -160,7 +160,7 @@ ValuePair pair_of(const ValueSide& a, const ValueSide& b, const std::vector<doub
 }
 
 /// Less is better: the usual number of overloaded runs in a repeat, the failed share where it
-/// matters, then the deciding figures.
+/// matters, then the deciding metrics.
 std::tuple<std::size_t, double, double> order_of(const ValueResult& value,
                                                  const std::vector<Metric>& metrics) {
   double cost = 0;

@@ -15,7 +15,7 @@
 namespace raftperf::analysis {
 namespace {
 
-using Speeds = std::map<std::string, double>;  // By variant.
+using Speeds = std::map<std::string, double>;  // The speed of each variant.
 using Sweep = std::vector<SweepRow>;
 
 constexpr int kSeeds = 400;

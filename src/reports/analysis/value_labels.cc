@@ -11,7 +11,7 @@
 namespace raftperf::analysis {
 namespace {
 
-/// With an entry for each knob in place of `set`.
+/// `asked` with an entry for each knob in place of `set`.
 Asked with_knobs(Asked asked) {
   const std::string list = value_of(asked, "set");
   asked.erase("set");

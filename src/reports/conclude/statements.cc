@@ -110,7 +110,7 @@ void add_unchecked(const std::vector<SweepRow>& rows, Statements& statements) {
   }
 }
 
-/// What outranks a run's figures, beside a violation.
+/// Adds what outranks a run's results, other than a violation.
 void add_leading(const SweepRow& row, Statements& statements) {
   const auto add = [&statements](const std::string& code, const std::string& text) -> Statement& {
     return statements.emplace_back(statement(code, printable_text(text)));

@@ -33,7 +33,7 @@ inline bool is_known(const analysis::SystemAnswer& system) {
   return system.rate_per_s || system.limit == analysis::SystemAnswer::Limit::kSystem;
 }
 
-/// As after `bench --quick`.
+/// Whether the search measured only the throughput, as `bench --quick` does.
 inline bool is_throughput_only(const analysis::Answer& answer) {
   return is_searched(answer) &&
          std::ranges::all_of(answer.systems, [&answer](const analysis::SystemAnswer& each) {
@@ -42,7 +42,7 @@ inline bool is_throughput_only(const analysis::Answer& answer) {
          });
 }
 
-/// Of the figure that is the system's result.
+/// The caveat on the metric that is the system's result.
 inline const std::string& caveat_of(const analysis::SystemAnswer& system) {
   return system.capacity && system.capacity->is_throughput_only() ? system.throughput_doubt
                                                                   : system.doubt;
@@ -58,7 +58,7 @@ inline bool has_cpu(const analysis::Answer& answer) {
 
 /// A row for each system, in the order of their throughput.
 Table summary_table(const analysis::Answer& answer);
-/// Of a search: the range of the edge or else of the throughput, and what limits it.
+/// The range of a search's estimated limit or else of its throughput, and what limits it.
 Table capacity_table(const analysis::Answer& answer);
 /// Latency and CPU time at the rate that all searched systems were offered.
 Table common_rate_table(const analysis::Answer& answer);

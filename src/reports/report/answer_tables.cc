@@ -139,7 +139,7 @@ Table capacity_table(const Answer& answer) {
 
 Table common_rate_table(const Answer& answer) {
   SystemTable systems(answer, "at " + offered_text(answer.common_per_s.value_or(0)));
-  // Those runs are too short for a p99.
+  // The runs at the common rate are too short for a p99.
   systems.add({{"p50 ms"}}, [](const SystemAnswer& each) {
     return millis_text(each.common ? each.common->p50_ns : std::nullopt);
   });

@@ -36,7 +36,7 @@ const char* machine_cause(const SystemAnswer& system) {
   }
 }
 
-/// About as much: two digits.
+/// The rate, rounded to two significant digits.
 std::string about_text(double per_s) {
   const double unit = std::pow(10.0, std::max(0.0, std::floor(std::log10(per_s)) - 1));
   return offered_text(std::round(per_s / unit) * unit);
@@ -263,7 +263,8 @@ Blocks configuration_line(const Answer& answer) {
   return parts.empty() ? Blocks() : field("set-up", parts);
 }
 
-/// A check that agrees with the turns is a detail. That of two builds is among their notes.
+/// A check that agrees with the time slices is a detail. The check of two builds is among their
+/// notes.
 Blocks slice_check_blocks(const Answer& answer) {
   const analysis::SliceCheck& check = answer.slice_check;
   std::vector<std::string> lines = to_lines(check);
@@ -288,8 +289,8 @@ Blocks answer_blocks(const Answer& answer) {
   const Blocks cpu_legend =
       fields("", {has_cpu(answer) ? "leader, follower, client: CPU time per operation" : ""});
   const Blocks limits = fields("limit", by_system(answer, limit_of));
-  // Without estimates, those lines are details of a comparison, whose headline has the deciding
-  // one.
+  // Without estimated limits, the `limit` lines are details of a comparison, whose headline has the
+  // deciding one.
   const bool shows_limits = answer.pairs.empty() || is_continuous(answer);
   // The headline gives the cause for a single system.
   const Blocks ranges =

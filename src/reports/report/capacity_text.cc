@@ -36,7 +36,7 @@ std::string bound_text(Bound bound) {
       bound, {"system", "CPUs", "client", "machine", "neighbour", "untried", "in-flight"}));
 }
 
-/// In one word; the notes have the details.
+/// What limits the system, in one word; the notes have the details.
 std::string limit_text(const SystemAnswer& system) {
   if (!system.capacity) {
     return "-";
@@ -59,7 +59,7 @@ std::string limit_text(const SystemAnswer& system) {
   return code == "round_trip" ? "network" : is_overload ? "overload" : "latency";
 }
 
-/// A ladder shows only that an edge beyond its ends is there.
+/// A ladder shows only that a limit beyond its ends exists, not where it is.
 std::string other_limit_text(const SystemAnswer& system, const analysis::Capacity& capacity) {
   const auto& range = capacity.within_target;
   if (!range) {

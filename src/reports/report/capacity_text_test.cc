@@ -16,7 +16,7 @@ namespace {
 using analysis::Question;
 using analysis::SweepRow;
 
-/// Three passes, as release 0.4 made them, of systems with sharp edges at these capacities, and a
+/// Three passes, as release 0.4 made them, of systems with sharp limits at these capacities, and a
 /// long run of each.
 std::vector<SweepRow> searched(const std::map<std::string, double>& systems) {
   std::vector<SweepRow> rows;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How each system of an answer was set up, so that a reader can tell whether its figure is fair.
+// The configuration of each system of an answer, so that a reader can tell whether its result is
+// fair.
 #pragma once
 
 #include <optional>

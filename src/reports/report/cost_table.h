@@ -9,7 +9,7 @@
 namespace raftperf::report {
 
 /// What an operation costs each system at the common rate, beyond its CPU time. No rows without
-/// such a rate or any figure.
+/// such a rate or any cost metric.
 Table common_cost_table(const analysis::Answer& answer);
 
 }  // namespace raftperf::report

@@ -8,7 +8,7 @@
 
 namespace raftperf::report {
 
-/// With its unit: "net B", "sync ms".
+/// The quantity's title with its unit: "net B", "sync ms".
 std::string quantity_title(analysis::CostMetric::Quantity quantity);
 
 /// A value in the unit of its sweep column, as three digits in the unit of the title: "0.52",

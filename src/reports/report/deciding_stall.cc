@@ -19,7 +19,7 @@ using StallList = std::vector<StallRecord>;
 
 constexpr double kNanosPerMilli = 1e6;
 
-/// With a margin for the backlog that follows a stall.
+/// Whether the stall can explain the latency, with a margin for the backlog that follows a stall.
 bool could_cause(double stall_ms, double latency_ns) {
   return 2 * stall_ms * kNanosPerMilli >= latency_ns;
 }

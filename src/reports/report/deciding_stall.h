@@ -14,8 +14,8 @@ namespace raftperf::report {
 /// limit would have been met without stalls.
 std::string deciding_stall(const record::RunRecord& record, const analysis::Failure& miss);
 
-/// The same for a load that was not sustained, without the comma. Empty unless stalls are the run's
-/// bottleneck.
+/// The clause of `deciding_stall` for a load that was not sustained, without the comma. Empty
+/// unless stalls are the run's bottleneck.
 std::string because_of_stalls(const record::RunRecord& record);
 
 }  // namespace raftperf::report

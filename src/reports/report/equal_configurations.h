@@ -5,8 +5,8 @@
 
 namespace raftperf::report {
 
-/// A default that was typed makes no other set-up. Where their records show that the same was in
-/// force, runs get one `variant`: the one that says most. The two sides of `ab` stay apart.
+/// Passing a default explicitly makes no other configuration. Runs whose records show the same
+/// settings in force get one `variant`: the one that says most. The two sides of `ab` stay apart.
 void unify_variants(Inputs& inputs);
 
 }  // namespace raftperf::report

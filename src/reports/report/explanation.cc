@@ -17,7 +17,8 @@ namespace {
 using analysis::Explanation;
 using analysis::WaitCount;
 
-/// A lone operation waits for a whole number of each, unless timers in the servers interfere.
+/// An operation on an idle cluster waits for a whole number of round trips and syncs, unless timers
+/// in the servers interfere.
 std::string idle_count_text(const WaitCount& waits) {
   return waits.whole() ? std::to_string(*waits.whole())
          : waits.count ? fmt::format("{:.1f}", *waits.count)
@@ -186,7 +187,7 @@ Blocks waits_blocks(const Explained& explained) {
 }
 
 Figures waits_charts(const Explained& explained) {
-  constexpr std::size_t kSeriesColours = 12;  // Of page.css.
+  constexpr std::size_t kSeriesColours = 12;  // As many as page.css defines.
   record::Json bars = record::Json::array();
   record::Json lines = record::Json::array();
   std::vector<std::string> without_bar;

@@ -23,7 +23,7 @@ constexpr double kStandardErrors = 4;
 /// Self time per operation, in us.
 struct FunctionTime {
   double us = 0;
-  double variance = 0;  ///< From sampling, taken as a Poisson process.
+  double variance = 0;  ///< The sampling variance, taking the samples as a Poisson process.
   std::map<std::string, double> by_caller;
 };
 using FunctionTimes = std::map<std::string, FunctionTime>;

@@ -26,7 +26,7 @@ std::string fault_phase_text(const record::RunRecord& record);
 /// The shortest outage that the run could have shown.
 double shortest_outage_s(const record::RunRecord& record);
 
-/// Which nodes were silent and where the load moved, as one clause each; the first few.
+/// A clause for each of the first few times that a node was silent or the load moved.
 std::vector<std::string> node_event_parts(const record::RunRecord& record);
 
 /// "none", or "< 2.00" where the run could not show an outage shorter than that.

@@ -28,7 +28,7 @@ constexpr std::array kScenarios{Scenario{"chained@", "chained"},
                                 Scenario{"constrained-election@", "constrained"},
                                 Scenario{"isolate-follower@", "flapping", true}};
 
-/// Its index; none for any other schedule.
+/// The index of the score's scenario in `kScenarios`; none for any other schedule.
 std::optional<std::size_t> scenario_of(const FaultScore& score) {
   const std::string& fault = score.fault;
   for (std::size_t i = 0; i < kScenarios.size() && fault.find(',') == std::string::npos; ++i) {

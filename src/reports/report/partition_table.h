@@ -11,7 +11,7 @@
 
 namespace raftperf::report {
 
-/// Without rows if the card has none of these scenarios.
+/// The table has no rows if the card has none of these scenarios.
 Table partition_table(const analysis::Scorecard& card);
 /// Repeated elections, runs that disagree, and the legend.
 std::vector<std::string> partition_notes(const analysis::Scorecard& card);

@@ -11,7 +11,8 @@
 
 namespace raftperf::report {
 
-/// For each set-up its system and version, and what tells it from that system's others.
+/// A name for each configuration: its system and version, and what tells it from that system's
+/// others.
 std::vector<std::string> configuration_names(const std::vector<analysis::Conditions>& set_ups);
 
 /// A row of `analysis::median_rows`, with the words that tell it from the others.

@@ -38,7 +38,7 @@ struct Lead {
   std::size_t first = 0;
   Positions level{};      ///< The first, and those that it does not beat.
   Positions beaten{};     ///< The best first.
-  bool are_equal = true;  ///< All of `level` to the first.
+  bool are_equal = true;  ///< Every system in `level` is equal to the first.
 };
 
 /// None with fewer than two systems.
@@ -133,7 +133,7 @@ std::string left_out_of(Question question, const Answer& answer) {
                                                                   : "no trial at the common rate");
 }
 
-/// Empty without evidence, as is the next.
+/// Why the system has a lower limit; empty without evidence.
 std::string cause_of_lower_limit(const SystemAnswer& system) {
   if (system.bottleneck_code == "stalls" && system.stalled_share > 0) {
     return fmt::format("it stalls for {} of the time", percent_text(*system.stalled_share));
@@ -143,6 +143,7 @@ std::string cause_of_lower_limit(const SystemAnswer& system) {
              : fmt::format("at {} {}", offered_text(*system.missed_per_s), system.bottleneck);
 }
 
+/// Why `late` has a higher p50 than `soon`; empty without evidence.
 std::string cause_of_later_answer(const SystemAnswer& late, const SystemAnswer& soon) {
   const auto cpu_us = [](const analysis::Point& point) {
     return point.leader_cpu_us.value_or(0) + point.follower_cpu_us.value_or(0);
@@ -193,7 +194,7 @@ std::vector<Relative> relative_throughputs(const Answer& answer) {
   return all.size() < 2 ? std::vector<Relative>() : all;
 }
 
-/// The quotient always comes first, also where its interval is open or missing.
+/// The quotient always comes first, also where its confidence interval is open or missing.
 std::string quotient_text(const Contrast& contrast) {
   const std::string quotient = factor_text(*contrast.change);
   const std::string text = ratio_text(contrast);
@@ -298,7 +299,7 @@ std::string uncompared_sentence(const Answer& answer) {
       missing.push_back(system.label);
     }
   }
-  // Without any figure in the headline, there is no comparison to be left out of.
+  // If the headline has no result at all, there is no comparison to be left out of.
   return missing.empty() || missing.size() == answer.systems.size()
              ? ""
              : fmt::format(" Not compared: {}.", listed(missing));

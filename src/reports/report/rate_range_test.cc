@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a search says when its trials confirm no rate, by the cause of their scatter.
+// What a search says when its trials confirm no rate, by the cause of their spread.
 #include <gtest/gtest.h>
 
 #include "analysis/rows_for_test.h"

@@ -118,7 +118,8 @@ std::string clients_words(const RunRecord& record) {
   return count + (count == "1" ? " client" : " clients");
 }
 
-/// In place of an average rate or a median that none of the run's seconds had.
+/// Describes a change during the run, in place of an average rate or a median that none of the
+/// run's seconds had.
 std::string change_sentence(const RunRecord& record, const RunVerdict& verdict) {
   const std::string change = change_words(*record.change);
   if (record.load.status == LoadStatus::kOverloaded) {
@@ -136,7 +137,7 @@ std::string change_sentence(const RunRecord& record, const RunVerdict& verdict) 
 }
 
 std::string fault_sentence(const RunRecord& record, const RunVerdict& verdict) {
-  // The default is worth naming only with a figure that misses it.
+  // The default target is worth naming only with a result that misses it.
   const bool is_told = !verdict.checked.is_default() || !verdict.missed.empty();
   std::string target = is_told ? target_clause(record, verdict) : "";
   if (is_told && verdict.is_met() && !record.fault_is_condition) {
@@ -243,7 +244,7 @@ std::string election_sentence(const RunRecord& record) {
                      first == events.end() ? "" : (once ? " " : ", first ") + when(first->at_s));
 }
 
-/// What an INVALID run's reason rests on: ": 62, limit 100".
+/// The evidence for an INVALID run's reason: ": 62, limit 100".
 std::string evidence_of(const RunRecord& record, const record::FindingRecord& reason) {
   if (reason.code == "fault_missed") {
     const std::string lead = std::string(load::words_of(reason.code)) + ": ";
@@ -262,7 +263,7 @@ std::string main_reason(const RunRecord& record) {
     return std::pair(conclude::parse_effect(reason.effect).value_or(conclude::Effect::kSuspect),
                      reason.effect.empty() ? nullptr : conclude::find_definition(reason.code));
   };
-  // With some usable steps, that is the reason for the verdict.
+  // If some steps are usable, the `step` finding is the reason for the verdict.
   const auto& reasons = record.rig.reasons;
   const record::FindingRecord& main = reasons.front().code == "step"
                                           ? reasons.front()

@@ -48,7 +48,7 @@ TEST(RunCost, NamesMemoryGrowthMaintenanceAndEachMembersLatency) {
   record.cost[0].resident_end_bytes = 290 * kMiB;
   record.cost[0].response = {.count = 1000, .p50 = 1'000'000, .p99 = 21'000'000, .max = 35'000'000};
   record.cost[1].response = record::MemberLatencyRecord{};
-  record.cost[0].disk_bytes_per_operation = 0;  // Its syncs are slow for another reason.
+  record.cost[0].disk_bytes_per_operation = 0;  // The node's syncs are slow for another reason.
   record.cost[1].compactions = 2;
   record.cluster.events = {{.at_s = 3.5, .node = 1, .code = "compaction", .length_s = 0.1},
                            {.at_s = 13.5, .node = 1, .code = "compaction", .length_s = 2.01}};

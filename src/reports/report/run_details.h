@@ -26,7 +26,7 @@ std::string schedule_text(const std::string& schedule);
 /// "isolate-leader (node0)" or "isolate-leader healed".
 std::string fault_label(const record::FaultRecord& fault);
 
-/// One row per injection and healing.
+/// One row for each injection and removal of a fault.
 Table fault_table(const record::RunRecord& record);
 
 /// "20,000 operations on 40 keys checked in 0.31 s".

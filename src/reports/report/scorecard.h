@@ -10,9 +10,9 @@
 
 namespace raftperf::report {
 
-/// Empty for an empty card, as is the next.
+/// The scorecard's tables and notes; empty for an empty card.
 Blocks scorecard_blocks(const analysis::Scorecard& card, Format format = Format::kText);
-/// The longest median outage, as a headline.
+/// The longest median outage, as a headline; empty for an empty card.
 std::string scorecard_sentence(const analysis::Scorecard& card);
 
 /// One row per score, in order; with several systems, under a heading row per fault.

@@ -8,8 +8,8 @@
 
 namespace raftperf::report {
 
-/// For each system that has a curve in several of these places, one chart with the longest curve of
-/// each, and what makes that comparison unfair.
+/// One chart for each system that has a curve in several of these places, with the longest curve of
+/// each place, and what makes that comparison unfair.
 Section side_by_side_section(const std::vector<Inputs>& places, const analysis::Target& target);
 
 }  // namespace raftperf::report

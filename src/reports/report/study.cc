@@ -11,7 +11,7 @@
 namespace raftperf::report {
 namespace {
 
-// By `Section::id`.
+// Sections, named by their `Section::id`.
 constexpr std::array kOfPoints{"changed", "closed", "modes", "paused"};
 constexpr std::array kOfCurves{"answer", "latency", "glance", "comfort",
                                "knee",   "cost",    "bound",  "rates"};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The document on the published data has the figures that were published with it.
+// The document on the published data has the numbers that were published with it.
 #include "report/study.h"
 
 #include <gtest/gtest.h>

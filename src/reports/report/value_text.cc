@@ -43,7 +43,7 @@ std::string payloads_text(const ValueComparison& comparison) {
 std::string winner_text(const ValueComparison& comparison) {
   constexpr std::size_t kTiedNamedMax = 3;
   const auto& values = comparison.values;
-  if (values[1].failed_runs > 0) {  // Those that failed come last.
+  if (values[1].failed_runs > 0) {  // Values that failed come last.
     return values[0].failed_runs > 0 ? "every value failed"
                                      : fmt::format("only {} did not fail", values[0].label);
   }
@@ -99,7 +99,8 @@ Cell relative_cell(const std::optional<analysis::ValuePair>& pair, Metric metric
                                                   : Cell("-", Tone::kQuiet);
 }
 
-/// What the figures per operation leave out where the payload or the size of the cluster varies.
+/// Adds what the metrics per operation leave out where the payload or the size of the cluster
+/// varies.
 void add_context_columns(const ValueComparison& comparison, Table& table) {
   const auto add = [&](const char* title, std::optional<double> (*number_of)(const ValueResult&)) {
     table.columns.push_back({title});
@@ -238,7 +239,7 @@ bool is_slower_to_answer(const analysis::MarginResult& result) {
          (result.got_worse.contains(Metric::kP50) || result.got_worse.contains(Metric::kP99));
 }
 
-/// What else got worse, beside the figure that decided.
+/// What else got worse, beside the metric that decided.
 std::string also_worse(const analysis::MarginCheck& check, const analysis::MarginResult& result) {
   std::vector<std::string> parts;
   for (const auto& [metric, ratio] : result.got_worse) {
@@ -258,7 +259,7 @@ std::string also_worse(const analysis::MarginCheck& check, const analysis::Margi
   return parts.empty() ? "" : fmt::format(". Also, {}", fmt::join(parts, "; "));
 }
 
-/// Empty unless the turns gave no verdict, or not the only one.
+/// Empty unless the time slices gave no verdict, or not the only one.
 std::string slice_check_reason(const analysis::MarginResult& result) {
   const analysis::SliceCheck& check = result.slice_check;
   return check.overrules ? ". That is from plain runs alone, because the turns failed their check"

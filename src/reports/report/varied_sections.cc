@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Open-loop points at one rate that differ in one thing: the burst, the in-flight limit, or the
-// rest of the set-up.
+// rest of the configuration.
 #include <fmt/format.h>
 
 #include <map>
@@ -68,7 +68,7 @@ std::vector<NamedPoint> varied_points(const std::vector<SweepRow>& points, Colum
   return found;
 }
 
-/// The points at whose rate their system has another set-up.
+/// The points at whose rate their system has another configuration.
 std::vector<NamedPoint> points_by_configuration(const std::vector<SweepRow>& points) {
   std::map<std::pair<std::string, double>, std::vector<const SweepRow*>> groups;
   for (const SweepRow& row : points) {

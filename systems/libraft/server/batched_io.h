@@ -18,8 +18,8 @@ namespace raftperf::libraft {
 ///
 /// For each entry that a leader has stored, the library counts the votes of all uncommitted ones,
 /// which takes quadratic time for a batch. So a stored entry is reported only once its predecessor
-/// in the batch has committed. It could not commit any sooner, except during a change of the
-/// members: a leader that becomes the only voter counts its votes again only at such a report.
+/// in the batch has committed. It could not commit any sooner, except during a membership change: a
+/// leader that becomes the only voter counts its votes again only at such a report.
 class BatchedIo {
  public:
   /// Copies the functions of `io` that do the work, so the caller may replace them afterwards.

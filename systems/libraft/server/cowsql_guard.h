@@ -46,7 +46,7 @@ class CowsqlGuard : private raft_io {
     if (message->type == RAFT_INSTALL_SNAPSHOT && node.legacy.snapshot_taking) {
       self.discard_snapshot();
       self.snapshot_ = *message;
-      self.sender_ = message->server_address;  // Its connection may close meanwhile.
+      self.sender_ = message->server_address;  // The connection may close meanwhile.
       self.snapshot_->server_address = self.sender_.c_str();
       return;
     }

@@ -11,8 +11,8 @@
 
 namespace raftperf::libraft {
 
-/// Moves the leadership of a node that is about to stop to the next one that is up. A candidate may
-/// be paused or far behind, so each but the last gets only half of the time that remains.
+/// Transfers leadership from a node that is about to stop to the next one that is up. A candidate
+/// may be paused or far behind, so each but the last gets only half of the time that remains.
 class Handover {
  public:
   static constexpr std::uint64_t kPollMs = 20;
@@ -37,7 +37,7 @@ class Handover {
       const std::size_t to = (static_cast<std::size_t>(options_.node) + step_) % count;
       if (now < *until_ && net::connect_to(options_.nodes[to], kConnectTimeout) &&
           node_.transfer(static_cast<std::int32_t>(to)) != RAFT_BADID) {
-        return false;  // It is also refused once one is under way.
+        return false;  // A transfer is also refused while one is under way.
       }
     }
     return true;
@@ -50,8 +50,9 @@ class Handover {
   const Options& options_;
   const Events& events_;
   std::chrono::steady_clock::time_point deadline_;
-  std::optional<std::chrono::steady_clock::time_point> until_;  ///< Of the present candidate.
-  std::size_t step_ = 1;  ///< From this node to the successor, in the order of the list.
+  /// The current candidate's deadline.
+  std::optional<std::chrono::steady_clock::time_point> until_;
+  std::size_t step_ = 1;  ///< The candidate's distance from this node in the list of nodes.
 };
 
 }  // namespace raftperf::libraft

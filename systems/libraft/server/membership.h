@@ -29,7 +29,7 @@ class Membership {
  private:
   raft& raft_;
   const Options& options_;
-  struct raft_change request_ {};  ///< Its `data` is set while the library has it.
+  struct raft_change request_ {};  ///< `data` is set while the library holds the request.
 };
 
 }  // namespace raftperf::libraft

@@ -14,9 +14,9 @@ namespace raftperf::libraft {
 /// Counts and times the synchronous writes of the log, which libraft does not report.
 ///
 /// libraft has one write in flight, with all entries that were appended while the one before it
-/// ran. The appends that finish in one turn of the loop therefore shared a write.
+/// ran. The appends that finish in one iteration of the event loop therefore shared a write.
 ///
-/// On the loop's thread. Must outlive every append.
+/// Use it only on the loop's thread. It must outlive every append.
 class SyncCounter {
  public:
   using Append = decltype(raft_io::append);
@@ -29,7 +29,7 @@ class SyncCounter {
              unsigned count, raft_io_append_cb done);
   void slice_ended() noexcept { counted_ = false; }
 
-  /// In Prometheus' text format.
+  /// The counters in Prometheus' text format.
   [[nodiscard]] std::string metrics() const;
 
  private:
@@ -43,7 +43,7 @@ class SyncCounter {
   std::uint64_t entries_ = 0;
   Clock::duration time_{0};
   Clock::time_point idle_since_;  ///< The next write cannot have started earlier.
-  bool counted_ = false;          ///< The write that finished in this turn.
+  bool counted_ = false;  ///< The write that finished in this loop iteration has been counted.
 };
 
 }  // namespace raftperf::libraft

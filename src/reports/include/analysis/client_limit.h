@@ -8,7 +8,7 @@
 
 namespace raftperf::analysis {
 
-/// For each series that ends at its load generator: the lowest rate that it could not offer. That
+/// The lowest rate that the load generator could not offer, for each series that it limits. That
 /// run is INVALID by the generator's lateness, a lower rate was measured, and no higher one.
 std::map<Conditions, double> client_limits_of(std::span<const SweepRow> rows);
 

@@ -15,20 +15,20 @@ namespace raftperf::analysis {
 /// The least measured time behind a rate to plan with, or behind a quoted percentile.
 inline constexpr double kConfirmationMinS = 20;
 
-/// Of the estimated limit. It leaves about the same room for an error in either direction, if the
-/// rate is to be sustained and 1.5 times as much is not.
+/// The rate to plan with, as a share of the estimated limit. It leaves about the same room for an
+/// error in either direction, if the rate is to be sustained and 1.5 times as much is not.
 inline constexpr double kPlannedShare = 0.85;
 
 /// The rate to plan with, and the runs behind it.
 struct HeldRate {
   double rate_per_s = 0;
   std::size_t runs = 1;
-  double measure_s = 0;  ///< Of all those runs.
-  // Of the run at the next higher rate that met the target.
+  double measure_s = 0;  ///< The measured time of all those runs.
+  // The in-flight limit, folder and command of the run at the next higher rate that met the target.
   std::optional<std::uint64_t> max_inflight{};
   std::string folder{};
   std::string command{};  ///< Empty for a search of release 0.3.
-  /// Whether they wrote as much as lies between two snapshots. None if that interval is unknown.
+  /// Whether the runs wrote enough to span a snapshot interval. None if that interval is unknown.
   std::optional<bool> spans_snapshot{};
 };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The one comparison behind `bench`, `ab`, `compare` and the best value of a sweep: B against A in
-// one figure. docs/COMPARING.md, "Comparisons", has the method.
+// one metric. docs/COMPARING.md, "Comparisons", has the method.
 #pragma once
 
 #include <cstddef>
@@ -37,14 +37,15 @@ constexpr bool is_different(Verdict verdict) noexcept {
 }
 
 struct Contrast {
-  /// What the two sides had in common, and so what the interval cancels.
+  /// What the two sides had in common, and so what the confidence interval cancels.
   enum class Basis : std::uint8_t { kApart, kRounds };
 
   Metric metric = Metric::kAchieved;
-  std::optional<double> change{};  ///< B / A; of `failed` B - A. So is the interval.
-  /// None with too few runs. An end is 0 or infinite where a side is only a lower bound.
+  std::optional<double> change{};  ///< B / A, or B - A for `failed`.
+  /// The confidence interval of `change`; none with too few runs. An end is 0 or infinite where a
+  /// side is only a lower bound.
   std::optional<Shift::Interval> interval{};
-  double confidence_max = 0;  ///< What so many runs can reach.
+  double confidence_max = 0;  ///< The highest confidence that so many runs can reach.
   Basis basis = Basis::kApart;
   // So many operations of that side failed that the percentile lacks its slow ones.
   bool a_is_censored = false;
@@ -52,11 +53,12 @@ struct Contrast {
 
   /// A censored side looks faster than it is, so it can be worse, but neither better nor equal.
   [[nodiscard]] Verdict verdict() const;
-  /// Whether the interval says which side is greater.
+  /// Whether the confidence interval says which side is greater.
   [[nodiscard]] bool decided() const;
   /// A against B.
   [[nodiscard]] Contrast reversed() const;
-  /// With `quotient` as its ratio. The interval grows to cover the same scatter around that.
+  /// This contrast with `quotient` as its ratio. The confidence interval grows to cover the same
+  /// spread around that.
   [[nodiscard]] Contrast stated_as(double quotient) const;
 };
 
@@ -78,7 +80,7 @@ using Rounds = std::map<Round, std::vector<const SweepRow*>>;
 Rounds rounds_of(const std::vector<std::vector<const SweepRow*>>& points);
 
 /// The geometric mean over the runs of a round, so that each point counts alike; of `failed` the
-/// arithmetic mean. None if a run lacks the figure.
+/// arithmetic mean. None if a run lacks the metric.
 std::optional<double> metric_of(std::span<const SweepRow* const> round, Metric metric);
 
 /// The throughput of a round, with the time that its runs measured; 0/s if a run lacks it.
@@ -91,25 +93,27 @@ std::optional<double> value_of_side(const std::vector<std::span<const SweepRow* 
 
 enum class Pairing : std::uint8_t { kByRound, kNone };
 
-/// Over all points, each compared only with itself. Runs are paired if that is asked for and they
-/// share two rounds. The ratio of throughput is then the quotient of both sides' pooled rounds.
+/// Compares B with A over all points, each point only with itself. Runs are paired if that is asked
+/// for and they share two rounds. The ratio of throughput is then the quotient of both sides'
+/// pooled rounds.
 ///
 /// A percentile is censored where so many operations failed that they can have moved it. Such
 /// points are left out, unless all are; then the result says which side is censored.
 Contrast compare_sides(const std::vector<PointRuns>& points, Metric metric, Pairing pairing);
 
-/// `a[i]` and `b[i]` are of the same round. REQUIRES: they are positive, except of `failed`.
+/// Compares paired values: `a[i]` and `b[i]` are from the same round.
+/// REQUIRES: they are positive, unless the metric is `failed`.
 Contrast paired_contrast(const Samples& rounds, Metric metric);
-/// For values that have no partner. REQUIRES: as above.
+/// Compares unpaired values. REQUIRES: they are positive, unless the metric is `failed`.
 Contrast unpaired_contrast(std::vector<Samples> points, Metric metric);
 
-/// The places that a contender may have, from 1.
+/// The ranks that a side may have, counted from 1.
 struct RankRange {
   std::size_t best = 1;
   std::size_t worst = 1;
 };
 
-/// Ranks from the standings of pairs.
+/// Derives ranks from the verdicts on pairs.
 class Ranking {
  public:
   explicit Ranking(std::size_t sides) : ranges_(sides, {1, sides}) {}

@@ -34,7 +34,7 @@ struct CostMetric {
   std::variant<std::optional<double> SweepRow::*, std::optional<std::uint64_t> SweepRow::*,
                std::optional<std::int64_t> SweepRow::*>
       member;
-  double scale = 1;  ///< From the member's unit to the column's.
+  double scale = 1;  ///< Converts the member's unit to the column's.
 
   [[nodiscard]] std::optional<double> of(const SweepRow& row) const {
     return std::visit(
@@ -72,7 +72,7 @@ inline constexpr auto kCostMetrics = [] {
   });
 }();
 
-/// In the order of `kCostMetrics`; absent is unknown.
+/// A value for each of `kCostMetrics`, in that order; absent is unknown.
 using Costs = std::array<std::optional<double>, kCostMetrics.size()>;
 
 }  // namespace raftperf::analysis

@@ -24,7 +24,7 @@ std::vector<TailLimit> tail_limits(const SweepRow& row, const Target& target);
 
 class LatencyTail {
  public:
-  /// From the row's percentiles, and from its column `slower_than` if it has one.
+  /// Reads the row's percentiles, and its column `slower_than` if it has one.
   explicit LatencyTail(const SweepRow& row);
 
   /// The share of the responses that took longer, interpolated between the stored points.
@@ -42,8 +42,8 @@ struct LatencyBand {
   double high_ns = 0;
 };
 
-/// The latency that `share` of the responses of all these trials at one rate exceed, with an
-/// interval from the scatter between the trials. REQUIRES: at least one trial.
+/// The latency that `share` of the responses of all these trials at one rate exceed, with a
+/// confidence interval from the spread between the trials. REQUIRES: at least one trial.
 LatencyBand merged_latency(std::span<const LatencyTail> trials, double share);
 
 }  // namespace raftperf::analysis

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The figures of a run that are compared.
+// The metrics of a run that are compared.
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@ enum class Metric : std::uint8_t {
   kP99,
   kAchieved,
   kFailed,
-  // Only of loads that read as well.
+  // Only loads that also read have these.
   kReadsP50,
   kReadsP99,
   kWritesP50,
@@ -30,11 +30,12 @@ inline constexpr std::array kMetrics{Metric::kP50,       Metric::kP99,      Metr
 /// The operations that were due in the window, by their count or else by the rate. None if the row
 /// does not say, or there were none.
 std::optional<double> scheduled_operations(const SweepRow& row);
-/// Those that were dropped, rejected or of unknown outcome, by whichever columns the row has.
+/// The operations that were dropped, rejected or of unknown outcome, by whichever columns the row
+/// has.
 std::optional<std::uint64_t> failed_operations(const SweepRow& row);
 
-/// Which share of the scheduled operations that the metric is about was not answered ok; none: the
-/// row does not say.
+/// The share of the metric's scheduled operations that was not answered ok. None if the row does
+/// not say.
 std::optional<double> failed_share(const SweepRow& row, Metric metric = Metric::kFailed);
 
 /// Latencies are in ns. None: the row has none, or for a ratio none above 0.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Intervals from the scatter between the passes of a capacity search, by the jackknife: a figure is
-// computed again without each pass in turn. For a mean, this is Student's interval.
+// Confidence intervals from the spread between the passes of a capacity search, by the jackknife: a
+// result is computed again without each pass in turn. For a mean, this is Student's interval.
 #pragma once
 
 #include <cstdint>
@@ -13,23 +13,24 @@
 
 namespace raftperf::analysis {
 
-/// Of the range of a figure.
+/// The confidence level of a result's range.
 inline constexpr double kPassConfidence = 0.9;
 
 struct Moments {
   double mean = 0;
-  double deviation = 0;  ///< Of a sample; 0 for a single value.
+  double deviation = 0;  ///< The sample standard deviation; 0 for a single value.
 };
 
 /// REQUIRES: at least one value.
 Moments moments_of(std::span<const double> values);
 
-/// A positive figure, and what it would be without each pass.
+/// A positive result, and what it would be without each pass.
 struct PassSpread {
   double estimate = 0;
-  std::map<std::uint64_t, double> without;  ///< By the number of the pass.
+  std::map<std::uint64_t, double> without;  ///< The result without a pass, by that pass's number.
 
-  /// The interval runs from `estimate` / this to `estimate` * this; 1 with fewer than two passes.
+  /// The confidence interval runs from `estimate` / this to `estimate` * this; 1 with fewer than
+  /// two passes.
   [[nodiscard]] double factor(double confidence = kPassConfidence) const;
 };
 
@@ -43,8 +44,8 @@ struct TimedRate {
 /// one pass. REQUIRES: at least one pass.
 PassSpread pooled(const std::map<std::uint64_t, TimedRate>& passes);
 
-/// The jackknife's pseudo-values: one for each pass of either side, which scatter as that pass
-/// moves the figure, and whose geometric mean is the estimate.
+/// The jackknife's pseudo-values: one for each pass of either side, which vary as that pass moves
+/// the result, and whose geometric mean is the estimate.
 Samples pseudo_values(const PassSpread& a, const PassSpread& b);
 
 }  // namespace raftperf::analysis

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Systems by faults; docs/FAULTS.md, "Fault scorecard", defines the figures.
+// Systems by faults; docs/FAULTS.md, "Fault scorecard", defines the metrics.
 #pragma once
 
 #include <array>
@@ -34,24 +34,26 @@ struct FaultScore {
   std::size_t invalid = 0;        ///< Other runs whose measurement is INVALID.
 
   std::size_t failures = 0;  ///< Runs in which the system failed, whatever else is true of them.
-  std::string failure;       ///< How it did in the first of them.
+  std::string failure;       ///< How the system failed in the first of them.
 
-  // Of the remaining runs.
+  // The results of the timed runs: those with the fault that are not INVALID.
   std::size_t suspect = 0;
   std::optional<Spread> outage_s;
   bool outage_open = false;  ///< A run ended without service, so `outage_s` is a lower bound.
   std::size_t ended_by_timeout = 0;  ///< Runs whose outage is only an upper bound.
-  double shortest_outage_s = 0;      ///< That the load could have shown; 0: not known.
-  std::optional<Spread> recovery_s;  ///< Of the runs that recovered.
+  /// The shortest outage that the load could have shown; 0: not known.
+  double shortest_outage_s = 0;
+  std::optional<Spread> recovery_s;  ///< Covers only the runs that recovered.
   std::size_t not_recovered = 0;
-  std::optional<Spread> backlog_s;  ///< Of the runs in which it cleared.
+  std::optional<Spread> backlog_s;  ///< Covers only the runs whose backlog cleared.
   std::size_t backlog_remains = 0;
   std::optional<Spread> catch_up_s;
   std::optional<Spread> catch_up_p99_us;
-  std::optional<Spread> exposed_s;  ///< Of the runs in which a member joined.
+  std::optional<Spread> exposed_s;  ///< Covers only the runs in which a member joined.
   std::size_t not_caught_up = 0;
   std::size_t catch_up_unknown = 0;
-  std::string deciding_settings;  ///< Those of the runs that served again but missed the target.
+  /// The deciding settings of the runs that served again but missed the target.
+  std::string deciding_settings;
   std::map<std::string, std::size_t> outcomes;  ///< Runs by `SweepRow::fault_outcome`.
   std::size_t with_snapshot = 0;                ///< Runs in which a returning node installed one.
   std::size_t stopped_on_disk = 0;  ///< Runs in which a node stopped on its failing disk.
@@ -59,8 +61,9 @@ struct FaultScore {
 
   // Totals of the runs with the fault; none if one of them lacks the count.
   std::optional<std::uint64_t> elections;
-  std::optional<std::uint64_t> failed;  ///< Without `dropped_at_limit`.
-  /// Never offered to the system, because the in-flight limit was reached. Older runs do not say.
+  std::optional<std::uint64_t> failed;  ///< Excludes `dropped_at_limit`.
+  /// Operations that were never offered to the system, because the in-flight limit was reached.
+  /// Older runs do not say.
   std::uint64_t dropped_at_limit = 0;
   std::optional<std::uint64_t> unknown;
   std::optional<std::uint64_t> missing;  ///< None if unknown outcomes may hide a loss.
@@ -72,8 +75,9 @@ struct FaultScore {
   /// The timed runs by how they ended; see `kEndings`. Older runs do not say.
   std::map<std::string, std::size_t> endings{};
   std::string version{};
-  double measure_s = 0;                         ///< The shortest window.
-  std::optional<double> share_of_throughput{};  ///< Of the load, if that throughput was measured.
+  double measure_s = 0;  ///< The shortest window.
+  /// The load as a share of the throughput without faults, if that was measured.
+  std::optional<double> share_of_throughput{};
 
   /// `label` with the version.
   [[nodiscard]] std::string title() const {

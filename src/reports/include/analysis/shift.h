@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The interval for runs that have no partner.
+// The confidence interval for unpaired runs.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@ struct Samples {
   std::vector<double> b;
 };
 
-/// By how much values under B lie above those under A.
+/// The amount by which values under B lie above those under A.
 struct Shift {
   struct Interval {
     double low = 0;
@@ -27,9 +27,10 @@ struct Shift {
   /// Holds the true shift with at least the confidence asked for; none: so few values do not
   /// reach it, whatever they are.
   std::optional<Interval> interval;
-  double confidence_max = 0;  ///< What so many values can reach: of the widest interval.
+  /// The highest confidence that so many values can reach, with the widest interval.
+  double confidence_max = 0;
 
-  /// How large a shift must be for values that scatter like these to show it.
+  /// How large a shift must be to show in values with this spread.
   /// REQUIRES: interval.
   [[nodiscard]] double visible() const;
 };
@@ -40,14 +41,14 @@ struct Shift {
 /// 34, 598). Interval: two of these differences, chosen by the exact distribution of Mann and
 /// Whitney's count (1947, Ann. Math. Statist. 18, 50; as interval: Moses 1965, Technometrics 7,
 /// 257); over several points their counts are added (van Elteren 1960, Bull. Inst. Int. Statist.
-/// 37, 351). Nothing is assumed of how values are distributed, so a tail that scatters by
-/// factors is no harm, and few repeats are no worse than they are. Ties widen the interval.
-/// From 5,000 pairs on the count is taken as normal.
+/// 37, 351). Nothing is assumed of how values are distributed, so a tail that varies by factors is
+/// no harm, and few repeats are no worse than they are. Ties widen the interval.
+/// The count is taken as normally distributed from 5,000 pairs on.
 ///
 /// None if no point has values on both sides. REQUIRES: 0.5 < confidence < 1.
 std::optional<Shift> shift_of(const std::vector<Samples>& points, double confidence);
 
-/// The smallest number of repeats, the same of A and of B, with which one point has an interval.
+/// The smallest number of repeats, equal for A and B, that gives one point a confidence interval.
 std::size_t repeats_needed(double confidence);
 
 /// The middle value, or the mean of the two in the middle. REQUIRES: not empty.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Student's interval of a mean.
+// Student's confidence interval of a mean.
 #pragma once
 
 #include <algorithm>
@@ -38,7 +38,8 @@ struct MeanInterval {
   double high = 0;
 };
 
-/// The mean of one difference for each turn, with Student's interval. None: fewer than two turns.
+/// The mean of one difference for each round, with Student's confidence interval. None with fewer
+/// than two rounds.
 inline std::optional<MeanInterval> paired_mean(std::span<const double> differences,
                                                double confidence) {
   if (differences.size() < 2) {

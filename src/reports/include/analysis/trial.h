@@ -18,18 +18,17 @@ enum class Purpose : std::uint8_t {
   kBracket,    ///< An open loop on the way up to saturation.
   kLadder,     ///< Up to release 0.8: a short run at one rate of one pass.
   kPeak,       ///< A closed loop that saturates the system; up to 0.4, an overload in a pass.
-  kReference,  ///< At a round rate that other systems get too.
+  kReference,  ///< A run at a round rate that other systems get too.
   kLimited,  ///< Any of these that the in-flight limit held back. It is repeated with a higher one.
   kClients,  ///< A closed loop that tries a number of clients for the peaks.
   kConfirmation,  ///< Up to release 0.8: a long run at a rate that the ladder proposed.
-  kPlain,   ///< An uninterrupted run that checks the rounds in turns, or replaces them; also in
-            ///< `ab`.
+  kPlain,  ///< A continuous run that checks the time-sliced rounds, or replaces them; also in `ab`.
   kSteady,  ///< A continuous run near the limit, which is estimated from these.
   kDrift,   ///< A closed loop after them, which shows whether the throughput has changed.
 };
 std::string_view to_string(Purpose purpose) noexcept;
 
-/// Fewer passes say too little about their scatter.
+/// Fewer passes say too little about their variance.
 inline constexpr std::size_t kPassesMin = 3;
 
 /// Whether the row is one of the rounds that give the maximum throughput.
@@ -57,7 +56,7 @@ struct Trial {
   std::uint64_t group = 0;
 
   [[nodiscard]] bool is(Purpose purpose) const { return row->trial == to_string(purpose); }
-  /// From 1; 0 outside the passes.
+  /// The number of the trial's pass, from 1; 0 outside the passes.
   [[nodiscard]] std::uint64_t pass() const { return row->pass.value_or(0); }
   [[nodiscard]] bool passed() const { return outcome == Outcome::kPassed; }
   [[nodiscard]] double achieved_per_s() const { return row->achieved_per_s.value_or(0); }
@@ -81,23 +80,24 @@ bool saturates_shared_cores(const SweepRow& row);
 /// The open-loop rows that passed or failed, in their order. `rows` must outlive the result.
 std::vector<Trial> decided_trials(std::span<const SweepRow> rows, const Target& target);
 
-/// The trials that the figures rest on.
+/// The trials that the results are based on.
 struct Counted {
   std::vector<Trial> trials;
-  std::size_t passes = 0;     ///< Among `trials`. Without any, these are all that were decided.
+  /// The number of passes among `trials`. If it is 0, `trials` are all that were decided.
+  std::size_t passes = 0;
   std::size_t left_out = 0;   ///< Disturbed passes; where there are no passes, disturbed trials.
-  bool is_disturbed = false;  ///< Most were, so none is left out.
+  bool is_disturbed = false;  ///< Most were disturbed, so none is left out.
 };
 
 /// A pass with a disturbed trial is left out whatever its outcome, since leaving out only misses
-/// would raise the figures.
+/// would raise the results.
 Counted counted_trials(std::span<const SweepRow> rows, const Target& target);
 
 /// The closed peaks, each of which counts as a pass. A disturbed one stays, since the other systems
 /// of its round met the same disturbance.
 Counted counted_peaks(std::span<const SweepRow> rows);
 
-/// To three significant digits. REQUIRES: rate > 0.
+/// Rounds to three significant digits. REQUIRES: rate > 0.
 double rounded_rate(double rate);
 
 }  // namespace raftperf::analysis

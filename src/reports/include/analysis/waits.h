@@ -52,21 +52,22 @@ struct KnobTrial {
 /// What the operations of one system wait for.
 struct Explanation {
   std::string system;
-  std::string title{};  ///< With its version.
+  std::string title{};  ///< The system's name with its version.
   Waits idle{};
   Waits loaded{};
   std::optional<double> undelayed_ms{};  ///< The median under load without any delay.
   std::optional<KnobTrial> knobs{};
-  std::vector<std::string> deciding_settings{};  ///< As in the record.
-  bool is_disturbed = false;  ///< A median is from a run in which the hypervisor took CPU time.
-  std::string first_write{};  ///< As in `record::SyncTimeRecord`, and so is the next.
-  bool has_unseen_syncs = false;
+  std::vector<std::string> deciding_settings{};  ///< Copied from the run's record.
+  bool is_disturbed = false;      ///< A median is from a run in which the hypervisor took CPU time.
+  std::string first_write{};      ///< See `record::SyncTimeRecord::first_write`.
+  bool has_unseen_syncs = false;  ///< A node has used O_SYNC, O_DSYNC or io_uring.
   std::optional<bool> waits_for_leader_disk{};  ///< None if it was not, or could not be, told.
 
   // The medians under load in the deployments, which are the ends of the line of round trips.
   [[nodiscard]] std::optional<double> zones_ms() const;
   [[nodiscard]] std::optional<double> regions_ms() const;
-  /// Of the median under load with the shortest delays. None unless each delay has its count.
+  /// The parts of the median under load with the shortest delays. None unless each delay has its
+  /// count.
   [[nodiscard]] std::optional<LatencyParts> parts() const;
   /// The median under load with other delays, along the lines that were measured.
   [[nodiscard]] std::optional<double> predicted_ms(std::optional<double> rtt_ms,

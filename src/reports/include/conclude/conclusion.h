@@ -24,14 +24,15 @@ struct Statement {
 
 using Statements = std::vector<Statement>;
 
-/// With the table's effect and its general advice.
+/// A statement with the effect and the general advice that the table of findings has for `code`.
 Statement statement(std::string_view code, std::string text = "");
 
 struct Conclusion {
   /// What outranks the result, the most serious first, and then the result.
   std::string headline;
-  std::vector<std::string> evidence;  ///< For the first statement of the headline that has some.
-  std::string advice;                 ///< Empty if there is none.
+  /// The log lines of the first statement in the headline that has some.
+  std::vector<std::string> evidence;
+  std::string advice;  ///< Empty if there is none.
   ExitStatus status = kDone;
   /// The status says no more than that the run is OVERLOADED or INVALID.
   bool has_only_caveats = false;

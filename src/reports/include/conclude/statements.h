@@ -14,8 +14,8 @@ namespace raftperf::conclude {
 /// All findings of one run.
 Statements statements_of(const record::RunRecord& record);
 
-/// Of many runs, only what outranks their figures: violations, failures, unfinished checks and
-/// interruptions. An overloaded or INVALID run is one point among the others.
+/// The findings of many runs that outrank their results: violations, failures, unfinished checks
+/// and interruptions. An overloaded or INVALID run is one point among the others.
 Statements statements_of(const std::vector<analysis::SweepRow>& rows);
 
 /// One line per run with a safety violation, as plain text; none if there is none.

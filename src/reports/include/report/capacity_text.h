@@ -54,13 +54,14 @@ Cell throughput_cell(const analysis::SystemAnswer& system);
 /// The range and the limit of the throughput.
 std::vector<Cell> throughput_cells(const analysis::SystemAnswer& system);
 
-/// The range of the edge, the stalled time next to it, and its limit.
+/// The range of the estimated limit, the stalled time next to it, and what sets that limit.
 std::vector<Cell> capacity_cells(const analysis::SystemAnswer& system);
 
-/// The edge of each searched system at the other targets; no rows if no search had passes.
+/// The estimated limit of each searched system at the other targets; no rows if no search had
+/// passes.
 Table other_targets_table(const analysis::Answer& answer);
 
-/// Clauses on the uncertainty of one system's figures.
+/// Clauses on the uncertainty of one system's results.
 std::vector<std::string> capacity_remarks(const analysis::SystemAnswer& system);
 
 }  // namespace raftperf::report

@@ -20,9 +20,9 @@ struct Explained {
   std::vector<analysis::Explanation> systems;
   conclude::Statements statements{};
   std::string operation = "write";  ///< "write", "read", or "request" for a mix of both.
-  double rate_per_s = 0;            ///< Of the load.
+  double rate_per_s = 0;            ///< The offered rate of the runs under load.
   std::string why_no_network{};     ///< Empty if round trips were measured.
-  /// The user's own, for which the medians are predicted.
+  /// The user's own delays, for which the medians are predicted.
   std::optional<double> rtt_ms{};
   std::optional<double> sync_ms{};
 };

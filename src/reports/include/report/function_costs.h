@@ -39,7 +39,7 @@ struct FunctionGrowth {
 
 struct ProfileDifference {
   std::string role;
-  double a_us = 0;  ///< Of all functions, per operation.
+  double a_us = 0;  ///< The self time of all functions, per operation.
   double b_us = 0;
   std::vector<FunctionGrowth> grew;  ///< The largest few beyond sampling error, largest first.
 };
@@ -49,8 +49,8 @@ struct ProfileComparison {
   std::vector<std::string> notes;  ///< Why profiles were left out.
 };
 
-/// Over the points at which both sides have profiles, each point with the same weight. `a` and `b`
-/// hold only the runs of their sides.
+/// Compares the points at which both sides have profiles, each point with the same weight. `a` and
+/// `b` hold only the runs of their sides.
 ProfileComparison compare_profiles(const std::vector<analysis::ComparedPoint>& points,
                                    const std::vector<RunInput>& a, const std::vector<RunInput>& b);
 

@@ -21,8 +21,8 @@ std::string printed(const Document& document, Format format = Format::kText,
 std::string printed(const Blocks& blocks, Format format = Format::kText,
                     Detail detail = Detail::kFull);
 
-/// Of a whole report, the sections that have figures. Their explanations are part of the full
-/// detail.
+/// The sections of a whole report that have tables or fields, as text. Their explanations are part
+/// of the full detail.
 std::string text_page(const Document& document, Detail detail = Detail::kSummary);
 
 }  // namespace raftperf::report

@@ -84,7 +84,7 @@ TEST(KubernetesText, SizesAMachineByItsWorstMember) {
 TEST(KubernetesText, ADatabaseThatIsReadBackFromDiskIsTheMachinesDoing) {
   record::RunRecord record;
   record.cost.resize(2);
-  record.cost[0].disk_read_bytes = 500U << 20U;  // Of a server without a database.
+  record.cost[0].disk_read_bytes = 500U << 20U;  // This server has no database.
   record.cost[1].database_bytes = 1000U << 20U;
   record.cost[1].disk_read_bytes = 19U << 20U;
   EXPECT_FALSE(analysis::find_eviction(record));

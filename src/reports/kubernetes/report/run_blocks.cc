@@ -38,7 +38,7 @@ std::vector<std::string> lease_parts(const record::LeaseRecord& leases) {
   return parts;
 }
 
-/// Those of raftperf, not those that the nodes' metrics show.
+/// Counts the events that raftperf caused, not those that the nodes' metrics show.
 std::uint64_t count_own(const record::RunRecord& record, std::string_view code) {
   return static_cast<std::uint64_t>(std::ranges::count_if(
       record.cluster.events,

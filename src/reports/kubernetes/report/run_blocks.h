@@ -11,7 +11,7 @@ namespace raftperf::report {
 
 /// Watches, leases, and compactions that failed.
 Blocks object_blocks(const record::RunRecord& record);
-/// For any etcd its disk and database; for the Kubernetes load also what a member needs.
+/// The disk and database of any etcd; under the Kubernetes load also what a member needs.
 Blocks sizing_blocks(const analysis::SweepRow& row);
 Blocks model_blocks(const record::RunRecord& record);
 

@@ -11,7 +11,7 @@ namespace raftperf::report {
 namespace {
 
 constexpr double kDefaultQuotaBytes = 0x1p31;
-// From etcd's FAQ.
+// The p99 limits in etcd's FAQ.
 constexpr double kSyncP99MaxUs = 10'000;
 constexpr double kCommitP99MaxUs = 25'000;
 
