@@ -29,7 +29,7 @@ class Tracker final : public OperationHook {
 
  private:
   std::shared_ptr<LastValues> values_;
-  std::vector<std::atomic<std::uint64_t>*> writing_;  ///< The entry of the key that each slot writes.
+  std::vector<std::atomic<std::uint64_t>*> writing_;  ///< The key entry that each slot writes.
 };
 
 }  // namespace
