@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The capacity search with real processes. Its figures depend on the machine and are tested on
+// The capacity search with real processes. Its results depend on the machine and are tested on
 // simulated time.
 #include <fstream>
 

@@ -28,7 +28,7 @@ class Builds : public ToolTest {
     return {"--threads", "100", "--warmup", "0", "--measure", "1300ms", "--out", out()};
   }
 
-  /// Without the plain runs that check those of `ab`.
+  /// The stored rows, without the continuous runs that check the time slices of `ab`.
   std::vector<analysis::SweepRow> rows() {
     auto all = analysis::read_sweep_csv(read_file(out() / "sweep.csv")).value().rows;
     std::erase_if(all, [](const analysis::SweepRow& row) { return row.trial == "plain"; });

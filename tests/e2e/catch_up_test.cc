@@ -49,7 +49,8 @@ TEST_F(EtcdCatchUp, ItsMetricsShowTheSnapshot) {
                            "--set",        "snapshot_count=500",
                            "--fault",      "kill-follower@0+5s"});
   const auto record = read_record();
-  // By completion: a backlog that is committed after the follower's return does not count.
+  // Writes count by completion: a backlog that is committed after the follower's return does not
+  // count.
   double committed_while_away = -2000 * record.faults.at(0).at_s;
   for (const TimelineRow& row : measured(read_timeline(out() / "timeline.csv"))) {
     if (static_cast<double>(row.number("second") + 1) <= record.faults.at(1).at_s) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Every shipped system passes the admission checks, and a server with a fault does not.
+// Every shipped system passes the conformance checks, and a server with a fault does not.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -74,7 +74,7 @@ std::vector<std::string> consensus_systems() {
   const auto catalogue = cluster::SystemCatalogue::scan(".");
   std::vector<std::string> names;
   if (catalogue) {
-    names = catalogue->names;  // With those whose description has a mistake.
+    names = catalogue->names;  // Includes systems whose definition has a mistake.
     for (const cluster::SystemDescriptor& system : catalogue->systems) {
       if (system.is_floor) {
         std::erase(names, system.name);
@@ -105,7 +105,7 @@ class Conformance : public ConformanceTest, public ::testing::WithParamInterface
     }
   }
 
-  /// A pass, unless the description declares a limitation with another outcome.
+  /// A pass, unless the system definition declares a limitation with another outcome.
   static std::string declared_outcome(const cluster::SystemDescriptor& system,
                                       const std::string& check) {
     const auto found = system.limitations.find(check);

@@ -7,7 +7,8 @@
 namespace raftperf::e2e {
 namespace {
 
-/// A newcomer's path: the description in docs/ADDING_A_SYSTEM.md, in a directory of their own.
+/// A newcomer's path: the system definition in docs/ADDING_A_SYSTEM.md, in a directory of their
+/// own.
 class Consul : public ServerTest {
  protected:
   void SetUp() override {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Builds that short turns flatter, on a server whose speed is known.
+// Builds that look too fast in short time slices, on a server whose speed is known.
 #include <fmt/format.h>
 #include <sched.h>
 
@@ -61,7 +61,8 @@ leader = { find = "none", move = "none" }
 };
 
 TEST_F(FlatteredBuild, WithABacklogDoesNotPass) {
-  // Ten clients send up to 500/s, and the new build sustains 250/s, which is all that turns ask.
+  // Ten clients send up to 500/s, and the new build sustains 250/s, which is all that the time
+  // slices ask of it.
   write_build("old", 0, 0);
   write_build("new", 4, 0);
   const Ended ended = compare_builds("10", "1s");
@@ -71,7 +72,7 @@ TEST_F(FlatteredBuild, WithABacklogDoesNotPass) {
 }
 
 TEST_F(FlatteredBuild, WithABusyThreadDoesNotPass) {
-  // Both builds run on one core, so in turns the busy loop halves the speed of both.
+  // Both builds run on one core, so in time slices the busy loop halves the speed of both.
   const std::string pinned = fmt::format("taskset -pc {} $$ >/dev/null; ", ::sched_getcpu());
   write_build("old", 0, 1, pinned);
   write_build("new", 0, 1, pinned + "(while kill -0 $$ 2>/dev/null; do :; done) &");

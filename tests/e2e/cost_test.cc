@@ -114,7 +114,7 @@ TEST_F(EtcdCost, ASlowDiskOfARunningClusterIsMeasuredAndNamed) {
   if (!can_trace()) {
     GTEST_SKIP() << "needs strace, and the permission to trace";
   }
-  // With -D the process that the test ends is etcd. The database file has syncs of its own.
+  // strace's -D makes etcd the process that the test ends. The database file has syncs of its own.
   start_members(1, fmt::format("{} -D -e trace=fdatasync -e inject=fdatasync:delay_enter=20000 -P "
                                "\"$(pwd -P)\"/m0.etcd/member/wal/{:016}-{:016}.wal",
                                kStrace, 0, 0));
@@ -130,7 +130,7 @@ TEST_F(EtcdCost, ASlowDiskOfARunningClusterIsMeasuredAndNamed) {
   const record::RunRecord record = read_record();
   const record::NodeCostRecord& node = record.cost.at(0);
   EXPECT_GE(node.sync_mean_us, 20'000);
-  constexpr double kOtherSyncs = 5;  // Of the election, the first write and the clean-up.
+  constexpr double kOtherSyncs = 5;  // The syncs of the election, the first write and the clean-up.
   const double traced = static_cast<double>(record.books.ok) / (traced_calls() - kOtherSyncs);
   EXPECT_NEAR(node.entries_per_sync.value_or(0), traced, traced / 10);
   EXPECT_GT(node.cpu_us_per_operation, 0);
@@ -145,7 +145,7 @@ TEST_F(EtcdCost, MaintenanceOfARunningClusterIsNamedWithItsMemberAndTime) {
   start_members(2);
   Process tool = start({"run", "etcd", "--nodes", url(0) + "," + url(1), "--rate", "50", "--warmup",
                         "0", "--measure", "80s", "--send-to", "all", "--out", out()});
-  // A row is written once its second is over, and has a memory figure if node1 was scraped then.
+  // A row is written once its second is over, and has a memory metric if node1 was scraped then.
   const auto scraped_until_s = [&] {
     std::istringstream lines(read_file(out() / "nodes.csv"));
     double until_s = 0;

@@ -28,7 +28,7 @@ class DiskFaults : public ToolTest {
            cluster::output_of({"unshare", "-Urn", "true"});
   }
 
-  /// Writes the description, and returns the options for a cluster of it.
+  /// Writes the system definition, and returns the options for a cluster of it.
   Words store(const std::string& behaviour, const std::string& list = "list_path = '/{prefix}'") {
     std::ofstream(here() / "store.toml") << fmt::format(
         R"(executable = '{}'
@@ -190,7 +190,7 @@ TEST_F(DiskFaults, APowerLossTakesTheDataOfFailedSyncs) {
   if (const auto possible = cluster::VolatileDisk::check(); !possible) {
     GTEST_SKIP() << possible.error();
   }
-  // With the other fault, the full disk is an ext4 image.
+  // The other fault makes the full disk an ext4 image.
   expect_stop_and_return("disk-full-node:0@0s+1s,fail-sync-power-loss@2s+300ms");
   inject("careless", "fail-sync-power-loss@500ms+1s");
   expect_loss();

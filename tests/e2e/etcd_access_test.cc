@@ -95,7 +95,7 @@ class EtcdAccess : public ServerTest {
     await_seconds(1);
     return tool;
   }
-  /// Until the run has reported this many further seconds.
+  /// Waits until the run has reported this many further seconds.
   void await_seconds(int count) {
     const auto rows = [&] { return std::ranges::count(read_file(out() / "timeline.csv"), '\n'); };
     const auto wanted = std::max<std::ptrdiff_t>(rows(), 1) + count;
@@ -124,7 +124,7 @@ class EtcdAccess : public ServerTest {
   std::string access_;
 };
 
-/// For the cases that run on both the etcd in PATH and the one that we build.
+/// The fixture of the cases that run on both the etcd in PATH and the one that we build.
 class EtcdBuilds : public EtcdAccess, public testing::WithParamInterface<std::string> {
  protected:
   void SetUp() override {

@@ -7,7 +7,7 @@
 
 namespace raftperf::e2e {
 
-/// For tests that run etcd on an emulated network.
+/// The fixture of tests that run etcd on an emulated network.
 class EtcdNetworkTest : public ToolTest {
  protected:
   void SetUp() override {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The figures of planned operations and of the user's events, against independent ones.
+// The metrics of planned operations and of the user's events, against independent ones.
 #include <fmt/format.h>
 #include <httplib.h>
 
@@ -43,7 +43,7 @@ class WriteProbe {
   /// The time that the machine took from one of its threads.
   [[nodiscard]] double frozen_s() const { return frozen_s_; }
 
-  /// Its acknowledged keys that the member at `port` does not have.
+  /// The probe's acknowledged keys that the member at `port` does not have.
   [[nodiscard]] std::set<std::string> lost_keys(int port) const {
     std::unique_lock lock(mutex_);
     std::set<std::string> lost = acknowledged_;
@@ -139,7 +139,7 @@ class EtcdOperations : public ServerTest {
     const auto seconds = [this] {
       return std::ranges::count(read_file(out() / "timeline.csv"), '\n');
     };
-    const auto enough = seconds() + 2;  // For the tool to see the service resume.
+    const auto enough = seconds() + 2;  // The tool must see the service resume.
     EXPECT_TRUE(eventually([&] { return seconds() >= enough; }, kLong));
     for (int node = 0; node < static_cast<int>(nodes); ++node) {
       EXPECT_EQ(probe.lost_keys(ports().base() + node), std::set<std::string>());

@@ -35,7 +35,8 @@ class Evidence : public ServerTest {
     return codes;
   }
 
-  /// libraft behind a script that ignores SIGTERM or runs `on_term`, until the node's turn is over.
+  /// libraft behind a script that ignores SIGTERM or runs `on_term`, until the node's restart step
+  /// is over.
   Ended restart_with(const std::string& on_term) {
     const std::string server = write_script(
         here() / "server",

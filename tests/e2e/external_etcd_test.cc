@@ -169,7 +169,7 @@ TEST_F(ExternalEtcd, NoticesThatItsStateWasLost) {
   Process tool = start({"run", "etcd", "--nodes", url(0), "--out", out(), "--state-size", "80KiB",
                         "--rate", "20", "--warmup", "0", "--measure", "200s"});
   ASSERT_TRUE(eventually([this] { return metric("etcd_mvcc_put_total") >= 20; }, kLong));
-  // Those of the state are the only large values. "raftperf/" to "raftperf0":
+  // The state has the only large values. "raftperf/" to "raftperf0":
   const auto all = ask("kv/range", R"({"key":"cmFmdHBlcmYv","range_end":"cmFmdHBlcmYw"})")["kvs"];
   const auto value = std::find_if(all.begin(), all.end(), [](const nlohmann::json& each) {
     return each.value("value", std::string()).size() > 8000;
@@ -322,7 +322,7 @@ TEST_F(ExternalEtcd, TheAutomaticWarmupIsGuarded) {
 }
 
 TEST_F(ExternalEtcd, AnAddressThatLeadsNowhereIsNotAdvised) {
-  start_members(2, "--advertise-client-urls " + url(5));  // As behind mapped ports.
+  start_members(2, "--advertise-client-urls " + url(5));  // Imitates mapped ports.
   const auto status = ask("maintenance/status", "{}");
   const std::string follower = url(status["leader"] == status["header"]["member_id"] ? 1 : 0);
   const Ended ended = measure(follower, brief_);

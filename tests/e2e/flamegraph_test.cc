@@ -27,7 +27,7 @@ profiles.native.operation = "append"
 
 class Flamegraph : public ToolTest {
  protected:
-  /// `more` completes the description.
+  /// `more` completes the system definition.
   Words run_fake(const std::string& more = "") const {
     fs::create_directories(here() / "fake");
     std::ofstream(here() / "fake/system.toml") << kFakeSystem << more;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// That real runs give the judge its evidence. tests/judge has its rules.
+// Checks that real runs give the judge its evidence. tests/judge has its rules.
 #include <fmt/format.h>
 
 #include <csignal>
@@ -207,7 +207,7 @@ TEST_F(JudgedDisk, NoErrorExcusesASegmentationFault) {
 
 TEST_F(JudgedDisk, TheQuotedLinesAreThoseOfTheProcessThatDied) {
   describe("panics");
-  // The load goes to node0, so node1 meets no error. The healing restarts it.
+  // The load goes to node0, so node1 gets no error. The removal of the fault restarts it.
   const std::string found =
       failures_of({"--measure", "4s", "--fault", "fail-sync-node:1@0s+3500ms"});
   EXPECT_TRUE(has(found, "node1 exited with status 2 before any of its syncs had failed")) << found;

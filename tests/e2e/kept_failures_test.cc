@@ -14,8 +14,8 @@ namespace raftperf::e2e {
 namespace {
 
 struct PlantedDefect {
-  const char* flags;   ///< Of the stub.
-  const char* effect;  ///< Of the finding.
+  const char* flags;   ///< The stub's flags.
+  const char* effect;  ///< The finding's effect.
   int status;
   int status_of_gate;
 };
@@ -29,7 +29,7 @@ constexpr std::array kPlantedDefects{
 /// The parameter is the seed.
 class KeptFailure : public ToolTest, public ::testing::WithParamInterface<std::uint64_t> {
  protected:
-  /// Writes the programs `good` and `bad` and their descriptions. The defect begins after the
+  /// Writes the programs `good` and `bad` and their system definitions. The defect begins after the
   /// preflight's write, and within `operations`.
   void plant(std::uint64_t operations) {
     healthy_for_ = 1 + scramble(GetParam() + 1) % operations;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs every description and plan that the manual shows.
+// Runs every system definition and plan that the manual shows.
 #include <fstream>
 #include <regex>
 

@@ -63,8 +63,8 @@ TEST_F(EtcdPartitions, QuorumLossElectsTheFollowerThatReachesAMajority) {
 }
 
 TEST_F(EtcdPartitions, TheConstrainedElectionStaysDownUntilTheLinksHeal) {
-  // Twice the time in which quorum loss is overcome.
-  // `measure` fails the test if no leader appears after the healing (`not_recovered`).
+  // Twice the time in which quorum loss is overcome. `measure` fails the test if no leader appears
+  // after the fault is removed (`not_recovered`).
   const auto record = measure("constrained-election@1s", "12s", {"--p99", "1m"});
   const record::FaultRecord& fault = record.faults.at(0);
   EXPECT_EQ(fault.outcome, "stays_down") << said_;
@@ -79,7 +79,8 @@ TEST_F(EtcdPartitions, AHealedPartitionDoesNotExcuseALaterOutage) {
 
 using OpenraftPartitions = ToolTest;
 
-// Without check-quorum, which is off upstream, the old leader keeps its one follower from standing.
+// Without check-quorum, which is off upstream, the old leader keeps its one follower from
+// campaigning.
 TEST_F(OpenraftPartitions, QuorumLossEndsWithAnElection) {
   if (!std::filesystem::exists(
           std::filesystem::path(RAFTPERF_PROGRAM).replace_filename("raftperf-openraft-server"))) {

@@ -30,9 +30,9 @@ class QuotaGroup {
   QuotaGroup& operator=(const QuotaGroup&) = delete;
 
   [[nodiscard]] bool exists() const { return is_created_ && std::filesystem::exists(limit_); }
-  /// For `Extras::shell`.
+  /// The command that enters the group, for `Extras::shell`.
   [[nodiscard]] std::string enter() const { return "echo $$ >" + folder_ + "/cgroup.procs"; }
-  /// In every 100 ms.
+  /// Sets the CPU time that the group may use in every 100 ms.
   void limit_to(std::chrono::microseconds quota) const { std::ofstream(limit_) << quota.count(); }
 
  private:

@@ -14,8 +14,8 @@
 
 namespace raftperf::e2e {
 
-/// Three replicas of the C++ kit's state on loopback ports, into which a test plants defects. node0
-/// leads. The hooks run on the set's own thread.
+/// Three replicas of the C++ adapter library's state on loopback ports, into which a test plants
+/// defects. node0 leads. The hooks run on the set's own thread.
 class ReplicaSet {
  public:
   using Bytes = std::vector<std::byte>;
@@ -31,13 +31,13 @@ class ReplicaSet {
     std::function<void(wire::NodeStatus& status)> status = [](wire::NodeStatus&) {};
     /// May change node2's frame with a page of its ledger.
     std::function<void(Bytes& frame)> page = [](Bytes&) {};
-    std::uint16_t version = wire::kLedgerVersion;  ///< Of node2.
+    std::uint16_t version = wire::kLedgerVersion;  ///< The version that node2 reports.
   };
 
   explicit ReplicaSet(Hooks hooks);
 
   static bool apply_to_all(const Bytes& payload, Replicas& replicas);
-  /// For --nodes.
+  /// The value for --nodes.
   [[nodiscard]] std::string nodes() const;
 
  private:

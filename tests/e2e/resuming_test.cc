@@ -30,7 +30,7 @@ class Resuming : public ToolTest {
     return nlohmann::json::parse(sweep(system, clients, more + Words{"--dry-run", "--json"}).out);
   }
 
-  /// A description whose server is a script with this remark.
+  /// Writes a system definition whose server is a script with this remark.
   void describe(const std::string& remark,
                 const std::string& files = "['{build}/raftperf-stub']") const {
     std::ofstream(here() / "server")

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Two real clusters that take turns in `bench`.
+// Two real clusters that run in interleaved time slices in `bench`.
 #include <algorithm>
 #include <csignal>
 #include <fstream>
@@ -12,7 +12,7 @@ namespace {
 
 class PairRuns : public LibraftTest {
  protected:
-  /// Of all clusters, from their supervisors' directories.
+  /// The node processes of all clusters, from their supervisors' directories.
   [[nodiscard]] std::vector<pid_t> node_processes() const {
     std::vector<pid_t> pids;
     std::error_code gone;

@@ -198,7 +198,7 @@ class MachinePause : public StallCause {
   [[nodiscard]] bool blames(const std::string& code) const {
     return std::ranges::count(result.rig.reasons, code, &record::FindingRecord::code) > 0;
   }
-  /// Whatever the width at which it was wrapped.
+  /// Whether the output has these words, whatever the width at which it was wrapped.
   [[nodiscard]] bool says(const std::string& words) const {
     std::string text = said;
     std::ranges::replace(text, '\n', ' ');
@@ -280,7 +280,7 @@ TEST_F(StallPeriod, IsFoundOnAClusterThatCannotBeSampled) {
 
 class ZookeeperStall : public CausedStalls {
  protected:
-  /// Of all nodes so far, from the logs in their supervisors' directories.
+  /// The garbage collections of all nodes so far, from the logs in their supervisors' directories.
   [[nodiscard]] std::size_t collections() const {
     std::size_t count = 0;
     std::error_code gone;

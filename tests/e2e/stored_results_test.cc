@@ -15,9 +15,9 @@ struct StoredKind {
   std::string path;  ///< Below tests/releases.
   int status = 0;
   std::string headline;  ///< A part of it, without anything that Markdown or HTML escapes.
-  std::string pointer;   ///< To a value in the JSON of `analyze`.
+  std::string pointer;   ///< A pointer to a value in the JSON of `analyze`.
   nlohmann::json value;
-  Words between{};        ///< For `compare`. Empty: the result is both of its sides.
+  Words between{};        ///< The sides for `compare`. Empty: the result is both of them.
   std::string refusal{};  ///< Why `compare` gives no comparison; empty if it gives one.
 };
 

@@ -52,8 +52,8 @@ enum class Defect : std::uint8_t {
 struct DrawnFault {
   Blow blow = Blow::kKill;
   int node = 0;
-  int from = 0;  ///< In ticks, as the next.
-  int until = 0;
+  int from = 0;   ///< The tick at which it starts.
+  int until = 0;  ///< The tick at which it ends.
   bool is_active = false;
   bool was_met = false;
 
@@ -63,7 +63,7 @@ struct DrawnFault {
 struct SimulatedNode {
   bool is_alive = true;
   bool is_frozen = false;
-  bool is_held = false;  ///< By a kill, a SIGTERM or a pause.
+  bool is_held = false;  ///< A kill, a SIGTERM or a pause keeps it down.
   bool is_to_restart = false;
   bool is_member = true;
   bool is_joining = false;
@@ -275,7 +275,7 @@ class SimulatedCluster {
     }
   }
 
-  /// Of two faults of one disk, only the one that gives the error knows of it.
+  /// If a disk has two faults, only the one that gives the error knows of it.
   void use_disk(DrawnFault& fault) {
     const bool holds = defect_ == Defect::kHoldDown && &fault == &faults_.back();
     const bool is_preallocated = defect_ == Defect::kQuit && fault.node == victim_;
@@ -351,7 +351,7 @@ class SimulatedCluster {
     return has_majority() && now_ >= calm_at_ && !(defect_ == Defect::kNoLeader && has_failed_);
   }
 
-  /// As the monitor and the clients do.
+  /// Observes the cluster as the monitor and the clients do.
   void watch() {
     for (int node = 0; node < std::ssize(nodes_); ++node) {
       if (std::exchange(nodes_[index(node)].was_answering, is_up(node)) != is_up(node)) {

@@ -68,7 +68,7 @@ TEST(ErrorRates, SteadyRunsAreRarelyFlagged) {
   EXPECT_LE(flagged([](Trial&, Random&) {}), kRuns / 10);
 }
 
-/// By latency alone, as for a JVM whose threads cannot be seen.
+/// The warm-up is detected by latency alone, as for a JVM whose threads cannot be seen.
 TEST(ErrorRates, AServerThatWarmsUpDuringTheWindowIsFlagged) {
   const auto cold = [](Trial& trial, Random& random) {
     for (load::Duration at{0}; at < 1s + trial.options.schedule.measure / 2; at += 100ms) {

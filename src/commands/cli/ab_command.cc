@@ -8,7 +8,7 @@
 namespace raftperf::cli {
 namespace {
 
-/// Not what selects other servers, and no fault: a run with one is not compared.
+/// Excludes the options that select other servers, and --fault: a run with a fault is not compared.
 bool suits_two_builds(const OptionSpec& spec) {
   return (spec.is_of_many_runs() || spec.name == "progress") && spec.name != "fault" &&
          (spec.scope != OptionSpec::Scope::kRunningCluster || spec.name == "on") &&

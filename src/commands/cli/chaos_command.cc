@@ -12,7 +12,7 @@ class ChaosCommand final : public Command {
  public:
   explicit ChaosCommand(const Arguments& root)
       : Command(root, "chaos", "Inject faults under load; report outage, recovery and safety") {
-    // For the help alone: the runs get these values from sweep/chaos.toml.
+    // These values are only for the help; the runs get them from sweep/chaos.toml.
     front_.options().replace("warmup", "2s");
     front_.options().replace("measure", "10s");
     front_.add_to(arguments());

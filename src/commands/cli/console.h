@@ -55,7 +55,8 @@ class Console final : public experiment::Listener {
   std::mutex mutex_;  // Guards `noticed_`, which the threads of a run use.
   std::set<std::string> noticed_;
   std::set<std::string> saturated_;  ///< External clusters that the user has been warned about.
-  std::optional<double> per_node_per_s_;  ///< Of the latest run, if it has the Kubernetes load.
+  /// The rate per Kubernetes node in the latest run; none with another load.
+  std::optional<double> per_node_per_s_;
   ProgressLine progress_;
   run::Signals signals_;
   std::optional<Interrupts> interrupts_;

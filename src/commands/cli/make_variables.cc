@@ -52,7 +52,7 @@ struct MakeVariable {
   }
 };
 
-/// Turns the variables of one command into its flags.
+/// Converts the variables of one command into its flags.
 class VariableReader {
  public:
   VariableReader(const Arguments& app, std::vector<std::string>& words, bool is_chain)
@@ -139,7 +139,7 @@ class VariableReader {
         command_.name());
   }
 
-  /// For a variable on Make's command line that the command does not have.
+  /// Handles a variable on Make's command line that the command does not have.
   [[nodiscard]] Result<void> reject(const MakeVariable& variable) const {
     const std::string flag = variable.flag();
     // Scripts pass one set of variables to every target of a system's Makefile.
@@ -163,7 +163,7 @@ class VariableReader {
   const Arguments command_;
   std::vector<std::string>& words_;
   const bool is_chain_;
-  std::vector<std::string> knobs_;  ///< Of the systems that the command names.
+  std::vector<std::string> knobs_;  ///< The knobs of the systems that the command names.
   std::optional<std::string> given_settings_;
   std::vector<std::string> settings_;
 };

@@ -33,7 +33,7 @@ Result<WrittenReport> write_report(const Place& place,
                                    const TargetOf& target_of_rows,
                                    double bound = analysis::kP99OverP50Max);
 
-/// Each path is one experiment of the study. Its figures have their names.
+/// Reads a study with one experiment for each path, and gives each figure (chart) its file name.
 Result<report::Document> read_study(const std::vector<std::filesystem::path>& paths,
                                     const TargetOf& target_of_rows, double bound);
 

@@ -21,7 +21,7 @@ namespace {
 
 using analysis::Target;
 using record::RunRecord;
-/// In ms, by the name of a percentile or a part.
+/// Latency limits in ms, by the name of a percentile or a part.
 using Limits = std::map<std::string, std::int64_t>;
 
 constexpr std::int64_t kMillisecond = 1'000'000;
@@ -116,7 +116,7 @@ class StoredTarget : public report::FolderTest {
     return {kLimitNames.at(i), now ? std::min(ms, *now / kMillisecond) : ms};
   }
 
-  /// As `analyze` and `report` read it.
+  /// Reads the target as `analyze` and `report` do.
   static void expect_agreement(const report::Inputs& inputs, const Limits& given,
                                const conclude::Conclusion& of_run) {
     const Target target = target_for(run::given_target(options_with(given)).value(), inputs.rows);

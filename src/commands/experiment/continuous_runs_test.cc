@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The plain runs that check the turns of `ab` and `bench`, on simulated clusters.
+// The continuous runs that check the time slices of `ab` and `bench`, on simulated clusters.
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
@@ -12,7 +12,7 @@ namespace {
 
 class ContinuousRuns : public InSlices {
  protected:
-  /// How the rival differs from the other side.
+  /// How the compared system or build differs from the other side.
   struct SlicedRun {
     double in_slices = 1;
     double in_plain_runs = 1;
@@ -140,7 +140,7 @@ TEST_F(ContinuousRuns, ThatAgreeChangeNoFigureOfABench) {
   EXPECT_EQ(answer.slice_check.rounds, 4U);
 }
 
-/// The rival is a JVM whose speed in turns doubles over so many rounds.
+/// The compared system is a JVM whose speed in time slices doubles over so many rounds.
 class RisingJvm : public ContinuousRuns {
  protected:
   analysis::Answer bench_rising_for(double rounds) {

@@ -88,12 +88,13 @@ class SimulatedMeasurer final : public run::Measurer {
   bool is_impaired(const run::Plan& /*last*/) override { return defects_.contains(selected_); }
 
   cluster::FailedStop next_stop;
-  std::multimap<std::chrono::steady_clock::time_point, run::EndedJob> jobs;  ///< By their ends.
+  /// The running jobs, by the time at which they end.
+  std::multimap<std::chrono::steady_clock::time_point, run::EndedJob> jobs;
   std::size_t jobs_max = 0;
 
-  /// For `change`: this run's cluster gets this failure once the run is over.
+  /// Gives this run's cluster this failure once the run is over. Call it from `change`.
   void fail_afterwards(const std::string& code) { defects_[selected_] = code; }
-  /// For `change`: whether this run began with the start of its cluster.
+  /// Whether this run began with the start of its cluster. Call it from `change`.
   [[nodiscard]] bool starts() const { return states_.at(selected_) == State::kStopped; }
   [[nodiscard]] bool is_in_slices() const { return is_in_slices_; }
 
@@ -108,7 +109,7 @@ class SimulatedMeasurer final : public run::Measurer {
     return std::ranges::any_of(states_,
                                [](const auto& each) { return each.second != State::kStopped; });
   }
-  /// For `change`: whether this run began with a thaw.
+  /// Whether this run began with a thaw. Call it from `change`.
   [[nodiscard]] bool thaws() const { return states_.at(selected_) == State::kFrozen; }
 
   [[nodiscard]] auto runs_of(const std::string& system) const {
@@ -122,11 +123,11 @@ class SimulatedMeasurer final : public run::Measurer {
 
   std::vector<run::Plan> plans;
   int rounds_in_slices = 0;
-  std::vector<int> cluster_of_run;  ///< From 1.
+  std::vector<int> cluster_of_run;  ///< Clusters count from 1.
   int clusters = 0;
   int freezes = 0;
-  int crowded_runs = 0;       ///< During which another cluster was running too.
-  int runs_after_a_stop = 0;  ///< Of another cluster.
+  int crowded_runs = 0;       ///< Runs during which another cluster was running too.
+  int runs_after_a_stop = 0;  ///< Runs that began while another cluster was stopped.
   std::chrono::steady_clock::time_point now;
 
  private:
@@ -164,7 +165,7 @@ class SimulatedMeasurer final : public run::Measurer {
   bool is_in_slices_ = false;
 };
 
-/// Plans with the shipped descriptions, of which libraft counts as built. Nothing is started.
+/// Plans with the shipped system definitions, of which libraft counts as built. Nothing is started.
 class ExperimentTest : public report::FolderTest, public Listener {
  protected:
   ExperimentTest() {
@@ -174,7 +175,7 @@ class ExperimentTest : public report::FolderTest, public Listener {
 
   void notice(const std::string& text) override { notices_ += text + "\n"; }
 
-  /// The path of a user's description of a system that works like libraft.
+  /// The path of a user's definition of a system that works like libraft.
   std::string describe(const std::string& name) {
     std::string text = read_file("systems/libraft/system.toml").value();
     const std::string line = R"(name = "libraft")";

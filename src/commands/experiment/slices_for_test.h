@@ -20,7 +20,8 @@
 
 namespace raftperf::experiment {
 
-/// Runs `bench` and `ab` on simulated clusters. The rival is the system "mine" or the new build.
+/// Runs `bench` and `ab` on simulated clusters. The compared side is the system "mine" or the new
+/// build.
 class InSlices : public ExperimentTest {
  protected:
   InSlices() { options_.replace("warmup", "1s"); }
@@ -45,7 +46,7 @@ class InSlices : public ExperimentTest {
     };
   }
 
-  /// This and the next return the answer as the command has it, and keep the stored rows.
+  /// Returns the answer of `bench`, and keeps the stored rows in `rows_`.
   analysis::Answer bench(bool finds_limit = false) {
     const SearchGoal goal{.target = analysis::kDefaultTarget,
                           .within = finds_limit ? 2min : quick_within_,
@@ -57,6 +58,7 @@ class InSlices : public ExperimentTest {
     return answer_with(run_bench(plans, context_, results, problems), results);
   }
 
+  /// Returns the answer of `ab`, and keeps the stored rows in `rows_`.
   analysis::Answer ab() {
     auto plan = plan_two_builds(builds_, options_, place_).value();
     auto results = new_folder();

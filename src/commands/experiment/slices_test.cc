@@ -182,7 +182,8 @@ TEST_F(InSlices, AbTakesLongOnesIfTwoClustersCannotRunAtOnce) {
 /// sessions find such failures in real servers.
 class FailureInTurns : public InSlices, public ::testing::WithParamInterface<std::string> {
  protected:
-  /// In the rival's run with this number, from 1; 0 only counts its runs.
+  /// Plants the failure in the compared side's run with this number, from 1; 0 only counts its
+  /// runs.
   void plant(std::uint64_t moment) {
     runs_ = 0;
     measurer_.capacity_per_s["mine"] = 40'000;
@@ -198,7 +199,7 @@ class FailureInTurns : public InSlices, public ::testing::WithParamInterface<std
       } else {
         SimulatedMeasurer::fail(result.record, GetParam());
       }
-      // Neither a doubt about the figures nor an election may remove it.
+      // Neither a caveat about the measurement nor an election may remove it.
       result.record.rig.status = moment % 2 == 0 ? RigStatus::kInvalid : RigStatus::kValid;
       result.record.cluster.leader_changes = 1;
     };

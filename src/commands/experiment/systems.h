@@ -16,13 +16,14 @@ using record::OptionSpec;
 using run::Options;
 using run::Place;
 
-/// Whether the description is of a running service, which raftperf does not start.
+/// Whether the system definition is of a running service, which raftperf does not start.
 bool is_service(const cluster::SystemDescriptor& system);
 
 /// The name in records and tables of a system given by name or by path.
 std::string name_of(const std::string& system, const Place& place);
 
-/// Without repetitions. Two different descriptions with the same name are an error.
+/// The systems without repetitions. Two different system definitions with the same name are an
+/// error.
 Result<std::vector<std::string>> distinct_systems(const std::vector<std::string>& systems,
                                                   const Place& place);
 

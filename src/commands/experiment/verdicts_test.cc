@@ -48,7 +48,7 @@ TEST(StepVerdicts, NoStepOfAnInvalidRunStands) {
   EXPECT_EQ(record.steps.at(0).rig.value().status, RigStatus::kInvalid);
 }
 
-/// From the summary of a run to the finding: nothing on the way may take it for a fault of the
+/// Follows a run from its summary to the finding: nothing on the way may take it for a fault of the
 /// measurement.
 TEST(Findings, ARateAtWhichNothingWasAnsweredIsTheFirstThatFails) {
   load::Summary summary(std::chrono::seconds{60});

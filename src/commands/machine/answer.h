@@ -19,10 +19,11 @@ struct Answer {
   }
 };
 
-/// For a terminal: the headline, the advice, and the details.
+/// The text for a terminal: the headline, the advice, and the details.
 std::string answer_text(const Answer& answer);
 
-/// `headline`, `advice`, the codes of the `findings` and `exit_status`, followed by `figures`.
+/// `headline`, `advice`, the codes of the `findings` and `exit_status`, followed by the metrics in
+/// `figures`.
 nlohmann::ordered_json answer_json(const Answer& answer, const nlohmann::ordered_json& figures);
 
 }  // namespace raftperf::machine

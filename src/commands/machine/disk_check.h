@@ -16,7 +16,7 @@ namespace raftperf::machine {
 
 /// What etcd's documentation asks of p99 of the syncs of its log.
 inline constexpr load::Duration kSyncP99Limit = std::chrono::milliseconds{10};
-/// etcd's defaults. A longer stall of the leader delays a heartbeat, or costs it the leadership.
+/// etcd's defaults. A longer stall of the leader delays a heartbeat, or costs it leadership.
 inline constexpr load::Duration kEtcdHeartbeat = std::chrono::milliseconds{100};
 inline constexpr load::Duration kEtcdElectionTimeout = std::chrono::seconds{1};
 

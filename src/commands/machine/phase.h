@@ -29,9 +29,9 @@ struct Phase {
   Strain strain = Strain::kIdle;
   load::Duration length{0};
   diagnose::MachinePauses pauses{};
-  std::uint64_t throttled_periods = 0;  ///< In which the quota of a control group ran out.
+  std::uint64_t throttled_periods = 0;  ///< Periods in which a control group's quota ran out.
   double own_cores = 0;                 ///< CPU time of this process per second.
-  std::optional<double> other_cores{};  ///< That of other programs on its cores.
+  std::optional<double> other_cores{};  ///< CPU time of other programs on its cores, per second.
   std::optional<double> steal_share{};
   double syncs_per_s = 0;
   std::vector<double> speeds{};  ///< Loop iterations per second, in each fifth of a second.
@@ -40,11 +40,11 @@ struct Phase {
 struct PhaseRequest {
   Strain strain = Strain::kIdle;
   load::Duration length{0};         ///< Rounded up to a fifth of a second.
-  std::filesystem::path directory;  ///< For the syncs.
+  std::filesystem::path directory;  ///< Where the synced logs are written.
   cluster::Interrupted interrupted;
 };
 
-/// Blocks. An Error is one of the directory.
+/// Blocks. An Error reports a problem with the directory.
 Result<Phase> run_phase(const PhaseRequest& request);
 
 }  // namespace raftperf::machine

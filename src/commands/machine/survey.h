@@ -14,10 +14,11 @@
 namespace raftperf::machine {
 
 struct Survey {
-  std::size_t cores = 0;                ///< That this process may run on.
-  std::optional<double> quota_cores{};  ///< Of its control groups. One of the host cannot be read.
+  std::size_t cores = 0;  ///< The cores that this process may run on.
+  /// The CPU quota of this process's control groups. A quota of the host cannot be read.
+  std::optional<double> quota_cores{};
   std::vector<Phase> phases{};
-  std::filesystem::path directory{};  ///< Of the syncs.
+  std::filesystem::path directory{};  ///< Where the synced logs were written.
   std::string sync_problem{};         ///< Why there are no phases with syncs.
   bool is_interrupted = false;
 

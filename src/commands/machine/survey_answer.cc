@@ -25,7 +25,7 @@ using Json = nlohmann::ordered_json;
 // tenth of a saturated machine.
 constexpr int kTargetsPerMargin = 4;
 constexpr double kOtherProgramsShareMax = 0.1;
-// One or two predict nothing.
+// One or two pauses predict nothing.
 constexpr std::size_t kRecurringPausesMin = 3;
 // Ten periods of a CPU quota.
 constexpr load::Duration kLoadedPhaseMin = std::chrono::seconds{1};
@@ -45,7 +45,7 @@ load::Duration mean_length(const MachinePauses& pauses) {
   return pauses.total / std::max<std::int64_t>(1, static_cast<std::int64_t>(pauses.count));
 }
 
-/// Of the speeds under CPU load, relative to their median.
+/// The range of the speeds under CPU load, relative to their median.
 struct SpeedRange {
   double slowest = 0;
   double fastest = 0;
@@ -63,7 +63,8 @@ std::optional<SpeedRange> speed_range(const Survey& survey) {
                     : std::nullopt;
 }
 
-/// Only an idle machine shows them: under load the kernel's work for us counts among them.
+/// Only an idle machine shows other programs: under load the kernel's work for us counts among
+/// them.
 std::optional<double> cores_of_others(const Survey& survey) {
   const Phase* idle = survey.phase(Strain::kIdle);
   return idle == nullptr ? std::nullopt : idle->other_cores;
@@ -94,8 +95,8 @@ conclude::Statement pause_finding(const Survey& survey, const Phase& phase) {
   return finding;
 }
 
-/// At most one, since other programs also cause pauses, and syncs are blamed only if nothing
-/// else is.
+/// Returns at most one finding, since other programs also cause pauses, and syncs are blamed only
+/// if nothing else is.
 conclude::Statements survey_findings(const Survey& survey, load::Duration p99_target) {
   if (survey.is_interrupted) {
     return {statement("command_interrupted", "No answer: the check was interrupted")};

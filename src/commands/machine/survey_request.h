@@ -16,7 +16,7 @@ struct SurveyRequest {
   bool is_about_disk = false;  ///< Else it is a survey.
   std::string directory;       ///< A survey has its own if this is empty.
   load::Duration length{0};
-  load::Duration p99_target{0};  ///< Of a survey.
+  load::Duration p99_target{0};  ///< Used only by a survey.
 };
 
 struct Reply {
@@ -25,7 +25,7 @@ struct Reply {
   nlohmann::ordered_json json;
 };
 
-/// An Error is one of the directory.
+/// An Error reports a problem with the directory.
 Result<Reply> survey_here(const SurveyRequest& request, const cluster::Interrupted& interrupted);
 
 /// Surveys every machine, or checks the disk of every node. An Error names a machine.

@@ -20,7 +20,7 @@ constexpr std::uint64_t kRoomForLogsMin = std::uint64_t{128} << 20U;
 
 Result<Medium> inspect_directory(const std::filesystem::path& directory) {
   struct statfs info {};
-  // With a final slash, a file is refused.
+  // The final slash makes the call fail for a file.
   if (::statfs((directory / "").c_str(), &info) != 0) {
     return Error::io("{}", std::strerror(errno)).advise("name an existing directory on the disk");
   }

@@ -23,7 +23,7 @@ enum class Medium : std::uint8_t { kDisk, kMemory };
 /// What a directory is on. An Error if it is none, or if logs would leave it little room.
 Result<Medium> inspect_directory(const std::filesystem::path& directory);
 
-/// One thread.
+/// Not thread-safe.
 class SyncedLog {
  public:
   static Result<SyncedLog> create(const std::filesystem::path& directory);

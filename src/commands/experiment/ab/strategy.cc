@@ -66,7 +66,7 @@ class AbStrategy {
     return sweep_.can_go_on() && series_.ending_of(runs_.front().session.system) == nullptr;
   }
 
-  /// In short turns where that is possible, and otherwise one whole run after the other.
+  /// Measures one repeat in time slices if possible, and otherwise one whole run after the other.
   Strategy measure_repeat(std::vector<std::size_t> repeat) {
     const std::size_t at_once = can_be_sliced(runs_[repeat.front()].session) ? repeat.size() : 1;
     for (std::size_t first = 0; first < repeat.size(); first += at_once) {
@@ -81,7 +81,8 @@ class AbStrategy {
     }
   }
 
-  /// Makes the plain runs that the rows so far call for, and that earlier sessions did not make.
+  /// Makes the continuous runs that the rows so far call for, and that earlier sessions did not
+  /// make.
   Strategy check_slices() {
     const std::uint64_t repeats = runs_.size() / kBuilds;
     const analysis::SliceCheck at_rest = analysis::check_slices(series_.rows());
@@ -98,7 +99,7 @@ class AbStrategy {
     return check.overrules || !check.contradictions.empty();
   }
 
-  /// Rounds of one plain run for each build. They take turns at going first.
+  /// Rounds of one continuous run for each build. The builds alternate in going first.
   Strategy measure_continuous(std::uint64_t first, std::uint64_t rounds) {
     std::vector<SweepRun> missing;
     for (std::uint64_t round = first; round < first + rounds; ++round) {
@@ -113,7 +114,7 @@ class AbStrategy {
         }
       }
     }
-    // After a failure, no figure can change the verdict.
+    // After a failure, no result can change the verdict.
     for (std::size_t i = 0; i < missing.size() && can_go_on() &&
                             std::ranges::none_of(series_.rows(), &analysis::SweepRow::is_alarming);
          ++i) {
@@ -129,7 +130,8 @@ class AbStrategy {
   }
 
   /// The other build is frozen. If it cannot be, it idles during the check, which follows only if
-  /// neither is busier at rest, and each run that replaces the turns gets the machine alone.
+  /// neither is busier when idle, and each run that replaces the time slices gets the machine
+  /// alone.
   [[nodiscard]] Order continuous_order(const SweepRun& run) const {
     const bool is_check = run.planned.point.repeat <= analysis::kCheckRounds;
     const run::Plan& planned = run.session;

@@ -24,7 +24,7 @@ TwoBuilds with_common_settings(TwoBuilds builds, const Options& flags) {
   return builds;
 }
 
-/// As `analysis::ab_side` names the rows of this run.
+/// The name that `analysis::ab_side` gives the rows of this run.
 std::string side_of(const SweepRun& run, const std::string& option) {
   const std::string key = record::option_key(option);
   const std::string& value =
@@ -80,7 +80,8 @@ Result<SweepSchedule> plan_two_builds(const TwoBuilds& given, const Options& giv
                    .repeats = builds.repeats};
   SweepSchedule schedule;
   TRY_ASSIGN(schedule.runs, plan_runs(plan, "ab", flags, place));
-  // Pairs need no separate check for drift. Taking turns also cancels a steady trend within them.
+  // Pairs need no separate check for drift. Alternating their order also cancels a steady trend
+  // within them.
   std::erase_if(schedule.runs,
                 [&](const SweepRun& each) { return each.planned.point.repeat > builds.repeats; });
   std::ranges::sort(schedule.runs, {}, [&](const SweepRun& each) {

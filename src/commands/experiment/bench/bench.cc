@@ -35,9 +35,9 @@ Problems remove_missing(std::vector<std::string>& systems, const Options& option
 }
 
 load::Duration default_bench_time(const Options& options, std::size_t systems) {
-  // It makes room for longer trials and a fixed warm-up.
+  // The default makes room for longer trials and a fixed warm-up.
   const load::Duration extra = options.text("warmup") == "auto" ? 0s : options.duration("warmup");
-  // With its self-test, one system takes two minutes. A comparison has more runs for the
+  // One system takes two minutes, including its self-test. A comparison has more runs for the
   // throughput.
   const int windows = systems > 1 ? 180 : 110;
   return windows * std::max<load::Duration>(options.duration("measure"), 1s) + 25 * extra;

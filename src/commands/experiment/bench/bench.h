@@ -11,7 +11,7 @@
 
 namespace raftperf::experiment {
 
-/// By system: why it has no result.
+/// Why a system has no result, by its name.
 using Problems = std::map<std::string, std::string>;
 
 /// Removes the systems whose programs are not on this machine, and returns the fix for each.

@@ -17,9 +17,9 @@
 namespace raftperf::experiment {
 namespace {
 
-constexpr std::chrono::seconds kTimePerRolledNode{2};  // With more, only one round fits.
+constexpr std::chrono::seconds kTimePerRolledNode{2};  // More would fit only one round.
 constexpr std::chrono::seconds kTimePerRolledJvm{8};
-constexpr std::uint32_t kClientsMax = 1000;  // As for the throughput of `bench`.
+constexpr std::uint32_t kClientsMax = 1000;  // `bench` uses as many for the throughput.
 
 /// The options of one of the system's runs.
 Result<Options> options_with(const std::string& fault, const sweep::SystemPlan& system,

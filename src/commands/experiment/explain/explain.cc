@@ -36,7 +36,8 @@ constexpr DelaySteps kRoundTripSteps{record::kDeployments[0].rtt, "15ms",
 constexpr double kSlowLeaderDiskMs = 20;
 constexpr std::uint64_t kSamplesMin = 5;
 constexpr int kIdleSamples = 9;
-// Of one system. A hypervisor takes CPU time in spells of several seconds, and each run lasts two.
+// The most repeated runs for one system. A hypervisor takes CPU time in spells of several seconds,
+// and each run lasts two.
 constexpr int kRepeatsMax = 10;
 
 /// The conditions of one run.
@@ -87,7 +88,7 @@ Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& sy
   run::LoadRequest request;
   if (delays.is_loaded) {
     TRY_ASSIGN(const auto rate, parse_rate(options.text("rate")));
-    request.rate_per_s = static_cast<double>(rate) / 1e6;  // From micro-hertz.
+    request.rate_per_s = static_cast<double>(rate) / 1e6;  // `rate` is in micro-hertz.
   } else {
     const std::chrono::milliseconds gap(std::llround(idle_gap_ms(delays)));
     TRY_ASSIGN(const load::Duration measure, parse_duration(options.text("measure")));
@@ -106,7 +107,7 @@ Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& sy
   return plan;
 }
 
-/// A doubt about the measurement is left to the check of the fit, since it concerns microseconds.
+/// A caveat about the measurement is left to the check of the fit, since it concerns microseconds.
 DelayedMedian median_of(const RunReport& report, const Delays& delays) {
   if (report.outcome != run::RunOutcome::kMeasured || !report.row) {
     return {.problem = report.outcome == run::RunOutcome::kSystemFailed ? "the system failed"
@@ -133,7 +134,7 @@ DelayedMedian median_of(const RunReport& report, const Delays& delays) {
   return {.median_ms = median_ms};
 }
 
-/// Such a run can double a short median, and still lie near the line of the others.
+/// A run with CPU steal can double a short median, and still lie near the line of the others.
 bool is_disturbed(const RunReport& report) {
   return report.outcome == run::RunOutcome::kMeasured && report.row &&
          report.row->rig_reasons.has("steal");
@@ -269,7 +270,7 @@ class ExplainStrategy {
     const auto planned =
         plan_delayed(plan_, argument_, delays, !series_.cluster(0).is_up, series_.place());
     const auto on_new = plan_delayed(plan_, argument_, delays, true, series_.place());
-    if (!planned || !on_new) {  // Its description or its program has changed meanwhile.
+    if (!planned || !on_new) {  // The system definition or the program has changed meanwhile.
       last_ = {.problem = planned ? on_new.error() : planned.error()};
       co_return;
     }
@@ -302,7 +303,7 @@ class ExplainStrategy {
     }
   }
 
-  /// Those of the description's `distant` that the user has not set.
+  /// The knobs in the system definition's `distant` that the user has not set.
   [[nodiscard]] run::Settings untried_knobs() const {
     const auto described = cluster::find_system(series_.place().root, argument_);
     run::Settings knobs = described ? described->distant : run::Settings();
@@ -316,7 +317,8 @@ class ExplainStrategy {
   const ExplainPlan& plan_;
   const Series& series_;
   const cluster::Notice& step_;
-  std::string argument_;  ///< Of the system that is being measured, the last of `explanations_`.
+  /// The name or path of the system being measured, which is the last of `explanations_`.
+  std::string argument_;
   std::vector<analysis::Explanation> explanations_;
   int repeats_ = 0;
   DelayedMedian last_;
@@ -328,7 +330,7 @@ Result<ExplainPlan> plan_explain(const std::vector<std::string>& systems, const 
                                  const Place& place) {
   (void)cluster::acquire_namespace_privilege();
   ExplainPlan plan{.options = options};
-  plan.options.reset("rtt");  // Those of a prediction.
+  plan.options.reset("rtt");  // It only asks for a prediction.
   plan.options.reset("sync-time");
   TRY_ASSIGN(plan.systems, distinct_systems(systems, place));
   if (const auto able = fault::EmulatedNetwork::check(); !able) {

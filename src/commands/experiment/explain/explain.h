@@ -16,8 +16,8 @@ namespace raftperf::experiment {
 
 struct ExplainPlan {
   std::vector<std::string> systems;  ///< Names or paths, as given.
-  Options options;                   ///< Of all runs. `rate` is that of the load.
-  std::string why_no_network{};      ///< Why round trips cannot be emulated; empty if they can.
+  Options options;  ///< The options of all runs. `rate` applies to the runs under load.
+  std::string why_no_network{};  ///< Why round trips cannot be emulated; empty if they can.
 };
 
 /// Starts nothing. The error is a usage mistake.
@@ -26,7 +26,7 @@ Result<ExplainPlan> plan_explain(const std::vector<std::string>& systems, const 
                                  const Place& place);
 
 struct ExplainOutcome {
-  std::vector<analysis::Explanation> systems;  ///< Those that had a run.
+  std::vector<analysis::Explanation> systems;  ///< The systems that had a run.
   conclude::Statements statements;
 };
 

@@ -13,7 +13,7 @@ namespace {
 
 class Explain : public ExperimentTest {
  protected:
-  /// Of the round trip, the sync time and the plan; all times are in ms.
+  /// The latency as a function of the round trip, the sync time and the plan; all times are in ms.
   using Latency = std::function<double(double, double, const run::Plan&)>;
 
   void SetUp() override {
@@ -50,7 +50,7 @@ class Explain : public ExperimentTest {
   }
 
   record::SyncTimeRecord syncs_{.measured_us = {}, .first_write = "waited"};
-  int runs_with_steal_ = 0;  ///< The first ones.
+  int runs_with_steal_ = 0;  ///< This many runs at the start have CPU steal.
 };
 
 TEST_F(Explain, CountsWhatAWriteWaitsForOnOneClusterWithItsLeaderBesideTheClient) {

@@ -11,13 +11,13 @@ namespace raftperf::experiment {
 /// (Groce et al., "Swarm testing", 2012).
 FaultTypes draw_kinds(const FaultTypes& possible, SeededRandom& random);
 
-/// The kinds of storage fault take turns, two in a round and in the order of the table.
+/// Cycles through the kinds of storage fault, two in a round and in the order of the table.
 /// `round_index` counts from 0. REQUIRES: `storage` is not empty.
 FaultTypes draw_storage_kinds(const FaultTypes& storage, const FaultTypes& general,
                               std::uint64_t round_index, SeededRandom& random);
 
 /// One episode, whose faults are in the order of their times. `may_pause` allows a pause of the
-/// leader, so that a fault at a sync meets an election.
+/// leader, so that a fault at a sync coincides with an election.
 Episode draw_dense_schedule(const RoundConfig& config, int nodes, const FaultTypes& kinds,
                             bool may_pause, SeededRandom& random);
 

@@ -13,8 +13,8 @@ constexpr std::int64_t kFaultsPerEpisode = 3;
 constexpr std::int64_t kTimeoutsPerEpisode = 8;  // On average, with the recovery.
 // Longer than the judge lets one failing disk keep a cluster down.
 constexpr std::int64_t kLongHold = 6000;
-// Its node misses entries, and returns just before the event: that then meets a catch-up or a
-// snapshot.
+// The killed node misses entries and returns just before the event, which then coincides with a
+// catch-up or a snapshot.
 constexpr const char* kAbsence = "kill-follower";
 
 constexpr const char* kRestore = "restore-members";
@@ -143,7 +143,7 @@ std::vector<Pair> sample_fault_pairs(const std::vector<Pair>& candidates, const 
                                static_cast<std::int64_t>(fault::kFaultsMax) / kFaultsPerEpisode));
   std::vector<Pair> sample;
   sample.reserve(count);
-  // The members are restored after each change, so that the next finds them all.
+  // The membership is restored after each change, so that the next one starts with all members.
   const bool restores = candidates.front().event->rounds == fault::Rounds::kMembers;
   const std::uint64_t draws = restores ? std::min(count, kChangesMax) : count;
   for (std::uint64_t draw = round_index * draws; draw < (round_index + 1) * draws; ++draw) {

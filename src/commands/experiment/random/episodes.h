@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Rounds of episodes. Each holds one condition and strikes with one event, and the cluster must
-// serve again before the next.
+// Rounds of episodes. Each holds one condition and injects one event, and the cluster must serve
+// again before the next.
 #pragma once
 
 #include <compare>
@@ -18,11 +18,11 @@ struct Pair {
   friend auto operator<=>(const Pair&, const Pair&) = default;
 };
 
-/// Those of one sort of round. A change of the members meets no fault of storage.
+/// The pairs for one type of round. A membership change is never paired with a storage fault.
 std::vector<Pair> pairs_of(const FaultTypes& possible, fault::Rounds sort);
 
-/// The pairs of a round. `round_index` counts from 0, and no pair returns before all have been
-/// dealt. REQUIRES: `candidates` is not empty.
+/// Samples the pairs of a round, without replacement across rounds: no entry of `candidates` recurs
+/// before all have been drawn. `round_index` counts from 0. REQUIRES: `candidates` is not empty.
 std::vector<Pair> sample_fault_pairs(const std::vector<Pair>& candidates, const RoundConfig& config,
                                      std::uint64_t seed, std::uint64_t round_index);
 

@@ -16,7 +16,7 @@ std::size_t parts_of(const RandomRound& round) {
 
 FollowUp::FollowUp(const RandomRound& failed, int episode, const RoundConfig& config)
     : config_(&config), failed_(failed), smallest_(failed) {
-  // A change of the members depends on the episodes before it.
+  // A membership change depends on the episodes before it.
   if (episode > 0 && failed.pairs.size() > 1 && failed.pairs[1].condition) {
     focused_ = failed.only_episode(episode);
   }

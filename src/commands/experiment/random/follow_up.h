@@ -26,14 +26,14 @@ class FollowUp {
   /// `episode` is as in `Symptom`. `config` is borrowed.
   FollowUp(const RandomRound& failed, int episode, const RoundConfig& config);
 
-  /// None if it is over, or needs the results of the tries that it has given out.
+  /// The next try. None if the follow-up is over, or awaits the results of tries under way.
   std::optional<RandomRound> next();
-  /// The end of a try from `next`.
+  /// Notes the end of a try that `next` returned.
   void end_try() { --under_way_; }
   /// Counts a try that decided something. Returns whether its round is the new `smallest`.
   bool count(const RandomRound& round, bool is_hit);
 
-  /// Of the rounds that have shown the failure.
+  /// The smallest round that has shown the failure.
   [[nodiscard]] const RandomRound& smallest() const { return smallest_; }
   [[nodiscard]] HitRate rate_of(const RandomRound& round) const;
   /// The variations of `smallest` without which the failure did not occur.
@@ -61,7 +61,8 @@ class FollowUp {
   RandomRound failed_;
   std::optional<RandomRound> focused_;  ///< Only the episode that failed.
   RandomRound smallest_;
-  std::optional<RandomRound> base_;  ///< From which parts are dropped; set from kDropEach on.
+  /// The round from which parts are dropped; set from kDropEach on.
+  std::optional<RandomRound> base_;
   std::uint64_t tries_per_drop_ = 0;
   Phase phase_ = Phase::kRepeat;
   std::deque<RandomRound> queue_;

@@ -14,7 +14,7 @@
 
 namespace raftperf::experiment {
 
-/// The class of bugs that a search misses without such a round.
+/// The class of bugs that randomized fault testing misses without such a round.
 inline constexpr std::string_view kIdleRoundTests = "missing syncs at a restart";
 
 /// The time between two writes, of which the first is sent at the start of the window.

@@ -9,11 +9,11 @@
 namespace raftperf::experiment {
 namespace {
 
-// With busier cores, the nodes would miss their heartbeats.
+// Busier cores would make the nodes miss their heartbeats.
 constexpr double kBusyShareMax = 0.8;
-constexpr double kReadEveryS = 0.4;  // In which a new round shows most of its cost.
+constexpr double kReadEveryS = 0.4;  // A new round shows most of its cost within this time.
 constexpr std::uint64_t kJobsPerCore = 8;
-// Of five nodes: preallocated logs, and the heaps of JVMs.
+// What five nodes need for their preallocated logs, and for their heaps if they are JVMs.
 constexpr std::uint64_t kLogBytes = std::uint64_t{768} << 20U;
 constexpr std::uint64_t kHeapBytes = std::uint64_t{4} << 30U;
 

@@ -22,7 +22,7 @@ class JobGate {
   const bool is_fixed_;
   AllowedCpu reading_;
   std::size_t jobs_max_;
-  double spare_cores_ = 0;  ///< At the last reading, less one for each round since.
+  double spare_cores_ = 0;  ///< The spare cores at the last reading, less one for each round since.
 };
 
 }  // namespace raftperf::experiment

@@ -57,7 +57,7 @@ class RandomChaos {
 
   /// REQUIRES: the series has ended.
   RandomOutcome outcome() {
-    take_results();  // Of the jobs that an interrupt has ended.
+    take_results();  // An interrupt may have ended jobs.
     for (const auto& folder : tidy_.discard) {
       std::error_code ignored;
       std::filesystem::remove_all(folder, ignored);
@@ -91,12 +91,12 @@ class RandomChaos {
   struct Case {
     RandomFinding found;
     FollowUp follow_up;
-    load::Duration took{0};  ///< By the run that showed it first.
+    load::Duration took{0};  ///< The duration of the run that showed it first.
   };
 
   struct Job {
     RandomRound round;
-    std::uint64_t number = 0;  ///< Of the round that it is, or repeats.
+    std::uint64_t number = 0;  ///< The number of the round that it runs or repeats.
     Case* repeats = nullptr;
     bool is_meant_alone = false;
     bool was_crowded = false;
@@ -109,7 +109,7 @@ class RandomChaos {
     return !series_.is_over() && !outcome_.ending && series_.ending_of(plan_.name) == nullptr;
   }
 
-  /// The time that is kept for the stalls in doubt.
+  /// The time that is kept for repeating the unconfirmed stalls.
   [[nodiscard]] load::Duration reserve() const {
     load::Duration needed{0};
     for (const Case& each : cases_) {
@@ -134,7 +134,7 @@ class RandomChaos {
         repeating_ + plan_.config.window * (repetitions_running() + 1) / (std::ssize(running_) + 1);
     const bool may_repeat =
         planned <= std::min(elapsed() / kTimePerRepeating, within_ / kTimePerRepeating - reserve());
-    // Each new failure has its turn, so that the first does not take all the time.
+    // New failures are repeated round-robin, so that the first does not take all the time.
     for (std::size_t left = may_repeat ? cases_.size() : 0; left > 0; --left) {
       Case& each = cases_[++case_slices_ % cases_.size()];
       if (auto round = each.found.symptom.known.empty() ? each.follow_up.next() : std::nullopt) {
@@ -205,7 +205,7 @@ class RandomChaos {
     for (const RunReport& report : series_.last()) {
       if (const auto ended = running_.extract(report.job)) {
         take(ended.mapped(), report);
-        // The runner records an earlier failed start once the same set-up has served.
+        // The runner records an earlier failed start once the same configuration has served.
         for (const run::SessionResult& failed :
              std::span(series_.failures()).subspan(failures_seen_)) {
           if (failed.folder != report.result.folder &&
@@ -353,13 +353,14 @@ class RandomChaos {
   const cluster::Notice& step_;
   JobGate gate_;
   RandomOutcome outcome_;
-  std::map<std::string, Job> running_;  ///< By the name of the run.
+  std::map<std::string, Job> running_;  ///< The running jobs, by run name.
   std::deque<Case> cases_;              ///< Jobs point into it.
   Order tidy_;                          ///< What the next order discards.
   std::map<std::string, std::filesystem::path> first_with_code_;
   std::uint64_t rounds_begun_ = 0;
-  std::uint64_t rounds_withdrawn_ = 0;  ///< Interrupted, too long, or with an impossible check.
-  std::uint64_t tries_ = 0;             ///< Repetitions of any round.
+  /// Rounds that were interrupted, were too long, or had an impossible check.
+  std::uint64_t rounds_withdrawn_ = 0;
+  std::uint64_t tries_ = 0;  ///< Repetitions of any round.
   std::size_t case_slices_ = 0;
   std::size_t failures_seen_ = 0;
   load::Duration repeating_{0};  ///< The share of the elapsed time that repetitions have taken.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `chaos --random` hunts with new rounds until its time is over, and follows up each different
-// failure beside them. It ends with the stalls, which it repeats alone.
+// `chaos --random` runs new rounds until its time is over, and follows up each different failure
+// beside them. It ends with the stalls, which it repeats alone.
 #pragma once
 
 #include <filesystem>
@@ -21,55 +21,59 @@ namespace raftperf::experiment {
 struct FailedRun {
   RandomRound round;
   std::filesystem::path folder;
-  HitRate rate{};  ///< Of its round's repetitions.
+  HitRate rate{};  ///< How often the repetitions of its round failed.
 };
 
-/// One of the different failures of a search.
+/// One of the distinct failures that the rounds have shown.
 struct RandomFinding {
   enum class Status : std::uint8_t {
     kFailed,
     kUndecided,  ///< A stall that was seen only beside other rounds.
-    kExplained,  ///< Likewise, and the machine was to blame each time.
+    kExplained,  ///< A stall seen only beside other rounds, and always caused by the machine.
   };
 
   Symptom symptom;
   FailedRun first;
-  std::uint64_t number = 0;  ///< Of the round that it was first seen in, or in a repetition of.
+  /// The round in which the failure first occurred. A repetition has its original's number.
+  std::uint64_t number = 0;
   bool is_of_repetition = false;
   load::Duration found_after{0};
-  std::uint64_t count = 0;  ///< Of the rounds that showed it, without repetitions.
+  std::uint64_t count = 0;  ///< The number of rounds that showed it, without repetitions.
   Status status = Status::kFailed;
   std::uint64_t tries_alone = 0;
-  std::optional<FailedRun> reduced{};  ///< With fewer kinds of fault, or fewer variations.
-  std::vector<std::string> needed{};   ///< Variations without which it did not occur.
+  /// A failed run with fewer kinds of fault, or fewer variations.
+  std::optional<FailedRun> reduced{};
+  std::vector<std::string> needed{};  ///< Variations without which it did not occur.
 
   [[nodiscard]] const FailedRun& smallest() const { return reduced ? *reduced : first; }
 };
 
 struct RandomOutcome {
   std::string version{};
-  std::uint64_t rounds = 0;  ///< Including those that failed.
-  std::uint64_t faults = 0;  ///< Confirmed, in all those rounds.
-  std::size_t jobs = 0;      ///< The most that ran at a time.
+  std::uint64_t rounds = 0;  ///< All rounds, including those that failed.
+  std::uint64_t faults = 0;  ///< The confirmed faults of all rounds.
+  std::size_t jobs = 0;      ///< The most rounds that ran at a time.
   RandomEvidence evidence{};
-  std::uint64_t undecided = 0;            ///< Rounds that neither passed nor failed.
-  bool has_unreadable_data = false;       ///< In one of them, which is then the one described.
-  std::string caveat{};                   ///< The reason for the first of them.
-  std::filesystem::path caveat_folder{};  ///< Of that round; empty if it has no logs.
+  std::uint64_t undecided = 0;  ///< Rounds that neither passed nor failed.
+  /// Whether an undecided round had unreadable data. `caveat` then describes that round.
+  bool has_unreadable_data = false;
+  std::string caveat{};                   ///< Why the first undecided round proves nothing.
+  std::filesystem::path caveat_folder{};  ///< That round's directory; empty if it has no logs.
   std::uint64_t slow_stops = 0;           ///< Nodes that had to be killed after SIGTERM.
-  std::uint64_t refused_starts = 0;       ///< After a torn write.
+  std::uint64_t refused_starts = 0;       ///< Starts that a node refused after a torn write.
   std::vector<std::string> left_out{};
-  /// Failures before stalls that are in doubt; then the new ones first, and violations among them.
+  /// Sorted: failures before unconfirmed stalls, then new before known, then violations first.
   std::vector<RandomFinding> findings{};
   std::optional<Ending> ending{};  ///< Why the rounds could not go on.
   std::string trouble{};           ///< A file that could not be written.
   bool is_interrupted = false;
-  conclude::Statements of_series{};  ///< By `Series::completed`, without the failures.
+  /// The statements of `Series::completed`, without the failures.
+  conclude::Statements of_series{};
 };
 
-/// Starts no run whose load would end after `within`, except the first, and one for each stall that
-/// is in doubt. `out` must be empty, and keeps only runs that failed or were undecided. `step` gets
-/// a line before each run.
+/// Starts no run whose load would end after `within`, except the first, and one for each
+/// unconfirmed stall. `out` must be empty, and keeps only runs that failed or were undecided.
+/// `step` gets a line before each run.
 RandomOutcome run_random_chaos(RandomPlan plan, load::Duration within,
                                const std::filesystem::path& out, const Context& context,
                                const cluster::Notice& step);

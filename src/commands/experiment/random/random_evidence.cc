@@ -51,7 +51,7 @@ bool has_torn_nothing(const fault::Fault& fault, const record::RunRecord& record
 }  // namespace
 
 std::uint64_t confirmed_faults(const record::RunRecord& record) {
-  std::set<int> injections;  // A change of the members has several steps.
+  std::set<int> injections;  // A membership change has several steps.
   for (const record::FaultRecord& step : record.faults) {
     if (is_confirmed(step, record)) {
       injections.insert(step.id);

@@ -330,7 +330,7 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
   }
   Options options = flags;
   for (const auto& [option, value] : drawn) {
-    const bool is_users = flags.given(option) && option != "measure";  // That gave the window.
+    const bool is_users = flags.given(option) && option != "measure";  // --measure set the window.
     TRY(is_users || value.empty() ? Result<void>() : options.give(option, value));
   }
   TRY_ASSIGN(run::Settings knobs, run::parse_settings(flags.text("set")));

@@ -12,17 +12,19 @@
 
 namespace raftperf::experiment {
 
-/// Turns the rounds of `chaos --random` into runs of one system. The user's options win over those
-/// of a round.
+/// Converts the rounds of `chaos --random` into runs of one system. The user's options win over
+/// those of a round.
 struct RandomPlan {
-  std::string system;  ///< As the user named it.
+  std::string system;  ///< The name or path that the user passed.
   Options flags;
   std::uint64_t seed = 0;
-  std::string name{};  ///< Of the system, as in its records.
+  std::string name{};  ///< The system's name in its records.
   bool has_uniform_profile = false;
   RoundConfig config{};
-  run::Settings fast_elections{};  ///< Without the knobs that the user set.
-  run::Settings slow_elections{};  ///< Those knobs, for `RoundConfig::has_slow_timers`.
+  /// The knobs for fast elections, without those that the user set.
+  run::Settings fast_elections{};
+  /// The slower values of those knobs, for `RoundConfig::has_slow_timers`.
+  run::Settings slow_elections{};
   std::map<std::string, cluster::SystemDescriptor::Defect> defects{};
   std::size_t jobs = 1;  ///< Rounds at a time; 0: as many as the machine bears.
   bool runs_on_jvm = false;

@@ -203,7 +203,7 @@ std::string rate_text(const RandomFinding& found) {
   return rate.tries == 0 ? "" : fmt::format("(failed {})", text);
 }
 
-/// Of a finding's smallest round.
+/// The settings that a finding's smallest round needs, or may need.
 std::string settings_text(const RandomPlan& plan, const RandomFinding& found) {
   std::vector<std::string> others = found.smallest().round.variations;
   std::erase_if(others,

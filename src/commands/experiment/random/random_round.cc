@@ -16,7 +16,7 @@
 namespace raftperf::experiment {
 namespace {
 
-/// A sort of round. They take turns.
+/// A type of round. The rounds cycle through `kRoundTypes`.
 struct RoundType {
   bool has_episodes = false;
   bool is_of_storage = false;
@@ -47,7 +47,7 @@ FaultTypes of_rounds(FaultTypes entries, fault::Rounds rounds) {
   return entries;
 }
 
-/// Another size takes some of the dense rounds, and of those that change the members.
+/// Another cluster size gets some of the dense rounds, and some of those with membership changes.
 bool draws_size(int nodes, const RoundConfig& config, const RoundType& round_type,
                 SeededRandom& random) {
   constexpr std::int64_t kDenseRound = 8;
@@ -132,7 +132,8 @@ bool make_idle(const FaultTypes& possible, const RoundConfig& config, RandomRoun
   return true;
 }
 
-/// The pairs from which the lane's episodes are sampled; empty if the faults form none.
+/// The pairs from which the episodes of this type of round are sampled; empty if the faults form
+/// none.
 std::vector<Pair> candidate_pairs(const FaultTypes& possible, const RoundType& round_type,
                                   bool is_of_storage) {
   std::vector<Pair> pairs = pairs_of(possible, fault::Rounds::kMembers);
@@ -218,7 +219,7 @@ std::string RandomRound::text() const {
 RandomRound draw_round(const RoundConfig& config, std::uint64_t seed, std::uint64_t number) {
   const auto place = static_cast<std::ptrdiff_t>((number - 1) % kRoundTypes.size());
   const RoundType& round_type = *(kRoundTypes.begin() + place);
-  // Lanes of one sort go on where the one before has stopped.
+  // Equal entries of `kRoundTypes` share one index, so each continues where the last one stopped.
   const auto round_index =
       (number - 1) / kRoundTypes.size() *
           static_cast<std::uint64_t>(std::ranges::count(kRoundTypes, round_type)) +

@@ -40,16 +40,18 @@ using Variation = cluster::SystemDescriptor::Variation;
 
 /// The variation that `snapshots.frequent` gives.
 inline const std::string kFrequentSnapshots = "frequent-snapshots";
-/// Two leaders overlap for a part of an election timeout. With the shortest, a busy machine would
-/// take that long to serve a write, so the episodes with reads have timers that are so much slower.
+/// Two leaders overlap for a part of an election timeout. With the shortest timeout, a busy machine
+/// would take that long to serve a write, so the episodes with reads have timers that are so much
+/// slower.
 inline constexpr int kSlowTimers = 4;
-/// In `Variation::unsafe_with`.
+/// The entry of `Variation::unsafe_with` that rules out rounds which check reads.
 inline constexpr std::string_view kReads = "reads";
 
 struct RoundConfig {
-  std::map<int, FaultTypes> faults{};  ///< By the size of the cluster. Each `can_fill_round`.
-  std::vector<int> sizes{3};           ///< Those that need no variation.
-  std::vector<std::string> checks{};   ///< Values of --check; "writes" is the first.
+  /// The possible faults, by cluster size. Each list satisfies `can_fill_round`.
+  std::map<int, FaultTypes> faults{};
+  std::vector<int> sizes{3};          ///< The cluster sizes that need no variation.
+  std::vector<std::string> checks{};  ///< Values of --check; "writes" is the first.
   std::map<std::string, Variation> variations{};
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds request_timeout{1000};
@@ -59,14 +61,14 @@ struct RoundConfig {
   bool has_large_values = false;  ///< A round that checks every write may choose their size.
   bool has_slow_timers = false;   ///< The knobs of fast elections may be `kSlowTimers` as large.
 
-  /// For a round with those.
+  /// The configuration of a round with slow timers.
   [[nodiscard]] RoundConfig slowed() const;
 };
 
 /// The rows of the table of faults that rounds may have.
 FaultTypes candidate_faults();
 
-/// Whether a round can be drawn from these. Restoring the members needs a change before it.
+/// Whether a round can be drawn from these. Restoring the membership needs a change before it.
 bool can_fill_round(const FaultTypes& entries);
 
 FaultTypes safe_for(const Variation& variation, FaultTypes entries);
@@ -76,7 +78,7 @@ struct DrawnFault {
   FaultType type;
   std::string argument{};
   std::int64_t delay = 0;   ///< The delay that it adds to a link or a disk.
-  std::int64_t at = 0;      ///< Since the start of its episode.
+  std::int64_t at = 0;      ///< Its start, relative to that of its episode.
   std::int64_t length = 0;  ///< Ignored if it is not removed again.
 
   [[nodiscard]] DrawnFault timed(std::int64_t start, std::int64_t duration = 0) const {

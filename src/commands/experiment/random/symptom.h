@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What tells one failure of a search from another.
+// What tells one failure of `chaos --random` from another.
 #pragma once
 
 #include <map>
@@ -17,12 +17,13 @@ struct Symptom {
   /// What happened, with its proof: the operations of a history, or lines of a node's log.
   conclude::Statement statement;
   std::string finding;    ///< The statement's code, or "stale_read".
-  std::string summary{};  ///< Of a node's last words, or of those that it repeats.
+  std::string summary{};  ///< A summary of a node's last log lines, or of those that it repeats.
   std::string known{};    ///< The title of the defect that it matches; empty if it is new.
-  /// Of a node that runs on, whose complaint may be the same for very different causes.
+  /// Whether disk errors were triggered. Set only for a node that keeps running, whose complaint
+  /// may be the same for very different causes.
   bool follows_disk_errors = false;
-  bool follows_change = false;  ///< A stall in a run that changed the members.
-  int episode = 0;              ///< The last one that had begun by then; 0 if that is not known.
+  bool follows_change = false;  ///< A stall in a run that changed the membership.
+  int episode = 0;  ///< The last episode begun before the failure; 0 if that is not known.
 
   /// Whether the cluster only took too long, which other rounds may have caused.
   [[nodiscard]] bool is_stall() const;
@@ -33,7 +34,7 @@ struct Symptom {
 /// measurement plays no part.
 std::string failure_code(const record::RunRecord& record);
 
-/// The different ones of a run that failed. `knobs` are all that its nodes had.
+/// The distinct symptoms of a run that failed. `knobs` are all that its nodes had.
 std::vector<Symptom> symptoms_of(
     const record::RunRecord& record, const std::map<std::string, std::string>& knobs,
     const std::map<std::string, cluster::SystemDescriptor::Defect>& defects);

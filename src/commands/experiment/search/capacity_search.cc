@@ -12,9 +12,9 @@ using analysis::Purpose;
 using analysis::SweepRow;
 using analysis::Trial;
 
-constexpr double kOperationsMin = 150;  // A run needs 100; Poisson arrivals scatter.
+constexpr double kOperationsMin = 150;  // A run needs 100; Poisson arrivals vary.
 constexpr double kStepUp = 1.6;
-// In a shorter peak, one snapshot more or less would decide the throughput.
+// One snapshot more or less would decide the throughput of a shorter peak.
 constexpr double kPeakMinS = 1;
 constexpr std::size_t kUndecidedMax = 3;
 

@@ -36,8 +36,8 @@ struct TrialRequest {
   bool with_baseline = false;  ///< Offer the same load to the no-op server first.
   std::uint64_t pass = 0;
   std::uint64_t round = 0;    ///< Counts the trials of a purpose that has no passes, from 1.
-  std::uint64_t clients = 0;  ///< Of a closed loop; 0: as the options say.
-  double lead_in_s = 0;       ///< Its least warm-up, where the usual one is too short.
+  std::uint64_t clients = 0;  ///< The clients of a closed loop; 0: as the options say.
+  double lead_in_s = 0;       ///< The trial's least warm-up, where the usual one is too short.
 };
 
 /// The lowest rate at which a short trial has enough operations to be judged.

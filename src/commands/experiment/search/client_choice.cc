@@ -15,8 +15,8 @@ using analysis::SweepRow;
 
 constexpr double kUsualClients = 1000;
 constexpr double kClientStep = 4;
-// A challenger must be ahead by this factor in each of the pairs, so that one disturbed trial
-// cannot change the number.
+// Another number of clients must be ahead by this factor in each of the pairs, so that one
+// disturbed trial cannot change the number.
 constexpr double kClientGainMin = 1.15;
 constexpr std::size_t kClientPairs = 3;
 // A longer queue would come close to the timeout.

@@ -13,7 +13,7 @@
 namespace raftperf::experiment {
 
 struct ClientChoice {
-  std::uint64_t best = 0;                 ///< By the trials so far.
+  std::uint64_t best = 0;                 ///< The best number of clients so far.
   std::optional<std::uint64_t> to_try{};  ///< The clients of the next trial; none: `best` is final.
 };
 

@@ -13,7 +13,8 @@ namespace raftperf::experiment {
 namespace {
 
 constexpr double kSlotsMax = 1e6;  // About 100 MB.
-// To each node. Twice as many can be open at the end of a probe, of about 28,000 local ports.
+// The most connections to each node. Twice as many can be open at the end of a probe, of about
+// 28,000 local ports.
 constexpr double kConnectionsMax = 4096;
 constexpr double kGrowth = 4;
 

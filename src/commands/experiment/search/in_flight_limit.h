@@ -11,13 +11,13 @@
 
 namespace raftperf::experiment {
 
-/// Whether requests in flight cost the server connections, or its description limits them.
+/// Whether requests in flight cost the server connections, or the system definition limits them.
 bool has_scarce_slots(const run::Plan& plan);
 
 /// The limit for the trial that `plan` describes with the default of `run`; never below that.
 /// Connections cost the server something, so a limit on them grows only with each `limited` trial
-/// among the `earlier` ones. So does a limit from the system's description.
-/// The trial is judged together with others, `merged` in all, so it may contain a longer stall.
+/// among the `earlier` ones. So does a limit from the system definition. The trial is judged
+/// together with others, `merged` in all, so it may contain a longer stall.
 std::uint64_t in_flight_limit(const run::Plan& plan, std::span<const analysis::SweepRow> earlier,
                               const analysis::Target& target, double merged);
 

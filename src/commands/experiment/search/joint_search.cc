@@ -13,7 +13,7 @@ namespace raftperf::experiment {
 
 namespace {
 
-// Of two rates that are ten times apart, the lower shows what a single operation costs.
+// The lower of two rates that are ten times apart shows what a single operation costs.
 constexpr std::size_t kComparedRates = 2;
 constexpr std::uint64_t kReferenceRounds = 5;
 
@@ -62,8 +62,8 @@ TrialBatches JointSearch::search() {
       break;
     }
   }
-  // Their clusters stop only with the series: a virtual machine can pause while its host takes
-  // back the memory of a stopped cluster.
+  // The waiting clusters stop only with the series: a virtual machine can pause while its host
+  // takes back the memory of a stopped cluster.
   co_yield measure_references(waiting, false);
   co_yield measure_drift(waiting);
 }

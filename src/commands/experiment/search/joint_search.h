@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The searches of one or more systems. They take turns, so that a drifting machine affects all
-// alike: first in rounds for the throughput, which plain runs check, then in continuous runs near
-// their limits, and last at common rates. docs/COMPARING.md has the method.
+// The searches of one or more systems. They alternate, so that a drifting machine affects all
+// alike: first in rounds for the throughput, which continuous runs check, then in continuous runs
+// near their limits, and last at common rates. docs/COMPARING.md has the method.
 #pragma once
 
 #include <cmath>
@@ -16,46 +16,49 @@
 
 namespace raftperf::experiment {
 
-/// What a tournament asks for next. Contestants are given by their position.
+/// What a joint search asks for next. Systems are identified by their position.
 struct TrialBatch {
-  std::vector<std::pair<std::size_t, TrialRequest>> trials{};  ///< Several take short turns.
-  std::vector<std::size_t> leaving{};                          ///< Their clusters can stop.
+  /// Several trials run in interleaved time slices.
+  std::vector<std::pair<std::size_t, TrialRequest>> trials{};
+  std::vector<std::size_t> leaving{};  ///< The systems whose clusters can stop.
 };
 
-/// The contestants must have the results of a bout before the next is asked for.
+/// The systems must have the results of a batch before the next is asked for.
 using TrialBatches = Generator<TrialBatch>;
 
 class JointSearch {
  public:
-  /// Everything is borrowed. `seed` shuffles the turns. REQUIRES: all have one target.
+  /// Everything is borrowed. `seed` shuffles the order of the systems.
+  /// REQUIRES: all have one target.
   JointSearch(const std::vector<SearchedSystem*>& searched_systems, const Series& series,
               std::uint64_t seed);
 
-  /// Until every interval is narrow enough, or the time is used up.
+  /// Yields trials until every confidence interval is narrow enough, or the time is used up.
   TrialBatches search();
-  /// The same, with trials at rates common to all systems before their clusters stop.
+  /// Like `search`, but adds trials at rates common to all systems before their clusters stop.
   TrialBatches bench();
 
  private:
   struct Entry {
     SearchedSystem* searched = nullptr;
-    analysis::Capacity capacity{};  ///< As of its last run.
-    load::Duration kept{0};         ///< Of its time, for the runs that look for a drift.
+    analysis::Capacity capacity{};  ///< The estimate after its last run.
+    load::Duration kept{0};         ///< The time reserved for the runs that look for a drift.
     load::Duration near_limit{0};   ///< The time of its continuous runs so far.
   };
   /// Systems that share their time.
   using Group = std::vector<Entry*>;
 
-  // tournament_throughput.cc
+  // joint_throughput.cc
   TrialBatches choose_clients(Entry& entry);
   TrialBatches measure_throughput(Group group);
-  /// Rounds of one peak for each, which leave this much time.
+  /// Runs rounds of one peak for each system, and leaves the time `kept`.
   TrialBatches run_peak_rounds(Group group, load::Duration kept);
   [[nodiscard]] Group with_peak(Group group, std::uint64_t round) const;
   TrialBatches run_peaks(Group group, std::uint64_t round);
-  /// What a round of plain runs is expected to take.
+  /// What a round of continuous runs is expected to take.
   [[nodiscard]] load::Duration plain_cost(const Group& group) const;
-  /// Up to `count` such rounds, numbered from `first`, which leave this much time.
+  /// Runs up to `count` rounds of continuous runs, numbered from `first`, and leaves the time
+  /// `kept`.
   TrialBatches run_continuous_rounds(Group group, std::uint64_t first, std::uint64_t count,
                                      load::Duration kept);
   /// Sets the time that `measure_drift` may take.
@@ -63,7 +66,7 @@ class JointSearch {
   TrialBatches measure_drift(Group group);
   [[nodiscard]] static std::vector<analysis::SweepRow> rows_of(const Group& group);
 
-  // tournament.cc
+  // joint_search.cc
   TrialBatches saturate(Entry& entry);
   /// The next continuous run, for the system that has had least. None if no system needs one, or if
   /// the time is used up.

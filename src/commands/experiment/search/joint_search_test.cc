@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Seeded tournaments of two systems on a noisy machine, against their true limits.
+// Seeded joint searches of two systems on a noisy machine, against their true limits.
 #include "experiment/search/joint_search.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@ namespace {
 
 constexpr int kDuels = 200;
 
-/// Shares of the duels, or of their systems.
+/// Shares of the joint searches, or of their systems.
 struct Outcomes {
   double covered = 0;
   double ordered_rightly = 0;
@@ -81,7 +81,7 @@ TEST_F(Duels, TheSystemsAlternate) {
   EXPECT_EQ(slices_.find("bbbb"), std::string::npos) << slices_;
 }
 
-/// By the period of the stalls; 0 for none.
+/// The parameter is the period of the stalls; 0 for none.
 class NoisyDuels : public Duels, public ::testing::WithParamInterface<int> {
 #if defined(__has_feature)
 #if __has_feature(address_sanitizer)

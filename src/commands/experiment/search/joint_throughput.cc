@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The part of a tournament that measures the throughputs, and checks them with plain runs.
+// The part of a joint search that measures throughputs and checks them with continuous runs.
 #include <algorithm>
 #include <utility>
 
@@ -12,17 +12,17 @@
 namespace raftperf::experiment {
 namespace {
 
-constexpr std::uint64_t kPeakRounds = 10;  // That count.
-// Without a comparison, the time serves the limit better.
+constexpr std::uint64_t kPeakRounds = 10;  // The rounds that count towards the result.
+// A single system has no comparison, so the time is better spent on its limit.
 constexpr std::uint64_t kPeakRoundsAlone = 5;
-constexpr double kPeakShare = 0.3;       // Of the time, where the limit is measured too.
-constexpr double kDriftShareMax = 0.15;  // Of the time that is then left.
-// A peak in turns is longer than one alone, so that it has about ten of them.
+constexpr double kPeakShare = 0.3;  // The peaks' share of the time, if the limit is measured too.
+constexpr double kDriftShareMax = 0.15;  // The drift runs' share of the time that is then left.
+// An interleaved peak is longer than one that runs alone, so that it has about ten time slices.
 constexpr double kSlicedPeakMinS = 2;
 // The choice of clients leaves the peaks at least the time of so many trials.
 constexpr int kTrialsKeptForPeaks = 12;
-// Of the time, for each of the check and the plain runs that a contradiction adds: where the limit
-// is measured too, and where it is not.
+// The share of the time for the check, and again for the continuous runs that a contradiction adds.
+// The first applies if the limit is measured too, and the second if it is not.
 constexpr double kContinuousShare = 0.2;
 constexpr double kContinuousShareWithoutLimit = 0.4;
 
@@ -99,7 +99,7 @@ TrialBatches JointSearch::run_peak_rounds(Group group, load::Duration kept) {
   load::Duration longest{0};
   for (const Entry* entry : group) {
     const SearchedSystem& searched = *entry->searched;
-    // A guess until a round is over. Peaks in turns take up to twice as long.
+    // A guess until a round is over. Interleaved peaks take up to twice as long.
     if (const auto peak = peak_trial(1, searched.rows(), searched.options())) {
       longest += searched.cost_of(*peak) * (group.size() > 1 ? 2 : 1);
     }

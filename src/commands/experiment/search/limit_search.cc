@@ -14,14 +14,14 @@ using analysis::Purpose;
 using analysis::SweepRow;
 using analysis::Trial;
 
-// From one run to the next.
+// The largest factors by which the rate changes from one run to the next.
 constexpr double kRiseMax = 2;
 constexpr double kFallMax = 4;
 // The rates are on a grid, so that runs repeat them. Its step is a little below the precision.
 constexpr double kGridStepMax = 0.1;
 constexpr double kGridShareOfPrecision = 0.8;
 
-// As multiples of `short_s`. A run of whole stall cycles may be twice as long.
+// Run lengths as multiples of `short_s`. A run of whole stall cycles may be twice as long.
 constexpr double kShortestRun = 2;
 constexpr double kLongestRun = 8;
 // If the time has room for fewer whole cycles, the runs ignore them.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A system whose true capacity is known, for tournaments on simulated time.
+// A system whose true capacity is known, for joint searches on simulated time.
 #pragma once
 
 #include <algorithm>
@@ -21,14 +21,15 @@ struct Model {
   /// At this rate, 1 % of the operations queue for longer than 10 ms; that share grows with the
   /// cube of the rate, as etcd's does. If it is above the throughput, none does until saturation.
   double queueing_per_s = 10'000;
-  double deviation = 0;  ///< Of the logarithm of its speed, from second to second.
+  double deviation = 0;  ///< The deviation of the logarithm of its speed, from second to second.
   double bursts = 0;     ///< The share of runs in which the hypervisor takes over half of the CPU.
   double drift = 0;      ///< The amplitude of a slow change of speed that all systems share.
   double stall_period_s = 0;
   double stall_entries = 0;  ///< It stalls at a snapshot after so many writes, which it reports.
   double stall_gap_s = 0;    ///< The mean time between stalls that come at random.
   double stall_spread = 0;   ///< The deviation of the logarithm of a stall's length.
-  /// Of the operations at a low rate, or at 10,000/s for snapshots. The backlog adds to it.
+  /// The share of operations that stall at a low rate, or at 10,000/s for snapshots. The backlog
+  /// adds to it.
   double stalled_share = 0.003;
   double within_s = 90;  ///< What `bench` leaves after a warm-up.
   double ceiling_per_s = SearchOptions().highest_per_s;

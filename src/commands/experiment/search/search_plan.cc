@@ -34,7 +34,8 @@ constexpr auto kCheckLength = 60s;
 
 /// Each rate stands for a number of nodes, up to the one after the workload's colon.
 Result<void> plan_in_nodes(SearchPlan& plan) {
-  constexpr std::chrono::seconds kTrialMin{10};  // For a compaction, lists and an expiry in turn.
+  // Time for a compaction, lists and an expiry in turn.
+  constexpr std::chrono::seconds kTrialMin{10};
   constexpr double kFirstShare = 1.0 / 16;
   TRY_ASSIGN(const auto load, prefixed("--workload: ", run::kubernetes_load(plan.options)));
   const std::uint64_t nodes = load.nodes.value_or(load::KubernetesModel::kSupportedNodes);

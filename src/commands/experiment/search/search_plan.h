@@ -22,26 +22,27 @@ load::Duration default_window(load::Duration within);
 struct SearchGoal {
   analysis::Target target;
   load::Duration within{0};
-  double precision = 0;  ///< See SearchOptions, also for the next.
-  bool finds_limit = true;
+  double precision = 0;     ///< See `SearchOptions::precision`.
+  bool finds_limit = true;  ///< See `SearchOptions::finds_limit`.
 };
 
 enum class ClusterState : std::uint8_t { kCold, kWarm };
 
 struct SearchPlan {
-  std::string system;    ///< Its name in records.
-  std::string argument;  ///< Its name or the path of its description, as given.
+  std::string system;    ///< The system's name in records.
+  std::string argument;  ///< The system's name or the path of its definition, as given.
   Options options;
   SearchOptions search;
   load::Duration within{0};  ///< No trial begins that is expected to end later.
   /// `bench` names the closed loop's directory without the number of clients, and gives a JVM's
   /// warm-up time on top of `within`.
   bool is_bench = false;
-  /// Its cluster can stay up while others are measured.
+  /// The system's cluster can stay up while others are measured.
   bool stays = false;
-  /// It can also be frozen meanwhile, unless raftperf did not start it, and go on as it was.
+  /// The cluster can also be frozen meanwhile, unless raftperf did not start it, and go on as it
+  /// was.
   bool is_interleaved = false;
-  bool is_sliced = false;  ///< By `run::can_be_sliced`, for its closed loops.
+  bool is_sliced = false;  ///< Whether `run::can_be_sliced` holds for its closed loops.
 
   /// `earlier` are the system's rows so far. The error is a usage mistake.
   [[nodiscard]] Result<SweepRun> run_of(const TrialRequest& trial, ClusterState state,

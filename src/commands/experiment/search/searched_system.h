@@ -9,7 +9,7 @@
 
 namespace raftperf::experiment {
 
-/// One system of a tournament: its cluster, its trials so far and its time.
+/// One system of a joint search: its cluster, its trials so far and its time.
 class SearchedSystem {
  public:
   SearchedSystem() = default;
@@ -21,12 +21,13 @@ class SearchedSystem {
   [[nodiscard]] virtual const SearchOptions& options() const = 0;
   [[nodiscard]] virtual const std::vector<analysis::SweepRow>& rows() const = 0;
 
-  /// By a failure or an interruption.
+  /// Whether a failure or an interruption has ended its search.
   [[nodiscard]] virtual bool has_ended() const = 0;
-  /// Ends it with a failure if it has no result.
+  /// Ends its search with a failure if it has no result.
   virtual void conclude_search() = 0;
 
-  /// Of its budget, which only its own trials use up; negative if it has borrowed time.
+  /// What is left of its budget, which only its own trials use up; negative if it has borrowed
+  /// time.
   [[nodiscard]] virtual load::Duration time_left() const = 0;
   /// What a trial is expected to take.
   [[nodiscard]] virtual load::Duration cost_of(const TrialRequest& trial) const = 0;
@@ -36,7 +37,7 @@ class SearchedSystem {
   /// Whether it can be frozen meanwhile, so that it does not disturb another's latency.
   [[nodiscard]] virtual bool can_wait() const = 0;
 
-  /// Whether its peaks can alternate with those of others in short turns.
+  /// Whether its peaks can alternate with those of others in time slices.
   [[nodiscard]] virtual bool is_sliced() const = 0;
 };
 

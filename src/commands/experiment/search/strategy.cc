@@ -38,7 +38,7 @@ Strategy SearchStrategy::play(TrialBatches requests) {
 
 const std::deque<SystemSearch>& SearchStrategy::concluded() {
   for (SystemSearch& system : systems_) {
-    if (series_.is_over()) {  // Otherwise the tournament has done so.
+    if (series_.is_over()) {  // Otherwise the joint search has done so.
       system.conclude_search();
     }
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The strategy of `search` and `bench`: it turns the bouts of a tournament into orders.
+// The strategy of `search` and `bench`: it converts the batches of a joint search into orders.
 #pragma once
 
 #include <deque>
@@ -13,13 +13,13 @@ namespace raftperf::experiment {
 
 class SearchStrategy {
  public:
-  /// Both are borrowed. `seed` shuffles the turns.
+  /// Both are borrowed. `seed` shuffles the order of the systems.
   SearchStrategy(std::span<const SearchPlan> plans, const Series& series, std::uint64_t seed);
 
   Strategy search() { return play(joint_search_.search()); }
   Strategy bench() { return play(joint_search_.bench()); }
 
-  /// One for each plan. REQUIRES: the series has ended.
+  /// One search for each plan. REQUIRES: the series has ended.
   const std::deque<SystemSearch>& concluded();
 
  private:

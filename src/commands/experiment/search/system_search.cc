@@ -20,13 +20,14 @@ constexpr auto kLongWarmup = 15s;
 // `bench` does not count the warm-ups of so many clusters of a JVM: the first and one replacement,
 // so that a cluster which keeps failing cannot prolong it.
 constexpr int kClustersWithTimeForJvm = 2;
-constexpr double kReferenceShare = 0.1;  // Of the budget of `bench`, kept for the common rates.
+// The share of the budget of `bench` that is kept for the common rates.
+constexpr double kReferenceShare = 0.1;
 
 load::Duration seconds(double count) {
   return std::chrono::round<load::Duration>(std::chrono::duration<double>(count));
 }
 
-/// A JVM that its description does not declare is recognised by its warm-up, which exceeds
+/// A JVM that the system definition does not declare is recognised by its warm-up, which exceeds
 /// `kWarmupMaxWithoutJit` by more than one interval only if a JIT compiler was seen.
 bool is_long_warmup_of_jvm(const record::AutoWarmupRecord& warmup, const run::Plan& session) {
   constexpr auto kLastIntervalMax = 5s;
@@ -178,7 +179,8 @@ void SystemSearch::take_row(const analysis::SweepRow& row, const record::RunReco
     idle_p50_ = load::Duration{record.cluster.idle_p50_ns.value_or(0)};
   }
   rows_.push_back(row);
-  headroom_.free_bytes.merge(Headroom::of_fleet(record).free_bytes);  // A cluster's first stays.
+  // Keeps a cluster's first reading.
+  headroom_.free_bytes.merge(Headroom::of_fleet(record).free_bytes);
   // The first overload takes a JVM down new paths, and it discards compiled code.
   const analysis::Trial judged = analysis::judge_trial(row, plan_.search.target);
   const bool is_disturbed = judged.outcome == analysis::Trial::Outcome::kFailed &&
@@ -216,7 +218,7 @@ std::string SystemSearch::wear(const RunReport& report) const {
 
 void SystemSearch::fail(std::string_view code, const std::string& why) {
   ending_ = conclude::statement(code);
-  if (ending_->effect != conclude::Effect::kViolation) {  // Its run's row states that.
+  if (ending_->effect != conclude::Effect::kViolation) {  // The run's row states a violation.
     ending_->text =
         fmt::format("The search of {} ended: {}", plan_.system, why.substr(0, why.find('\n')));
   }

@@ -35,7 +35,7 @@ class SystemSearch final : public SearchedSystem {
   bool request(const TrialRequest& trial, Order& order);
   /// Takes the result of that run. Returns whether its cluster is worn, and must be stopped.
   bool take(const RunReport& report);
-  /// After that cluster has stopped.
+  /// Prepares for a new cluster, after the worn one has stopped.
   void start_afresh();
 
   /// Why the search ended early, if it did; beside the findings of its rows.
@@ -53,18 +53,19 @@ class SystemSearch final : public SearchedSystem {
   const Series& series_;
   const std::size_t cluster_;
   load::Duration left_;
-  load::Duration overhead_{0};  ///< Of all trials on a warm cluster, beyond their windows.
+  /// The total time that the trials on a warm cluster took beyond their windows.
+  load::Duration overhead_{0};
   int warm_trials_ = 0;
-  TrialRequest trial_;  ///< The latest, and its run.
-  SweepRun run_;
+  TrialRequest trial_;              ///< The latest trial.
+  SweepRun run_;                    ///< The run of `trial_`.
   bool was_leader_placed_ = false;  ///< The present cluster began with the wanted leader.
-  bool is_cluster_new_ = true;      ///< It has had no trial yet.
-  int clusters_ = 0;                ///< That have had one.
+  bool is_cluster_new_ = true;      ///< The present cluster has had no trial yet.
+  int clusters_ = 0;                ///< The clusters that have had a trial.
   Headroom headroom_ = series_.headroom();
   ClusterState state_ = ClusterState::kCold;
   bool is_slow_to_warm_ = false;
-  bool warms_again_ = false;    ///< After its first overload.
-  load::Duration idle_p50_{0};  ///< Of a single client before the first trial.
+  bool warms_again_ = false;    ///< The cluster warms up again after its first overload.
+  load::Duration idle_p50_{0};  ///< A single client's p50 before the first trial.
   std::vector<analysis::SweepRow> rows_;
   std::string refusal_;  ///< The cluster's reply, if it refused operations of the last trial.
   std::optional<conclude::Statement> ending_;

@@ -35,9 +35,9 @@ class Listener {
   virtual void system_started(const std::string& /*system*/, std::size_t /*position*/,
                               std::size_t /*count*/) {}
   virtual void warmed_up(const record::AutoWarmupRecord& /*warmup*/) {}
-  /// Of the rounds for the throughput, from 1. There may be time for fewer than `count`.
+  /// A throughput round begins. `round` counts from 1. There may be time for fewer than `count`.
   virtual void round_started(std::uint64_t /*round*/, std::uint64_t /*count*/) {}
-  /// Of the plain runs that check those rounds, or replace them.
+  /// A round of continuous runs begins, which check the throughput rounds or replace them.
   virtual void continuous_round_started(std::uint64_t /*round*/) {}
   /// `rows` are those of all systems so far; their limits are measured next.
   virtual void throughput_measured(const std::vector<analysis::SweepRow>& /*rows*/) {}

@@ -14,11 +14,12 @@ struct Headroom {
   static constexpr const char* kMemory = "memory";
   static constexpr const char* kSharedMemory = "space in /dev/shm";
 
-  std::map<std::string, std::uint64_t> free_bytes;  ///< By resource; without what is unreadable.
+  /// The free bytes by resource, without the resources that cannot be read.
+  std::map<std::string, std::uint64_t> free_bytes;
 
-  /// On this machine.
+  /// The headroom on this machine.
   static Headroom read();
-  /// On the nodes' machines before the run; empty if it was not on a fleet.
+  /// The headroom on the nodes' machines before the run; empty if the run was not on a fleet.
   static Headroom of_fleet(const record::RunRecord& record);
 
   /// A resource of which less than half of `before` is left, and not plenty; otherwise empty.

@@ -21,18 +21,18 @@ namespace raftperf::experiment {
 enum class Need : std::uint8_t {
   kEssential,  ///< It is tried again, and then its system is given up.
   kOptional,   ///< The series goes on without it, unless that keeps happening.
-  /// As kEssential, but if other clusters are up, the strategy may ask for it again without them.
+  /// Like kEssential, but if other clusters are up, the strategy may ask for it again without them.
   kBesideOthers,
 };
 
 /// One run of a series.
 struct RunRequest {
   run::Plan plan;    ///< The runner sets where its results go.
-  std::string name;  ///< Of its directory.
+  std::string name;  ///< The name of its directory.
   Need need = Need::kEssential;
   /// Clusters that are up together need different numbers. One stays up if the plan `reuses_nodes`.
   std::size_t cluster = 0;
-  bool may_freeze = false;  ///< That cluster, while others are measured.
+  bool may_freeze = false;  ///< The cluster may be frozen while others are measured.
   /// Replaces `plan` if the runner has to start that cluster again, as to restore a full warm-up.
   std::function<run::Plan()> on_new_cluster{};
   std::string repeat_file{};  ///< Stored as repeat.toml beside a failure.
@@ -43,8 +43,8 @@ struct RunRequest {
   bool checks_drift = false;
   std::uint64_t pass = 0;
   std::string command{};
-  /// Of a search, and of the plain runs of `ab`. It is given the run's row, since the purpose can
-  /// depend on the result.
+  /// Returns the purpose of a trial of a search, or of a continuous run of `ab`. It is given the
+  /// run's row, since the purpose can depend on the result.
   std::function<std::string(const analysis::SweepRow&)> trial{};
 };
 
@@ -53,14 +53,15 @@ struct Order {
   /// Directories of earlier runs that the result does not need. The runner refuses to remove the
   /// only evidence of a failure.
   std::vector<std::filesystem::path> discard{};
-  std::vector<std::size_t> stop{};  ///< Clusters.
+  std::vector<std::size_t> stop{};  ///< The clusters to stop.
   /// Clusters that may be frozen for these runs, although their last request did not allow it.
   std::vector<std::size_t> may_freeze{};
-  /// Several take short turns. REQUIRES: then each `can_be_sliced` and `reuses_nodes`.
+  /// Several runs are interleaved in time slices.
+  /// REQUIRES: then each `can_be_sliced` and `reuses_nodes`.
   std::vector<RunRequest> runs{};
-  /// They run side by side, also with those of earlier orders. REQUIRES: no plan `reuses_nodes`.
+  /// Jobs run side by side, also with those of earlier orders. REQUIRES: no plan `reuses_nodes`.
   std::vector<RunRequest> jobs{};
-  /// For so long at most, the runner waits for a job to end. `Series::last` then has that one.
+  /// The longest that the runner waits for a job to end. `Series::last` then has that job.
   std::optional<load::Duration> awaits_job{};
 };
 

@@ -96,7 +96,7 @@ void Runner::attempt(std::vector<Pending>& pending, int number) {
     note_cluster(pending[i]);
     reasons.push_back(reason_to_repeat(pending[i], number, pending.size() == 1));
   }
-  // Runs in turns are comparable only with each other, so they are repeated together.
+  // Interleaved runs are comparable only with each other, so they are repeated together.
   const bool repeats_any = std::ranges::count(reasons, "") < std::ssize(reasons);
   std::vector<Pending> again;
   for (std::size_t i = 0; i < pending.size(); ++i) {
@@ -141,7 +141,7 @@ std::string Runner::reason_to_repeat(const Pending& run, int attempt, bool is_al
   if (run.report->outcome != RunOutcome::kEnvironmentFailed || !run.request.plan.starts_nodes) {
     return "";  // Only a cluster of our own can be replaced.
   }
-  // A second start tells whether the system or its set-up is at fault.
+  // A second start tells whether the system or its configuration is at fault.
   const bool is_uncertain = result.error->kind == SessionFailure::kNotStarted;
   const Need need = run.request.need;
   const int attempts = !is_uncertain && result.error->kind != SessionFailure::kCluster ? 1

@@ -53,7 +53,7 @@ class Runner {
   /// Leaves in `pending` those that need another attempt.
   void attempt(std::vector<Pending>& pending, int number);
   std::vector<run::SessionResult> call_measurer(std::span<const Pending> pending);
-  /// Empty if this attempt is the last.
+  /// Why the run needs another attempt; empty if this one is the last.
   [[nodiscard]] static std::string reason_to_repeat(const Pending& run, int attempt, bool is_alone);
   void settle(const RunRequest& request, RunReport& report);
   void note_miss(const RunRequest& request, const run::SessionError& error);
@@ -77,26 +77,27 @@ class Runner {
   // runner_records.cc: what is kept.
   /// Says where the run writes. False if nothing can be written there.
   bool make_room(RunRequest& request);
-  /// None if it cannot be stored.
+  /// Returns the run's row; none if the run cannot be stored.
   std::optional<analysis::SweepRow> store(const RunRequest& request,
                                           const run::SessionResult& result);
   /// A request that records a failure which is no result of `request` itself.
   [[nodiscard]] static RunRequest beside(RunRequest request, std::string_view suffix);
   /// Takes the result of each attempt, and turns a failed start into a failure of the system as
-  /// soon as its set-up is known to be able to start.
+  /// soon as its configuration is known to be able to start.
   void judge_start(const RunRequest& request, run::SessionResult& result);
-  /// For a cluster that did not start beside another, and may do so alone.
+  /// Handles a cluster that did not start beside another, and may start alone.
   void set_failed_start_aside(const RunRequest& request, const run::SessionError& error);
   void discard(const std::filesystem::path& folder);
 
   Series& series_;
   const Context& context_;
-  std::map<std::size_t, RunRequest> last_on_cluster_;  ///< Of exactly the clusters that are up.
-  std::map<std::string, Tally> tallies_;               ///< By system.
-  std::set<analysis::Conditions> started_;             ///< The set-ups that have served a run.
-  std::map<analysis::Conditions, FailedStart>
-      failed_starts_;                ///< By set-up; none is in `started_`.
-  std::map<std::size_t, Job> jobs_;  ///< Those that run.
+  /// The last request on each cluster; holds exactly the clusters that are up.
+  std::map<std::size_t, RunRequest> last_on_cluster_;
+  std::map<std::string, Tally> tallies_;    ///< One for each system.
+  std::set<analysis::Conditions> started_;  ///< The configurations that have served a run.
+  /// The first failed start of each configuration that is not in `started_`.
+  std::map<analysis::Conditions, FailedStart> failed_starts_;
+  std::map<std::size_t, Job> jobs_;  ///< The running jobs.
   std::size_t jobs_begun_ = 0;
   std::optional<std::size_t> shown_job_;       ///< The listener follows one at a time.
   std::set<std::filesystem::path> discarded_;  ///< Directories of failures.

@@ -77,7 +77,7 @@ void Runner::stop(const std::vector<std::size_t>& clusters) {
 /// A cluster can fail after its last run, and no later run would show that.
 void Runner::inspect(std::size_t cluster) {
   const auto last = last_on_cluster_.find(cluster);
-  // The supervisors of other clusters may be out of reach from here, and those never rest.
+  // The supervisors of other clusters may be out of reach from here, and those clusters never idle.
   if (last == last_on_cluster_.end() || !last->second.plan.starts_here() ||
       series_.is_interrupted()) {
     return;

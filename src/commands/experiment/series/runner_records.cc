@@ -95,7 +95,8 @@ void Runner::set_failed_start_aside(const RunRequest& request, const run::Sessio
   if (error.kind != run::SessionFailure::kNotStarted) {
     return;  // Such as a port that the other cluster has.
   }
-  // Its flags may name a file that only one cluster can have, but it may as well have crashed.
+  // The server's flags may name a file that only one cluster can have, but it may as well have
+  // crashed.
   const std::filesystem::path logs = series_.directory_ / "failed-starts" / request.name;
   if (const auto kept = write_logs(error, logs); !kept) {
     series_.problem_ = kept.error();

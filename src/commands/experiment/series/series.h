@@ -24,9 +24,10 @@ inline constexpr int kTriesMax = 3;
 struct RunReport {
   run::RunOutcome outcome = run::RunOutcome::kInterrupted;
   run::SessionResult result{};
-  std::optional<analysis::SweepRow> row{};  ///< Of a run that was stored.
-  load::Duration took{0};                   ///< Its last attempt; of runs in turns, an equal share.
-  load::Duration wasted{0};                 ///< The earlier attempts.
+  std::optional<analysis::SweepRow> row{};  ///< Set if the run was stored.
+  /// The time of its last attempt. Interleaved runs each get an equal share.
+  load::Duration took{0};
+  load::Duration wasted{0};    ///< The time of the earlier attempts.
   bool spent_cluster = false;  ///< It left its cluster unfit, which was therefore stopped.
   std::string job{};           ///< The request's name, if it was one of `Order::jobs`.
 };
@@ -40,7 +41,7 @@ struct Ending {
 };
 
 struct ClusterCondition {
-  bool is_up = false;  ///< Only one that raftperf started can be.
+  bool is_up = false;  ///< True only for a cluster that raftperf started.
   bool is_frozen = false;
   bool failed_after_freeze = false;  ///< No cluster of this number is frozen again.
 };
@@ -66,8 +67,8 @@ class Series {
   [[nodiscard]] Headroom headroom() const { return context_.headroom(); }
   [[nodiscard]] AllowedCpu cpu() const { return context_.cpu(); }
 
-  /// For each run of the last order that had any. Once `run` has returned, also for the jobs whose
-  /// end the strategy did not wait for.
+  /// A report for each run of the last order that had any. Once `run` has returned, it also covers
+  /// the jobs whose end the strategy did not wait for.
   [[nodiscard]] const std::vector<RunReport>& last() const { return last_; }
   /// The table, with the rows of earlier sessions. REQUIRES: there is one.
   [[nodiscard]] const std::vector<analysis::SweepRow>& rows() const { return table_->rows(); }
@@ -99,7 +100,8 @@ class Series {
   std::map<std::string, Ending> endings_;
   std::string problem_;
   conclude::Statements unrecorded_;  ///< What no stored row says.
-  bool has_failed_start_ = false;    ///< Nodes exited or hung with a set-up that has never started.
+  /// Nodes exited or hung with a configuration that has never started.
+  bool has_failed_start_ = false;
 };
 
 }  // namespace raftperf::experiment

@@ -9,7 +9,7 @@
 namespace raftperf::experiment {
 namespace {
 
-/// A description need not declare a JVM, whose compiler then shows in an automatic warm-up.
+/// A system definition need not declare a JVM, whose compiler then shows in an automatic warm-up.
 bool is_of_jvm(const run::Plan& plan, const record::RunRecord& record) {
   return (plan.servers && runs_on_jvm(*plan.servers)) ||
          (record.auto_warmup && std::ranges::any_of(record.auto_warmup->compiler_share,

@@ -22,7 +22,7 @@ TEST_F(TailExcess, IsTheShareOverTheLimitAsAMultipleOfTheAllowedShare) {
   measure_tail(file, analysis::kDefaultTarget, row);
   EXPECT_FALSE(row.tail_excess);
 
-  // Of 1,000 responses, 20 take 15 ms and 5 take 50 ms.
+  // Among 1,000 responses, 20 take 15 ms and 5 take 50 ms.
   load::Histogram first(1s);
   load::Histogram second(1s);
   for (int i = 0; i < 500; ++i) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs of different set-ups never share a row and never resume each other. Equal ones always do.
+// Runs of different configurations never share a row and never resume each other. Equal ones always
+// do.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
@@ -81,7 +82,7 @@ RunRecord run_with(const std::vector<int>& values) {
   return record;
 }
 
-/// As a table stores them.
+/// The rows of both records, as a table stores them.
 std::vector<analysis::SweepRow> rows_of(const RunRecord& a, const RunRecord& b) {
   return analysis::read_sweep_csv(
              analysis::sweep_csv({analysis::sweep_row(a), analysis::sweep_row(b)}))

@@ -49,7 +49,7 @@ std::vector<Setting> extended(const std::vector<Setting>& inherited, std::vector
     const auto same = std::ranges::find(own, setting.option, &Setting::option);
     if (same == own.end() && !is_of_other_loop) {
       own.push_back(setting);
-      own.back().line = 0;  // That is a line of another file.
+      own.back().line = 0;  // The inherited line number refers to another file.
     } else if (same != own.end() && setting.option == "set") {
       inherit_knobs(setting, *same);
     }

@@ -71,7 +71,7 @@ Coverage coverage_of(const run::Plan& plan) {
   return std::max(of_server, upgrades || replays ? Coverage::kOutOfReach : Coverage::kComplete);
 }
 
-/// Their results and their exit status would become the command's.
+/// Refuses the rows of other systems, whose results and exit status would become the command's.
 Result<void> check_no_other_system(const fs::path& folder, const SweepSchedule& plan,
                                    const std::vector<analysis::SweepRow>& rows) {
   std::set<std::string> named;

@@ -60,7 +60,7 @@ RunRequest SweepStrategy::request_of(const SweepRun& run, std::size_t runs) cons
   return request;
 }
 
-/// The fastest that a lone client was before any of the system's runs, those of an earlier session
+/// The lowest p50 of a single client before any of the system's runs, those of an earlier session
 /// included; 0: there was none.
 load::Duration SweepStrategy::idle_p50(const std::string& system) const {
   load::Duration least{0};
@@ -106,7 +106,7 @@ void SweepStrategy::take_row(const SweepRun& run, const RunReport& report) {
   outcome_.problems.erase(point.system);
   ++outcome_.measured;
   series_.listener().point_ended(report.result.record);
-  // A failure before the load leaves no measurement to doubt.
+  // A failure before the load leaves no measurement that could be INVALID.
   if (row.rig == RigStatus::kInvalid && !(row.is_alarming() && row.scheduled == 0U)) {
     ++outcome_.invalid;
     invalid_.push_back(run.planned);

@@ -16,14 +16,14 @@ namespace raftperf::experiment {
 
 /// What a session of a sweep came to.
 struct SweepOutcome {
-  std::size_t measured = 0;  ///< With a row, INVALID ones included.
+  std::size_t measured = 0;  ///< Runs with a row, INVALID ones included.
   std::size_t added = 0;  ///< Runs beyond the schedule that it began; they count like the others.
   std::size_t invalid = 0;
   std::size_t beyond_client = 0;  ///< Points at which their curve had ended. Not among the above.
-  std::size_t failed = 0;         ///< Their cluster did not come up, or was given up.
-  bool interrupted = false;       ///< By a signal.
+  std::size_t failed = 0;         ///< Runs whose cluster did not come up, or was given up.
+  bool interrupted = false;       ///< A signal ended the session.
   std::string cannot_go_on;       ///< Why it ended early; empty if it did not.
-  /// By system: why its last run could not be done.
+  /// Why a system's last run could not be done, by its name.
   std::map<std::string, std::string> problems;
   conclude::Statements statements;  ///< What the session adds to the findings of its rows.
 };
@@ -34,17 +34,17 @@ class SweepStrategy {
   SweepStrategy(const Series& series, const SweepSchedule& schedule)
       : series_(series), schedule_(schedule) {}
 
-  /// Those of the schedule's runs, by their index, in this order.
+  /// Measures the schedule's runs with these indices, in this order.
   Strategy measure(std::vector<std::size_t> to_do, Need need);
 
   /// REQUIRES: the series has ended.
   [[nodiscard]] SweepOutcome outcome() const;
 
-  // For a strategy that arranges the runs in another way.
+  // The following methods serve a strategy that arranges the runs in another way.
   [[nodiscard]] bool can_go_on() const;
   /// Tells the listener of the run at this position.
   void announce(std::span<const std::size_t> to_do, std::size_t position) const;
-  /// For a cluster that serves so many `runs`.
+  /// The request for `run`, on a cluster that serves so many `runs`.
   [[nodiscard]] RunRequest request_of(const SweepRun& run, std::size_t runs) const;
   void take(const SweepRun& run, const RunReport& report);
 
@@ -55,7 +55,7 @@ class SweepStrategy {
 
   const Series& series_;
   const SweepSchedule& schedule_;
-  std::map<std::string, load::Duration> time_used_;  ///< By system.
+  std::map<std::string, load::Duration> time_used_;  ///< The time that each system has used.
   sweep::Timetable timetable_;
   SweepOutcome outcome_;
   std::vector<sweep::PlannedPoint> invalid_;

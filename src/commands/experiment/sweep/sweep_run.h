@@ -43,12 +43,12 @@ struct Omission {
 /// Each repeat is two consecutive runs, one of each build. Where their clusters can coexist, these
 /// stay up for all repeats.
 struct BuildPairs {
-  std::string baseline;  ///< As `analysis::ab_side` names it, and so is the next.
-  std::string candidate;
+  std::string baseline;            ///< The baseline's name, as `analysis::ab_side` gives it.
+  std::string candidate;           ///< The candidate's name, as `analysis::ab_side` gives it.
   load::Duration load_min{0};      ///< Each cluster is measured for at least this long.
-  std::optional<double> margin{};  ///< Of a gate.
+  std::optional<double> margin{};  ///< The margin of a gate.
 
-  /// For one of the `runs` that its cluster serves.
+  /// Lengthens the window of `plan`, so that the `runs` on its cluster add up to `load_min`.
   void lengthen(run::Plan& plan, std::size_t runs) const {
     load::Duration& measure = plan.load.schedule.measure;
     measure = std::max<load::Duration>(measure, std::chrono::ceil<std::chrono::seconds>(

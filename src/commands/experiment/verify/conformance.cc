@@ -29,7 +29,8 @@ constexpr int kReplicasStretchMax = 2;    // More load does not help a replica t
 constexpr int kSnapshotsStretchMax = 64;  // The runs add up; enough for 1,000 writes a second.
 constexpr std::uint64_t kSnapshotsClients = 2000;  // A snapshot may be late by as many entries.
 constexpr std::uint64_t kOverloadClients = 5000;
-/// Where each needs its own connection: servers limit those, Consul to 200.
+/// The number of clients if each needs its own connection. Servers limit connections, Consul to
+/// 200.
 constexpr std::uint64_t kOverloadConnections = 150;
 /// Bounds the writes of unknown outcome, which can hide lost ones from the write count.
 constexpr std::uint64_t kPowerLossInFlight = 16;
@@ -133,7 +134,7 @@ class Examination {
                : problem;
   }
 
-  /// The remark, and what the description declares about a check that did not pass.
+  /// The remark, and what the system definition declares about a check that did not pass.
   [[nodiscard]] std::string with_limitation(std::string_view name, const Judged& judged) const {
     if (!base_.servers || judged.outcome == Check::Outcome::kPassed) {
       return judged.remark;
@@ -253,7 +254,7 @@ class Examination {
     return "";
   }
 
-  /// Without the disk's latency, unless the user chose a class.
+  /// A durability class without the disk's latency, unless the user chose a class.
   [[nodiscard]] run::Settings quickest_class() const {
     return !conformance_.options.given("durability") && base_.servers->durability.contains("memory")
                ? run::Settings{{"durability", "memory"}}
@@ -301,7 +302,7 @@ class Examination {
     co_yield check("log", attempts, judge_log);
   }
 
-  /// Those of the cluster of the last run. REQUIRES: there was one.
+  /// The runs on the cluster of the last run. REQUIRES: there was one.
   [[nodiscard]] std::span<const Measured> runs_on_cluster() const {
     return std::span(runs_).subspan(first_on_cluster_);
   }
@@ -415,10 +416,11 @@ class Examination {
   const ConformanceContext& conformance_;
   const CheckNames& wanted_;
   const run::Plan base_;
-  std::optional<fault::FaultPlan> kept_;  ///< Of the run whose cluster is still up.
+  std::optional<fault::FaultPlan> kept_;  ///< The faults of the run whose cluster is still up.
   std::string problem_;
   std::vector<Measured> runs_;
-  std::size_t first_on_cluster_ = 0;  ///< Of `runs_`: the first on the cluster of the last.
+  /// The index in `runs_` of the first run on the cluster of the last run.
+  std::size_t first_on_cluster_ = 0;
   std::map<std::string, Judged, std::less<>> judged_;
 };
 

@@ -25,7 +25,7 @@ using CheckNames = std::set<std::string, std::less<>>;
 /// What the checks work with.
 struct ConformanceContext {
   std::string system;
-  run::Options options;  ///< The user's. The checks replace those that shape the load.
+  run::Options options;  ///< The user's options. The checks replace those that shape the load.
   const experiment::Series& series;
   /// Orders the run of this plan, and then sets `last`.
   std::function<experiment::Strategy(Step, run::Plan)> measure;
@@ -36,9 +36,9 @@ struct ConformanceContext {
 /// Must precede the first thread of a process that checks `round-trip`, as `reserve_namespaces`.
 void reserve_conformance_namespaces(run::Options options);
 
-/// Those of `kConformanceChecks` that are `wanted`, in that order. If a run cannot be done, the
-/// checks that are still open are undecided; an Error if it was the first. Where all are
-/// wanted, `snapshot-interval` and `handover` are made only for a library.
+/// Runs the `kConformanceChecks` that are `wanted`, in that order. If a run cannot be done, the
+/// checks that are still open are undecided; an Error if it was the first. Where all are wanted,
+/// `snapshot-interval` and `handover` are made only for a library.
 /// REQUIRES: the options alone make a valid plan.
 experiment::Strategy check_conformance(ConformanceContext conformance, CheckNames wanted,
                                        Result<std::vector<Check>>& checks);

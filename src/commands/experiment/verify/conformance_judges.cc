@@ -22,15 +22,15 @@ using report::count_text;
 constexpr std::uint64_t kServedBeforeFaultMin = 10;
 /// A fault's time is that of its start, and it takes a moment to reach all nodes.
 constexpr double kInjectionS = 0.5;
-/// With one message in flight per follower, a write waits for the previous one: that gives a median
-/// of 1.5. A commit that needs a second round trip has at least 2.
+/// A write waits for the previous one if each follower has one message in flight, so the median is
+/// 1.5. A commit that needs a second round trip has at least 2.
 constexpr double kRoundTripsMax = 1.75;
 constexpr double kRoundTripsMin = 0.9;
 /// A snapshot follows the batch or timer tick that makes it due, and a log may hold other entries
 /// than writes.
 constexpr double kIntervalTolerance = 1.25;
-/// Between a leader's exit and its successor. Followers that must notice the loss wait for about a
-/// second, less one heartbeat interval.
+/// The longest time between a leader's exit and its successor. Followers that must notice the loss
+/// wait for about a second, less one heartbeat interval.
 constexpr double kVacancyMaxS = 0.5;
 constexpr double kNever = std::numeric_limits<double>::infinity();
 
@@ -71,7 +71,7 @@ double start_of_load(const Measured& measured) {
   return static_cast<double>(found - measured.seconds.begin());
 }
 
-/// What ends the judgement of a run whose fault takes nodes away; none if the data can be judged.
+/// What prevents the judging of a run whose fault takes nodes away; none if the data can be judged.
 std::optional<Judged> trouble_with_crash(const Measured& measured) {
   const RunRecord& record = measured.record;
   if (record.safety.status == SafetyStatus::kViolated) {
@@ -89,7 +89,7 @@ std::optional<Judged> trouble_with_crash(const Measured& measured) {
   if (served_before_fault(measured) < kServedBeforeFaultMin) {
     return too_short("too few operations succeeded before the fault");
   }
-  // Those of the drain count too, so it does not matter how long the recovery took.
+  // The operations of the drain count too, so it does not matter how long the recovery took.
   const double after_s = std::floor(record.faults.front().at_s) + 1;
   if (record.books.ok <= completed_in(between(measured, 0, after_s))) {
     return too_short("no operation succeeded after the fault");
@@ -274,13 +274,14 @@ Judged judge_shared_syncs(const Measured& measured) {
   }
   const std::string text =
       fmt::format("{} writes, {} syncs", count_text(writes), count_text(syncs));
-  if (writes > syncs) {  // Of all nodes together, so none of them has synced each write.
+  if (writes > syncs) {  // `syncs` covers all nodes, so none has synced each write.
     return passed(text);
   }
   if (record.cluster.leader_changes > 0) {
     return too_short("the leader changed");
   }
-  // Writes count in whole seconds and syncs until the healing, which a failure must not rest on.
+  // Writes are counted in whole seconds, and syncs until the fault is removed. A failure must not
+  // depend on that difference.
   const double syncs_per_s = static_cast<double>(syncs) / (record.faults.back().at_s - load_s);
   if (static_cast<double>(writes) > syncs_per_s * static_cast<double>(delayed.size())) {
     return too_short("writes and syncs are about as many");

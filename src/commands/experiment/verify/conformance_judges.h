@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the runs of the admission checks show. A slow machine can leave a check undecided, but it
+// What the runs of the conformance checks show. A slow machine can leave a check undecided, but it
 // must not make one pass or fail.
 #pragma once
 
@@ -30,7 +30,7 @@ struct Judged {
   bool needs_longer_run = false;  ///< It is undecided because too little happened.
 };
 
-/// Over all runs of a verification.
+/// Judges the replicas over all runs of a verification.
 Judged judge_replicas(std::span<const Measured> runs);
 
 /// The run killed its leader. `no_history` is why it has no history; empty if it has one.

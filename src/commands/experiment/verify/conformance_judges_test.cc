@@ -179,7 +179,7 @@ TEST(JudgeSharedSyncs, ComparesWritesWithTheSyncsOfAllNodes) {
       judge_shared_syncs(slow_disk_run(second_of(500, 150), 90, second_of(500, 1)));
   EXPECT_EQ(verdict(shared), "pass");
   EXPECT_EQ(shared.measured, "1,500 writes, 90 syncs");
-  // With a backlog, and with writes that are refused instead.
+  // One case has a backlog, and the other refuses writes instead.
   for (const Second& after : {second_of(500, 900), second_of(100, 5)}) {
     EXPECT_EQ(verdict(judge_shared_syncs(slow_disk_run(second_of(10, 900), 90, after))), "FAIL");
   }

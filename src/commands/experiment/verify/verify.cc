@@ -183,7 +183,8 @@ class VerifyStrategy {
   const VerifyPlan& common_;
   const Series& series_;
   const std::string system_;
-  load::Duration idle_p50_{0};  ///< Of a cluster that runs already, before the first run.
+  /// The idle p50 of a cluster that runs already, before the first run.
+  load::Duration idle_p50_{0};
   Result<Measured> last_ = Error{};
   Result<verify::ModesChecked> modes_ = Error{};
   std::vector<Check> of_measurement_;
@@ -219,7 +220,7 @@ std::string all_checks(const std::vector<Check>& checks) {
   return fmt::format("{} check{}", checks.size(), checks.size() == 1 ? "" : "s");
 }
 
-/// Without its full stop; empty if no check failed.
+/// The clause about a failed check, without its full stop; empty if no check failed.
 std::string failure_clause(const std::string& system, const std::vector<Check>& checks) {
   const auto failure = std::ranges::find(checks, Check::Outcome::kFailed, &Check::outcome);
   if (failure == checks.end() || failure->name == "safety") {

@@ -11,14 +11,14 @@
 
 namespace raftperf::experiment {
 
-/// Reads the value of `--only`: groups and single admission checks, separated by commas. The result
-/// has "stall", "modes" and the names of admission checks.
+/// Reads the value of `--only`: groups and single conformance checks, separated by commas. The
+/// result has "stall", "modes" and the names of conformance checks.
 Result<verify::CheckNames> parse_verify_checks(const std::string& text);
 
 struct VerifyPlan {
   std::string system;
-  Options options;  ///< Of all runs; the checks choose the load.
-  /// Empty: all, and an admission check that is undecided then leaves the exit status alone.
+  Options options;  ///< The options of all runs; the checks choose the load.
+  /// Empty: all, and a conformance check that is undecided then leaves the exit status alone.
   verify::CheckNames only;
   std::filesystem::path out;  ///< Gets a directory for each run.
 };
