@@ -36,7 +36,8 @@ class ChainAudit {
  private:
   [[nodiscard]] std::string loss_text() const;
 
-  std::map<std::uint64_t, load::ChainEnd> unread_;  ///< By key.
+  /// The chains whose key is still unread, by key.
+  std::map<std::uint64_t, load::ChainEnd> unread_;
   std::uint64_t breaks_ = 0;
   std::uint64_t first_broken_key_ = 0;
   std::optional<double> first_break_s_;  ///< None if only the reads after the load found any.

@@ -13,7 +13,7 @@ namespace {
 constexpr double kP50Ratio = 5.0 / 3;
 constexpr double kP50MinUs = 50;
 constexpr double kThroughputRatio = 4.0 / 3;
-// Fewer operations in a second scatter by more than that ratio.
+// With fewer operations per second, the count varies by more than that ratio.
 constexpr double kPerSecondMin = 20;
 // One odd second at either end is a spike, and two may be a slow one.
 constexpr std::size_t kSideMin = 3;
@@ -59,7 +59,7 @@ double median_of(std::span<const double> values) {
 
 struct Fit {
   std::size_t split = 0;  ///< The first second of the later level.
-  double explained = 0;   ///< Of the sum of squares about the mean.
+  double explained = 0;   ///< The explained part of the sum of squares about the mean.
 };
 
 /// Two levels, by least squares. REQUIRES: 0 < side_min <= values.size() / 2.

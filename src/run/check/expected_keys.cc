@@ -15,7 +15,7 @@ struct KeyWrites {
   std::int64_t last_call_ns = 0;          ///< When the acknowledged one was first sent.
   std::uint32_t count = 0;
 
-  /// In the order in which they ended. One that was sent again may have the earliest call.
+  /// Takes the writes in the order in which they ended. A resent one may have the earliest call.
   void add(const load::HistoryEntry& entry) {
     ++count;
     if (entry.unknown) {

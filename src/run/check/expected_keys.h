@@ -29,19 +29,20 @@ struct ExpectedValue {
 
 class ExpectedKeys {
  public:
-  /// For writes whose number is also their key and their value.
+  /// The keys of writes whose number is also their key and their value.
   static ExpectedKeys of_writes(SentStream sent);
-  /// For a history of sets, whose measurement began at `origin`. REQUIRES: it is not truncated.
+  /// The keys of a history of sets, whose measurement began at `origin`.
+  /// REQUIRES: the history is not truncated.
   static ExpectedKeys of_history(const load::History& history, load::TimePoint origin);
 
   /// Adds `kOverwrittenKey` if it was last written with this stream.
   void add_overwritten_key(std::optional<std::uint64_t> stream) { overwritten_ = stream; }
 
-  /// For the audit of the replicas' lists, in which a key stands for a write.
+  /// The writes for the audit of the replicas' lists, in which a key stands for a write.
   [[nodiscard]] const SentStream& sent() const noexcept { return sent_; }
   /// The number of keys that have an acknowledged write.
   [[nodiscard]] std::uint64_t size() const noexcept { return written() + (overwritten_ ? 1 : 0); }
-  /// Those keys, in an order of which every beginning is spread over the whole load.
+  /// The key at `position`, in an order of which every prefix is spread over the whole load.
   /// REQUIRES: position < size().
   [[nodiscard]] std::uint64_t key_at(std::uint64_t position) const;
   [[nodiscard]] ExpectedValue value_of(std::uint64_t key) const;
@@ -54,7 +55,7 @@ class ExpectedKeys {
   NumberSet keys_;
   std::vector<std::uint64_t> ends_;  ///< The number of keys up to the end of each run of `keys_`.
   std::uint64_t stride_ = 1;
-  std::vector<std::array<std::uint64_t, 2>> values_;  ///< For each key of a history.
+  std::vector<std::array<std::uint64_t, 2>> values_;  ///< The values of each key of a history.
   std::optional<std::uint64_t> overwritten_;
 };
 

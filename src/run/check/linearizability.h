@@ -27,7 +27,7 @@ struct HistoryVerdict {
   record::LinearizabilityRecord result;
   std::string detail;
   bool has_timed_out = false;
-  bool has_stale_read = false;  ///< One that is allowed; the result's witness shows it.
+  bool has_stale_read = false;  ///< An allowed stale read occurred; `result.witness` shows it.
 };
 
 /// Blocks. Anything that prevents the check makes the verdict undecided.

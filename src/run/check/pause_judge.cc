@@ -29,7 +29,7 @@ std::optional<Finding> weighed(std::string_view code, double paused, double marg
                  paused > margin ? Weight::kFull : Weight::kNote};
 }
 
-/// Of two about the same subject, the weightier stays; of equal ones, the earlier.
+/// Keeps the weightier of two findings about the same subject, or the earlier of equal ones.
 void merge(std::vector<Finding>& findings, const std::optional<Finding>& other) {
   if (!other) {
     return;
@@ -98,13 +98,13 @@ double PauseJudge::own_machine_share() const {
          measure_s;
 }
 
-/// In an open loop lag says it. In a closed one no operation is due while the client stands
-/// still: the rate falls, and every percentile stays.
+/// In an open loop, schedule lag shows a pause of the client. In a closed one no operation is due
+/// while the client stands still: the rate falls, and every percentile stays.
 std::optional<Finding> PauseJudge::of_client(RigStatus so_far) const {
   const double measure_s = summary_.measure_s();
   const double paused = measure_s > 0 ? seconds_of(summary_.paused) / measure_s : 0;
   const bool closed = summary_.mode == LoadMode::kClosed;
-  // In an open loop it is the cause of the lateness that has made the run INVALID.
+  // In an open loop the pause is the cause of the lateness that has made the run INVALID.
   if ((closed || so_far == RigStatus::kInvalid) && paused > kPausedShareInvalid) {
     return Finding{"client_paused", 100 * paused, 100 * kPausedShareInvalid, "%", Weight::kSevere};
   }
@@ -146,7 +146,7 @@ std::optional<Finding> PauseJudge::of_lost_time(const WatchedMachine& machine,
   return weighed(code_for(&machine), pauses.overlap(time) / time.length(), margin);
 }
 
-/// The finding names what stalled the operations for longest. Its figures are the percentile, and
+/// The finding names what stalled the operations for longest. Its numbers are the percentile, and
 /// the most that would have been within the margin.
 std::optional<Finding> PauseJudge::of_tail(const Part& part) const {
   const auto& apart = surroundings_.slow_apart_from_faults;

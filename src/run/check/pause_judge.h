@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whether pauses that are not the system's have changed a figure by more than the margins.
+// Whether pauses that are not the system's have changed a metric by more than the margins.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@
 
 namespace raftperf::load {
 
-/// Of the window. Less is not even a note.
+/// The paused share of the window below which there is not even a note.
 inline constexpr double kPausedShareNoted = 0.01;
 
 class PauseJudge {
@@ -24,14 +24,14 @@ class PauseJudge {
     diagnose::Span time;
   };
 
-  /// Both arguments must outlive it.
+  /// `summary` and `surroundings` must outlive this object.
   PauseJudge(const Summary& summary, const Surroundings& surroundings, LoadStatus load);
 
-  /// At most one about a machine, and one about the load generator. `so_far` has the findings about
-  /// its lateness.
+  /// Returns at most one finding about a machine, and one about the load generator. `so_far` has
+  /// the findings about the load generator's lateness.
   [[nodiscard]] std::vector<Finding> findings(const Part& part, const RigJudgement& so_far) const;
 
-  /// Of the window, for which the client's machine stood still; 0 if it was not watched.
+  /// The share of the window for which the client's machine stood still; 0 if it was not watched.
   [[nodiscard]] double own_machine_share() const;
 
  private:

@@ -17,7 +17,7 @@ cluster::NodeView replica_at(std::uint64_t index, std::uint64_t count) {
   return {.contact = cluster::NodeView::Contact::kAnswers, .last = status};
 }
 
-/// The standing of node1 after one look in each second.
+/// The state of node1 after one look in each second.
 ReplicaState follower_after(std::uint64_t seconds, const Looks& looks) {
   ReplicaProgress progress(std::chrono::seconds{20});
   for (std::uint64_t second = 0; second <= seconds; ++second) {

@@ -32,8 +32,8 @@ constexpr double kDriftShareMax = 0.2;
 constexpr Duration kDriftMin = std::chrono::microseconds{50};
 constexpr double kStealShareMax = 0.01;
 constexpr double kLittleOffMax = 0.1;
-// Sampling a small number of operations in flight scatters by itself; a deviation
-// within so many standard errors of the sampled mean says nothing about the load generator.
+// Samples of a small number of operations in flight vary by themselves; a deviation within so many
+// standard errors of the sampled mean says nothing about the load generator.
 constexpr double kLittleStandardErrors = 4;
 constexpr double kAtCapShareMax = 0.01;
 constexpr double kMissShareInvalid = 0.5;
@@ -225,8 +225,8 @@ class ValidityJudge {
     }
   }
 
-  /// Response is of ok operations, each of which took longer than its lag. A lag above it is
-  /// that of operations which were lost, and no latency shows it.
+  /// The response time covers ok operations, each of which took longer than its lag. A lag above it
+  /// belongs to operations that were lost, and no latency shows it.
   void lateness(const Histograms& histograms) {
     const auto lag = judged_lag(histograms).at(kP99);
     const auto response = histograms.response.at(kP99);
@@ -235,7 +235,7 @@ class ValidityJudge {
     }
   }
 
-  /// After `timing`, whose findings the pauses may explain.
+  /// Call after `timing`, whose findings the pauses may explain.
   void pauses(const PauseJudge::Part& part) {
     for (const Finding& finding : pauses_.findings(part, verdict_)) {
       find(finding);
@@ -352,7 +352,7 @@ class ValidityJudge {
 
   void little() {
     const auto ratio = summary_.little_ratio();
-    // At the end of a turn, clients are idle on purpose.
+    // At the end of a time slice, clients are idle on purpose.
     if (!ratio || std::abs(*ratio - 1) <= kLittleOffMax || summary_.turns > 0) {
       return;
     }
@@ -375,12 +375,12 @@ class ValidityJudge {
              {"little", *ratio, 1 + std::copysign(kLittleOffMax, *ratio - 1), ""});
   }
 
-  /// What the witness of pauses does not explain: time that is taken in short pieces, or from cores
-  /// that it does not watch.
+  /// Judges what the pause detector does not explain: time that is taken in short pieces, or from
+  /// cores that it does not watch.
   void machine() {
     weigh({"steal", 100 * surroundings_.steal_share.value_or(0), 100 * kStealShareMax, "%"},
           100 * (lost_time_margin(summary_.mode, load_) + pauses_.own_machine_share()));
-    // The witness has seen the quota if it accounts for more time than the finding allows.
+    // The pause detector has seen the quota if it accounts for more time than the finding allows.
     if (pauses_.own_machine_share() <= kTailShare) {
       weigh({"throttled", static_cast<double>(surroundings_.throttled_periods), 0, ""},
             std::floor(kTailShare * summary_.measure_s() / kQuotaPeriodS));

@@ -14,7 +14,7 @@ namespace raftperf::run {
 
 /// One attempt to read every acknowledged key.
 struct ValuePass {
-  int node = -1;   ///< That was asked; -1 if the reads went wherever a client's go.
+  int node = -1;   ///< The node that was asked; -1 if the reads were routed like a client's.
   int owner = -1;  ///< The node whose own copy they returned; -1 if that is not known.
   std::uint64_t intact = 0;
   std::vector<std::uint64_t> missing{};

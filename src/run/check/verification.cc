@@ -27,7 +27,7 @@ constexpr auto kRestStep = 50ms;
 constexpr auto kCatchUpStep = 10ms;
 constexpr auto kForeignStep = 200ms;  // in which others write, if they do
 
-/// Its count is that of the cluster, read through an unknown member.
+/// Whether the node's count is that of the cluster, read through an unknown member.
 bool is_behind_proxy(const NodeView& view) {
   return view.last && view.last->role == cluster::NodeStatus::Role::kUntold;
 }

@@ -23,15 +23,15 @@ std::string unconfirmed_replicas(const std::vector<cluster::NodeView>& views,
 
 /// How long a verification waits for the replicas.
 struct Patience {
-  std::chrono::milliseconds standstill{20'000};  ///< For one that does not advance.
-  bool follows_partition = false;                ///< Then even a leader may be missing for longer.
+  std::chrono::milliseconds standstill{20'000};  ///< The wait for a replica that does not advance.
+  bool follows_partition = false;  ///< After a partition, even a leader may be missing for longer.
   std::function<bool(std::size_t)> should_answer = [](std::size_t /*node*/) { return true; };
   /// A node's exit would be known, so one that refuses connections is only silent.
   bool are_supervised = false;
   std::function<bool()> is_interrupted = [] { return false; };
   std::function<void(const std::string&)> announce = [](const std::string&) {};
 
-  /// For one that advances.
+  /// The longest wait for a replica that advances.
   [[nodiscard]] std::chrono::milliseconds limit() const { return 3 * standstill; }
 };
 
@@ -39,16 +39,16 @@ struct Patience {
 /// operation count and the checksum that its nodes report, or by their lists of writes.
 class Verification {
  public:
-  /// Notes the cluster's count before the run. `source` and `nodes` are those by which the
-  /// nodes tell their state. Blocks for a few seconds at most.
+  /// Notes the cluster's count before the run. `source` and `nodes` say how and where the nodes
+  /// report their state. Blocks for a few seconds at most.
   static Verification begin(cluster::StatusSource source, const std::vector<net::Endpoint>& nodes);
 
-  /// For an `audit` of writes that have been made already. Does not block.
+  /// Creates a verification for an `audit` of writes that have been made already. Does not block.
   static Verification after_load(cluster::StatusSource source,
                                  const std::vector<net::Endpoint>& nodes);
 
-  /// Before the run on a cluster that others may use: an Error says that its count does not come to
-  /// rest within a few seconds.
+  /// Call before the run on a cluster that others may use. Returns an Error if the cluster's count
+  /// does not stop changing within a few seconds.
   Result<void> expect_rest();
 
   /// After the run, once nothing is outstanding: waits for the replicas to
@@ -56,24 +56,24 @@ class Verification {
   /// the size of the whole cluster. The caller sets `sole_writer` in the result.
   record::SafetyEvidence finish(record::VerificationRecord& record, std::size_t members);
 
-  /// In place of `finish`, where the count does not follow from the writes: only compares the
-  /// nodes with each other.
+  /// Replaces `finish` where the count does not follow from the writes: only compares the nodes
+  /// with each other.
   record::SafetyEvidence compare_replicas(record::VerificationRecord& record, std::size_t members);
 
   /// Before the first identified write: how many streams the nodes' ledgers have begun. None unless
   /// every node that responds has a ledger.
   std::optional<std::uint64_t> streams_begun();
 
-  /// In place of `finish`, for identified writes: checks each on each replica. `commit` makes the
+  /// Replaces `finish` for identified writes: checks each write on each replica. `commit` makes the
   /// leader commit one more write; if it is empty, the status probe does.
   record::SafetyEvidence audit(const SentStream& sent, const std::function<Result<void>()>& commit,
                                record::VerificationRecord& record, std::size_t members);
 
-  /// Before any of them, if the members have changed: `views` and `nodes` include those that
-  /// joined.
+  /// Call after a membership change, before any of the checks above. `views` and `nodes` include
+  /// the nodes that joined.
   void follow(std::vector<cluster::NodeView> views, const std::vector<net::Endpoint>& nodes);
 
-  /// Before `audit`, for nodes that report no status.
+  /// Call before `audit` if the nodes report no status.
   void use_markers(ListedCluster cluster) { markers_.emplace(std::move(cluster)); }
 
   /// Begins the wait for the replicas, also after some were restarted.
@@ -86,7 +86,7 @@ class Verification {
   struct FinalState {
     std::vector<cluster::NodeView> views;
     std::vector<ReplicaState> states;
-    std::optional<std::uint64_t> applied;  ///< By the leader.
+    std::optional<std::uint64_t> applied;  ///< The leader's count.
     bool is_converged = false;             ///< Every running replica has the leader's count.
     bool replicas_differ = false;
     std::uint64_t own_writes = 0;  ///< Writes of this check that the counts include.
@@ -95,7 +95,7 @@ class Verification {
   enum class Awaited : std::uint8_t { kLeader, kAllReplicas };
   struct Lists {
     std::vector<ReplicaWrites> replicas;
-    std::string problem;      ///< Of a node whose list is missing.
+    std::string problem;      ///< Why a node's list is missing.
     bool has_failed = false;  ///< The node is to blame for that.
   };
 
@@ -103,12 +103,13 @@ class Verification {
   std::vector<cluster::NodeView> look();
   /// `complete` is the count at which every write that was sent has been applied.
   FinalState await_convergence(std::uint64_t complete, Awaited awaited = Awaited::kAllReplicas);
-  /// For how long no count must have changed before a wait ends.
+  /// How long all counts must stay unchanged before a wait ends.
   [[nodiscard]] std::chrono::milliseconds rest_wait(const FinalState& state) const;
   [[nodiscard]] std::vector<record::StuckReplica> stuck_in(const FinalState& state) const;
   /// Whether a replica that should answer may still catch up.
   [[nodiscard]] bool awaits_replica(const FinalState& state) const;
-  /// The same, but a new leader whose count is below `acknowledged` must commit a write first.
+  /// Waits for the replicas to converge. A new leader whose count is below `acknowledged` must
+  /// commit a write first.
   Result<FinalState> final_state(std::uint64_t acknowledged, std::uint64_t complete);
   /// Notes in `record` which replicas differ or lag, and adds that to its detail.
   /// REQUIRES: `state.applied`.
@@ -131,13 +132,13 @@ class Verification {
   bool is_at_rest(const FinalState& state);
 
   cluster::StatusSource source_;
-  std::vector<cluster::NodeView> followed_;  ///< Empty while the members are the first ones.
+  std::vector<cluster::NodeView> followed_;  ///< Empty until the membership changes.
   std::optional<cluster::ClusterProbe> probe_;
-  std::optional<MarkedReplicas> markers_;  ///< In place of `probe_`.
+  std::optional<MarkedReplicas> markers_;  ///< Replaces `probe_` if set.
   std::optional<std::uint64_t> applied_before_;
   cluster::LeaderView leader_before_;
   std::vector<cluster::NodeView> views_before_;
-  std::uint64_t probe_writes_ = 0;  ///< That `audit` has committed.
+  std::uint64_t probe_writes_ = 0;  ///< The writes that `audit` has committed.
   std::string problem_;
   Patience patience_;
   ReplicaProgress progress_{patience_.standstill};

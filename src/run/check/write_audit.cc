@@ -236,9 +236,9 @@ class WriteAudit {
   const WriteOutcomes outcomes_ = outcomes_of(sent_.run, warm_up_);
   const ReplicaWrites& common_ = most_common(replicas_);
   const NumberSet common_numbers_ = common_.applied.numbers.distinct();
-  std::vector<Offences> offences_;  ///< For each replica.
+  std::vector<Offences> offences_;  ///< One entry for each replica.
   std::vector<WriteViolationRecord> violations_;
-  std::vector<std::string> clauses_;  ///< For each violation.
+  std::vector<std::string> clauses_;  ///< One clause for each violation.
 };
 
 }  // namespace

@@ -16,13 +16,13 @@ namespace raftperf::run {
 /// All identified writes of a session.
 struct SentStream {
   std::uint64_t id = 0;
-  std::uint64_t streams_before = 0;         ///< That the replicas' ledgers had begun.
-  std::vector<load::SentWrites> warm_up{};  ///< Of the loads before that of the run.
+  std::uint64_t streams_before = 0;  ///< The streams that the replicas' ledgers had begun earlier.
+  std::vector<load::SentWrites> warm_up{};  ///< The writes of the loads before the run's.
   std::vector<load::SentWrites> run{};
   load::Duration window_start{0};  ///< Since the start of the run's load.
-  /// Of each payload, if the replicas' checksum covers exactly these bytes; otherwise 0.
+  /// The size of each payload, if the replicas' checksum covers exactly these bytes; otherwise 0.
   std::uint32_t payload_size = 0;
-  std::vector<record::FaultRecord> faults{};  ///< That were injected meanwhile.
+  std::vector<record::FaultRecord> faults{};  ///< The faults injected during these writes.
   NumberSet rewritten{};                      ///< Keys that were written more than once.
   bool has_other_keys = false;                ///< The lists may have keys of other loads.
 };

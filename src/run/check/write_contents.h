@@ -17,7 +17,7 @@ struct ContentEvidence {
   const cluster::NodeStatus& before;
   const cluster::NodeStatus& after;
   const wire::AppliedWrites& applied;  ///< At the same state as `after`.
-  std::uint64_t probe_writes = 0;      ///< That the wire probe has committed in between.
+  std::uint64_t probe_writes = 0;      ///< The writes that the wire probe committed in between.
 };
 
 /// Whether the checksum grew by that of the run's applied writes as they were sent. None if it

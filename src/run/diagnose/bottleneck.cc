@@ -29,7 +29,7 @@ constexpr double kDiskNamedFrom = 0.01;
 constexpr double kSlowSyncS = 0.005;
 // An operation waits for the sync in progress and its own, on the leader and on a follower.
 constexpr double kSyncsPerLatencyMax = 4;
-// In the tail, it also waits for the round trip in progress.
+// In the tail, an operation also waits for the round trip in progress.
 constexpr double kRoundTripsPerLatencyMax = 2;
 constexpr double kSyncingShare = 0.6;
 constexpr double kLongRoundTripS = 0.001;
@@ -100,7 +100,7 @@ std::optional<Bottleneck> used_up(const NodeActivity& node, const std::string& n
 
 std::string time_text(double seconds) { return report::latency_text(std::llround(seconds * 1e9)); }
 
-/// The node that holds up commits by this figure: the leader, or the fastest node of the slowest
+/// The node that holds up commits by this metric: the leader, or the fastest node of the slowest
 /// majority.
 std::optional<std::size_t> slowest_needed(const std::vector<std::optional<double>>& figures,
                                           std::optional<int> leader) {

@@ -18,7 +18,7 @@ struct FlowWindow {
 
 /// What shows why every operation is slow. Absent is unknown.
 struct SteadyEvidence {
-  std::vector<std::optional<double>> sync_shares{};  ///< By node: ThreadEvidence::sync_share.
+  std::vector<std::optional<double>> sync_shares{};  ///< Each node's ThreadEvidence::sync_share.
   std::optional<load::Duration> round_trip{};        ///< From the client to the leader.
   std::optional<FlowWindow> window{};
 };

@@ -102,7 +102,7 @@ Attribution with_events(Attribution seen, const std::vector<EventEvidence>& even
     }
   }
   for (std::size_t i = 0; i < fits.size() && !is_external; ++i) {
-    // A leader that hangs loses its office; the election is then the consequence.
+    // A leader that hangs loses leadership; the election is then the consequence.
     const bool is_consequence = kEventKinds.at(i).cause == kElection && seen.cause != kUnexplained;
     if (!is_consequence && quorum.is_lost_without(fits[i].coincident, stall.from)) {
       return {.cause = kEventKinds.at(i).cause,

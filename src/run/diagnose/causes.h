@@ -14,12 +14,12 @@ namespace raftperf::diagnose {
 
 struct Attribution {
   std::string_view cause = record::cause::kUnexplained;
-  std::set<int> nodes{};       ///< Those that the evidence is from.
+  std::set<int> nodes{};       ///< The nodes that the evidence is from.
   std::string thread_words{};  ///< As ThreadClue::words; empty if no thread showed anything.
   bool beside_compaction = false;
 };
 
-/// One for each stall, from the record's events and from the threads of each node.
+/// Returns one attribution for each stall, from the record's events and the threads of each node.
 std::vector<Attribution> attribute(const std::vector<Stall>& stalls,
                                    const std::vector<ThreadEvidence>& threads,
                                    const record::RunRecord& record);

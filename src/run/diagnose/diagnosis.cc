@@ -115,7 +115,7 @@ record::StallsRecord stalls_record(const std::vector<Stall>& stalls,
   return result;
 }
 
-/// Those near a stall, and then the longest.
+/// Selects the events near a stall, and then the longest.
 std::vector<record::EventRecord> most_telling(std::vector<record::EventRecord> events,
                                               const Spans& stalls) {
   constexpr double kNearS = 0.1;

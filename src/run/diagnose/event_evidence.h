@@ -31,7 +31,7 @@ class EventEvidence {
 
  private:
   struct OnNode {
-    Spans timed;  ///< Those whose start and length are known.
+    Spans timed;  ///< The events whose start and length are known.
     Spans reach;  ///< Where a stall that one of them causes may lie.
     /// For each reach, how long its events lasted together; infinite if that is unknown.
     std::vector<double> lasted_s{};

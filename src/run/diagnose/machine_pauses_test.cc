@@ -15,7 +15,7 @@ constexpr load::Window kFourSeconds{0s, 4s};
 TEST(MachinePauses, AQuotaIsKnownByWhenItsPausesEnd) {
   std::vector<load::Pause> pauses;
   for (int i = 1; i < 40; ++i) {
-    if (i % 8 != 0) {  // In some periods it suffices.
+    if (i % 8 != 0) {  // In some periods the quota suffices.
       pauses.push_back({.start = i * 100ms - (6ms + i * 7 % 10 * 5ms), .end = i * 100ms});
     }
   }

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t kNewestStalls = 400;  // Bounds the work; a long run has all of its newest.
 constexpr std::size_t kNeighbours = 8;      // Other stalls that may lie within one period.
-constexpr double kJitter = 0.04;            // Of the period.
+constexpr double kJitter = 0.04;            // A share of the period.
 constexpr double kRecurringShareMin = 0.6;
 constexpr double kChanceOfPerfectMax = 0.2;
 constexpr double kChanceMax = 0.01;  // For all candidates together.
@@ -32,7 +32,7 @@ std::vector<Span> joined(const std::vector<Span>& stalls) {
 
 struct Recurrence {
   double period = 0;
-  double share = 0;  ///< Of the stalls' expected neighbours that are there.
+  double share = 0;  ///< The share of the stalls' expected neighbours that are there.
 };
 
 /// Tries one candidate, and returns it refined.

@@ -9,7 +9,7 @@
 namespace raftperf::diagnose {
 namespace {
 
-/// Of stalls of 30 ms in a window of this length; 0 if there is none.
+/// The period of stalls of 30 ms in a window of this length; 0 if there is none.
 double period_of(std::vector<double> starts, double window_s) {
   std::ranges::sort(starts);
   std::vector<Span> stalls;

@@ -152,7 +152,7 @@ Spans spans_of(std::span<const load::Pause> pauses, load::Window window) {
   std::vector<Span> spans;
   spans.reserve(pauses.size());
   for (const load::Pause& pause : pauses) {
-    // A little shorter, so that it stays apart from the one after the next turn.
+    // A little shorter, so that it stays apart from a pause after the event loop's next iteration.
     spans.push_back({seconds_of(pause.start - window.start),
                      seconds_of(pause.end - window.start - std::chrono::microseconds{1})});
   }
@@ -205,7 +205,7 @@ std::optional<TailEffect> tail_effect(const load::Summary& summary,
   const auto delayed_to = [&](load::Duration latency) {
     std::uint64_t count = 0;
     for (std::size_t i = 0; i < stalls.size(); ++i) {
-      // With a margin for the histogram's resolution and for the first responses after it.
+      // The factor allows for the histogram's resolution and for the first responses after a stall.
       count += 1.25 * (delays_s[i] + usual_s) >= seconds_of(latency) ? stalls[i].operations : 0;
     }
     return count;

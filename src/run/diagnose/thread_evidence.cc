@@ -24,7 +24,7 @@ constexpr double kUnusualShare = 1.0 / 3;
 constexpr double kPermanentShare = 0.9;
 // A thread that ran for less of a stall did not cause it by computing.
 constexpr double kComputingShare = 0.25;
-// Of the busiest thread's CPU time: a thread that uses less does not serve requests.
+// A thread that uses less than this share of the busiest thread's CPU time serves no requests.
 constexpr double kServingShare = 0.1;
 constexpr double kPollingSleepMaxS = 0.012;  // The monitor of Go's runtime sleeps for up to 10 ms.
 constexpr double kStolenMinS = 0.025;        // Three ticks of /proc/stat; fewer say too little.

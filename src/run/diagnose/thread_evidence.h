@@ -37,7 +37,7 @@ class ThreadEvidence {
     double at_s = 0;
     const cluster::ThreadSample* sample = nullptr;
   };
-  /// By name, since a runtime may move its work between threads of one name.
+  /// Threads are identified by name, since a runtime may move work between threads of one name.
   using Doing = std::tuple<std::string, cluster::ThreadActivity, std::string>;
   struct CpuSeconds {
     double ran = 0;

@@ -115,7 +115,7 @@ Result<std::string> bind_library(const ClientHosts& hosts) {
 Result<Mpirun> prepare_mpirun(const ClientHosts& hosts) {
   TRY_ASSIGN(const auto library, prefixed("--client-hosts: ", bind_library(hosts)));
   TRY_ASSIGN(const auto address, prefixed("--client-hosts: ", listen_address(hosts)));
-  // With its directory, in which the other machines have Open MPI too.
+  // The path includes the directory, in which the other machines have Open MPI too.
   TRY_ASSIGN(const auto program, cluster::find_program("mpirun"));
   const char* preloaded = std::getenv("LD_PRELOAD");
   Mpirun mpirun{

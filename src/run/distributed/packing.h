@@ -41,7 +41,7 @@ Result<void> try_unpack(std::string_view bytes, T&... values) {
   }
 }
 
-/// For bytes from this same build, where a mismatch is a bug.
+/// Unpacks bytes from this same build, where a mismatch is a bug.
 template <typename... T>
 void unpack(std::string_view bytes, T&... values) {
   CHECK(try_unpack(bytes, values...).ok());

@@ -6,7 +6,7 @@
 #include "distributed/packing.h"
 #include "engine/run.h"
 
-// In this namespace, argument-dependent lookup finds them through the archive.
+// In this namespace, argument-dependent lookup finds these functions through the archive.
 namespace cereal {
 
 RAFTPERF_FIELDS(raftperf::net::Endpoint, host, port)
@@ -39,7 +39,7 @@ void serialize(Archive& archive, raftperf::load::ScheduleOptions& schedule) {
   }
 }
 
-/// Without the cores, which each client chooses, and without the state of a running session.
+/// Omits the cores, which each client chooses, and the state of a running session.
 template <typename Archive>
 void serialize(Archive& archive, raftperf::run::RunPlan& plan) {
   auto& [mode, schedule, outstanding, workers, clients, client, workload, timeout, drain, no_leader,

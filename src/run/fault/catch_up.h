@@ -10,19 +10,20 @@
 
 namespace raftperf::fault {
 
-/// Decides when healed nodes have applied what the leader had committed at the healing. If that
-/// took over a second they may have fallen behind again, so it is repeated with the leader's new
-/// index. An index of 0 counts as not reported: a cluster that has served has applied something.
+/// Decides when the nodes of a removed fault have applied what the leader had committed at its
+/// removal. If that took over a second they may have fallen behind again, so the wait is repeated
+/// with the leader's new index. An index of 0 counts as not reported: a cluster that has served has
+/// applied something.
 class CatchUp {
  public:
   using Views = std::span<const cluster::NodeView>;
 
-  /// `before` is the latest status of every node before the healing.
+  /// `before` is the latest status of every node before the removal of the fault.
   CatchUp(Views before, std::vector<int> nodes, std::chrono::steady_clock::time_point healed);
 
   /// Whether the nodes report an applied index. If not, `is_done` says only that they are back.
   [[nodiscard]] bool is_observable() const { return observable_; }
-  /// A node that has joined since. Any that is removed no longer counts.
+  /// Adds a node that has joined since. A node that is removed no longer counts.
   void include(int node);
   bool is_done(Views views);
 

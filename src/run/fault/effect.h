@@ -46,14 +46,14 @@ struct Controls {
   bool has_learners = true;
 };
 
-/// An injection, a healing, or a step of a procedure.
+/// The injection of a fault, its removal, or a step of a procedure.
 struct Step {
   std::chrono::steady_clock::time_point time;
   std::uint64_t leader_changes = 0;  ///< The monitor's count at that time.
-  std::uint64_t elections = 0;       ///< Likewise.
-  record::FaultRecord record;        ///< Without its time and the effect on the load.
-  /// It is what the fault is meant to measure, and so must fall within the load. Others complete
-  /// it.
+  std::uint64_t elections = 0;       ///< The monitor's count of elections at that time.
+  record::FaultRecord record;        ///< Lacks its time and the effect on the load.
+  /// The step is what the fault is meant to measure, and so must fall within the load. Other steps
+  /// complete it.
   bool is_event = false;
 
   /// `monitor` may be null.
@@ -69,14 +69,14 @@ class Effect {
   Effect& operator=(const Effect&) = delete;
   virtual ~Effect() = default;
 
-  /// An Error means that nothing is to be healed.
+  /// An Error means that there is no fault to remove.
   virtual Result<void> inject() = 0;
   /// REQUIRES: `inject` succeeded.
   virtual Result<void> heal() { return {}; }
 
   /// Whether its target takes no part in the cluster meanwhile. Any thread may ask.
   [[nodiscard]] virtual bool removes_node() const { return fault_.kind().halts; }
-  /// Whether it is healed when the load ends before its length is over.
+  /// Whether the fault is removed when the load ends before its length is over.
   [[nodiscard]] virtual bool heals_after_load() const { return true; }
 
   [[nodiscard]] const std::vector<int>& targets() const { return targets_; }
@@ -84,7 +84,7 @@ class Effect {
   /// of dropped packets.
   [[nodiscard]] const record::FaultRecord& injection() const { return injection_; }
   [[nodiscard]] const record::FaultRecord& healing() const { return healing_; }
-  /// Of a procedure that `inject` has carried out; they replace `injection`.
+  /// The steps of a procedure that `inject` has carried out; they replace `injection`.
   [[nodiscard]] const std::vector<Step>& steps() const { return steps_; }
   /// Logs an event of this injection.
   void log(cluster::EventCode code, std::optional<int> node, std::string detail);
@@ -119,7 +119,7 @@ class Effect {
   bool was_injected_ = false;
 };
 
-/// For `Kind::make`.
+/// The factory function for `Kind::make`.
 template <typename Derived>
 std::unique_ptr<Effect> make_effect(const Fault& fault, std::vector<int> targets,
                                     const Controls& controls) {

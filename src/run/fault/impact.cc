@@ -53,8 +53,8 @@ std::optional<std::size_t> cause_of(const Service::Outage& outage, const Steps& 
   return cause;
 }
 
-/// A fault keeps its own second and, unless the healing comes at the very start of it, the second
-/// in which it is healed. It also hits the operations in flight, which may have been due in the
+/// A fault keeps its own second and, unless it is removed at the very start of it, the second in
+/// which it is removed. It also hits the operations in flight, which may have been due in the
 /// second before; that second is its own only if no earlier step explains the failures in it.
 double first_second(const Service& service, const Steps& steps, std::size_t i) {
   if (!steps[i].healing) {

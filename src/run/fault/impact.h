@@ -30,8 +30,8 @@ struct Service {
   };
 
   double length_s = 0;
-  std::vector<Outage> outages;  ///< In order, as are the seconds.
-  std::vector<Second> seconds;
+  std::vector<Outage> outages;  ///< In time order.
+  std::vector<Second> seconds;  ///< In time order.
 };
 
 /// Ends each outage when the cluster began to commit steadily, if its clients still got no response
@@ -43,8 +43,8 @@ void separate_overload(std::span<const double> commits_s, Service& service);
 /// REQUIRES: `steps` have been through `attribute_impact`.
 bool missed_recovery(const Service& service, std::span<const record::FaultRecord> steps);
 
-/// Fills in outage, recovery, backlog and failed operations of each injection and healing, as
-/// docs/FAULTS.md defines them. REQUIRES: `steps` are in the order of `at_s`.
+/// Fills in outage, recovery, backlog and failed operations of each injection and removal of a
+/// fault, as docs/FAULTS.md defines them. REQUIRES: `steps` are in the order of `at_s`.
 void attribute_impact(const Service& service, std::vector<record::FaultRecord>& steps);
 
 }  // namespace raftperf::fault

@@ -323,7 +323,7 @@ bool Injector::claim(Entry& entry) {
              return other.state == State::kActive && other.fault.kind().needs.*need;
            });
   };
-  // Two transfers at once would keep taking the leadership from each other's node.
+  // Two transfers at once would keep taking leadership from each other's node.
   if (const bool of_members = is_under_way(&Needs::membership);
       of_members || is_under_way(&Needs::leader_transfer)) {
     entry.reason =

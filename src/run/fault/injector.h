@@ -46,21 +46,22 @@ class Injector {
   /// Whether the last episode is over, or the cluster has not recovered from one.
   [[nodiscard]] bool ends_load() const { return ends_load_; }
 
-  /// Once the load is over: cancels pending faults, heals active ones except a killed single node,
-  /// and gives returning nodes a bounded time to catch up. `waiting` gets the text of a fault that
-  /// is slow to heal, once.
+  /// Once the load is over: cancels pending faults, removes active ones except the kill of a single
+  /// node, and gives returning nodes a bounded time to catch up. `waiting` is called once with the
+  /// text of a fault whose removal is slow.
   Outcome settle(const cluster::Interrupted& interrupted,
                  const std::function<void(const std::string&)>& waiting = {});
 
  private:
-  /// Of a fault's present turn. A series returns from kHealed to kPending for its next node.
+  /// The state of a fault's current step. A series returns from kHealed to kPending for its next
+  /// node.
   ///
   ///   kPending -> kActive -> kHealed | kFailedToHeal
   ///                       -> kFailedToStart
   enum class State : std::uint8_t {
-    kPending,        ///< Nothing of this turn is done. At the end of the run: it was missed.
+    kPending,        ///< The step has not begun. At the end of the run: it was missed.
     kActive,         ///< `effect` holds its targets. At the end: a kill that is meant to last.
-    kHealed,         ///< Or it had nothing to heal.
+    kHealed,         ///< The fault was removed, or there was nothing to remove.
     kFailedToStart,  ///< It had no effect, or none that could be confirmed.
     kFailedToHeal,   ///< The cluster may still have the fault.
   };
@@ -69,18 +70,18 @@ class Injector {
   /// joined.
   struct Entry {
     Fault fault;
-    std::unique_ptr<Effect> effect;  ///< The latest.
+    std::unique_ptr<Effect> effect;  ///< The latest effect.
     State state = State::kPending;   // Changed with mutex_ held, by `become`.
     /// What it waits for while it is pending, or why it failed.
     std::string reason = "the run ended first";
     std::vector<Step> steps;
-    std::vector<int> visited;                  ///< The nodes that have had their turn.
-    bool gave_up = false;                      ///< On the return of its latest node.
-    std::unique_ptr<SnapshotWatch> snapshots;  ///< Of the latest effect's nodes.
+    std::vector<int> visited;                  ///< The nodes that the fault has targeted so far.
+    bool gave_up = false;                      ///< The wait for its latest node was abandoned.
+    std::unique_ptr<SnapshotWatch> snapshots;  ///< Watches the latest effect's nodes.
     /// The repetition before this one. Its other members may be read once it is `finished`.
     Entry* previous = nullptr;
     std::atomic<bool> next_is_due = false;
-    std::atomic<bool> is_undone = false;  ///< It was healed, although its nodes may not be back.
+    std::atomic<bool> is_undone = false;  ///< It was removed, although its nodes may not be back.
     std::atomic<bool> finished = false;
     std::future<void> done;
   };
@@ -91,11 +92,11 @@ class Injector {
   bool await_healing(int episode);
   bool is_changing_members(const Entry& entry);
   bool await_recovery(const Fault& of_episode);
-  /// By the node that is furthest; 0 if none counts them.
+  /// The highest operation count of any node; 0 if none reports one.
   [[nodiscard]] std::uint64_t applied_operations() const;
   void report_stall(const Fault& of_episode, Clock::duration length);
   [[nodiscard]] bool do_nodes_answer(Clock::time_point since) const;
-  /// From when a fault no longer waits for a target. REQUIRES: its episode has begun.
+  /// The time at which a fault stops waiting for a target. REQUIRES: its episode has begun.
   [[nodiscard]] Clock::time_point last_chance_of(const Fault& fault, Clock::time_point begun) const;
 
   // injector.cc
@@ -106,7 +107,7 @@ class Injector {
   void run(Entry& entry);
   /// Waits until a repetition is due and the one before it is over. False if the load ends first.
   bool await_previous(Entry& entry, Clock::time_point due);
-  /// Injects the fault once, and heals it. True if its nodes are back.
+  /// Injects the fault once, and removes it. True if its nodes are back.
   bool run_slice(Entry& entry, Clock::time_point due, Clock::time_point last_chance);
   /// Chooses the targets and marks the fault active; false if there are none yet.
   bool claim(Entry& entry);
@@ -114,13 +115,13 @@ class Injector {
   [[nodiscard]] bool is_taken(int node, const Fault& fault) const;
   /// Empty without a monitor.
   [[nodiscard]] std::vector<cluster::NodeView> node_views() const;
-  /// With those that have joined, as far as they have supervisors.
+  /// The number of nodes, including those that have joined and have supervisors.
   [[nodiscard]] std::size_t node_count() const;
   /// Both are true if the nodes are back.
   bool heal(Entry& entry);
   bool await_catch_up(Entry& entry, const std::vector<cluster::NodeView>& before,
                       Step& healing) const;
-  /// For nodes that report no status: true once they accept connections.
+  /// Waits for nodes that report no status. True once they accept connections.
   [[nodiscard]] bool await_ports(const Entry& entry, const Step& healing) const;
   /// Whether one of the healed nodes has exited by itself since, and so cannot catch up.
   [[nodiscard]] bool has_exited(const Step& healing) const;

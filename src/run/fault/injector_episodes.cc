@@ -127,7 +127,7 @@ bool Injector::await_recovery(const Fault& of_episode) {
   // The limit runs only once the nodes are up, since a start has its own.
   for (auto complete = healed; wait_until(Clock::now() + kEpisodeLook);) {
     const auto now = Clock::now();
-    // A change of the members may take long, but only while the cluster serves.
+    // A membership change may take long, but only while the cluster serves.
     const bool is_changing = std::ranges::any_of(
         entries_, [this](const Entry& entry) { return is_changing_members(entry); });
     if (is_changing && served_at_.load() > healed) {

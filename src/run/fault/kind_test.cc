@@ -6,7 +6,7 @@
 namespace raftperf::fault {
 namespace {
 
-/// In a cluster of three that node 1 leads.
+/// The fault's targets in a cluster of three that node 1 leads.
 Targets targets_of(const std::string& text, int taken = -1, const std::vector<int>& done = {}) {
   const Fault fault = parse_schedule(text)->at(0);
   return fault.kind().choose(fault, {.leader = 1,

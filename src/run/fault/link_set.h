@@ -25,7 +25,7 @@ LinkSet links_among(const std::vector<int>& nodes);
 /// The nodes at either end, in ascending order.
 std::vector<int> ends_of(const LinkSet& links);
 
-/// As `LinkPattern` reads it: "0-1+2-to-0".
+/// The links in the notation that `LinkPattern` reads: "0-1+2-to-0".
 std::string links_text(const LinkSet& links);
 
 /// For each receiver, the command that makes its supervisor drop this share of the packets. Links

@@ -6,7 +6,7 @@
 namespace raftperf::fault {
 namespace {
 
-/// In a cluster of four that node 2 leads.
+/// The pattern's links in a cluster of four that node 2 leads.
 std::string resolved(std::string_view text) {
   const auto pattern = LinkPattern::parse(text);
   return pattern ? links_text(pattern->resolve(2, 4)) : pattern.error();

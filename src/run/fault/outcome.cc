@@ -32,7 +32,7 @@ const char* outcome_of(const Service& service, const FaultRecord& injection,
                                                                                    : "stable";
 }
 
-/// Of the seconds that overlap this span, in ascending order.
+/// The p99s of the seconds that overlap this span, in ascending order.
 std::vector<double> p99s_between(const Service& service, double from_s, double to_s) {
   std::vector<double> values;
   for (const Service::Second& second : service.seconds) {
@@ -44,8 +44,8 @@ std::vector<double> p99s_between(const Service& service, double from_s, double t
   return values;
 }
 
-/// Of the seconds whose middle is in this span. Its median is that of their medians, each weighted
-/// by its successful operations.
+/// The phase made of the seconds whose middle is in this span. Its median is that of their medians,
+/// each weighted by its successful operations.
 std::optional<record::PhaseRecord> phase_between(const Service& service, double from_s,
                                                  double to_s) {
   record::PhaseRecord phase;
@@ -85,7 +85,7 @@ void judge_outcomes(const Service& service, std::vector<FaultRecord>& steps) {
         return later.healing && later.id == step->id;
       });
       step->outcome = outcome_of(service, *step, healing == steps.end() ? nullptr : &*healing);
-      // An operation has no healing, and lasts until the next step.
+      // An instant operation has no removal, and lasts until the next step.
       const auto end = step->is_instant ? step + 1 : healing;
       step->before = phase_between(service, 0, std::floor(steps.front().at_s));
       step->during =

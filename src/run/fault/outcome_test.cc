@@ -8,7 +8,7 @@ namespace {
 
 using Steps = std::vector<record::FaultRecord>;
 
-/// In a window of 12 s.
+/// The outcome of the first step, in a window of 12 s.
 std::string outcome(Steps steps, const std::vector<Service::Outage>& outages) {
   const Service service{.length_s = 12, .outages = outages};
   attribute_impact(service, steps);

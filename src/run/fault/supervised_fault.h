@@ -17,16 +17,16 @@ class SupervisedFault {
   /// Sends each node its command, all at once, and waits until they are in effect.
   static Result<SupervisedFault> apply(const cluster::Keepers& keepers,
                                        const std::map<int, std::string>& commands);
-  /// The same command for every node that has a supervisor.
+  /// Applies one command to every node that has a supervisor.
   static Result<SupervisedFault> apply_to_all(const cluster::Keepers& keepers,
                                               const std::string& command);
 
-  /// Of a command that traps syncs: the nodes that have made one since.
+  /// The nodes that have synced since a command that traps syncs was applied.
   [[nodiscard]] Result<std::vector<int>> nodes_that_synced() const;
 
   /// Waits until it is undone, and returns the number of packets or calls affected.
   Result<std::uint64_t> undo();
-  /// The same, by node.
+  /// Acts like `undo`, but returns the number for each node.
   Result<std::map<int, std::uint64_t>> undo_each();
 
  private:

@@ -36,8 +36,9 @@ class Undisturbed {
     }
   }
 
-  /// None if nothing succeeded, as for the next.
+  /// The seconds that are judged; none if nothing succeeded.
   [[nodiscard]] const std::optional<load::JudgedSeconds>& seconds() const { return seconds_; }
+  /// The response time in those seconds; none if nothing succeeded.
   [[nodiscard]] std::optional<record::LatencyRecord> response() const {
     return seconds_ ? std::optional(record::summarize(*seconds_->response)) : std::nullopt;
   }

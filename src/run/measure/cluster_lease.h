@@ -57,7 +57,7 @@ class ClusterLease {
   }
   /// Null unless `emulate_network` has created one.
   [[nodiscard]] fault::EmulatedNetwork* network() const noexcept { return network_.get(); }
-  /// The same, for a thread that may outlast `release`.
+  /// Shared ownership of `network()`, for a thread that may outlast `release`.
   [[nodiscard]] std::shared_ptr<fault::EmulatedNetwork> shared_network() const { return network_; }
   /// REQUIRES: `open` has succeeded.
   cluster::Cluster& opened() { return *cluster_; }

@@ -11,7 +11,7 @@
 namespace raftperf::run {
 namespace {
 
-/// Without those that were removed, or stopped for good.
+/// Counts the replicas, without those that were removed or stopped for good.
 std::size_t count_replicas(const SessionContext& context) {
   const judge::Account account = account_of(context);
   const std::size_t unnamed =

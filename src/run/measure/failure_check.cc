@@ -147,8 +147,8 @@ void FailureCheck::note_requests(const RunResult& result, std::uint64_t leader_c
   load::Books books = summary.books;
   books.add(summary.warmup_books);
   has_served_ = has_served_ || books.ok > 0;
-  // A turn lasts until every request has ended, so a hang in it runs into the timeout. A timeout
-  // below the default may be meant to cut off slow replies.
+  // A time slice lasts until every request has ended, so a hang in it runs into the timeout. A
+  // timeout below the default may be meant to cut off slow replies.
   const bool shows_hang =
       summary.turns > 0 && context_.load.timeout >= RunPlan().timeout && leader_changes == 0;
   evidence_.requests.push_back(

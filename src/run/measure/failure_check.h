@@ -48,7 +48,7 @@ class FailureCheck {
   judge::Verdict consult_judge();
   /// Why the run cannot pass, by the latest that is known of its nodes; empty if it can.
   std::string caveat();
-  /// In the order of their times.
+  /// The failures in time order.
   [[nodiscard]] const std::vector<record::FailureRecord>& failures() const { return failures_; }
   /// Whether one of the failures may have left the cluster impaired.
   [[nodiscard]] bool is_impaired() const;
@@ -64,7 +64,8 @@ class FailureCheck {
   const SessionContext& context_;
   judge::Evidence evidence_;
   std::vector<record::FailureRecord> failures_;
-  bool has_served_ = context_.plan.has_served;  ///< In this session or an earlier one.
+  /// The cluster has served a request, in this session or an earlier one.
+  bool has_served_ = context_.plan.has_served;
   bool has_port_conflict_ = false;
 };
 

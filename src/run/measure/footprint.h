@@ -23,7 +23,7 @@ class Footprint {
   [[nodiscard]] bool has_prefix() const;
   /// Whether they cover a prefix that this session does not write.
   [[nodiscard]] bool counts_other_keys() const;
-  /// For probes that count this session's writes.
+  /// The status source for probes that count this session's writes.
   [[nodiscard]] cluster::StatusSource status_protocol() const;
 
   /// Before the first write, once the plan has its nodes. An Error refuses the run. `monitor` must

@@ -8,7 +8,7 @@
 namespace raftperf::run {
 
 /// Adds up the CPU time that a cluster uses while it has no load. `cpu_s` is what its nodes have
-/// used so far; a rest does not count if that is unknown at either end.
+/// used so far; an idle period does not count if that is unknown at either end.
 class IdleWatch {
  public:
   using Clock = std::chrono::steady_clock;
@@ -26,8 +26,8 @@ class IdleWatch {
     }
   }
 
-  /// The cores that it kept busy in the rests that have ended, which are then forgotten. None if
-  /// they were too short for the kernel's accounting, which has steps of 10 ms.
+  /// The cores that the cluster kept busy in the idle periods that have ended, which are then
+  /// forgotten. None if they were too short for the kernel's accounting, which has steps of 10 ms.
   std::optional<double> take_cores() {
     constexpr double kRestedMinS = 0.5;
     const IdleWatch ended = std::exchange(*this, {});

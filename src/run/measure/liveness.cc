@@ -11,7 +11,8 @@
 namespace raftperf::run {
 namespace {
 
-/// For a system definition without a read request, by protocol. An error is a good enough reply.
+/// Each protocol's read for a system definition without a read request. An error is a good enough
+/// reply.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kHarmlessReads{
     {{"http", "/"}, {"grpc", "grpc.health.v1.Health/Check"}}};
 

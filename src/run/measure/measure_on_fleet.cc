@@ -150,7 +150,7 @@ SessionResult measure_on_fleet(const Plan& plan, ClusterLease& lease, Signals& s
                                const SessionCallbacks& callbacks) {
   SessionResult result;
   std::optional<record::ResultsFolder> place;
-  if (plan.out) {  // Which must be new or empty, as for any run.
+  if (plan.out) {  // The directory must be new or empty, as for any run.
     auto made =
         record::ResultsFolder::create(plan.out, plan.system, "", std::chrono::system_clock::now());
     if (!made) {

@@ -88,7 +88,7 @@ class ClusterMeasurer final : public Measurer {
     std::deque<SlicedRun> sliced_runs;
     for (const SlicedPlan& each : plans) {
       Held& held = held_at(each.cluster);
-      held.rest = {};  // Only the rests between these turns count.
+      held.rest = {};  // Only the idle periods between these time slices count.
       SlicedRun& sliced = sliced_runs.emplace_back(held, adapt(each.plan, held), signals_);
       if (const auto network = needs_emulated_network(sliced.plan)
                                    ? held.lease.emulate_network(sliced.plan)
@@ -185,7 +185,7 @@ class ClusterMeasurer final : public Measurer {
     bool is_frozen = false;
   };
 
-  /// One of the runs that take turns.
+  /// One of the runs that are interleaved in time slices.
   struct SlicedRun {
     SlicedRun(Held& cluster, Plan adapted, Signals& user)
         : held(cluster), plan(std::move(adapted)), signals(&user) {}
@@ -194,7 +194,7 @@ class ClusterMeasurer final : public Measurer {
     const Plan plan;
     Signals signals;  ///< They carry the leader of this cluster.
     std::unique_ptr<SlicedSession> session;
-    std::optional<SessionError> error;  ///< In place of a session.
+    std::optional<SessionError> error;  ///< Why there is no session.
   };
 
   static SessionResult with_failed_start(SessionResult result, const Plan& plan, Held& held) {

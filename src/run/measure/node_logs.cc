@@ -17,7 +17,7 @@ namespace {
 std::string without_secrets(const SessionContext& context, std::string log) {
   log = without_known_credentials(context, std::move(log));
   std::string redacted;
-  // By line, so that an unmatched quote hides no more than that.
+  // Redacts line by line, so that an unmatched quote hides no more than one line.
   for (std::string_view rest = log; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     redacted.append(record::redact_log_line(line)).append("\n");

@@ -19,20 +19,20 @@ std::string without_known_credentials(const SessionContext& context, std::string
 Result<std::string> redacted_log(const SessionContext& context, std::size_t node,
                                  std::uint64_t from);
 
-/// The same for each node, from the start of its log.
+/// The `redacted_log` of each node, from the start of its log.
 std::vector<std::string> redacted_logs(const SessionContext& context);
 
 /// The lines of its node's log that explain a failure; none where the log cannot.
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
                                           std::string_view log);
 
-/// The same from the process that died, even if its node has been restarted since. Any other
-/// failure gets those of the latest process from the offset `from` on.
+/// The lines that explain a failure, from the process that died, even if its node has been
+/// restarted since. Any other failure gets those of the latest process from the offset `from` on.
 std::vector<std::string> lines_explaining(const record::FailureRecord& failure,
                                           const SessionContext& context, std::uint64_t from);
 
-/// For an error that leaves no record, and so no logs: returns it with the nodes that have exited,
-/// and shows the relevant log lines as notices.
+/// Explains an error that leaves no record, and so no logs: returns it with the nodes that have
+/// exited, and shows the relevant log lines as notices.
 std::string explain_with_logs(const SessionContext& context, std::string error,
                               bool may_leader_explain);
 

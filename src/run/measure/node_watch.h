@@ -23,10 +23,10 @@ namespace raftperf::run {
 std::optional<load::NodeActivity> activity_between(const std::optional<cluster::NodeUsage>& from,
                                                    const std::optional<cluster::NodeUsage>& to);
 
-/// For each node; nothing where it is not known.
+/// The activity of each node; nothing where it is not known.
 using NodeActivities = std::vector<std::optional<load::NodeActivity>>;
 
-/// For each node its row of nodes.csv.
+/// Each node's row of nodes.csv.
 using NodeSeconds = std::vector<record::NodeSecond>;
 
 NodeActivities activities_between(const cluster::NodeUsages& from, const cluster::NodeUsages& to);
@@ -47,7 +47,7 @@ class NodeWatch {
   void sampled();  ///< Many times a second.
   void window_ended();
 
-  /// Of the whole window. Waits for the last answer. REQUIRES: the observer has ended.
+  /// The activity in the whole window. Waits for the last answer. REQUIRES: the observer has ended.
   [[nodiscard]] NodeActivities whole();
   // The readings at both ends of the window. REQUIRES: `whole` was called.
   [[nodiscard]] const cluster::NodeUsages& first() const { return first_; }
@@ -55,7 +55,7 @@ class NodeWatch {
 
  private:
   struct Reading {
-    std::int64_t second = 0;  ///< That ends with it.
+    std::int64_t second = 0;  ///< The second that ends with this reading.
     std::future<cluster::NodeUsages> usages;
   };
 

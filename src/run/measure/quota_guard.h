@@ -22,7 +22,7 @@ namespace raftperf::run {
 struct GrowthEstimate {
   double per_write = 0;
   double in_flight = 0;  ///< Can still be applied after the load stops.
-  double planned = 0;    ///< By the first ten minutes of an open loop; 0 in a closed loop.
+  double planned = 0;    ///< The growth in an open loop's first ten minutes; 0 in a closed loop.
   double preload = 0;
   double per_deletion = 0;  ///< Deleting a key at the end adds a tombstone.
   double keys = 0;
@@ -66,22 +66,22 @@ class QuotaGuard {
                                                    const cluster::Monitor& monitor,
                                                    const Signals& user);
 
-  /// For all load on the cluster. They follow the user's signals; the guard never sets those.
+  /// The signals for all load on the cluster. They follow the user's, which the guard never sets.
   Signals& signals() noexcept { return signals_; }
   [[nodiscard]] bool tripped() const noexcept { return tripped_at_bytes_ > 0; }
-  /// The rig reason `quota`. REQUIRES: tripped().
+  /// The finding `quota` about the load generator. REQUIRES: tripped().
   [[nodiscard]] load::Finding finding() const;
 
   /// Asks the nodes again and says how much the database has grown.
   std::string describe_growth();
-  /// Whether that was enough to show in it.
+  /// Whether the growth that `describe_growth` found was large enough to show in its text.
   [[nodiscard]] bool has_grown() const noexcept { return has_grown_; }
 
  private:
   QuotaGuard(cluster::Probes probes, const cluster::Monitor& monitor)
       : probes_(std::move(probes)), monitor_(monitor) {}
 
-  /// Of the node with the least room among those that respond; `full` if any is.
+  /// The storage of the node with the least room among those that respond; `full` if any is.
   Result<std::optional<cluster::Storage>> read_storage();
   void watch(const std::stop_token& stop, const GrowthEstimate& growth,
              const std::map<std::size_t, double>& limits, const Signals& user);
@@ -91,7 +91,7 @@ class QuotaGuard {
   cluster::EventLog unused_events_;
   std::unique_ptr<cluster::Monitor> fast_monitor_;  ///< Only where little room is left.
   cluster::Storage before_;
-  std::map<std::size_t, double> limits_;  ///< In bytes, by node.
+  std::map<std::size_t, double> limits_;  ///< Each node's size limit in bytes.
   bool has_grown_ = true;
   Signals signals_;
   std::atomic<double> tripped_at_bytes_{0};

@@ -20,7 +20,7 @@ namespace {
 using ReadClock = std::chrono::steady_clock;
 
 constexpr std::chrono::seconds kReadTimeWhenInterrupted{3};
-/// For a follower whose reads the system definition does not promise.
+/// The wait for a follower whose reads the system definition does not promise.
 constexpr std::chrono::seconds kFollowerPatience{1};
 constexpr std::chrono::milliseconds kMarkerPollInterval{20};
 constexpr const char* kNoMarker = "a write that was made after the load did not appear";

@@ -45,7 +45,7 @@ Result<std::uint64_t> write_own_keys(const SessionContext& context, const RunPla
 /// Commits one write when it is called, since the status probe of a store may have no way to.
 std::function<Result<void>()> key_committer(const SessionContext& context, const RunPlan& plan);
 
-/// For nodes that report no status. Markers begin at the first number of `plan`.
+/// Access to nodes that report no status. Markers begin at the first number of `plan`.
 ListedCluster listed_cluster(const SessionContext& context, const cluster::StatusSource& source,
                              const RunPlan& plan);
 

@@ -125,7 +125,7 @@ void describe_leader(const SessionContext& context, record::RunRecord& record,
 
 void describe_events(const SessionContext& context, record::RunRecord& record,
                      const RunResult& result) {
-  // By the clock of the measurement: that of the wall may be set while a run lasts.
+  // Events are dated by the measurement's clock, since the wall clock may be set during a run.
   const load::TimePoint window_start = result.start + result.summary.window.start;
   for (const cluster::Event& event : context.dated_events()) {
     const bool planned = event.origin == cluster::EventOrigin::kPlanned;
@@ -182,7 +182,7 @@ void describe_run(const Plan& plan, const SessionContext& context, record::RunRe
   record.cluster.version = version_measured(context);
   describe_settings(context, record);
   record::Json environment = record::capture_environment();
-  // Nodes that failed at their start were of the same set-up as the others of their series.
+  // Nodes that failed at their start had the same configuration as the others of their series.
   const record::Json started = context.running.started.is_object()
                                    ? record::Json(context.running.started)
                                    : expected_start(plan);

@@ -29,7 +29,7 @@ void describe_clients(const SessionContext& context, record::RunRecord& record,
 void describe_run(const Plan& plan, const SessionContext& context, record::RunRecord& record,
                   const RunResult& result);
 
-/// Completes a record that has failures, but no figures.
+/// Completes a record that has failures, but no metrics.
 void describe_failure_before_load(const Plan& plan, const SessionContext& context,
                                   record::RunRecord& record);
 

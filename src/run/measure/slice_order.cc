@@ -18,7 +18,7 @@ void give_slices(std::vector<SliceTaker> takers, std::uint64_t seed) {
     if (takers.empty()) {
       return;
     }
-    // The run that was last does not go first, which would double its turn.
+    // The run that was last does not go first, which would double its time slice.
     std::shuffle(takers.begin(), takers.end() - 1, random);
     std::shuffle(takers.begin() + 1, takers.end(), random);
     const load::Duration least = loaded(*std::ranges::min_element(takers, {}, loaded));

@@ -16,8 +16,9 @@ struct SliceTaker {
   std::function<void()> run_slice;
 };
 
-/// Gives turns until every load is over. The loaded times grow alike, however long each run's turns
-/// are, and the order is shuffled, so that no run always inherits the same rival's deferred work.
+/// Runs time slices until every load is over. The loaded times grow alike, however long each run's
+/// slices are. The order is shuffled, so that no run always inherits the deferred work of the same
+/// other run.
 void give_slices(std::vector<SliceTaker> takers, std::uint64_t seed);
 
 }  // namespace raftperf::run

@@ -20,7 +20,7 @@ constexpr std::size_t kReportEvery = 10;
 /// CPU seconds of all nodes so far.
 struct CpuUsed {
   double total = 0;
-  double compiler = 0;  ///< By HotSpot's "C1 CompilerThread" and "C2 CompilerThread".
+  double compiler = 0;  ///< The time of HotSpot's "C1 CompilerThread" and "C2 CompilerThread".
 };
 
 CpuUsed cpu_used(const cluster::NodeUsages& usages) {
@@ -74,7 +74,7 @@ RunPlan warm_up_step(RunPlan plan, ClusterOwner owner) {
 int warm_up_client(const RunPlan& plan, const Signals& signals,
                    const std::function<Result<RunResult>(const RunPlan&)>& run_step) {
   constexpr int kStepsMax = 15;
-  constexpr double kCompilingMaxS = 0.05;  // In a step of one second.
+  constexpr double kCompilingMaxS = 0.05;  // Compiler CPU time in a step of one second.
   const auto compiled_s = [] {
     return cpu_used({cluster::read_usage({::getpid()}, "/")}).compiler;
   };

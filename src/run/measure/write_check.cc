@@ -193,7 +193,7 @@ record::SafetyEvidence WriteCheck::verify(const RunResult& result) {
 }
 
 record::CheckRecord WriteCheck::judge(const RunResult& result) {
-  if (!context_.load.workload.mix.empty()) {  // Its deletions leave nothing to count.
+  if (!context_.load.workload.mix.empty()) {  // A mix's deletions leave nothing to count.
     const bool is_known = evidence_.replicas_differ || evidence_.unconfirmed.empty();
     return {.name = "replicas",
             .status = evidence_.replicas_differ ? SafetyStatus::kViolated

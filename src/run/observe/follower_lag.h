@@ -44,9 +44,9 @@ class FollowerLag {
   void compare(const Sample& sample, Follower& follower) const;
 
   cluster::LeaderView leader_;
-  std::deque<Sample> of_leader_;  ///< In its present term, oldest first.
+  std::deque<Sample> of_leader_;  ///< The leader's samples in its current term, oldest first.
   std::map<int, Follower> followers_;
-  double entries_ = 0;  ///< That leaders applied in `seconds_`.
+  double entries_ = 0;  ///< The entries that leaders applied in `seconds_`.
   double seconds_ = 0;
 };
 

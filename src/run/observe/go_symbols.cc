@@ -52,7 +52,7 @@ struct GoTableHeader {
 GoSymbols parse_go_symbols(std::string_view table, std::uint64_t text) {
   constexpr std::uint32_t kGo118 = 0xfffffff0;
   constexpr std::uint32_t kGo120 = 0xfffffff1;
-  constexpr std::uint64_t kEntryBytes = 8;  // Offsets of the code, and of the description.
+  constexpr std::uint64_t kEntryBytes = 8;  // The offsets of a function's code and metadata.
   const auto header = value_at<GoTableHeader>(table, 0);
   const std::string_view functions = bytes_from(table, header.functions_offset);
   if ((header.magic != kGo118 && header.magic != kGo120) || header.pointer_bytes != 8 ||
@@ -108,7 +108,8 @@ GoSymbols aligned(const GoSymbols& symbols,
   std::uint64_t shift = 0;
   std::uint64_t most = 0;
   for (const auto& [address, samples] : outermost) {
-    const std::uint64_t distance = address - goexit->first;  // Modulo 2^64, as is the shift.
+    // Both this and `shift` are modulo 2^64.
+    const std::uint64_t distance = address - goexit->first;
     if (distance % kPageBytes <= kInstructionBytesMax && samples > most) {
       shift = distance - distance % kPageBytes;
       most = samples;

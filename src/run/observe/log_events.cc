@@ -114,7 +114,7 @@ void LogReader::read_line(std::vector<record::EventRecord>& events) const {
     if (!group || !wall) {
       continue;
     }
-    // By the next sample, since the wall clock may be adjusted during a run.
+    // Converts the time by the next sample, since the wall clock may be adjusted during a run.
     const auto next = clock_.lower_bound(*wall);
     const auto& [sample_wall, sample_at] = next == clock_.end() ? *clock_.rbegin() : *next;
     const load::Duration end = sample_at + (*wall - sample_wall);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Timed events from the nodes' logs, by the patterns of the system's description.
+// Timed events from the nodes' logs, by the patterns of the system definition.
 #pragma once
 
 #include <chrono>
@@ -38,7 +38,8 @@ class LogReader {
 
   std::vector<std::pair<std::string, cluster::LogPattern>> patterns_;
   int node_;
-  std::map<load::Duration, load::Duration> clock_;  ///< Its wall time, and the time in the window.
+  /// Maps the node's wall time to the time in the window.
+  std::map<load::Duration, load::Duration> clock_;
   load::Duration window_length_;
   std::string line_;
 };

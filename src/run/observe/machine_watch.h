@@ -10,9 +10,9 @@
 
 namespace raftperf::observe {
 
-/// Keeps one witness of pauses on the client's machine, and one on each other machine of the nodes.
-/// A node's supervisor runs it where there is one, so that a pause of the client alone is none of
-/// its machine. A node without a supervisor is left out.
+/// Keeps one pause detector on the client's machine, and one on each other machine of the nodes. A
+/// node's supervisor runs it where there is one, so that a pause of the client alone does not count
+/// as a pause of its machine. A node without a supervisor is left out.
 class MachineWatch {
  public:
   explicit MachineWatch(const cluster::Keepers& keepers);
@@ -40,7 +40,7 @@ class MachineWatch {
   };
 
   const cluster::MachineIdentity here_ = cluster::machine_identity();
-  std::vector<Post> posts_;  ///< That of the client's machine first, unless `own_` watches it.
+  std::vector<Post> posts_;  ///< The client's machine comes first, unless `own_` watches it.
   std::optional<cluster::PauseDetector> own_;
 };
 

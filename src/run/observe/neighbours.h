@@ -20,8 +20,8 @@ struct CpuUse {
   std::optional<double> ours_s{};
 };
 
-/// Of all processes, without the kernel's own threads. Of those that a container hides it has only
-/// the time in user mode. `root` is the folder that holds proc.
+/// The CPU time of all processes, without the kernel's own threads. For processes that a container
+/// hides, it has only the time in user mode. `root` is the folder that holds proc.
 double processes_cpu_s(const std::filesystem::path& root = "/");
 
 /// Waits for the supervisors.
@@ -31,7 +31,8 @@ CpuUse read_cpu_use(const cluster::Keepers& keepers);
 /// these are too close for the kernel's ticks of 10 ms.
 std::optional<double> neighbour_share(const CpuUse& from, const CpuUse& to);
 
-/// Of those nodes and their supervisors on this machine; none if one does not respond.
+/// The CPU time of the nodes on this machine and their supervisors; none if any supervisor does not
+/// respond.
 std::optional<double> local_nodes_cpu_s(const cluster::Keepers& keepers);
 
 }  // namespace raftperf::observe

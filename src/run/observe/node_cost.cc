@@ -20,7 +20,7 @@ constexpr double kClosedShareMax = 0.1;
 
 using load::seconds;
 
-/// Why each group of figures is unknown, if it is.
+/// Why each group of metrics is unknown, if it is.
 struct Reasons {
   std::string cpu;
   std::string disk;
@@ -30,7 +30,7 @@ struct Reasons {
   std::string memory;
 };
 
-/// Returns why a figure that it leaves absent is.
+/// Returns the reason for any metric that it leaves absent.
 std::string take_metrics(const NodeEvidence& evidence, const record::WindowRecord& window,
                          record::NodeCostRecord& cost) {
   const MetricsHistory& history = evidence.readings.metrics;
@@ -99,7 +99,7 @@ bool take_usage(const NodeEvidence& evidence, const record::WindowRecord& window
   return true;
 }
 
-/// Returns why the figures are absent, if they are.
+/// Returns why the traffic metrics are absent, if they are.
 std::string take_traffic(const NodeEvidence& evidence, const record::WindowRecord& window,
                          record::NodeCostRecord& cost) {
   const auto& from = evidence.readings.traffic_at_start;

@@ -77,7 +77,7 @@ const NodeReadings& NodeMeter::finish() {
 
 bool NodeMeter::wait_until(Clock::time_point time) {
   std::unique_lock lock(mutex_);
-  // The clock stands still while the run rests, so a wait can end too early.
+  // The clock stands still between the run's time slices, so a wait can end too early.
   for (std::chrono::nanoseconds least{0}; !ended_ && now() < time; least = 20ms) {
     changed_.wait_for(lock, std::max(time - now(), least));
   }

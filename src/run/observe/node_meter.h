@@ -26,7 +26,7 @@ namespace raftperf::observe {
 
 struct NodeMeterOptions {
   int node = 0;
-  std::chrono::nanoseconds window{0};  ///< Its planned length.
+  std::chrono::nanoseconds window{0};  ///< The planned length of the window.
   std::optional<net::Endpoint> supervisor{};
   std::optional<net::Endpoint> metrics_address{};  ///< None: the node is not scraped.
   cluster::MetricsSource metrics{};

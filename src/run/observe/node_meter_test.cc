@@ -49,7 +49,7 @@ TEST(NodeMeter, NamesTheStatusOfARefusal) {
             "/metrics returned HTTP 403");
 }
 
-/// In a window that lasts for two seconds, or until `expected` scrapes have come.
+/// Counts the scrapes in a window that lasts for two seconds, or until `expected` have come.
 int scrapes_in_window(bool serves_load, int expected) {
   const FileDescriptor listener = *net::listen_on("127.0.0.1", 0);
   std::atomic<bool> done = false;

@@ -23,8 +23,8 @@ constexpr std::size_t kFrameBytesMax = 200;
 
 bool is_mangled(std::string_view name) { return name.starts_with("_R") || name.starts_with("_Z"); }
 
-/// Without a symbol version, and without template arguments, which make up most of a C++ name.
-/// Rust's "<T as Trait>::f" and comparison operators keep their brackets.
+/// The symbol without its version, and without template arguments, which make up most of a C++
+/// name. Rust's "<T as Trait>::f" and comparison operators keep their brackets.
 std::string frame_name(std::string_view symbol) {
   std::string name;
   int depth = 0;
@@ -49,7 +49,7 @@ struct ScriptFrame {
   std::string path;
 };
 
-/// Of a line "\t  4a51e6 SYMBOL (PATH)".
+/// Parses a line "\t  4a51e6 SYMBOL (PATH)".
 std::optional<ScriptFrame> script_frame(std::string_view line) {
   line = strip_blanks(line);
   if (line.ends_with(" (deleted))")) {
@@ -86,7 +86,7 @@ void read_samples(std::istream& script,
   }
 }
 
-/// By the path of each stripped program.
+/// The symbols of each stripped program, by its path.
 std::map<std::string, GoSymbols> find_go_symbols(std::istream& script) {
   std::map<std::string, std::map<std::uint64_t, std::uint64_t>> outermost;
   read_samples(script, [&](const std::vector<ScriptFrame>& frames) {
@@ -102,7 +102,7 @@ std::map<std::string, GoSymbols> find_go_symbols(std::istream& script) {
 }
 
 std::string folded_frame(const ScriptFrame& frame, const GoSymbols& go) {
-  // By its address, since without access to kallsyms perf names no file for the kernel.
+  // A kernel frame is recognised by its address: without access to kallsyms, perf names no file.
   if (frame.address >> 63U != 0) {
     return fmt::format("{}{}", frame.symbol.empty() ? "[kernel]" : frame.symbol,
                        record::kKernelSuffix);

@@ -17,7 +17,7 @@
 namespace raftperf::observe {
 
 struct ProfilerOptions {
-  std::vector<pid_t> processes;       ///< Of one node.
+  std::vector<pid_t> processes;       ///< The processes of one node.
   std::chrono::nanoseconds interval;  ///< CPU time between two samples.
   std::filesystem::path scratch;      ///< An empty directory for the tool's files.
   std::filesystem::path build;        ///< Where raftperf's own files are.

@@ -40,16 +40,16 @@ struct MetricsSample {
   bool defragmenting = false;
   std::map<double, double> syncs_up_to_s{};  ///< Cumulative counts, by upper bound.
   std::map<double, double> commits_up_to_s{};
-  std::optional<std::uint64_t> database_bytes{};  ///< A gauge, as the next.
-  std::optional<std::uint64_t> quota_bytes{};
+  std::optional<std::uint64_t> database_bytes{};  ///< A gauge.
+  std::optional<std::uint64_t> quota_bytes{};     ///< A gauge.
 
-  /// Of a change; nothing without a sync.
+  /// The mean sync time in a change between two samples; nothing without a sync.
   [[nodiscard]] std::optional<double> sync_mean_us() const;
-  /// Of a change: the highest bucket with a sync. Nothing without a histogram.
+  /// The highest bucket with a sync in a change between two samples. Nothing without a histogram.
   [[nodiscard]] std::optional<SyncBucket> slowest_syncs() const;
 };
 
-/// As Prometheus' `histogram_quantile` interpolates it. Nothing without a count.
+/// The p99 as Prometheus' `histogram_quantile` interpolates it. Nothing without a count.
 std::optional<double> p99_us(const std::map<double, double>& counts_up_to_s);
 
 MetricsSample read_sample(std::string_view page, const cluster::MetricsSource& source, double at_s);
@@ -65,7 +65,8 @@ class MetricsHistory {
   std::optional<record::NodeSecond> add(const MetricsSample& sample);
 
   [[nodiscard]] const std::optional<MetricsSample>& first() const { return first_; }
-  /// From the first sample to the last; nothing with fewer than two, or across a restart.
+  /// The change from the first sample to the last; nothing with fewer than two, or across a
+  /// restart.
   [[nodiscard]] std::optional<MetricsSample> change() const;
   [[nodiscard]] bool restarted() const { return restarted_; }
 

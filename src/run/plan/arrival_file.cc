@@ -31,7 +31,7 @@ struct Times {
   std::vector<load::Duration> due{};  ///< As in the file.
   Timestamp first{};
   bool are_rounded = true;
-  bool are_gaps = false;  ///< In the file; `due` has their sums.
+  bool are_gaps = false;  ///< The file holds gaps; `due` has their sums.
 };
 
 /// Whether a cell is empty, a number or a word.
@@ -43,7 +43,7 @@ Result<Times> read_times(TraceTable& table, const TraceColumn& column, const Tra
                          Refuser& refuse) {
   const int first_kind = kind_of_cell(TraceTable(table).next().value().front());
   Times times;
-  std::size_t odd_rows = 0;  // Whose first cell is empty, or a word among numbers.
+  std::size_t odd_rows = 0;  // Rows whose first cell is empty, or a word among numbers.
   std::size_t last_odd_line = 0;
   for (auto row = table.next(); row; row = table.next()) {
     const std::string cell = column.cell_of(*row);
@@ -176,7 +176,7 @@ std::string reading_of(const Times& times, const TraceColumn& column) {
 struct Trace {
   std::vector<load::Duration> edges{};
   std::vector<std::uint64_t> before{};  ///< Empty unless it is a series.
-  double highest_per_s = 0;             ///< Of a series.
+  double highest_per_s = 0;             ///< The highest rate of a series.
   std::string reading{};
 };
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The rules of systems/README.md, as far as a plan shows them. Admission observes the rest.
+// The rules of systems/README.md, as far as a plan shows them. The conformance checks observe the
+// rest.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -18,7 +19,7 @@ namespace {
 
 using namespace planning;
 
-/// Of nodes that the run starts, from a program that is only required to exist.
+/// The plan for nodes that the run starts, from a program that is only required to exist.
 Plan started(const std::string& system, Words words) {
   words.insert(words.end(), {"--on", "fleet"});
   Place place = kHere;

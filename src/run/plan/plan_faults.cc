@@ -122,7 +122,7 @@ Result<void> check_transfer(const Plan& plan) {
              : Result<void>();
 }
 
-/// Why the members of this system cannot be changed; empty if they can.
+/// Why the membership of this system cannot be changed; empty if it can.
 std::string why_members_are_fixed(const Plan& plan) {
   if (plan.servers && plan.servers->limitations.contains("members")) {
     return plan.servers->limitations.at("members").reason;

@@ -16,7 +16,7 @@ Result<void> plan_flamegraph(const Options& options, Plan& plan) {
     return Error::invalid("--flamegraph applies to a local cluster")
         .advise("omit it, or --nodes and --on fleet");
   }
-  // A JVM that its description does not show is recognised once its nodes run.
+  // A JVM that the system definition does not show is recognised once its nodes run.
   return prefixed("--flamegraph: ", runs_on_jvm(*plan.servers)
                                         ? observe::check_jvm_profiler(plan.plugin_dir)
                                         : observe::check_perf());

@@ -55,7 +55,7 @@ Result<void> adopt_server(Options& options, const cluster::Json& started) {
 
 void describe_started_server(const cluster::Json& started, cluster::SystemDescriptor& system) {
   system.choice.checksum = started_with(started, record::kChecksumOption);
-  // They were checked at the start, perhaps against a description with other ports.
+  // The flags were checked at the start, perhaps against a system definition with other ports.
   (void)cluster::add_server_flags(system, started_with(started, "server-flags"));
 }
 

@@ -205,7 +205,7 @@ bool wants_uniform_profile(const Options& options, const cluster::SystemDescript
   if (uniform->second.started_protocol.empty()) {
     return options.given("check") && options.text("check") == "writes";
   }
-  // Of a library's protocols, only that one can change the members.
+  // Among a library's protocols, only that of this profile supports membership changes.
   const auto schedule = fault::parse_schedule(options.text("fault"));
   return schedule && !system.join.port.empty() &&
          fault::needs(*schedule, &fault::Needs::membership) &&
@@ -259,7 +259,7 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
   } else if (drivers::protocol_named(plan.protocol).name.empty()) {
     return driver.failure().prefixed("{}: protocol: ", system);
   } else if (cluster::is_system_path(system) && !place.is_dry_run) {
-    // Make knows the shipped system that has this plug-in, but not the description.
+    // Make knows the shipped system that has this plug-in, but not the user's system definition.
     return driver.failure().advise("make build SYSTEMS={} builds it", plan.protocol);
   }
   TRY(plan_leader(options, plan));

@@ -59,7 +59,7 @@ std::string checkable_profile(const Plan& plan) {
   return "";
 }
 
-/// What the description lacks for the check.
+/// What the system definition lacks for the check.
 std::string missing_for_lists(const Plan& plan) {
   if (const std::string other = checkable_profile(plan); !other.empty()) {
     return "use --profile " + other;

@@ -26,7 +26,7 @@ struct SeriesRow {
   std::uint32_t line = 0;
   std::uint32_t number = 0;  ///< Among the rows that were read, from 0.
 };
-/// By the name of the series and the column.
+/// The rows of each series, by its name and column.
 using SeriesRows = std::map<std::pair<std::string, std::size_t>, std::vector<SeriesRow>>;
 
 /// The mark in "1.200" may group thousands, unless another value shows that it is decimal.

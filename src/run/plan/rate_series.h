@@ -16,7 +16,7 @@ namespace raftperf::run {
 inline constexpr double kSeriesRateMax = 1e9;  ///< Per second.
 
 struct SeriesLayout {
-  TraceForm form{};                    ///< With a meaning.
+  TraceForm form{};                    ///< Its `meaning` is set.
   TraceColumns values{};               ///< The unit of each is the time per which it counts.
   std::optional<TraceColumn> times{};  ///< None: each row lasts `row_length`.
   TraceColumns series{};               ///< They name the series of each row.

@@ -32,7 +32,7 @@ class RunKeys {
   /// REQUIRES: `probes` were made with the run's prefix.
   explicit RunKeys(cluster::Probes probes) : probes_(std::move(probes)) {}
 
-  /// Of members that have joined.
+  /// Adds the probes of members that have joined.
   void add(cluster::Probes probes) { std::ranges::move(probes, std::back_inserter(probes_)); }
   Result<void> prepare();
   Result<void> remove();

@@ -20,7 +20,7 @@ TEST(StoredPlan, OfARandomRoundKeepsItsFaultsAndKnobs) {
     ASSERT_TRUE(resolved.ok()) << resolved.error();
     Place place = planning::kHere;
     place.is_dry_run = true;
-    // The stored system was a copy of this description.
+    // The stored system was a copy of this system definition.
     const auto planned = make_plan(options, "etcd-raft", place);
     ASSERT_TRUE(planned.ok()) << planned.error();
     EXPECT_EQ(planned->faults.schedule.size(), 5U) << round;

@@ -40,13 +40,13 @@ struct TraceColumn {
 };
 using TraceColumns = std::vector<TraceColumn>;
 
-/// Those with a cell in `rows` or a name. A date and a time of day are one column.
+/// The columns that have a cell in `rows` or a name. A date and a time of day are one column.
 TraceColumns columns_in(const Cells& header, const std::vector<Cells>& rows);
 
 /// The items of an option's list, without the blanks around them.
 Cells items_of(const std::string& list);
 
-/// By its name, or its number from 1. A refusal names `option`.
+/// Finds a column by its name, or by its number from 1. A refusal names `option`.
 Result<TraceColumn> column_named(const std::string& name, const TraceColumns& columns,
                                  const char* option, Refuser& refuse);
 

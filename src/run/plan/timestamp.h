@@ -8,12 +8,12 @@
 
 namespace raftperf::run {
 
-inline constexpr std::chrono::nanoseconds kTick{100};  ///< Of .NET.
+inline constexpr std::chrono::nanoseconds kTick{100};  ///< The time unit of .NET.
 
 struct Timestamp {
   std::chrono::nanoseconds value{0};
   bool is_absolute = false;          ///< Since 1970; otherwise an offset.
-  std::chrono::nanoseconds unit{0};  ///< Of a number; 0 for a date.
+  std::chrono::nanoseconds unit{0};  ///< The unit of a number; 0 for a date.
   bool lacks_seconds = false;
 };
 

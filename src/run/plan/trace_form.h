@@ -17,7 +17,7 @@ inline constexpr std::array kTraceOptions{"arrival-as",     "arrival-column", "a
                                           "arrival-time",   "arrival-series", "arrival-where",
                                           "arrival-missing"};
 
-/// For --arrival-time and --arrival-series: the table has no such column.
+/// The value of --arrival-time or --arrival-series which says that the table has no such column.
 inline constexpr const char* kNoColumn = "none";
 
 struct TraceOption {
@@ -28,14 +28,14 @@ struct TraceOption {
 /// What the user says about the file of --arrival. What is absent must have only one reading.
 /// A column is identified by its name, or by its number from 1.
 struct TraceForm {
-  /// In the order of --arrival-as. From `kRates` on, the file is a series.
+  /// The values of --arrival-as, in the same order. From `kRates` on, the file is a series.
   enum class Meaning : std::uint8_t { kTimes, kGaps, kRates, kCounts, kCounter };
   /// What a missing row or an empty cell of a series means.
   enum class Missing : std::uint8_t { kZero, kHold };
 
   std::optional<Meaning> meaning{};
   std::string column{};  ///< A series may have several, with commas.
-  /// Of the times or the gaps; the time per which a rate counts; or the length of a row.
+  /// The unit of the times or the gaps; the time per which a rate counts; or the length of a row.
   std::optional<std::chrono::nanoseconds> unit{};
   std::string time{};    ///< The column of the times, and perhaps ":" and their unit.
   std::string series{};  ///< The columns that name the series of each row, with commas.

@@ -28,7 +28,7 @@ void SeriesLabels::note(const Cells& row) {
     each.has_words = each.has_words || (is_new && !cell.empty() && !parse_trace_value(cell));
     each.id_of_row.push_back(cell.empty() ? 0 : at->second);
   }
-  constexpr std::size_t kLabelsMax = 10'000;  // With more, it holds measurements or ids.
+  constexpr std::size_t kLabelsMax = 10'000;  // A column with more holds measurements or ids.
   std::erase_if(candidates_, [](const Candidate& each) { return each.ids.size() > kLabelsMax; });
 }
 

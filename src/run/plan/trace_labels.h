@@ -16,7 +16,7 @@ class SeriesLabels {
  public:
   /// Which columns count. Each level includes those before it.
   enum class Evidence : std::uint8_t {
-    kAlternating,  ///< Values that take turns, as in 1, 2, 3, 1, 2, 3.
+    kAlternating,  ///< Values that alternate, as in 1, 2, 3, 1, 2, 3.
     kWords,        ///< Words that repeat.
     kAny,          ///< Any words, and numbers that repeat.
   };

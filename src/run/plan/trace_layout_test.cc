@@ -51,7 +51,7 @@ class WrittenLoad {
     return *dates_ == '\0' ? std::to_string(step_s_ * row * 1000) : date.data();
   }
 
-  /// Of the series from `first` to `last`, together.
+  /// The sum of the series from `first` to `last` in this row.
   [[nodiscard]] std::string value_of(int row, std::size_t first, std::size_t last) const {
     long value = meaning_ == Meaning::kCounter ? 5000 : 0;
     const bool is_counter = meaning_ == Meaning::kCounter;

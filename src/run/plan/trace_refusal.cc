@@ -41,7 +41,7 @@ class OptionSearch {
     std::optional<TraceRefusal> first;
     for (const TraceOption& next : refusal->options) {
       if (form.meaning && next.name == "arrival-as") {
-        continue;  // That would take back the option that is being tried.
+        continue;  // That would override the option that is being tried.
       }
       auto end = dead_end(form, next);
       if (!end) {

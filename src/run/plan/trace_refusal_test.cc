@@ -143,7 +143,7 @@ std::vector<Example> punctuated() {
 
 class TraceAdvice : public testing::Test {
  protected:
-  /// With the options as a shell would pass them.
+  /// Plans a run, with the options split as a shell would pass them.
   [[nodiscard]] Result<Plan> plan_with(const Words& options) const {
     Words words{"--arrival", file_.string()};
     for (const std::string& option : options) {

@@ -56,8 +56,8 @@ std::optional<analysis::CsvLine> next_row(analysis::CsvLines& lines) {
 /// The table that would start at one of the first lines.
 struct Start {
   analysis::CsvLines lines;
-  Cells cells;                 ///< Of that line.
-  Cells following;             ///< Of its next row; empty if there is none.
+  Cells cells;                 ///< The cells of that line.
+  Cells following;             ///< The cells of the next row; empty if there is none.
   std::string_view comment{};  ///< The last one above it, with its newline.
 };
 

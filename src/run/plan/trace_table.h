@@ -12,7 +12,7 @@
 
 namespace raftperf::run {
 
-inline constexpr char kNoSeparator = '\x1f';  ///< Of a single column.
+inline constexpr char kNoSeparator = '\x1f';  ///< The separator of a table with a single column.
 
 /// A copy reads on from the same place.
 class TraceTable {

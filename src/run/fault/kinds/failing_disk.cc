@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Faults under which a node's disk returns errors. The node may stop, and is then restarted at the
-// healing.
+// Faults under which a node's disk returns errors. The node may stop, and is then restarted when
+// the fault is removed.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,8 +17,8 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-// A node may act on its last error only after the healing. It gets this long to stop, unless it
-// goes on applying writes. One that no longer responds may be shutting down.
+// A node may act on its last error only after the removal of the fault. It gets this long to stop,
+// unless it goes on applying writes. One that no longer responds may be shutting down.
 constexpr auto kLateExit = 2s;
 constexpr auto kSlowShutdown = 10s;
 constexpr auto kExitLook = 5ms;
@@ -135,7 +135,7 @@ class FailingSync final : public FailingDisk {
                SupervisedFault::apply(controls_.nodes.keepers(), for_targets("count-retries")));
     TRY(begin(Once ? "fail-one-sync" : "fail-syncs"));
     if (Once) {
-      (void)await_sync(errors_);  // The healing counts it.
+      (void)await_sync(errors_);  // `heal` counts the failed sync.
     }
     return {};
   }

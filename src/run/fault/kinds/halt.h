@@ -33,9 +33,9 @@ class Halt : public Effect {
     return {};
   }
 
-  /// Likewise, but some sectors of that data stay.
+  /// Acts like `discard_unsynced`, but keeps some sectors of the unsynced data.
   Result<void> tear_unsynced();
-  /// Waits up to 3 s until one of the targets has met the trap.
+  /// Waits up to 3 s until one of the targets has triggered the trap.
   [[nodiscard]] Result<void> await_sync(const SupervisedFault& trap) const;
 
   Result<void> revive(Action action) {
@@ -45,7 +45,7 @@ class Halt : public Effect {
   }
 };
 
-/// For `Kind::prepare`: a power loss must not take the newly formed cluster's first files.
+/// A `Kind::prepare` function, so that a power loss does not take a new cluster's first files.
 Result<void> sync_disks(const Fault& fault, const Controls& controls);
 
 }  // namespace raftperf::fault

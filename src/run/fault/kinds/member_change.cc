@@ -18,7 +18,7 @@ using cluster::NodeView;
 
 constexpr std::chrono::milliseconds kChangePause{20};
 constexpr std::chrono::milliseconds kExposureLook{5};
-// For a new leader to commit what its predecessor began, and for the list to be read.
+// The time for a new leader to commit what its predecessor began, and for the list to be read.
 constexpr std::chrono::milliseconds kListedWithin{300};
 
 constexpr std::chrono::milliseconds kLeaderLook{500};

@@ -32,14 +32,14 @@ class MemberChange : public Effect {
   /// The leader, unless that is `node_`.
   [[nodiscard]] Result<int> other_voter() const;
 
-  /// Until it succeeds, or the run waits no longer. `what` names it in the Error.
+  /// Repeats `attempt` until it succeeds, or the run waits no longer. `what` names it in the Error.
   Result<void> repeat(std::string_view what, const Attempt& attempt);
   /// Repeats a request, whoever leads.
   Result<void> insist(std::string_view what, const Request& request);
   /// Repeats a request only while the present leader leads, and adds a step. An Error means that
   /// the leader refused.
   Result<void> request_once(std::string action, const Request& request, const Shows& shows);
-  /// By the membership that the monitor follows.
+  /// Whether the membership that the monitor follows satisfies `shows`.
   [[nodiscard]] bool is_listed(const Shows& shows) const;
   /// Waits until the membership shows the acknowledged request of a step, which then gets `action`.
   /// If the leader goes on without it, that is logged as a failure of the system.
@@ -53,7 +53,7 @@ class MemberChange : public Effect {
   Result<void> promote(std::uint64_t id);
   /// Adds a step that is done, at the time of the attempt that began it.
   void note(std::string action, std::string evidence);
-  /// Likewise for a step that has yet to be confirmed. Returns its index.
+  /// Adds a step that has yet to be confirmed, at the time of its attempt. Returns its index.
   std::size_t note_request();
 
   int node_ = -1;
@@ -72,7 +72,7 @@ class MemberChange : public Effect {
 
   cluster::LeaderView asked_;  ///< The leader at the latest request.
   bool is_failure_logged_ = false;
-  std::optional<Clock::time_point> started_;  ///< The new member.
+  std::optional<Clock::time_point> started_;  ///< When the new member was started.
   /// The time since the procedure began in which no further voter could have failed.
   std::atomic<Clock::rep> exposed_{0};
 };

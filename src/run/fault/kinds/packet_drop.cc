@@ -12,7 +12,7 @@ namespace {
 
 constexpr int kAllPackets = 1000;
 
-/// Of "2.5%"; 0 if it is no percentage from 0.1 to 100.
+/// Parses a text such as "2.5%"; 0 if it is no percentage from 0.1 to 100.
 int per_mille_of(std::string_view text) {
   const double percent =
       text.ends_with('%') ? parse_digits<double>(text.substr(0, text.size() - 1)).value_or(0) : 0;

@@ -59,7 +59,7 @@ class Partition : public Effect {
     return links_among(others);
   }
 
-  /// For the constructor: everything that will be cut.
+  /// Sets all links that will be cut. Called by the constructor.
   void choose(LinkSet links) {
     links_ = std::move(links);
     injection_.nodes = ends_of(links_);
@@ -141,7 +141,8 @@ class ConstrainedElection final : public Partition {
   /// that the hub does not start an election while the others are still connected.
   [[nodiscard]] bool await_commit() const {
     using Clock = std::chrono::steady_clock;
-    constexpr auto kDrain = 150ms;  // For the entries that the hub received before the cut.
+    // The time for the entries that the hub received before the cut.
+    constexpr auto kDrain = 150ms;
     const auto drained = Clock::now() + kDrain;
     std::optional<std::uint64_t> first;
     for (; Clock::now() < drained + 10s && !controls_.is_overdue();

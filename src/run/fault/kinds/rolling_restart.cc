@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// One node's turn in a rolling restart: SIGTERM, and a start on the same data.
+// One node's step of a rolling restart: SIGTERM, and a start on the same data.
 #include <fmt/format.h>
 
 #include <csignal>
@@ -32,7 +32,7 @@ class RollingRestart final : public Halt {
       switched = switch_executable();
       healing_.evidence = "runs " + fault_.argument;
     }
-    TRY(revive(Action::kStart));  // With the old executable, rather than not at all.
+    TRY(revive(Action::kStart));  // Starts the old executable if the switch failed.
     return switched;
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// An event that the user's program starts and heals.
+// A fault that the user's program injects and removes.
 #include <fmt/format.h>
 #include <unistd.h>
 

@@ -18,9 +18,9 @@ class Spans {
  public:
   explicit Spans(std::vector<Span> spans);
 
-  /// In order, and apart from each other.
+  /// The disjoint spans, in order.
   [[nodiscard]] const std::vector<Span>& all() const noexcept { return spans_; }
-  /// Those that have a point in common with `other`.
+  /// The spans that have a point in common with `other`.
   [[nodiscard]] std::span<const Span> touching(Span other) const;
   /// How much of `other` they cover.
   [[nodiscard]] double overlap(Span other) const;

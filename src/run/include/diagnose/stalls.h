@@ -22,7 +22,7 @@ struct Stall {
   std::optional<double> answered_before{};
   /// Not the system's: the load generator or a whole machine did not run for most of it.
   bool is_foreign = false;
-  const load::WatchedMachine* machine = nullptr;  ///< The one that did not, if any.
+  const load::WatchedMachine* machine = nullptr;  ///< The machine that did not run, if any.
 
   [[nodiscard]] double length_s() const noexcept { return to_s - from_s; }
 };
@@ -30,17 +30,18 @@ struct Stall {
 /// The shortest wait that is a stall, where operations usually take this long.
 load::Duration stall_threshold(load::Duration usual);
 
-/// In order; they do not overlap, and they refer to `machines`. If the run has a `change` of level
-/// that is no backlog, a wait is compared with the latency on its own side of that.
+/// Returns the stalls in order; they do not overlap, and they refer to `machines`. If the run has a
+/// `change` of level that is no backlog, a wait is compared with the latency on its own side of the
+/// change.
 std::vector<Stall> find_stalls(const load::Summary& summary,
                                std::span<const load::WatchedMachine> machines,
                                const std::optional<load::Change>& change = std::nullopt);
 
-/// In seconds since the start of the window.
+/// The spans of `pauses`, in seconds since the start of the window.
 Spans spans_of(std::span<const load::Pause> pauses, load::Window window);
 
 struct TailEffect {
-  double share = 0;  ///< Of the operations at or above p99.
+  double share = 0;  ///< The delayed share of the operations at or above p99.
   std::optional<load::Duration> p99_without;
 };
 

@@ -25,7 +25,7 @@ class EmulatedNetwork {
 
   struct Options {
     int nodes = 3;
-    RoundTrips round_trips;  ///< Of every pair.
+    RoundTrips round_trips;  ///< The round trip of every pair of nodes.
     bool adjustable =
         false;  ///< Allows `add_delay`. Otherwise links without delay are plain veths.
   };

@@ -12,13 +12,13 @@ namespace raftperf::fault {
 /// The faults and the emulated distance of a run.
 struct FaultPlan {
   Schedule schedule;
-  /// Of every pair of nodes; none: the nodes need no emulated network.
+  /// The round trip of every pair of nodes; none: the nodes need no emulated network.
   std::optional<RoundTrips> round_trips;
   std::chrono::nanoseconds p99_target{0};  ///< What counts as recovered.
   std::chrono::nanoseconds sync_time{0};   ///< Added to each sync of every node, throughout.
   /// A server that acknowledges a write before its sync is measured all the same.
   bool allows_unawaited_syncs = false;
-  /// For a node to answer after its restart. The other waits for a system follow it.
+  /// The time that a node has to answer after its restart. Other waits for a system derive from it.
   std::chrono::nanoseconds patience = std::chrono::seconds{60};
   bool has_learners = true;  ///< Otherwise a new member is added as a voter.
 };

@@ -47,8 +47,8 @@ struct Candidates {
   /// Whether no other fault has taken the node, and it has a supervisor or, for a kind that needs
   /// none, responds.
   std::function<bool(int)> is_free;
-  int removed = 0;            ///< Of `nodes`, those that are no members.
-  std::span<const int> done;  ///< For `Target::kEach`: the nodes that have had their turn.
+  int removed = 0;            ///< How many of `nodes` are no longer members.
+  std::span<const int> done;  ///< The nodes that a `Target::kEach` fault has already targeted.
 };
 
 /// None: the fault has to wait.
@@ -60,14 +60,15 @@ Targets choose_by_target(const Fault& fault, const Candidates& candidates);
 /// A null function has nothing to do.
 struct Kind {
   Needs needs{};
-  cluster::FaultNature nature = cluster::FaultNature::kCondition;  ///< If it heals.
+  cluster::FaultNature nature = cluster::FaultNature::kCondition;  ///< Applies only if `heals`.
   bool halts = false;  ///< It stops or pauses its targets' processes.
   bool heals = true;   ///< False: it is over once it is injected, and takes no length.
   /// Whether service returns under it is the result, so staying down misses no target.
   bool is_scenario = false;
   bool may_stop_node = false;  ///< Its target decides whether to stop.
-  bool awaits_sync = false;    ///< It strikes at its targets' next sync.
-  /// The class of bugs that a search misses without it, as "full disks"; may be empty.
+  bool awaits_sync = false;    ///< It is triggered by its targets' next sync.
+  /// The class of bugs that randomized fault testing misses without this kind, such as "full
+  /// disks"; may be empty.
   std::string_view tests{};
   /// Checks the argument and the length, and fills in a default length.
   Result<void> (*parse)(Fault& fault) = nullptr;
@@ -94,8 +95,8 @@ enum class Rounds : std::uint8_t {
 /// What a fault can be in an episode of those rounds.
 enum class Part : std::uint8_t {
   kNone,
-  kCondition,  ///< It is held.
-  kEvent,      ///< It strikes meanwhile.
+  kCondition,  ///< The fault stays in force.
+  kEvent,      ///< The fault is injected while the condition is in force.
 };
 
 /// A row of the table.
@@ -103,7 +104,7 @@ struct Name {
   std::string_view name;
   const Kind* kind;
   Target target;
-  std::string_view example{};  ///< Of the argument; empty if it takes none.
+  std::string_view example{};  ///< An example of the argument; empty if it takes none.
   Rounds rounds = Rounds::kNone;
   Part part = Part::kNone;
   /// Its argument in those rounds, where `{delay}`, `{loss}`, `{voters}` and `{node}` are drawn

@@ -22,14 +22,14 @@ enum class Target : std::uint8_t {
   kLink,  ///< Between the leader and one follower.
   kAll,
   kEach,     ///< One after the other, each once the previous one has caught up.
-  kCluster,  ///< Those that the kind chooses, if any.
-  kNode,     ///< The one that the argument names.
+  kCluster,  ///< The nodes that the kind chooses, if any.
+  kNode,     ///< The node that the argument names.
 };
 
 /// One entry of --fault.
 struct Fault {
   std::string text;
-  std::string name;                                ///< Of a row of kinds/table.cc.
+  std::string name;                                ///< The name of a row of kinds/table.cc.
   std::string argument;                            ///< Between ':' and '@'; its kind reads it.
   std::chrono::nanoseconds at{0};                  ///< Since the start of its episode.
   std::optional<std::chrono::nanoseconds> length;  ///< None: until the load has ended.

@@ -12,7 +12,7 @@ namespace raftperf::run {
 /// seconds.
 bool survives_freeze(const Plan& plan);
 
-/// Whether its description has the knob with which the nodes do not even notice a freeze.
+/// Whether the system definition has the knob with which the nodes do not even notice a freeze.
 bool ignores_freeze(const Plan& plan);
 
 /// Sets that knob, if there is one.

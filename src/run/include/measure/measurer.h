@@ -13,8 +13,9 @@
 
 namespace raftperf::run {
 
-/// Whether the plan is a closed loop that can share this machine with others in short turns. It
-/// cannot if something beside the load, such as a fault or a profiler, follows the wall clock.
+/// Whether the plan is a closed loop that can share this machine with others in interleaved time
+/// slices. It cannot if something beside the load, such as a fault or a profiler, follows the wall
+/// clock.
 bool can_be_sliced(const Plan& plan);
 
 struct SlicedPlan {
@@ -56,15 +57,15 @@ class Measurer {
   /// The next measurement then records that failure. `last` is the plan of their last run.
   [[nodiscard]] virtual bool is_impaired(const Plan& last) = 0;
 
-  /// As `measure` for each plan, but their loads alternate in short turns. A cluster that
-  /// `ignores_freeze` is frozen outside its turns, and stays so.
+  /// Measures each plan like `measure`, but interleaves their loads in short time slices. A cluster
+  /// that `ignores_freeze` is frozen outside its slices, and stays so.
   virtual std::vector<SessionResult> measure_in_slices(std::span<const SlicedPlan> plans) = 0;
 
   /// Begins `measure` on a cluster of its own, beside other jobs, and returns at once.
   /// REQUIRES: the plan `starts_here`, and does not reuse its nodes.
   virtual void begin_job(std::size_t number, const Plan& plan,
                          const SessionCallbacks& callbacks) = 0;
-  /// One of those that have ended; none if the time is over first.
+  /// Returns a job that has ended; none if the time is over first.
   virtual std::optional<EndedJob> await_job(load::Duration at_most) = 0;
 };
 

@@ -27,26 +27,27 @@ enum class SessionFailure {
   kCluster,   ///< It could not be started or reached; another attempt may succeed.
   kRefused,   ///< It refuses the workload; it gets no other attempt.
   kNoLedger,  ///< Its servers cannot list their writes, which the requested check needs.
-  /// Its nodes exited or hung at their start. That is a failure of the system if the same set-up
-  /// starts at another time, and otherwise a mistake in the set-up.
+  /// Its nodes exited or hung at their start. That is a failure of the system if the same
+  /// configuration starts at another time, and otherwise a mistake in the configuration.
   kNotStarted,
 };
 
 struct SessionError {
   SessionFailure kind;
   std::string message;
-  std::vector<record::FailureRecord> exits{};  ///< Of kNotStarted; empty if the nodes hung.
-  std::vector<std::string> logs{};             ///< Of each node, redacted; empty if unavailable.
+  /// The nodes' exits for kNotStarted; empty if the nodes hung.
+  std::vector<record::FailureRecord> exits{};
+  std::vector<std::string> logs{};  ///< Each node's redacted log; empty if unavailable.
   std::string
       problem{};  ///< The message without its advice; set only by a session of this process.
 };
 
 struct SessionResult {
-  std::optional<SessionError> error;  ///< Then nothing was measured.
+  std::optional<SessionError> error;  ///< If set, nothing was measured.
   record::RunRecord record;
   std::filesystem::path folder;
   std::string trouble;  ///< Why a file in `folder` is missing or cut short; empty: all are whole.
-  std::optional<double> resting_cores{};  ///< As in a row of a table; set by the measurer.
+  std::optional<double> resting_cores{};  ///< `SweepRow::resting_cores`; set by the measurer.
 };
 
 /// An interruption never hides a failure that the run has recorded.

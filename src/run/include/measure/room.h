@@ -10,13 +10,14 @@
 namespace raftperf::run {
 
 /// Before the first write: whether memory, disk and quota have room for what the session preloads.
-/// Of a cluster that raftperf did not start, only the quota is known; QuotaGuard checks that.
+/// If raftperf did not start the cluster, only the quota is known; QuotaGuard checks that.
 Result<void> check_room_for_preload(const SessionContext& context);
 
-/// By "memory", "shm" and "disk".
+/// The free bytes of "memory", "shm" and "disk".
 using FreeBytes = std::map<std::string, std::uint64_t>;
 
-/// The same for the nodes on this machine, before they start. The error says what it would need.
+/// Whether this machine has room for what its nodes preload, before they start. The error says what
+/// the preload would need.
 Result<void> check_room_here(const ClientPlan& plan, const FreeBytes& free);
 
 /// "preloading [####....] 1,000 of 5,000 keys"

@@ -27,8 +27,8 @@ record::AutoWarmupRecord warm_up(RunPlan plan, const cluster::Keepers& keepers,
                                  const std::function<void()>& rehearse,
                                  const std::function<Result<RunResult>(const RunPlan&)>& run_step);
 
-/// For a new process that meets a warm cluster. If its driver runs in a JVM, repeats `warm_up_step`
-/// until that JVM's compilers are nearly idle. Returns the number of steps.
+/// Warms up a new client process for a cluster that is warm already. If its driver runs in a JVM,
+/// repeats `warm_up_step` until that JVM's compilers are nearly idle. Returns the number of steps.
 int warm_up_client(const RunPlan& plan, const Signals& signals,
                    const std::function<Result<RunResult>(const RunPlan&)>& run_step);
 

@@ -20,8 +20,8 @@ inline constexpr std::uint64_t kKeptLogMax = 256U << 10U;
 using LogSource =
     std::function<Result<cluster::LogPiece>(std::uint64_t offset, std::uint64_t limit)>;
 
-/// The log from `from` on, not redacted. Of one that is too long it has whole lines from the start
-/// and the end of each process.
+/// The log from `from` on, not redacted. If it is too long, the result has whole lines from the
+/// start and the end of each process.
 Result<std::string> keep_log(const LogSource& source, std::uint64_t from);
 
 /// The few lines that best explain why the last process in a kept log has failed.
@@ -31,7 +31,8 @@ std::vector<std::string> explaining_lines(std::string_view log);
 /// Words with digits, such as times and indices, are left out.
 std::string summary_of(const std::vector<std::string>& explaining);
 
-/// Likewise for a node that runs on: the gist that most of those lines share, if there is one.
+/// The summary that most explaining lines of a node that is still running share; empty if there is
+/// none.
 std::string complaint_of(const std::vector<std::string>& explaining);
 
 }  // namespace raftperf::observe

@@ -15,9 +15,10 @@ std::optional<std::uint64_t> admission_limit(const Plan& plan);
 void admit_all_clients(Plan& plan);
 
 /// Raises the default in-flight limit of an open loop with faults, so that every operation can wait
-/// through an outage until it times out. A limit that the user or the description chose stays, and
-/// so does that of a protocol which needs a connection for each operation. If the started nodes
-/// have the knob `connection_limit`, the description's limit is only for clusters that run already.
+/// through an outage until it times out. A limit that the user or the system definition chose
+/// stays, and so does that of a protocol which needs a connection for each operation. If the
+/// started nodes have the knob `connection_limit`, the definition's limit is only for clusters that
+/// run already.
 void make_room_for_outages(Plan& plan);
 
 }  // namespace raftperf::run

@@ -46,20 +46,20 @@ struct ClientPlan {
   fault::FaultPlan faults;
 
   // The system, and how it is reached.
-  std::string system;                     ///< Its name in the record.
-  std::string protocol;                   ///< Of the clients.
+  std::string system;                     ///< The system's name in the record.
+  std::string protocol;                   ///< The protocol that the clients speak.
   cluster::StatusSource status_protocol;  ///< SystemDescriptor::status_protocol.
   int status_port_offset = 0;             ///< SystemDescriptor::status_port_offset.
   cluster::MetricsSource metrics;
   std::map<std::string, std::string> log_patterns;  ///< SystemDescriptor::log_patterns.
   std::string profile;
-  bool reads_may_be_stale = false;             ///< By the profile's `consistency`.
+  bool reads_may_be_stale = false;             ///< Follows from the profile's `consistency`.
   std::string durability;                      ///< As recorded.
   std::string snapshot_knob;                   ///< SystemDescriptor::Snapshots::interval.
   std::string snapshot_file;                   ///< SystemDescriptor::Snapshots::file.
   std::uint32_t connections_known_to_fit = 0;  ///< SystemDescriptor::in_flight_max.
   std::vector<std::string> limitations;        ///< SystemDescriptor::Limitation::text.
-  /// By the setting at which it holds: "idle=backoff".
+  /// The key is the setting at which the effect occurs: "idle=backoff".
   std::map<std::string, DecidingSetting> deciding_settings;
   std::string window_knob;  ///< The one with `Knob::is_window`; empty if there is none.
   std::filesystem::path plugin_dir;
@@ -67,11 +67,12 @@ struct ClientPlan {
   std::filesystem::path stub_program;
   std::vector<std::string> stub_arguments;
   cluster::RunningNodes running;   ///< What is known of nodes that run already.
-  std::string version;             ///< Of the library under test; "" if it is not known.
+  std::string version;             ///< The version of the library under test; "" if unknown.
   std::uint64_t servers_here = 0;  ///< Nodes that share this machine with the client.
   std::optional<int> leader_wanted;
-  /// For runs one after the other on a cluster that runs already: `ClusterRecord::idle_p50_ns` of
-  /// the first of them, or 0 for this one. None: the run begins at once.
+  /// The idle latency for consecutive runs on a cluster that runs already:
+  /// `ClusterRecord::idle_p50_ns` of the first of them, or 0 if this is the first. None: the run
+  /// begins at once.
   std::optional<load::Duration> idle_p50;
   std::optional<ClientHosts> client_hosts;  ///< None: this process is the only client.
   bool is_external = false;                 ///< raftperf did not start this cluster.

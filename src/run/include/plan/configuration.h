@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The identity of a set-up, as far as it is known before the run.
+// The identity of a configuration, as far as it is known before the run.
 #pragma once
 
 #include "plan/plan.h"
@@ -16,8 +16,8 @@ record::Json expected_start(const Plan& plan);
 /// as the version and the machines of a fleet.
 analysis::Conditions expected_conditions(const Plan& plan);
 
-/// Those that decide whether the nodes can start, with all that a run imposes on them in `variant`.
-/// It may contain credentials, so it is never shown.
+/// The conditions that decide whether the nodes can start, with all that a run imposes on the nodes
+/// in `variant`. The result may contain credentials, so it is never shown.
 analysis::Conditions conditions_of_start(const Plan& plan);
 
 }  // namespace raftperf::run

@@ -14,7 +14,7 @@ namespace raftperf::run {
 struct LoadRequest {
   std::optional<double> rate_per_s{};      ///< None: a closed loop.
   std::vector<double> steps_per_s{};       ///< Further rates; all take equal parts of the window.
-  std::optional<std::uint64_t> clients{};  ///< Of a closed loop.
+  std::optional<std::uint64_t> clients{};  ///< The number of clients of a closed loop.
   std::optional<load::Duration> warmup{};
   std::optional<load::Duration> measure{};
   std::string fault{};  ///< A fault schedule.

@@ -13,7 +13,7 @@ namespace raftperf::run {
 /// see only the first part.
 struct Plan : ClientPlan {
   std::optional<cluster::SystemDescriptor> servers;  ///< None: the driver needs no cluster.
-  bool starts_nodes = false;                         ///< For this run, by `start`.
+  bool starts_nodes = false;  ///< This run starts its nodes, as `start` says.
   cluster::StartOptions start;
   /// The machines of .env: the client's measures the plan against the nodes.
   std::optional<cluster::Inventory> fleet;

@@ -10,8 +10,9 @@
 
 namespace raftperf::run {
 
-/// Of `--workload NAME:ARGUMENT`.
+/// The NAME of `--workload NAME:ARGUMENT`.
 [[nodiscard]] std::string workload_name(const Options& options);
+/// The ARGUMENT of `--workload NAME:ARGUMENT`, if there is one.
 [[nodiscard]] std::optional<std::string> workload_argument(const Options& options);
 
 /// The size of `--workload check-perf:SIZE`; empty for any other workload.

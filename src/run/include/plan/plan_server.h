@@ -11,7 +11,7 @@ namespace raftperf::run {
 /// Whether the option changes the command that starts a server, other than through a knob.
 bool is_server_choice(const OptionSpec& spec);
 
-/// Applies both options to a description whose servers are about to be started.
+/// Applies both options to a system definition whose servers are about to be started.
 Result<void> choose_server(const Options& options, const std::filesystem::path& build,
                            cluster::SystemDescriptor& system);
 
@@ -19,7 +19,7 @@ Result<void> choose_server(const Options& options, const std::filesystem::path& 
 /// "cluster". An Error where the user has asked for others. `started` may be null.
 Result<void> adopt_server(Options& options, const cluster::Json& started);
 
-/// Notes in the description of a running cluster what its record and its logs need to know.
+/// Notes in the system definition of a running cluster what its record and its logs need to know.
 void describe_started_server(const cluster::Json& started, cluster::SystemDescriptor& system);
 
 }  // namespace raftperf::run

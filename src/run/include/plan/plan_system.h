@@ -9,10 +9,10 @@
 
 namespace raftperf::run {
 
-/// The simulated server: the one system without a description.
+/// The simulated server: the one system without a system definition.
 inline constexpr std::string_view kSim = "sim";
 
-/// Finds the description that `plan.system` names and plans what follows from it: protocol,
+/// Finds the system definition that `plan.system` names and plans what follows from it: protocol,
 /// profile, settings, nodes, leader and key prefix. REQUIRES: `plan_load` has succeeded.
 Result<void> plan_system(Options& options, const Place& place, Plan& plan);
 

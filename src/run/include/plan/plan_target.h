@@ -6,10 +6,11 @@
 
 namespace raftperf::run {
 
-/// Only the limits that the user gave. REQUIRES, as the next: resolved options.
+/// Only the limits that the user set. REQUIRES: `options` are resolved.
 Result<analysis::Target> given_target(const Options& options);
 
-/// The target of a run: those limits, in place of the same ones of its workload.
+/// The target of a run: its workload's limits, overridden by those that the user set.
+/// REQUIRES: `options` are resolved.
 Result<analysis::Target> target_of(const Options& options);
 
 }  // namespace raftperf::run

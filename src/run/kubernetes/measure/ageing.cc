@@ -43,7 +43,7 @@ class Ageing {
   }
 
  private:
-  /// The part between two fractions of its length.
+  /// Writes the part of the history between two fractions of its length.
   Result<void> write_history(double from, double to, PreloadProgress& progress) {
     for (std::size_t index = 0; index < mix_.groups.size(); ++index) {
       const auto all = static_cast<double>(mix_.old_revisions(index));

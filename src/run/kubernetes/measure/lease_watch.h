@@ -22,7 +22,8 @@ class LeaseWatch {
 
   void follow(const std::stop_token& stop);
 
-  /// From the present on: catching up after a failure would cost the member, and date nothing.
+  /// Watches from the current revision on: catching up after a failure would load the member, and
+  /// would not show when the keys were deleted.
   Result<void> watch_deletions(const std::stop_token& stop);
   Result<void> revoke_before(load::TimePoint time);
 

@@ -29,7 +29,7 @@ constexpr auto kEstablishWait = 10s;
 constexpr load::Duration kSilenceMax = 5s;
 constexpr load::Duration kRetentionMin = 60s;
 
-/// For each watcher its group; none: all keys. Those of one group go to the members in turn.
+/// The group of each watcher; none: all keys. The watchers of one group go to the members in turn.
 std::vector<std::optional<std::uint16_t>> watcher_groups(const load::Mix& mix,
                                                          const ObjectsPlan& objects) {
   std::vector<std::optional<std::uint16_t>> watchers(objects.watchers);
@@ -262,7 +262,7 @@ class Watchers::Feed {
 
   Watchers& all_;
   std::uint32_t member_;
-  std::map<std::uint32_t, Position> positions_;  ///< By watcher.
+  std::map<std::uint32_t, Position> positions_;  ///< Each watcher's position.
   std::unique_ptr<drivers::WatchFeed> feed_;     ///< Null while it is not connected.
   std::vector<WatchNotice> notices_;
   MonotonicClock clock_;

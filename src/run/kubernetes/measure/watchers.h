@@ -28,15 +28,15 @@ class Watchers {
     std::function<Result<std::unique_ptr<drivers::WatchFeed>>(std::uint32_t member)> connect;
     std::function<std::uint64_t()> compacted;  ///< The revision of the latest compaction.
     std::function<bool(std::uint64_t revision)> is_stored;  ///< False if that is not known.
-    std::uint64_t revision = 0;                             ///< Before the load.
+    std::uint64_t revision = 0;                             ///< The revision before the load.
     bool has_earlier_writes = false;                        ///< See `WatchCheck::Options`.
   };
   /// How the watchers themselves did.
   struct Effort {
     std::uint64_t reconnects = 0;
     std::string last_problem{};
-    load::Duration delay_p99{0};  ///< For which an event may have waited for its thread.
-    double busy_share = 0;        ///< Of the busiest thread.
+    load::Duration delay_p99{0};  ///< How long an event may have waited for its thread.
+    double busy_share = 0;        ///< The busy share of the busiest thread.
     load::Duration cpu_time{0};
   };
 
@@ -45,7 +45,7 @@ class Watchers {
 
   /// Returns once the server has confirmed every watch.
   Result<void> start();
-  /// For the workers of the run.
+  /// The log in which the run's workers note their writes.
   [[nodiscard]] const std::shared_ptr<load::WriteLog>& log() const noexcept { return log_; }
   /// Shows the lags since the last call. Any thread.
   void take_recent_lag(const std::function<void(const load::Histogram&)>& take);
@@ -66,7 +66,7 @@ class Watchers {
   const WatchFrom from_;
   const load::Duration timeout_;
   const Cluster cluster_;
-  const std::vector<std::string> groups_;  ///< By watcher; empty for all keys.
+  const std::vector<std::string> groups_;  ///< Each watcher's group; empty for all keys.
   const std::shared_ptr<load::WriteLog> log_;
 
   std::mutex mutex_;  // Guards these five.

@@ -17,7 +17,7 @@ class SilentMember : public testing::Test {
   struct Member {
     std::mutex mutex;  // Guards the others.
     std::vector<std::uint64_t> opened_from;
-    std::optional<std::uint64_t> progress;  ///< Its answer to a request for it.
+    std::optional<std::uint64_t> progress;  ///< The answer to a progress request.
     int answers = 0;
     bool refuses = false;
   };

@@ -43,7 +43,7 @@ Refusals describe_refusals(const SessionContext& context, const RunResult& resul
   }
   const load::Window& window = result.summary.window;
   const load::Duration at = context.clock.at(result.refusal.since) - result.start;
-  // At the end of any run that was refused some operations stands a short series.
+  // Any run in which some operations were refused may end with a short series of refusals.
   const bool refuses_all = result.refusal.lasts && at < window.end - kRefusalMin;
   // Where everything is refused, no node stands out.
   const bool names_node =

@@ -18,7 +18,7 @@ class Hook {
   Hook(const Hook&) = delete;
   Hook& operator=(const Hook&) = delete;
 
-  // Around each turn of a run that takes turns.
+  // Called around each time slice of an interleaved run.
   virtual void slice_started() {}
   virtual void slice_ended() {}
 

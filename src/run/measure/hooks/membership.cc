@@ -10,7 +10,7 @@
 namespace raftperf::run {
 namespace {
 
-// With faults, it bounds the error of the times of a replacement.
+// With faults, this interval bounds the error of the times of a replacement.
 constexpr std::chrono::milliseconds kListEveryWithFaults{50};
 constexpr std::chrono::milliseconds kListEvery{500};
 

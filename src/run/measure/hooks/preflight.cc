@@ -63,7 +63,7 @@ Result<void> Preflight::insist(OperationKind kind) {
   operation_.kind = kind;
   const load::Duration patience = is_final_ ? context_.plan.faults.patience / 2 : kPatience;
   const auto deadline = Clock::now() + patience;
-  // A server may lose or hold back a lone request, so a long --timeout applies only to retries.
+  // A server may lose or hold back a single request, so a long --timeout applies only to retries.
   load::Duration timeout = std::min(kRequestTimeout, patience);
   for (int refusals = 0; !context_.signals.stopping();) {
     const std::uint32_t node = operation_.node;

@@ -43,7 +43,7 @@ class Preflight {
   Result<void> insist(OperationKind kind);
   std::optional<Failure> attempt(load::Duration timeout);
 
-  /// Finds mistakes in a description's read request.
+  /// Finds mistakes in a system definition's read request.
   [[nodiscard]] std::optional<Failure> check_read(const load::Completion& done) const;
   [[nodiscard]] Failure explain(const load::Completion& done) const;
   [[nodiscard]] std::string_view fix_for(const std::string& words,

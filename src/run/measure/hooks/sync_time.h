@@ -9,7 +9,7 @@
 namespace raftperf::run {
 
 /// Refuses a new cluster whose writes escape the delay. `write` makes one write. The result says
-/// how that write met its sync.
+/// whether that write waited for its sync.
 Result<record::SyncTimeRecord> confirm_sync_time(const SessionContext& context,
                                                  const std::function<Result<void>()>& write);
 

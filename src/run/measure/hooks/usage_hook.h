@@ -10,7 +10,7 @@ namespace raftperf::run {
 
 struct UsageResults {
   std::vector<std::optional<load::NodeActivity>> activity;
-  std::vector<record::NodeCostRecord> cost{};  ///< Without the metrics for each operation.
+  std::vector<record::NodeCostRecord> cost{};  ///< Lacks the per-operation metrics.
   EventList events{};                          ///< What the nodes' metrics showed.
 };
 

@@ -26,12 +26,13 @@ constexpr std::string_view to_string(WatchFrom from) noexcept {
 
 /// What happens around the operations of a run. The mix itself is a part of its workload.
 struct ObjectsPlan {
-  std::uint32_t watchers = 0;  ///< Of all keys, beside those of a mix's watched groups.
+  /// The watchers of all keys, beside those of a mix's watched groups.
+  std::uint32_t watchers = 0;
   WatchFrom watch_from = WatchFrom::kNow;
   load::Duration compact_every{0};     ///< 0: never.
-  load::Duration first_compaction{0};  ///< From the start of the window.
+  load::Duration first_compaction{0};  ///< Since the start of the window.
   load::Duration history{0};           ///< The time that `Mix::history_operations` stand for.
-  std::optional<record::KubernetesRecord> model{};  ///< Of `--workload kubernetes`.
+  std::optional<record::KubernetesRecord> model{};  ///< Set by `--workload kubernetes`.
 
   [[nodiscard]] bool has_watchers(const load::Mix& mix) const noexcept {
     return watchers > 0 || std::ranges::any_of(mix.groups, &load::Group::watched);

@@ -13,7 +13,7 @@
 
 namespace raftperf::run {
 
-/// Of `--workload kubernetes`.
+/// The load that `--workload kubernetes` asks for.
 struct KubernetesLoad {
   load::KubernetesModel model;
   std::optional<std::uint64_t> nodes;  ///< None unless they follow the colon.
@@ -24,10 +24,10 @@ struct KubernetesLoad {
 inline constexpr const char* kKubernetesP99 = "150ms";
 inline constexpr const char* kKubernetesP99Of = "list=30s,watch=1s";
 
-/// Of `search` and `bench`: each trial preloads its own database.
+/// The default time budget of `search` and `bench`: each trial preloads its own database.
 inline constexpr std::chrono::minutes kKubernetesWithin{30};
 
-/// The shortest window that has enough operations to be judged, even if their arrivals scatter.
+/// The shortest window that has enough operations to be judged, even if their number varies.
 [[nodiscard]] std::chrono::seconds shortest_window(double rate_per_s);
 
 [[nodiscard]] bool is_kubernetes(const Options& options);
