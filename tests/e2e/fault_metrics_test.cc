@@ -9,7 +9,7 @@
 namespace raftperf::e2e {
 namespace {
 
-class FaultFigures : public LibraftTest {
+class FaultMetrics : public LibraftTest {
  protected:
   Ended run_described(const std::string& description, const Words& options) {
     std::ofstream(here() / "mine.toml") << description;
@@ -19,7 +19,7 @@ class FaultFigures : public LibraftTest {
   }
 };
 
-TEST_F(FaultFigures, RunsWithAFaultThroughoutCompareByLatency) {
+TEST_F(FaultMetrics, RunsWithAFaultThroughoutCompareByLatency) {
   std::ofstream(here() / "plan.toml") << "systems = ['libraft']\nfault = 'kill-follower@0s'\n"
                                          "set = ['batch_max=1', 'batch_max=9']\nrate = 300\nwarmup "
                                          "= 0\nmeasure = '500ms'\nrepeats = 2\n";
@@ -39,7 +39,7 @@ TEST_F(FaultFigures, RunsWithAFaultThroughoutCompareByLatency) {
   EXPECT_TRUE(has(compared.out, "p50")) << compared.err;
 }
 
-TEST_F(FaultFigures, ARunThatHadTimeToRecoverAndDidNotMissesItsTarget) {
+TEST_F(FaultMetrics, ARunThatHadTimeToRecoverAndDidNotMissesItsTarget) {
   const Ended ended = run(run_libraft({"--rate", "200", "--warmup", "0", "--measure", "9s",
                                        "--timeout", "1s", "--p99", "1m", "--check", "off",
                                        "--fault", "kill-node:1@1500ms,kill-node:node2@1500ms"}));
@@ -48,7 +48,7 @@ TEST_F(FaultFigures, ARunThatHadTimeToRecoverAndDidNotMissesItsTarget) {
   EXPECT_EQ(ended.status, record.rig.status == RigStatus::kInvalid ? 1 : 5) << ended.out;
 }
 
-TEST_F(FaultFigures, NodesThatNameNoLeaderCanBePausedAndRestarted) {
+TEST_F(FaultMetrics, NodesThatNameNoLeaderCanBePausedAndRestarted) {
   const Ended ended =
       run_described("extends = 'static-http'\n",
                     {"--measure", "7s", "--fault", "stop-node:2@0s+100ms,rolling-restart@1s"});
@@ -58,7 +58,7 @@ TEST_F(FaultFigures, NodesThatNameNoLeaderCanBePausedAndRestarted) {
   EXPECT_TRUE(std::ranges::all_of(record.faults, &record::FaultRecord::confirmed));
 }
 
-TEST_F(FaultFigures, ANodeThatDoesNotExistIsRefused) {
+TEST_F(FaultMetrics, ANodeThatDoesNotExistIsRefused) {
   for (const auto& [fault, problem] :
        {std::pair("kill-node:3@1s", "there is no node 3; use 0 to 2"),
         {"kill-node@1s", "expected the number of a node"}}) {
@@ -68,7 +68,7 @@ TEST_F(FaultFigures, ANodeThatDoesNotExistIsRefused) {
   }
 }
 
-TEST_F(FaultFigures, ATransferThatTookElectionsSaysSo) {
+TEST_F(FaultMetrics, ATransferThatTookElectionsSaysSo) {
   const Ended ended =
       run_described(R"(protocol = 'wire'
 executable = '{build}/tests/raftperf-fake-server'
@@ -84,7 +84,7 @@ profiles.uniform.operation = 'append'
 }
 
 // Node 0 leads at the first start, and node 1 at the second. Only `{node}` tells which does.
-TEST_F(FaultFigures, ALeaderThatCannotMoveIsElectedWhereItIsWanted) {
+TEST_F(FaultMetrics, ALeaderThatCannotMoveIsElectedWhereItIsWanted) {
   const Ended ended = run_described(R"(protocol = 'http'
 executable = '/bin/sh'
 ports.client = 9300

@@ -28,7 +28,7 @@ const CLOCK_DEPENDENT = [
 ];
 
 /** Tests over many seeds. Other load does not change their outcome, but they take minutes. */
-const MANY_SEEDS = /\/NoisyDuels\.|\/(Limit|FewStalls)Accuracy\.|\.MoreSeeds\/|\/KeptFailure\.FailsBench/;
+const MANY_SEEDS = /\/NoisyComparisons\.|\/(Limit|FewStalls)Accuracy\.|\.MoreSeeds\/|\/KeptFailure\.FailsBench/;
 
 /** @type {(test: Test) => boolean} */
 export const dependsOnClock = ({ name }) => CLOCK_DEPENDENT.some((pattern) => pattern.test(name));

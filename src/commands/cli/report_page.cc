@@ -10,8 +10,8 @@
 #include "base/units.h"
 #include "host/shell_text.h"
 #include "report/explanation.h"
+#include "report/figure_names.h"
 #include "report/markdown_page.h"
-#include "report/metric_names.h"
 #include "report/printed.h"
 #include "report/report.h"
 #include "report/study.h"
@@ -77,7 +77,7 @@ Result<WrittenReport> write_report(const Place& place, const std::vector<fs::pat
   const analysis::Target target = target_of_rows(inputs.rows);
   report::Document document =
       explained ? explanation_document(*explained) : report::make_report(inputs, target, bound);
-  name_metrics(document);
+  name_figures(document);
   document.directory = output.parent_path();
   document.command = command_of(paths, output, target, bound);
   TRY_ASSIGN(const auto page, report::html_page(document, page_folder(place)));
@@ -90,7 +90,7 @@ Result<report::Document> read_study(const std::vector<fs::path>& paths,
   TRY_ASSIGN(const auto explained, report::stored_explanation(paths));
   if (explained) {
     report::Document document = explanation_document(*explained);
-    name_metrics(document);
+    name_figures(document);
     return document;
   }
   std::vector<report::Experiment> experiments;
@@ -109,7 +109,7 @@ Result<report::Document> read_study(const std::vector<fs::path>& paths,
     experiments.push_back({.name = own.filename(), .inputs = std::move(inputs), .target = target});
   }
   report::Document study = report::make_study(experiments, bound);
-  name_metrics(study);
+  name_figures(study);
   return study;
 }
 

@@ -13,19 +13,20 @@ namespace {
 class ContinuousRuns : public InSlices {
  protected:
   /// How the compared system or build differs from the other side.
-  struct SlicedRun {
+  struct Behaviour {
     double in_slices = 1;
-    double in_plain_runs = 1;
+    double in_continuous_runs = 1;
     double resting_cores = 0;
   };
 
-  void let_rival(SlicedRun sliced) {
+  void let_compared_system(Behaviour behaviour) {
     measurer_.capacity_per_s["mine"] = measurer_.capacity_per_s["libraft"];
-    measurer_.change = [sliced, this](const run::Plan& plan, run::SessionResult& result) {
-      const double speed = measurer_.is_in_slices() ? sliced.in_slices : sliced.in_plain_runs;
+    measurer_.change = [behaviour, this](const run::Plan& plan, run::SessionResult& result) {
+      const double speed =
+          measurer_.is_in_slices() ? behaviour.in_slices : behaviour.in_continuous_runs;
       const bool is_closed = plan.load.mode == load::LoadMode::kClosed;
       result.record.window.achieved_per_s *= is_compared(plan) && is_closed ? speed : 1;
-      result.resting_cores = 0.1 + (is_compared(plan) ? sliced.resting_cores : 0);
+      result.resting_cores = 0.1 + (is_compared(plan) ? behaviour.resting_cores : 0);
     };
   }
 
@@ -37,7 +38,7 @@ class ContinuousRuns : public InSlices {
 };
 
 TEST_F(ContinuousRuns, ThatAgreeChangeNoFigureOfAb) {
-  let_rival({.in_slices = 0.99, .in_plain_runs = 0.96});
+  let_compared_system({.in_slices = 0.99, .in_continuous_runs = 0.96});
   const analysis::Answer answer = ab();
   EXPECT_EQ(conclusion_of(answer.statements).status, kDone);
   EXPECT_NEAR(gate().ratio.value().change.value(), 0.99, 1e-6);
@@ -47,7 +48,7 @@ TEST_F(ContinuousRuns, ThatAgreeChangeNoFigureOfAb) {
 }
 
 TEST_F(ContinuousRuns, DecideIfOnlyTheTurnsPutABuildWithinTheMargin) {
-  let_rival({.in_slices = 0.99, .in_plain_runs = 0.93});
+  let_compared_system({.in_slices = 0.99, .in_continuous_runs = 0.93});
   const analysis::Answer answer = ab();
   EXPECT_EQ(conclusion_of(answer.statements).status, kSlow);
   EXPECT_NEAR(gate().ratio.value().change.value(), 0.93, 1e-6);
@@ -55,7 +56,7 @@ TEST_F(ContinuousRuns, DecideIfOnlyTheTurnsPutABuildWithinTheMargin) {
 }
 
 TEST_F(ContinuousRuns, FailABuildThatWorksOffABacklogWhileItRests) {
-  let_rival({.in_plain_runs = 0.85});
+  let_compared_system({.in_continuous_runs = 0.85});
   const analysis::Answer answer = ab();
   EXPECT_EQ(conclusion_of(answer.statements).status, kSlow);
   EXPECT_NEAR(gate().ratio.value().change.value(), 0.85, 1e-6);
@@ -66,7 +67,7 @@ TEST_F(ContinuousRuns, FailABuildThatWorksOffABacklogWhileItRests) {
 
 TEST_F(ContinuousRuns, DecideIfOneBuildIsBusierAtRestAndMayPassIt) {
   for (const auto& [speed, status] : {std::pair(0.5, kSlow), {0.99, kDone}}) {
-    let_rival({.in_slices = 0.98, .in_plain_runs = speed, .resting_cores = 0.3});
+    let_compared_system({.in_slices = 0.98, .in_continuous_runs = speed, .resting_cores = 0.3});
     const analysis::Answer answer = ab();
     EXPECT_EQ(conclusion_of(answer.statements).status, status);
     EXPECT_NEAR(gate().ratio.value().change.value(), speed, 1e-6);
@@ -76,10 +77,10 @@ TEST_F(ContinuousRuns, DecideIfOneBuildIsBusierAtRestAndMayPassIt) {
 
 TEST_F(ContinuousRuns, DecideAtAFixedRateTooIfOneBuildIsBusierAtRest) {
   ASSERT_TRUE(options_.give("rate", "1000").ok());
-  let_rival({});
+  let_compared_system({});
   ab();
   EXPECT_EQ(plain_runs(), 0);
-  let_rival({.resting_cores = 1});
+  let_compared_system({.resting_cores = 1});
   const int crowded_before = measurer_.crowded_runs;
   EXPECT_TRUE(ab().slice_check.overrules);
   EXPECT_EQ(plain_runs(), 2 * 6);
@@ -87,12 +88,12 @@ TEST_F(ContinuousRuns, DecideAtAFixedRateTooIfOneBuildIsBusierAtRest) {
 }
 
 TEST_F(ContinuousRuns, AcquitABuildThatOnlyTheTurnsCallWorse) {
-  let_rival({.in_slices = 0.8});
+  let_compared_system({.in_slices = 0.8});
   EXPECT_EQ(conclusion_of(ab().statements).status, kDone);
 }
 
 TEST_F(ContinuousRuns, ThatScatterLeaveAbUndecided) {
-  let_rival({});
+  let_compared_system({});
   int plain = 0;
   measurer_.change = [&, usual = measurer_.change](const auto& plan, run::SessionResult& result) {
     usual(plan, result);
@@ -106,7 +107,7 @@ TEST_F(ContinuousRuns, ThatScatterLeaveAbUndecided) {
 }
 
 TEST_F(ContinuousRuns, AreNeededForAPass) {
-  let_rival({});
+  let_compared_system({});
   ab();
   std::erase_if(rows_, analysis::is_plain);
   EXPECT_EQ(gate().outcome, analysis::Verdict::kUnresolved);
@@ -124,7 +125,7 @@ TEST_F(ContinuousRuns, KeepAFailureOfTheirOwn) {
 
 TEST_F(ContinuousRuns, RankABenchInWhichASystemGainsFromResting) {
   for (const bool finds_limit : {false, true}) {
-    let_rival({.in_slices = 1.2, .in_plain_runs = 0.8});
+    let_compared_system({.in_slices = 1.2, .in_continuous_runs = 0.8});
     const auto start = measurer_.now;
     const analysis::Answer answer = bench(finds_limit);
     EXPECT_LE(measurer_.now - start, finds_limit ? 4min + 10s : 2min);
@@ -134,7 +135,7 @@ TEST_F(ContinuousRuns, RankABenchInWhichASystemGainsFromResting) {
 }
 
 TEST_F(ContinuousRuns, ThatAgreeChangeNoFigureOfABench) {
-  let_rival({.in_slices = 1.2, .in_plain_runs = 1.1});
+  let_compared_system({.in_slices = 1.2, .in_continuous_runs = 1.1});
   const analysis::Answer answer = bench();
   expect_in_summary(answer, "mine completes the most writes: 1.20 times libraft");
   EXPECT_EQ(answer.slice_check.rounds, 4U);

@@ -180,7 +180,7 @@ TEST_F(InSlices, AbTakesLongOnesIfTwoClustersCannotRunAtOnce) {
 
 /// The parameter is the code of a failure that the faster side has once. tests/e2e checks that
 /// sessions find such failures in real servers.
-class FailureInTurns : public InSlices, public ::testing::WithParamInterface<std::string> {
+class FailureInSlices : public InSlices, public ::testing::WithParamInterface<std::string> {
  protected:
   /// Plants the failure in the compared side's run with this number, from 1; 0 only counts its
   /// runs.
@@ -222,7 +222,7 @@ class FailureInTurns : public InSlices, public ::testing::WithParamInterface<std
   std::uint64_t runs_ = 0;
 };
 
-TEST_P(FailureInTurns, IsKeptAtAnyMomentOfABench) {
+TEST_P(FailureInSlices, IsKeptAtAnyMomentOfABench) {
   plant(0);
   ASSERT_EQ(conclusion_of(bench(true).statements).status, kDone);
   const std::uint64_t last = runs_;
@@ -236,7 +236,7 @@ TEST_P(FailureInTurns, IsKeptAtAnyMomentOfABench) {
   }
 }
 
-TEST_P(FailureInTurns, IsKeptAtAnyMomentOfAb) {
+TEST_P(FailureInSlices, IsKeptAtAnyMomentOfAb) {
   for (std::uint64_t moment = 1; moment <= builds_.repeats; ++moment) {
     SCOPED_TRACE(moment);
     plant(moment);
@@ -245,7 +245,7 @@ TEST_P(FailureInTurns, IsKeptAtAnyMomentOfAb) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, FailureInTurns,
+INSTANTIATE_TEST_SUITE_P(Each, FailureInSlices,
                          ::testing::Values("node_exited", "exit_while_waiting", "stopped_serving",
                                            "refused_requests", "safety_violated"),
                          [](const auto& each) { return each.param; });

@@ -39,7 +39,7 @@ void SlicedLoad::run_slice(load::Duration shortest) {
     start_ = now;
     execution_.start(now, callbacks_, &gate_);
   }
-  is_stopped_ = gate_.await_rest() < plan_.workers;
+  is_stopped_ = gate_.await_idle() < plan_.workers;
   is_idle_ = true;
 }
 

@@ -37,10 +37,10 @@ void ThreadStopwatch::toggle() noexcept {
   runs_ = !runs_;
 }
 
-IterationTime split_iteration_time(load::Duration turns, const ThreadTimes& times) noexcept {
-  const load::Duration busy = std::min(turns, times.ran);
-  const load::Duration cpu_wait = std::clamp(times.cpu_wait, load::Duration{0}, turns - busy);
-  return {.busy = busy, .cpu_wait = cpu_wait, .overslept = turns - busy - cpu_wait};
+IterationTime split_iteration_time(load::Duration iterations, const ThreadTimes& times) noexcept {
+  const load::Duration busy = std::min(iterations, times.ran);
+  const load::Duration cpu_wait = std::clamp(times.cpu_wait, load::Duration{0}, iterations - busy);
+  return {.busy = busy, .cpu_wait = cpu_wait, .overslept = iterations - busy - cpu_wait};
 }
 
 }  // namespace raftperf::run

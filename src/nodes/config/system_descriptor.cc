@@ -531,7 +531,7 @@ Result<SystemDescriptor> load_system(const fs::path& file, const fs::path& root)
 
 StatusSource SystemDescriptor::status_protocol() const {
   if (leader_find == LeaderControl::kNone) {
-    return kUntoldState;
+    return kUnreportedState;
   }
   StatusSource source = leader_probe;
   if (source.protocol.empty()) {

@@ -94,7 +94,7 @@ class Keeper {
     FileDescriptor connection;
     std::string request;  ///< What has arrived so far.
     std::unique_ptr<PauseDetector> witness{};
-    Witnessed untold{};
+    DetectedPauses untold{};
   };
 
   Result<void> prepare() {

@@ -43,7 +43,7 @@ std::optional<MachineReading> parse_machine_reading(const std::string& text) {
   }
 }
 
-std::string take_pauses_text(Witnessed& rest) {
+std::string take_pauses_text(DetectedPauses& rest) {
   const auto end = rest.pauses.begin() + std::min(std::ssize(rest.pauses), kPausesPerLineMax);
   nlohmann::json json{{"pauses", nlohmann::json::array()}};
   for (auto pause = rest.pauses.begin(); pause != end; ++pause) {
@@ -56,10 +56,10 @@ std::string take_pauses_text(Witnessed& rest) {
   return json_text(json, -1);
 }
 
-std::optional<Witnessed> parse_pauses(const std::string& text) {
+std::optional<DetectedPauses> parse_pauses(const std::string& text) {
   try {
     const auto json = nlohmann::json::parse(text);
-    Witnessed seen;
+    DetectedPauses seen;
     for (const nlohmann::json& pause : json.at("pauses")) {
       seen.pauses.push_back({.start = time_in(pause.at(0)), .end = time_in(pause.at(1))});
     }

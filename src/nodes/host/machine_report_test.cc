@@ -7,13 +7,13 @@ namespace raftperf::cluster {
 namespace {
 
 TEST(MachineReport, TellsManyPausesInSeveralLinesAndThenNone) {
-  Witnessed rest{.pauses = {}, .quota_cores = 1.5};
+  DetectedPauses rest{.pauses = {}, .quota_cores = 1.5};
   for (int i = 0; i < 450; ++i) {
     rest.pauses.push_back({.start = std::chrono::seconds{i}, .end = std::chrono::seconds{i + 1}});
   }
   for (const std::size_t count : {200U, 200U, 50U}) {
     const load::Duration first = rest.pauses.front().start;
-    const Witnessed part = parse_pauses(take_pauses_text(rest)).value();
+    const DetectedPauses part = parse_pauses(take_pauses_text(rest)).value();
     ASSERT_EQ(part.pauses.size(), count);
     EXPECT_EQ(part.pauses.front().start, first);
     EXPECT_EQ(part.quota_cores, 1.5);

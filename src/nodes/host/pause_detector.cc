@@ -113,7 +113,7 @@ void PauseDetector::watch(const std::stop_token& stop, load::TimePoint origin, S
   }
 }
 
-Witnessed PauseDetector::finish() {
+DetectedPauses PauseDetector::finish() {
   for (std::jthread& thread : threads_) {
     thread.request_stop();
   }

@@ -83,13 +83,13 @@ Rounds side_rounds(const std::vector<PointRuns>& points,
 }
 
 std::vector<double> known_metrics(const std::vector<const SweepRow*>& rows, Metric metric) {
-  std::vector<double> figures;
+  std::vector<double> values;
   for (const SweepRow* row : rows) {
     if (const auto number = metric_of(*row, metric)) {
-      figures.push_back(*number);
+      values.push_back(*number);
     }
   }
-  return figures;
+  return values;
 }
 
 bool is_censored(const std::vector<const SweepRow*>& rows, Metric metric) {

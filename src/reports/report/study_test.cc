@@ -9,8 +9,8 @@
 #include "analysis/median_rows.h"
 #include "analysis/rows_for_test.h"
 #include "report/closed_loop.h"
+#include "report/figure_names.h"
 #include "report/markdown_page.h"
-#include "report/metric_names.h"
 #include "report/sections.h"
 
 namespace raftperf::report {
@@ -25,7 +25,7 @@ Experiment published() {
 
 std::string page_of(const std::vector<Experiment>& experiments, double bound = 3) {
   Document study = make_study(experiments, bound);
-  name_metrics(study);
+  name_figures(study);
   return markdown_page(study, "my charts");
 }
 

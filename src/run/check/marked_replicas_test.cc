@@ -35,7 +35,7 @@ class AuditByMarkers : public ::testing::Test {
         .nodes = 3,
         .first_marker = 100};
     record::VerificationRecord found{.acknowledged = 10};
-    Verification verification = Verification::begin(cluster::kUntoldState, {});
+    Verification verification = Verification::begin(cluster::kUnreportedState, {});
     verification.use_markers(cluster);
     verification.set_patience(patience_);
     evidence_ = verification.audit({.run = {{.numbers = {10, 20}, .marks = {{10}}}}}, {}, found, 3);

@@ -119,7 +119,7 @@ void Injector::become(Entry& entry, State state, std::string reason) {
   entry.reason = std::move(reason);
 }
 
-std::size_t Injector::pair_runs_of(const Entry& entry) const {
+std::size_t Injector::injections_of(const Entry& entry) const {
   if (entry.fault.target() != Target::kEach) {
     return 1;
   }
@@ -184,8 +184,8 @@ void Injector::report(const Entry& entry, Outcome& outcome) const {
   }
   const bool is_named = entries_.size() > 1 || !entry.steps.empty();
   const std::string progress =
-      pair_runs_of(entry) > 1 && !entry.visited.empty()
-          ? fmt::format("it reached {} of {} nodes: ", entry.visited.size(), pair_runs_of(entry))
+      injections_of(entry) > 1 && !entry.visited.empty()
+          ? fmt::format("it reached {} of {} nodes: ", entry.visited.size(), injections_of(entry))
           : "";
   outcome.missed.push_back((is_named ? entry.fault.text + ": " : "") + progress + entry.reason);
 }
@@ -218,9 +218,9 @@ void Injector::run(Entry& entry) {
   }
   // A node that does not come back ends the series, as it would for an operator.
   for (bool is_back = true; is_back; due = Clock::now() + kBetweenSlices) {
-    is_back = run_slice(entry, due, last_chance_of(entry.fault, begun));
-    if (entry.state != State::kHealed || pair_runs_of(entry) == 1 ||
-        entry.visited.size() >= pair_runs_of(entry)) {
+    is_back = inject_once(entry, due, last_chance_of(entry.fault, begun));
+    if (entry.state != State::kHealed || injections_of(entry) == 1 ||
+        entry.visited.size() >= injections_of(entry)) {
       return;
     }
     if (!is_back && (entry.gave_up || has_exited(entry.steps.back()))) {
@@ -231,7 +231,7 @@ void Injector::run(Entry& entry) {
   }
 }
 
-bool Injector::run_slice(Entry& entry, Clock::time_point due, Clock::time_point last_chance) {
+bool Injector::inject_once(Entry& entry, Clock::time_point due, Clock::time_point last_chance) {
   const Fault& fault = entry.fault;
   do {
     if (due > last_chance || !wait_until(due)) {
@@ -375,7 +375,7 @@ bool Injector::heal(Entry& entry) {
                       fmt::format("{} was not completed: {}", entry.fault.text, healed.error()));
   }
   Step& healing = entry.steps.emplace_back(std::move(step));
-  entry.is_undone = pair_runs_of(entry) == 1;
+  entry.is_undone = injections_of(entry) == 1;
   const bool is_back = healed && await_catch_up(entry, before, healing);
   if (healed && entry.snapshots && !interrupted_) {
     healing.record.returned = return_of(*entry.snapshots, healing.record);

@@ -103,12 +103,12 @@ class Injector {
   void become(Entry& entry, State state, std::string reason = "");
   /// Adds what an entry whose thread has ended leaves behind.
   void report(const Entry& entry, Outcome& outcome) const;
-  [[nodiscard]] std::size_t pair_runs_of(const Entry& entry) const;
+  [[nodiscard]] std::size_t injections_of(const Entry& entry) const;
   void run(Entry& entry);
   /// Waits until a repetition is due and the one before it is over. False if the load ends first.
   bool await_previous(Entry& entry, Clock::time_point due);
   /// Injects the fault once, and removes it. True if its nodes are back.
-  bool run_slice(Entry& entry, Clock::time_point due, Clock::time_point last_chance);
+  bool inject_once(Entry& entry, Clock::time_point due, Clock::time_point last_chance);
   /// Chooses the targets and marks the fault active; false if there are none yet.
   bool claim(Entry& entry);
   /// Whether an active fault keeps `fault` from targeting the node. REQUIRES: mutex_ held.

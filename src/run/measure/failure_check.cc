@@ -73,7 +73,7 @@ std::vector<cluster::NodeView> look_at_nodes(const SessionContext& context) {
     return context.monitor->nodes();
   }
   const cluster::Endpoints& nodes = context.load.driver.nodes;
-  auto views = cluster::ClusterProbe::create(cluster::kUntoldState, nodes)->look(kPortTimeout);
+  auto views = cluster::ClusterProbe::create(cluster::kUnreportedState, nodes)->look(kPortTimeout);
   // Without a majority, a correct node may hold a request for ever.
   if (account_of(context).is_meant_to_serve()) {
     const auto contacts = cluster::at_once(nodes.size(), [&](std::size_t i) {

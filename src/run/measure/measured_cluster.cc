@@ -90,7 +90,7 @@ class Search {
 
  private:
   Result<FoundCluster> find_untold(const std::string& reason, const Admission& admit) {
-    probe_ = *cluster::ClusterProbe::create(cluster::kUntoldState, nodes_);
+    probe_ = *cluster::ClusterProbe::create(cluster::kUnreportedState, nodes_);
     count_nodes_down();
     if (found_.nodes_down == nodes_.size()) {
       return Error::unavailable("no node responds: {}", probe_->problem(0));

@@ -17,7 +17,7 @@ namespace {
 constexpr std::chrono::milliseconds kPausedSupervisorTimeout{2000};
 
 load::WatchedMachine cut_to(load::Window window, load::TimePoint start,
-                            const cluster::Witnessed& seen) {
+                            const cluster::DetectedPauses& seen) {
   load::WatchedMachine machine{.name = "client", .quota_cores = seen.quota_cores};
   for (const load::Pause& pause : seen.pauses) {
     const load::Pause inside{
@@ -44,7 +44,7 @@ std::optional<MachineWatch::Reading> MachineWatch::Post::read_clock() const {
   return Reading{.there = *there, .ahead = there->at - ours.time_since_epoch()};
 }
 
-std::optional<cluster::Witnessed> MachineWatch::Post::fetch_pauses() const {
+std::optional<cluster::DetectedPauses> MachineWatch::Post::fetch_pauses() const {
   const auto last = read_clock();
   if (!last) {
     return std::nullopt;
@@ -56,7 +56,7 @@ std::optional<cluster::Witnessed> MachineWatch::Post::fetch_pauses() const {
     const double since = static_cast<double>((there - first.there.at).count());
     return there - first.ahead - load::Duration{std::llround(drift * since)};
   };
-  cluster::Witnessed all;
+  cluster::DetectedPauses all;
   while (true) {
     const auto text = cluster::ask_keeper(keeper, connection, "pauses", kPausedSupervisorTimeout);
     const auto part = text ? cluster::parse_pauses(*text) : std::nullopt;

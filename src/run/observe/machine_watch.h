@@ -36,7 +36,7 @@ class MachineWatch {
 
     [[nodiscard]] std::optional<Reading> read_clock() const;
     /// On our clock.
-    [[nodiscard]] std::optional<cluster::Witnessed> fetch_pauses() const;
+    [[nodiscard]] std::optional<cluster::DetectedPauses> fetch_pauses() const;
   };
 
   const cluster::MachineIdentity here_ = cluster::machine_identity();

@@ -118,7 +118,7 @@ class WrittenLoad {
   std::vector<std::array<long, 2>> rates_;
 };
 
-TEST(TraceLayouts, AKnownLoadIsReplayedRightlyOrRefusedWithTheOptionsThatDescribeIt) {
+TEST(TraceLayouts, AKnownLoadIsReplayedCorrectlyOrRefusedWithTheOptionsThatDescribeIt) {
   const auto folder = TemporaryDirectory::create("raftperf-layouts").value();
   const std::filesystem::path file = folder.path() / "trace.csv";
   int read_unaided = 0;

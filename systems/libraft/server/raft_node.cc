@@ -284,7 +284,7 @@ int RaftNode::transfer(std::int32_t to) {
 }
 
 void RaftNode::watch() {
-  syncs_.slice_ended();
+  syncs_.iteration_ended();
   if (!started_ || closing_) {
     return;
   }

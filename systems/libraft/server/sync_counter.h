@@ -27,7 +27,7 @@ class SyncCounter {
   /// `raft_io::append`, where `inner` is the library's own.
   int append(Append inner, raft_io* io, raft_io_append* request, const raft_entry* entries,
              unsigned count, raft_io_append_cb done);
-  void slice_ended() noexcept { counted_ = false; }
+  void iteration_ended() noexcept { counted_ = false; }
 
   /// The counters in Prometheus' text format.
   [[nodiscard]] std::string metrics() const;

@@ -56,7 +56,7 @@ class JointSearch {
   [[nodiscard]] Group with_peak(Group group, std::uint64_t round) const;
   TrialBatches run_peaks(Group group, std::uint64_t round);
   /// What a round of continuous runs is expected to take.
-  [[nodiscard]] load::Duration plain_cost(const Group& group) const;
+  [[nodiscard]] load::Duration continuous_cost(const Group& group) const;
   /// Runs up to `count` rounds of continuous runs, numbered from `first`, and leaves the time
   /// `kept`.
   TrialBatches run_continuous_rounds(Group group, std::uint64_t first, std::uint64_t count,

@@ -18,7 +18,7 @@ constexpr int kDuels = 200;
 /// Shares of the joint searches, or of their systems.
 struct Outcomes {
   double covered = 0;
-  double ordered_rightly = 0;
+  double ordered_correctly = 0;
   double ordered_wrongly = 0;
   double confirmed_over_truth = 0;  ///< The median.
 };
@@ -27,7 +27,7 @@ class Duels : public ExperimentTest {
  protected:
   void steady_run_started(const std::string& system, const TrialRequest& /*run*/,
                           load::Duration /*left*/) override {
-    slices_ += system;
+    order_ += system;
   }
 
   /// `b` is `factor` times as fast as `a`.
@@ -59,30 +59,30 @@ class Duels : public ExperimentTest {
         confirmed.push_back(system.capacity->held ? system.capacity->held->rate_per_s / truth : 0);
       }
       if (const analysis::SystemAnswer& first = answer.systems.at(0); first.rank) {
-        (first.label == "b" && factor > 1 ? outcomes.ordered_rightly : outcomes.ordered_wrongly) +=
-            1.0 / count;
+        (first.label == "b" && factor > 1 ? outcomes.ordered_correctly
+                                          : outcomes.ordered_wrongly) += 1.0 / count;
       }
     }
     outcomes.confirmed_over_truth = analysis::median(confirmed);
     fmt::print("covered {:.3f}, ordered rightly {:.3f}, wrongly {:.3f}, confirmed {:.2f}\n",
-               outcomes.covered, outcomes.ordered_rightly, outcomes.ordered_wrongly,
+               outcomes.covered, outcomes.ordered_correctly, outcomes.ordered_wrongly,
                outcomes.confirmed_over_truth);
     return outcomes;
   }
 
-  std::string slices_;
+  std::string order_;
   double within_s_ = 165;  ///< What a comparison leaves after a warm-up.
 };
 
 TEST_F(Duels, TheSystemsAlternate) {
   duels(1, 0, 1);
-  ASSERT_GE(slices_.size(), 20U);
-  EXPECT_EQ(slices_.find("aaaa"), std::string::npos) << slices_;
-  EXPECT_EQ(slices_.find("bbbb"), std::string::npos) << slices_;
+  ASSERT_GE(order_.size(), 20U);
+  EXPECT_EQ(order_.find("aaaa"), std::string::npos) << order_;
+  EXPECT_EQ(order_.find("bbbb"), std::string::npos) << order_;
 }
 
 /// The parameter is the period of the stalls; 0 for none.
-class NoisyDuels : public Duels, public ::testing::WithParamInterface<int> {
+class NoisyComparisons : public Duels, public ::testing::WithParamInterface<int> {
 #if defined(__has_feature)
 #if __has_feature(address_sanitizer)
   void SetUp() override {
@@ -92,14 +92,14 @@ class NoisyDuels : public Duels, public ::testing::WithParamInterface<int> {
 #endif
 };
 
-TEST_P(NoisyDuels, OfEqualSystems) {
+TEST_P(NoisyComparisons, OfEqualSystems) {
   const Outcomes found = duels(1, GetParam());
   EXPECT_GE(found.covered, 0.85);
   EXPECT_LE(found.ordered_wrongly, 0.1);
   EXPECT_GE(found.confirmed_over_truth, 0.8);
 }
 
-TEST_P(NoisyDuels, OfSystemsThirtyPercentApart) {
+TEST_P(NoisyComparisons, OfSystemsThirtyPercentApart) {
   const Outcomes by_default = duels(1.3, GetParam());
   EXPECT_GE(by_default.covered, 0.85);
   EXPECT_LE(by_default.ordered_wrongly, (1 - analysis::kConfidence) / 2);
@@ -108,12 +108,12 @@ TEST_P(NoisyDuels, OfSystemsThirtyPercentApart) {
   const Outcomes found = duels(1.3, GetParam());
   EXPECT_GE(found.covered, 0.85);
   if (GetParam() <= 1) {
-    EXPECT_GE(std::round(found.ordered_rightly * kDuels), 0.9 * kDuels);
+    EXPECT_GE(std::round(found.ordered_correctly * kDuels), 0.9 * kDuels);
   }
   EXPECT_LE(found.ordered_wrongly, (1 - analysis::kConfidence) / 2);
 }
 
-INSTANTIATE_TEST_SUITE_P(StallPeriod, NoisyDuels, ::testing::Values(0, 1, 10),
+INSTANTIATE_TEST_SUITE_P(StallPeriod, NoisyComparisons, ::testing::Values(0, 1, 10),
                          ::testing::PrintToStringParamName());
 
 }  // namespace

@@ -67,9 +67,9 @@ TrialBatches JointSearch::measure_throughput(Group group) {
   }
   const bool finds_limit = group.front()->searched->options().finds_limit;
   const load::Duration for_check = std::min(
-      plain_cost(group) * std::int64_t{analysis::kCheckRounds},
+      continuous_cost(group) * std::int64_t{analysis::kCheckRounds},
       share_of(time_left(group), finds_limit ? kContinuousShare : kContinuousShareWithoutLimit));
-  const bool can_check = with_peak(group, 1).size() > 1 && for_check >= 2 * plain_cost(group);
+  const bool can_check = with_peak(group, 1).size() > 1 && for_check >= 2 * continuous_cost(group);
   const load::Duration before = time_left(group);
   co_yield run_peak_rounds(group, finds_limit ? share_of(before, 1 - kPeakShare)
                                   : can_check ? for_check
@@ -157,7 +157,7 @@ TrialBatches JointSearch::run_peaks(Group group, std::uint64_t round) {
   }
 }
 
-load::Duration JointSearch::plain_cost(const Group& group) const {
+load::Duration JointSearch::continuous_cost(const Group& group) const {
   load::Duration cost{0};
   for (const Entry* entry : with_peak(group, 1)) {
     cost += entry->searched->cost_of(continuous_trial(1, *entry->searched).value());
@@ -169,7 +169,7 @@ TrialBatches JointSearch::run_continuous_rounds(Group group, std::uint64_t first
                                                 std::uint64_t count, load::Duration kept) {
   Group order = shuffled(group);
   for (std::uint64_t round = first; round < first + count && with_peak(group, round).size() > 1 &&
-                                    plain_cost(group) <= time_left(group) - kept;
+                                    continuous_cost(group) <= time_left(group) - kept;
        ++round) {
     series_.listener().continuous_round_started(round);
     for (Entry* entry : order) {

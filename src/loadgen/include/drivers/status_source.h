@@ -11,7 +11,7 @@ namespace raftperf::cluster {
 
 /// The protocol name for nodes that do not report their state. The probe then only says whether a
 /// node accepts connections.
-inline constexpr std::string_view kUntoldState = "none";
+inline constexpr std::string_view kUnreportedState = "none";
 
 /// How to ask the nodes of a cluster for their status. A protocol's name converts to it.
 struct StatusSource {
@@ -20,7 +20,7 @@ struct StatusSource {
   StatusSource(std::string_view name) : protocol(name) {}
   StatusSource(std::string name) : protocol(std::move(name)) {}
 
-  [[nodiscard]] bool is_unreported() const noexcept { return protocol == kUntoldState; }
+  [[nodiscard]] bool is_unreported() const noexcept { return protocol == kUnreportedState; }
   /// Empty if it is not set.
   [[nodiscard]] std::string setting(const std::string& name) const;
 

@@ -27,8 +27,8 @@ class LoadedClock {
   [[nodiscard]] load::TimePoint at(load::TimePoint time) const {
     const std::scoped_lock lock(mutex_);
     load::Duration rested{0};
-    for (const IdlePeriod& rest : idle_periods_) {
-      rested += std::clamp(time, rest.from, rest.until) - rest.from;
+    for (const IdlePeriod& idle : idle_periods_) {
+      rested += std::clamp(time, idle.from, idle.until) - idle.from;
     }
     return time - rested;
   }

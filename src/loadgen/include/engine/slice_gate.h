@@ -39,7 +39,7 @@ class SliceGate {
   }
 
   /// Blocks until every worker has its last reply. Returns how many can run another time slice.
-  std::uint32_t await_rest() {
+  std::uint32_t await_idle() {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [this] { return loading_ == 0; });
     return workers_;

@@ -43,8 +43,8 @@ struct IterationTime {
   load::Duration overslept{0};  ///< The rest: it woke late, or was paused.
 };
 
-/// Splits `turns`, the time of those iterations. `times` also cover the idle iterations, in which a
-/// worker may spin, so they only bound the parts.
-IterationTime split_iteration_time(load::Duration turns, const ThreadTimes& times) noexcept;
+/// Splits `iterations`, the time of those iterations. `times` also cover the idle iterations, in
+/// which a worker may spin, so they only bound the parts.
+IterationTime split_iteration_time(load::Duration iterations, const ThreadTimes& times) noexcept;
 
 }  // namespace raftperf::run

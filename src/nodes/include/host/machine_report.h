@@ -33,7 +33,7 @@ std::string to_text(const MachineReading& reading);
 std::optional<MachineReading> parse_machine_reading(const std::string& text);
 
 /// Takes as many pauses from the front of `rest` as fit one line.
-std::string take_pauses_text(Witnessed& rest);
-std::optional<Witnessed> parse_pauses(const std::string& text);
+std::string take_pauses_text(DetectedPauses& rest);
+std::optional<DetectedPauses> parse_pauses(const std::string& text);
 
 }  // namespace raftperf::cluster

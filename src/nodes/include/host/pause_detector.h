@@ -18,7 +18,7 @@ namespace raftperf::cluster {
 /// load generator it is not, since it may be stopped alone.
 enum class Stops : std::uint8_t { kCount, kIgnore };
 
-struct Witnessed {
+struct DetectedPauses {
   std::vector<load::Pause> pauses;  ///< The pauses in order. Only `start` and `end` have a meaning.
   std::optional<double> quota_cores{};  ///< The quota of a control group that used it up meanwhile.
 };
@@ -34,7 +34,7 @@ class PauseDetector {
   PauseDetector(load::TimePoint origin, Stops stops);
 
   /// Stops watching.
-  Witnessed finish();
+  DetectedPauses finish();
 
  private:
   struct Core {

@@ -29,7 +29,7 @@ struct Figure {
   record::Json data;
   Cell mark{""};        ///< A word behind the title: "SUSPECT".
   std::string about{};  ///< What tells it from the others of its kind, such as a system.
-  std::string file{};   ///< From `name_metrics`, without an extension.
+  std::string file{};   ///< From `name_figures`, without an extension.
 };
 
 /// Side by side where the page is wide enough.

@@ -12,7 +12,7 @@ namespace raftperf::report {
 
 /// `charts` is the directory of the figures' files, as seen from the page. Each of the document's
 /// `others` becomes a section, and its own sections follow them.
-/// REQUIRES: `name_metrics` has named the figures.
+/// REQUIRES: `name_figures` has named the figures.
 std::string markdown_page(const Document& document, const std::filesystem::path& charts);
 
 /// The first line of every such file.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "report/metric_names.h"
+#include "report/figure_names.h"
 
 #include <fmt/format.h>
 
@@ -46,7 +46,7 @@ void name_all(Document& document, std::string prefix, std::set<std::string>& tak
 
 }  // namespace
 
-void name_metrics(Document& document) {
+void name_figures(Document& document) {
   std::set<std::string> taken;
   name_all(document, "", taken);
 }
