@@ -54,7 +54,7 @@ Strategy long_runs(const Series& series, const std::vector<SearchPlan>& plans,
     const std::uint64_t round = 1 + done / plans.size();
     const std::size_t step = done % plans.size();
     const std::size_t i = round % 2 == 1 ? step : plans.size() - 1 - step;
-    const TrialRequest trial{.purpose = analysis::Purpose::kPlain,
+    const TrialRequest trial{.purpose = analysis::Purpose::kContinuous,
                              .measure_s = kRunS,
                              .round = round,
                              .clients = bench.at(plans[i].system).clients.value_or(0),

@@ -3,7 +3,7 @@ raftperf_src_library(USES results LINKS OpenSSL::Crypto)
 raftperf_glob(sources tests conclude analysis report)
 raftperf_cold(${sources})
 # Texts and pages change often, and an edit compiles its whole batch again.
-set_target_properties(raftperf_reports PROPERTIES RAFTPERF_BATCH_SIZE 20)
+set_target_properties(raftperf_reports PROPERTIES RAFTPERF_BATCH_SIZE 16)
 
 # Beside the library and the fonts of cmake/ReportPage.cmake, so that the tool finds all of a
 # page in one folder, as old as itself.

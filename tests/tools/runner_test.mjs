@@ -53,11 +53,11 @@ test("the long tests are left to their suite", () => {
 test("statistical tests run only in their own suite, those that depend on the clock one at a time", () => {
   const alone = "mkdir lock && sleep 0.2 && rmdir lock";
   const run = project({
-    "e2e.StallCause.A": alone, "e2e.StallCause.B": alone, "e2e.StallCause.C": skip("needs root"), good: "true", "x/NoisyDuels.A": "true",
+    "e2e.StallCause.A": alone, "e2e.StallCause.B": alone, "e2e.StallCause.C": skip("needs root"), good: "true", "x/NoisyComparisons.A": "true",
   });
   assert.deepEqual([run("core").ran, run("all").ran], [["good"], ["good"]]);
   const { ran, status } = run("statistical");
-  assert.deepEqual([ran, status], [["e2e.StallCause.A", "e2e.StallCause.B", "e2e.StallCause.C", "x/NoisyDuels.A"], 0]);
+  assert.deepEqual([ran, status], [["e2e.StallCause.A", "e2e.StallCause.B", "e2e.StallCause.C", "x/NoisyComparisons.A"], 0]);
   assert.deepEqual(run("--tests", "skipped", "root").ran, ["e2e.StallCause.C"]);
 });
 

@@ -111,15 +111,15 @@ class VariableReader {
   }
 
   [[nodiscard]] bool is_knob(const MakeVariable& variable) const {
-    return std::ranges::count(knobs_, knob_of(variable)) > 0 &&
-           (!variable.is_optional || std::ranges::count(kKnobsInDotenv, variable.name) > 0);
+    return contains(knobs_, knob_of(variable)) &&
+           (!variable.is_optional || contains(kKnobsInDotenv, variable.name));
   }
 
   Result<void> take_knob(const MakeVariable& variable) {
     std::string value = variable.value;
     if (variable.name == "SPIN_IDLE") {
       const auto is_one_of = [&value](std::initializer_list<std::string_view> words) {
-        return std::ranges::count(words, value) > 0;
+        return contains(words, value);
       };
       if (!is_one_of({"1", "true", "yes", "on", "0", "false", "no", "off", ""})) {
         return Error::invalid("SPIN_IDLE={}: 1 or 0", value).advise("example: SPIN_IDLE=1");

@@ -3,7 +3,6 @@
 // What can be measured on this machine?
 #pragma once
 
-#include <chrono>
 #include <filesystem>
 #include <optional>
 #include <string>

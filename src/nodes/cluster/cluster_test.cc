@@ -283,7 +283,7 @@ TEST_F(LocalClusterTest, OneThatStaysIsFoundStoppedAndForgotten) {
   const auto running = cluster.running();
   ASSERT_TRUE(running.ok()) << running.error();
   EXPECT_EQ(running->clients[0].port, *options.port_base);
-  EXPECT_EQ(find_cluster_here(running->clients).keepers.to_text(), running->keepers.to_text());
+  EXPECT_EQ(find_cluster_here(running->clients).keepers, running->keepers);
   EXPECT_FALSE(find_cluster_here({{.host = "127.0.0.1", .port = 1}}).keepers.any());
   ASSERT_EQ(find_clusters_here().size(), 1U);
 

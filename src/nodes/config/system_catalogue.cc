@@ -70,11 +70,6 @@ bool is_system_path(std::string_view argument) {
   return argument.ends_with(".toml") || argument.find('/') != std::string_view::npos;
 }
 
-std::string system_name(std::string_view argument) {
-  const auto system = is_system_path(argument) ? find_system({}, argument) : Error{};
-  return system ? system->name : std::string(argument);
-}
-
 Result<SystemDescriptor> find_system(const fs::path& root, std::string_view name) {
   if (is_system_path(name)) {
     std::error_code ignored;

@@ -71,25 +71,6 @@ Result<std::string> ask_keeper(const net::Endpoint& keeper, const FileDescriptor
   return text.substr(0, text.find('\n'));
 }
 
-std::string Keepers::to_text() const {
-  std::string text = word;
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    text += (i == 0 ? " " : ",") + (nodes[i] ? net::to_string(*nodes[i]) : "-");
-  }
-  return text;
-}
-
-Keepers Keepers::parse(const std::string& text) {
-  Keepers keepers;
-  std::istringstream words(text);
-  words >> keepers.word >> std::ws;
-  for (std::string one; std::getline(words, one, ',');) {
-    const auto endpoint = net::parse_endpoint(one);
-    keepers.nodes.push_back(endpoint ? std::optional(*endpoint) : std::nullopt);
-  }
-  return keepers;
-}
-
 bool Keepers::any() const {
   return std::ranges::any_of(nodes, [](const auto& node) { return node.has_value(); });
 }

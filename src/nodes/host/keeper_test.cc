@@ -133,7 +133,7 @@ TEST_F(KeeperTest, ServesAnyPartOfTheLogOfANodeThatHasExited) {
   const auto job = jobs().start(spec, nullptr);
   ASSERT_TRUE(job.ok()) << job.error();
   ASSERT_TRUE(eventually([&] { return jobs().list().front().at("state") == "ended"; }));
-  Keepers keepers = Keepers::parse(spec.word + " " + job->value("keeper", ""));
+  Keepers keepers{{net::parse_endpoint(job->value("keeper", "")).value()}, spec.word};
   const auto read = [&](std::uint64_t offset, std::uint64_t limit) {
     const auto piece = read_node_log(keepers, 0, offset, limit);
     EXPECT_TRUE(!piece || piece->size == 280'000U);

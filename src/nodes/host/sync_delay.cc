@@ -21,6 +21,7 @@
 #include <map>
 #include <vector>
 
+#include "base/collections.h"
 #include "host/failed_syncs.h"
 #include "host/poll_until.h"
 #include "host/seccomp_notification.h"
@@ -131,9 +132,8 @@ bool submits_no_write(const seccomp::Notification& call) {
     iocb request{};
     if (!read_from(call, call.data.args[2] + i * sizeof address, address) ||
         !read_from(call, address, request) ||
-        std::ranges::count(
-            std::array{IOCB_CMD_PWRITE, IOCB_CMD_PWRITEV, IOCB_CMD_FSYNC, IOCB_CMD_FDSYNC},
-            request.aio_lio_opcode) > 0) {
+        contains(std::array{IOCB_CMD_PWRITE, IOCB_CMD_PWRITEV, IOCB_CMD_FSYNC, IOCB_CMD_FDSYNC},
+                 request.aio_lio_opcode)) {
       return false;
     }
   }

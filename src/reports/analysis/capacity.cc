@@ -8,6 +8,7 @@
 #include "analysis/contrast.h"
 #include "analysis/in_flight_demand.h"
 #include "analysis/ladder.h"
+#include "base/collections.h"
 
 namespace raftperf::analysis {
 namespace {
@@ -309,8 +310,7 @@ Capacity capacity_of(std::span<const SweepRow> rows, const Target& target) {
   Capacity capacity;
   capacity.passes = counted.passes;
   capacity.left_out = counted.left_out;
-  capacity.is_continuous =
-      std::ranges::count(rows, to_string(Purpose::kSteady), &SweepRow::trial) > 0;
+  capacity.is_continuous = contains(rows, to_string(Purpose::kSteady), &SweepRow::trial);
   capacity.rough = has_target && rows.front().measure_s.value_or(1) < kRoughBelowS &&
                    std::ranges::none_of(counted.trials, [](const Trial& each) {
                      return each.is(Purpose::kSteady) && each.measure_s() >= kRoughBelowS;

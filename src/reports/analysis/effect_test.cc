@@ -78,7 +78,7 @@ TEST(Shift, EqualValuesHaveNoDifference) {
   const auto shift = shift_of({{{5, 5, 5, 5, 5}, {5, 5, 5, 5, 5}}}, 0.95);
   EXPECT_EQ(shift->interval->low, 0);
   EXPECT_EQ(shift->interval->high, 0);
-  EXPECT_EQ(shift->visible(), 0);
+  EXPECT_EQ(shift->interval->high, shift->interval->low);
 }
 
 TEST(Shift, ManyValuesAreTakenAsNormal) {
@@ -93,7 +93,7 @@ TEST(Shift, ManyValuesAreTakenAsNormal) {
   EXPECT_LT(shift->interval->low, 0.3);
   EXPECT_GT(shift->interval->high, 0.3);
   // 1.96 standard errors of a rank test on uniform values.
-  EXPECT_NEAR(shift->visible(), 0.1, 0.03);
+  EXPECT_NEAR((shift->interval->high - shift->interval->low) / 2, 0.1, 0.03);
 }
 
 }  // namespace

@@ -103,11 +103,6 @@ double median(std::vector<double> values) {
   return values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
 }
 
-double Shift::visible() const {
-  CHECK(interval.has_value());
-  return std::max(interval->high - estimate, estimate - interval->low);
-}
-
 std::optional<Shift> shift_of(const std::vector<Samples>& points, double confidence) {
   const PairDifferences differences(points);
   if (differences.empty()) {

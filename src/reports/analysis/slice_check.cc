@@ -196,7 +196,7 @@ std::map<Conditions, SliceSide> checked_sides(std::span<const SweepRow> rows) {
 
 }  // namespace
 
-bool is_plain(const SweepRow& row) { return row.trial == to_string(Purpose::kPlain); }
+bool is_plain(const SweepRow& row) { return row.trial == to_string(Purpose::kContinuous); }
 
 SliceCheck check_slices(std::span<const SweepRow> rows, std::optional<double> margin) {
   return check_of(checked_sides(rows), margin);

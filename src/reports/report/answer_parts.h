@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <string>
-#include <vector>
 
 #include "analysis/findings.h"
 #include "base/collections.h"

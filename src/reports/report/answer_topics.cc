@@ -254,7 +254,7 @@ Blocks configuration_line(const Answer& answer) {
       clients_note(answer),
       protocol_note(answer),
       version_note(answer)};
-  if (std::ranges::count(answer.unlike, "machine") > 0) {
+  if (contains(answer.unlike, "machine")) {
     parts.push_back("NOT THE SAME machine: " + each_text(answer, [](const SystemAnswer& system) {
                       return "(" + system.conditions.machine + ")";
                     }));

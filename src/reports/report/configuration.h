@@ -4,10 +4,6 @@
 // fair.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <vector>
-
 #include "analysis/findings.h"
 #include "base/table.h"
 

@@ -161,8 +161,7 @@ std::string cause_of_later_answer(const SystemAnswer& late, const SystemAnswer& 
 /// Empty unless the system that completes the most loses this question to its first.
 std::string disagreement(Question question, const Lead& lead, const Answer& answer) {
   const auto most = lead_in(Question::kThroughput, answer);
-  if (!most || std::ranges::count(lead.beaten, most->first) == 0 ||
-      std::ranges::count(most->beaten, lead.first) == 0) {
+  if (!most || !contains(lead.beaten, most->first) || !contains(most->beaten, lead.first)) {
     return "";
   }
   const SystemAnswer& system = answer.systems[most->first];

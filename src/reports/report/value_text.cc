@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "report/answer.h"
 #include "report/contrast_text.h"
@@ -130,9 +131,7 @@ Table values_table(const ValueComparison& comparison) {
   if (comparison.is_closed()) {
     shown.insert(shown.begin(), Metric::kAchieved);
   }
-  const auto decides = [&](Metric metric) {
-    return std::ranges::count(comparison.metrics, metric) > 0;
-  };
+  const auto decides = [&](Metric metric) { return contains(comparison.metrics, metric); };
   for (const Metric metric : shown) {
     table.columns.push_back({metric == Metric::kAchieved ? "ok/s"
                              : is_latency(metric)        ? fmt::format("{} ms", to_string(metric))

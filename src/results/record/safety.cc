@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/collections.h"
 
 namespace raftperf::record {
 namespace {
@@ -142,8 +143,7 @@ SafetyRecord judge_safety(std::vector<CheckRecord> checks, const CheckedRun& run
 }
 
 bool is_data_unreadable(const RunRecord& record) {
-  const bool has_timed_out =
-      std::ranges::count(record.findings, "check_timed_out", &FindingRecord::code) > 0;
+  const bool has_timed_out = contains(record.findings, "check_timed_out", &FindingRecord::code);
   const bool has_counts = record.verification.status != VerificationStatus::kNotDone;
   return record.verification.acknowledged > 0 && !has_timed_out && !record.window.interrupted &&
          std::ranges::any_of(record.safety.checks, [has_counts](const CheckRecord& check) {

@@ -60,7 +60,7 @@ bool awaits_leader(const std::vector<NodeView>& views) {
   });
   return !applied_by_leader(views) &&
          2 * static_cast<std::size_t>(gone) < cluster::count_voters(views) &&
-         std::ranges::count(views, Contact::kAnswers, &NodeView::contact) > 0 &&
+         contains(views, Contact::kAnswers, &NodeView::contact) &&
          std::ranges::none_of(views, is_behind_proxy);
 }
 

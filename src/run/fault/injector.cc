@@ -127,7 +127,7 @@ std::size_t Injector::injections_of(const Entry& entry) const {
   std::size_t turns = 0;
   for (std::size_t node = 0; node < node_count(); ++node) {
     const bool is_member = node >= views.size() || !views[node].is_removed();
-    turns += is_member || std::ranges::count(entry.visited, static_cast<int>(node)) > 0 ? 1U : 0U;
+    turns += is_member || contains(entry.visited, static_cast<int>(node)) ? 1U : 0U;
   }
   return turns;
 }

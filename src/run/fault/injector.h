@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "fault/effect.h"
-#include "record/fault_record.h"
 
 namespace raftperf::fault {
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "base/collections.h"
 #include "cluster/member_lists.h"
 #include "fault/injector.h"
 #include "judge/account.h"
@@ -104,8 +105,7 @@ std::uint64_t Injector::applied_operations() const {
 void Injector::report_stall(const Fault& of_episode, Clock::duration length) {
   std::vector<std::string_view> names;
   for (const Entry& entry : entries_) {
-    if (entry.fault.episode == of_episode.episode &&
-        std::ranges::count(names, entry.fault.name) == 0) {
+    if (entry.fault.episode == of_episode.episode && !contains(names, entry.fault.name)) {
       names.push_back(entry.fault.name);
     }
   }
@@ -140,11 +140,10 @@ bool Injector::await_recovery(const Fault& of_episode) {
       why_no_episode_ = "a node was down";
       return false;
     }
-    const bool is_starting =
-        controls_.monitor == nullptr
-            ? std::ranges::count(account.nodes, judge::NodeAccount::Process::kRestarting,
-                                 &judge::NodeAccount::process) > 0
-            : !do_nodes_answer(healed);
+    const bool is_starting = controls_.monitor == nullptr
+                                 ? contains(account.nodes, judge::NodeAccount::Process::kRestarting,
+                                            &judge::NodeAccount::process)
+                                 : !do_nodes_answer(healed);
     const bool serves = served_at_.load() > healed;
     if (serves && !is_starting && std::ranges::none_of(entries_, is_catching_up)) {
       why_no_episode_ = "the nodes disagreed on the members";

@@ -4,7 +4,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "measure/quota_guard.h"
 #include "measure/session.h"

@@ -10,9 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/machine_cpu.h"
 #include "engine/loaded_clock.h"
-#include "host/keeper.h"
 #include "host/keeper_client.h"
 #include "metrics/judgement.h"
 #include "record/timeline.h"

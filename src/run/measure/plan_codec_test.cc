@@ -40,7 +40,7 @@ TEST(PlanCodec, TheClientGetsTheSamePlanWithItsOwnPrograms) {
   EXPECT_EQ(received->load.driver.settings, sent.load.driver.settings);
   EXPECT_EQ(received->faults.schedule.at(0).name, "kill-leader");
   EXPECT_EQ(received->faults.schedule.at(0).length, std::chrono::seconds(2));
-  EXPECT_EQ(received->running.keepers.to_text(), sent.running.keepers.to_text());
+  EXPECT_EQ(received->running.keepers, sent.running.keepers);
   EXPECT_EQ(received->fleet_facts.dump(), sent.fleet_facts.dump());
   EXPECT_EQ(received->options.size(), sent.options.size());
   EXPECT_EQ(received->out, sent.out);

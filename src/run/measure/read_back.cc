@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "base/collections.h"
 #include "check/value_audit.h"
 #include "drivers/http/http_message.h"
 #include "drivers/key_value.h"
@@ -60,9 +61,7 @@ class ValueReader {
   [[nodiscard]] bool has_local_path() const {
     return plan_.driver.settings.contains("local_read_path");
   }
-  [[nodiscard]] bool is_caught_up(int node) const {
-    return std::ranges::count(caught_up_, node) > 0;
-  }
+  [[nodiscard]] bool is_caught_up(int node) const { return contains(caught_up_, node); }
 
   [[nodiscard]] load::Duration read_patience() const {
     return std::max<load::Duration>(patience_.standstill / 2, 2 * plan_.timeout);

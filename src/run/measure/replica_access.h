@@ -5,7 +5,6 @@
 
 #include <functional>
 #include <string_view>
-#include <vector>
 
 #include "check/verification.h"
 #include "engine/key_pass.h"

@@ -3,7 +3,6 @@
 // Timed events from the nodes' logs, by the patterns of the system definition.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>

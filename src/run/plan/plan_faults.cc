@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/collections.h"
 #include "base/prefixed.h"
 #include "drivers/protocol.h"
 #include "fault/emulated_network.h"
@@ -52,8 +53,7 @@ Result<void> check_packet_filter(const Options& options, const Plan& plan) {
   if (!plan.fleet) {
     TRY(check_emulation(options, plan));
     TRY(cluster::find_program("nft"));
-  } else if (std::ranges::count(plan.fleet->nodes, plan.fleet->client.inside,
-                                &cluster::Machine::inside) > 0) {
+  } else if (contains(plan.fleet->nodes, plan.fleet->client.inside, &cluster::Machine::inside)) {
     return Error::invalid("the client shares a node's address and would be cut off")
         .advise("give it its own machine");
   }

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/collections.h"
 #include "base/nearest.h"
 #include "base/prefixed.h"
 #include "base/units.h"
@@ -76,8 +77,7 @@ Result<void> plan_preset(Options& options) {
     return prefixed(prefix,
                     is_kubernetes(options) ? plan_kubernetes(options) : plan_check_perf(options));
   }
-  if (options.has_value("workload") &&
-      std::ranges::count(kWorkloads, options.text("workload")) == 0) {
+  if (options.has_value("workload") && !contains(kWorkloads, options.text("workload"))) {
     const std::string meant = did_you_mean(name, kWorkloads);
     return Error::invalid(
         "{}one of ycsb-a, ycsb-b, ycsb-c, kubernetes[:NODES], check-perf[:SIZE]{}", prefix,

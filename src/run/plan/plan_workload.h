@@ -2,7 +2,6 @@
 #pragma once
 
 #include "plan/option_values.h"
-#include "plan/place.h"
 #include "plan/plan.h"
 
 namespace raftperf::run {

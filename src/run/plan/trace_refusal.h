@@ -13,7 +13,6 @@
 #include <variant>
 #include <vector>
 
-#include "base/result.h"
 #include "plan/trace_form.h"
 
 namespace raftperf::run {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/collections.h"
 #include "base/text_encoding.h"
 #include "base/text_input.h"
 #include "base/units.h"
@@ -176,8 +177,8 @@ std::optional<Cells> TraceTable::next() {
     if (row == header_) {  // Files that were joined repeat their header.
       continue;
     }
-    if (filtered_ && (*filtered_ >= row.size() ||
-                      std::ranges::count(kept_values_, ascii_lower(row[*filtered_])) == 0)) {
+    if (filtered_ &&
+        (*filtered_ >= row.size() || !contains(kept_values_, ascii_lower(row[*filtered_])))) {
       continue;
     }
     if (filtered_ != 0U && is_total(row)) {
@@ -211,8 +212,7 @@ bool TraceTable::is_total(const Cells& row) const {
     return false;
   }
   const std::string label = ascii_lower(row.front().substr(0, row.front().find(':')));
-  return std::ranges::count(kTotals, label) > 0 ||
-         (starts_with_number_ && std::ranges::count(kOthers, label) > 0);
+  return contains(kTotals, label) || (starts_with_number_ && contains(kOthers, label));
 }
 
 std::vector<Cells> sample_of(TraceTable table) {

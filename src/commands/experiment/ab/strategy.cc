@@ -154,7 +154,7 @@ class AbStrategy {
       order.stop = {0, 1};
     }
     request.trial = [](const analysis::SweepRow& /*row*/) {
-      return std::string(to_string(analysis::Purpose::kPlain));
+      return std::string(to_string(analysis::Purpose::kContinuous));
     };
     order.runs.push_back(std::move(request));
     return order;

@@ -8,6 +8,7 @@
 #include <map>
 
 #include "base/check.h"
+#include "base/collections.h"
 #include "base/units.h"
 #include "kubernetes/plan/plan_model.h"
 #include "plan/make_plan.h"
@@ -87,8 +88,7 @@ Result<void> lengthen_rolling_runs(std::vector<SweepRun>& runs, sweep::Plan writ
                                    const std::string& file, const Options& flags,
                                    const Place& place) {
   const auto rolls = [](const SweepRun& each) {
-    return std::ranges::count(each.session.faults.schedule, fault::Target::kEach,
-                              &fault::Fault::target) > 0;
+    return contains(each.session.faults.schedule, fault::Target::kEach, &fault::Fault::target);
   };
   const bool has_jvm = std::ranges::any_of(runs, [](const SweepRun& each) {
     return each.session.servers && runs_on_jvm(*each.session.servers);

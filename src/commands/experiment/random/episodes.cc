@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/collections.h"
+
 namespace raftperf::experiment {
 namespace {
 
@@ -105,9 +107,7 @@ class EpisodeSampler {
     return {faults, recovery_after(end - start, config_)};
   }
 
-  [[nodiscard]] bool is_possible(FaultType type) const {
-    return std::ranges::count(possible_, type) > 0;
-  }
+  [[nodiscard]] bool is_possible(FaultType type) const { return contains(possible_, type); }
   std::int64_t any_time() { return random_.of_any_size(timeout_ / 4, 4 * timeout_); }
 
   const RoundConfig& config_;

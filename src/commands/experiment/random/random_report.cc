@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/collections.h"
 #include "base/escape.h"
 #include "base/numbers.h"
 #include "experiment/random/idle_round.h"
@@ -71,9 +72,8 @@ std::string pair_text(const Pair& pair) {
 std::vector<std::string> not_tested(const RandomPlan& plan, const RandomEvidence& evidence) {
   std::vector<std::string> classes;
   for (const fault::Name& row : fault::names()) {
-    if (const std::string_view tests = row.kind->tests; !tests.empty() &&
-                                                        !evidence.tested.contains(tests) &&
-                                                        std::ranges::count(classes, tests) == 0) {
+    if (const std::string_view tests = row.kind->tests;
+        !tests.empty() && !evidence.tested.contains(tests) && !contains(classes, tests)) {
       classes.emplace_back(tests);
     }
   }
@@ -206,8 +206,7 @@ std::string rate_text(const RandomFinding& found) {
 /// The settings that a finding's smallest round needs, or may need.
 std::string settings_text(const RandomPlan& plan, const RandomFinding& found) {
   std::vector<std::string> others = found.smallest().round.variations;
-  std::erase_if(others,
-                [&found](const auto& name) { return std::ranges::count(found.needed, name) > 0; });
+  std::erase_if(others, [&found](const auto& name) { return contains(found.needed, name); });
   std::vector<std::string> parts;
   if (!found.needed.empty()) {
     parts.push_back("needs " + plan.settings_text(found.needed));

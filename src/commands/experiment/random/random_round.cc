@@ -8,6 +8,7 @@
 #include <array>
 #include <set>
 
+#include "base/collections.h"
 #include "base/numbers.h"
 #include "base/units.h"
 #include "experiment/random/dense_faults.h"
@@ -72,8 +73,8 @@ FaultTypes draw_settings(const RoundConfig& config, const RoundType& round_type,
         : name == kFrequentSnapshots ? !random.one_in(round_type.is_of_storage ? 2 : 4)
         : variation.nodes > 0        ? draws_size(variation.nodes, config, round_type, random)
                                      : !is_plain && random.one_in(2);
-    if (is_drawn && !(round.check.starts_with("linearizable") &&
-                      std::ranges::count(variation.unsafe_with, kReads) > 0)) {
+    if (is_drawn &&
+        !(round.check.starts_with("linearizable") && contains(variation.unsafe_with, kReads))) {
       names.push_back(name);
       round.nodes = variation.nodes > 0 ? variation.nodes : round.nodes;
     }
@@ -248,7 +249,7 @@ RandomRound draw_round(const RoundConfig& config, std::uint64_t seed, std::uint6
     const RoundConfig paced = round.has_slow_timers ? config.slowed() : config;
     round.pairs =
         sample_fault_pairs(candidates, paced, scramble(scramble(~seed) + sort), round_index);
-    const bool has_snapshots = std::ranges::count(round.variations, kFrequentSnapshots) > 0;
+    const bool has_snapshots = contains(round.variations, kFrequentSnapshots);
     round.episodes =
         draw_episodes(round.pairs, possible, paced, {round.nodes, has_snapshots}, random);
     return round;
@@ -256,8 +257,7 @@ RandomRound draw_round(const RoundConfig& config, std::uint64_t seed, std::uint6
   const FaultTypes kinds = is_of_storage ? draw_storage_kinds(storage, general, round_index, random)
                                          : draw_kinds(general, random);
   round.episodes = {draw_dense_schedule(config, round.nodes, kinds,
-                                        std::ranges::count(general, FaultType("stop-leader")) > 0,
-                                        random)};
+                                        contains(general, FaultType("stop-leader")), random)};
   return round;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/collections.h"
 #include "base/escape.h"
 #include "config/log_pattern.h"
 #include "experiment/random/round_config.h"
@@ -62,7 +63,7 @@ bool matches(const Defect& defect, const Symptom& symptom, const record::RunReco
       return fault::is_of_kind(step.fault.substr(0, step.fault.find_first_of(":@")), kind);
     });
   };
-  return (defect.findings.empty() || std::ranges::count(defect.findings, symptom.finding) > 0) &&
+  return (defect.findings.empty() || contains(defect.findings, symptom.finding)) &&
          (defect.nodes == 0 || record.option("cluster_size") == std::to_string(defect.nodes)) &&
          (defect.log.empty() || is_in_log()) &&
          (defect.faults.empty() || std::ranges::any_of(defect.faults, was_injected)) &&
@@ -71,7 +72,7 @@ bool matches(const Defect& defect, const Symptom& symptom, const record::RunReco
 
 }  // namespace
 
-bool Symptom::is_stall() const { return std::ranges::count(kStalls, finding) > 0; }
+bool Symptom::is_stall() const { return contains(kStalls, finding); }
 
 bool Symptom::is_like(const Symptom& other) const {
   // One crash is the same whether it comes at a restart or later.
@@ -101,7 +102,7 @@ std::vector<Symptom> symptoms_of(const record::RunRecord& record,
     } else if (!symptom.is_stall()) {
       symptom.summary = observe::complaint_of(failure.log);
       symptom.follows_disk_errors =
-          std::ranges::count(record.cluster.events, "fault_met", &record::EventRecord::code) > 0;
+          contains(record.cluster.events, "fault_met", &record::EventRecord::code);
     } else {
       symptom.follows_change =
           std::ranges::any_of(record.faults, [](const record::FaultRecord& step) {
@@ -140,9 +141,8 @@ bool is_machine_to_blame(const record::RunRecord& record) {
   namespace cause = record::cause;
   constexpr std::array kOfMachine{cause::kMachine, cause::kSteal, cause::kClient, cause::kCpuWait};
   return record.stalls && !record.stalls->list.empty() &&
-         std::ranges::count(
-             kOfMachine,
-             std::ranges::max(record.stalls->list, {}, &record::StallRecord::length_ms).cause) > 0;
+         contains(kOfMachine,
+                  std::ranges::max(record.stalls->list, {}, &record::StallRecord::length_ms).cause);
 }
 
 }  // namespace raftperf::experiment

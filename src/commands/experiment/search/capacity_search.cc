@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/collections.h"
 #include "experiment/search/client_choice.h"
 
 namespace raftperf::experiment {
@@ -57,8 +58,7 @@ bool is_hopeless(std::span<const SweepRow> rows, const SearchOptions& options) {
   return !rows.empty() &&
          (rows.front().achieved_per_s.value_or(0) <= 0 ||
           (rows.size() > kUndecidedMax &&
-           std::ranges::count(rows.last(kUndecidedMax), to_string(Purpose::kLimited),
-                              &SweepRow::trial) == 0 &&
+           !contains(rows.last(kUndecidedMax), to_string(Purpose::kLimited), &SweepRow::trial) &&
            analysis::decided_trials(rows.last(kUndecidedMax), options.target).empty() &&
            // Closed loops follow each other and are few, so a short disturbance must not end the
            // search.

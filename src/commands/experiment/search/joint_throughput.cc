@@ -36,7 +36,7 @@ TrialRequest drift_trial(const SearchOptions& options, bool thaws) {
 std::optional<TrialRequest> continuous_trial(std::uint64_t round, const SearchedSystem& searched) {
   auto trial = peak_trial(round, searched.rows(), searched.options());
   if (trial) {
-    trial->purpose = analysis::Purpose::kPlain;
+    trial->purpose = analysis::Purpose::kContinuous;
     trial->measure_s = std::max(trial->measure_s, analysis::kCheckMeasureS);
     trial->lead_in_s = analysis::kCheckLeadInS;
   }

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "experiment/search/capacity_search.h"
-#include "workload/time.h"
 
 namespace raftperf::experiment {
 

@@ -3,10 +3,8 @@
 
 #include <chrono>
 #include <functional>
-#include <span>
 #include <string>
 
-#include "analysis/target.h"
 #include "base/exit_status.h"
 #include "base/machine_cpu.h"
 #include "experiment/search/capacity_search.h"

@@ -2,15 +2,11 @@
 #pragma once
 
 #include <functional>
-#include <string_view>
 #include <vector>
 
-#include "analysis/target.h"
 #include "experiment/series/order.h"
-#include "experiment/sweep/folder.h"
 #include "experiment/sweep/progress.h"
 #include "experiment/sweep/timetable.h"
-#include "measure/session.h"
 
 namespace raftperf::experiment {
 

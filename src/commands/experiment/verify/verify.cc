@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "base/collections.h"
 #include "base/units.h"
 #include "conclude/statements.h"
 
@@ -17,9 +18,7 @@ using verify::Check;
 using verify::Measured;
 using verify::Step;
 
-bool is_conformance(std::string_view name) {
-  return std::ranges::count(verify::kConformanceChecks, name) > 0;
-}
+bool is_conformance(std::string_view name) { return contains(verify::kConformanceChecks, name); }
 
 class VerifyStrategy {
  public:
@@ -253,7 +252,7 @@ Result<verify::CheckNames> parse_verify_checks(const std::string& text) {
   verify::CheckNames names;
   std::istringstream words(text.empty() ? "" : text + ",");
   for (std::string word; std::getline(words, word, ',');) {
-    if (std::ranges::count(known, word) == 0) {
+    if (!contains(known, word)) {
       return Error::invalid("--only {}: unknown check", in_quotes(word))
           .advise("use {}", fmt::join(known, ", "));
     }

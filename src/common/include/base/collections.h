@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <iterator>
 #include <vector>
 
 namespace raftperf {
+
+template <typename Items, typename Value, typename Projection = std::identity>
+bool contains(const Items& items, const Value& value, Projection projection = {}) {
+  return std::ranges::find(items, value, projection) != std::end(items);
+}
 
 /// The results of `function` for each item, in order.
 template <typename T, typename Items, typename Function>

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "metrics/pause.h"
-#include "workload/time.h"
 
 namespace raftperf::load {
 

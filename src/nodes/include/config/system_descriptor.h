@@ -220,8 +220,6 @@ struct SystemCatalogue {
 
 /// Whether a command's argument is the path of a description, and not the name of a shipped system.
 bool is_system_path(std::string_view argument);
-/// The name under which that system is recorded.
-std::string system_name(std::string_view argument);
 
 /// Loads one system by path or name; an unknown one is named with the nearest that is known.
 Result<SystemDescriptor> find_system(const std::filesystem::path& root, std::string_view name);

@@ -32,9 +32,7 @@ struct Keepers {
   std::vector<std::optional<net::Endpoint>> nodes;  ///< Nothing for one that has none.
   std::string word;                                 ///< What they want to hear before an order.
 
-  /// "WORD host:port,-,host:port", and back.
-  [[nodiscard]] std::string to_text() const;
-  static Keepers parse(const std::string& text);
+  friend bool operator==(const Keepers&, const Keepers&) = default;
 
   /// Whether anybody can be asked.
   [[nodiscard]] bool any() const;

@@ -13,7 +13,6 @@
 #include "analysis/confirmation.h"
 #include "analysis/limit_fit.h"
 #include "analysis/pass_spread.h"
-#include "analysis/target.h"
 
 namespace raftperf::analysis {
 

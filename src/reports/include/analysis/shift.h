@@ -29,10 +29,6 @@ struct Shift {
   std::optional<Interval> interval;
   /// The highest confidence that so many values can reach, with the widest interval.
   double confidence_max = 0;
-
-  /// How large a shift must be to show in values with this spread.
-  /// REQUIRES: interval.
-  [[nodiscard]] double visible() const;
 };
 
 /// The shift of one point, or the common one of several, each compared only with itself.

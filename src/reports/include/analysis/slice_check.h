@@ -53,7 +53,7 @@ struct SliceCheck {
 /// the build beyond it.
 SliceCheck check_slices(std::span<const SweepRow> rows, std::optional<double> margin = {});
 
-/// Whether the row is a run that `Purpose::kPlain` describes.
+/// Whether the row is a run that `Purpose::kContinuous` describes.
 bool is_plain(const SweepRow& row);
 
 /// `rows` without the runs that count for no result: the `rising_rounds`, and either the continuous

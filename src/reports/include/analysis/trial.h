@@ -22,9 +22,9 @@ enum class Purpose : std::uint8_t {
   kLimited,  ///< Any of these that the in-flight limit held back. It is repeated with a higher one.
   kClients,  ///< A closed loop that tries a number of clients for the peaks.
   kConfirmation,  ///< Up to release 0.8: a long run at a rate that the ladder proposed.
-  kPlain,  ///< A continuous run that checks the time-sliced rounds, or replaces them; also in `ab`.
-  kSteady,  ///< A continuous run near the limit, which is estimated from these.
-  kDrift,   ///< A closed loop after them, which shows whether the throughput has changed.
+  kContinuous,    ///< A run that checks the time-sliced rounds, or replaces them; also in `ab`.
+  kSteady,        ///< A continuous run near the limit, which is estimated from these.
+  kDrift,         ///< A closed loop after them, which shows whether the throughput has changed.
 };
 std::string_view to_string(Purpose purpose) noexcept;
 

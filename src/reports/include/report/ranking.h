@@ -4,7 +4,6 @@
 // certain that is.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 

@@ -5,7 +5,6 @@
 #include <optional>
 #include <span>
 
-#include "load/pauses.h"
 #include "metrics/judgement.h"
 #include "record/stall_record.h"
 

@@ -12,7 +12,6 @@
 #include "cluster/cluster.h"
 #include "distributed/clients.h"
 #include "drivers/status_source.h"
-#include "engine/run.h"
 #include "fault/fault_plan.h"
 #include "kubernetes/plan/objects_plan.h"
 #include "record/run_record.h"

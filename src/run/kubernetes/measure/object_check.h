@@ -3,7 +3,6 @@
 
 #include "kubernetes/load/objects.h"
 #include "measure/session_context.h"
-#include "record/safety.h"
 
 namespace raftperf::run {
 
