@@ -1,5 +1,6 @@
 raftperf_library(server_command_line SOURCES command_line.cc
   USES raftperf_common fmt::fmt)
+target_include_directories(raftperf_server_command_line PUBLIC ${CMAKE_SOURCE_DIR})
 
 # Of the servers that are built.
 raftperf_test(servers SOURCES cluster_test.cc test_cluster.cc
