@@ -315,7 +315,7 @@ class SimulatedCluster {
   }
 
   void show_defect() {
-    if (now_ != strikes_at_ || !is_up(victim_)) {
+    if (now_ != injects_at_ || !is_up(victim_)) {
       return;
     }
     if (defect_ == Defect::kCrash || defect_ == Defect::kQuit) {
@@ -372,7 +372,7 @@ class SimulatedCluster {
   std::mt19937 random_;
   const Defect defect_;
   const int victim_ = draw(0, 2);
-  const int strikes_at_ = draw(0, 400);
+  const int injects_at_ = draw(0, 400);
   Story story_;
   std::vector<SimulatedNode> nodes_;
   std::vector<DrawnFault> faults_;

@@ -30,7 +30,9 @@ class ContinuousRuns : public InSlices {
     };
   }
 
-  [[nodiscard]] auto plain_runs() const { return std::ranges::count_if(rows_, analysis::is_plain); }
+  [[nodiscard]] auto continuous_runs() const {
+    return std::ranges::count_if(rows_, analysis::is_continuous_run);
+  }
 
   void expect_in_summary(const analysis::Answer& answer, const std::string& part) const {
     EXPECT_NE(summary(answer).find(part), std::string::npos) << summary(answer);
@@ -42,7 +44,7 @@ TEST_F(ContinuousRuns, ThatAgreeChangeNoFigureOfAb) {
   const analysis::Answer answer = ab();
   EXPECT_EQ(conclusion_of(answer.statements).status, kDone);
   EXPECT_NEAR(gate().ratio.value().change.value(), 0.99, 1e-6);
-  EXPECT_EQ(plain_runs(), 2 * 4);
+  EXPECT_EQ(continuous_runs(), 2 * 4);
   EXPECT_EQ(measurer_.crowded_runs, 0);
   EXPECT_EQ(to_json(answer)["turn_check"]["outcome"], "agreed");
 }
@@ -79,11 +81,11 @@ TEST_F(ContinuousRuns, DecideAtAFixedRateTooIfOneBuildIsBusierAtRest) {
   ASSERT_TRUE(options_.give("rate", "1000").ok());
   let_compared_system({});
   ab();
-  EXPECT_EQ(plain_runs(), 0);
+  EXPECT_EQ(continuous_runs(), 0);
   let_compared_system({.resting_cores = 1});
   const int crowded_before = measurer_.crowded_runs;
   EXPECT_TRUE(ab().slice_check.overrules);
-  EXPECT_EQ(plain_runs(), 2 * 6);
+  EXPECT_EQ(continuous_runs(), 2 * 6);
   EXPECT_EQ(measurer_.crowded_runs, 2 * crowded_before) << "only those that they replace";
 }
 
@@ -109,7 +111,7 @@ TEST_F(ContinuousRuns, ThatScatterLeaveAbUndecided) {
 TEST_F(ContinuousRuns, AreNeededForAPass) {
   let_compared_system({});
   ab();
-  std::erase_if(rows_, analysis::is_plain);
+  std::erase_if(rows_, analysis::is_continuous_run);
   EXPECT_EQ(gate().outcome, analysis::Verdict::kUnresolved);
 }
 
@@ -169,7 +171,7 @@ TEST_F(RisingJvm, CountsOnlyOnceItHasStopped) {
 
 TEST_F(RisingJvm, CannotLoseWhileItStillRises) {
   bench_rising_for(12);
-  std::erase_if(rows_, [](const auto& row) { return is_plain(row) || row.repeat > 8U; });
+  std::erase_if(rows_, [](const auto& row) { return is_continuous_run(row) || row.repeat > 8U; });
   const analysis::Answer answer = analysis::answer(rows_);
   EXPECT_FALSE(answer.contrast(0, 1, analysis::Question::kThroughput).decided());
   expect_in_summary(answer, "still rising");

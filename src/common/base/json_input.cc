@@ -16,7 +16,7 @@ using Json = nlohmann::ordered_json;
 constexpr std::size_t kKeysMax = 10'000;
 
 Error error_at(std::string_view text, std::size_t offset, const std::string& problem) {
-  return {"line " + std::to_string(line_number_at(text, offset)) + ": " + problem};
+  return Error::invalid("line {}: {}", line_number_at(text, offset), problem);
 }
 
 Result<void> check_shape(std::string_view text) {

@@ -246,7 +246,7 @@ TEST(HttpProbe, ReadsBraftsPageWhereThereIsNoDocument) {
               "[Atomic]\r\npeer_id: 127.0.0.1:8300:0:0\r\nstate: LEADER\r\nreadonly: 0\r\n"
               "term: 12\r\nconf_index: 1\r\nstorage: [1, 9]\r\nknown_applied_index: 9\r\n"));
   const net::Endpoint endpoint = server.start();
-  EXPECT_EQ((*make_probe("http", endpoint))->status(kTimeout).code(), ErrorCode::kUnavailable);
+  EXPECT_EQ((*make_probe("http", endpoint))->status(kTimeout).code(), ErrorCode::kBadResponse);
   const auto probe = *make_probe("baidu", endpoint);
   for (int i = 0; i < 2; ++i) {
     const auto status = probe->status(kTimeout);
@@ -273,7 +273,7 @@ TEST(HttpProbe, ARefusalSaysWhy) {
   const auto written = probe->write(kTimeout);
   ASSERT_FALSE(written.ok());
   EXPECT_NE(written.error().find("503: no leader"), std::string::npos) << written.error();
-  EXPECT_EQ(probe->transfer_leader(0, kTimeout).code(), ErrorCode::kUnsupported);
+  EXPECT_EQ(probe->transfer_leader(0, kTimeout).code(), ErrorCode::kBadResponse);
 }
 
 TEST(HttpProbe, AnAnswerThatIsNotOursStaysOneLine) {

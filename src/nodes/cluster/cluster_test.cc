@@ -412,9 +412,9 @@ TEST(StateDirectory, TakesItsPlaceFromTheEnvironment) {
   EXPECT_EQ(*state_directory(), "/home/u/.local/state/raftperf/" + machine);
   ::unsetenv("XDG_STATE_HOME");
   ::unsetenv("HOME");
-  EXPECT_EQ(state_directory().code(), ErrorCode::kInvalid);
+  EXPECT_EQ(state_directory().code(), ErrorCode::kIo);
   ::setenv("RAFTPERF_STATE_DIR", "relative", 1);
-  EXPECT_EQ(state_directory().code(), ErrorCode::kInvalid);
+  EXPECT_EQ(state_directory().code(), ErrorCode::kIo);
   ::unsetenv("RAFTPERF_STATE_DIR");
   ::setenv("HOME", home.c_str(), 1);  // for the tests that follow in this process
 }

@@ -176,7 +176,7 @@ TEST_F(SystemDescriptorTest, TheCatalogueShowsWhatIsThereAndWhatIsBroken) {
   ASSERT_EQ(catalogue->systems.size(), 1U);
   EXPECT_EQ(catalogue->broken.size(), 1U);
   EXPECT_EQ(catalogue->names, (std::vector<std::string>{"broken", "fake"}));
-  EXPECT_EQ(SystemCatalogue::scan(directory_ / "nowhere").code(), ErrorCode::kNotFound);
+  EXPECT_EQ(SystemCatalogue::scan(directory_ / "nowhere").code(), ErrorCode::kIo);
   EXPECT_TRUE(find_system(directory_, "fake").ok());
   auto unknown = find_system(directory_, "fak");
   ASSERT_FALSE(unknown.ok());
@@ -266,15 +266,16 @@ TEST_F(SystemDescriptorTest, AKnobTakesValuesOfItsKind) {
 TEST_F(SystemDescriptorTest, DataDirectoriesAreOnTheRightMedium) {
   const fs::path disk = directory_ / "data";
   ASSERT_TRUE(create_data_directory(disk, DataMedium::kDisk).ok());
-  EXPECT_EQ(create_data_directory(disk, DataMedium::kDisk).code(), ErrorCode::kInvalid)
+  EXPECT_EQ(create_data_directory(disk, DataMedium::kDisk).code(), ErrorCode::kIo)
       << "it is there already";
-  EXPECT_EQ(create_data_directory(directory_ / "x", DataMedium::kTmpfs).code(), ErrorCode::kIo);
+  EXPECT_EQ(create_data_directory(directory_ / "x", DataMedium::kTmpfs).code(),
+            ErrorCode::kInvalid);
   EXPECT_FALSE(fs::exists(directory_ / "x"));
   EXPECT_TRUE(remove_tree(disk).ok());
   EXPECT_TRUE(remove_tree(disk).ok()) << "nothing to do";
-  EXPECT_EQ(remove_tree("/dev/shm").code(), ErrorCode::kIo);
-  EXPECT_EQ(remove_tree("relative/dir").code(), ErrorCode::kIo);
-  EXPECT_EQ(remove_tree("/").code(), ErrorCode::kIo);
+  EXPECT_EQ(remove_tree("/dev/shm").code(), ErrorCode::kInvalid);
+  EXPECT_EQ(remove_tree("relative/dir").code(), ErrorCode::kInvalid);
+  EXPECT_EQ(remove_tree("/").code(), ErrorCode::kInvalid);
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "analysis/findings.h"
 #include "analysis/margin.h"
 #include "analysis/point.h"
+#include "analysis/rows_for_test.h"
 #include "analysis/value_comparison.h"
 
 namespace raftperf::analysis {
@@ -117,6 +118,7 @@ TEST(Agreement, CompareASweepAndAMarginGiveTheSameRatiosAndVerdicts) {
 }
 
 TEST(Agreement, TwoSystemsAreComparedLikeTwoBuilds) {
+  int ordered = 0;
   for (unsigned seed = 0; seed < 200; seed += 2) {
     SCOPED_TRACE(seed);
     std::vector<SweepRow> rows = RandomTable{.seed = seed, .is_closed = true}.rows();
@@ -125,17 +127,26 @@ TEST(Agreement, TwoSystemsAreComparedLikeTwoBuilds) {
       row.system = std::exchange(row.variant, "").substr(std::string_view("executable=").size());
       row.trial = "peak";
     }
+    for (const char* system : {"old", "new"}) {  // Every search has a run at a fixed rate too.
+      SweepRow& row = rows.emplace_back(comfortable(100));
+      row.system = system;
+      row.trial = "reference";
+    }
     const Answer found = answer(rows);
     ASSERT_EQ(found.systems.size(), 2U);
     const std::size_t candidate = found.systems[0].conditions.system == "new" ? 0 : 1;
     const Contrast systems = found.contrast(candidate, 1 - candidate, Question::kThroughput);
-    EXPECT_NEAR(systems.change.value(), *builds.change, 1e-9);
-    // Between systems the confidence interval is at least 1 % wide, and open where a throughput is
-    // a lower bound.
-    EXPECT_TRUE(systems.verdict() == builds.verdict() || systems.verdict() == Verdict::kUnresolved);
+    // `bench` divides the two rates that it prints, which have three digits, and widens the
+    // interval by that rounding.
+    EXPECT_NEAR(systems.change.value() / *builds.change, 1, 0.01);
+    if (is_different(systems.verdict())) {
+      EXPECT_EQ(systems.verdict(), builds.verdict());
+      ++ordered;
+    }
     EXPECT_LE(systems.interval.value().low, builds.interval.value().low + 1e-9);
     EXPECT_GE(systems.interval->high, builds.interval->high - 1e-9);
   }
+  EXPECT_GT(ordered, 25);
 }
 
 TEST(Agreement, TheFailedShareDoesNotDependOnTheColumnsThatStateIt) {

@@ -52,12 +52,12 @@ std::map<Conditions, SliceSide> slice_sides(std::span<const SweepRow> rows) {
   const std::uint64_t last_rising = rising_rounds(rows).last;
   std::map<Conditions, SliceSide> sides;
   for (const SweepRow& row : rows) {
-    if ((is_rested(row) || is_plain(row)) && disturbance(row).empty() && row.achieved_per_s > 0 &&
-        !is_in_rising_round(row, last_rising)) {
+    if ((is_rested(row) || is_continuous_run(row)) && disturbance(row).empty() &&
+        row.achieved_per_s > 0 && !is_in_rising_round(row, last_rising)) {
       SliceSide& side = sides[row.conditions()];
       side.name = row.baseline.empty() ? row.system : ab_side(asked_of(row), row.baseline);
       side.is_baseline = side.name == row.baseline;
-      (is_plain(row) ? side.plain : side.rested).push_back(&row);
+      (is_continuous_run(row) ? side.plain : side.rested).push_back(&row);
     }
   }
   // A system that was measured on its own had no idle periods.
@@ -196,7 +196,7 @@ std::map<Conditions, SliceSide> checked_sides(std::span<const SweepRow> rows) {
 
 }  // namespace
 
-bool is_plain(const SweepRow& row) { return row.trial == to_string(Purpose::kContinuous); }
+bool is_continuous_run(const SweepRow& row) { return row.trial == to_string(Purpose::kContinuous); }
 
 SliceCheck check_slices(std::span<const SweepRow> rows, std::optional<double> margin) {
   return check_of(checked_sides(rows), margin);
@@ -209,10 +209,10 @@ std::vector<SweepRow> deciding_rows(std::span<const SweepRow> rows) {
   std::vector<SweepRow> deciding;
   for (const SweepRow& row : rows) {
     const bool is_replaced = overrules && sides.contains(row.conditions());
-    if (is_plain(row) && is_replaced) {
+    if (is_continuous_run(row) && is_replaced) {
       deciding.push_back(row);
       deciding.back().trial = row.baseline.empty() ? to_string(Purpose::kPeak) : "";
-    } else if (!(is_plain(row) || (is_replaced && is_rested(row)) ||
+    } else if (!(is_continuous_run(row) || (is_replaced && is_rested(row)) ||
                  is_in_rising_round(row, last_rising) || row.is_only_for_drift()) ||
                row.is_alarming()) {
       deciding.push_back(row);

@@ -145,7 +145,7 @@ TEST_F(Report, NothingToReportIsAnError) {
   EXPECT_NE(read_inputs({folder() / "none"}).error().find("no such file"), std::string::npos);
   EXPECT_NE(read_inputs({folder()}).error().find("no run.json"), std::string::npos);
   const auto header = write("sweep.csv", std::string(kSweep.substr(0, kSweep.find('\n') + 1)));
-  EXPECT_EQ(read_inputs({header}).code(), ErrorCode::kInvalid);
+  EXPECT_EQ(read_inputs({header}).code(), ErrorCode::kNotFound);
 }
 
 TEST_F(Report, EachFileCountsOnce) {

@@ -49,7 +49,7 @@ class Hooks : public testing::Test {
     plan_.system = plan_.protocol = "sim";
     context_.factory = &drivers::kSimDriver;
     context_.has_cluster = false;
-    context_.load.driver.nodes.resize(1);
+    context_.load.driver.nodes = {{"127.0.0.1", 1}};  // Nothing connects to it.
     context_.load.schedule.measure = 10s;
     context_.nodes = std::make_shared<cluster::NodeControl>(cluster::Keepers(), events_);
     context_.window_start = result_.start;

@@ -7,6 +7,7 @@
 
 #include "base/numbers.h"
 #include "host/directories.h"
+#include "measure/session_context.h"
 
 namespace raftperf::run {
 namespace {

@@ -109,7 +109,8 @@ Error refusal_error(const std::string& file, const TraceRefusal& refusal, const 
     }
   }
   if (working.empty()) {
-    return {located(file, failing && refusal.edit.empty() ? failing->second : refusal)};
+    return Error::invalid(
+        located(file, failing && refusal.edit.empty() ? failing->second : refusal));
   }
   std::string text = located(file, refusal) + (refusal.edit.empty() ? "; pass " : ", or pass ");
   for (std::size_t i = 0; i < working.size(); ++i) {
@@ -120,7 +121,7 @@ Error refusal_error(const std::string& file, const TraceRefusal& refusal, const 
     text += fmt::format(". For '{}', line {}: {}", failing->first.value, failing->second.line,
                         problem_and_edit(failing->second));
   }
-  return {text};
+  return Error::invalid(text);
 }
 
 }  // namespace raftperf::run

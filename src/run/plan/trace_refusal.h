@@ -29,12 +29,12 @@ struct TraceRefusal {
   bool needs_all_rows = false;  ///< The first rows may have this problem although the file has not.
 };
 
-/// Keeps the refusal behind an `Error`, which has only text.
+/// Keeps the refusal behind an `Error`, which lacks its other fields.
 class Refuser {
  public:
   Error operator()(TraceRefusal refusal) {
     last_ = std::move(refusal);
-    return {last_.problem};
+    return Error::invalid(last_.problem);
   }
   [[nodiscard]] const TraceRefusal& last() const { return last_; }
 

@@ -19,10 +19,10 @@ bool has(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
-void crash(record::RunRecord& run, const std::string& last_words) {
+void crash(record::RunRecord& run, const std::string& last_line) {
   SimulatedMeasurer::fail(run, "node_exited");
   run.failures.back().exit_status = 2;
-  run.failures.back().log = {last_words};
+  run.failures.back().log = {last_line};
 }
 
 class RandomHunt : public ExperimentTest {

@@ -203,19 +203,19 @@ std::vector<std::string> by_family(const std::vector<std::string>& names) {
   return families;
 }
 
-/// `plain` is a run without faults, in the durability class of the rounds.
-FaultTypes candidates_for(const run::Plan& plain, const std::vector<std::string>& without) {
+/// `base` is a run without faults, in the durability class of the rounds.
+FaultTypes candidates_for(const run::Plan& base, const std::vector<std::string>& without) {
   FaultTypes entries = safe_for({.unsafe_with = without}, candidate_faults());
   std::erase_if(entries, [&](FaultType entry) {
     if (entry->target == fault::Target::kNode) {
-      return !plain.status_protocol.is_unreported();
+      return !base.status_protocol.is_unreported();
     }
     const fault::Schedule alone{{.name = std::string(entry->name)}};
-    if (plain.status_protocol.is_unreported() && needs(alone, &fault::Needs::leader)) {
+    if (base.status_protocol.is_unreported() && needs(alone, &fault::Needs::leader)) {
       return true;
     }
     // Class page-cache promises nothing about a power loss.
-    return entry->name.starts_with("power-loss") && plain.durability == "page-cache";
+    return entry->name.starts_with("power-loss") && base.durability == "page-cache";
   });
   return entries;
 }
@@ -230,20 +230,20 @@ Result<void> plan_possible_faults(const std::vector<std::string>& without, const
         .advise("lower it with --set");
   }
   Options options = plan.flags;
-  TRY_ASSIGN(const run::Plan plain, run::make_plan(options, plan.system, place));
-  if (plain.status_protocol.is_unreported()) {
+  TRY_ASSIGN(const run::Plan base, run::make_plan(options, plan.system, place));
+  if (base.status_protocol.is_unreported()) {
     plan.left_out.emplace_back(
         "faults that name a role: the description has no leader.status_path, or another way to "
         "find the leader");
   }
   RoundConfig& config = plan.config;
-  config.sizes = plan.flags.given("cluster-size") ? std::vector{plain.nodes()} : std::vector{3, 5};
+  config.sizes = plan.flags.given("cluster-size") ? std::vector{base.nodes()} : std::vector{3, 5};
   std::set<int> sizes(config.sizes.begin(), config.sizes.end());
   for (const auto& [name, variation] : config.variations) {
     sizes.insert(variation.nodes > 0 ? variation.nodes : config.sizes.front());
   }
   ByReason by_reason;
-  config.faults = possible_of(candidates_for(plain, without), sizes, place, plan, by_reason);
+  config.faults = possible_of(candidates_for(base, without), sizes, place, plan, by_reason);
   std::erase_if(config.faults, [](const auto& each) { return !can_fill_round(each.second); });
   std::erase_if(config.sizes, [&](int size) { return !config.faults.contains(size); });
   std::erase_if(config.variations, [&config](const auto& each) {
@@ -377,15 +377,15 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags,
   }
   (void)cluster::acquire_namespace_privilege();
   Options options = flags;
-  TRY_ASSIGN(const run::Plan plain, run::make_plan(options, system, place));
-  if (!plain.servers || !plain.starts_here()) {
+  TRY_ASSIGN(const run::Plan base, run::make_plan(options, system, place));
+  if (!base.servers || !base.starts_here()) {
     return not_here;
   }
-  const cluster::SystemDescriptor& servers = *plain.servers;
+  const cluster::SystemDescriptor& servers = *base.servers;
   RandomPlan plan{.system = system,
                   .flags = flags,
                   .seed = choices.seed,
-                  .name = plain.system,
+                  .name = base.system,
                   .jobs = choices.jobs};
   if (const auto memory = servers.durability.find("memory"); !flags.given("durability") &&
                                                              memory != servers.durability.end() &&
@@ -394,7 +394,7 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags,
   }
   plan.has_uniform_profile = servers.profiles.contains("uniform");
   TRY(plan_pace(servers, plan));
-  plan_checks(servers.profiles.at(plain.profile).consistency, place, plan);
+  plan_checks(servers.profiles.at(base.profile).consistency, place, plan);
   TRY(plan_variations(servers, plan));
   TRY(plan_defects(servers, plan));
   plan.config.has_large_values = plan.run_of({.check = "writes", .value_size = 1024}, place).ok();

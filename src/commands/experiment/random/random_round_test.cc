@@ -100,14 +100,14 @@ TEST(RandomRounds, DependOnlyOnTheSeedAndCoverTheSupportedFaults) {
 TEST(RandomRounds, SampleEveryPairBeforeAnyReturns) {
   const RoundConfig config = config_with(100ms, 10s);
   const std::vector<Pair> candidates = pairs_of(config.faults.at(3), fault::Rounds::kGeneral);
-  std::vector<Pair> dealt;
-  for (std::uint64_t round_index = 0; dealt.size() < candidates.size(); ++round_index) {
+  std::vector<Pair> sampled;
+  for (std::uint64_t round_index = 0; sampled.size() < candidates.size(); ++round_index) {
     std::ranges::copy(sample_fault_pairs(candidates, config, 5, round_index),
-                      std::back_inserter(dealt));
+                      std::back_inserter(sampled));
   }
-  dealt.resize(candidates.size());
-  EXPECT_TRUE(std::ranges::is_permutation(dealt, candidates));
-  EXPECT_NE(dealt, candidates);
+  sampled.resize(candidates.size());
+  EXPECT_TRUE(std::ranges::is_permutation(sampled, candidates));
+  EXPECT_NE(sampled, candidates);
 }
 
 TEST(RandomRounds, ChangeTheMembersOnceInAnEpisodeAndRestoreThemInTheNext) {

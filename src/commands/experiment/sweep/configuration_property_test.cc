@@ -136,14 +136,13 @@ TEST(SetUp, EqualRunsShareARowAndResumeEachOther) {
 
 TEST(SetUp, ADefaultThatWasTypedMakesNoOther) {
   const std::vector<int> values(parts().size(), 4);
-  RunRecord plain = run_with(values);
-  RunRecord typed = plain;
-  plain.options.insert(plain.options.end(),
-                       {{"timeout", "10s", "default"}, {"set", "", "default"}});
+  RunRecord base = run_with(values);
+  RunRecord typed = base;
+  base.options.insert(base.options.end(), {{"timeout", "10s", "default"}, {"set", "", "default"}});
   typed.options.insert(typed.options.end(),
                        {{"timeout", "10s", "flag"}, {"set", "pipeline=4", "flag"}});
   report::Inputs inputs;
-  for (const RunRecord& record : {plain, typed}) {
+  for (const RunRecord& record : {base, typed}) {
     inputs.runs.push_back({.record = record, .row = analysis::sweep_row(record)});
     inputs.rows.push_back(inputs.runs.back().row);
   }

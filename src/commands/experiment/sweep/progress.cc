@@ -104,7 +104,7 @@ Result<Progress> find_progress(const std::vector<PlannedPoint>& points,
   }
   for (const analysis::SweepRow& row : rows) {
     if (!has_system(points, row.system) || row.trial == analysis::kSlicesTrial ||
-        row.trial == analysis::kInspectionTrial || is_plain(row)) {
+        row.trial == analysis::kInspectionTrial || is_continuous_run(row)) {
       progress.done.push_back(row);
       continue;
     }

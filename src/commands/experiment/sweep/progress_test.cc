@@ -133,7 +133,7 @@ TEST_F(SweepFolderTest, ABadPlaceIsNamedBeforeAnythingRuns) {  // C77
   std::ofstream(place() / "notes.txt") << "mine";
   EXPECT_NE(SweepFolder::open(place()).error().find("holds files, but no sweep.csv"),
             std::string::npos);
-  EXPECT_EQ(SweepFolder::open(place() / "notes.txt").code(), ErrorCode::kConflict) << "a file";
+  EXPECT_EQ(SweepFolder::open(place() / "notes.txt").code(), ErrorCode::kIo) << "a file";
   EXPECT_EQ(SweepFolder::open("/proc/none").code(), ErrorCode::kIo);
   std::ofstream(place() / "sweep.csv") << "system,rate\nlibraft,1\n";
   EXPECT_NE(SweepFolder::open(place()).error().find("sweep.csv: column "), std::string::npos);

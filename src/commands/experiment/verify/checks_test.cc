@@ -77,7 +77,7 @@ TEST(Step, ASecondCountsWhoHasWaited) {
   EXPECT_EQ(seconds->front().ok_by_completion, 5U);
   EXPECT_EQ(seconds->front().slow, 2U);
   std::filesystem::remove(folder / "run.hlog");
-  EXPECT_EQ(read_seconds(folder).code(), ErrorCode::kBadResponse)
+  EXPECT_EQ(read_seconds(folder).code(), ErrorCode::kInvalid)
       << "a run without its histograms decides nothing";
   std::filesystem::remove_all(folder);
 }

@@ -54,7 +54,7 @@ struct SliceCheck {
 SliceCheck check_slices(std::span<const SweepRow> rows, std::optional<double> margin = {});
 
 /// Whether the row is a run that `Purpose::kContinuous` describes.
-bool is_plain(const SweepRow& row);
+bool is_continuous_run(const SweepRow& row);
 
 /// `rows` without the runs that count for no result: the `rising_rounds`, and either the continuous
 /// runs or those that they overrule and then stand for. A run with a failure always stays.

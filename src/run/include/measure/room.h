@@ -5,9 +5,11 @@
 #include <map>
 #include <string>
 
-#include "measure/session_context.h"
+#include "plan/client_plan.h"
 
 namespace raftperf::run {
+
+struct SessionContext;
 
 /// Before the first write: whether memory, disk and quota have room for what the session preloads.
 /// If raftperf did not start the cluster, only the quota is known; QuotaGuard checks that.
