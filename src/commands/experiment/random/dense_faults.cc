@@ -25,7 +25,7 @@ FaultTypes draw_kinds(const FaultTypes& possible, SeededRandom& random) {
   constexpr std::size_t kElectionWeight = 5;
   FaultTypes weighted;
   for (const FaultType entry : possible) {
-    const bool forces_election = entry->name.ends_with("-leader");
+    const bool forces_election = entry->name.ends_with("-leader") && entry->drawn.empty();
     weighted.insert(weighted.end(), forces_election ? kElectionWeight : 1, entry);
   }
   FaultTypes kinds;

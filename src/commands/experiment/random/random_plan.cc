@@ -207,7 +207,7 @@ std::vector<std::string> by_family(const std::vector<std::string>& names) {
 FaultTypes candidates_for(const run::Plan& base, const std::vector<std::string>& without) {
   FaultTypes entries = safe_for({.unsafe_with = without}, candidate_faults());
   std::erase_if(entries, [&](FaultType entry) {
-    if (entry->target == fault::Target::kNode) {
+    if (entry->drawn.find("{node}") != std::string_view::npos) {
       return !base.status_protocol.is_unreported();
     }
     const fault::Schedule alone{{.name = std::string(entry->name)}};
