@@ -44,7 +44,7 @@ test("deployment uses terraform or tofu, and repeats a failed init", () => {
 });
 
 test("make results installs the other load generators before it measures", () => {
-  assert.match(box.run([...dryRun, "results"]).output, /install-packages peers\n[^]*bench\/results\/main\.mjs/);
+  assert.match(box.run([...dryRun, "results"]).output, /install-packages peers\n[^]*validation\/results\/main\.mjs/);
 });
 
 test("make results builds only what its sections need", () => {
