@@ -175,9 +175,9 @@ set(RAFTPERF_FUZZ OFF CACHE BOOL "Build the fuzzers; needs clang (presets asan a
 add_custom_target(fuzzers)
 
 # raftperf_fuzz(name SOURCES ... USES library [COVERS target... | PARSERS source...] CORPUS folder [SECONDS 60]):
-# a libFuzzer program
-# fuzz_<name>, which defines LLVMFuzzerTestOneInput, and a test fuzz.<name> that runs it that
-# long. CORPUS is small, committed, and what it starts from; what it finds stays in the build
+# a libFuzzer program fuzz_<name>, which defines LLVMFuzzerTestOneInput, and a test fuzz.<name> that
+# runs it that long. It is guided by the coverage of common, and of those targets or sources.
+# CORPUS is small, committed, and what it starts from; what it finds stays in the build
 # folder, an input that crashes it as fuzz/<name>/crash-*. Needs RAFTPERF_FUZZ.
 function(raftperf_fuzz name)
   if(NOT RAFTPERF_FUZZ)
