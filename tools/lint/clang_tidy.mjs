@@ -81,8 +81,9 @@ export function cpp(files, build) {
   /** @type {(file: string) => Compilation[]} */
   const entriesOf = (file) => database.filter((entry) => entry.file === path.resolve(file));
   database.push(...sources.filter((file) => entriesOf(file).length === 0).flatMap((file) => borrowed(database, file)));
-  checks.push(...sources.filter((file) => entriesOf(file).length === 0).map(check));
-  const known = sources.filter((file) => entriesOf(file).length > 0);
+  // A batch gets the flags of all its files, and this one would break the others.
+  const known = sources.filter((file) => entriesOf(file).some((entry) => !entry.command.includes("-fno-exceptions")));
+  checks.push(...sources.filter((file) => !known.includes(file)).map(check));
   // The slowest checks come first: the full batches of sources other than tests.
   for (const batch of [false, true].flatMap((tests) => batches(known.filter((file) => isTest(file) === tests))).reverse()) {
     if (batch.length === 1) {
