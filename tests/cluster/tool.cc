@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Stands for raftperf in the tests of src/nodes/cluster: keeps the nodes that it, or a test, starts; and
-// starts some, says so in one line, and waits to be killed.
+// Stands for raftperf in the tests of src/nodes/cluster: keeps the nodes that it, or a test,
+// starts; and starts some, says so in one line, and waits to be killed.
 //
 //   raftperf-cluster-tool host keep FOLDER
 //   raftperf-cluster-tool FILE PORT run|keep KNOB

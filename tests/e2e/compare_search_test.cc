@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The two commands that answer "did my change help?" and "how much does it carry?". Their
-// rules are tested without a clock (src/reports/analysis); here they meet files, runs and a terminal.
+// rules are tested without a clock (src/reports/analysis); here they meet files, runs and a
+// terminal.
 #include <algorithm>
 #include <fstream>
 #include <sstream>
