@@ -12,8 +12,8 @@ function plan(a, b) {
   const box = new Sandbox();
   box.write("a.cc", a);
   box.write("b.cc", b);
-  box.write("src/row.h", "struct Row {};\n");
-  box.write("src/other.h", "namespace other {\nstruct Row {};\n}\n");
+  box.write("src/library/include/row.h", "struct Row {};\n");
+  box.write("src/library/other.h", "namespace other {\nstruct Row {};\n}\n");
   return box.run(["node", `${ROOT}tools/unity/plan.mjs`, "t|a.cc|b.cc"]).output;
 }
 

@@ -10,7 +10,7 @@ import fs from "node:fs";
 const BATCH_SIZE = 64;
 const TEST_BATCH_SIZE = 32;
 const LIBRARIES = fs.existsSync("src") ? fs.readdirSync("src") : [];
-const INCLUDE_ROOTS = ["", "src/", ...LIBRARIES.flatMap((name) => [`src/${name}/`, `src/${name}/include/`])];
+const INCLUDE_ROOTS = ["", ...LIBRARIES.flatMap((name) => [`src/${name}/`, `src/${name}/include/`])];
 const LITERAL_OR_COMMENT = /R"(\w*)\([^]*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\.\w*|[^'\\\n])'|\/\/.*|\/\*[^]*?\*\//g;
 const ANONYMOUS_NAMESPACE = /^namespace \{$[^]*?^\} {2}\/\/ namespace$/gm;
 const NAMED_NAMESPACE = /^namespace ([\w:]+) \{$[^]*?^\} {2}\/\/ namespace \1$/gm;
