@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "wire/cpp/frame.h"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 
@@ -23,7 +24,11 @@ bool request_body_fits(Kind kind, std::size_t length) noexcept {
       return length >= 1;
     case Kind::kCompareAndSet:
       return length == kCompareAndSetSize;
+    case Kind::kPut:
+      return length > kKeySize;
     case Kind::kGet:
+    case Kind::kGetValue:
+    case Kind::kDelayApply:
       return length == 8;
     case Kind::kStatus:
     case Kind::kMembers:
@@ -45,7 +50,11 @@ bool ok_reply_body_fits(Kind kind, std::size_t length) noexcept {
     case Kind::kAppend:
     case Kind::kCompareAndSet:
     case Kind::kGet:
+    case Kind::kPut:
+    case Kind::kDelayApply:
       return length == 8;
+    case Kind::kGetValue:
+      return true;
     case Kind::kStatus:
       return length == kNodeStatusSize;
     case Kind::kTransferLeader:
@@ -92,29 +101,25 @@ bool reserved_is_zero(const Frame& frame) noexcept {
 }
 
 std::uint64_t hash(std::uint64_t kind, std::span<const std::byte> bytes) noexcept {
-  constexpr std::uint64_t kMultiplier = 0x9E3779B97F4A7C15;
-  std::uint64_t x = 0xcbf29ce484222325 ^ kind;
+  std::uint64_t x = kHashBasis ^ kind;
   std::size_t at = 0;
   for (; at + 8 <= bytes.size(); at += 8) {
-    x = (x ^ load<std::uint64_t>(bytes.data() + at)) * kMultiplier;
-    x ^= x >> 32U;
+    x = hash_round(x, load<std::uint64_t>(bytes.data() + at));
   }
   if (at < bytes.size()) {
     std::uint64_t last = 0;
     std::memcpy(&last, bytes.data() + at, bytes.size() - at);
-    x = (x ^ last) * kMultiplier;
-    x ^= x >> 32U;
+    x = hash_round(x, last);
   }
-  x = (x ^ bytes.size()) * kMultiplier;
-  return x ^ (x >> 32U);
+  return hash_round(x, bytes.size());
 }
 
 }  // namespace
 
 std::string_view to_string(Kind kind) noexcept {
-  return enum_name(
-      kind, {"unknown", "hello", "append", "compare_and_set", "get", "status", "transfer_leader",
-             "applied_writes", "members", "change_members"});  // from 1
+  return enum_name(kind, {"unknown", "hello", "append", "compare_and_set", "get", "status",
+                          "transfer_leader", "applied_writes", "members", "change_members", "put",
+                          "get_value", "delay_apply"});  // from 1
 }
 
 std::string_view to_string(Status status) noexcept {
@@ -140,7 +145,7 @@ Parsed parse_frame(std::span<const std::byte> buffer) noexcept {
   }
   const bool is_reply = (kind_byte & 0x80U) != 0;
   const auto kind = static_cast<Kind>(kind_byte & 0x7FU);
-  if (kind < Kind::kHello || kind > Kind::kChangeMembers) {
+  if (kind < Kind::kHello || kind > Kind::kDelayApply) {
     return malformed("unknown kind");
   }
   if (status_byte > static_cast<std::uint8_t>(Status::kError)) {
@@ -242,6 +247,14 @@ std::uint64_t mix_compare_and_set(const CompareAndSet& request,
   put(bytes.data(), request);
   store(bytes.data() + 24, value_after);
   return hash(static_cast<std::uint64_t>(Kind::kCompareAndSet), bytes);
+}
+
+std::uint64_t mix_put_value(std::span<const std::byte> value) noexcept { return hash(10, value); }
+
+std::uint64_t mix_put(std::span<const std::byte> body) noexcept {
+  constexpr std::size_t kKeyAndIdentity = kKeySize + 16;
+  return mix_put_value(body.subspan(kKeySize)) +
+         hash(11, body.first(std::min(body.size(), kKeyAndIdentity)));
 }
 
 }  // namespace raftperf::wire

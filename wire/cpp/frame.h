@@ -17,9 +17,13 @@ inline constexpr std::uint16_t kVersion = 1;
 inline constexpr std::uint16_t kLedgerVersion = 2;
 /// The version that adds the requests members and change_members.
 inline constexpr std::uint16_t kMembersVersion = 3;
+/// The version that adds the requests put, get_value and delay_apply.
+inline constexpr std::uint16_t kStoreVersion = 4;
 inline constexpr std::uint64_t kMagic = 0x4552495754464152;
 inline constexpr std::size_t kHeaderSize = 16;
-inline constexpr std::uint32_t kBodyLengthMax = 1U << 20U;
+inline constexpr std::uint32_t kKeySize = 8;
+inline constexpr std::uint32_t kValueSizeMax = 16U << 20U;
+inline constexpr std::uint32_t kBodyLengthMax = kKeySize + kValueSizeMax;
 inline constexpr std::size_t kFrameSizeMax = kHeaderSize + kBodyLengthMax;
 inline constexpr std::size_t kErrorTextMax = 1024;
 inline constexpr std::size_t kHelloRequestSize = 12;
@@ -38,13 +42,17 @@ enum class Kind : std::uint8_t {
   kAppliedWrites = 7,
   kMembers = 8,
   kChangeMembers = 9,
+  kPut = 10,
+  kGetValue = 11,
+  kDelayApply = 12,
 };
 
 /// The first version that has it.
 constexpr std::uint16_t version_of(Kind kind) noexcept {
   return kind < Kind::kAppliedWrites ? kVersion
          : kind < Kind::kMembers     ? kLedgerVersion
-                                     : kMembersVersion;
+         : kind < Kind::kPut         ? kMembersVersion
+                                     : kStoreVersion;
 }
 
 enum class Status : std::uint8_t {
@@ -171,5 +179,24 @@ NodeStatus get_node_status(std::span<const std::byte> body) noexcept;
 [[nodiscard]] std::uint64_t mix_append(std::span<const std::byte> payload) noexcept;
 [[nodiscard]] std::uint64_t mix_compare_and_set(const CompareAndSet& request,
                                                 std::uint64_t value_after) noexcept;
+/// REQUIRES: `body` is a put's, with a key and a value.
+[[nodiscard]] std::uint64_t mix_put(std::span<const std::byte> body) noexcept;
+/// The first term of `mix_put`, which does not depend on the key.
+[[nodiscard]] std::uint64_t mix_put_value(std::span<const std::byte> value) noexcept;
+
+inline constexpr std::uint64_t kHashBasis = 0xcbf29ce484222325;
+
+/// One round of the hash of SPEC.md section 5.
+constexpr std::uint64_t hash_round(std::uint64_t state, std::uint64_t word) noexcept {
+  const std::uint64_t product = (state ^ word) * 0x9E3779B97F4A7C15;
+  return product ^ (product >> 32U);
+}
+
+/// The second term of `mix_put`, for a value that begins with `stream` and `number`.
+constexpr std::uint64_t mix_put_key(std::uint64_t key, std::uint64_t stream,
+                                    std::uint64_t number) noexcept {
+  const std::uint64_t with_key = hash_round(kHashBasis ^ 11U, key);
+  return hash_round(hash_round(hash_round(with_key, stream), number), 3 * sizeof key);
+}
 
 }  // namespace raftperf::wire
