@@ -4,6 +4,7 @@ package raftperf.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,18 @@ class ApplyDelayTest {
     assertEquals(500, delay.set(0));
     delay.await();
     assertEquals(500, delay.delayedWrites());
+  }
+
+  @Test
+  void addsToTheApplyTimeWhichAloneIsNotCounted() {
+    ApplyDelay slow = new ApplyDelay(Duration.ofMillis(2));
+    long start = System.nanoTime();
+    slow.await();
+    assertEquals(0, slow.set(3_000_000));
+    slow.await();
+    assertTrue(System.nanoTime() - start >= 7_000_000);
+    assertEquals(1, slow.set(0));
+    assertEquals(2_000_000, slow.nanoseconds());
   }
 
   @Test
