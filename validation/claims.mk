@@ -50,6 +50,10 @@ validate-knobs validate-shares validate-handover: build
 	$(if $(findstring shares,$@),@$(install) perf)
 	node validation/$(@:validate-%=%).mjs $(BUILD)/raftperf $(systems)$(DEPLOYMENT:%= --deployment %)$(if $(filter-out 0,$(QUICK)), --quick)
 
+#: store      whether the puts of SYSTEMS reach 0.8 of their appends; BASELINE=PROGRAM compares the appends with an older raftperf's; resumes; QUICK=1
+validate-store: build
+	node validation/store.mjs $(BUILD)/raftperf $(systems)$(BASELINE:%= --baseline %)$(if $(filter-out 0,$(QUICK)), --quick)
+
 #: branch     whether a library with a delay of 1 ms is reported as worse, and a copy is not; resumes; QUICK=1
 validate-branch:
 	node validation/branch.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)

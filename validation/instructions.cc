@@ -25,6 +25,7 @@
 #include "engine/turn.h"
 #include "stub/stub_process.h"
 #include "validation/bench.h"
+#include "wire/cpp/ledger.h"
 
 namespace raftperf::bench {
 namespace {
@@ -34,6 +35,7 @@ namespace fs = std::filesystem;
 constexpr const char* kExpected = RAFTPERF_SOURCE_DIR "/validation/instructions.txt";
 constexpr double kMoreMax = 0.05;
 constexpr std::uint64_t kZipfianPercentMax = 110;  // Of the null path.
+constexpr std::uint64_t kPutPercentMax = 120;      // Of an append.
 constexpr int kBatches = 21;
 constexpr int kBatch = 200;
 constexpr std::chrono::milliseconds kRunMax = std::chrono::minutes{10};
@@ -78,30 +80,49 @@ class SteadyClocks final : public load::TimeSource {
 
 struct Path {
   std::string name;
-  std::vector<std::string> stub;  ///< Its arguments.
+  std::string protocol;             ///< Empty: the driver that does nothing.
+  std::vector<std::string> stub{};  ///< Its arguments.
   load::OperationKind operation;
-  std::map<std::string, std::string> settings;
-  std::uint64_t zipfian_keys = 0;
+  std::map<std::string, std::string> settings{};
+  std::uint64_t keys = 0;
+  load::KeyDistribution distribution = load::KeyDistribution::kUniform;
+  bool is_checked = false;  ///< Each write gets an identity, as in a run of a library.
 };
 
 const std::vector<Path>& paths() {
   static const std::vector<Path> all{
-      {"null", {}, load::OperationKind::kCompareAndSet, {}},
-      {"zipfian", {}, load::OperationKind::kSet, {}, load::KeySpace::kKeysMax},
-      {"wire", {}, load::OperationKind::kCompareAndSet, {}},
+      {"null", "", {}, load::OperationKind::kCompareAndSet, {}},
+      {"zipfian",
+       "",
+       {},
+       load::OperationKind::kSet,
+       {},
+       load::KeySpace::kKeysMax,
+       load::KeyDistribution::kZipfian},
+      {"wire", "wire", {}, load::OperationKind::kCompareAndSet, {}},
+      {.name = "append",
+       .protocol = "wire",
+       .operation = load::OperationKind::kAppend,
+       .is_checked = true},
+      {.name = "put",
+       .protocol = "wire",
+       .operation = load::OperationKind::kSet,
+       .keys = 1000,
+       .is_checked = true},
       {"http",
+       "http",
        {"--protocol", "http"},
        load::OperationKind::kEcho,
        {{"method", "GET"}, {"path", "/"}}},
-      {"grpc", {}, load::OperationKind::kSet, grpc_put_settings()}};
+      {"grpc", "grpc", {}, load::OperationKind::kSet, grpc_put_settings()}};
   return all;
 }
 
 Result<drivers::DriverPtr> make_driver(const Path& path, const net::Endpoint& stub) {
-  if (path.name == "null" || path.name == "zipfian") {
+  if (path.protocol.empty()) {
     return drivers::DriverPtr(std::make_unique<NullDriver>());
   }
-  TRY_ASSIGN(const auto* factory, drivers::find_driver(path.name, {}));
+  TRY_ASSIGN(const auto* factory, drivers::find_driver(path.protocol, {}));
   return factory->create({.nodes = {stub}, .operation = path.operation, .settings = path.settings});
 }
 
@@ -184,10 +205,12 @@ bool run_counted(const std::string& name, const std::string& endpoint) {
   load::Worker worker({.mode = load::LoadMode::kClosed,
                        .window = {.start = {}, .end = kRunMax},
                        .workload = {.kind = path->operation,
-                                    .keys = path->zipfian_keys,
-                                    .distribution = load::KeyDistribution::kZipfian},
+                                    .keys = path->keys,
+                                    .distribution = path->distribution},
                        .timeout = kRunMax,
-                       .leader = 0},
+                       .leader = 0,
+                       .numbering = {.stream = path->is_checked ? wire::kStreamTag << 32U : 0,
+                                     .keeps_keys = path->keys > 0}},
                       nullptr, clock);
   load::CompletionSink sink(worker);
   clock.run();
@@ -242,6 +265,10 @@ int check_instructions(bool rewrite) {
   }
   if (100 * counts["zipfian"] > kZipfianPercentMax * counts["null"]) {
     fmt::print("Zipfian keys add more than 10 % to the null path.\n");
+    return 1;
+  }
+  if (100 * counts["put"] > kPutPercentMax * counts["append"]) {
+    fmt::print("A put costs over 20 % more than an append.\n");
     return 1;
   }
   if (rewrite) {

@@ -34,12 +34,15 @@ function refuse(message) {
   process.exit(2);
 }
 
-/** @returns {{program: string, libraries: Library[], quick: boolean, durability: string, deployment?: string}} From the command line. */
+/** @returns {{program: string, libraries: Library[], quick: boolean, durability: string, deployment?: string, profile: string, baseline?: string}} From the command line. */
 export function commandLine() {
   const { values, positionals: [program, ...names] } = parseArgs({
-    options: { quick: { type: "boolean" }, durability: { type: "string" }, deployment: { type: "string" } }, allowPositionals: true,
+    options: {
+      quick: { type: "boolean" }, durability: { type: "string" }, deployment: { type: "string" }, profile: { type: "string" }, baseline: { type: "string" },
+    },
+    allowPositionals: true,
   });
-  if (names.length === 0) refuse(`usage: node ${process.argv[1]} PROGRAM SYSTEM... [--durability CLASS] [--deployment NAME] [--quick]`);
+  if (names.length === 0) refuse(`usage: node ${process.argv[1]} PROGRAM SYSTEM... [--durability CLASS] [--deployment NAME] [--profile NAME] [--baseline PROGRAM] [--quick]`);
   /** @type {Library[]} */
   const all = JSON.parse(execFileSync(program, ["systems", "--json"], { encoding: "utf8" }));
   const known = all.filter((each) => each.library);
@@ -48,16 +51,17 @@ export function commandLine() {
       ?? refuse(`${name} is not a library; choose from ${known.map((each) => each.name).join(", ")}`);
     return found.built ? found : refuse(`${name}: ${found.remedy}`);
   });
-  return { program, libraries, quick: Boolean(values.quick), durability: values.durability ?? "memory", deployment: values.deployment };
+  const { quick = false, durability = "memory", deployment, profile = "uniform", baseline } = values;
+  return { program, libraries, quick, durability, deployment, profile, baseline };
 }
 
 /**
  * Where a benchmark keeps its runs. They belong to the server, the defaults and the method that gave them.
  * @param {ReturnType<typeof commandLine>} settings @param {string} benchmark @param {Library} library @returns {string}
  */
-export function directoryOf({ program, quick, durability, deployment }, benchmark, library) {
+export function directoryOf({ program, quick, durability, deployment, profile }, benchmark, library) {
   const hash = createHash("sha256").update(fs.readFileSync(library.executable))
-    .update(JSON.stringify([library.knobs, SATURATED, JVM_WARMUP.get(library.name)]));
+    .update(JSON.stringify([library.knobs, SATURATED, JVM_WARMUP.get(library.name), profile]));
   const name = `${library.name}-${durability}${deployment ? `-${deployment}` : ""}${quick ? "-quick" : ""}-${hash.digest("hex").slice(0, 8)}`;
   return path.join(path.dirname(program), benchmark, name);
 }
@@ -67,13 +71,13 @@ export function directoryOf({ program, quick, durability, deployment }, benchmar
  * @param {string} out Is replaced.
  * @returns {{record: any} | {problem: string}} A problem is a value that was refused, or a cluster that did not start.
  */
-export function run({ program, quick, durability, deployment }, library, options, out) {
+export function run({ program, quick, durability, deployment, profile }, library, options, out) {
   fs.rmSync(out, { recursive: true, force: true });
   const warmup = JVM_WARMUP.get(library.name);
   const times = quick ? ["--warmup", "200ms", "--measure", "300ms"] : ["--warmup", warmup ?? "1s", "--measure", "3s"];
   const compiler = warmup ? ["--server-flags=-J-XX:TieredStopAtLevel=1"] : [];
   const { status, stderr } = spawnSync(program, [
-    "run", library.name, "--profile", "uniform", "--durability", durability, ...times, ...compiler,
+    "run", library.name, "--profile", profile, "--durability", durability, ...times, ...compiler,
     ...(deployment ? ["--deployment", deployment] : []), "--timeout", "30s", ...options, "--out", out,
   ], { encoding: "utf8" });
   if (status === null || status === 130) process.exit(130);

@@ -3,7 +3,7 @@
 // Shows whose CPU time a saturated leader spends: the library's, that of our server and kit, the runtime's or the
 // kernel's. Where the library brings its own transport and log, ours may be a quarter. Prints Markdown, and exits 1 if it
 // is more. It takes 10 to 50 s for a library, and measures only what BUILD/bench-shares lacks.
-//   node validation/shares.mjs BUILD/raftperf SYSTEM... [--durability CLASS] [--quick]
+//   node validation/shares.mjs BUILD/raftperf SYSTEM... [--durability CLASS] [--profile NAME] [--quick]
 import fs from "node:fs";
 import path from "node:path";
 import { commandLine, directoryOf, run, SATURATED } from "./libraries.mjs";

@@ -11,3 +11,7 @@ foreach(part sample ${commands})
     COMMAND ${CMAKE_COMMAND} -E env RAFTPERF=$<TARGET_FILE:raftperf> MATRIX=${part} node --test matrix_test.mjs)
   set_tests_properties(matrix.${part} PROPERTIES PROCESSORS 6 RESOURCE_LOCK matrix-ports)
 endforeach()
+
+raftperf_tool_test(matrix.puts TIMEOUT 900
+  COMMAND ${CMAKE_COMMAND} -E env RAFTPERF=$<TARGET_FILE:raftperf> node --test puts_test.mjs)
+set_tests_properties(matrix.puts PROPERTIES PROCESSORS 6)

@@ -28,7 +28,7 @@ Reply to_reply(const Frame& frame) {
     case Status::kOk:
       if (frame.kind == Kind::kStatus) {
         reply.node_status = get_node_status(frame.body);
-      } else if (frame.kind == Kind::kAppliedWrites) {
+      } else if (frame.kind == Kind::kAppliedWrites || frame.kind == Kind::kGetValue) {
         reply.page = as_text(frame.body);
       } else if (frame.kind == Kind::kMembers) {
         reply.members = Members::read(frame.body);
@@ -63,14 +63,14 @@ Result<Client> Client::connect(const net::Endpoint& endpoint, Timeout timeout) {
 
 Result<void> Client::say_hello(TimePoint deadline) {
   std::array<std::byte, kHelloRequestSize> body;
-  put(body.data(), HelloRequest{.version_max = kMembersVersion});
+  wire::put(body.data(), HelloRequest{.version_max = kStoreVersion});
   TRY_ASSIGN(const auto reply, exchange(Kind::kHello, body, deadline));
   if (reply.status != Status::kOk) {
     const auto text = reply.status == Status::kError ? as_text(reply.body) : std::string_view{};
     return give_up(fmt::format("hello was answered {}: {}", to_string(reply.status), text));
   }
   hello_ = get_hello_reply(reply.body);
-  if (hello_.version < kVersion || hello_.version > kMembersVersion) {
+  if (hello_.version < kVersion || hello_.version > kStoreVersion) {
     return give_up(
         fmt::format("the server chose version {}, which was not offered", hello_.version));
   }
@@ -86,7 +86,7 @@ Result<Reply> Client::append(std::span<const std::byte> payload, Timeout timeout
 
 Result<Reply> Client::compare_and_set(const CompareAndSet& request, Timeout timeout) {
   std::array<std::byte, kCompareAndSetSize> body;
-  put(body.data(), request);
+  wire::put(body.data(), request);
   return call(Kind::kCompareAndSet, body, timeout);
 }
 
@@ -112,6 +112,23 @@ Result<Reply> Client::members(Timeout timeout) { return call(Kind::kMembers, {},
 Result<Reply> Client::change_members(const Change& change, Timeout timeout) {
   const std::vector<std::uint64_t> body = change.body();
   return call(Kind::kChangeMembers, std::as_bytes(std::span(body)), timeout);
+}
+
+Result<Reply> Client::put(std::uint64_t key, std::span<const std::byte> value, Timeout timeout) {
+  CHECK(!value.empty() && value.size() <= kValueSizeMax);
+  std::vector<std::byte> body(kKeySize + value.size());
+  store(body.data(), key);
+  std::ranges::copy(value, body.begin() + kKeySize);
+  return call(Kind::kPut, body, timeout);
+}
+
+Result<Reply> Client::get_value(std::uint64_t key, Timeout timeout) {
+  return call(Kind::kGetValue, std::as_bytes(std::span(&key, 1)), timeout);
+}
+
+Result<Reply> Client::delay_apply(std::chrono::nanoseconds delay, Timeout timeout) {
+  const auto body = static_cast<std::uint64_t>(delay.count());
+  return call(Kind::kDelayApply, std::as_bytes(std::span(&body, 1)), timeout);
 }
 
 Result<Reply> Client::call(Kind kind, std::span<const std::byte> body, Timeout timeout) {

@@ -23,7 +23,7 @@ struct Reply {
   std::int32_t hint = kNoNode;  ///< Of not_leader.
   std::string error_text;       ///< Of error.
   NodeStatus node_status;       ///< Of status.
-  std::string page{};           ///< Of applied_writes.
+  std::string page{};           ///< The body of applied_writes or get_value.
   Members members{};
 };
 
@@ -57,6 +57,10 @@ class Client {
   /// REQUIRES, as the next: the server speaks `kMembersVersion`.
   Result<Reply> members(Timeout timeout);
   Result<Reply> change_members(const Change& change, Timeout timeout);
+  /// REQUIRES, as the next two: the server speaks `kStoreVersion`.
+  Result<Reply> put(std::uint64_t key, std::span<const std::byte> value, Timeout timeout);
+  Result<Reply> get_value(std::uint64_t key, Timeout timeout);
+  Result<Reply> delay_apply(std::chrono::nanoseconds delay, Timeout timeout);
 
  private:
   using TimePoint = std::chrono::steady_clock::time_point;

@@ -48,9 +48,6 @@ std::string common_durability(const std::vector<std::string>& systems, const Pla
 Options options_for(const std::string& system, const std::vector<std::string>& all, Options options,
                     const Place& place) {
   const auto found = cluster::find_system(place.root, system);
-  if (found && !options.given("profile") && !found->profiles.contains(options.text("profile"))) {
-    options.reset("profile");
-  }
   const bool service = found && is_service(*found);
   const bool is_mixed = std::ranges::any_of(all, [&](const std::string& each) {
     const auto other = each == system ? found : cluster::find_system(place.root, each);

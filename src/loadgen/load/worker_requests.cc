@@ -212,7 +212,7 @@ void Worker::put_in_batch(std::uint32_t index, int node) {
   operation.id = OperationId(index, slot.generation);
   operation.node = slot.node;
   operation.lane = cursor_ ? batch_number_ : index;
-  if (numberer_) {
+  if (numberer_ && !slot.is_read) {
     numberer_->identify(operation, slot.k, handed_over_ - start_);
   }
   if (options_.hook != nullptr) {

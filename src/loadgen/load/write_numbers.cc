@@ -33,15 +33,22 @@ void WriteNumberer::mark(std::uint64_t number, Duration now) {
 }
 
 void WriteNumberer::failed(std::uint32_t slot, std::uint64_t k, Outcome outcome, Reason reason) {
-  if (slots_[slot].k == k) {
-    // A write that the state machine refused was in the log, and may have left a trace.
-    const bool is_open = outcome == Outcome::kUnknown || reason == Reason::kApplyFailed;
-    (is_open ? unknown_ : refused_).add(slots_[slot].number);
+  const Numbered& held = slots_[slot];
+  if (held.k != k) {
+    return;
+  }
+  // A write that the state machine refused was in the log, and may have left a trace.
+  const bool is_open = outcome == Outcome::kUnknown || reason == Reason::kApplyFailed;
+  (is_open ? unknown_ : refused_).add(held.number);
+  key_mixes_ -= held.key_mix;
+  if (is_open && keeps_keys_) {
+    unknown_key_mixes_.push_back({held.number, held.key_mix});
   }
 }
 
 SentWrites WriteNumberer::sent() const {
-  return {numbers_, unknown_.distinct(), refused_.distinct(), marks_};
+  return {numbers_, unknown_.distinct(), refused_.distinct(),
+          marks_,   key_mixes_,          unknown_key_mixes_};
 }
 
 }  // namespace raftperf::load

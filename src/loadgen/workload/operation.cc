@@ -6,6 +6,13 @@
 #include "base/random.h"
 
 namespace raftperf::load {
+namespace {
+
+constexpr std::uint64_t next_word(std::uint64_t word) noexcept {
+  return word * 0x9E3779B97F4A7C15U + 0x632BE59BD9B4E019U;
+}
+
+}  // namespace
 
 void write_payload(const Operation& operation, std::span<std::byte> out) noexcept {
   // The check of every write computes an identified payload again from its number.
@@ -13,7 +20,7 @@ void write_payload(const Operation& operation, std::span<std::byte> out) noexcep
   std::size_t at = 0;
   for (; at + sizeof word <= out.size(); at += sizeof word) {
     std::memcpy(out.data() + at, &word, sizeof word);
-    word = word * 0x9E3779B97F4A7C15U + 0x632BE59BD9B4E019U;
+    word = next_word(word);
   }
   if (at < out.size()) {
     std::memcpy(out.data() + at, &word, out.size() - at);
@@ -22,6 +29,23 @@ void write_payload(const Operation& operation, std::span<std::byte> out) noexcep
     std::memcpy(out.data(), &operation.stream, sizeof word);
     std::memcpy(out.data() + sizeof word, &operation.value, sizeof word);
   }
+}
+
+std::uint64_t seed_of_payload(std::span<const std::byte> value, std::size_t size) noexcept {
+  std::uint64_t seed = 0;
+  if (value.size() < sizeof seed) {
+    return value.size();
+  }
+  std::memcpy(&seed, value.data(), sizeof seed);
+  bool is_intact = value.size() == size;
+  std::uint64_t word = seed;
+  std::size_t at = 0;
+  for (; is_intact && at + sizeof word <= size; at += sizeof word) {
+    is_intact = std::memcmp(value.data() + at, &word, sizeof word) == 0;
+    word = next_word(word);
+  }
+  return is_intact && std::memcmp(value.data() + at, &word, size - at) == 0 ? seed
+                                                                            : scramble(~seed) | 1U;
 }
 
 }  // namespace raftperf::load

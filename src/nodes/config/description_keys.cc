@@ -57,6 +57,7 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
     {"leader", "", "[how the leader is found and moved](#leader)"},
     {"log_patterns", "", "[log lines that explain stalls](#log_patterns)"},
     {"snapshots", "", "[how to cause and recognise a snapshot](#snapshots)"},
+    {"payload_limits", "", "[the library's limits on a payload](#payload_limitsname)"},
     {"elections", "", "[how to speed up elections](#elections)"},
     {"vary", "", "[other settings that a search tries](#varyname)"},
     {"defects", "", "[known defects](#defectsname)"},
@@ -105,7 +106,8 @@ constexpr auto kKnobKeys = std::to_array<DescriptionKey>({
     {"default", "required", "also sets the type: integer, number, boolean or text"},
     {"unit", "",
      "`duration` (passed as `90s` or `500ms`), `size` (passed in bytes) or choices such as "
-     "`on\\|off`. With `list`, or a unit that ends in `...`, each `+` in a value becomes a comma"},
+     "`on\\|off`; the default itself is a choice of one. With `list`, or a unit that ends in "
+     "`...`, each `+` in a value becomes a comma"},
     {"min", "", "the server's lower limit"},
     {"max", "", "the server's upper limit"},
     {"less_than", "", "another knob as the upper bound: `\"other\"` or `\"other/2\"`"},
@@ -126,7 +128,8 @@ constexpr auto kKnobKeys = std::to_array<DescriptionKey>({
 
 constexpr auto kProfileKeys = std::to_array<DescriptionKey>({
     {"operation", "required",
-     "`compare_and_set`, `append`, `set` or `echo`; `wire` supports the first two. `--reads` needs "
+     "`compare_and_set`, `append`, `set` or `echo`; `wire` supports the first three. `--reads` "
+     "needs "
      "`compare_and_set` or `set`"},
     {"request_bytes", "",
      "the command's size, 1 to 1,048,576, for information only. `--value-size` sets the payload"},
@@ -227,6 +230,19 @@ constexpr auto kSnapshotKeys = std::to_array<DescriptionKey>({
      "a table of knobs that cause a snapshot every 20 writes or so, or every second: "
      "`{ snapshot_threshold = 20 }`"},
     {"interval", "", "the knob that counts the entries between two snapshots; results state it"},
+    {"trailing", "",
+     "the knob that counts the entries kept behind a snapshot. For [large "
+     "values](WORKLOADS.md#large-values), raftperf lowers both"},
+    {"state_max", "",
+     "the most bytes of values that a snapshot can hold, such as `\"1GiB\"`; a larger workload is "
+     "refused"},
+});
+
+constexpr auto kPayloadLimitKeys = std::to_array<DescriptionKey>({
+    {"knob", "", "the knob that has the limit, as a size"},
+    {"size", "", "instead of `knob`, a limit that no setting raises, such as `\"16MiB\"`"},
+    {"divisor", "`1`", "a payload may take the limit divided by this"},
+    {"overhead", "`0`", "the bytes of that share which the library and the adapter use"},
 });
 
 constexpr auto kMetricsKeys = std::to_array<DescriptionKey>({
@@ -417,6 +433,12 @@ The [conformance check](ADDING_A_SYSTEM.md#conformance-checks) `power-loss` pass
 written a snapshot. Without this table it can fail, but is otherwise undecided.
 )md",
      .keys = kSnapshotKeys,
+     .remarks = ""},
+    {.path = "payload_limits.NAME",
+     .introduction = R"md(
+A `--value-size` above one of these limits is refused before the nodes start, with the knob that raises it.
+)md",
+     .keys = kPayloadLimitKeys,
      .remarks = ""},
     {.path = "elections",
      .introduction = R"md(

@@ -23,6 +23,7 @@
 #include "config/placeholders.h"
 #include "config/search_tables.h"
 #include "config/server_choice.h"
+#include "config/state_tables.h"
 #include "config/system_names.h"
 #include "config/system_profiles.h"
 #include "config/toml_reader.h"
@@ -36,7 +37,6 @@ using LeaderControl = SystemDescriptor::LeaderControl;
 
 constexpr TomlReader::Range kPort{.min = 1, .max = 65000};
 constexpr TomlReader::Range kInFlight{.min = 0, .max = 10'000'000};
-constexpr std::size_t kSnapshotFileMax = 200;  // It is part of a command to a supervisor.
 
 /// That of the directory for a system.toml, else that of the file.
 std::string default_name(const fs::path& file, const fs::path& folder) {
@@ -214,9 +214,11 @@ void read_durability(TomlReader& top, SystemDescriptor& system) {
   durability->finish();
 }
 
-/// By the unit, or by the type that the default has in the file.
-ValueType::Kind kind_of(const std::string& unit, const toml::node* node) {
-  if (unit.find('|') != std::string::npos) {
+/// By the unit, or by the type that the default has in the file. A unit that is the default itself
+/// is the only choice.
+ValueType::Kind kind_of(const SystemDescriptor::Knob& knob, const toml::node* node) {
+  const std::string& unit = knob.unit;
+  if (unit.find('|') != std::string::npos || (!unit.empty() && unit == knob.default_value)) {
     return ValueType::Kind::kWord;
   }
   if (unit == "duration" || unit == "size") {
@@ -298,7 +300,7 @@ void read_knobs(TomlReader& top, const toml::table& file, SystemDescriptor& syst
     knob.default_value = reader.scalar("default");
     const toml::node* node = file["knobs"][name]["default"].node();
     knob.unit = reader.text("unit", node != nullptr && node->is_boolean() ? "true|false" : "");
-    knob.range.kind = kind_of(knob.unit, node);
+    knob.range.kind = kind_of(knob, node);
     knob.default_value = knob_value(knob, knob.default_value);
     if (knob.range.kind == ValueType::Kind::kCount && knob.default_value.starts_with('-')) {
       knob.range.min = std::numeric_limits<std::int32_t>::min();  // Signed, unless `min` limits it.
@@ -367,31 +369,6 @@ void read_leader(TomlReader& top, SystemDescriptor& system) {
   finish_table(*leader, "leader");
 }
 
-/// REQUIRES: the knobs have been read.
-void read_snapshots(TomlReader& top, const TomlReader::Mistakes& mistakes,
-                    SystemDescriptor& system) {
-  auto table = top.table("snapshots");
-  if (!table) {
-    return;
-  }
-  std::string& file = system.snapshots.file;
-  file = table->required_text("file", R"(a regular expression, e.g. '\.snap$')");
-  if (file.size() > kSnapshotFileMax || file.find('\n') != std::string::npos) {
-    table->fail("file", fmt::format("must be one line of at most {} bytes", kSnapshotFileMax));
-  } else if (const auto compiled = LogPattern::compile(file); !compiled) {
-    table->fail("file", compiled.error());
-  }
-  system.snapshots.frequent = read_knob_values(*table, "frequent", mistakes, system);
-  std::string& interval = system.snapshots.interval;
-  interval = table->text("interval", "");
-  if (const auto knob = system.knobs.find(interval);
-      !interval.empty() &&
-      (knob == system.knobs.end() || knob->second.range.kind != ValueType::Kind::kCount)) {
-    table->fail("interval", "must name a knob that counts entries, e.g. \"snapshot_threshold\"");
-  }
-  finish_table(*table, "snapshots");
-}
-
 void read_join(TomlReader& top, SystemDescriptor& system) {
   auto table = top.table("join");
   if (!table) {
@@ -457,6 +434,7 @@ Result<void> read_description(const toml::table& table, const fs::path& file,
   system.metrics = read_metrics(top, system.ports);
   system.log_patterns = read_log_patterns(top);
   read_snapshots(top, mistakes, system);
+  read_payload_limits(top, system);
   read_search_tables(top, mistakes, system);
   system.distant = read_knob_values(top, "distant", mistakes, system);
   read_join(top, system);

@@ -60,7 +60,8 @@ void read_request(TomlReader& owner, Tables tables, const SystemDescriptor& syst
   }
   profile.has_reads = profile.operation == OperationKind::kCompareAndSet ||
                       profile.operation == OperationKind::kSet;
-  if (syntax != nullptr) {
+  // A profile without requests of its own is only for nodes that are started for the run.
+  if (syntax != nullptr && !(tables.empty() && !profile.started_protocol.empty())) {
     profile.has_reads =
         profile.has_reads && profile.request.contains(std::string(syntax->read_key));
     const std::string required(syntax->write_key);
@@ -102,8 +103,9 @@ Profile read_profile(TomlReader& reader, const Tables& shared, const SystemDescr
   profile.request_bytes = reader.integer("request_bytes", kRequestBytes);
   profile.consistency =
       reader.one_of("consistency", {"linearizable", "linearizable-writes"}, profile.consistency);
-  read_request(reader, with_request_tables(reader, shared), system, profile);
+  const Tables tables = with_request_tables(reader, shared);
   read_started(reader, system, profile);
+  read_request(reader, tables, system, profile);
   finish_table(reader, "profiles.NAME");
   return profile;
 }

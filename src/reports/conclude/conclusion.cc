@@ -89,7 +89,9 @@ Conclusion conclusion_of(Statements statements, std::string_view result) {
   std::erase_if(statements, [](const Statement& each) { return each.text.empty(); });
   for (auto first = statements.begin(); first != statements.end();) {
     const auto end = std::find_if(first, statements.end(), [&first](const Statement& each) {
-      return each.effect != first->effect;
+      // Failures of one rank stand for each other, but each kind of result needs its own sentence.
+      return each.effect != first->effect ||
+             (each.effect == Effect::kResult && each.code != first->code);
     });
     conclusion.headline +=
         fmt::format("{}{}. ", first->text,

@@ -110,6 +110,19 @@ void add_unchecked(const std::vector<SweepRow>& rows, Statements& statements) {
   }
 }
 
+void add_reads(const std::vector<SweepRow>& rows, Statements& statements) {
+  if (const std::string systems = systems_with(rows, "followers_redirected"); !systems.empty()) {
+    statements.push_back(statement(
+        "followers_redirected",
+        fmt::format("The followers of {} redirected every request, so this measured the leader",
+                    systems)));
+  }
+  if (const std::string systems = systems_with(rows, "lease_reads"); !systems.empty()) {
+    statements.push_back(
+        statement("lease_reads", fmt::format("The lease reads of {} depend on clocks", systems)));
+  }
+}
+
 /// Adds what outranks a run's results, other than a violation.
 void add_leading(const SweepRow& row, Statements& statements) {
   const auto add = [&statements](const std::string& code, const std::string& text) -> Statement& {
@@ -151,6 +164,7 @@ Statements statements_of(const record::RunRecord& record) {
   const std::vector rows{analysis::sweep_row(record)};
   add_leading(rows.front(), statements);
   add_unchecked(rows, statements);
+  add_reads(rows, statements);
   add_measurement(record, statements);
   for (const record::FindingRecord& finding : record.findings) {
     if (Statement each = statement_of(finding); each.effect > Effect::kInvalid) {
@@ -175,6 +189,7 @@ Statements statements_of(const std::vector<SweepRow>& rows) {
     add_leading(row, statements);
   }
   add_unchecked(rows, statements);
+  add_reads(rows, statements);
   const auto is_slow = [](const SweepRow& row) {
     return row.rig != RigStatus::kInvalid && row.findings.has("slow_recovery");
   };

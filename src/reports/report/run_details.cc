@@ -129,6 +129,9 @@ std::vector<std::string> workload_parts(const record::RunRecord& record) {
   const record::WorkloadRecord& workload = *record.workload;
   std::vector<std::string> parts{
       fmt::format("{}, {} % reads", workload.operation, workload.read_percent)};
+  if (!workload.read_mode.empty()) {
+    parts.push_back("read mode " + workload.read_mode);
+  }
   if (workload.keys) {
     parts.push_back(
         fmt::format("{}{}, {}", keys_text(*workload.keys),

@@ -211,6 +211,8 @@ constexpr Definition kDefinitions[] = {
     {"data_sampled", kConfiguration, kResult, kCounts, "only writes after the measured load could be checked"},
     {"client_limit", kConfiguration, kResult, kCounts, "a curve ends at the rate that the client can offer"},
     {"stale_read", kSystem, kResult, kCounts, "a read was stale, which the check allows"},
+    {"followers_redirected", kSystem, kResult, kCounts, "the followers redirected every request, so only the leader was measured"},
+    {"lease_reads", kConfiguration, kResult, kCounts, "reads trusted the leader's lease, which depends on clocks"},
     {"sent_twice", kSystem, kResult, kCounts, "requests got no response, and were sent again",
      {{{kAlways, "find out why the server closes connections: it may have applied them twice"}}}},
     {"leader_changed", kSystem, kResult, kCounts, "the leader changed"},

@@ -423,6 +423,7 @@ void list(const Fields& fields, WorkloadRecord& workload) {
   fields("send_to", workload.send_to);
   fields.later("state_bytes", workload.state_bytes);
   fields.later("kubernetes", workload.kubernetes);
+  fields.later("read_mode", workload.read_mode);
 }
 
 void list(const Fields& fields, LinearizabilityRecord& check) {

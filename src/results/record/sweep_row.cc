@@ -325,7 +325,8 @@ SweepRow sweep_row(const record::RunRecord& record) {
   }
   row.dropped = record.books.dropped_total();
   row.unknown = record.books.unknown_total();
-  if (const auto size = parse_size(record.option("value_size")); size && row.profile == "uniform") {
+  if (const auto size = parse_size(record.option("value_size"));
+      size && (row.profile == "uniform" || row.profile == "kv")) {
     row.payload_bytes = *size;
   }
   row.fault = record.option("fault");

@@ -21,6 +21,7 @@ struct SentStream {
   load::Duration window_start{0};  ///< Since the start of the run's load.
   /// The size of each payload, if the replicas' checksum covers exactly these bytes; otherwise 0.
   std::uint32_t payload_size = 0;
+  bool has_keys = false;  ///< The payloads are the values of puts, whose keys it covers too.
   std::vector<record::FaultRecord> faults{};  ///< The faults injected during these writes.
   NumberSet rewritten{};                      ///< Keys that were written more than once.
   bool has_other_keys = false;                ///< The lists may have keys of other loads.

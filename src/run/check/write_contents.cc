@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "check/write_contents.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "drivers/wire/wire_probe.h"
@@ -8,6 +9,19 @@
 #include "workload/operation.h"
 
 namespace raftperf::run {
+namespace {
+
+/// What the keys of a worker's applied puts add to the checksum.
+std::uint64_t key_mixes_of(const load::SentWrites& worker, const NumberSet& applied) {
+  std::uint64_t sum = worker.acknowledged_key_mixes;
+  for (const auto& [number, mix] : worker.unknown_key_mixes) {
+    const auto run = std::ranges::upper_bound(applied, number, {}, &NumberRun::end);
+    sum += run != applied.end() && run->first <= number ? mix : 0;
+  }
+  return sum;
+}
+
+}  // namespace
 
 std::optional<bool> has_sent_contents(const SentStream& sent, const ContentEvidence& evidence) {
   const auto& [before, after, applied, probe_writes] = evidence;
@@ -28,13 +42,16 @@ std::optional<bool> has_sent_contents(const SentStream& sent, const ContentEvide
   }
   std::uint64_t expected =
       *before.checksum + probe_writes * wire::mix_append(cluster::kWireProbePayload);
+  for (const load::SentWrites& worker : sent.run) {
+    expected += sent.has_keys ? key_mixes_of(worker, numbers) : 0;
+  }
   std::vector<std::byte> payload(sent.payload_size);
   load::Operation write;
   write.stream = sent.id;
   for (const NumberRun& run : of_run) {
     for (write.value = run.first; write.value < run.end; ++write.value) {
       load::write_payload(write, payload);
-      expected += wire::mix_append(payload);
+      expected += sent.has_keys ? wire::mix_put_value(payload) : wire::mix_append(payload);
     }
   }
   return expected == *after.checksum;

@@ -113,7 +113,9 @@ RAFTPERF_FIELDS(raftperf::load::WorkerFacts, late_replies, silent_timeouts, bad_
 RAFTPERF_FIELDS(raftperf::load::Resumption, at, from, to, after_timeout)
 RAFTPERF_FIELDS(raftperf::NumberRun, first, end)
 RAFTPERF_FIELDS(raftperf::load::SentWrites::Mark, number, at)
-RAFTPERF_FIELDS(raftperf::load::SentWrites, numbers, unknown, refused, marks)
+RAFTPERF_FIELDS(raftperf::load::SentWrites::KeyMix, number, mix)
+RAFTPERF_FIELDS(raftperf::load::SentWrites, numbers, unknown, refused, marks,
+                acknowledged_key_mixes, unknown_key_mixes)
 RAFTPERF_FIELDS(raftperf::load::ChainEnd, key, value, open)
 RAFTPERF_FIELDS(raftperf::load::SentChains, ends, breaks, first_broken_key, first_break)
 RAFTPERF_FIELDS(raftperf::load::WorkerTotals, facts, window, slots, completed_in_window,

@@ -44,11 +44,11 @@ template <typename Archive>
 void serialize(Archive& archive, raftperf::run::RunPlan& plan) {
   auto& [mode, schedule, outstanding, workers, clients, client, workload, timeout, drain, no_leader,
          send_stamp, leader, nodes_down, pace, core_of_its_own, realtime_share, cpus, driver,
-         send_to, check, is_check_implied, check_timeout, state_bytes, numbering, last_values,
-         history, add_hook, spare_nodes] = plan;
+         send_to, check, has_ledger, is_check_implied, check_timeout, state_bytes, numbering,
+         last_values, history, add_hook, spare_nodes] = plan;
   archive(mode, schedule, outstanding, workers, clients, client, workload, timeout, drain,
-          no_leader, send_stamp, leader, nodes_down, pace, driver, send_to, check, is_check_implied,
-          check_timeout, state_bytes, numbering);
+          no_leader, send_stamp, leader, nodes_down, pace, driver, send_to, check, has_ledger,
+          is_check_implied, check_timeout, state_bytes, numbering);
 }
 
 }  // namespace cereal

@@ -36,8 +36,9 @@ bool is_led_by_another(cluster::Cluster& cluster, int wanted) {
 std::chrono::seconds limit_of(const Plan& plan) {
   const RunPlan& run = plan.load;
   constexpr std::uint64_t kPreloadBytesPerSMin = 1U << 20U;
-  const std::chrono::seconds preload{(run.state_bytes + run.workload.mix.preload_bytes()) /
-                                     kPreloadBytesPerSMin};
+  const std::chrono::seconds preload{
+      (run.state_bytes + plan.node_bytes.state + run.workload.mix.preload_bytes()) /
+      kPreloadBytesPerSMin};
   // After faults, the verification may wait for a replica three times as long as they lasted.
   const load::Duration catch_up =
       plan.faults.schedule.empty() ? 0s : 3 * run.schedule.measure + kAroundTheRun;

@@ -104,7 +104,8 @@ judge::Limits limits_of(const ClientPlan& plan) {
   judge::Limits limits{.restart_s = load::seconds(plan.faults.patience)};
   limits.standstill_s +=
       load::seconds(std::chrono::ceil<std::chrono::seconds>(away) +
-                    std::chrono::seconds(plan.load.state_bytes / kSnapshotBytesPerSecond));
+                    std::chrono::seconds((plan.load.state_bytes + plan.node_bytes.state) /
+                                         kSnapshotBytesPerSecond));
   return limits;
 }
 

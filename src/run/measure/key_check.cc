@@ -43,8 +43,7 @@ bool KeyCheck::can_list_keys() {
   // A user who may not count the keys may not list them either.
   const bool has_counted = footprint_.has_prefix() && record_.applied;
   return (has_list_path || has_counted) && !context_.plan.status_protocol.via_proxy &&
-         !has_ledger(context_.load.driver.settings) &&
-         context_.load.workload.keys <= kListedKeysMax;
+         !context_.load.has_ledger && context_.load.workload.keys <= kListedKeysMax;
 }
 
 record::CheckRecord KeyCheck::check_lists(const RunPlan& plan, const ExpectedKeys& expected) {
@@ -154,8 +153,8 @@ bool KeyCheck::needs_sample(const Checks& earlier) {
   const bool is_covered = plan.has_served && earlier.front().status == SafetyStatus::kOk;
   const bool is_harmless = (!plan.is_external || !context_.load.driver.key_prefix.empty()) &&
                            !footprint_.quota_reached() && !context_.signals.stopping();
-  const bool is_store = !plan.way_to_check.empty() && !has_ledger(context_.load.driver.settings) &&
-                        context_.load.workload.mix.empty();
+  const bool is_store =
+      !plan.way_to_check.empty() && !context_.load.has_ledger && context_.load.workload.mix.empty();
   const bool is_denied = footprint_.has_prefix() && !record_.applied;
   return is_unasked && !is_covered && is_harmless && is_store && !is_denied &&
          !failures_.is_impaired() &&

@@ -55,8 +55,10 @@ Result<Json> describe_fleet(const Plan& plan, ClusterLease& lease,
     notice(problem + "; the others are measured");
   }
   // Nodes that serve several runs use up memory and space, so their machines are asked each time.
-  const bool watches_space = plan.starts_nodes && (plan.reuses_nodes || plan.load.state_bytes > 0 ||
-                                                   !plan.load.workload.mix.empty());
+  const bool watches_space =
+      plan.starts_nodes &&
+      (plan.reuses_nodes || plan.load.state_bytes > 0 ||
+       plan.node_bytes.state + plan.node_bytes.log > 0 || !plan.load.workload.mix.empty());
   TRY_ASSIGN(const auto facts, watches_space
                                    ? cluster::ask_facts(lease.opened().hosts(), lease.interrupted())
                                    : lease.opened().facts());

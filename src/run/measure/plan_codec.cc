@@ -26,6 +26,7 @@ RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assum
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
 RAFTPERF_FIELDS(raftperf::run::DecidingSetting, effect, adds_at_most)
+RAFTPERF_FIELDS(raftperf::run::NodeBytes, state, log)
 RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, first_compaction,
                 history, model)
 
@@ -55,9 +56,9 @@ void serialize(Archive& archive, Json& json) {
   }
 }
 
-RAFTPERF_FIELDS(raftperf::run::ClientPlan, run, objects, check_perf, target, faults, system,
-                protocol, status_protocol, status_port_offset, metrics, log_patterns, profile,
-                reads_may_be_stale, durability, snapshot_knob, snapshot_file,
+RAFTPERF_FIELDS(raftperf::run::ClientPlan, run, objects, check_perf, node_bytes, target, faults,
+                system, protocol, status_protocol, status_port_offset, metrics, log_patterns,
+                profile, reads_may_be_stale, durability, snapshot_knob, snapshot_file,
                 connections_known_to_fit, limitations, deciding_settings, window_knob, plugin_dir,
                 stub_program, stub_arguments, running, version, servers_here, leader_wanted,
                 idle_p50, client_hosts, is_external, can_move_leader, key_root, way_to_check,

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "base/numbers.h"
@@ -12,19 +13,26 @@
 namespace raftperf::run {
 namespace {
 
-// A node holds its state, and the log or a snapshot beside it. On its medium it may have all three.
-constexpr std::uint64_t kCopiesInMemory = 2;
-constexpr std::uint64_t kCopiesOnMedium = 3;
 constexpr std::uint64_t kCopiesInQuota = 2;  // B+ tree pages are partly empty.
 
 std::string mebibytes(std::uint64_t bytes) { return report::count_text(bytes >> 20U) + " MiB"; }
 
-Result<void> check_machine(const FreeBytes& free, std::uint64_t bytes, const ClientPlan& plan,
+NodeBytes bytes_of(const ClientPlan& plan) {
+  return {.state = plan.node_bytes.state + plan.load.state_bytes +
+                   plan.load.workload.mix.preload_bytes(),
+          .log = plan.node_bytes.log};
+}
+
+Result<void> check_machine(const FreeBytes& free, std::uint64_t nodes, const ClientPlan& plan,
                            std::string_view machine) {
   const bool has_log = plan.durability != record::kNoLog;
   const bool in_shm = plan.durability == "memory";
-  const std::uint64_t on_medium = has_log ? kCopiesOnMedium * bytes : 0;
-  const FreeBytes needed{{"memory", kCopiesInMemory * bytes + (in_shm ? on_medium : 0)},
+  // A node holds its state, and the log or a snapshot beside it. On its medium it may have all
+  // three.
+  const auto [state, log] = bytes_of(plan);
+  const std::uint64_t in_memory = nodes * (state + std::max(state, log));
+  const std::uint64_t on_medium = has_log ? in_memory + nodes * state : 0;
+  const FreeBytes needed{{"memory", in_memory + (in_shm ? on_medium : 0)},
                          {in_shm ? "shm" : "disk", on_medium}};
   for (const auto& [resource, amount] : needed) {
     if (free.contains(resource) && free.at(resource) < amount) {
@@ -53,38 +61,44 @@ Result<void> check_quota(const SessionContext& context, std::uint64_t bytes) {
   return {};
 }
 
-Result<void> check_all(const SessionContext& context, std::uint64_t bytes) {
+Result<void> check_all(const SessionContext& context) {
   const ClientPlan& plan = context.plan;
-  TRY(check_machine(cluster::free_bytes_here(), plan.servers_here * bytes, plan, "this machine"));
+  TRY(check_machine(cluster::free_bytes_here(), plan.servers_here, plan, "this machine"));
   if (plan.fleet_facts.contains("machines")) {
     for (const record::Json& machine : plan.fleet_facts.at("machines")) {
-      TRY(check_machine(machine.value("free_bytes", FreeBytes()), bytes, plan,
+      TRY(check_machine(machine.value("free_bytes", FreeBytes()), 1, plan,
                         machine.value("name", "")));
     }
   }
-  return check_quota(context, bytes);
+  return check_quota(context, bytes_of(plan).state);
 }
 
 }  // namespace
 
-Result<void> check_room_for_preload(const SessionContext& context) {
-  const std::uint64_t bytes = context.load.state_bytes + context.load.workload.mix.preload_bytes();
+Result<void> check_room_for_load(const SessionContext& context) {
+  const auto [state, log] = bytes_of(context.plan);
   // Nodes that have served an earlier run use the room that they took then.
   const bool is_reused = context.starts_nodes && !context.nodes_are_new;
-  if (bytes == 0 || context.plan.is_external || is_reused) {
+  if (state + log == 0 || context.plan.is_external || is_reused) {
     return {};
   }
-  const auto checked = check_all(context, bytes);
-  return checked ? checked
-                 : checked.failure()
-                       .prefixed("preloading {} needs ", mebibytes(bytes))
-                       .advise("choose {}",
-                               context.plan.objects.model ? "fewer nodes" : "a smaller state");
+  const auto checked = check_all(context);
+  if (checked) {
+    return {};
+  }
+  if (const NodeBytes& own = context.plan.node_bytes; own.state + own.log > 0) {
+    return checked.failure()
+        .prefixed("{} of values and {} of log on each node need ", mebibytes(state), mebibytes(log))
+        .advise("lower {}", state >= log ? "--keys, --value-size or --state-size"
+                                         : "--value-size, or the interval of snapshots with --set");
+  }
+  return checked.failure()
+      .prefixed("preloading {} needs ", mebibytes(state))
+      .advise("choose {}", context.plan.objects.model ? "fewer nodes" : "a smaller state");
 }
 
 Result<void> check_room_here(const ClientPlan& plan, const FreeBytes& free) {
-  const std::uint64_t bytes = plan.load.state_bytes + plan.load.workload.mix.preload_bytes();
-  return check_machine(free, plan.servers_here * bytes, plan, "this machine");
+  return check_machine(free, plan.servers_here, plan, "this machine");
 }
 
 std::string preload_progress(std::uint64_t done, std::uint64_t total, std::string_view unit) {

@@ -226,10 +226,16 @@ class Session final : public SlicedSession {
     }
   }
 
+  [[nodiscard]] Result<void> refuse_without_room() const {
+    const auto room = check_room_for_load(context_);
+    return room ? room : room.failure().as(ErrorCode::kRefused);
+  }
+
   Result<void> bring_cluster_up() {
     context_.running = plan_.running;
     if (plan_.starts_nodes) {
       context_.nodes_are_new = !lease_.has_nodes();
+      TRY(refuse_without_room());
       TRY_ASSIGN(context_.running, lease_.start_nodes(plan_, context_.callbacks, &events_));
       context_.load.driver.nodes = context_.running.clients;
     }
@@ -242,9 +248,7 @@ class Session final : public SlicedSession {
   Result<void> admit(const std::shared_ptr<cluster::Monitor>& monitor) {
     context_.monitor = monitor;
     TRY(writes_.admit());
-    if (auto room = check_room_for_preload(context_); !room) {
-      return room.failure().as(ErrorCode::kRefused);
-    }
+    TRY(refuse_without_room());
     TRY(footprint_.prepare(monitor.get()));
     context_.load_signals = &footprint_.signals();
     return {};

@@ -18,6 +18,7 @@
 #include "measure/hooks/history_check.h"
 #include "measure/hooks/preflight.h"
 #include "measure/hooks/preloaded_keys.h"
+#include "measure/hooks/served_reads.h"
 #include "measure/hooks/stored_logs.h"
 #include "measure/replica_access.h"
 
@@ -179,6 +180,7 @@ void SessionHooks::after_load(const RunResult& result, load::Surroundings& surro
   surroundings.circumstances |= refusals.circumstances;
   surroundings.access_denied = refusals.access_denied;
   append(surroundings.observed, refusals.findings);
+  append(surroundings.observed, serving_findings(context_, result.summary));
   append(record_.cluster.events, refusals.events);
   record_.leases = leases_ ? std::optional(leases_->finish()) : std::nullopt;
   observations_ = diagnosis_->finish(result, record_.cluster.leader_at_end);
@@ -285,6 +287,7 @@ void SessionHooks::describe(const RunResult& result) {
   }
   record_.failures = keep_logs(context_, log_starts_, record_.failures);
   record_.workload = workload_of(context_.load, *context_.factory);
+  record_.workload->read_mode = read_mode_of(context_);
   record_.workload->kubernetes = context_.plan.objects.model;
   if (flamegraphs_) {
     record_.flamegraphs = flamegraphs_->finish();

@@ -60,9 +60,9 @@ Result<HistoryCheck> WriteCheck::prepare() {
   }
   if (streams_before) {
     stream_ = {.id = new_stream(), .streams_before = *streams_before};
-    // Aeron's checksum also covers a request's id, which the client does not keep.
-    if (!context_.load.has_key_per_write() &&
-        drivers::protocol_named(context_.plan.protocol).identity_size == wire::kIdentitySize) {
+    // The checksum of Aeron's echo also covers a request's id, which the client does not keep.
+    if (identity_size(context_.plan) == wire::kIdentitySize) {
+      stream_->has_keys = context_.load.workload.has_keys();
       stream_->payload_size = context_.load.workload.value_size;
     }
   } else if (is_planned && context_.load.is_check_implied) {
@@ -111,7 +111,7 @@ Result<bool> WriteCheck::begin() {
   bool has_unknown_write = false;
   // A server's ledger takes every value with a stream for a write of that stream.
   if ((context_.load.has_key_per_write() || context_.load.records_history()) &&
-      why_not_verified(context_).empty() && !has_ledger(context_.load.driver.settings)) {
+      why_not_verified(context_).empty() && !context_.load.has_ledger) {
     overwritten_ = overwrite_key(context_, context_.load);
     has_unknown_write = !overwritten_ && can_read_keys(context_);
   }

@@ -12,6 +12,7 @@
 #include "plan/plan_preset.h"
 #include "plan/plan_system.h"
 #include "plan/plan_target.h"
+#include "plan/plan_values.h"
 #include "plan/plan_workers.h"
 #include "plan/plan_workload.h"
 #include "record/options.h"
@@ -31,6 +32,7 @@ Result<Plan> make_plan(Options& options, const std::string& system, const Place&
   TRY(plan_load(options, plan.load));
   TRY(plan_system(options, place, plan));
   TRY(plan_workload(options, plan));
+  TRY(plan_values(plan));
   TRY(plan_objects(options, plan));
   TRY(plan_faults(options, place, plan));
   TRY(plan_clients(options, place, plan));

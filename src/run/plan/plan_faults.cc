@@ -122,6 +122,20 @@ Result<void> check_transfer(const Plan& plan) {
              : Result<void>();
 }
 
+Result<void> check_apply_delay(const Plan& plan) {
+  if (!plan.servers || !plan.servers->knobs.contains("apply_time")) {
+    return Error::invalid("{} has no knob apply_time, so its state machine cannot be slowed",
+                          plan.system);
+  }
+  // Nothing would end the delay if this process were killed.
+  if (!plan.starts_nodes || plan.status_protocol.via_proxy) {
+    return Error::invalid("needs a cluster started for this run, and no --send-to given");
+  }
+  return drivers::protocol_named(plan.status_protocol.protocol).delays_apply
+             ? Result<void>()
+             : Error::invalid("needs the wire protocol").advise("use --profile kv or uniform");
+}
+
 /// Why the membership of this system cannot be changed; empty if it can.
 std::string why_members_are_fixed(const Plan& plan) {
   if (plan.servers && plan.servers->limitations.contains("members")) {
@@ -172,6 +186,7 @@ Result<void> plan_fault(const Options& options, Fault& entry, Plan& plan) {
   support.sync_delay = support.sync_delay || needs.sync_delay;
   TRY(needs.membership ? check_membership(entry, plan) : Result<void>());
   TRY(needs.program ? resolve_program(entry, plan) : Result<void>());
+  TRY(needs.apply_delay ? check_apply_delay(plan) : Result<void>());
   TRY(needs.leader_transfer ? check_transfer(plan) : Result<void>());
   TRY(needs.volatile_disk || needs.own_disk ? check_started_here(plan) : Result<void>());
   TRY(needs.sync_delay ? check_sync_delay(plan) : Result<void>());

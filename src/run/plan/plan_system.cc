@@ -12,13 +12,13 @@
 #include "config/built_version.h"
 #include "drivers/protocol.h"
 #include "drivers/sim/sim_driver.h"
-#include "fault/kind.h"
-#include "fault/schedule.h"
 #include "plan/plan_access.h"
 #include "plan/plan_conditions.h"
 #include "plan/plan_nodes.h"
 #include "plan/plan_placement.h"
+#include "plan/plan_profile.h"
 #include "plan/plan_server.h"
+#include "plan/plan_write_check.h"
 #include "plan/run_keys.h"
 #include "plan/settings.h"
 
@@ -113,9 +113,15 @@ Result<void> plan_described(Options& options, const Descriptor& system, const Pl
     return Error::invalid("--profile '{}': {} has no such profile", plan.profile, system.name)
         .advise("allowed: {}", fmt::join(keys_of(system.profiles), ", "));
   }
+  if (!is_available(options, system, profile->second)) {
+    return Error::invalid("--profile {}: {} has it only on nodes that are started for the run",
+                          plan.profile, system.name)
+        .advise("omit --nodes, or use --profile native");
+  }
   plan.load.workload.kind = profile->second.operation;
   plan.reads_may_be_stale = profile->second.consistency != "linearizable";
   plan.load.driver.settings = profile->second.request;
+  plan.load.has_ledger = has_ledger(system.protocol, profile->second.request);
   const auto baseline = drivers::protocol_named(system.protocol).baseline(profile->second.request);
   if (!baseline.program.empty()) {
     plan.stub_program = place.build / baseline.program;
@@ -196,22 +202,6 @@ Result<void> plan_sim(Options& options, Plan& plan) {
   return {};
 }
 
-bool wants_uniform_profile(const Options& options, const cluster::SystemDescriptor& system) {
-  const auto uniform = system.profiles.find("uniform");
-  if (uniform == system.profiles.end()) {
-    return false;
-  }
-  // The ledger of this profile shows the most, but a check must not change the protocol.
-  if (uniform->second.started_protocol.empty()) {
-    return options.given("check") && options.text("check") == "writes";
-  }
-  // Among a library's protocols, only that of this profile supports membership changes.
-  const auto schedule = fault::parse_schedule(options.text("fault"));
-  return schedule && !system.join.port.empty() &&
-         fault::needs(*schedule, &fault::Needs::membership) &&
-         !options.text("check").starts_with("linearizable");
-}
-
 }  // namespace
 
 Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
@@ -234,20 +224,19 @@ Result<void> plan_system(Options& options, const Place& place, Plan& plan) {
                                              did_you_mean(system, std::array{kSim}));
     }
     migrate_stored_lists(options, *descriptor);
-    if (wants_uniform_profile(options, *descriptor)) {
-      options.set_default("profile", "uniform", "system");
-      plan.profile = options.text("profile");
+    if (std::string chosen = choose_profile(options, *descriptor); chosen != plan.profile) {
+      options.set_default("profile", chosen, "system");
+      plan.profile = std::move(chosen);
     }
-    const bool runs_already =
-        options.text("on") != "fleet" && (options.has_value("nodes") || !descriptor->nodes.empty());
-    TRY(runs_already ? Result<void>() : choose_server(options, place.build, *descriptor));
-    if (!runs_already && !options.has_value("nodes")) {
+    const bool is_running = runs_already(options, *descriptor);
+    TRY(is_running ? Result<void>() : choose_server(options, place.build, *descriptor));
+    if (!is_running && !options.has_value("nodes")) {
       cluster::use_started_protocol(*descriptor, plan.profile);
     }
     select_synced_path(options, *descriptor);
     descriptor->version = cluster::built_version(*descriptor, place.build);
     TRY(plan_described(options, *descriptor, place, plan));
-    if (runs_already) {
+    if (is_running) {
       TRY(adopt_server(options, plan.running.started));
       describe_started_server(plan.running.started, *plan.servers);
     }

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "base/units.h"
 #include "drivers/driver.h"
 #include "drivers/protocol.h"
 #include "plan/plan_check.h"
@@ -27,7 +26,8 @@ Result<void> check_value_size(const Options& options, const Plan& plan,
              ? Result<void>()
              : Error::invalid("--value-size: the operation of {} in profile {} has no payload",
                               plan.system, plan.profile)
-                   .advise("example: --profile uniform --value-size 5000");
+                   .advise("example: --profile {} --value-size 5000",
+                           plan.servers->profiles.contains("kv") ? "kv" : "uniform");
 }
 
 /// Refuses reads where there is nothing to read.
@@ -98,19 +98,6 @@ Result<void> check_key_size(const RunPlan& plan, const drivers::DriverFactory& f
   return {};
 }
 
-/// A JVM holds the state, the log's cache of it, and a snapshot that it writes or receives.
-void widen_heap(Plan& plan) {
-  constexpr std::uint64_t kCopiesOnHeap = 4;
-  const auto heap = plan.servers->knobs.find("heap");
-  if (!plan.starts_nodes || heap == plan.servers->knobs.end()) {
-    return;
-  }
-  if (const auto usual = parse_size(heap->second.default_value)) {
-    const auto bytes = static_cast<std::uint64_t>(*usual) + kCopiesOnHeap * plan.load.state_bytes;
-    plan.start.knobs.emplace("heap", fmt::format("{}MiB", bytes >> 20U));
-  }
-}
-
 Result<void> plan_state(const Options& options, const drivers::DriverFactory& factory, Plan& plan) {
   plan.load.state_bytes = options.has_value("state-size") ? options.count("state-size") : 0;
   if (plan.load.state_bytes == 0) {
@@ -137,7 +124,6 @@ Result<void> plan_state(const Options& options, const drivers::DriverFactory& fa
   if (!sets && plan.load.state_bytes > kBallastMax) {
     return Error::invalid("--state-size: at most {}MiB for {}", kBallastMax >> 20U, plan.system);
   }
-  widen_heap(plan);
   drivers::DriverConfig driver = plan.load.driver;
   const std::string source = key_source(plan.status_protocol, plan.protocol).protocol;
   if (plan.is_external && (!can_delete_keys(source, driver) ||

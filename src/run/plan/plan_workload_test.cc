@@ -36,7 +36,9 @@ TEST(PlanWorkload, RefusesBadValuesInOneLine) {
   refuses("etcd", {"--key-size", "2"}, "--key-size");
   refuses("libraft", {"--key-size", "100"}, "--key-size");
   refuses("libraft", {"--profile", "uniform", "--keys", "5"}, "has no keys");
-  refuses("aeron", {"--workload", "ycsb-a"}, "--workload: aeron has no reads");
+  refuses("aeron", {"--profile", "native", "--workload", "ycsb-a"},
+          "--workload: aeron has no reads");
+  refuses("libraft", {"--workload", "ycsb-c", "--check", "writes"}, "the load has no writes");
   refuses("etcd", {"--workload", "ycsb-a", "--reads", "10%"}, "omit one");
   refuses("etcd", {"--check", "linearizable", "--keys", "5"}, "omit --keys");
   refuses("etcd", {"--check", "linearizable", "--reads", "100%"}, "reads and writes");

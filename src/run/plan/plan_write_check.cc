@@ -3,8 +3,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "drivers/protocol.h"
 #include "plan/run_keys.h"
+#include "wire/cpp/ledger.h"
 
 namespace raftperf::run {
 namespace {
@@ -26,7 +29,7 @@ WriteProof best_proof(const ProfileRequests& requests, const ClientPlan& plan) {
   if (requests.kind == OperationKind::kCompareAndSet) {
     return protocol.has_registers ? WriteProof::kChains : WriteProof::kNone;
   }
-  if (requests.kind == OperationKind::kSet && !has_ledger(requests.settings)) {
+  if (requests.kind == OperationKind::kSet && !has_ledger(requests.protocol, requests.settings)) {
     drivers::DriverConfig driver;
     driver.settings = requests.settings;
     const bool is_listed =
@@ -37,10 +40,9 @@ WriteProof best_proof(const ProfileRequests& requests, const ClientPlan& plan) {
                ? WriteProof::kKeys
                : WriteProof::kNone;
   }
-  const bool carries_identity =
-      protocol.is_templated() ? has_ledger(requests.settings) : protocol.identity_size > 0;
-  return carries_identity && !plan.status_protocol.is_unreported() ? WriteProof::kLedger
-                                                                   : WriteProof::kNone;
+  return has_ledger(requests.protocol, requests.settings) && !plan.status_protocol.is_unreported()
+             ? WriteProof::kLedger
+             : WriteProof::kNone;
 }
 
 /// Another profile whose writes can be checked; empty if there is none.
@@ -75,28 +77,56 @@ std::string missing_for_lists(const Plan& plan) {
              : "its http.path or http.body needs {prefix}";
 }
 
+/// Whether the load has reads that rule out the check. Servers of puts leave reads out of their
+/// totals.
+bool has_hindering_reads(const ClientPlan& plan) {
+  const std::uint32_t reads = plan.load.workload.read_percent;
+  return reads == 100 || (reads > 0 && !has_puts(plan));
+}
+
 /// The option that keeps a run from having the check; empty if none does.
 std::string hindering_option(const Options& options, const Plan& plan) {
   const WriteProof proof = best_proof(requests_of(plan), plan);
   for (const std::string_view name : {"workload", "mix", "keys", "key-distribution", "key-size"}) {
-    const bool is_harmless = proof == WriteProof::kLedger && name.starts_with("key");
+    const bool is_harmless =
+        proof == WriteProof::kLedger &&
+        (name.starts_with("key") ||
+         (has_puts(plan) && plan.load.workload.read_percent < 100 && name == "workload"));
     if (options.has_value(name) && !is_harmless) {
       return fmt::format("--{}", name);
     }
   }
-  return plan.load.workload.read_percent > 0 ? "--reads"
-         : options.text("verify") != "on"    ? "--verify off"
-         : plan.status_protocol.via_proxy    ? "--send-to given"
-                                             : "";
+  return has_hindering_reads(plan)        ? "--reads"
+         : options.text("verify") != "on" ? "--verify off"
+         : plan.status_protocol.via_proxy ? "--send-to given"
+                                          : "";
 }
 
 }  // namespace
 
+bool has_ledger(const std::string& protocol, const drivers::SettingMap& requests) {
+  const drivers::Protocol& known = drivers::protocol_named(protocol);
+  const auto found = requests.find("ledger");
+  return known.is_templated() ? found != requests.end() && found->second == "true"
+                              : known.identity_size > 0;
+}
+
+bool has_puts(const ClientPlan& plan) {
+  const drivers::Protocol& protocol = drivers::protocol_named(plan.protocol);
+  return plan.load.workload.kind == OperationKind::kSet && !protocol.is_templated() &&
+         protocol.identity_size > 0;
+}
+
+std::uint32_t identity_size(const ClientPlan& plan) {
+  return has_puts(plan) ? wire::kIdentitySize
+                        : drivers::protocol_named(plan.protocol).identity_size;
+}
+
 WriteProof write_proof(const ClientPlan& plan) {
   const load::WorkloadOptions& workload = plan.load.workload;
   const WriteProof proof = best_proof(requests_of(plan), plan);
-  const bool is_short = workload.value_size < drivers::protocol_named(plan.protocol).identity_size;
-  const bool is_ruled_out = workload.read_percent > 0 || !workload.mix.empty() ||
+  const bool is_short = workload.value_size < identity_size(plan);
+  const bool is_ruled_out = has_hindering_reads(plan) || !workload.mix.empty() ||
                             plan.load.records_history() ||
                             (proof == WriteProof::kLedger && is_short) ||
                             (proof == WriteProof::kChains && workload.keys > 0);
@@ -104,7 +134,10 @@ WriteProof write_proof(const ClientPlan& plan) {
 }
 
 Result<void> can_check_writes(const Options& options, const Plan& plan) {
-  if (const std::string option = hindering_option(options, plan); option == "--reads") {
+  if (const std::string option = hindering_option(options, plan);
+      has_puts(plan) && plan.load.workload.read_percent == 100) {
+    return Error::invalid("the load has no writes").advise("lower the share of reads");
+  } else if (option == "--reads") {
     return Error::invalid("the check has no reads")
         .advise("omit --reads, or use --check linearizable");
   } else if (option == "--verify off" || option == "--send-to given") {
@@ -120,7 +153,7 @@ Result<void> can_check_writes(const Options& options, const Plan& plan) {
   }
   if (write_proof(plan) == WriteProof::kNone) {
     return Error::invalid("a write's identity needs a --value-size of at least {}",
-                          drivers::protocol_named(plan.protocol).identity_size);
+                          identity_size(plan));
   }
   return {};
 }

@@ -17,6 +17,16 @@ enum class WriteProof : std::uint8_t {
   kKeys,    ///< Each write has its own key. Only this one changes the load.
 };
 
+/// Whether servers list the writes that they applied, if these are a profile's protocol and
+/// requests.
+bool has_ledger(const std::string& protocol, const drivers::SettingMap& requests);
+
+/// Whether the plan's writes are the puts of wire/SPEC.md, over whichever protocol.
+bool has_puts(const ClientPlan& plan);
+
+/// The smallest value that carries the identity of one of the plan's writes; 0: none does.
+std::uint32_t identity_size(const ClientPlan& plan);
+
 /// What the protocol, the profile and the workload allow.
 WriteProof write_proof(const ClientPlan& plan);
 

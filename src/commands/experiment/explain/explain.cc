@@ -15,6 +15,7 @@
 #include "host/namespaces.h"
 #include "plan/load_request.h"
 #include "plan/plan_load.h"
+#include "plan/plan_profile.h"
 #include "plan/settings.h"
 #include "record/deployments.h"
 
@@ -67,9 +68,9 @@ Result<run::Plan> plan_delayed(const ExplainPlan& explain, const std::string& sy
                                const Delays& delays, bool is_first, const Place& place) {
   Options options = explain.options;
   const auto found = cluster::find_system(place.root, system);
-  if (!options.given("profile") && found && found->profiles.contains("uniform") &&
-      (!options.given("reads") || found->profiles.at("uniform").has_reads)) {
-    TRY(options.give("profile", "uniform"));
+  if (found && !options.given("profile")) {
+    options.replace("profile", "uniform");
+    TRY(options.give("profile", run::choose_profile(options, *found)));
   }
   if (explain.why_no_network.empty()) {
     TRY(options.give("deployment", "zones"));

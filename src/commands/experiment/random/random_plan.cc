@@ -121,6 +121,18 @@ void plan_checks(const std::string& consistency, const Place& place, RandomPlan&
   }
 }
 
+/// The options of a round in profile `kv`.
+std::map<std::string, std::string> store_options(const RandomRound& round, const Options& flags) {
+  constexpr std::uint32_t kStoreBytes = 64U << 10U;  // A round may take a snapshot every 20 writes.
+  constexpr std::uint32_t kUsualValueSize = 64;
+  std::map<std::string, std::string> options{{"profile", "kv"}};
+  if (round.check == "writes" && !flags.given("workload")) {
+    options["keys"] = std::to_string(kStoreBytes / std::max(round.value_size, 4 * kUsualValueSize));
+    options["reads"] = round.write_interval.count() > 0 ? "" : "20%";
+  }
+  return options;
+}
+
 /// Takes the variations that the user's own settings leave open.
 Result<void> plan_variations(const cluster::SystemDescriptor& system, RandomPlan& plan) {
   TRY_ASSIGN(const run::Settings given, run::parse_settings(plan.flags.text("set")));
@@ -312,7 +324,9 @@ Result<run::Plan> RandomPlan::run_of(const RandomRound& round, const Place& plac
       {"measure", format_duration(measure)},
       {"timeout", format_duration(config.request_timeout)},
       {"value-size", round.value_size > 0 ? std::to_string(round.value_size) : ""}};
-  if (round.check == "writes" && has_uniform_profile) {
+  if (round.is_store || has_store_by_flags) {
+    drawn.merge(store_options(round, flags));
+  } else if (round.check == "writes" && has_uniform_profile) {
     drawn.emplace("profile", "uniform");  // Its ledger shows the most, over whichever protocol.
   }
   if (round.rate > 0 && !has_own_load(flags)) {
@@ -393,6 +407,11 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags,
     TRY(plan.flags.give("durability", "memory"));  // A disk may be too slow for fast elections.
   }
   plan.has_uniform_profile = servers.profiles.contains("uniform");
+  plan.has_store_by_flags = base.profile == "kv";
+  plan.config.has_store = !flags.given("profile") && servers.profiles.contains("kv");
+  plan.config.reads_only_from_store =
+      plan.has_store_by_flags ||
+      (plan.config.has_store && !servers.profiles.at(base.profile).has_reads);
   TRY(plan_pace(servers, plan));
   plan_checks(servers.profiles.at(base.profile).consistency, place, plan);
   TRY(plan_variations(servers, plan));

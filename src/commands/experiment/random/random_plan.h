@@ -19,6 +19,7 @@ struct RandomPlan {
   std::uint64_t seed = 0;
   std::string name{};  ///< The system's name in its records.
   bool has_uniform_profile = false;
+  bool has_store_by_flags = false;  ///< The user's options choose profile `kv` for every round.
   RoundConfig config{};
   /// The knobs for fast elections, without those that the user set.
   run::Settings fast_elections{};

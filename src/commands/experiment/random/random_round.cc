@@ -118,6 +118,20 @@ void draw_load(const RoundConfig& config, const RoundType& round_type, RandomRou
   }
 }
 
+/// Half of the rounds use the store. `coin` is no draw of the round, so that its faults are the
+/// same with either load.
+void choose_store(const RoundConfig& config, bool coin, RandomRound& round) {
+  // A history of puts keeps taking new keys, all of which each snapshot would write.
+  const bool has_history = round.check.starts_with("linearizable");
+  if (has_history && config.reads_only_from_store) {
+    std::erase(round.variations, kFrequentSnapshots);
+    round.is_store = true;
+  } else {
+    round.is_store = config.has_store && coin &&
+                     !(has_history && contains(round.variations, kFrequentSnapshots));
+  }
+}
+
 /// Returns false, and leaves the round as it is, if an idle round is not possible.
 bool make_idle(const FaultTypes& possible, const RoundConfig& config, RandomRound& round,
                SeededRandom& random) {
@@ -212,8 +226,9 @@ std::string RandomRound::text() const {
                                ? "a write every " + format_duration(write_interval)
                                : "your load";
   const auto count = episodes.size() == 1 ? episodes[0].faults.size() : episodes.size();
-  return fmt::format("{} node{}, {}, check {}, {} {}{}{}", nodes, nodes == 1 ? "" : "s", load,
-                     check, count, episodes.size() > 1 ? "episode" : "fault", count == 1 ? "" : "s",
+  return fmt::format("{} node{}, {}{}, check {}, {} {}{}{}", nodes, nodes == 1 ? "" : "s", load,
+                     is_store ? " of puts and gets" : "", check, count,
+                     episodes.size() > 1 ? "episode" : "fault", count == 1 ? "" : "s",
                      pairs.empty() ? fmt::format(" ({})", fmt::join(kinds(), ", ")) : "");
 }
 
@@ -235,6 +250,7 @@ RandomRound draw_round(const RoundConfig& config, std::uint64_t seed, std::uint6
   const FaultTypes storage = of_rounds(possible, fault::Rounds::kStorage);
   const bool has_only_changes = general.empty() && storage.empty();
   draw_load(config, has_only_changes ? kMembershipRound : round_type, round, random);
+  choose_store(config, scramble(scramble(seed) - number) % 2 == 0, round);
   if (round_type.is_idle && make_idle(possible, config, round, random)) {
     return round;
   }

@@ -22,6 +22,7 @@ struct RandomRound {
   /// The time between the writes of an idle round, in place of `rate`.
   std::chrono::milliseconds write_interval{0};
   bool has_slow_timers = false;
+  bool is_store = false;                  ///< The load is the puts and gets of profile `kv`.
   std::vector<std::string> variations{};  ///< If several set one knob, the first wins.
   std::vector<Episode> episodes{};
   /// The pair of each episode; empty unless the round was drawn from pairs.

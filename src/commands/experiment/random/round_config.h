@@ -58,8 +58,10 @@ struct RoundConfig {
   std::chrono::milliseconds start_up{0};  ///< Added to the pause after a restart.
   std::chrono::milliseconds window{10'000};
   std::uint32_t clients_max = 1000;
-  bool has_large_values = false;  ///< A round that checks every write may choose their size.
-  bool has_slow_timers = false;   ///< The knobs of fast elections may be `kSlowTimers` as large.
+  bool has_large_values = false;       ///< A round that checks every write may choose their size.
+  bool has_store = false;              ///< A round may use profile `kv`.
+  bool reads_only_from_store = false;  ///< A round with a history must use it.
+  bool has_slow_timers = false;  ///< The knobs of fast elections may be `kSlowTimers` as large.
 
   /// The configuration of a round with slow timers.
   [[nodiscard]] RoundConfig slowed() const;

@@ -20,6 +20,7 @@
 #include "measure/measurer.h"
 #include "plan/admission_limit.h"
 #include "plan/load_request.h"
+#include "plan/plan_profile.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -201,14 +202,9 @@ namespace {
 
 /// A search prefers the profile in which all systems do alike, unless that cannot serve the load.
 Options with_fitting_profile(Options options, const std::string& system, const Place& place) {
-  const auto found = cluster::find_system(place.root, system);
-  const bool needs_keys =
-      options.text("check").starts_with("linearizable") ||
-      std::ranges::any_of(std::array{"reads", "workload", "keys", "key-distribution", "key-size"},
-                          [&](const char* name) { return options.given(name); });
-  const bool fits = found && found->profiles.contains("uniform") &&
-                    (!needs_keys || found->profiles.at("uniform").has_reads);
-  if (!fits && !options.given("profile")) {
+  if (const auto found = cluster::find_system(place.root, system)) {
+    options.replace("profile", run::choose_profile(options, *found));
+  } else if (!options.given("profile")) {
     options.reset("profile");
   }
   return options;

@@ -79,7 +79,8 @@ class BaiduDriver final : public MultiplexedDriver {
  public:
   /// Refuses operations that the service does not have.
   static Result<DriverPtr> create(const DriverConfig& config) {
-    TRY(check(config, "baidu", kValueSizeLimit));
+    TRY(check(config, "baidu", {load::OperationKind::kAppend, load::OperationKind::kCompareAndSet},
+              kValueSizeLimit));
     return DriverPtr(new BaiduDriver(config));
   }
 

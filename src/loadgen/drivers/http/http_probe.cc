@@ -87,6 +87,22 @@ class HttpProbe final : public StatusProbe {
     return post("/raftperf/transfer-leader", fmt::format(R"({{"node":{}}})", node), timeout);
   }
 
+  Result<std::uint64_t> delay_apply(std::chrono::nanoseconds delay, Timeout timeout) override {
+    constexpr const char* kPath = "/raftperf/delay-apply";
+    if (has_leader_page()) {
+      return Error::unsupported("a third-party service cannot delay applying");
+    }
+    TRY_ASSIGN(const auto reply,
+               client_.request("POST", kPath, std::to_string(delay.count()), timeout));
+    TRY(check_ok(reply, kPath));
+    const Json count = Json::parse(reply.body, nullptr, false);
+    if (!count.is_number_unsigned()) {
+      return Error::bad_response("{}: {} returned no number: {}", address_, kPath,
+                                 beginning_of(reply.body));
+    }
+    return count.get<std::uint64_t>();
+  }
+
   Result<void> remove_keys(Timeout timeout) override {
     const std::string path = source_.setting("delete_path");
     if (source_.prefix.empty() || path.find(drivers::kPrefixPlaceholder) == std::string::npos) {

@@ -68,6 +68,7 @@ extern constexpr Protocol kHttpProtocol{.name = "http",
                                         .identity_size = 2 * kLettersPerValue,
                                         .client_cpu_us = 15,
                                         .confine_keys = set_prefix,
+                                        .delays_apply = true,
                                         .leader_keys = cluster::kLeaderPageKeys,
                                         .check_leader_key = cluster::check_leader_page_key};
 

@@ -7,6 +7,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "base/collections.h"
+
 namespace raftperf::drivers {
 namespace {
 
@@ -23,7 +25,7 @@ FrameStream::FrameStream(const Sizes& sizes)
     : capacity_(std::max(kOutputSize, 2 * sizes.request_max)),
       out_(std::make_unique_for_overwrite<std::byte[]>(capacity_)),
       rest_max_(sizes.answer_max),
-      rest_(std::make_unique_for_overwrite<std::byte[]>(rest_max_)) {}
+      rest_(std::make_unique_for_overwrite<std::byte[]>(rest_max_ + kInputSize)) {}
 
 void FrameStream::reset() noexcept {
   blocked_ = broken_ = false;
@@ -47,8 +49,8 @@ void FrameStream::flush(TcpLinks& links, std::size_t link) noexcept {
 
 FrameStream::Received FrameStream::receive(TcpLinks& links, std::size_t link,
                                            std::span<std::byte> buffer) noexcept {
-  if (kept_ > 0) {
-    std::memcpy(buffer.data(), rest_.get(), kept_);
+  if (kept_ > 0) {  // A long answer grows in place, or each of its parts would copy it again.
+    buffer = {rest_.get(), kept_ + kInputSize};
   }
   const std::size_t room = buffer.size() - kept_;
   const net::Received got = links.receive(link, buffer.data() + kept_, room);
@@ -67,8 +69,8 @@ bool FrameStream::keep(std::span<const std::byte> rest) noexcept {
   if (rest.size() > rest_max_) {
     return false;
   }
-  if (!rest.empty()) {
-    std::memcpy(rest_.get(), rest.data(), rest.size());
+  if (!rest.empty() && rest.data() != rest_.get()) {
+    std::memmove(rest_.get(), rest.data(), rest.size());
   }
   kept_ = rest.size();
   return true;
@@ -76,9 +78,7 @@ bool FrameStream::keep(std::span<const std::byte> rest) noexcept {
 
 MultiplexedDriver::MultiplexedDriver(const DriverConfig& config, const FrameStream::Sizes& sizes,
                                      bool retires)
-    : TcpDriver(config),
-      outstanding_(config.in_flight_max),
-      in_(std::max(kInputSize, 2 * sizes.answer_max)) {
+    : TcpDriver(config), outstanding_(config.in_flight_max), in_(kInputSize) {
   if (retires) {
     links_.add_spares();
   }
@@ -90,13 +90,14 @@ MultiplexedDriver::MultiplexedDriver(const DriverConfig& config, const FrameStre
 }
 
 Result<void> MultiplexedDriver::check(const DriverConfig& config, std::string_view protocol,
+                                      std::initializer_list<load::OperationKind> operations,
                                       std::uint32_t value_size_max) {
-  const bool appends = config.operation == load::OperationKind::kAppend;
-  if (!appends && config.operation != load::OperationKind::kCompareAndSet) {
+  if (!contains(operations, config.operation)) {
     return Error::unsupported("the {} driver has no operation {}", protocol,
                               to_string(config.operation));
   }
-  if (appends && (config.value_size == 0 || config.value_size > value_size_max)) {
+  if (config.operation != load::OperationKind::kCompareAndSet &&
+      (config.value_size == 0 || config.value_size > value_size_max)) {
     return Error::invalid("value size {}: the {} driver sends 1 to {} bytes", config.value_size,
                           protocol, value_size_max);
   }

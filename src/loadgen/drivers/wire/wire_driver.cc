@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "drivers/driver.h"
+#include "drivers/key_value.h"
 #include "drivers/tcp/multiplexed_driver.h"
 #include "wire/cpp/frame.h"
 
@@ -18,26 +19,50 @@ using State = TcpLinks::State;
 using wire::kHeaderSize;
 
 constexpr std::size_t kOkReplySize = kHeaderSize + 8;
-// An error with the longest text (wire/SPEC.md section 4).
-constexpr std::size_t kReplySizeMax = kHeaderSize + wire::kErrorTextMax;
 
-wire::Kind kind_of(OperationKind kind) noexcept {
-  return kind == OperationKind::kCompareAndSet ? wire::Kind::kCompareAndSet
-         : kind == OperationKind::kGet         ? wire::Kind::kGet
-                                               : wire::Kind::kAppend;
+/// The request for an operation of a load whose writes are of kind `writes`.
+wire::Kind kind_of(OperationKind kind, OperationKind writes) noexcept {
+  switch (kind) {
+    case OperationKind::kCompareAndSet:
+      return wire::Kind::kCompareAndSet;
+    case OperationKind::kSet:
+      return wire::Kind::kPut;
+    case OperationKind::kGet:
+      return writes == OperationKind::kSet ? wire::Kind::kGetValue : wire::Kind::kGet;
+    default:
+      return wire::Kind::kAppend;
+  }
 }
 
-std::size_t frame_size(const Operation& operation) noexcept {
-  return wire::kHeaderSize + (operation.kind == OperationKind::kCompareAndSet
-                                  ? wire::kCompareAndSetSize
-                              : operation.kind == OperationKind::kGet ? sizeof operation.key
-                                                                      : operation.value_size);
+std::uint32_t body_size(const Operation& operation) noexcept {
+  switch (operation.kind) {
+    case OperationKind::kCompareAndSet:
+      return wire::kCompareAndSetSize;
+    case OperationKind::kSet:
+      return wire::kKeySize + operation.value_size;
+    case OperationKind::kGet:
+      return wire::kKeySize;
+    default:
+      return operation.value_size;
+  }
 }
 
-/// The first half of the header of an answer that went well.
-std::uint64_t ok_header(OperationKind kind) noexcept {
+std::uint32_t write_body_size(const DriverConfig& config) noexcept {
+  return body_size({.kind = config.operation, .value_size = config.value_size});
+}
+
+/// The longest reply is an error with the longest text (wire/SPEC.md section 4), or a value.
+FrameStream::Sizes sizes_of(const DriverConfig& config) noexcept {
+  const bool reads_values = config.reads && config.operation == OperationKind::kSet;
+  return {.request_max = kHeaderSize + write_body_size(config),
+          .answer_max = kHeaderSize + std::max<std::size_t>(wire::kErrorTextMax,
+                                                            reads_values ? config.value_size : 0)};
+}
+
+/// The first half of the header of an ok reply whose body is one word.
+std::uint64_t ok_header(wire::Kind kind) noexcept {
   std::array<std::byte, wire::kHeaderSize> header;
-  wire::put_reply_header(header.data(), kind_of(kind), wire::Status::kOk, 0, 8);
+  wire::put_reply_header(header.data(), kind, wire::Status::kOk, 0, 8);
   return wire::load<std::uint64_t>(header.data());
 }
 
@@ -45,16 +70,22 @@ std::string_view text_of(std::span<const std::byte> body) noexcept {
   return {reinterpret_cast<const char*>(body.data()), body.size()};
 }
 
-/// What a reply means to the load generator. SPEC.md section 4. REQUIRES: an append's, a
-/// compare-and-set's or a get's.
-load::Completion completion_of(const wire::Frame& frame) noexcept {
+/// What a reply means to the load generator. SPEC.md section 4. REQUIRES: the reply to a read or a
+/// write.
+load::Completion completion_of(const wire::Frame& frame, const DriverConfig& config) noexcept {
   using load::Outcome;
   using load::Reason;
   load::Completion completion{.id = load::OperationId(frame.correlation_id)};
   switch (frame.status) {
     case wire::Status::kOk:
-      completion.value = wire::load<std::uint64_t>(frame.body.data());
-      completion.missing = completion.value == 0;
+      if (frame.kind == wire::Kind::kGetValue) {
+        completion.missing = frame.body.empty();
+        completion.value =
+            config.read_values ? load::seed_of_payload(frame.body, config.value_size) : 0;
+      } else {
+        completion.value = wire::load<std::uint64_t>(frame.body.data());
+        completion.missing = completion.value == 0;
+      }
       break;
     case wire::Status::kMismatch:
       completion.reason = Reason::kMismatch;
@@ -83,7 +114,10 @@ class WireDriver final : public MultiplexedDriver {
  public:
   /// Refuses operations that the protocol does not have.
   static Result<DriverPtr> create(const DriverConfig& config) {
-    TRY(check(config, "wire", wire::kBodyLengthMax));
+    TRY(check(config, "wire",
+              {OperationKind::kAppend, OperationKind::kCompareAndSet, OperationKind::kSet},
+              wire::kValueSizeMax));
+    TRY(check_identifiable(config, sizeof(Operation::value)));
     return DriverPtr(new WireDriver(config));
   }
 
@@ -94,25 +128,25 @@ class WireDriver final : public MultiplexedDriver {
   }
 
   [[nodiscard]] std::uint32_t request_bytes(const Operation& operation) const noexcept override {
-    return static_cast<std::uint32_t>(frame_size(operation));
+    return static_cast<std::uint32_t>(kHeaderSize) + body_size(operation);
   }
 
   [[nodiscard]] std::string_view name() const noexcept override { return "wire"; }
 
  private:
   explicit WireDriver(const DriverConfig& config)
-      : MultiplexedDriver(
-            config,
-            {.request_max = frame_size({.kind = config.operation, .value_size = config.value_size}),
-             .answer_max = kReplySizeMax}),
+      : MultiplexedDriver(config, sizes_of(config)),
         announced_(config.nodes.size(), wire::kNoNode),
-        ok_header_(ok_header(config.operation)),
-        get_header_(config.reads ? ok_header(OperationKind::kGet) : ok_header_) {}
+        write_kind_(kind_of(config.operation, config.operation)),
+        read_kind_(config.reads ? kind_of(OperationKind::kGet, config.operation) : write_kind_),
+        version_(wire::version_of(write_kind_)),
+        ok_header_(ok_header(write_kind_)),
+        get_header_(read_kind_ == wire::Kind::kGet ? ok_header(read_kind_) : ok_header_) {}
 
   void greet(std::size_t index) noexcept override {
     std::byte* frame = reserve(index, kHeaderSize + wire::kHelloRequestSize);
     wire::put_request_header(frame, wire::Kind::kHello, 0, wire::kHelloRequestSize);
-    wire::put(frame + kHeaderSize, wire::HelloRequest{});
+    wire::put(frame + kHeaderSize, wire::HelloRequest{.version_max = version_});
     flush(index);
   }
 
@@ -150,19 +184,23 @@ class WireDriver final : public MultiplexedDriver {
   }
 
   [[nodiscard]] bool put(std::size_t index, const Operation& operation) noexcept {
-    const std::size_t size = frame_size(operation);
-    std::byte* frame = reserve(index, size);
+    const std::uint32_t body = body_size(operation);
+    std::byte* frame = reserve(index, kHeaderSize + body);
     if (frame == nullptr) {
       return false;
     }
-    const auto body = static_cast<std::uint32_t>(size - wire::kHeaderSize);
-    wire::put_request_header(frame, kind_of(operation.kind), operation.id.bits(), body);
+    wire::put_request_header(frame, kind_of(operation.kind, config_.operation), operation.id.bits(),
+                             body);
     if (operation.kind == OperationKind::kCompareAndSet) {
       wire::put(frame + wire::kHeaderSize, wire::CompareAndSet{.key = operation.key,
                                                                .expected = operation.expected,
                                                                .desired = operation.value});
     } else if (operation.kind == OperationKind::kGet) {
       wire::store(frame + wire::kHeaderSize, operation.key);
+    } else if (operation.kind == OperationKind::kSet) {
+      wire::store(frame + wire::kHeaderSize, operation.key);
+      load::write_payload(operation,
+                          {frame + wire::kHeaderSize + wire::kKeySize, operation.value_size});
     } else {
       load::write_payload(operation, {frame + wire::kHeaderSize, body});
     }
@@ -177,13 +215,12 @@ class WireDriver final : public MultiplexedDriver {
     if (links_.state(index) == State::kGreeting) {
       return welcome(index, frame);
     }
-    if (frame.kind != kind_of(config_.operation) &&
-        !(config_.reads && frame.kind == wire::Kind::kGet)) {
+    if (frame.kind != write_kind_ && frame.kind != read_kind_) {
       break_protocol(index,
                      fmt::format("a reply to {}, which was not asked", to_string(frame.kind)));
       return false;
     }
-    load::Completion completion = completion_of(frame);
+    load::Completion completion = completion_of(frame, config_);
     if (completion.reason == load::Reason::kNotLeader) {
       completion.leader_hint = index_of(completion.leader_hint);
     }
@@ -206,13 +243,21 @@ class WireDriver final : public MultiplexedDriver {
       return false;
     }
     const wire::HelloReply hello = wire::get_hello_reply(frame.body);
-    if (hello.version != wire::kVersion) {
+    if (hello.version < wire::kVersion || hello.version > version_) {
       break_protocol(index, fmt::format("version {} of the wire protocol", hello.version));
       return false;
     }
-    if (config_.operation == OperationKind::kAppend && config_.value_size > hello.body_length_max) {
+    if (hello.version < version_) {
+      fail(index, fmt::format("it speaks version {} of the wire protocol, but puts need version "
+                              "{}; choose another --profile",
+                              hello.version, version_));
+      return false;
+    }
+    if (const std::uint32_t body = write_body_size(config_);
+        write_kind_ != wire::Kind::kCompareAndSet && body > hello.body_length_max) {
+      const std::uint32_t key = std::min(body - config_.value_size, hello.body_length_max);
       fail(index, fmt::format("it takes values of at most {} bytes, not of {}",
-                              hello.body_length_max, config_.value_size));
+                              hello.body_length_max - key, config_.value_size));
       return false;
     }
     announced_[links_.node(index)] = hello.node;
@@ -236,8 +281,11 @@ class WireDriver final : public MultiplexedDriver {
   }
 
   std::vector<std::int32_t> announced_;  ///< Each node's index in the cluster, by its hello.
-  std::uint64_t ok_header_;              ///< First 8 bytes of an expected reply,
-  std::uint64_t get_header_;             ///< and to a get, if there are any.
+  wire::Kind write_kind_;
+  wire::Kind read_kind_;      ///< `write_kind_` if the load has no reads.
+  std::uint16_t version_;     ///< The oldest that has these requests.
+  std::uint64_t ok_header_;   ///< First 8 bytes of an expected reply,
+  std::uint64_t get_header_;  ///< and to a get, if there are any.
 };
 
 }  // namespace

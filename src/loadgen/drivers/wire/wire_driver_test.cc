@@ -93,7 +93,12 @@ TEST(WireDriver, RefusesWhatItCannotDo) {
   expect_refused(kWireDriver.create({.nodes = nodes, .operation = load::OperationKind::kEcho}),
                  "echo");
   expect_refused(kWireDriver.create({.nodes = nodes, .value_size = 0}), "value size 0");
-  expect_refused(kWireDriver.create({.nodes = nodes, .value_size = (1U << 20U) + 1}), "1048577");
+  expect_refused(kWireDriver.create({.nodes = nodes, .value_size = (16U << 20U) + 1}), "16777217");
+  expect_refused(kWireDriver.create({.nodes = nodes,
+                                     .operation = load::OperationKind::kSet,
+                                     .value_size = 7,
+                                     .read_values = true}),
+                 "at least 8");
   expect_refused(kWireDriver.create({.nodes = nodes, .settings = {{"color", "red"}}}), "'color'");
   expect_refused(kWireDriver.create({.nodes = {}}), "address");
   expect_refused(kWireDriver.create({.nodes = nodes, .connections = 0}), "connections 0");
@@ -117,13 +122,16 @@ class GreetingCodec final : public Codec {
 };
 
 /// Connects to a server that greets so; the error, or "" if it connected.
-std::string greeted_with(const Bytes& greeting) {
+std::string greeted_with(const Bytes& greeting,
+                         load::OperationKind operation = load::OperationKind::kAppend) {
   const auto server = ScriptedServer::start(
       "127.0.0.1", std::nullopt, [&] { return std::make_unique<GreetingCodec>(greeting); });
   WireHarness harness;
   Probe probe(harness);
-  const auto connected =
-      probe.connect({.nodes = {server->endpoint()}, .in_flight_max = 1, .value_size = 100});
+  const auto connected = probe.connect({.nodes = {server->endpoint()},
+                                        .in_flight_max = 1,
+                                        .operation = operation,
+                                        .value_size = 100});
   return connected.ok() ? "" : connected.error();
 }
 
@@ -148,6 +156,17 @@ TEST(WireDriver, TakesOnlyAGreetingItUnderstands) {
   wire::append_value(bytes, {.kind = wire::Kind::kAppend}, 1);
   expect_part(greeted_with(bytes), "not to hello");
   expect_part(greeted_with(Bytes(64, std::byte{0xFF})), "body length");
+}
+
+TEST(WireDriver, PutsNeedVersion4AndRoomForTheKey) {
+  const auto greeted = [](const wire::HelloReply& hello) {
+    Bytes bytes;
+    wire::append_hello(bytes, 0, hello);
+    return greeted_with(bytes, load::OperationKind::kSet);
+  };
+  EXPECT_EQ(greeted({.version = 4, .body_length_max = 108}), "");
+  expect_part(greeted({.version = 4, .body_length_max = 107}), "at most 99 bytes, not of 100");
+  expect_part(greeted({.version = 3}), "puts need version 4");
 }
 
 Bytes request_frame(std::uint32_t body_length) {

@@ -64,6 +64,16 @@ class WireProbe final : public StatusProbe {
     });
   }
 
+  Result<std::uint64_t> delay_apply(std::chrono::nanoseconds delay, Timeout timeout) override {
+    TRY(ensure_connected(timeout));
+    if (client_->hello().version < wire::kStoreVersion) {
+      return Error::unsupported("it does not speak version 4 of the wire protocol");
+    }
+    TRY_ASSIGN(const wire::Reply reply, client_->delay_apply(delay, timeout));
+    TRY(check_ok("delay_apply", reply));
+    return reply.value;
+  }
+
   std::vector<Member> members(Timeout timeout) override {
     const auto reply = ensure_changeable(timeout) ? client_->members(timeout) : Error{};
     std::vector<Member> all;

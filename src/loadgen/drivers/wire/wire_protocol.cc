@@ -16,6 +16,7 @@ extern constexpr Protocol kWireProtocol{.name = "wire",
                                         .has_registers = true,
                                         .is_for_measuring = true,
                                         .client_cpu_us = 0.44,
-                                        .member_control = MemberControl::kAtLeader};
+                                        .member_control = MemberControl::kAtLeader,
+                                        .delays_apply = true};
 
 }  // namespace raftperf::drivers

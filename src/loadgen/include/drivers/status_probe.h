@@ -120,6 +120,13 @@ class StatusProbe {
     return Error::unsupported("this protocol cannot list writes");
   }
 
+  /// Makes this node take `delay` longer to apply each write; 0 ends that. Returns how many writes
+  /// it has delayed since its start. Only with `Protocol::delays_apply`.
+  virtual Result<std::uint64_t> delay_apply(std::chrono::nanoseconds /*delay*/,
+                                            Timeout /*timeout*/) {
+    return Error::unsupported("this protocol cannot delay applying");
+  }
+
   /// Creates what must exist before clients can write below the source's prefix.
   virtual Result<void> prepare_keys(Timeout /*timeout*/) { return {}; }
 

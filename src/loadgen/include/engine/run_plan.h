@@ -27,12 +27,6 @@ enum class HistoryCheck : std::uint8_t {
   kWrites,              ///< No history, but every write must be accounted for.
 };
 
-/// Whether a profile's table says that its servers keep a ledger of the writes.
-inline bool has_ledger(const drivers::SettingMap& requests) {
-  const auto found = requests.find("ledger");
-  return found != requests.end() && found->second == "true";
-}
-
 /// One run, every option resolved.
 struct RunPlan {
   load::LoadMode mode = load::LoadMode::kClosed;
@@ -56,6 +50,7 @@ struct RunPlan {
   drivers::DriverConfig driver;  ///< Without the slots, which the run fills in.
   load::SendTo send_to = load::SendTo::kLeader;
   HistoryCheck check = HistoryCheck::kOff;
+  bool has_ledger = false;  ///< The servers list the writes that they applied, by their identities.
   bool is_check_implied = false;  ///< By a fault. The user did not ask for it.
   load::Duration check_timeout = std::chrono::seconds{60};
   std::uint64_t state_bytes = 0;     ///< Loaded before the warm-up, beside the workload's keys.
@@ -73,8 +68,7 @@ struct RunPlan {
   }
   [[nodiscard]] std::uint32_t all_workers() const noexcept { return workers * clients; }
   [[nodiscard]] bool has_key_per_write() const noexcept {
-    return check == HistoryCheck::kWrites && workload.kind == OperationKind::kSet &&
-           !has_ledger(driver.settings);
+    return check == HistoryCheck::kWrites && workload.kind == OperationKind::kSet && !has_ledger;
   }
   [[nodiscard]] bool records_history() const noexcept {
     return check == HistoryCheck::kLinearizable || check == HistoryCheck::kLinearizableWrites;

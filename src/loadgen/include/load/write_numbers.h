@@ -9,6 +9,7 @@
 
 #include "base/number_runs.h"
 #include "load/completion.h"
+#include "wire/cpp/frame.h"
 #include "workload/time.h"
 
 namespace raftperf::load {
@@ -29,16 +30,24 @@ struct SentWrites {
     Duration at{0};  ///< When it was first handed to the driver, since the start of the load.
   };
 
+  struct KeyMix {
+    std::uint64_t number = 0;
+    std::uint64_t mix = 0;
+  };
+
   NumberRun numbers{};
   NumberSet unknown{};
   NumberSet refused{};
   std::vector<Mark> marks{};  ///< An ascending sample, which includes the first write.
+  // What the keys add to a replica's checksum (`wire::mix_put_key`), where writes keep their keys.
+  std::uint64_t acknowledged_key_mixes = 0;  ///< The sum.
+  std::vector<KeyMix> unknown_key_mixes{};
 
   /// The time of the nearest earlier mark. REQUIRES: one of `numbers`.
   [[nodiscard]] Duration time_of(std::uint64_t number) const;
 };
 
-/// Numbers a worker's writes consecutively as they are sent. Its memory grows only with the runs of
+/// Numbers a worker's writes consecutively as they are sent. Its memory grows only with the
 /// failed writes.
 class WriteNumberer {
  public:
@@ -49,6 +58,10 @@ class WriteNumberer {
     Numbered& held = slots_[operation.id.slot()];
     if (held.k != k) {
       held = {.k = k, .number = numbers_.end++};
+      if (keeps_keys_) {
+        held.key_mix = wire::mix_put_key(operation.key, stream_, held.number);
+        key_mixes_ += held.key_mix;
+      }
       if (now >= next_mark_) [[unlikely]] {
         mark(held.number, now);
       }
@@ -68,6 +81,7 @@ class WriteNumberer {
   struct Numbered {
     std::uint64_t k = std::numeric_limits<std::uint64_t>::max();
     std::uint64_t number = 0;
+    std::uint64_t key_mix = 0;
   };
 
   void mark(std::uint64_t number, Duration now);
@@ -78,6 +92,8 @@ class WriteNumberer {
   std::vector<Numbered> slots_;
   NumberRuns unknown_;
   NumberRuns refused_;
+  std::uint64_t key_mixes_ = 0;  ///< The sum for all writes that have not failed.
+  std::vector<SentWrites::KeyMix> unknown_key_mixes_;
   std::vector<SentWrites::Mark> marks_;
   Duration mark_interval_ = std::chrono::milliseconds{5};
   Duration next_mark_ = Duration::min();

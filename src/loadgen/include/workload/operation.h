@@ -54,4 +54,10 @@ struct Operation {
 /// `operation.value`, so that a reader can recompute them. An identity replaces the first 16.
 void write_payload(const Operation& operation, std::span<std::byte> out) noexcept;
 
+/// The `Operation::value` from which `write_payload` made these bytes, for a write of `size` bytes
+/// without an identity. Any other bytes give a number that no write has. A driver needs it only
+/// with `DriverConfig::read_values`. REQUIRES: `size` is at least 8.
+[[nodiscard]] std::uint64_t seed_of_payload(std::span<const std::byte> value,
+                                            std::size_t size) noexcept;
+
 }  // namespace raftperf::load

@@ -87,6 +87,16 @@ struct SystemDescriptor {
     std::string file;  ///< An expression for the path of a finished one; empty: not known.
     std::map<std::string, std::string> frequent;  ///< Knobs for one every few operations.
     std::string interval{};  ///< The knob that counts the entries between two; empty: none.
+    std::string trailing{};  ///< The knob that counts the entries kept behind one; empty: none.
+    std::optional<std::uint64_t> state_max{};  ///< The most bytes of values that one can hold.
+  };
+
+  /// A limit of the library on one payload: a size, over `divisor`, minus `overhead`.
+  struct PayloadLimit {
+    std::string knob{};  ///< The knob that has the size; empty if that is `size`.
+    std::uint64_t size = 0;
+    std::uint64_t divisor = 1;
+    std::uint64_t overhead = 0;
   };
 
   /// Knobs that may suit long round trips better than their defaults. `explain` tries them.
@@ -178,6 +188,7 @@ struct SystemDescriptor {
   MetricsSource metrics;
   std::map<std::string, std::string> log_patterns;  ///< By cause of a stall: log_pattern.h.
   Snapshots snapshots;
+  std::vector<PayloadLimit> payload_limits{};
   Elections elections{};
   std::map<std::string, Variation> variations{};
   std::map<std::string, Defect> defects{};

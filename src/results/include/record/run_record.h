@@ -39,6 +39,9 @@ inline constexpr const char* kNoLog = "no-log";
 /// The knob that limits the unanswered requests at a leader (systems/README.md).
 inline constexpr const char* kAdmissionKnob = "pending_max";
 
+/// The knob that says how reads are served: "log", "read-index" or "lease".
+inline constexpr const char* kReadModeKnob = "read_mode";
+
 /// A resolved option and where its value came from.
 struct OptionRecord {
   std::string name;
@@ -277,6 +280,8 @@ struct WorkloadRecord {
   std::string send_to;
   std::uint64_t state_bytes = 0;
   std::optional<KubernetesRecord> kubernetes{};
+  /// The nodes' `kReadModeKnob`; empty if the load has no reads, or the mode is not known.
+  std::string read_mode{};
 };
 
 /// The result of `--check linearizable`.

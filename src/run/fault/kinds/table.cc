@@ -11,6 +11,7 @@ extern const Kind kDiskFull, kFailingSync, kOneFailedSync, kLostSync;           
 extern const Kind kPacketDrop;                                                    // packet_drop.cc
 extern const Kind kCut, kChained, kQuorumLoss, kConstrainedElection;              // partition.cc
 extern const Kind kSlowLink, kSlowDisk;                                           // delay.cc
+extern const Kind kSlowApply;                                                     // slow_apply.cc
 extern const Kind kLeaderTransfer;  // leader_transfer.cc
 extern const Kind kRollingRestart;  // rolling_restart.cc
 extern const Kind kReplacement, kNewMember, kRemoval, kNewVoters, kRestoration;  // membership.cc
@@ -82,6 +83,8 @@ constexpr std::array kNames{
     Name{"slow-disk-follower", &kSlowDisk, Target::kFollower, "10ms", kGeneral, kCondition,
          "{delay}"},
     Name{"slow-disk-all", &kSlowDisk, Target::kAll, "10ms"},
+    Name{"slow-apply-leader", &kSlowApply, Target::kLeader, "2ms"},
+    Name{"slow-apply-follower", &kSlowApply, Target::kFollower, "2ms"},
     Name{"replace-follower", &kReplacement, Target::kFollower, "", kMembers, kEvent},
     Name{"replace-leader", &kReplacement, Target::kLeader, "transfer", kMembers, kEvent},
     Name{"remove-follower", &kRemoval, Target::kFollower, "", kMembers, kEvent},

@@ -30,6 +30,7 @@ struct Needs {
   bool packet_filter = false;    ///< Packets between nodes can be dropped.
   bool link_delay = false;       ///< The delay of a link can be changed.
   bool sync_delay = false;       ///< Disk syncs can be delayed, failed or held.
+  bool apply_delay = false;      ///< A node can be asked to apply writes more slowly.
   bool leader_transfer = false;  ///< The system can be asked for another leader.
   bool program = false;          ///< The argument, if there is one, names a program.
   bool membership = false;    ///< Members can be removed and added. One such fault runs at a time.

@@ -11,9 +11,10 @@ namespace raftperf::run {
 
 struct SessionContext;
 
-/// Before the first write: whether memory, disk and quota have room for what the session preloads.
-/// If raftperf did not start the cluster, only the quota is known; QuotaGuard checks that.
-Result<void> check_room_for_preload(const SessionContext& context);
+/// Whether memory, disk and quota have room for what the session preloads and stores. The quota is
+/// known only once the nodes run. If raftperf did not start the cluster, only the quota is known;
+/// QuotaGuard checks that.
+Result<void> check_room_for_load(const SessionContext& context);
 
 /// The free bytes of "memory", "shm" and "disk".
 using FreeBytes = std::map<std::string, std::uint64_t>;

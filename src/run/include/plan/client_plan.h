@@ -31,6 +31,12 @@ struct DecidingSetting {
   }
 };
 
+/// What the workload's payloads will take on each node, beside `RunPlan::state_bytes`.
+struct NodeBytes {
+  std::uint64_t state = 0;
+  std::uint64_t log = 0;
+};
+
 /// Everything that the client of a measurement needs, with every option resolved. A fleet's client
 /// receives all of it.
 struct ClientPlan {
@@ -38,6 +44,7 @@ struct ClientPlan {
   RunPlan load;
   ObjectsPlan objects;
   std::string check_perf;  ///< The size of that workload; empty for any other.
+  NodeBytes node_bytes{};
 
   analysis::Target target;
 

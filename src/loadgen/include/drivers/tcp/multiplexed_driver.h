@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <memory>
 #include <span>
 #include <string_view>
@@ -54,11 +55,10 @@ class FrameStream {
   struct Received {
     Io io;
     bool more;                         ///< The buffer was filled: more may be there.
-    std::span<const std::byte> bytes;  ///< Into the buffer; with what was kept in front.
+    std::span<const std::byte> bytes;  ///< With what was kept in front.
     load::Duration stamp{0};           ///< Of the last byte: net::Received.
   };
-  /// Receives what is there into `buffer`, with one system call. REQUIRES: a buffer
-  /// larger than `answer_max`.
+  /// Receives what is there with one system call: behind what was kept, or else into `buffer`.
   [[nodiscard]] Received receive(TcpLinks& links, std::size_t link,
                                  std::span<std::byte> buffer) noexcept;
   /// Keeps the beginning of an answer for the next `receive`; false if it is longer than
@@ -89,9 +89,10 @@ class MultiplexedDriver : public TcpDriver {
   MultiplexedDriver(const DriverConfig& config, const FrameStream::Sizes& sizes,
                     bool retires = false);
 
-  /// Refuses what no such driver does: other operations than append and compare-and-set, a
-  /// payload above `value_size_max`, settings, no node or no connection.
+  /// Refuses an operation that is not one of `operations`, a payload above `value_size_max`,
+  /// settings, no node or no connection.
   static Result<void> check(const DriverConfig& config, std::string_view protocol,
+                            std::initializer_list<load::OperationKind> operations,
                             std::uint32_t value_size_max);
 
   // What a protocol brings. Connections are named by their index.
