@@ -11,7 +11,10 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS pom.xml)
 file(STRINGS pom.xml version REGEX "<aeron.version>")
 string(REGEX REPLACE ".*>(.+)<.*" "\\1" version "${version}")
 file(CONFIGURE OUTPUT ${output}/version CONTENT "${version}\n")
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS pom.xml *.java ${CMAKE_SOURCE_DIR}/wire/java/src/Ledger.java)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS pom.xml *.java)
+foreach(class ApplyDelay Ledger Store)  # as in server/pom.xml
+  list(APPEND sources ${CMAKE_SOURCE_DIR}/wire/java/src/main/java/raftperf/wire/${class}.java)
+endforeach()
 add_custom_command(OUTPUT ${output}/built
   COMMAND ${CMAKE_COMMAND} -E rm -rf ${output}/lib  # Jars of another version would be on the class path.
   COMMAND ${maven} package -DskipTests

@@ -127,6 +127,39 @@ TEST_F(Aeron, TheClientWaitsForAPausedLeaderAsLongAsTheClusterDoes) {
   EXPECT_FALSE(record.faults.at(0).outage_open);
 }
 
+TEST_F(Aeron, StoreKeepsEveryPutThroughSnapshotsAndARestart) {
+  // The values are larger than the default term buffer and the client's smallest one allow.
+  const Ended ended = run(run_aeron({"--profile",    "kv",
+                                     "--value-size", "600KiB",
+                                     "--keys",       "8",
+                                     "--reads",      "30%",
+                                     "--state-size", "1MiB",
+                                     "--rate",       "20",
+                                     "--warmup",     "0",
+                                     "--measure",    "6s",
+                                     "--fault",      "kill-follower@2s+1s",
+                                     "--set",        "term_buffer=8MiB,snapshot_threshold=20"}) +
+                          kPatient);
+  SCOPED_TRACE(ended.out + ended.err);
+  const auto record = read_record();
+  expect_nothing_lost(record);
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
+  EXPECT_EQ(record.verification.equal_checksums, 3U);
+  EXPECT_GT(record.verification.checked_writes, 0U);
+}
+
+TEST_F(Aeron, StoreIsLinearizableWhileANodeAppliesSlowly) {
+  const Ended ended =
+      run(run_aeron({"--profile", "kv", "--check", "linearizable", "--rate", "100", "--warmup", "0",
+                     "--measure", "4s", "--fault", "slow-apply-leader:2ms@1s+2s"}) +
+          kPatient);
+  SCOPED_TRACE(ended.out + ended.err);
+  const auto record = read_record();
+  EXPECT_EQ(record.client.protocol_errors, 0U);
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
+  EXPECT_EQ(record.faults.size(), 1U);
+}
+
 TEST_F(Aeron, MistakesAreOneLine) {
   const Ended size = run(run_aeron({"--value-size", "4"}));
   EXPECT_NE(size.err.find("--value-size 4"), std::string::npos) << size.err;

@@ -23,7 +23,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The ledger of applied writes is that of the Java kit. -->
+            <!-- The ledger, the store and the apply delay are those of the Java kit. -->
             <id>default-compile</id>
             <configuration>
               <compileSourceRoots>
@@ -32,7 +32,9 @@
               </compileSourceRoots>
               <includes>
                 <include>raftperf/aeron/**/*.java</include>
+                <include>raftperf/wire/ApplyDelay.java</include>
                 <include>raftperf/wire/Ledger.java</include>
+                <include>raftperf/wire/Store.java</include>
               </includes>
             </configuration>
           </execution>

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstring>
 #include <memory>
+#include <optional>
 #include <random>
 #include <vector>
 
@@ -17,7 +18,9 @@
 #include "base/prefixed.h"
 #include "base/units.h"
 #include "drivers/aeron/java_client.h"
+#include "drivers/aeron/store_message.h"
 #include "drivers/driver.h"
+#include "drivers/key_value.h"
 #include "net/socket.h"
 
 namespace raftperf::drivers {
@@ -25,6 +28,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using load::Operation;
+using load::OperationKind;
 using load::Outcome;
 using load::Reason;
 
@@ -32,8 +36,9 @@ constexpr std::uint32_t kWord = sizeof(std::uint64_t);
 constexpr std::size_t kRequestMemory = 1U << 20U;
 constexpr std::size_t kBatchMax = 256;
 constexpr std::size_t kAnswersMax = 4096;
-/// An eighth of the shortest term between client and cluster (1 MiB), less the session header.
-constexpr std::uint32_t kMessageMax = 128 * 1024 - 32;
+/// Aeron's largest message, less the session header. The nodes' `term_buffer` may allow less.
+constexpr std::uint32_t kMessageMax = (16U << 20U) - 32;
+constexpr std::uint32_t kStoreHeader = sizeof(aeron_store::Header);
 // Aeron's data header, the cluster's session header, and the grain of its log.
 constexpr std::uint32_t kHeaders = 32 + 32;
 constexpr std::uint32_t kFrameAlignment = 32;
@@ -77,6 +82,38 @@ Result<std::chrono::nanoseconds> heartbeat_timeout(const DriverConfig& config) {
   return timeout + pause;
 }
 
+/// Refuses operations and sizes that the service's messages do not have.
+Result<void> check_operation(const DriverConfig& config) {
+  if (config.operation == OperationKind::kEcho) {
+    if (config.reads) {
+      return Error::unsupported("an echo has no reads").advise("use --profile kv");
+    }
+    if (config.value_size < kWord || config.value_size > kMessageMax) {
+      return Error::invalid(
+                 "--value-size {}: an Aeron message has 8 to {} bytes (its id is the first 8)",
+                 config.value_size, kMessageMax)
+          .advise("example: 64");
+    }
+    return {};
+  }
+  if (config.operation != OperationKind::kSet) {
+    return Error::unsupported("the Aeron driver has no operation {}", to_string(config.operation))
+        .advise("only echo and set");
+  }
+  if (config.value_size == 0 || config.value_size > kMessageMax - kStoreHeader) {
+    return Error::invalid("--value-size {}: a value in an Aeron message has 1 to {} bytes",
+                          config.value_size, kMessageMax - kStoreHeader)
+        .advise("example: 64");
+  }
+  return check_identifiable(config, kWord);
+}
+
+/// Whether both are sent as the same bytes.
+bool is_same_message(const Operation& one, const Operation& other) noexcept {
+  return one.id == other.id && one.kind == other.kind && one.key == other.key &&
+         one.value == other.value && one.stream == other.stream;
+}
+
 /// A cluster's nodes in Aeron's notation: 0=host:port,1=host:port.
 std::string ingress_endpoints(const std::vector<net::Endpoint>& nodes) {
   std::string text;
@@ -113,15 +150,11 @@ class AeronDriver final : public Driver {
  public:
   /// An error if the settings are wrong or this machine has no JVM.
   static Result<DriverPtr> create(const DriverConfig& config) {
-    if (config.operation != load::OperationKind::kEcho) {
-      return Error::unsupported("the Aeron driver has no operation {}", to_string(config.operation))
-          .advise("only echo");
-    }
-    if (config.value_size < kWord || config.value_size > kMessageMax) {
-      return Error::invalid(
-                 "--value-size {}: an Aeron message has 8 to {} bytes (its id is the first 8)",
-                 config.value_size, kMessageMax)
-          .advise("example: 64");
+    TRY(check_operation(config));
+    if (config.key_size != 0 && config.key_size != kWord) {
+      return Error::invalid("--key-size {}: keys of the aeron protocol are 8-byte integers",
+                            config.key_size)
+          .advise("omit the option");
     }
     const std::string where = setting(config, "media_driver", "worker");
     if (where != "worker" && where != "thread") {
@@ -142,7 +175,9 @@ class AeronDriver final : public Driver {
     TRY_ASSIGN(client_,
                JavaClient::create(jvm_, {.requests = std::as_writable_bytes(std::span(requests_)),
                                          .report = std::as_writable_bytes(std::span(report_)),
-                                         .message_length = config_.value_size,
+                                         .values = std::as_writable_bytes(std::span(values_)),
+                                         .message_length = message_size_,
+                                         .is_store = is_store_,
                                          .ingress_endpoints = ingress_endpoints(config_.nodes),
                                          .egress_host = std::move(host),
                                          .token = random_token(),
@@ -195,6 +230,7 @@ class AeronDriver final : public Driver {
     const std::size_t count = client_->poll();
     std::int64_t stamp = 0;
     std::optional<load::Arrival> arrival;
+    unread_values_ = values_;
     for (const AeronReport::Answer& answer : answers(count)) {
       if (!arrival || answer.arrival_ns != stamp) {
         stamp = answer.arrival_ns;
@@ -243,7 +279,8 @@ class AeronDriver final : public Driver {
   }
 
   [[nodiscard]] std::uint32_t request_bytes(const Operation& operation) const noexcept override {
-    const std::uint32_t frame = kHeaders + operation.value_size;
+    const std::uint32_t payload = operation.kind == OperationKind::kGet ? 0 : operation.value_size;
+    const std::uint32_t frame = kHeaders + (is_store_ ? kStoreHeader : 0) + payload;
     return (frame + kFrameAlignment - 1) / kFrameAlignment * kFrameAlignment;
   }
 
@@ -252,17 +289,22 @@ class AeronDriver final : public Driver {
  private:
   /// What was sent and not answered, by slot.
   struct Outstanding {
-    std::uint64_t id = 0;  ///< 0: nothing.
-    std::uint64_t check = 0;
+    std::uint64_t id = 0;     ///< 0: nothing.
+    std::uint64_t check = 0;  ///< An echo's last word, or the tag of a put or get.
   };
 
   AeronDriver(const DriverConfig& config, Jvm& jvm)
       : config_(config),
         jvm_(jvm),
         driver_on_worker_(setting(config, "media_driver", "worker") == "worker"),
-        requests_(std::max<std::size_t>(kRequestMemory, config.value_size) / kWord + 1),
+        is_store_(config.operation == OperationKind::kSet),
+        message_size_(config.value_size + (is_store_ ? kStoreHeader : 0)),
+        requests_(std::max<std::size_t>(kRequestMemory, message_size_) / kWord + 1),
+        values_(is_store_ && (config.read_values || config.digests_values)
+                    ? aeron_store::words_of_value(requests_.size() * kWord)
+                    : 0),
         report_((sizeof(AeronReport) + kAnswersMax * sizeof(AeronReport::Answer)) / kWord),
-        batch_max_(std::min(kBatchMax, requests_.size() * kWord / config.value_size)),
+        batch_max_(std::min(kBatchMax, requests_.size() * kWord / message_size_)),
         outstanding_(config.in_flight_max),
         waiting_(config.nodes.size()),
         sockets_(::epoll_create1(EPOLL_CLOEXEC)),
@@ -279,16 +321,21 @@ class AeronDriver final : public Driver {
   }
 
   std::size_t submit_run(std::span<const Operation> operations) noexcept {
-    for (std::size_t i = 0; i < operations.size(); ++i) {
+    // Under back pressure, writing a large message at every attempt would starve the media driver.
+    const bool is_written = unsent_ && is_same_message(*unsent_, operations.front());
+    for (std::size_t i = is_written ? 1 : 0; i < operations.size(); ++i) {
       write_message(operations[i], i);
     }
     const std::size_t sent = client_->submit(operations.size());
+    unsent_ = sent == 0 ? std::optional(operations.front()) : std::nullopt;
     const auto* bytes = reinterpret_cast<const std::byte*>(requests_.data());
     for (std::size_t i = 0; i < sent; ++i) {
       Outstanding& slot = outstanding_[operations[i].id.slot()];
       slot = {.id = operations[i].id.bits(), .check = 0};
-      if (config_.value_size >= 2 * kWord) {
-        std::memcpy(&slot.check, bytes + (i + 1) * config_.value_size - kWord, kWord);
+      if (is_store_) {
+        slot.check = aeron_store::tag_of(operations[i].kind);
+      } else if (message_size_ >= 2 * kWord) {
+        std::memcpy(&slot.check, bytes + (i + 1) * message_size_ - kWord, kWord);
       }
     }
     sent_ += sent;
@@ -296,25 +343,53 @@ class AeronDriver final : public Driver {
   }
 
   void write_message(const Operation& operation, std::size_t at) noexcept {
-    auto* message = reinterpret_cast<std::byte*>(requests_.data()) + at * config_.value_size;
+    auto* message = reinterpret_cast<std::byte*>(requests_.data()) + at * message_size_;
+    if (is_store_) {
+      aeron_store::write_request(operation, {message, message_size_});
+      return;
+    }
     const std::uint64_t id = operation.id.bits();
     std::memcpy(message, &id, kWord);
-    load::write_payload(operation, {message + kWord, config_.value_size - kWord});
+    load::write_payload(operation, {message + kWord, message_size_ - kWord});
   }
 
   void complete(const AeronReport::Answer& answer, load::Arrival arrival) noexcept {
     const load::OperationId id(answer.id);
     load::Completion completion{.id = id};
+    if (is_store_) {
+      read_store_reply(answer.check, completion);
+    }
     if (id.slot() < outstanding_.size() && outstanding_[id.slot()].id == answer.id) {
       Outstanding& slot = outstanding_[id.slot()];
-      if (slot.check != answer.check) {
+      if (is_store_ ? !aeron_store::is_reply_to(slot.check, answer.check)
+                    : slot.check != answer.check) {
         ++protocol_errors_;  // another message than was sent: whatever was applied, it was not ours
         completion.outcome = Outcome::kUnknown;
         completion.reason = Reason::kAmbiguous;
       }
       slot = {};
     }
+    if (completion.reason == Reason::kError) [[unlikely]] {
+      sink_->complete(completion, arrival,
+                      "the key holds a larger value than a client of this --value-size receives");
+      return;
+    }
     sink_->complete(completion, arrival);
+  }
+
+  void read_store_reply(std::uint64_t tag, load::Completion& completion) noexcept {
+    completion.missing = tag == aeron_store::kMissing;
+    if (tag == aeron_store::kTooLarge) {
+      completion.outcome = Outcome::kRejected;
+      completion.reason = Reason::kError;
+    } else if (tag == aeron_store::kGet && !values_.empty()) {
+      const std::span<const std::byte> value = aeron_store::take_value(unread_values_);
+      completion.value =
+          config_.digests_values
+              ? digest_of({reinterpret_cast<const char*>(value.data()), value.size()},
+                          config_.value_size)
+              : load::seed_of_payload(value, config_.value_size);
+    }
   }
 
   void report_refused() noexcept {
@@ -392,8 +467,13 @@ class AeronDriver final : public Driver {
   DriverConfig config_;
   Jvm& jvm_;
   bool driver_on_worker_;
+  bool is_store_;
+  std::uint32_t message_size_;  ///< Of an echo or a put.
   load::CompletionSink* sink_ = nullptr;
   std::vector<std::uint64_t> requests_;  ///< Of 8 bytes, for the alignment.
+  std::optional<Operation> unsent_;      ///< Its message is still the first in `requests_`.
+  std::vector<std::uint64_t> values_;    ///< Of one poll's gets; empty if they are not wanted.
+  std::span<const std::uint64_t> unread_values_;
   std::vector<std::uint64_t> report_;
   std::size_t batch_max_;
   std::unique_ptr<JavaClient> client_;
@@ -420,7 +500,9 @@ class AeronDriver final : public Driver {
 
 extern "C" const raftperf::drivers::DriverFactory* raftperf_driver() {
   using namespace raftperf::drivers;
-  static constexpr DriverFactory kFactory{
-      .protocol = "aeron", .create = AeronDriver::create, .connections = Connections::kOwn};
+  static constexpr DriverFactory kFactory{.protocol = "aeron",
+                                          .create = AeronDriver::create,
+                                          .connections = Connections::kOwn,
+                                          .key_value = true};
   return &kFactory;
 }

@@ -4,8 +4,10 @@
 // by the target system-aeron.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <csignal>
 
+#include "drivers/key_value.h"
 #include "stub/stub_process.h"
 #include "tests/conformance/probe.h"
 #include "tests/conformance/scripted_server.h"
@@ -16,11 +18,14 @@ namespace {
 using conformance::Answer;
 using conformance::Probe;
 using conformance::StandInServer;
+using load::OperationKind;
 
 const std::filesystem::path kBuild = RAFTPERF_BUILD;
 
 DriverConfig with_echo(DriverConfig config) {
-  config.operation = load::OperationKind::kEcho;
+  if (config.operation != OperationKind::kSet) {
+    config.operation = OperationKind::kEcho;
+  }
   config.settings["class_path"] = kBuild / "aeron/lib";
   return config;
 }
@@ -36,6 +41,9 @@ StandInServer echo_server() { return StandInServer(echo_process().endpoint()); }
 
 class AeronHarness final : public conformance::Harness {
  public:
+  /// With kSet, every driver is one of the store.
+  explicit AeronHarness(OperationKind operation = OperationKind::kEcho) : operation_(operation) {}
+
   [[nodiscard]] std::string name() const override { return "aeron"; }
   [[nodiscard]] conformance::Features features() const override {
     return conformance::kMultiplexes;
@@ -45,8 +53,13 @@ class AeronHarness final : public conformance::Harness {
     return std::make_unique<StandInServer>(echo_server());
   }
   Result<DriverPtr> make_driver(const DriverConfig& config) override {
-    return raftperf_driver()->create(with_echo(config));
+    DriverConfig own = config;
+    own.operation = operation_;
+    return raftperf_driver()->create(with_echo(own));
   }
+
+ private:
+  OperationKind operation_;
 };
 
 std::string refusal(DriverConfig config) {
@@ -69,7 +82,20 @@ TEST(AeronDriver, SaysWhatIsMissingOrWrong) {
   config.settings["media_driver"] = "both";
   EXPECT_NE(refusal(config).find("worker or thread"), std::string::npos);
   config.operation = load::OperationKind::kCompareAndSet;
-  EXPECT_NE(refusal(config).find("only echo"), std::string::npos);
+  EXPECT_NE(refusal(config).find("only echo and set"), std::string::npos);
+}
+
+TEST(AeronDriver, RefusesWhatItsMessagesCannotHold) {
+  const auto expect_refusal = [](const DriverConfig& config, const char* part) {
+    conformance::expect_refused(raftperf_driver()->create(with_echo(config)), part);
+  };
+  constexpr auto kSet = OperationKind::kSet;
+  expect_refusal({.reads = true}, "an echo has no reads");
+  expect_refusal({.value_size = (16U << 20U) - 31}, "8 to 16777184 bytes");
+  expect_refusal({.operation = kSet, .value_size = 0}, "1 to 16777160 bytes");
+  expect_refusal({.operation = kSet, .value_size = (16U << 20U) - 55}, "1 to 16777160 bytes");
+  expect_refusal({.operation = kSet, .key_size = 16}, "--key-size 16");
+  expect_refusal({.operation = kSet, .value_size = 7, .read_values = true}, "--value-size 7");
 }
 
 void on_signal(int) {}
@@ -142,6 +168,92 @@ TEST(AeronDriver, TellsWhatItCost) {
   }
   EXPECT_EQ(probe.driver().request_bytes(probe.operations(1).front()), 128U);
 }
+
+/// A driver of the store. The echo returns the last put's value to every get.
+class AeronStore : public testing::Test {
+ protected:
+  void connect(Probe& probe, DriverConfig config) {
+    ASSERT_TRUE(server_.ok()) << server_.error();
+    config.operation = OperationKind::kSet;
+    config.reads = true;
+    ASSERT_TRUE(probe.connect_to(StandInServer(server_->endpoint()), config));
+  }
+
+  static load::Operation put(Probe& probe) {
+    const auto puts = probe.operations(1);
+    EXPECT_TRUE(probe.submit_all(puts));
+    probe.expect_completion(load::Outcome::kOk, load::Reason::kOk);
+    return puts.front();
+  }
+
+  /// Sends all of the gets before it receives a reply.
+  static std::vector<load::Completion> get(Probe& probe, std::uint32_t count = 1) {
+    auto gets = probe.operations(count);
+    for (load::Operation& each : gets) {
+      each.kind = OperationKind::kGet;
+    }
+    EXPECT_TRUE(probe.submit_all(gets));
+    EXPECT_TRUE(probe.until_completed(count));
+    probe.expect_each_once(gets);
+    return std::exchange(probe.completions, {});
+  }
+
+  Result<stub::StubProcess> server_ = stub::StubProcess::start(kBuild / "raftperf-aeron-echo", {});
+  AeronHarness harness_{OperationKind::kSet};
+  Probe probe_{harness_};
+};
+
+TEST_F(AeronStore, AGetFindsNothingOrThePutsValue) {
+  ASSERT_NO_FATAL_FAILURE(connect(probe_, {.value_size = 16, .read_values = true}));
+  EXPECT_TRUE(get(probe_).at(0).missing);
+  load::Operation written = put(probe_);
+  const load::Completion found = get(probe_).at(0);
+  EXPECT_EQ(found.outcome, load::Outcome::kOk);
+  EXPECT_FALSE(found.missing);
+  EXPECT_EQ(found.value, written.value);
+  EXPECT_EQ(probe_.driver().request_bytes(written), 128U);
+  written.kind = OperationKind::kGet;
+  EXPECT_EQ(probe_.driver().request_bytes(written), 96U);
+
+  Probe digests(harness_);
+  ASSERT_NO_FATAL_FAILURE(connect(digests, {.value_size = 16, .digests_values = true}));
+  std::string value(16, '\0');
+  load::write_payload(written, std::as_writable_bytes(std::span(value)));
+  EXPECT_EQ(get(digests).at(0).value, digest_of(value, value.size()));
+
+  Probe shorter(harness_);
+  ASSERT_NO_FATAL_FAILURE(connect(shorter, {.value_size = 8, .read_values = true}));
+  EXPECT_NE(get(shorter).at(0).value, written.value) << "it is not a value of this size";
+}
+
+TEST_F(AeronStore, ValuesBeyondTheMemoryOfOnePollArriveWhole) {
+  // With a thread of its own, the media driver keeps receiving while a poll copies the values.
+  for (const char* where : {"worker", "thread"}) {
+    Probe probe(harness_);
+    ASSERT_NO_FATAL_FAILURE(connect(
+        probe,
+        {.value_size = 600'001, .settings = {{"media_driver", where}}, .read_values = true}));
+    const load::Operation written = put(probe);
+    const auto found = get(probe, 40);
+    EXPECT_EQ(std::ranges::count(found, written.value, &load::Completion::value), 40) << where;
+  }
+}
+
+TEST_F(AeronStore, TheLargestValuePassesButNotToAClientOfSmallOnes) {
+  ASSERT_NO_FATAL_FAILURE(connect(probe_, {.value_size = (16U << 20U) - 56, .read_values = true}));
+  const load::Operation written = put(probe_);
+  EXPECT_EQ(get(probe_).at(0).value, written.value);
+
+  Probe small(harness_);
+  ASSERT_NO_FATAL_FAILURE(connect(small, {}));
+  const load::Completion refused = get(small).at(0);
+  EXPECT_EQ(refused.outcome, load::Outcome::kRejected);
+  EXPECT_EQ(refused.reason, load::Reason::kError);
+  EXPECT_EQ(small.driver().transport().protocol_errors, 0U);
+}
+
+[[maybe_unused]] const bool kStoreRegistered = conformance::register_cases(
+    "aeron_store_conformance", [] { return std::make_unique<AeronHarness>(OperationKind::kSet); });
 
 [[maybe_unused]] const bool kRegistered = conformance::register_cases(
     "aeron_conformance", [] { return std::make_unique<AeronHarness>(); });

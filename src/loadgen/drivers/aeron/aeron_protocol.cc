@@ -36,6 +36,7 @@ extern constexpr Protocol kAeronProtocol{.name = "aeron",
                                          .parse_addresses = parse_ingress_endpoints,
                                          // The correlation id precedes the payload.
                                          .identity_size = 8 + wire::kIdentitySize,
-                                         .client_cpu_us = 2.2};
+                                         .client_cpu_us = 2.2,
+                                         .delays_apply = true};
 
 }  // namespace raftperf::drivers

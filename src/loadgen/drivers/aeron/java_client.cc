@@ -60,7 +60,8 @@ std::vector<std::string> options_of(const std::vector<fs::path>& class_path) {
           // The program's handlers of INT, TERM, HUP and QUIT stay.
           "-Xrs",
           // Nothing is allocated for an operation, so that this is never collected in a run.
-          "-Xms64m", "-Xmx256m", "-XX:+UseSerialGC",
+          // The heap grows only for large replies, of which each worker assembles one at a time.
+          "-Xms64m", "-Xmx2g", "-XX:+UseSerialGC",
           // Keeps the counters that tell safepoints, without their file: a write to it can wait
           // for a disk while all threads are stopped.
           "-XX:+UsePerfData", "-XX:+PerfDisableSharedMem", "-XX:+DisableAttachMechanism",
@@ -195,7 +196,8 @@ Result<void> JavaClient::find_methods(jclass type) {
     const char* signature;
   } wanted[] = {
       {constructor_, "<init>",
-       "(Ljava/nio/ByteBuffer;ILjava/nio/ByteBuffer;Ljava/lang/String;Ljava/lang/String;JZJIJ)V"},
+       "(Ljava/nio/ByteBuffer;IZLjava/nio/ByteBuffer;Ljava/nio/ByteBuffer;Ljava/lang/String;"
+       "Ljava/lang/String;JZJIJ)V"},
       {connect_, "connect", "()V"},
       {submit_, "submit", "(I)I"},
       {poll_, "poll", "()I"},
@@ -216,11 +218,14 @@ Result<void> JavaClient::find_methods(jclass type) {
 
 Result<void> JavaClient::construct(jclass type, const Options& options) {
   const auto buffer = [this](std::span<std::byte> memory) {
-    return java_->NewDirectByteBuffer(memory.data(), static_cast<jlong>(memory.size()));
+    return memory.empty()
+               ? nullptr
+               : java_->NewDirectByteBuffer(memory.data(), static_cast<jlong>(memory.size()));
   };
   const jobject object = java_->NewObject(
       type, constructor_, buffer(options.requests), static_cast<jint>(options.message_length),
-      buffer(options.report), java_->NewStringUTF(options.ingress_endpoints.c_str()),
+      static_cast<jboolean>(options.is_store), buffer(options.values), buffer(options.report),
+      java_->NewStringUTF(options.ingress_endpoints.c_str()),
       java_->NewStringUTF(options.egress_host.c_str()), static_cast<jlong>(options.token),
       static_cast<jboolean>(options.driver_on_this_thread),
       static_cast<jlong>(options.connect_timeout.count()), static_cast<jint>(options.window_bytes),

@@ -37,9 +37,9 @@ struct AeronReport {
   std::array<std::int32_t, kSocketsMax> sockets;
 
   struct Answer {
-    std::uint64_t id;         ///< First word of the message; 0 if it had another length.
+    std::uint64_t id;         ///< Of the operation; 0 if the message had a wrong length.
     std::int64_t arrival_ns;  ///< CLOCK_MONOTONIC, when it was received.
-    std::uint64_t check;      ///< Last word of the message, 0 if that is the first.
+    std::uint64_t check;      ///< An echo's last word, 0 if that is the first; else the tag.
   };
   // The answers follow.
 };
@@ -76,7 +76,9 @@ class JavaClient {
   struct Options {
     std::span<std::byte> requests;  ///< Shared with Java, and outlives the client.
     std::span<std::byte> report;    ///< Likewise.
+    std::span<std::byte> values;    ///< Likewise; empty if the values of gets are not wanted.
     std::uint32_t message_length = 0;
+    bool is_store = false;  ///< The messages are those of store_message.h, and no echoes.
     std::string ingress_endpoints;
     std::string egress_host;
     std::uint64_t token = 0;

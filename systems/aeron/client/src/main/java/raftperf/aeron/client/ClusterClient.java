@@ -28,6 +28,7 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
   private final UnsafeBuffer requests;
   private final int messageLength;
   private final Report report;
+  private final StoreReplies storeReplies; // null if the messages are echoes
   private final MediaDirectory directory;
   private final EmbeddedDriver driver;
   private final AeronCluster.Context context;
@@ -41,6 +42,8 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
 
   /**
    * @param requestMemory messages of {@code messageLength} bytes, one after the other
+   * @param isStore they are {@link StoreMessage}s, and a get fills only the start of its place
+   * @param valueMemory see {@link StoreReplies}; null if the values of gets are not wanted
    * @param reportMemory see {@link Report}
    * @param ingressEndpoints in Aeron's notation: {@code 0=host:port,1=host:port}
    * @param egressHost the address at which the cluster reaches this machine
@@ -53,6 +56,8 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
   public ClusterClient(
       ByteBuffer requestMemory,
       int messageLength,
+      boolean isStore,
+      ByteBuffer valueMemory,
       ByteBuffer reportMemory,
       String ingressEndpoints,
       String egressHost,
@@ -65,9 +70,11 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
     this.requests = new UnsafeBuffer(requestMemory);
     this.messageLength = messageLength;
     this.report = new Report(reportMemory);
+    this.storeReplies =
+        isStore ? new StoreReplies(report, this::arrival, valueMemory, messageLength) : null;
     final Window window = Window.of(windowLength);
     window.warning().ifPresent(text -> System.err.println("Aeron client: " + text));
-    final String term = "term-length=" + window.termLength();
+    final String term = "term-length=" + window.termLength(messageLength);
     // The nodes may have a larger window, and datagrams that do not fit into this one.
     final int mtu = window.mtu(NODE_MTU);
     final String egress = mtu < NODE_MTU ? term + "|mtu=" + mtu : term;
@@ -87,6 +94,7 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
             .egressChannel("aeron:udp?endpoint=" + egressHost + ":0|" + egress)
             .messageTimeoutNs(timeoutNs)
             .errorHandler(error -> {})
+            .controlledEgressListener(storeReplies)
             .egressListener(this);
   }
 
@@ -120,7 +128,7 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
    * readable.
    */
   private void tellWhetherThereIsMore() {
-    report.hasMore(driver.transport().datagramsReceived() != datagramsSeen);
+    report.hasMore(driver.isBusy() || driver.transport().datagramsReceived() != datagramsSeen);
   }
 
   /**
@@ -128,9 +136,12 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
    * back pressure, a lost leader and a closed session leave the message with the rig.
    */
   private boolean offer(int offset) {
-    long result = session.offer(requests, offset, messageLength);
+    final boolean isGet =
+        storeReplies != null && StoreMessage.tag(requests, offset) == StoreMessage.GET;
+    final int length = isGet ? StoreMessage.REQUEST_HEADER : messageLength;
+    long result = session.offer(requests, offset, length);
     if (result == Publication.ADMIN_ACTION) {
-      result = session.offer(requests, offset, messageLength);
+      result = session.offer(requests, offset, length);
     }
     return result > 0;
   }
@@ -138,6 +149,9 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
   /** Receives what has come. Returns the number of answers in the report. */
   public int poll() {
     report.begin();
+    if (storeReplies != null) {
+      storeReplies.begin();
+    }
     driver.run();
     driver.runClient();
     if (connecting != null) {
@@ -184,11 +198,11 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
   private void pollSession() {
     final long datagrams = driver.transport().datagramsReceived();
     int received = EGRESS_FRAGMENTS;
-    while (received >= EGRESS_FRAGMENTS && report.hasRoomFor(EGRESS_FRAGMENTS)) {
+    while (received >= EGRESS_FRAGMENTS && hasRoom()) {
       arrivalNs = 0;
-      received = session.pollEgress();
+      received = storeReplies == null ? session.pollEgress() : session.controlledPollEgress();
     }
-    if (received < EGRESS_FRAGMENTS) {
+    if (received < EGRESS_FRAGMENTS && !hasLeftAValue()) {
       datagramsSeen = datagrams;
     }
     final long now = System.nanoTime();
@@ -199,7 +213,22 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
     }
   }
 
+  private boolean hasRoom() {
+    return report.hasRoomFor(EGRESS_FRAGMENTS) && !hasLeftAValue();
+  }
+
+  private boolean hasLeftAValue() {
+    return storeReplies != null && storeReplies.isFull();
+  }
+
   /** One clock read serves the ten messages of a poll at the most: less than a microsecond. */
+  private long arrival() {
+    if (arrivalNs == 0) {
+      arrivalNs = System.nanoTime();
+    }
+    return arrivalNs;
+  }
+
   @Override
   public void onMessage(
       long clusterSessionId,
@@ -208,13 +237,10 @@ public final class ClusterClient implements AutoCloseable, EgressListener {
       int offset,
       int length,
       Header header) {
-    if (arrivalNs == 0) {
-      arrivalNs = System.nanoTime();
-    }
     final boolean isWhole = length == messageLength;
     final long check =
         isWhole && length >= 2 * Long.BYTES ? buffer.getLong(offset + length - Long.BYTES) : 0;
-    report.answer(isWhole ? buffer.getLong(offset) : 0, arrivalNs, check);
+    report.answer(isWhole ? buffer.getLong(offset) : 0, arrival(), check);
   }
 
   /** Datagrams sent and received with messages in them, then what {@link JvmCost} reads. */

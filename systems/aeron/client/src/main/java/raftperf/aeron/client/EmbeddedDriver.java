@@ -20,6 +20,7 @@ public final class EmbeddedDriver implements AutoCloseable {
   private final AgentInvoker driverInvoker;
   private final Aeron aeron;
   private final AgentInvoker aeronInvoker;
+  private boolean isBusy;
 
   /** {@code onThisThread}: the media driver runs only inside {@link #run}. */
   EmbeddedDriver(String directory, boolean onThisThread, Window window, long heartbeatTimeoutNs) {
@@ -78,10 +79,17 @@ public final class EmbeddedDriver implements AutoCloseable {
   /** Lets the media driver send and receive until it has nothing to do. */
   void run() {
     if (driverInvoker != null) {
-      for (int i = 0; i < TURNS_MAX && driverInvoker.invoke() > 0; ++i) {
+      int turns = 0;
+      for (; turns < TURNS_MAX && driverInvoker.invoke() > 0; ++turns) {
         Thread.onSpinWait();
       }
+      isBusy = turns == TURNS_MAX;
     }
+  }
+
+  /** Whether the last {@link #run} left work, such as the rest of a large message. */
+  boolean isBusy() {
+    return isBusy;
   }
 
   /** Housekeeping of the Aeron client: new connections, lost ones, its own keep-alive. */

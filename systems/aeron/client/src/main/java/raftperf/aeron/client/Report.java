@@ -7,7 +7,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * What one poll tells the plug-in, in memory that the plug-in owns: a head, then one answer after
- * the other. src/loadgen/drivers/aeron/exchange.h has the same layout.
+ * the other. src/loadgen/drivers/aeron/java_client.h has the same layout.
  */
 final class Report {
   private static final int STATE = 0;
@@ -41,7 +41,7 @@ final class Report {
     sockets = 0;
   }
 
-  /** {@code check}: the last word of the message, or 0 if it has only one. */
+  /** {@code check}: the last word of an echo, or 0 if it has only one; the tag of any other reply. */
   void answer(long id, long arrivalNs, long check) {
     final int at = ANSWERS + answers++ * ANSWER_LENGTH;
     buffer.putLong(at, id);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package raftperf.aeron.client;
 
+import static io.aeron.cluster.client.AeronCluster.SESSION_HEADER_LENGTH;
 import static io.aeron.logbuffer.FrameDescriptor.FRAME_ALIGNMENT;
 
 import io.aeron.driver.MediaDriver;
@@ -37,10 +38,14 @@ public record Window(int requested, int socketBufferMax) {
     return requested <= socketBufferMax ? requested : Integer.highestOneBit(socketBufferMax);
   }
 
-  /** For ingress and egress: Aeron limits the window to half a term. */
-  public int termLength() {
+  /**
+   * For ingress and egress. Aeron limits the window to half a term, and a message with its session
+   * header to an eighth.
+   */
+  public int termLength(int messageLength) {
     final int half = BitUtil.findNextPositivePowerOfTwo(Math.min(length(), TERM_MAX / 2));
-    return Math.max(TERM_MIN, 2 * half);
+    final int eighth = BitUtil.findNextPositivePowerOfTwo(SESSION_HEADER_LENGTH + messageLength);
+    return Math.max(TERM_MIN, Math.max(2 * half, 8 * eighth));
   }
 
   /** The largest datagram up to {@code wanted} that Aeron accepts, and of which two fit. */

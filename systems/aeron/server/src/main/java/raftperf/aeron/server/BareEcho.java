@@ -2,6 +2,7 @@
 package raftperf.aeron.server;
 
 import io.aeron.Aeron;
+import io.aeron.DirectBufferVector;
 import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
@@ -23,11 +24,15 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+import raftperf.aeron.client.StoreMessage;
 
 /**
  * Speaks the cluster's session protocol and sends each message back at once: no log, no peers.
  * What the driver measures against it is the floor under every figure of a cluster. Everything, the
  * media driver too, runs inside {@link #run}.
+ *
+ * <p>It has no store. Every get returns the value of the last put, whatever its key, so that the
+ * replies are as long as a cluster's.
  */
 final class BareEcho implements FragmentHandler, AutoCloseable {
   private static final int FRAGMENTS_MAX = 64;
@@ -42,6 +47,9 @@ final class BareEcho implements FragmentHandler, AutoCloseable {
   private final SessionConnectRequestDecoder connect = new SessionConnectRequestDecoder();
   private final SessionCloseRequestDecoder closeRequest = new SessionCloseRequestDecoder();
   private final List<Greeting> greetings = new ArrayList<>();
+  private final StoreReply storeReply = new StoreReply();
+  private final DirectBufferVector sessionHeader = new DirectBufferVector();
+  private byte[] lastValue = new byte[0];
 
   /** An answer to a client that asked for a session and cannot be reached yet. */
   private record Greeting(ExclusivePublication session, DirectBuffer event, int length) {
@@ -92,7 +100,10 @@ final class BareEcho implements FragmentHandler, AutoCloseable {
     switch (head.templateId()) {
       case SessionMessageHeaderDecoder.TEMPLATE_ID -> {
         message.wrap(buffer, body, head.blockLength(), head.version());
-        echo(sessions.get(message.clusterSessionId()), buffer, offset, length);
+        final ExclusivePublication session = sessions.get(message.clusterSessionId());
+        if (session != null) {
+          answer(session, buffer, offset, length);
+        }
       }
       case SessionConnectRequestDecoder.TEMPLATE_ID -> {
         connect.wrap(buffer, body, head.blockLength(), head.version());
@@ -106,11 +117,44 @@ final class BareEcho implements FragmentHandler, AutoCloseable {
     }
   }
 
-  /** A reply has the same header as its request, so the bytes go back as they are. */
-  private void echo(ExclusivePublication session, DirectBuffer buffer, int offset, int length) {
-    while (session != null && session.isConnected() && session.offer(buffer, offset, length) < 0) {
+  /** A reply has the same session header as its request, so an echo goes back as it is. */
+  private void answer(ExclusivePublication session, DirectBuffer buffer, int offset, int length) {
+    final DirectBufferVector[] parts =
+        storeReply(
+            session,
+            buffer,
+            offset + AeronCluster.SESSION_HEADER_LENGTH,
+            length - AeronCluster.SESSION_HEADER_LENGTH);
+    if (parts != null) {
+      parts[0] = sessionHeader.reset(buffer, offset, AeronCluster.SESSION_HEADER_LENGTH);
+    }
+    while (session.isConnected()
+        && (parts == null ? session.offer(buffer, offset, length) : session.offer(parts)) < 0) {
       driver.sharedAgentInvoker().invoke();
     }
+  }
+
+  /** Returns null if the message is an echo. */
+  private DirectBufferVector[] storeReply(
+      ExclusivePublication session, DirectBuffer buffer, int offset, int length) {
+    if (StoreMessage.isPut(buffer, offset, length)) {
+      if (lastValue.length != length - StoreMessage.REQUEST_HEADER) {
+        lastValue = new byte[length - StoreMessage.REQUEST_HEADER];
+      }
+      buffer.getBytes(offset + StoreMessage.REQUEST_HEADER, lastValue);
+      return storeReply.of(StoreMessage.PUT, StoreMessage.id(buffer, offset));
+    }
+    if (!StoreMessage.isGet(buffer, offset, length)) {
+      return null;
+    }
+    final long id = StoreMessage.id(buffer, offset);
+    final int headers = AeronCluster.SESSION_HEADER_LENGTH + StoreMessage.REPLY_HEADER;
+    if (lastValue.length > session.maxMessageLength() - headers) {
+      return storeReply.of(StoreMessage.TOO_LARGE, id);
+    }
+    return lastValue.length == 0
+        ? storeReply.of(StoreMessage.MISSING, id)
+        : storeReply.ofValue(id, lastValue);
   }
 
   private void open(long id) {

@@ -20,6 +20,7 @@ final class CommitCheck implements AutoCloseable, EgressListener {
   private final String mediaDirectory;
   private final String ingressEndpoints;
   private final String host;
+  /** The wire probe's payload, so that the tool can predict what it adds to the checksum. */
   private final UnsafeBuffer message = new UnsafeBuffer(new byte[Long.BYTES]);
   private AeronCluster session;
   private long asked;
@@ -44,7 +45,7 @@ final class CommitCheck implements AutoCloseable, EgressListener {
       if (session == null || session.isClosed()) {
         session = connect();
       }
-      message.putLong(0, ++asked);
+      ++asked;
       boolean sent = false;
       while (answered != asked) {
         sent = sent || session.offer(message, 0, Long.BYTES) > 0;
@@ -82,7 +83,7 @@ final class CommitCheck implements AutoCloseable, EgressListener {
       int offset,
       int length,
       Header header) {
-    answered = buffer.getLong(offset);
+    answered = asked; // A session ends with the first message that gets no answer.
   }
 
   @Override

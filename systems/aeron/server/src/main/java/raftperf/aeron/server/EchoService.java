@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package raftperf.aeron.server;
 
+import io.aeron.DirectBufferVector;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.Publication;
@@ -8,19 +9,19 @@ import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
-import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.UnsafeBuffer;
+import raftperf.aeron.client.StoreMessage;
+import raftperf.wire.ApplyDelay;
 
 /**
- * The replicated state machine: counts each message and sends it back to its session.
+ * The replicated state machine: applies the puts and gets of {@link StoreMessage}, and counts any
+ * other message and sends it back to its session.
  *
  * <p>A reply to a live session is never given up, however slowly the client reads. A session
  * that is not connected any more gets {@link #PATIENCE_NS} and is then closed: its close event
@@ -32,11 +33,15 @@ final class EchoService implements ClusteredService {
 
   private final ReplicaState state;
   private final StatusBoard board;
+  private final ApplyDelay delay;
   private final LongHashSet gone = new LongHashSet();
+  private final StoreReply storeReply = new StoreReply();
   private Cluster cluster;
+  private long messagesSinceSnapshot;
   private long publishedPosition = -1;
 
-  EchoService(StatusBoard board) {
+  EchoService(StatusBoard board, ApplyDelay delay) {
+    this.delay = delay;
     this.board = board;
     state = board.replica();
   }
@@ -45,7 +50,11 @@ final class EchoService implements ClusteredService {
   public void onStart(Cluster theCluster, Image snapshot) {
     cluster = theCluster;
     if (snapshot != null) {
-      loadSnapshot(snapshot);
+      try {
+        state.load(new SnapshotInput(snapshot, cluster.idleStrategy()));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
       board.publishSnapshot(state);
     }
   }
@@ -58,19 +67,68 @@ final class EchoService implements ClusteredService {
       int offset,
       int length,
       Header header) {
-    state.apply(buffer, offset, length);
-    if (session != null && !gone.contains(session.id())) {
-      reply(session, buffer, offset, length);
+    ++messagesSinceSnapshot;
+    if (StoreMessage.isGet(buffer, offset, length)) {
+      get(session, StoreMessage.id(buffer, offset), StoreMessage.key(buffer, offset));
+      return;
+    }
+    final boolean isDelayed = delay.nanoseconds() != 0;
+    if (isDelayed) {
+      delay.await();
+    }
+    if (StoreMessage.isPut(buffer, offset, length)) {
+      final byte[] value = new byte[length - StoreMessage.REQUEST_HEADER];
+      buffer.getBytes(offset + StoreMessage.REQUEST_HEADER, value);
+      state.put(StoreMessage.key(buffer, offset), value);
+      reply(session, storeReply.of(StoreMessage.PUT, StoreMessage.id(buffer, offset)));
+    } else {
+      state.apply(buffer, offset, length);
+      reply(session, null, buffer, offset, length);
+    }
+    if (isDelayed) {
+      publish(); // The duty cycle ends only after a batch of messages.
     }
   }
 
-  /** On a follower the offer is a pretence that succeeds at once. */
-  private void reply(ClientSession session, DirectBuffer buffer, int offset, int length) {
+  private void get(ClientSession session, long id, long key) {
+    final byte[] value = state.get(key);
+    if (value == null) {
+      reply(session, storeReply.of(StoreMessage.MISSING, id));
+      return;
+    }
+    try {
+      reply(session, storeReply.ofValue(id, value));
+    } catch (IllegalArgumentException e) {
+      // A session does not tell its largest message. Aeron would log this and drop the reply.
+      reply(session, storeReply.of(StoreMessage.TOO_LARGE, id));
+    }
+  }
+
+  private void reply(ClientSession session, DirectBufferVector[] parts) {
+    reply(session, parts, null, 0, 0);
+  }
+
+  /**
+   * Sends the parts or, if they are null, the buffer. On a follower the offer is a pretence that
+   * succeeds at once.
+   */
+  private void reply(
+      ClientSession session,
+      DirectBufferVector[] parts,
+      DirectBuffer buffer,
+      int offset,
+      int length) {
+    if (session == null || gone.contains(session.id())) {
+      return;
+    }
     final IdleStrategy idle = cluster.idleStrategy();
     long disconnectedSince = 0;
-    for (long result = session.offer(buffer, offset, length);
-        result < 0;
-        result = session.offer(buffer, offset, length)) {
+    while (true) {
+      final long result =
+          parts == null ? session.offer(buffer, offset, length) : session.offer(parts);
+      if (result >= 0) {
+        break;
+      }
       if (result == Publication.CLOSED || result == Publication.MAX_POSITION_EXCEEDED) {
         giveUp(session);
         return;
@@ -95,12 +153,16 @@ final class EchoService implements ClusteredService {
 
   @Override
   public int doBackgroundWork(long nowNs) {
+    publish();
+    return 0;
+  }
+
+  private void publish() {
     final long position = cluster.logPosition();
     if (position != publishedPosition) {
       publishedPosition = position;
-      board.publish(position, state);
+      board.publish(position, state, messagesSinceSnapshot);
     }
-    return 0;
   }
 
   @Override
@@ -129,36 +191,12 @@ final class EchoService implements ClusteredService {
 
   @Override
   public void onTakeSnapshot(ExclusivePublication snapshot) {
-    final UnsafeBuffer buffer = new UnsafeBuffer(state.save());
+    messagesSinceSnapshot = 0;
     board.publishSnapshot(state);
     System.err.println("{\"event\":\"snapshot\",\"unix_ms\":" + System.currentTimeMillis() + "}");
-    final IdleStrategy idle = cluster.idleStrategy();
-    final int piece = snapshot.maxPayloadLength();
-    for (int at = 0; at < buffer.capacity(); at += piece) {
-      while (snapshot.offer(buffer, at, Math.min(piece, buffer.capacity() - at)) < 0) {
-        idle.idle();
-      }
-    }
-  }
-
-  private void loadSnapshot(Image snapshot) {
-    final IdleStrategy idle = cluster.idleStrategy();
-    final ByteArrayOutputStream pieces = new ByteArrayOutputStream();
-    final FragmentHandler gather =
-        (buffer, offset, length, header) -> {
-          final byte[] piece = new byte[length];
-          buffer.getBytes(offset, piece);
-          pieces.writeBytes(piece);
-        };
-    while (!snapshot.isEndOfStream()) {
-      final int fragments = snapshot.poll(gather, 1);
-      if (fragments == 0 && snapshot.isClosed()) {
-        throw new IllegalStateException("the snapshot ended early");
-      }
-      idle.idle(fragments);
-    }
-    try {
-      state.load(pieces.toByteArray());
+    // Aeron requires the snapshot to be written in this call, so nothing is applied meanwhile.
+    try (SnapshotOutput out = new SnapshotOutput(snapshot, cluster.idleStrategy())) {
+      state.save(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

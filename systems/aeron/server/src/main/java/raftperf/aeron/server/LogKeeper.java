@@ -13,10 +13,13 @@ import java.util.concurrent.TimeUnit;
  * Bounds the log, which Aeron itself never shortens: the leader has a snapshot taken after so many
  * bytes, and each node deletes what lies before the snapshot before the last, so that a node which
  * was away for one interval still finds what it missed. Looks once a second, on its own thread.
+ * Once the store has values, it also deletes old snapshots.
  */
 final class LogKeeper implements AutoCloseable {
   private final ConsensusModule.Context consensus;
   private final AeronArchive.Context archive;
+  private final StatusBoard board;
+  private final SnapshotPurger purger;
   private final long snapshotEvery;
   private final int termLength;
   private final int segmentLength;
@@ -25,7 +28,13 @@ final class LogKeeper implements AutoCloseable {
   private long latestSnapshot;
   private long snapshotBefore;
 
-  LogKeeper(Options options, ConsensusModule.Context consensus, AeronArchive.Context archive) {
+  LogKeeper(
+      Options options,
+      ConsensusModule.Context consensus,
+      AeronArchive.Context archive,
+      StatusBoard board) {
+    this.board = board;
+    purger = new SnapshotPurger(consensus.clusterDir(), archive);
     this.consensus = consensus;
     this.archive = archive;
     snapshotEvery = options.size("snapshot-every");
@@ -38,6 +47,9 @@ final class LogKeeper implements AutoCloseable {
     try {
       while (!closing.await(1, TimeUnit.SECONDS)) {
         look();
+        if (board.hasSnapshotOfValues()) {
+          purger.purge();
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

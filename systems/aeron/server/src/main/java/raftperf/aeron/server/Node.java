@@ -7,10 +7,12 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.agrona.CloseHelper;
 import raftperf.aeron.client.MediaDirectory;
+import raftperf.wire.ApplyDelay;
 
 /** One member of the cluster, all of its parts in this process. Closed in the reverse order. */
 final class Node implements AutoCloseable {
@@ -30,6 +32,8 @@ final class Node implements AutoCloseable {
   }
 
   private void launch(Options options, Runnable onFailure) throws IOException {
+    options.require("read-mode", "log");
+    final ApplyDelay delay = new ApplyDelay(Duration.ofNanos(options.duration("apply-time")));
     Contexts.toleratePauses(options);
     final Path directory = options.directory("dir");
     parts.push(NodeDirectory.open(directory));
@@ -46,14 +50,14 @@ final class Node implements AutoCloseable {
           Thread.sleep(END_OF_LOG_MS);
         });
     final StatusBoard board = new StatusBoard();
+    final EchoService service = new EchoService(board, delay);
     parts.push(
-        ClusteredServiceContainer.launch(
-            contexts.service(new EchoService(board)).terminationHook(onFailure)));
-    parts.push(new LogKeeper(options, consensus, contexts.archiveClient()));
+        ClusteredServiceContainer.launch(contexts.service(service).terminationHook(onFailure)));
+    parts.push(new LogKeeper(options, consensus, contexts.archiveClient(), board));
     parts.push(new SnapshotTrigger(options.number("snapshot-threshold"), consensus, board));
     final CommitCheck check = new CommitCheck(options, media.toString());
     parts.push(check);
-    parts.push(new StatusServer(options, consensus, board, check));
+    parts.push(new StatusServer(options, consensus, board, check, delay));
   }
 
   /**

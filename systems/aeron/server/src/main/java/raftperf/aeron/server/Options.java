@@ -36,6 +36,8 @@ final class Options {
           Map.entry("session-timeout", "10s"),
           Map.entry("max-pause", "0s"),
           Map.entry("appointed-leader", "-1"),
+          Map.entry("read-mode", "log"),
+          Map.entry("apply-time", "0s"),
           Map.entry("term-buffer", "4MiB"),
           Map.entry("window", "128KiB"),
           Map.entry("mtu", "1408"),
@@ -95,6 +97,13 @@ final class Options {
       throw wrong(name, word + " or " + otherWord);
     }
     return value.equals(word);
+  }
+
+  /** For an option that has only one choice. */
+  void require(String name, String word) {
+    if (!text(name).equals(word)) {
+      throw wrong(name, word);
+    }
   }
 
   /** REQUIRES: the option is a directory without a default. */

@@ -14,14 +14,16 @@ final class StatusBoard {
   private long appliedPosition;
   private long operationCount;
   private long checksum;
-  private long countAtSnapshot;
+  private long sinceSnapshot;
+  private boolean hasSnapshotOfValues;
 
   /** The state itself, whose ledger is too large to be copied in each duty cycle. */
   ReplicaState replica() {
     return replica;
   }
 
-  synchronized void publish(long position, ReplicaState state) {
+  synchronized void publish(long position, ReplicaState state, long messagesSinceSnapshot) {
+    sinceSnapshot = messagesSinceSnapshot;
     appliedPosition = position;
     operationCount = state.operationCount();
     checksum = state.checksum();
@@ -32,12 +34,18 @@ final class StatusBoard {
   }
 
   synchronized void publishSnapshot(ReplicaState state) {
-    countAtSnapshot = state.operationCount();
+    sinceSnapshot = 0;
+    hasSnapshotOfValues = state.keyCount() > 0;
   }
 
-  /** Messages applied since the last snapshot that was taken or loaded. */
+  /** Messages, gets included, applied since the last snapshot that was taken or loaded. */
   synchronized long sinceSnapshot() {
-    return operationCount - countAtSnapshot;
+    return sinceSnapshot;
+  }
+
+  /** Whether the store had any value in the last snapshot that was begun or loaded. */
+  synchronized boolean hasSnapshotOfValues() {
+    return hasSnapshotOfValues;
   }
 
   synchronized Entry read() {

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import raftperf.wire.ApplyDelay;
 
 /**
  * The status document over HTTP (docs/ADDING_A_SYSTEM.md, B.4). Threads of its own, so that a
@@ -39,14 +40,20 @@ final class StatusServer implements AutoCloseable {
   private final ConsensusModule.Context consensus;
   private final StatusBoard board;
   private final CommitCheck check;
+  private final ApplyDelay delay;
   private final String runToken;
 
   StatusServer(
-      Options options, ConsensusModule.Context consensus, StatusBoard board, CommitCheck check)
+      Options options,
+      ConsensusModule.Context consensus,
+      StatusBoard board,
+      CommitCheck check,
+      ApplyDelay delay)
       throws IOException {
     this.consensus = consensus;
     this.board = board;
     this.check = check;
+    this.delay = delay;
     runToken = options.text("run-token");
     final String address = options.endpoints("status").get(0);
     final int colon = address.lastIndexOf(':');
@@ -69,11 +76,12 @@ final class StatusServer implements AutoCloseable {
 
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
-      exchange.getRequestBody().readAllBytes();
+      final byte[] body = exchange.getRequestBody().readAllBytes();
       switch (exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath()) {
         case "GET /raftperf/status" -> send(exchange, OK, document());
         case "GET /raftperf/applied-writes" -> listAppliedWrites(exchange);
         case "POST /raftperf/write" -> write(exchange);
+        case "POST /raftperf/delay-apply" -> delayApply(exchange, body);
         case "POST /raftperf/transfer-leader" ->
             refuse(exchange, NOT_IMPLEMENTED, CANNOT_MOVE);
         default -> refuse(exchange, NOT_FOUND, "no such route");
@@ -93,6 +101,18 @@ final class StatusServer implements AutoCloseable {
     exchange.getResponseHeaders().set("Content-Type", "application/octet-stream");
     exchange.sendResponseHeaders(OK, page.length);
     exchange.getResponseBody().write(page);
+  }
+
+  /** As delay_apply in wire/SPEC.md, section 11, with both numbers in decimal. */
+  private void delayApply(HttpExchange exchange, byte[] body) throws IOException {
+    final long nanoseconds;
+    try {
+      nanoseconds = Long.parseUnsignedLong(new String(body, StandardCharsets.UTF_8).strip());
+    } catch (NumberFormatException e) {
+      refuse(exchange, BAD_REQUEST, "expected the nanoseconds as a decimal number");
+      return;
+    }
+    send(exchange, OK, Long.toString(delay.set(nanoseconds)));
   }
 
   private void write(HttpExchange exchange) throws IOException {

@@ -4,15 +4,19 @@ package raftperf.aeron.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import raftperf.aeron.client.ClusterClient;
 import raftperf.aeron.client.MediaDirectory;
+import raftperf.aeron.client.StoreMessage;
 
 /** The driver's Java half against the echo without consensus, both on this thread. */
 class ClusterClientTest {
@@ -40,7 +44,52 @@ class ClusterClientTest {
     assertTrue(datagramsToEcho(4, 5000) > 4);
   }
 
+  @Test
+  @Timeout(120)
+  void putsAndGetsAllocateNothing() throws Exception {
+    final int batch = 256;
+    final int batches = 200;
+    final int length = StoreMessage.REQUEST_HEADER + 16;
+    for (int i = 0; i < batch; ++i) {
+      requests.putLong(i * length, i % 2 == 0 ? StoreMessage.PUT : StoreMessage.GET);
+    }
+    withSession(
+        length,
+        ByteBuffer.allocateDirect(REQUEST_BYTES),
+        (client, echo) -> {
+          bytesAllocatedFor(client, echo, batch); // Loads the classes.
+          long allocated = 0;
+          for (int i = 0; i < batches; ++i) {
+            allocated += bytesAllocatedFor(client, echo, batch);
+          }
+          // Aeron's timers and sockets allocate a little, but the smallest object has 16 bytes.
+          assertTrue(allocated < 4L * batch * batches, allocated + " bytes");
+        });
+  }
+
+  private static long bytesAllocatedFor(ClusterClient client, BareEcho echo, int messages) {
+    final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long allocated = 0;
+    int sent = 0;
+    for (int answers = 0; sent == 0 || answers < sent; echo.run()) {
+      final long before = threads.getCurrentThreadAllocatedBytes();
+      sent = sent > 0 ? sent : client.submit(messages);
+      answers += client.poll();
+      allocated += threads.getCurrentThreadAllocatedBytes() - before;
+    }
+    return allocated;
+  }
+
   private long datagramsToEcho(int messages, int length) throws Exception {
+    return withSession(
+        length,
+        null,
+        (client, echo) -> assertEquals(answersTo(client, echo, messages, length), messages));
+  }
+
+  /** The session is one of the store if it has memory for values. Returns the datagrams sent. */
+  private long withSession(int length, ByteBuffer values, BiConsumer<ClusterClient, BareEcho> test)
+      throws Exception {
     final long token = ThreadLocalRandom.current().nextLong();
     try (MediaDirectory media = MediaDirectory.create("raftperf-aeron-echo", token);
         BareEcho echo = new BareEcho("127.0.0.1:0", media.path().toString())) {
@@ -52,6 +101,8 @@ class ClusterClientTest {
           new ClusterClient(
               requests,
               length,
+              values != null,
+              values,
               report,
               endpoints,
               "127.0.0.1",
@@ -67,7 +118,7 @@ class ClusterClientTest {
           echo.run();
           client.poll();
         }
-        assertEquals(answersTo(client, echo, messages, length), messages);
+        test.accept(client, echo);
         return client.statistics()[0];
       }
     }

@@ -16,10 +16,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import raftperf.wire.ApplyDelay;
 
 class EchoServiceTest {
   private final StatusBoard board = new StatusBoard();
-  private final EchoService service = new EchoService(board);
+  private final EchoService service = new EchoService(board, new ApplyDelay());
   private final UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
 
   /** A client that refuses a number of offers before it takes one. */

@@ -40,6 +40,9 @@ class OptionsTest {
         () -> new Options("--election-timeout", "fast").duration("election-timeout"));
     refuses("must be a size", () -> new Options("--window", "big").size("window"));
     refuses("spin or backoff", () -> Threading.of(new Options("--idle", "yield")));
+    refuses(
+        "--read-mode 'lease': must be log",
+        () -> new Options("--read-mode", "lease").require("read-mode", "log"));
     refuses("--dir is needed", () -> new Options().directory("dir"));
     refuses("host:port", () -> new Options("--clients", "here").endpoints("clients"));
     refuses("names the nodes 0 to 0", () -> Contexts.node(new Options("--node", "1")));

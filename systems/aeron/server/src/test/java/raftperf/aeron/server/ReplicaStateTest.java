@@ -2,8 +2,13 @@
 package raftperf.aeron.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +21,39 @@ class ReplicaStateTest {
       buffer.putByte(3 + i, (byte) bytes[i]);
     }
     state.apply(buffer, 3, bytes.length);
+  }
+
+  private byte[] snapshot() throws IOException {
+    final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    state.save(out);
+    return out.toByteArray();
+  }
+
+  private static ReplicaState restored(byte[] snapshot) throws IOException {
+    final ReplicaState restored = new ReplicaState();
+    restored.load(new ByteArrayInputStream(snapshot));
+    return restored;
+  }
+
+  @Test
+  void valueThatASnapshotChangedShowsInTheChecksum() throws IOException {
+    state.put(5, new byte[100]);
+    final byte[] snapshot = snapshot();
+    assertEquals(state.checksum(), restored(snapshot).checksum());
+    snapshot[snapshot.length - 1] ^= 1;
+    assertNotEquals(state.checksum(), restored(snapshot).checksum());
+  }
+
+  @Test
+  void snapshotOfAnotherLengthIsRefused() throws IOException {
+    state.put(5, new byte[100]);
+    final byte[] snapshot = snapshot();
+    for (int length = 0; length <= snapshot.length + 1; ++length) {
+      final byte[] other = Arrays.copyOf(snapshot, length);
+      if (length != snapshot.length) {
+        assertThrows(IOException.class, () -> restored(other));
+      }
+    }
   }
 
   /** Worked out with a few lines of Python from wire/SPEC.md, section 5. */
@@ -51,8 +89,7 @@ class ReplicaStateTest {
     message.putLong(8, stream);
     message.putLong(16, 41);
     state.apply(message, 0, 24);
-    final ReplicaState restored = new ReplicaState();
-    restored.load(state.save());
+    final ReplicaState restored = restored(snapshot());
     final UnsafeBuffer page = new UnsafeBuffer(restored.appliedWrites(stream, 0));
     assertEquals(41, page.getLong(32));
     assertEquals(42, page.getLong(40));
@@ -61,8 +98,7 @@ class ReplicaStateTest {
   @Test
   void snapshotContinuesCountAndSum() throws IOException {
     apply(1);
-    final ReplicaState restored = new ReplicaState();
-    restored.load(state.save());
+    final ReplicaState restored = restored(snapshot());
     assertEquals(state.operationCount(), restored.operationCount());
     assertEquals(state.checksum(), restored.checksum());
   }

@@ -16,7 +16,7 @@ class WindowTest {
     final MediaDriver.Context context = window.configure(new MediaDriver.Context());
     assertEquals(length, context.initialWindowLength());
     assertEquals(socket, context.socketRcvbufLength());
-    assertEquals(term, window.termLength());
+    assertEquals(term, window.termLength(64));
   }
 
   @Test
@@ -24,8 +24,16 @@ class WindowTest {
     assertBuffers(new Window(128 * KIB, 16 * MIB), 128 * KIB, 208 * KIB, MIB);
     assertBuffers(new Window(2 * MIB, 16 * MIB), 2 * MIB, 2 * MIB, 4 * MIB);
     assertBuffers(new Window(3 * MIB, 16 * MIB), 3 * MIB, 3 * MIB, 8 * MIB);
-    assertEquals(1024 * MIB, new Window(1024 * MIB, Integer.MAX_VALUE).termLength());
+    assertEquals(1024 * MIB, new Window(1024 * MIB, Integer.MAX_VALUE).termLength(64));
     assertTrue(new Window(2 * MIB, 2 * MIB).warning().isEmpty());
+  }
+
+  @Test
+  void termsGrowWithTheMessage() {
+    final Window window = new Window(128 * KIB, MIB);
+    assertEquals(MIB, window.termLength(128 * KIB - 32));
+    assertEquals(2 * MIB, window.termLength(128 * KIB - 31));
+    assertEquals(128 * MIB, window.termLength(16 * MIB - 32));
   }
 
   @Test
