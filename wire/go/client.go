@@ -11,6 +11,7 @@ import (
 const (
 	inputSize  = 64 << 10
 	outputMax  = 1 << 20 // unsent bytes of replies above which a client is not read
+	copiedMax  = 8 << 10 // bytes of a stored value above which a reply refers to it
 	lingerTime = 300 * time.Millisecond
 )
 
@@ -20,6 +21,8 @@ type client struct {
 	changed   sync.Cond // all that follows
 	isGreeted bool
 	pending   int
+	parts     net.Buffers // to be sent before output
+	partsSize int
 	output    []byte
 	isClosing bool // once output is sent
 }
@@ -50,7 +53,7 @@ func (s *Server) receive(c *client) {
 	input := make([]byte, inputSize)
 	for filled := 0; ; {
 		if filled == len(input) { // a frame larger than it
-			input = append(input, make([]byte, headerSize+bodyMax)...)
+			input = append(input, make([]byte, growth(len(input)))...)
 		}
 		count, err := c.Read(input[filled:])
 		if err != nil {
@@ -61,25 +64,37 @@ func (s *Server) receive(c *client) {
 		if len(entries) > 0 {
 			s.raft.Propose(entries)
 		}
-		filled = copy(input, input[used:filled])
+		if used > 0 {
+			filled = copy(input, input[used:filled])
+		}
 	}
+}
+
+// growth doubles an input buffer, up to the size of the largest frame.
+func growth(size int) int {
+	if rest := headerSize + bodyMax - size; rest < size {
+		return rest
+	}
+	return size
 }
 
 // send writes what there is as one piece. While it does, the next replies gather.
 func (s *Server) send(c *client) {
 	var output []byte
+	var parts net.Buffers
 	for {
 		s.mutex.Lock()
-		for len(c.output) == 0 && !c.isClosing {
+		for c.unsent() == 0 && !c.isClosing {
 			c.changed.Wait()
 		}
 		output, c.output = c.output, output[:0]
+		parts, c.parts, c.partsSize = c.parts, nil, 0
 		s.mutex.Unlock()
-		if len(output) == 0 {
+		if len(output) == 0 && len(parts) == 0 {
 			break
 		}
 		c.changed.Broadcast()
-		if _, err := c.Write(output); err != nil {
+		if c.write(parts, output) != nil {
 			break
 		}
 	}
@@ -93,6 +108,16 @@ func (s *Server) send(c *client) {
 	c.SetReadDeadline(time.Now().Add(lingerTime))
 }
 
+func (c *client) write(parts net.Buffers, last []byte) error {
+	if len(parts) == 0 {
+		_, err := c.Write(last)
+		return err
+	}
+	all := append(parts, last)
+	_, err := all.WriteTo(c.Conn)
+	return err
+}
+
 // The clients' own functions. REQUIRES: the server's lock.
 
 func (c *client) reply(output []byte) {
@@ -101,6 +126,19 @@ func (c *client) reply(output []byte) {
 	}
 	c.output = output
 }
+
+// addBody completes a reply. It does not copy a large body, which must therefore never change.
+func (c *client) addBody(body []byte) {
+	if len(body) <= copiedMax {
+		c.output = append(c.output, body...)
+		return
+	}
+	c.parts = append(c.parts, c.output, body)
+	c.partsSize += len(c.output) + len(body)
+	c.output = c.output[len(c.output):]
+}
+
+func (c *client) unsent() int { return c.partsSize + len(c.output) }
 
 func (c *client) close() {
 	c.isClosing = true

@@ -12,8 +12,9 @@ import (
 
 const (
 	magic        = 0x4552495754464152
+	versionMax   = 4
 	headerSize   = 16
-	bodyMax      = 1 << 20
+	bodyMax      = 16<<20 + keySize
 	errorTextMax = 1024
 )
 
@@ -29,7 +30,12 @@ const (
 	kindAppliedWrites
 	kindMembers
 	kindChangeMembers
+	kindPut
+	kindGetValue
+	kindDelayApply
 )
+
+func (k kind) isRead() bool { return k == kindGet || k == kindGetValue }
 
 type replyStatus uint8
 
@@ -79,13 +85,15 @@ type request struct {
 // Of each kind whose size is fixed.
 var requestBodySizes = [...]uint32{
 	kindHello: 12, kindCompareAndSet: 24, kindGet: 8, kindStatus: 0, kindTransferLeader: 4,
-	kindAppliedWrites: 16, kindMembers: 0,
+	kindAppliedWrites: 16, kindMembers: 0, kindGetValue: keySize, kindDelayApply: 8,
 }
 
 func (k kind) takes(length uint32) bool {
 	switch k {
 	case kindAppend:
 		return length > 0
+	case kindPut:
+		return length > keySize
 	case kindChangeMembers:
 		return length >= 16 && length <= 520 && length%8 == 0
 	default:
@@ -108,7 +116,7 @@ func parse(input []byte, isFirst bool) (frame request, size int, err error) {
 		return frame, 0, errors.New("reserved field is not 0")
 	case frame.kind&0x80 != 0:
 		return frame, 0, errors.New("a reply from a client")
-	case frame.kind < kindHello || frame.kind > kindChangeMembers:
+	case frame.kind < kindHello || frame.kind > kindDelayApply:
 		return frame, 0, errors.New("unknown kind")
 	case input[5] != 0:
 		return frame, 0, errors.New("a request with a status")
@@ -156,12 +164,12 @@ func appendError(out []byte, kind kind, id uint64, text string) []byte {
 	return append(appendHeader(out, kind, id, statusError, len(text)), text...)
 }
 
-func appendHello(out []byte, id uint64, version uint16, node int, runToken uint64) []byte {
+func appendHello(out []byte, id uint64, version uint16, node int, runToken uint64, lengthMax uint32) []byte {
 	out = appendHeader(out, kindHello, id, statusOK, 20)
 	out = little.AppendUint32(out, uint32(version))
 	out = little.AppendUint32(out, uint32(int32(node)))
 	out = little.AppendUint64(out, runToken)
-	return little.AppendUint32(out, bodyMax)
+	return little.AppendUint32(out, lengthMax)
 }
 
 func appendNodeStatus(out []byte, id uint64, status NodeStatus) []byte {

@@ -27,7 +27,7 @@ type stream struct {
 	compactSize           int      // of both lists after the last compaction
 }
 
-// record ignores a payload without an identity. The mix is what the append adds to the checksum.
+// record ignores a payload without an identity. The mix is what the write adds to the checksum.
 func (l *ledger) record(payload []byte, mix uint64) {
 	if len(payload) < identitySize {
 		return

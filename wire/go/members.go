@@ -15,7 +15,7 @@ const (
 )
 
 // Reconfigurable is a Raft whose members can change (SPEC.md, section 8). Without it, a server
-// speaks version 2. Both methods may block.
+// lists no members and refuses changes. Both methods may block.
 type Reconfigurable interface {
 	Members() Members
 	// Change is called on a leader, again and again, until it reports that the result is committed.
@@ -139,9 +139,10 @@ func parseChange(body []byte, nodeCount int) (Change, error) {
 // serveMembers answers either request of section 8.
 func (s *Server) serveMembers(c *client, frame request, status *NodeStatus) {
 	raft, ok := s.raft.(Reconfigurable)
-	if !ok {
-		Event("malformed", "connection", c.RemoteAddr().String(), "reason", "unknown kind")
-		c.close()
+	if !ok && frame.kind == kindMembers {
+		c.reply(appendMembers(c.output, frame.id, Members{}))
+	} else if !ok {
+		c.reply(appendError(c.output, frame.kind, frame.id, "this server's membership is fixed"))
 	} else if frame.kind == kindMembers {
 		s.replyLater(c, func() []byte { return appendMembers(nil, frame.id, raft.Members()) })
 	} else if change, err := parseChange(frame.body, s.nodeCount); err != nil {

@@ -28,12 +28,16 @@ type Options struct {
 	Founders int    // the first of Nodes, which are the first members
 
 	ElectionTimeout time.Duration
+	ReadMode        ReadMode
+	ApplyTime       time.Duration // The Server waits this long for each write.
 }
 
 // Run is the program: it reads the options, those that the caller has added to package flag too,
 // starts the library under test and serves until SIGTERM. An error of start ends it with one line.
-func Run(system string, start func(*Server, Options) (Raft, error)) {
-	var options Options
+// Every server offers ReadIndex and ReadLog, and moreModes are the library's other read modes.
+func Run(system string, start func(*Server, Options) (Raft, error), moreModes ...ReadMode) {
+	options := Options{ReadMode: ReadIndex}
+	addStateFlags(&options, append([]ReadMode{ReadIndex, ReadLog}, moreModes...))
 	flag.IntVar(&options.Node, "node", 0, "this node's place in --nodes, from 0")
 	nodes := flag.String("nodes", "", "host:port of every node, for the others")
 	listen := flag.String("listen", "", "host:port for clients")
@@ -65,6 +69,9 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 	if NodeOf(options.ID) != options.Node || options.Founders < 0 || options.Founders > len(options.Nodes) {
 		fail(2, errors.New("--join-as must be --node plus a multiple of 1000, and --founders at most the number of --nodes"))
 	}
+	if options.ApplyTime < 0 || options.ApplyTime > time.Second {
+		fail(2, errors.New("--apply-time must be from 0s to 1s"))
+	}
 	listener, err := net.Listen("tcp", *listen)
 	if err != nil {
 		fail(1, err)
@@ -73,6 +80,7 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 		fail(1, err)
 	}
 	server := newServer(options.Node, len(options.Nodes), *runToken, *pendingMax)
+	server.readMode, server.delay.fixed = options.ReadMode, options.ApplyTime
 	if server.raft, err = start(server, options); err != nil {
 		fail(1, err)
 	}
@@ -88,6 +96,19 @@ func Run(system string, start func(*Server, Options) (Raft, error)) {
 	handOver(server.raft, options, *drain)
 	server.closeClients()
 	Event("stopped")
+}
+
+// addStateFlags leaves out a flag that the caller has defined itself.
+func addStateFlags(options *Options, modes []ReadMode) {
+	if flag.Lookup("read-mode") == nil {
+		flag.Func("read-mode", fmt.Sprint("one of ", modes, "; the first is the default"), func(text string) (err error) {
+			options.ReadMode, err = parseReadMode(text, modes)
+			return err
+		})
+	}
+	if flag.Lookup("apply-time") == nil {
+		flag.DurationVar(&options.ApplyTime, "apply-time", 0, "time that applying each write takes")
+	}
 }
 
 func fail(status int, err error) {

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"sync"
 	"time"
@@ -23,7 +22,8 @@ type Raft interface {
 	// AbandonAll.
 	Propose(entries [][]byte)
 	// Confirm returns nil once a quorum has said after the call that this node leads, and all that
-	// was acknowledged before the call has been applied. There is one call at a time.
+	// was acknowledged before the call has been applied. There is one call at a time. See also
+	// ReadMode and FollowerReader.
 	Confirm() error
 	// TransferLeader starts it at least.
 	TransferLeader(to int) error
@@ -31,12 +31,6 @@ type Raft interface {
 
 // ErrNotLeader is an error for Raft.Confirm.
 var ErrNotLeader = errors.New("this node does not lead")
-
-// Entry is a committed log entry. Data is one that Propose was given, or empty for the library's own.
-type Entry struct {
-	Index uint64
-	Data  []byte
-}
 
 // Server is the state machine and what clients see of it.
 //
@@ -46,6 +40,8 @@ type Server struct {
 	node, nodeCount int
 	runToken        uint64
 	pendingMax      int // requests without an answer above which clients are told busy
+	readMode        ReadMode
+	delay           applyDelay
 	raft            Raft
 
 	mutex        sync.Mutex // guards all that follows, and the clients' fields
@@ -65,8 +61,6 @@ type pendingRequest struct {
 	kind kind
 	id   uint64
 }
-
-type read struct{ ticket, key uint64 }
 
 func newServer(node, nodeCount int, runToken uint64, pendingMax int) *Server {
 	var start [8]byte
@@ -108,7 +102,7 @@ func (s *Server) serve(listener net.Listener) {
 func (s *Server) consume(c *client, input []byte) (used int, entries [][]byte) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	for len(c.output) > outputMax && !c.isClosing {
+	for c.unsent() > outputMax && !c.isClosing {
 		c.changed.Wait()
 	}
 	status := s.status()
@@ -151,8 +145,10 @@ func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
 		s.transfer(c, frame, status)
 	case kindMembers, kindChangeMembers:
 		s.serveMembers(c, frame, status)
+	case kindDelayApply:
+		c.reply(appendValue(c.output, frame.kind, frame.id, statusOK, s.delay.inject(little.Uint64(frame.body))))
 	default:
-		if status.Role != Leader || s.isStopping {
+		if (status.Role != Leader && !s.servesAsFollower(frame.kind, status)) || s.isStopping {
 			c.reply(appendNotLeader(c.output, frame.kind, frame.id, s.hint(status)))
 			return 0
 		}
@@ -163,7 +159,7 @@ func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
 		s.lastTicket++
 		s.pending[s.lastTicket] = pendingRequest{c, frame.kind, frame.id}
 		c.pending++
-		if frame.kind != kindGet {
+		if !s.bypassesLog(frame.kind) {
 			return s.lastTicket
 		}
 		s.reads = append(s.reads, read{s.lastTicket, little.Uint64(frame.body)})
@@ -174,20 +170,16 @@ func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
 
 func (s *Server) greet(c *client, frame request) {
 	lowest, version := little.Uint16(frame.body[8:]), little.Uint16(frame.body[10:])
-	newest := uint16(2)
-	if _, ok := s.raft.(Reconfigurable); ok {
-		newest = 3
-	}
-	if version > newest {
-		version = newest
+	if version > versionMax {
+		version = versionMax
 	}
 	if version < lowest || version == 0 {
-		c.reply(appendError(c.output, frame.kind, frame.id, fmt.Sprint("no common version: this server speaks versions 1 to ", newest)))
+		c.reply(appendError(c.output, frame.kind, frame.id, fmt.Sprint("no common version: this server speaks versions 1 to ", versionMax)))
 		c.close()
 		return
 	}
 	c.isGreeted = true
-	c.reply(appendHello(c.output, frame.id, version, s.node, s.runToken))
+	c.reply(appendHello(c.output, frame.id, version, s.node, s.runToken, bodyMax))
 }
 
 func (s *Server) transfer(c *client, frame request, status *NodeStatus) {
@@ -224,29 +216,6 @@ func (s *Server) status() NodeStatus {
 	return status
 }
 
-// confirmReads answers gets: one question to the other nodes for all that came since the last.
-func (s *Server) confirmReads() {
-	var reads []read
-	for {
-		s.mutex.Lock()
-		for len(s.reads) == 0 {
-			s.readsCame.Wait()
-		}
-		reads, s.reads = s.reads, reads[:0]
-		s.mutex.Unlock()
-		err := s.raft.Confirm()
-		s.mutex.Lock()
-		for _, read := range reads {
-			if err != nil {
-				s.refuse(read.ticket)
-			} else if from, ok := s.take(read.ticket); ok {
-				from.reply(kindGet, statusOK, s.state.values[read.key])
-			}
-		}
-		s.mutex.Unlock()
-	}
-}
-
 // take ends a pending request. There is none if another node's client or nobody waits for it.
 func (s *Server) take(ticket uint64) (pendingRequest, bool) {
 	request, ok := s.pending[ticket]
@@ -260,33 +229,6 @@ func (s *Server) take(ticket uint64) (pendingRequest, bool) {
 		}
 	}
 	return request, ok
-}
-
-// Apply changes the state by committed entries, in the log's order, and answers those of clients
-// of this node. Call it with all that are there.
-func (s *Server) Apply(entries []Entry) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	for _, entry := range entries {
-		s.appliedIndex = entry.Index
-		if len(entry.Data) == 0 {
-			continue
-		}
-		from, isOurs := s.take(little.Uint64(entry.Data[8:]))
-		status, value := statusOK, entry.Index
-		switch body := entry.Data[headerSize:]; kind(entry.Data[4]) {
-		case kindAppend:
-			s.state.append(body)
-		case kindCompareAndSet:
-			matched := false
-			if value, matched = s.state.compareAndSet(body); !matched {
-				status = statusMismatch
-			}
-		}
-		if isOurs {
-			from.reply(kind(entry.Data[4]), status, value)
-		}
-	}
 }
 
 // Refuse tells clients that this node does not lead. REQUIRES: the entries are in no log.
@@ -307,7 +249,7 @@ func (s *Server) refuse(ticket uint64) {
 }
 
 // Abandon closes the connections that wait for these entries, which may or may not be committed:
-// the protocol has no reply for an unknown outcome.
+// the protocol has no reply for an unknown outcome. A read has no effect, so it is refused instead.
 func (s *Server) Abandon(entries ...[]byte) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -318,14 +260,14 @@ func (s *Server) Abandon(entries ...[]byte) {
 	s.abandon(tickets)
 }
 
-// AbandonAll abandons every open write: this node lost its leadership, and another one decides
+// AbandonAll abandons every open entry: this node lost its leadership, and another one decides
 // about them.
 func (s *Server) AbandonAll() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	var tickets []uint64
 	for ticket, request := range s.pending {
-		if request.kind != kindGet {
+		if !s.bypassesLog(request.kind) {
 			tickets = append(tickets, ticket)
 		}
 	}
@@ -335,7 +277,9 @@ func (s *Server) AbandonAll() {
 func (s *Server) abandon(tickets []uint64) {
 	count := 0
 	for _, ticket := range tickets {
-		if request, ok := s.take(ticket); ok {
+		if s.pending[ticket].kind.isRead() {
+			s.refuse(ticket)
+		} else if request, ok := s.take(ticket); ok {
 			request.from.close()
 			count++
 		}
@@ -343,33 +287,6 @@ func (s *Server) abandon(tickets []uint64) {
 	if count > 0 {
 		Event("abandoned", "requests", count)
 	}
-}
-
-// Snapshot is the present state.
-func (s *Server) Snapshot() []byte {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	TimedEvent("snapshot", "index", s.appliedIndex)
-	return s.state.snapshot(s.appliedIndex)
-}
-
-// Restore replaces the state by a snapshot's.
-func (s *Server) Restore(snapshot []byte) (err error) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	if s.appliedIndex, err = s.state.restore(snapshot); err == nil {
-		Event("restored", "index", s.appliedIndex)
-	}
-	return err
-}
-
-// RestoreFrom is Restore for a library that streams its snapshots.
-func (s *Server) RestoreFrom(from io.Reader) error {
-	snapshot, err := io.ReadAll(from)
-	if err != nil {
-		return err
-	}
-	return s.Restore(snapshot)
 }
 
 // AppliedIndex is that of the last entry or snapshot. Raft.Status must not call it.
@@ -414,6 +331,6 @@ func (s *Server) wait(timeout time.Duration, isDone func() bool) {
 	}
 }
 
-func (r pendingRequest) reply(kind kind, status replyStatus, value uint64) {
-	r.from.reply(appendValue(r.from.output, kind, r.id, status, value))
+func (r pendingRequest) reply(status replyStatus, value uint64) {
+	r.from.reply(appendValue(r.from.output, r.kind, r.id, status, value))
 }

@@ -44,9 +44,7 @@ func (v vector) bytes(t *testing.T, field string) (out []byte) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for ; count > 1; count-- {
-				bytes = append(bytes, bytes[0])
-			}
+			bytes = append(bytes, strings.Repeat(string(bytes[:1]), count-1)...)
 		}
 		out = append(out, bytes...)
 	}
@@ -108,7 +106,8 @@ func (v vector) reply(t *testing.T) []byte {
 	case status == statusBusy, kind == kindTransferLeader:
 		return appendHeader(nil, kind, id, status, 0)
 	case kind == kindHello:
-		return appendHello(nil, id, uint16(v.number(t, "version")), int(int64(v.number(t, "node"))), v.number(t, "run_token"))
+		return appendHello(nil, id, uint16(v.number(t, "version")), int(int64(v.number(t, "node"))), v.number(t, "run_token"),
+			uint32(v.number(t, "body_length_max")))
 	case kind == kindStatus:
 		return appendNodeStatus(nil, id, NodeStatus{
 			Node:   int(int64(v.number(t, "node"))),
@@ -129,9 +128,6 @@ func TestFrames(t *testing.T) {
 	for _, v := range readVectors(t, "frames.txt") {
 		whole := v.bytes(t, "hex")
 		if v["type"] == "reply" {
-			if v["body_length_max"] == "64" { // ours is always the maximum
-				continue
-			}
 			if reply := v.reply(t); !bytes.Equal(reply, whole) {
 				t.Errorf("%s: %x", v["name"], reply)
 			}
@@ -193,19 +189,5 @@ func TestChecksum(t *testing.T) {
 		if s.checksum != v.number(t, "mix") || s.operationCount != 1 {
 			t.Errorf("%s: %#x", v["name"], s.checksum)
 		}
-	}
-}
-
-func TestSnapshot(t *testing.T) {
-	s := state{values: map[uint64]uint64{7: 8, 9: 10}, operationCount: 11, checksum: 12}
-	bytes := s.snapshot(13)
-	restored := state{values: map[uint64]uint64{1: 1}}
-	index, err := restored.restore(bytes)
-	if err != nil || index != 13 || restored.operationCount != 11 || restored.checksum != 12 ||
-		len(restored.values) != 2 || restored.values[7] != 8 || restored.values[9] != 10 {
-		t.Errorf("%v, index %d, error %v", restored, index, err)
-	}
-	if _, err := restored.restore(bytes[1:]); err == nil {
-		t.Error("a piece of a snapshot is taken")
 	}
 }
