@@ -236,7 +236,7 @@ func (n *node) ApplyBatch(logs []*raft.Log) []interface{} {
 
 func (n *node) Apply(log *raft.Log) interface{} { return n.ApplyBatch([]*raft.Log{log})[0] }
 
-func (n *node) Snapshot() (raft.FSMSnapshot, error) { return snapshot(n.server.Snapshot()), nil }
+func (n *node) Snapshot() (raft.FSMSnapshot, error) { return snapshot{n.server.BeginSnapshot()}, nil }
 
 func (n *node) Restore(from io.ReadCloser) error {
 	defer from.Close()
@@ -246,10 +246,10 @@ func (n *node) Restore(from io.ReadCloser) error {
 	return n.server.RestoreFrom(from)
 }
 
-type snapshot []byte
+type snapshot struct{ view *wire.View }
 
 func (s snapshot) Persist(sink raft.SnapshotSink) error {
-	if _, err := sink.Write(s); err != nil {
+	if err := s.view.Save(sink); err != nil {
 		sink.Cancel()
 		return err
 	}
