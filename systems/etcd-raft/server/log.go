@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/fileutil"
@@ -48,6 +49,9 @@ func (n *node) openLog(dir string, logger *zap.Logger) error {
 	if err := n.restore(snapshot); err != nil {
 		return err
 	}
+	if err := n.applier.runQueued(); err != nil { // The node serves nothing before its state is restored.
+		return err
+	}
 	n.members = snapshot.Metadata.ConfState
 	state, entries, err := n.readLog(logDir, mark(snapshot), logger)
 	if err != nil {
@@ -69,7 +73,7 @@ func (n *node) createLog(dir string, logger *zap.Logger) (err error) {
 	if n.log, err = wal.Create(logger, dir, nil); err != nil {
 		return err
 	}
-	one := new(uint64(1))
+	one := new(uint64(foundingIndex))
 	first := &raftpb.SnapshotMetadata{ConfState: n.members, Index: one, Term: one}
 	if err := n.save(&raftpb.Snapshot{Metadata: first}); err != nil {
 		return err
@@ -119,8 +123,11 @@ func (n *node) syncRecovered(dirs ...string) error {
 func removeNewerSnapshots(dir string, used uint64) error {
 	files, err := os.ReadDir(dir)
 	for _, file := range files {
-		var term, index uint64
-		if _, scanned := fmt.Sscanf(file.Name(), "%x-%x.snap", &term, &index); scanned == nil && index > used {
+		// The names are TERM-INDEX.snap, INDEX.snap.db, and tmp* for an unfinished state file.
+		var index uint64
+		name := file.Name()
+		_, scanned := fmt.Sscanf(name[strings.IndexByte(name, '-')+1:], "%x.snap", &index)
+		if (scanned == nil && index > used) || strings.HasPrefix(name, "tmp") {
 			err = errors.Join(err, os.Remove(filepath.Join(dir, file.Name())))
 		}
 	}
@@ -157,18 +164,10 @@ func (n *node) persist(ready raft.Ready) error {
 	if err := n.log.Sync(); err != nil {
 		return err
 	}
-	if err := n.log.ReleaseLockTo(ready.Snapshot.Metadata.GetIndex()); err != nil {
+	previous, _ := n.memory.Snapshot()
+	if err := n.release(previous, ready.Snapshot); err != nil {
 		return err
 	}
 	wire.Event("snapshot_installed", "index", ready.Snapshot.Metadata.GetIndex())
 	return n.restore(ready.Snapshot)
-}
-
-// restore continues from a snapshot.
-func (n *node) restore(snapshot *raftpb.Snapshot) error {
-	n.snapshotAt = snapshot.Metadata.GetIndex()
-	if err := n.memory.ApplySnapshot(snapshot); err != nil || len(snapshot.Data) == 0 {
-		return err
-	}
-	return n.server.Restore(snapshot.Data)
 }

@@ -7,15 +7,16 @@ import (
 	"path/filepath"
 	"testing"
 
-	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
+
+	"raftperf/wire"
 )
 
 func TestARestartRemovesSnapshotsThatTheLogDoesNotKnow(t *testing.T) {
 	dir := t.TempDir()
 	open := func() *node {
-		n := &node{memory: raft.NewMemoryStorage(), members: &raftpb.ConfState{Voters: []uint64{1}}}
+		n := newNode(&wire.Server{}, wire.Options{Founders: 1})
 		if err := n.openLog(dir, zap.NewNop()); err != nil {
 			t.Fatal(err)
 		}
@@ -24,6 +25,10 @@ func TestARestartRemovesSnapshotsThatTheLogDoesNotKnow(t *testing.T) {
 	first := open()
 	orphan := &raftpb.SnapshotMetadata{ConfState: first.members, Index: new(uint64(30)), Term: new(uint64(2))}
 	if err := first.snapshots.SaveSnap(&raftpb.Snapshot{Metadata: orphan}); err != nil {
+		t.Fatal(err)
+	}
+	receiveSnapshot(t, first, 30)
+	if err := os.WriteFile(filepath.Join(dir, "snap", "tmp123"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := first.log.Close(); err != nil {

@@ -5,13 +5,12 @@
 package main
 
 import (
-	"bytes"
+	"errors"
 	"flag"
 	"log"
 	"math"
 	"net"
 	"net/http"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -40,7 +39,7 @@ var (
 	snapshotTrailing  = flag.Uint64("snapshot-trailing", 5000, "entries kept for followers that lag")
 )
 
-func main() { wire.Run("etcd-raft", start) }
+func main() { wire.Run("etcd-raft", start, wire.ReadLease) }
 
 // node owns the library. All that happens to it is a call, made by one goroutine.
 type node struct {
@@ -49,25 +48,36 @@ type node struct {
 	calls  chan func()
 	status atomic.Pointer[raft.BasicStatus]
 
-	members    *raftpb.ConfState // as far as they are applied
-	changedAt  uint64            // the index of their last change
-	isApplying bool
-	addresses  []string
-	newest     []uint64 // for each node, the highest id that it is known to have had
+	members   *raftpb.ConfState // as far as they are committed and in this node's log
+	addresses []string
+	newest    []uint64 // for each node, the highest id that it is known to have had
 
-	proposed  [][]byte // not yet with the library
-	reads     uint64
-	reading   []byte     // the last one's name
-	confirmed chan error // of the open Confirm, or nil
-	readAt    uint64     // what must be applied before that Confirm returns; 0 while unknown
+	proposed        [][]byte // not yet with the library
+	read            *pendingRead
+	electionTimeout time.Duration
+	applier         applier
+	appliedIndex    uint64 // as the applier last reported it; the library counts a snapshot before it is restored
 
-	memory     *raft.MemoryStorage // the log's end, as the library reads it
-	log        *wal.WAL
-	writes     writeQueue
-	snapshots  *snap.Snapshotter
-	snapshotAt uint64     // index of the last one
-	saving     sync.Mutex // held while one is written beside all else
-	peers      *rafthttp.Transport
+	memory         *raft.MemoryStorage // the log's end, as the library reads it
+	log            *wal.WAL
+	writes         *queue[write]
+	snapshots      *snap.Snapshotter
+	isSnapshotting atomic.Bool // while this node writes a snapshot of its own
+	saving         sync.Mutex  // held while a snapshot is recorded in the log
+	peers          *rafthttp.Transport
+}
+
+func newNode(server *wire.Server, options wire.Options) *node {
+	n := &node{
+		server: server, calls: make(chan func(), 1024), memory: raft.NewMemoryStorage(),
+		writes: newQueue[write](), applier: applier{tasks: newQueue[func() error]()},
+		electionTimeout: options.ElectionTimeout, members: &raftpb.ConfState{},
+	}
+	// A node that joins begins with them too, since the log does. It is not among them.
+	for i := range options.Founders {
+		n.members.Voters = append(n.members.Voters, uint64(i+1))
+	}
+	return n
 }
 
 func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
@@ -75,26 +85,27 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &node{server: server, calls: make(chan func(), 1024), memory: raft.NewMemoryStorage()}
-	id := options.ID + 1
-	// A node that joins begins with them too, since the log does. It is not among them.
-	n.members = &raftpb.ConfState{}
-	for i := range options.Founders {
-		n.members.Voters = append(n.members.Voters, uint64(i+1))
+	readOnly := raft.ReadOnlySafe
+	if options.ReadMode == wire.ReadLease {
+		if *checkQuorum != "on" {
+			return nil, errors.New("the library's lease depends on CheckQuorum; set check_quorum=on, or another read_mode")
+		}
+		readOnly = raft.ReadOnlyLeaseBased
 	}
+	n, id := newNode(server, options), options.ID+1
 	if err := n.openLog(options.Dir, logger); err != nil {
 		return nil, err
 	}
 	// What the library has no default for is as in etcd.
 	n.RawNode, err = raft.NewRawNode(&raft.Config{
-		ID: id, Storage: storage{n.memory, n}, HeartbeatTick: 1, ElectionTick: int(options.ElectionTimeout / *heartbeat),
-		MaxSizePerMsg: *messageSize, MaxInflightMsgs: *inflightMessages,
+		ID: id, Storage: n.memory, HeartbeatTick: 1, ElectionTick: int(options.ElectionTimeout / *heartbeat),
+		MaxSizePerMsg: *messageSize, MaxInflightMsgs: *inflightMessages, ReadOnlyOption: readOnly,
 		CheckQuorum: *checkQuorum == "on", PreVote: *preVote == "on", StepDownOnRemoval: *stepDown == "on",
 		// A follower refuses what a client asks for.
 		DisableProposalForwarding: true,
 		// The library goes on sending, receiving and committing while the log is synced.
 		AsyncStorageWrites: true,
-		// All that is committed is applied at once, so that reads need not wait for the rest.
+		// All that is committed goes to the applier at once, without waiting for its last batch.
 		MaxCommittedSizePerReady: math.MaxUint64,
 	})
 	if err != nil {
@@ -119,7 +130,7 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	n.newest[options.Node] = math.MaxUint64
 	n.adopt(n.members)
 	go http.Serve(listener, n.peers.Handler())
-	n.writes.wake = make(chan struct{}, 1)
+	go n.applier.run()
 	go n.writeLog()
 	go n.run()
 	return n, nil
@@ -162,7 +173,7 @@ func (n *node) propose() {
 	n.proposed = nil
 }
 
-// handle passes each message on: to the goroutine that writes the log, to the state, or to a peer.
+// handle passes each message on: to the goroutine that writes the log, to the applier, or to a peer.
 func (n *node) handle(ready raft.Ready) error {
 	for _, message := range ready.Messages {
 		switch message.GetTo() {
@@ -172,73 +183,18 @@ func (n *node) handle(ready raft.Ready) error {
 			}
 			n.writes.push(write{message: message})
 		case raft.LocalApplyThread:
-			if err := n.apply(message); err != nil {
+			if err := n.handOverCommitted(message); err != nil {
 				return err
 			}
 		default:
-			n.peers.Send([]*raftpb.Message{message})
+			if message.GetType() == raftpb.MsgSnap {
+				n.sendSnapshot(message)
+			} else {
+				n.peers.Send([]*raftpb.Message{message})
+			}
 		}
 	}
-	for _, read := range ready.ReadStates {
-		if bytes.Equal(read.RequestCtx, n.reading) {
-			n.readAt = read.Index
-		}
-	}
-	// The library hands a committed entry over only once it is in this node's own log.
-	if n.readAt != 0 && n.readAt <= n.BasicStatus().Applied {
-		n.confirm(nil)
-	}
-	return nil
-}
-
-// apply replies to committed writes, and tells the library so.
-func (n *node) apply(message *raftpb.Message) error {
-	entries := make([]wire.Entry, len(message.Entries))
-	for i, entry := range message.Entries {
-		entries[i].Index = entry.GetIndex()
-		if entry.GetType() == raftpb.EntryNormal {
-			entries[i].Data = entry.Data
-		}
-	}
-	n.server.Apply(entries)
-	if err := n.applyChanges(message.Entries); err != nil {
-		return err
-	}
-	for _, response := range message.Responses {
-		if err := n.Step(response); err != nil {
-			return err
-		}
-	}
-	return n.snapshotIfDue(message.Entries)
-}
-
-// snapshotIfDue saves a snapshot after the queued writes, since a restart ignores a snapshot
-// beyond the saved commit index.
-func (n *node) snapshotIfDue(committed []*raftpb.Entry) error {
-	if len(committed) == 0 {
-		return nil
-	}
-	last := committed[len(committed)-1].GetIndex()
-	if last-n.snapshotAt < *snapshotThreshold || !n.saving.TryLock() {
-		return nil
-	}
-	n.snapshotAt = last
-	snapshot, err := n.memory.CreateSnapshot(last, n.members, n.server.Snapshot())
-	if err != nil {
-		return err
-	}
-	n.writes.push(write{then: func() {
-		defer n.saving.Unlock()
-		if err := n.save(snapshot); err != nil {
-			log.Fatal(err)
-		}
-		if err := n.log.ReleaseLockTo(last); err != nil {
-			log.Fatal(err)
-		}
-		if last > *snapshotTrailing {
-			_ = n.memory.Compact(last - *snapshotTrailing) // fails where so much is gone already
-		}
-	}})
+	n.noteReadStates(ready.ReadStates)
 	return nil
 }
 
@@ -246,17 +202,16 @@ func (n *node) snapshotIfDue(committed []*raftpb.Entry) error {
 func (n *node) publish() {
 	now := n.BasicStatus()
 	before := n.status.Swap(&now)
-	if before != nil && before.RaftState == raft.StateLeader &&
-		(now.RaftState != raft.StateLeader || now.GetTerm() != before.GetTerm()) {
-		n.server.AbandonAll()
-		n.confirm(wire.ErrNotLeader)
+	n.checkRead(&now)
+	if before == nil || (now.Lead == before.Lead && now.GetTerm() == before.GetTerm()) {
+		return
 	}
-}
-
-func (n *node) confirm(err error) {
-	if n.confirmed != nil {
-		n.confirmed <- err
-		n.confirmed, n.readAt = nil, 0
+	n.endRead(wire.ErrNotLeader)
+	if before.RaftState == raft.StateLeader {
+		n.applier.tasks.push(func() error { // What is committed already is answered first.
+			n.server.AbandonAll()
+			return nil
+		})
 	}
 }
 
@@ -273,21 +228,6 @@ func (n *node) Status() wire.NodeStatus {
 
 func (n *node) Propose(entries [][]byte) {
 	n.calls <- func() { n.proposed = append(n.proposed, entries...) }
-}
-
-func (n *node) Confirm() error {
-	done := make(chan error, 1)
-	n.calls <- func() {
-		n.confirmed = done
-		if n.BasicStatus().RaftState != raft.StateLeader {
-			n.confirm(wire.ErrNotLeader)
-			return
-		}
-		n.reads++
-		n.reading = strconv.AppendUint(nil, n.reads, 10)
-		n.ReadIndex(n.reading)
-	}
-	return <-done
 }
 
 func (n *node) TransferLeader(to int) error {

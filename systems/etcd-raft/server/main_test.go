@@ -34,7 +34,7 @@ func snapshotAt(index uint64) *raftpb.Snapshot {
 func members() *raftpb.ConfState { return &raftpb.ConfState{Voters: []uint64{1}} }
 
 func TestQueuedWritesAreStoredInOrderBeforeTheirResponses(t *testing.T) {
-	n := &node{server: &wire.Server{}, members: members(), memory: raft.NewMemoryStorage()}
+	n := newNode(&wire.Server{}, wire.Options{Founders: 1})
 	if err := n.openLog(t.TempDir(), zap.NewNop()); err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func TestASingleNodeCommitsOnlySavedEntries(t *testing.T) {
 
 func TestTheLeadersSnapshotIsOnDiskBeforeItIsAcknowledged(t *testing.T) {
 	dir := t.TempDir()
-	n := &node{server: &wire.Server{}, members: members(), memory: raft.NewMemoryStorage()}
+	n := newNode(&wire.Server{}, wire.Options{Founders: 1})
 	if err := n.openLog(dir, zap.NewNop()); err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +97,7 @@ func TestTheLeadersSnapshotIsOnDiskBeforeItIsAcknowledged(t *testing.T) {
 		t.Fatal(err)
 	}
 	ready.HardState = &raftpb.HardState{Term: new(uint64(1)), Commit: new(uint64(90))}
-	ready.Snapshot = snapshotAt(90)
+	ready.Snapshot = receiveSnapshot(t, n, 90)
 	if err := n.persist(ready); err != nil {
 		t.Fatal(err)
 	}

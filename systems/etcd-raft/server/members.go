@@ -30,31 +30,7 @@ func ours(ids []uint64) wire.IDs {
 	return set
 }
 
-// storage makes a new snapshot if the stored one is older than the members, since a node refuses a
-// snapshot that does not name it.
-type storage struct {
-	*raft.MemoryStorage
-	node *node
-}
-
-func (s storage) Snapshot() (*raftpb.Snapshot, error) {
-	n := s.node
-	stored, err := s.MemoryStorage.Snapshot()
-	if err != nil || n.changedAt <= stored.GetMetadata().GetIndex() {
-		return stored, err
-	}
-	index := n.server.AppliedIndex()
-	term, err := s.Term(index)
-	if err != nil || n.isApplying {
-		return nil, raft.ErrSnapshotTemporarilyUnavailable
-	}
-	at := &raftpb.SnapshotMetadata{ConfState: n.members, Index: &index, Term: &term}
-	return &raftpb.Snapshot{Metadata: at, Data: n.server.Snapshot()}, nil
-}
-
 func (n *node) applyChanges(entries []*raftpb.Entry) error {
-	n.isApplying = true
-	defer func() { n.isApplying = false }()
 	for _, entry := range entries {
 		if entry.GetType() != raftpb.EntryConfChangeV2 {
 			continue
@@ -64,7 +40,6 @@ func (n *node) applyChanges(entries []*raftpb.Entry) error {
 			return err
 		}
 		n.adopt(n.ApplyConfChange(change))
-		n.changedAt = entry.GetIndex()
 	}
 	return nil
 }

@@ -4,7 +4,6 @@ package main
 
 import (
 	"log"
-	"sync"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -14,31 +13,6 @@ import (
 type write struct {
 	message *raftpb.Message
 	then    func()
-}
-
-// writeQueue never blocks the library's goroutine, for which the writer may itself be waiting.
-// The limits on admitted requests and on messages in flight bound its length.
-type writeQueue struct {
-	mutex   sync.Mutex
-	waiting []write
-	wake    chan struct{}
-}
-
-func (q *writeQueue) push(next write) {
-	q.mutex.Lock()
-	q.waiting = append(q.waiting, next)
-	q.mutex.Unlock()
-	select {
-	case q.wake <- struct{}{}:
-	default:
-	}
-}
-
-func (q *writeQueue) takeAll() (all []write) {
-	q.mutex.Lock()
-	defer q.mutex.Unlock()
-	all, q.waiting = q.waiting, nil
-	return all
 }
 
 // writeLog writes all that has arrived during the previous sync with one sync.
