@@ -46,6 +46,8 @@ type node struct {
 	term      atomic.Pointer[term]
 	committed atomic.Uint64 // the last index that the state machine was given
 	proposals chan proposal
+
+	electionTimeout time.Duration
 }
 
 func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
@@ -58,7 +60,7 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 
 	n := &node{
 		id: options.ID + 1, server: server, nodes: options.Nodes,
-		proposals: make(chan proposal, 1<<16),
+		proposals: make(chan proposal, 1<<16), electionTimeout: options.ElectionTimeout,
 	}
 	n.term.Store(newTerm(0, 0))
 	expert := config.GetDefaultExpertConfig()
@@ -113,12 +115,18 @@ func (n *node) Status() wire.NodeStatus {
 	return status
 }
 
+// ConfirmsOnFollowers is true because the library forwards a follower's ReadIndex to the leader.
+func (n *node) ConfirmsOnFollowers() bool { return true }
+
 func (n *node) Confirm() error {
-	now := n.term.Load()
-	if now.leader != n.id {
+	now, timeout := n.term.Load(), requestTimeout
+	if now.leader == 0 {
 		return wire.ErrNotLeader
 	}
-	request, err := n.host.ReadIndex(group, requestTimeout)
+	if now.leader != n.id { // Only the timeout reveals that a forwarded request was lost or dropped.
+		timeout = n.electionTimeout
+	}
+	request, err := n.host.ReadIndex(group, timeout)
 	if err != nil {
 		return err
 	}

@@ -32,13 +32,12 @@ func (m *stateMachine) Lookup(any) (any, error) {
 	return nil, errors.New("the server reads its state itself, after ReadIndex")
 }
 
-func (m *stateMachine) PrepareSnapshot() (any, error) { return m.node.server.Snapshot(), nil }
+func (m *stateMachine) PrepareSnapshot() (any, error) { return m.node.server.BeginSnapshot(), nil }
 
 func (m *stateMachine) SaveSnapshot(
 	snapshot any, to io.Writer, _ statemachine.ISnapshotFileCollection, _ <-chan struct{},
 ) error {
-	_, err := to.Write(snapshot.([]byte))
-	return err
+	return snapshot.(*wire.View).Save(to)
 }
 
 func (m *stateMachine) RecoverFromSnapshot(from io.Reader, _ []statemachine.SnapshotFile, _ <-chan struct{}) error {
