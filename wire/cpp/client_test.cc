@@ -103,6 +103,9 @@ void answer_each_kind(const Frame& frame, Bytes& out) {
     case Kind::kAppliedWrites:
     case Kind::kMembers:
     case Kind::kChangeMembers:
+    case Kind::kPut:
+    case Kind::kGetValue:
+    case Kind::kDelayApply:
     case Kind::kHello:
       FAIL();
   }

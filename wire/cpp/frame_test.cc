@@ -92,6 +92,9 @@ Bytes encode_request(const TestVector& vector, Kind kind) {
     case Kind::kAppliedWrites:
     case Kind::kStatus:
     case Kind::kMembers:
+    case Kind::kPut:  // The vectors of version 4 are those of store_test.cc.
+    case Kind::kGetValue:
+    case Kind::kDelayApply:
     case Kind::kChangeMembers:  // Its vectors are those of members_test.cc.
       break;
     case Kind::kTransferLeader:

@@ -26,8 +26,18 @@ bool continues_character(char byte) noexcept {
 }  // namespace
 
 void append_value(std::vector<std::byte>& out, ReplyTo to, std::uint64_t value) {
-  CHECK(to.kind == Kind::kAppend || to.kind == Kind::kCompareAndSet || to.kind == Kind::kGet);
+  CHECK(to.kind == Kind::kAppend || to.kind == Kind::kCompareAndSet || to.kind == Kind::kGet ||
+        to.kind == Kind::kPut || to.kind == Kind::kDelayApply);
   store(append_frame(out, to, Status::kOk, sizeof value), value);
+}
+
+void append_stored_value(std::vector<std::byte>& out, std::uint64_t correlation_id,
+                         std::span<const std::byte> value) {
+  const std::size_t at = out.size();
+  out.resize(at + kHeaderSize);
+  put_reply_header(out.data() + at, Kind::kGetValue, Status::kOk, correlation_id,
+                   static_cast<std::uint32_t>(value.size()));
+  out.insert(out.end(), value.begin(), value.end());
 }
 
 void append_done(std::vector<std::byte>& out, ReplyTo to) {

@@ -27,8 +27,12 @@ inline ReplyTo reply_to(const Frame& request) noexcept {
   return {.kind = request.kind, .correlation_id = request.correlation_id};
 }
 
-/// ok with a log index or a value. REQUIRES: kind append, compare_and_set or get.
+/// ok with one number. REQUIRES: kind append, compare_and_set, get, put or delay_apply.
 void append_value(std::vector<std::byte>& out, ReplyTo to, std::uint64_t value);
+
+/// ok to a get_value.
+void append_stored_value(std::vector<std::byte>& out, std::uint64_t correlation_id,
+                         std::span<const std::byte> value);
 
 /// ok without a body. REQUIRES: kind transfer_leader or change_members.
 void append_done(std::vector<std::byte>& out, ReplyTo to);

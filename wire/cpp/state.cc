@@ -19,6 +19,8 @@ constexpr std::uint64_t kSnapshotVersion = 1;
 constexpr std::uint64_t kSnapshotWithLedger = 2;
 // In this one the size of the ballast and its bytes stand between the keys and any ledger.
 constexpr std::uint64_t kSnapshotWithBallast = 3;
+// In this one the store precedes the ballast, and the checksum lacks the terms of its values.
+constexpr std::uint64_t kSnapshotWithStore = 4;
 constexpr std::size_t kWordSize = sizeof(std::uint64_t);
 constexpr std::size_t kSnapshotHeaderSize = 5 * sizeof(std::uint64_t);
 constexpr std::size_t kPairSize = 2 * sizeof(std::uint64_t);
@@ -33,9 +35,15 @@ std::uint64_t State::append(std::span<const std::byte> payload) {
   ledger_.record(payload, mix);
   if (payload.size() >= kWordSize && load<std::uint64_t>(payload.data()) == kBallastTag)
       [[unlikely]] {
-    ballast_.insert(ballast_.end(), payload.begin(), payload.end());
-    ballast_.resize((ballast_.size() + kWordSize - 1) / kWordSize * kWordSize);
+    ballast_.emplace_back(payload);
   }
+  return ++operation_count_;
+}
+
+std::uint64_t State::put(std::span<const std::byte> body) {
+  const std::uint64_t mix = store_.put(body);
+  checksum_ += mix;
+  ledger_.record(body.subspan(kKeySize), mix);
   return ++operation_count_;
 }
 
@@ -71,35 +79,54 @@ std::uint64_t State::get(std::uint64_t key) const noexcept {
   return found == values_.end() ? 0 : found->second;
 }
 
-std::size_t State::snapshot_size() const {
-  return kSnapshotHeaderSize + values_.size() * kPairSize +
-         (ballast_.empty() ? 0 : kWordSize + ballast_.size()) +
-         ledger_.save().size() * sizeof(std::uint64_t);
+State::Snapshot State::snapshot() const {
+  Snapshot taken;
+  taken.store_ = store_.contents();
+  taken.ballast_ = ballast_;
+  for (const SharedBytes& payload : ballast_) {
+    taken.ballast_size_ += padded_size(payload.size());
+  }
+  taken.ledger_ = ledger_.save();
+  taken.version_ = store_.key_count() > 0   ? kSnapshotWithStore
+                   : !ballast_.empty()      ? kSnapshotWithBallast
+                   : !taken.ledger_.empty() ? kSnapshotWithLedger
+                                            : kSnapshotVersion;
+  taken.head_ = {kSnapshotMagic, taken.version_, operation_count_, checksum_ - store_.mix_sum(),
+                 values_.size()};
+  taken.head_.reserve(taken.head_.size() + 2 * values_.size());
+  for (const auto& [key, value] : values_) {
+    taken.head_.push_back(key);
+    taken.head_.push_back(value);
+  }
+  return taken;
 }
 
-void State::write_snapshot(std::span<std::byte> to) const {
-  CHECK_EQ(to.size(), snapshot_size());
-  std::byte* at = to.data();
-  const auto put = [&at](std::uint64_t word) {
-    store(at, word);
-    at += sizeof word;
-  };
-  const std::vector<std::uint64_t> ledger = ledger_.save();
-  put(kSnapshotMagic);
-  const std::uint64_t plain = ledger.empty() ? kSnapshotVersion : kSnapshotWithLedger;
-  put(ballast_.empty() ? plain : kSnapshotWithBallast);
-  put(operation_count_);
-  put(checksum_);
-  put(values_.size());
-  for (const auto& [key, value] : values_) {
-    put(key);
-    put(value);
+std::size_t State::Snapshot::size() const noexcept {
+  return (head_.size() + ledger_.size()) * kWordSize +
+         (version_ >= kSnapshotWithStore ? store_.saved_size() : 0) +
+         (version_ >= kSnapshotWithBallast ? kWordSize + ballast_size_ : 0);
+}
+
+void State::Snapshot::stream(const SnapshotSink& sink) const {
+  sink(std::as_bytes(std::span(head_)));
+  if (version_ >= kSnapshotWithStore) {
+    store_.save(sink);
   }
-  if (!ballast_.empty()) {
-    put(ballast_.size());
-    at = std::ranges::copy(ballast_, at).out;
+  if (version_ >= kSnapshotWithBallast) {
+    const std::uint64_t ballast_size = ballast_size_;
+    sink(std::as_bytes(std::span(&ballast_size, 1)));
+    for (const SharedBytes& payload : ballast_) {
+      write_padded(sink, payload.view());
+    }
   }
-  std::ranges::for_each(ledger, put);
+  sink(std::as_bytes(std::span(ledger_)));
+}
+
+void State::Snapshot::write(std::span<std::byte> to) const {
+  CHECK_EQ(to.size(), size());
+  stream([at = to.data()](std::span<const std::byte> piece) mutable {
+    at = std::copy(piece.begin(), piece.end(), at);
+  });
 }
 
 Result<void> State::restore(std::span<const std::byte> snapshot) {
@@ -110,7 +137,7 @@ Result<void> State::restore(std::span<const std::byte> snapshot) {
     return load<std::uint64_t>(snapshot.data() + i * sizeof(std::uint64_t));
   };
   const std::uint64_t version = word(1);
-  if (word(0) != kSnapshotMagic || version < kSnapshotVersion || version > kSnapshotWithBallast) {
+  if (word(0) != kSnapshotMagic || version < kSnapshotVersion || version > kSnapshotWithStore) {
     return Error::bad_response("unknown snapshot format or version");
   }
   const std::uint64_t pairs = word(4);
@@ -124,8 +151,9 @@ Result<void> State::restore(std::span<const std::byte> snapshot) {
     values.emplace(word(5 + 2 * i), word(6 + 2 * i));
   }
   std::span<const std::byte> rest = snapshot.last(body - pairs * kPairSize);
+  TRY_ASSIGN(Store restored, version >= kSnapshotWithStore ? Store::restore(rest) : Store());
   std::span<const std::byte> ballast;
-  if (version == kSnapshotWithBallast) {
+  if (version >= kSnapshotWithBallast) {
     if (rest.size() < kWordSize || load<std::uint64_t>(rest.data()) > rest.size() - kWordSize) {
       return Error::bad_response("the snapshot ends within its ballast");
     }
@@ -134,10 +162,14 @@ Result<void> State::restore(std::span<const std::byte> snapshot) {
   }
   TRY_ASSIGN(ledger_,
              version == kSnapshotWithLedger || !rest.empty() ? Ledger::restore(rest) : Ledger());
-  ballast_.assign(ballast.begin(), ballast.end());
+  ballast_.clear();
+  if (!ballast.empty()) {
+    ballast_.emplace_back(ballast);
+  }
+  store_ = std::move(restored);
   values_ = std::move(values);
   operation_count_ = word(2);
-  checksum_ = word(3);
+  checksum_ = word(3) + store_.mix_sum();
   return {};
 }
 

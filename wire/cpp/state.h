@@ -10,6 +10,7 @@
 #include "base/result.h"
 #include "wire/cpp/frame.h"
 #include "wire/cpp/ledger.h"
+#include "wire/cpp/store.h"
 
 namespace raftperf::wire {
 
@@ -17,11 +18,12 @@ namespace raftperf::wire {
 inline constexpr std::uint64_t kBallastTag = 0x005453414c4c4142;
 
 /// The state that SPEC.md's operations change, for any server: a compare-and-set map where
-/// a key never written is 0, the ballast, a count of operations, their checksum and the ledger.
+/// a key never written is 0, the store, the ballast, a count of operations, their checksum and the
+/// ledger.
 ///
 /// Deterministic: the same operations in the same order give the same state on every node.
-/// Allocates only for new keys, for ballast and for gaps in the ledger. One thread. Knows nothing
-/// of logs and Raft.
+/// Allocates only for new keys, stored values, ballast and gaps in the ledger. One thread. Knows
+/// nothing of logs and Raft.
 class State {
  public:
   struct Compared {
@@ -29,10 +31,38 @@ class State {
     std::uint64_t value = 0;  ///< The value after it.
   };
 
+  /// The state at one moment. It shares the values and the ballast instead of copying them, and
+  /// may be written on another thread while the state goes on.
+  class Snapshot {
+   public:
+    /// A multiple of 8.
+    [[nodiscard]] std::size_t size() const noexcept;
+    /// Passes size() bytes to `sink`, in pieces.
+    void stream(const SnapshotSink& sink) const;
+    /// REQUIRES: `to` has exactly size() bytes.
+    void write(std::span<std::byte> to) const;
+
+   private:
+    friend class State;
+
+    std::uint64_t version_ = 0;
+    std::vector<std::uint64_t> head_;  ///< The header and the compare-and-set map.
+    Store::Contents store_;
+    std::vector<SharedBytes> ballast_;
+    std::size_t ballast_size_ = 0;
+    std::vector<std::uint64_t> ledger_;
+  };
+
   State();
 
   /// Returns the number of operations applied so far, this one included.
   std::uint64_t append(std::span<const std::byte> payload);
+
+  /// Returns the same. REQUIRES: `body` is a put's, with a key and a value.
+  std::uint64_t put(std::span<const std::byte> body);
+
+  /// The key's value in the store; empty if never written. Later puts do not change the result.
+  [[nodiscard]] SharedBytes get_value(std::uint64_t key) const { return store_.get(key); }
 
   Compared compare_and_set(const CompareAndSet& request);
 
@@ -49,12 +79,15 @@ class State {
   [[nodiscard]] std::uint64_t checksum() const noexcept { return checksum_; }
   [[nodiscard]] const Ledger& ledger() const noexcept { return ledger_; }
   [[nodiscard]] std::size_t key_count() const noexcept { return values_.size(); }
+  [[nodiscard]] std::size_t stored_key_count() const noexcept { return store_.key_count(); }
+
+  [[nodiscard]] Snapshot snapshot() const;
 
   /// Bytes that a snapshot of the present state takes; a multiple of 8.
-  [[nodiscard]] std::size_t snapshot_size() const;
+  [[nodiscard]] std::size_t snapshot_size() const { return snapshot().size(); }
 
   /// Writes the present state. REQUIRES: `to` has exactly snapshot_size() bytes.
-  void write_snapshot(std::span<std::byte> to) const;
+  void write_snapshot(std::span<std::byte> to) const { snapshot().write(to); }
 
   /// Replaces the state by a snapshot's. On an error the state stays as it was.
   Result<void> restore(std::span<const std::byte> snapshot);
@@ -65,7 +98,8 @@ class State {
   std::uint64_t operation_count_ = 0;
   std::uint64_t checksum_ = 0;
   Ledger ledger_;
-  std::vector<std::byte> ballast_;  ///< Each payload is padded to whole words.
+  Store store_;
+  std::vector<SharedBytes> ballast_;
 };
 
 }  // namespace raftperf::wire

@@ -30,9 +30,16 @@ void ThreadedConnection::receive(std::span<const std::byte> bytes) {
 
 void ThreadedConnection::flush() {
   std::unique_lock lock(mutex_);
-  for (Bytes sending; !output_.empty(); sending.clear()) {
+  constexpr std::size_t kSendSize = 1U << 20U;
+  // The values are copied without the lock, which the thread that applies entries needs.
+  WaitingValues values;
+  for (Bytes sending; !output_.empty() || !values.empty() || !values_.empty(); sending.clear()) {
     sending.swap(output_);
+    if (values.empty()) {
+      std::swap(values, values_);
+    }
     lock.unlock();
+    values.move_to(sending, kSendSize);
     send(sending);
     lock.lock();
   }

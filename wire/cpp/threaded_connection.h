@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <mutex>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "wire/cpp/server_session.h"
+#include "wire/cpp/waiting_values.h"
 
 namespace raftperf::wire {
 
@@ -36,6 +38,11 @@ class ThreadedConnection {
     }
   }
 
+  /// Answers a get_value. The value is copied only when it is about to be sent. Any thread.
+  void reply_with_value(std::uint64_t correlation_id, SharedBytes value) {
+    reply([&](Bytes& /*out*/) { values_.push(correlation_id, std::move(value)); });
+  }
+
   /// Closes it once the replies so far are sent. Any thread.
   void finish() {
     reply([this](Bytes& /*out*/) { is_finished_ = true; });
@@ -49,6 +56,7 @@ class ThreadedConnection {
   virtual void handle(const Frame& request) = 0;
   /// Has `flush` called soon, on another thread.
   virtual void start_flush() = 0;
+  /// May wait for the client to read what was sent before.
   virtual void send(std::span<const std::byte> bytes) = 0;
   virtual void close() = 0;
 
@@ -58,6 +66,7 @@ class ThreadedConnection {
 
   std::mutex mutex_;  // Guards those below. It is never held in a virtual call.
   Bytes output_;
+  WaitingValues values_;
   bool is_flushing_ = false;  ///< True from `start_flush` until `flush` finds nothing to send.
   bool is_finished_ = false;
 };

@@ -54,6 +54,20 @@ TEST(ThreadedConnection, SendsTheRepliesTogetherWhereverTheInputIsCut) {
   }
 }
 
+TEST(ThreadedConnection, SendsLargeValuesOneAtATimeBeforeItCloses) {
+  const SharedBytes value{ThreadedConnection::Bytes(2U << 20U)};
+  BusyServer server;
+  for (std::uint64_t id = 0; id < 3; ++id) {
+    server.reply_with_value(id, value);
+  }
+  server.finish();
+  server.flush();
+  ASSERT_EQ(server.sent.size(), 3U);
+  EXPECT_EQ(parse_frame(server.sent[2]).frame.correlation_id, 2U);
+  EXPECT_EQ(parse_frame(server.sent[2]).frame.body.size(), value.size());
+  EXPECT_TRUE(server.is_closed);
+}
+
 TEST(ThreadedConnection, AnswersWhatPrecedesAMalformedFrameAndCloses) {
   BusyServer server;
   server.receive(hello_and_two_requests());
