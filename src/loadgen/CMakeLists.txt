@@ -15,6 +15,7 @@ raftperf_test(load SOURCES ${tests} stub/logs_test.cc stub/node_test.cc stub/opt
   USES raftperf_loadgen)
 raftperf_test(engine THREADED SOURCES ${engine_tests} USES raftperf_loadgen)
 raftperf_test(stub_program
-  SOURCES stub/program_faults_test.cc stub/program_test.cc stub/raw_client_for_test.cc
+  SOURCES stub/program_faults_test.cc stub/program_store_test.cc stub/program_test.cc
+          stub/raw_client_for_test.cc
           ${CMAKE_SOURCE_DIR}/tests/wire/vectors.cc
   USES raftperf_loadgen)

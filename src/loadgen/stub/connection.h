@@ -4,11 +4,13 @@
 #include <fmt/format.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <list>
 #include <span>
 #include <string>
 #include <utility>
@@ -49,7 +51,7 @@ class AnswerQueue {
 
   /// REQUIRES: !empty().
   [[nodiscard]] const DueAnswer& front() const noexcept { return ring_[first_ & mask()]; }
-  void pop() noexcept { ++first_; }
+  void pop() noexcept { ring_[first_++ & mask()].answer.stored = {}; }
 
   void push(const DueAnswer& answer) {
     CHECK(empty() || ring_[(last_ - 1) & mask()].due <= answer.due);
@@ -135,7 +137,7 @@ class Connection {
         sent_ += static_cast<std::size_t>(count);
         counters.bytes_sent += static_cast<std::size_t>(count);
       } else if (errno == EAGAIN) {
-        if (sent_ > kSentMax) {
+        if (sent_ > std::max(kSentMax, unsent())) {
           out_.erase(out_.begin(), out_.begin() + static_cast<std::ptrdiff_t>(sent_));
           sent_ = 0;
         }
@@ -152,6 +154,15 @@ class Connection {
   /// The beginning of a frame whose end has not come yet.
   [[nodiscard]] std::span<const std::byte> rest() const noexcept { return rest_; }
   void keep(std::span<const std::byte> rest) { rest_.assign(rest.begin(), rest.end()); }
+  /// Adds to `rest()`, and returns all of it.
+  std::span<const std::byte> gather(std::span<const std::byte> more) {
+    rest_.insert(rest_.end(), more.begin(), more.end());
+    return rest_;
+  }
+  /// Removes the first `count` bytes of `rest()`.
+  void forget(std::size_t count) {
+    rest_.erase(rest_.begin(), rest_.begin() + static_cast<std::ptrdiff_t>(count));
+  }
 
   /// The client's address, or "?" if it can no longer be told.
   [[nodiscard]] std::string peer() const {
@@ -168,6 +179,9 @@ class Connection {
   bool ready = false;        ///< Stands in the loop's list of connections to read.
   bool peer_closed = false;  ///< The client has said that it sends no more.
   bool closing = false;      ///< To be closed once all is sent; not read any more.
+  std::int32_t port = 0;     ///< Which of the stub's ports it came to, from 0.
+  /// Stored values that are due, but are copied only once the client has read enough.
+  std::list<Answer> waiting;
 
  private:
   static constexpr std::size_t kSentMax = 1U << 20U;  ///< Sent bytes kept in front of unsent ones.

@@ -24,15 +24,21 @@ int fail(const std::string& message, int exit_status) {
   return exit_status;
 }
 
-bool print_ready(const raftperf::stub::Options& options, std::uint16_t port) {
-  const nlohmann::ordered_json ready{
+bool print_ready(const raftperf::stub::Options& options, const std::vector<std::uint16_t>& ports) {
+  const auto address = [&](std::uint16_t port) {
+    return raftperf::net::to_string({.host = options.listen.host, .port = port});
+  };
+  nlohmann::ordered_json ready{
       {"event", "ready"},
       {"system", "stub"},
       {"node", options.identity.node},
-      {"client", raftperf::net::to_string({.host = options.listen.host, .port = port})},
+      {"client", address(ports.front())},
       {"pid", ::getpid()},
       {"run_token", options.identity.run_token},
   };
+  for (std::size_t i = 1; i < ports.size(); ++i) {
+    ready["followers"].push_back(address(ports[i]));
+  }
   const std::string line = raftperf::json_text(ready, -1) + "\n";
   return std::fwrite(line.data(), 1, line.size(), stdout) == line.size() &&
          std::fflush(stdout) == 0;
@@ -60,7 +66,7 @@ int main(int argc, char** argv) {
   if (!server) {
     return fail(server.error(), kExitFailure);
   }
-  if (!print_ready(**options, server.value()->port())) {
+  if (!print_ready(**options, server.value()->ports())) {
     return fail("the ready line could not be written to standard output", kExitFailure);
   }
   if (auto served = server.value()->run(); !served) {

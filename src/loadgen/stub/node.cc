@@ -62,6 +62,7 @@ bool is_active(const FaultPlan& plan) noexcept {
   return plan.drop_every != 0 || plan.hold_every != 0 || plan.apply_then_close_every != 0 ||
          plan.ack_without_apply_every != 0 || plan.error_every != 0 || plan.full_after != 0 ||
          plan.busy_every != 0 || plan.mismatch_every != 0 || plan.never_leader ||
+         plan.apply_twice_every != 0 || plan.change_write_every != 0 || plan.wrong_key_every != 0 ||
          plan.exit_after != 0 || !plan.not_leader_windows.empty();
 }
 
@@ -82,6 +83,8 @@ bool Faults::denies_leadership(std::chrono::nanoseconds elapsed) const noexcept 
 Fault Faults::next_of_plan(wire::Kind kind, std::chrono::nanoseconds elapsed) noexcept {
   const bool compares = kind == wire::Kind::kCompareAndSet;
   compare_and_sets_ += compares ? 1 : 0;
+  const bool puts = kind == wire::Kind::kPut;
+  puts_ += puts ? 1 : 0;
   if (operations_ <= plan_.healthy_for) {
     return Fault::kNone;
   }
@@ -112,8 +115,16 @@ Fault Faults::next_of_plan(wire::Kind kind, std::chrono::nanoseconds elapsed) no
   if (hits(operations_, plan_.busy_every)) {
     return Fault::kBusy;
   }
-  return compares && hits(compare_and_sets_, plan_.mismatch_every) ? Fault::kMismatch
-                                                                   : Fault::kNone;
+  if (compares && hits(compare_and_sets_, plan_.mismatch_every)) {
+    return Fault::kMismatch;
+  }
+  if (!is_read(kind) && hits(operations_, plan_.apply_twice_every)) {
+    return Fault::kApplyTwice;
+  }
+  if (!is_read(kind) && hits(operations_, plan_.change_write_every)) {
+    return Fault::kChange;
+  }
+  return puts && hits(puts_, plan_.wrong_key_every) ? Fault::kWrongKey : Fault::kNone;
 }
 
 namespace {
@@ -284,21 +295,30 @@ void write_grpc(const Answer& answer, std::vector<std::byte>& out) {
 Node::Node(const Identity& identity, FaultPlan faults, Counters& counters, std::string http_ok)
     : identity_(identity),
       stale_read_every_(faults.stale_read_every),
+      follower_reads_(faults.follower_reads),
+      keeps_previous_(stale_read_every_ != 0 || follower_reads_ == FollowerReads::kStale),
       faults_(std::move(faults)),
       counters_(&counters),
       http_ok_(std::move(http_ok)) {}
 
-Decision Node::decide(const wire::Frame& operation, TimePoint now) {
+Decision Node::decide(const wire::Frame& operation, TimePoint now, std::int32_t port) {
   if (!first_operation_) [[unlikely]] {
     first_operation_ = now;
   }
   count(operation.kind);
   const wire::ReplyTo to = wire::reply_to(operation);
   const Fault fault = faults_.next(operation.kind, now - *first_operation_);
-  if (fault == Fault::kNotLeader || identity_.leader != identity_.node) [[unlikely]] {
-    Decision redirected = refused(to, wire::Status::kNotLeader);
-    redirected.answer.hint = other_leader();
-    return redirected;
+  const std::int32_t node = identity_.node + port;
+  bool is_stale = false;
+  if (fault == Fault::kNotLeader || identity_.leader != node) [[unlikely]] {
+    if (fault == Fault::kNotLeader || !is_read(operation.kind) ||
+        follower_reads_ == FollowerReads::kOff) {
+      Decision redirected = refused(to, wire::Status::kNotLeader);
+      redirected.answer.hint = other_leader(node);
+      return redirected;
+    }
+    ++counters_->follower_reads;
+    is_stale = follower_reads_ == FollowerReads::kStale;
   }
   switch (fault) {
     case Fault::kNone:
@@ -309,13 +329,14 @@ Decision Node::decide(const wire::Frame& operation, TimePoint now) {
       return {.action = Action::kDrop, .answer = {}};
     case Fault::kHold:
       ++counters_->held;
-      return {.action = Action::kHold, .answer = apply(operation)};
+      return {.action = Action::kHold, .answer = apply(operation, is_stale)};
     case Fault::kApplyThenClose:
       ++counters_->closed_without_answer;
-      apply(operation);
+      apply(operation, is_stale);
       return {.action = Action::kClose, .answer = {}};
     case Fault::kAckWithoutApply:
-      return {.action = Action::kServe, .answer = pretend(operation)};
+      return {.action = Action::kServe,
+              .answer = is_read(operation.kind) ? read(operation, is_stale) : pretend(operation)};
     case Fault::kError:
       return refused(to, wire::Status::kError, "refused by --error-every");
     case Fault::kFull:
@@ -328,8 +349,12 @@ Decision Node::decide(const wire::Frame& operation, TimePoint now) {
       ++counters_->applied;
       return {.action = Action::kServe,
               .answer = compared(to, state_.mismatch(wire::get_compare_and_set(operation.body)))};
+    case Fault::kApplyTwice:
+    case Fault::kChange:
+    case Fault::kWrongKey:
+      return {.action = Action::kServe, .answer = misapply(operation, fault)};
   }
-  return {.action = Action::kServe, .answer = apply(operation)};
+  return {.action = Action::kServe, .answer = apply(operation, is_stale)};
 }
 
 void Node::count(wire::Kind kind) noexcept {
@@ -338,37 +363,76 @@ void Node::count(wire::Kind kind) noexcept {
     ++counters_->received_appends;
   } else if (kind == wire::Kind::kCompareAndSet) {
     ++counters_->received_compare_and_sets;
+  } else if (kind == wire::Kind::kPut) {
+    ++counters_->received_puts;
+  } else if (kind == wire::Kind::kGetValue) {
+    ++counters_->received_get_values;
   } else {
     ++counters_->received_gets;
   }
 }
 
-Answer Node::apply(const wire::Frame& operation) {
+Answer Node::read(const wire::Frame& operation, bool is_stale) {
   const wire::ReplyTo to = wire::reply_to(operation);
+  const auto key = wire::load<std::uint64_t>(operation.body.data());
+  is_stale = is_stale ||
+             hits(counters_->received_gets + counters_->received_get_values, stale_read_every_);
   if (operation.kind == wire::Kind::kGet) {
-    const auto key = wire::load<std::uint64_t>(operation.body.data());
-    const bool stale = hits(counters_->received_gets, stale_read_every_);
-    return {.to = to, .value = stale ? previous_values_[key] : state_.get(key)};
+    return {.to = to, .value = is_stale ? previous_values_[key] : state_.get(key)};
   }
+  return {.to = to, .stored = is_stale ? previous_stored_[key] : state_.get_value(key)};
+}
+
+Answer Node::apply(const wire::Frame& operation, bool is_stale) {
+  if (is_read(operation.kind)) {
+    return read(operation, is_stale);
+  }
+  const wire::ReplyTo to = wire::reply_to(operation);
   ++counters_->applied;
   if (operation.kind == wire::Kind::kAppend) {
     return {.to = to, .value = state_.append(operation.body)};
   }
+  if (operation.kind == wire::Kind::kPut) {
+    if (keeps_previous_) {
+      const auto key = wire::load<std::uint64_t>(operation.body.data());
+      previous_stored_[key] = state_.get_value(key);
+    }
+    return {.to = to, .value = state_.put(operation.body)};
+  }
   const wire::CompareAndSet request = wire::get_compare_and_set(operation.body);
   const wire::State::Compared result = state_.compare_and_set(request);
-  if (stale_read_every_ != 0 && result.matched) {
+  if (keeps_previous_ && result.matched) {
     previous_values_[request.key] = request.expected;
   }
   return compared(to, result);
 }
 
-Answer Node::pretend(const wire::Frame& operation) {
-  if (operation.kind == wire::Kind::kGet) {
-    return apply(operation);
+Answer Node::misapply(const wire::Frame& operation, Fault fault) {
+  if (fault == Fault::kApplyTwice) {
+    Answer first = apply(operation, false);
+    apply(operation, false);
+    return first;
   }
+  std::vector<std::byte> body(operation.body.begin(), operation.body.end());
+  if (fault == Fault::kWrongKey) {
+    wire::store(body.data(), wire::load<std::uint64_t>(body.data()) + 1);
+  } else if (!body.empty()) {  // A request over HTTP may have none.
+    body.back() ^= std::byte{1};
+  }
+  wire::Frame changed = operation;
+  changed.body = body;
+  if (operation.kind != wire::Kind::kCompareAndSet) {
+    return apply(changed, false);
+  }
+  const wire::State::Compared asked = state_.peek(wire::get_compare_and_set(operation.body));
+  apply(changed, false);
+  return compared(wire::reply_to(operation), asked);
+}
+
+Answer Node::pretend(const wire::Frame& operation) {
   ++counters_->acknowledged_without_apply;
   const wire::ReplyTo to = wire::reply_to(operation);
-  if (operation.kind == wire::Kind::kAppend) {
+  if (operation.kind != wire::Kind::kCompareAndSet) {
     return {.to = to, .value = state_.operation_count() + 1};
   }
   return compared(to, state_.peek(wire::get_compare_and_set(operation.body)));
@@ -389,7 +453,9 @@ void Node::write(const Answer& answer, Protocol protocol, std::vector<std::byte>
   }
   switch (answer.status) {
     case wire::Status::kOk:
-      return wire::append_value(out, answer.to, answer.value);
+      return answer.to.kind == wire::Kind::kGetValue
+                 ? wire::append_stored_value(out, answer.to.correlation_id, answer.stored.view())
+                 : wire::append_value(out, answer.to, answer.value);
     case wire::Status::kMismatch:
       return wire::append_mismatch(out, answer.to, answer.value);
     case wire::Status::kNotLeader:
@@ -401,22 +467,29 @@ void Node::write(const Answer& answer, Protocol protocol, std::vector<std::byte>
   }
 }
 
-void Node::answer_control(const wire::Frame& request, TimePoint now, std::vector<std::byte>& out) {
+void Node::answer_control(const wire::Frame& request, TimePoint now, std::vector<std::byte>& out,
+                          std::int32_t port) {
   ++counters_->frames_sent;
   if (request.kind == wire::Kind::kStatus) {
     ++counters_->status_requests;
     if (!http_ok_.empty() && identity_.has_status_page) {
-      return append(out, reply("200 OK", status_document(status(now))));
+      return append(out, reply("200 OK", status_document(status(now, port))));
     }
     if (!http_ok_.empty()) {
       return append(out, reply("404 Not Found", R"({"error":"not found"})"));
     }
-    wire::append_node_status(out, request.correlation_id, status(now));
+    wire::append_node_status(out, request.correlation_id, status(now, port));
     return;
   }
   if (request.kind == wire::Kind::kAppliedWrites) {
     wire::append_applied_writes(out, request.correlation_id, state_.ledger().page(request.body));
     return;
+  }
+  if (request.kind == wire::Kind::kMembers) {
+    return wire::append_members(out, request.correlation_id, {});
+  }
+  if (request.kind == wire::Kind::kChangeMembers) {
+    return wire::append_error(out, wire::reply_to(request), "the stub's membership is fixed");
   }
   CHECK(request.kind == wire::Kind::kTransferLeader);
   ++counters_->transfers;
@@ -436,28 +509,29 @@ std::optional<std::chrono::nanoseconds> Node::elapsed(TimePoint now) const noexc
   return first_operation_ ? std::optional(now - *first_operation_) : std::nullopt;
 }
 
-wire::HelloReply Node::hello() const noexcept {
-  return {.version = wire::kLedgerVersion,
-          .node = identity_.node,
+wire::HelloReply Node::hello(std::int32_t port) const noexcept {
+  return {.version = wire::kStoreVersion,
+          .node = identity_.node + port,
           .run_token = identity_.run_token,
           .body_length_max = wire::kBodyLengthMax};
 }
 
-bool Node::leads(TimePoint now) const noexcept {
+bool Node::leads(TimePoint now, std::int32_t node) const noexcept {
   constexpr std::chrono::nanoseconds kBeforeEveryWindow{-1};
-  return identity_.leader == identity_.node &&
+  return identity_.leader == node &&
          !faults_.denies_leadership(elapsed(now).value_or(kBeforeEveryWindow));
 }
 
-std::int32_t Node::other_leader() const noexcept {
-  return identity_.leader != identity_.node ? identity_.leader : faults_.hint();
+std::int32_t Node::other_leader(std::int32_t node) const noexcept {
+  return identity_.leader != node ? identity_.leader : faults_.hint();
 }
 
-wire::NodeStatus Node::status(TimePoint now) const noexcept {
-  const bool leads_now = leads(now);
-  return {.node = identity_.node,
+wire::NodeStatus Node::status(TimePoint now, std::int32_t port) const noexcept {
+  const std::int32_t node = identity_.node + port;
+  const bool leads_now = leads(now, node);
+  return {.node = node,
           .role = leads_now ? wire::Role::kLeader : wire::Role::kFollower,
-          .leader = leads_now ? identity_.node : other_leader(),
+          .leader = leads_now ? node : other_leader(node),
           .term = term_,
           .commit_index = state_.operation_count(),
           .applied_index = state_.operation_count(),

@@ -31,8 +31,9 @@ struct ServicePlan {
   std::uint64_t capacity_micro_hertz = 0;
   std::chrono::nanoseconds service_time{0};
   std::uint64_t seed = 1;
-  std::chrono::nanoseconds delay{0};  ///< Added to each answer, as by infinitely many servers.
-  PausePlan pause{};                  ///< Its time counts from the first operation.
+  std::chrono::nanoseconds delay{0};       ///< Added to each answer, as by infinitely many servers.
+  PausePlan pause{};                       ///< Its time counts from the first operation.
+  std::chrono::nanoseconds apply_time{0};  ///< Of each write, before the service.
 };
 
 /// When the answer to each operation is due. Due times of served operations never
@@ -80,14 +81,24 @@ enum class Fault : std::uint8_t {
   kDrop,             ///< Neither applied nor answered.
   kHold,             ///< Applied; answered only when the stub drains.
   kApplyThenClose,   ///< Applied; the connection is closed instead of an answer.
-  kAckWithoutApply,  ///< Answered ok as if applied, which it is not. A get is not affected.
+  kAckWithoutApply,  ///< Answered ok as if applied, which it is not. A read is not affected.
   kError,            ///< Refused with an error text, not applied.
   kFull,             ///< Refused for want of space, as every operation after it.
   kBusy,             ///< Refused, not applied.
   kMismatch,         ///< compare_and_set only: counted as applied, state unchanged.
+  kApplyTwice,       ///< Applied twice, and answered once. A read is not affected.
+  kChange,           ///< Applied with a bit of its last byte inverted. A read is not affected.
+  kWrongKey,         ///< put only: stored under the next key.
 };
 
-/// Which operations go wrong. Operations (append, compare_and_set, get) are numbered
+/// What a node that does not lead does with a get or get_value.
+enum class FollowerReads : std::uint8_t {
+  kOff,    ///< Redirects it.
+  kOn,     ///< Serves it.
+  kStale,  ///< Returns the value before the last write.
+};
+
+/// Which operations go wrong. Operations (writes and reads) are numbered
 /// from 1 in the order of receipt over all connections; "every N" hits N, 2N, 3N ...,
 /// 0 means never. Where several faults meet, the first in the order of `Fault` wins.
 struct FaultPlan {
@@ -101,8 +112,12 @@ struct FaultPlan {
   std::uint64_t exit_after = 0;   ///< The last operation before the process exits; 0: it stays.
   std::uint64_t busy_every = 0;
   std::uint64_t mismatch_every = 0;    ///< Counts compare_and_sets, not operations.
-  std::uint64_t stale_read_every = 0;  ///< Counts gets. Returns the value before the last write.
-  bool never_leader = false;           ///< Redirects every operation.
+  std::uint64_t stale_read_every = 0;  ///< Counts reads. Returns the value before the last write.
+  std::uint64_t apply_twice_every = 0;
+  std::uint64_t change_write_every = 0;
+  std::uint64_t wrong_key_every = 0;  ///< Counts puts, not operations.
+  FollowerReads follower_reads = FollowerReads::kOff;
+  bool never_leader = false;  ///< Redirects every operation.
   std::vector<Window> not_leader_windows;
   std::int32_t not_leader_hint = wire::kNoNode;
 };
@@ -129,6 +144,7 @@ class Faults {
   bool active_;
   std::uint64_t operations_ = 0;
   std::uint64_t compare_and_sets_ = 0;
+  std::uint64_t puts_ = 0;
 };
 
 /// Who the stub says it is.
@@ -138,6 +154,14 @@ struct Identity {
   std::uint64_t run_token = 0;
   bool has_status_page = false;  ///< Over HTTP.
 };
+
+constexpr bool is_read(wire::Kind kind) noexcept {
+  return kind == wire::Kind::kGet || kind == wire::Kind::kGetValue;
+}
+constexpr bool is_operation(wire::Kind kind) noexcept {
+  return kind == wire::Kind::kAppend || kind == wire::Kind::kCompareAndSet ||
+         kind == wire::Kind::kPut || is_read(kind);
+}
 
 /// What a client speaks.
 enum class Protocol : std::uint8_t { kWire, kBaidu, kGrpc, kHttp };
@@ -149,6 +173,7 @@ struct Answer {
   std::uint64_t value = 0;            ///< Of ok and mismatch.
   std::int32_t hint = wire::kNoNode;  ///< Of not_leader.
   std::string_view error;             ///< Of busy (over HTTP) and error: why. Static text.
+  wire::SharedBytes stored{};         ///< Of ok to a get_value.
 };
 
 /// What becomes of an operation.
@@ -167,17 +192,21 @@ struct Decision {
 
 /// The stub without its sockets: state, faults and what each request is answered.
 /// Operations are applied when they are received. One thread.
+///
+/// It can play several nodes that share its state. A request's `port` says which it was sent to:
+/// 0 is the node of `Identity`, 1 the next one, and so on.
 class Node {
  public:
   /// Counts into `counters`, which must outlive the node. `http_ok` is what every ok reply is
   /// over HTTP; empty: the node speaks the wire protocol.
   Node(const Identity& identity, FaultPlan faults, Counters& counters, std::string http_ok = {});
 
-  /// REQUIRES: an append, compare_and_set or get, received at `now`.
-  Decision decide(const wire::Frame& operation, TimePoint now);
+  /// REQUIRES: `is_operation`, received at `now`.
+  Decision decide(const wire::Frame& operation, TimePoint now, std::int32_t port = 0);
 
-  /// Answers a status, transfer_leader or applied_writes. REQUIRES: one of these.
-  void answer_control(const wire::Frame& request, TimePoint now, std::vector<std::byte>& out);
+  /// Answers any other request but hello and delay_apply.
+  void answer_control(const wire::Frame& request, TimePoint now, std::vector<std::byte>& out,
+                      std::int32_t port = 0);
 
   /// Writes an answer of `decide` and counts it.
   void write(const Answer& answer, Protocol protocol, std::vector<std::byte>& out);
@@ -185,20 +214,27 @@ class Node {
   /// Time since the first operation; none before it.
   [[nodiscard]] std::optional<std::chrono::nanoseconds> elapsed(TimePoint now) const noexcept;
 
-  [[nodiscard]] wire::HelloReply hello() const noexcept;
-  [[nodiscard]] wire::NodeStatus status(TimePoint now) const noexcept;
+  [[nodiscard]] wire::HelloReply hello(std::int32_t port = 0) const noexcept;
+  [[nodiscard]] wire::NodeStatus status(TimePoint now, std::int32_t port = 0) const noexcept;
 
  private:
   void count(wire::Kind kind) noexcept;
-  [[nodiscard]] bool leads(TimePoint now) const noexcept;
-  /// Whom operations are redirected to while this node does not lead.
-  [[nodiscard]] std::int32_t other_leader() const noexcept;
-  Answer apply(const wire::Frame& operation);
+  [[nodiscard]] bool leads(TimePoint now, std::int32_t node) const noexcept;
+  /// Whom operations are redirected to while `node` does not lead.
+  [[nodiscard]] std::int32_t other_leader(std::int32_t node) const noexcept;
+  /// `is_stale` makes a read return the value before the last write.
+  Answer apply(const wire::Frame& operation, bool is_stale);
+  Answer read(const wire::Frame& operation, bool is_stale);
+  /// Applies a write with one of the faults from kApplyTwice on.
+  Answer misapply(const wire::Frame& operation, Fault fault);
   Answer pretend(const wire::Frame& operation);
 
   Identity identity_;
   std::uint64_t stale_read_every_;
-  std::unordered_map<std::uint64_t, std::uint64_t> previous_values_;  ///< Only for stale reads.
+  FollowerReads follower_reads_;
+  bool keeps_previous_;  ///< Only for stale reads.
+  std::unordered_map<std::uint64_t, std::uint64_t> previous_values_;
+  std::unordered_map<std::uint64_t, wire::SharedBytes> previous_stored_;
   Faults faults_;
   Counters* counters_;
   std::string http_ok_;

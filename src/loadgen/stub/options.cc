@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <functional>
+#include <limits>
 #include <string_view>
 
 #include "base/arguments.h"
@@ -135,6 +136,24 @@ Result<bool> parse_switch(std::string_view text) {
              : Error::invalid("'{}': on or off", text).advise("example: on");
 }
 
+Result<FollowerReads> parse_follower_reads(std::string_view text) {
+  if (text == "stale") {
+    return FollowerReads::kStale;
+  }
+  if (const auto on = parse_switch(text)) {
+    return *on ? FollowerReads::kOn : FollowerReads::kOff;
+  }
+  return Error::invalid("'{}': not off, on or stale", text).advise("example: on");
+}
+
+Result<std::uint16_t> parse_followers(std::string_view text) {
+  const auto count = parse_digits<std::uint16_t>(text);
+  if (!count || *count > 8) {
+    return Error::invalid("'{}': not a whole number from 0 to 8", text).advise("example: 2");
+  }
+  return *count;
+}
+
 Result<std::string> parse_text(std::string_view text) { return std::string(text); }
 
 Result<std::string> parse_path(std::string_view text) {
@@ -169,8 +188,15 @@ std::vector<Row> fault_rows() {
       {"--busy-every", "N", "every N-th operation: status busy", every(&FaultPlan::busy_every)},
       {"--mismatch-every", "N", "every N-th compare_and_set: status mismatch, state unchanged",
        every(&FaultPlan::mismatch_every)},
-      {"--stale-read-every", "N", "every N-th get: returns the value before the last write",
+      {"--stale-read-every", "N", "every N-th read: returns the value before the last write",
        every(&FaultPlan::stale_read_every)},
+      {"--apply-twice-every", "N", "every N-th operation: a write is applied twice",
+       every(&FaultPlan::apply_twice_every)},
+      {"--change-write-every", "N",
+       "every N-th operation: a write is applied with one bit inverted",
+       every(&FaultPlan::change_write_every)},
+      {"--wrong-key-every", "N", "every N-th put: stored under the next key",
+       every(&FaultPlan::wrong_key_every)},
       {"--not-leader", "HINT",
        "redirect operations to node HINT, -1: unknown; always, or in the windows given",
        parsed(parse_node_or_none, [](Draft& d, std::int32_t n) { d.not_leader_hint = n; })},
@@ -196,11 +222,21 @@ std::vector<Row> rows() {
        parsed(parse_node, [](Draft& d, std::int32_t n) { d.options.identity.node = n; })},
       {"--leader", "N", "the node that leads, -1: none (this one)",
        parsed(parse_node_or_none, [](Draft& d, std::int32_t n) { d.leader = n; })},
+      {"--followers", "N",
+       "also play the next N nodes, on the next or on free ports; all share one state (0)",
+       parsed(parse_followers, [](Draft& d, std::uint16_t n) { d.options.followers = n; })},
+      {"--follower-reads", "off|on|stale",
+       "followers redirect reads, serve them, or return the value before the last write (off)",
+       parsed(parse_follower_reads,
+              [](Draft& d, FollowerReads r) { d.options.faults.follower_reads = r; })},
       {"--run-token", "N", "token of this run, reported by hello and status (0)",
        parsed(parse_count, [](Draft& d, std::uint64_t n) { d.options.identity.run_token = n; })},
       {"--delay", "DURATION", "fixed latency of every response (0)",
        parsed(parse_delay,
               [](Draft& d, std::chrono::nanoseconds t) { d.options.service.delay = t; })},
+      {"--apply-time", "DURATION", "time that applying each write takes, one after the other (0)",
+       parsed(parse_delay,
+              [](Draft& d, std::chrono::nanoseconds t) { d.options.service.apply_time = t; })},
       {"--capacity", "RATE", "single FIFO server with this capacity, e.g. 100/s",
        parsed(parse_capacity,
               [](Draft& d, std::uint64_t r) { d.options.service.capacity_micro_hertz = r; })},
@@ -240,6 +276,10 @@ Result<Options> finish(Draft draft) {
   }
   if (service.capacity_micro_hertz != 0) {
     service.service = Service::kCapacity;
+  }
+  if (options.listen.port + options.followers > std::numeric_limits<std::uint16_t>::max() ||
+      options.identity.node > std::numeric_limits<std::int32_t>::max() - options.followers) {
+    return Error::invalid("--followers: too few ports follow --listen, or too few indexes --node");
   }
   if (draft.http) {
     options.http = std::move(draft.reply);

@@ -153,7 +153,7 @@ TEST(Program, AMalformedFrameClosesItsConnectionOnly) {
 TEST(Program, AnUnknownVersionIsAnsweredAndClosed) {
   StubProcess stub = start();
   std::array<std::byte, wire::kHelloRequestSize> body;
-  wire::put(body.data(), wire::HelloRequest{.version_min = 3, .version_max = 4});
+  wire::put(body.data(), wire::HelloRequest{.version_min = 5, .version_max = 9});
   RawClient client(stub.endpoint());
   client.send(request(wire::Kind::kHello, 1, body) + append_requests(1, 5));
   const auto replies = client.read(2);

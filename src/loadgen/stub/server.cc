@@ -22,8 +22,10 @@ namespace raftperf::stub {
 namespace {
 
 constexpr std::size_t kReceiveSize = 256U << 10U;
-constexpr std::size_t kUnsentMax = 8U << 20U;  // Of one connection; above, it is not read.
-constexpr std::chrono::seconds kDrainMax{5};   // For clients that do not read their answers.
+constexpr std::size_t kCopiedRestMax = 16U
+                                       << 10U;  // A longer partial frame stays in its connection.
+constexpr std::size_t kUnsentMax = 8U << 20U;   // Of one connection; above, it is not read.
+constexpr std::chrono::seconds kDrainMax{5};    // For clients that do not read their answers.
 
 constexpr ConnectionId kListener{.slot = 0xFFFFFFFF, .generation = 0};
 constexpr ConnectionId kSignals{.slot = 0xFFFFFFFE, .generation = 0};
@@ -51,7 +53,8 @@ Server::Server(Options options)
       node_(options_.identity, options_.faults, counters_,
             options_.http ? http_ok(*options_.http) : ""),
       service_(options_.service),
-      received_(wire::kFrameSizeMax + kReceiveSize) {}
+      apply_delay_(options_.service.apply_time),
+      received_(kCopiedRestMax + kReceiveSize) {}
 
 Result<std::unique_ptr<Server>> Server::create(Options options) {
   std::unique_ptr<Server> server(new Server(std::move(options)));
@@ -63,7 +66,12 @@ Result<void> Server::open() {
   net::raise_descriptor_limit();
   // The default slack of 50 us would be added to every --delay.
   (void)::prctl(PR_SET_TIMERSLACK, 1UL);
-  TRY_ASSIGN(listener_, net::listen_on(options_.listen.host, options_.listen.port));
+  const std::uint16_t first = options_.listen.port;
+  for (int i = 0; i <= options_.followers; ++i) {
+    const auto port = static_cast<std::uint16_t>(first == 0 ? 0 : first + i);
+    TRY_ASSIGN(auto listener, net::listen_on(options_.listen.host, port));
+    listeners_.push_back(std::move(listener));
+  }
   if (!options_.arrival_log.empty()) {
     TRY_ASSIGN(arrival_log_, ArrivalLog::create(options_.arrival_log));
   }
@@ -79,7 +87,9 @@ Result<void> Server::open() {
   if (!signals_.valid() || !epoll_.valid()) {
     return system_error("epoll");
   }
-  TRY(watch(listener_.get(), EPOLLIN | EPOLLET, kListener));
+  for (const FileDescriptor& listener : listeners_) {
+    TRY(watch(listener.get(), EPOLLIN | EPOLLET, kListener));
+  }
   return watch(signals_.get(), EPOLLIN, kSignals);
 }
 
@@ -93,7 +103,13 @@ Result<void> Server::watch(int fd, std::uint32_t events, ConnectionId id) {
   return {};
 }
 
-std::uint16_t Server::port() const noexcept { return net::bound_port(listener_.get()); }
+std::vector<std::uint16_t> Server::ports() const {
+  std::vector<std::uint16_t> ports;
+  for (const FileDescriptor& listener : listeners_) {
+    ports.push_back(net::bound_port(listener.get()));
+  }
+  return ports;
+}
 
 Result<void> Server::run() {
   while (!stopping_) {
@@ -183,16 +199,24 @@ void Server::sit_out_freezes() {
 }
 
 void Server::accept_all() {
-  while (may_accept_) {
+  if (std::exchange(may_accept_, false)) {
+    for (std::size_t port = 0; port < listeners_.size(); ++port) {
+      accept_from(port);
+    }
+  }
+}
+
+void Server::accept_from(std::size_t port) {
+  for (bool may_accept = true; may_accept;) {
     FileDescriptor socket(
-        ::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+        ::accept4(listeners_[port].get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (!socket.valid()) {
       const bool interrupted = errno == EINTR || errno == ECONNABORTED;
       if (errno != EAGAIN && !interrupted) {
         // Out of descriptors, most likely: tried again when a connection has closed.
         fmt::print(stderr, "raftperf-stub: accept: {}\n", std::strerror(errno));
       }
-      may_accept_ = interrupted;
+      may_accept = interrupted;
       continue;
     }
     net::set_no_delay(socket.get());
@@ -208,7 +232,9 @@ void Server::accept_all() {
     }
     free_slots_.pop_back();
     connections_[id.slot] = std::make_unique<Connection>(
-        std::move(socket), id, node_.hello(), options_.http ? Protocol::kHttp : Protocol::kWire);
+        std::move(socket), id, node_.hello(static_cast<std::int32_t>(port)),
+        options_.http ? Protocol::kHttp : Protocol::kWire);
+    connections_[id.slot]->port = static_cast<std::int32_t>(port);
     ++counters_.connections_accepted;
   }
 }
@@ -234,8 +260,9 @@ bool Server::receive(Connection& connection) {
   if (connection.closing || connection.unsent() > kUnsentMax) {
     return false;
   }
-  const std::span<const std::byte> rest = connection.rest();
-  received_.resize(std::max(received_.size(), rest.size() + kReceiveSize));
+  const bool gathers = connection.rest().size() > kCopiedRestMax;
+  const std::span<const std::byte> rest =
+      connection.rest().first(gathers ? 0 : connection.rest().size());
   std::copy(rest.begin(), rest.end(), received_.begin());
   ++counters_.receive_calls;
   const ssize_t count = ::recv(connection.fd(), received_.data() + rest.size(), kReceiveSize, 0);
@@ -249,7 +276,8 @@ bool Server::receive(Connection& connection) {
   const TimePoint arrival = now();
   const auto length = static_cast<std::size_t>(count);
   counters_.bytes_received += length;
-  const auto bytes = std::span<const std::byte>(received_).first(rest.size() + length);
+  const auto fresh = std::span<const std::byte>(received_).first(rest.size() + length);
+  const auto bytes = gathers ? connection.gather(fresh) : fresh;
   const bool greeted = connection.greeted();
   const auto handler = [&](const wire::Frame& frame) { return handle(connection, frame, arrival); };
   const auto consumed = connection.consume(bytes, handler);
@@ -258,7 +286,11 @@ bool Server::receive(Connection& connection) {
     ++counters_.frames_received;
     ++counters_.frames_sent;
   }
-  connection.keep(bytes.subspan(consumed.bytes));
+  if (gathers) {
+    connection.forget(consumed.bytes);
+  } else {
+    connection.keep(bytes.subspan(consumed.bytes));
+  }
   if (!consumed.malformed_reason.empty()) {
     ++counters_.connections_malformed;
     fmt::print(stderr, "raftperf-stub: connection from {}: malformed: {}; closed\n",
@@ -275,31 +307,29 @@ bool Server::receive(Connection& connection) {
 
 wire::After Server::handle(Connection& connection, const wire::Frame& frame, TimePoint arrival) {
   ++counters_.frames_received;
-  if (frame.kind == wire::Kind::kStatus || frame.kind == wire::Kind::kTransferLeader ||
-      frame.kind == wire::Kind::kAppliedWrites) {
-    node_.answer_control(frame, arrival, connection.out());
+  if (!is_operation(frame.kind)) {
+    control(connection, frame, arrival);
     return wire::After::kContinue;
   }
   if (arrival_log_) {
     arrival_log_->record(arrival, frame.correlation_id);
   }
-  const Decision decision = node_.decide(frame, arrival);
-  const DueAnswer answer{.due = arrival, .connection = connection.id(), .answer = decision.answer};
+  const Decision decision = node_.decide(frame, arrival, connection.port);
   switch (decision.action) {
     case Action::kServe:
-    case Action::kRefuse: {
-      if (service_.immediate()) {
-        node_.write(decision.answer, connection.protocol(), connection.out());
-        break;
-      }
-      const bool served = decision.action == Action::kServe;
-      DueAnswer later = answer;
-      later.due = served ? service_.serve(arrival) : service_.refuse(arrival);
-      (served ? served_ : refused_).push(later);
+      serve(connection, decision.answer, arrival);
       break;
-    }
+    case Action::kRefuse:
+      if (service_.immediate()) {
+        write(connection, decision.answer);
+      } else {
+        refused_.push({.due = service_.refuse(arrival),
+                       .connection = connection.id(),
+                       .answer = decision.answer});
+      }
+      break;
     case Action::kHold:
-      held_.push_back(answer);
+      held_.push_back({.due = arrival, .connection = connection.id(), .answer = decision.answer});
       break;
     case Action::kDrop:
       break;
@@ -309,19 +339,69 @@ wire::After Server::handle(Connection& connection, const wire::Frame& frame, Tim
   return wire::After::kContinue;
 }
 
+void Server::control(Connection& connection, const wire::Frame& request, TimePoint arrival) {
+  if (request.kind != wire::Kind::kDelayApply) {
+    return node_.answer_control(request, arrival, connection.out(), connection.port);
+  }
+  finish_applying(arrival);
+  applying_since_ = arrival;
+  ++counters_.frames_sent;
+  wire::append_value(connection.out(), wire::reply_to(request), apply_delay_.set(request.body));
+}
+
+void Server::serve(Connection& connection, const Answer& answer, TimePoint arrival) {
+  if (!applying_.empty() || (apply_delay_.per_write().count() != 0 && !is_read(answer.to.kind))) {
+    applying_.push({.due = arrival, .connection = connection.id(), .answer = answer});
+  } else if (service_.immediate()) {
+    write(connection, answer);
+  } else {
+    served_.push({.due = service_.serve(arrival), .connection = connection.id(), .answer = answer});
+  }
+}
+
+void Server::write(Connection& connection, const Answer& answer) {
+  if (answer.to.kind == wire::Kind::kGetValue && connection.unsent() > kUnsentMax) {
+    connection.waiting.push_back(answer);
+  } else {
+    node_.write(answer, connection.protocol(), connection.out());
+  }
+}
+
+TimePoint Server::next_applied() const noexcept {
+  const DueAnswer& next = applying_.front();
+  const TimePoint start = std::max(next.due, applying_since_);
+  return is_read(next.answer.to.kind) ? start : start + apply_delay_.per_write();
+}
+
+void Server::finish_applying(TimePoint time) {
+  for (; !applying_.empty() && next_applied() <= time; applying_.pop()) {
+    applying_since_ = next_applied();
+    DueAnswer applied = applying_.front();
+    if (!is_read(applied.answer.to.kind)) {
+      apply_delay_.take();
+    }
+    applied.due = service_.serve(applying_since_);
+    served_.push(applied);
+  }
+}
+
 std::optional<TimePoint> Server::next_due() const noexcept {
-  if (served_.empty() && refused_.empty()) {
-    return std::nullopt;
+  std::optional<TimePoint> due;
+  if (!applying_.empty()) {
+    due = next_applied();
   }
-  if (served_.empty() || refused_.empty()) {
-    return served_.empty() ? refused_.front().due : served_.front().due;
+  for (const AnswerQueue* queue : {&served_, &refused_}) {
+    if (!queue->empty()) {
+      due = std::min(due.value_or(TimePoint::max()), queue->front().due);
+    }
   }
-  return std::min(served_.front().due, refused_.front().due);
+  return due;
 }
 
 void Server::answer_due() {
-  if (const auto due = next_due()) {
+  if (next_due()) {
     const TimePoint time = now();
+    finish_applying(time);
     for (AnswerQueue* queue : {&served_, &refused_}) {
       for (; !queue->empty() && queue->front().due <= time; queue->pop()) {
         give(queue->front());
@@ -345,7 +425,7 @@ void Server::give(const DueAnswer& answer) {
   if (connection->unsent() == 0) {
     to_flush_.push_back(answer.connection);
   }
-  node_.write(answer.answer, connection->protocol(), connection->out());
+  write(*connection, answer.answer);
 }
 
 Connection* Server::find(ConnectionId id) noexcept {
@@ -356,9 +436,22 @@ Connection* Server::find(ConnectionId id) noexcept {
   return connections_[id.slot].get();
 }
 
+Connection::Sent Server::send(Connection& connection) {
+  Connection::Sent sent = connection.flush(counters_);
+  while (sent != Connection::Sent::kBroken && !connection.waiting.empty() &&
+         connection.unsent() <= kUnsentMax) {
+    for (; !connection.waiting.empty() && connection.unsent() <= kUnsentMax;
+         connection.waiting.pop_front()) {
+      node_.write(connection.waiting.front(), connection.protocol(), connection.out());
+    }
+    sent = connection.flush(counters_);
+  }
+  return sent;
+}
+
 void Server::flush(Connection& connection) {
   const bool was_full = connection.unsent() > kUnsentMax;
-  const Connection::Sent sent = connection.flush(counters_);
+  const Connection::Sent sent = send(connection);
   if (sent == Connection::Sent::kBroken || (sent == Connection::Sent::kAll && connection.closing)) {
     close(connection);
     return;
@@ -376,6 +469,7 @@ void Server::close_when_sent(Connection& connection) {
 
 void Server::close(Connection& connection) {
   ++counters_.connections_closed;
+  counters_.answers_lost += connection.waiting.size();
   const std::uint32_t slot = connection.id().slot;
   connections_[slot].reset();
   free_slots_.push_back(slot);
@@ -403,8 +497,8 @@ void Server::wait_for_signals(TimePoint time) {
 }
 
 void Server::drain() {
-  listener_.reset();
-  for (AnswerQueue* queue : {&served_, &refused_}) {
+  listeners_.clear();
+  for (AnswerQueue* queue : {&served_, &applying_, &refused_}) {
     for (; !queue->empty(); queue->pop()) {
       give(queue->front());
     }
@@ -416,7 +510,7 @@ void Server::drain() {
   const TimePoint deadline = now() + kDrainMax;
   for (const auto& connection : connections_) {
     while (connection != nullptr && now() < deadline &&
-           connection->flush(counters_) == Connection::Sent::kBlocked) {
+           send(*connection) == Connection::Sent::kBlocked) {
       pollfd waiting{.fd = connection->fd(), .events = POLLOUT, .revents = 0};
       const timespec left = until(deadline);
       (void)::ppoll(&waiting, 1, &left, nullptr);
@@ -435,7 +529,10 @@ Result<void> Server::write_logs() {
   if (options_.counters_file.empty()) {
     return written;
   }
-  counters_.pending = served_.size() + refused_.size() + held_.size();
+  counters_.pending = applying_.size() + served_.size() + refused_.size() + held_.size();
+  for (const auto& connection : connections_) {
+    counters_.pending += connection == nullptr ? 0 : connection->waiting.size();
+  }
   ++counters_.dumps;
   auto counted = write_counters(counters_, options_.counters_file);
   return written ? counted : written;

@@ -13,6 +13,7 @@
 #include "stub/connection.h"
 #include "stub/logs.h"
 #include "stub/node.h"
+#include "wire/cpp/apply_delay.h"
 
 struct epoll_event;
 
@@ -22,6 +23,7 @@ namespace raftperf::stub {
 struct Options {
   net::Endpoint listen{.host = "127.0.0.1", .port = 0};
   Identity identity;
+  std::uint16_t followers = 0;      ///< Further nodes that share the state, each on its own port.
   std::optional<std::string> http;  ///< Speaks HTTP; what every ok reply begins with.
   FaultPlan faults;
   ServicePlan service;
@@ -50,7 +52,8 @@ class Server {
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  [[nodiscard]] std::uint16_t port() const noexcept;
+  /// Its own, and then those of its followers.
+  [[nodiscard]] std::vector<std::uint16_t> ports() const;
 
   /// Serves until SIGTERM or SIGINT, answers what it has accepted, writes the logs. An
   /// error if a log could not be written.
@@ -67,18 +70,27 @@ class Server {
   void notice(const epoll_event& event);
   void sit_out_freezes();
   void accept_all();
+  void accept_from(std::size_t port);
   void read_ready();
   void answer_due();
 
   /// Returns whether more may be waiting to be received.
   bool receive(Connection& connection);
   wire::After handle(Connection& connection, const wire::Frame& frame, TimePoint arrival);
+  void control(Connection& connection, const wire::Frame& request, TimePoint arrival);
+  void serve(Connection& connection, const Answer& answer, TimePoint arrival);
+  void write(Connection& connection, const Answer& answer);
+  /// Sends what the socket takes, waiting values included.
+  Connection::Sent send(Connection& connection);
   void flush(Connection& connection);
   void close_when_sent(Connection& connection);
   void close(Connection& connection);
 
   [[nodiscard]] Connection* find(ConnectionId id) noexcept;
   [[nodiscard]] std::optional<TimePoint> next_due() const noexcept;
+  /// When the first of `applying_` is applied. REQUIRES: there is one.
+  [[nodiscard]] TimePoint next_applied() const noexcept;
+  void finish_applying(TimePoint time);
   [[nodiscard]] std::optional<TimePoint> thaw_after(TimePoint now) const noexcept;
   void give(const DueAnswer& answer);
   void mark_ready(Connection& connection);
@@ -92,9 +104,10 @@ class Server {
   Counters counters_;
   Node node_;
   ServiceTimes service_;
+  wire::ApplyDelay apply_delay_;
   std::optional<ArrivalLog> arrival_log_;
 
-  FileDescriptor listener_;
+  std::vector<FileDescriptor> listeners_;
   FileDescriptor signals_;
   FileDescriptor epoll_;
   bool may_accept_ = false;
@@ -107,6 +120,10 @@ class Server {
   std::vector<ConnectionId> ready_next_;  ///< Those of the next turn.
   std::vector<ConnectionId> to_flush_;
 
+  /// Served operations that wait for the apply time of a write, in order of arrival. Their `due`
+  /// is their arrival, because a delay_apply also affects those that are waiting.
+  AnswerQueue applying_;
+  TimePoint applying_since_{};  ///< The first of `applying_` began no earlier.
   AnswerQueue served_;
   AnswerQueue refused_;
   std::vector<DueAnswer> held_;

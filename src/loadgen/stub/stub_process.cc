@@ -114,6 +114,15 @@ Result<void> StubProcess::read_ready_line() {
   return {};
 }
 
+std::string StubProcess::nodes() const {
+  const auto ready = nlohmann::json::parse(ready_);
+  auto nodes = ready.at("client").get<std::string>();
+  for (const auto& follower : ready.value("followers", nlohmann::json::array())) {
+    nodes += "," + follower.get<std::string>();
+  }
+  return nodes;
+}
+
 StubProcess::StubProcess(StubProcess&& other) noexcept
     : directory_(std::move(other.directory_)),
       pid_(std::exchange(other.pid_, -1)),

@@ -17,8 +17,8 @@ namespace raftperf::stub {
 
 using TimePoint = std::chrono::steady_clock::time_point;
 
-/// What happened, each counted at its own event. Operations are append,
-/// compare_and_set and get; hello, status and transfer_leader are counted apart.
+/// What happened, each counted at its own event. Operations are append, compare_and_set, put,
+/// get and get_value; hello, status and transfer_leader are counted apart.
 ///
 /// received = answered (all statuses) + dropped + closed_without_answer
 ///            + answers_lost + pending, at any time.
@@ -29,7 +29,10 @@ struct Counters {
   std::uint64_t received_appends = 0;
   std::uint64_t received_compare_and_sets = 0;
   std::uint64_t received_gets = 0;
-  std::uint64_t applied = 0;  ///< Appends and compare_and_sets, as in node_status.
+  std::uint64_t received_puts = 0;
+  std::uint64_t received_get_values = 0;
+  std::uint64_t follower_reads = 0;                    ///< Served by a node that does not lead.
+  std::uint64_t applied = 0;                           ///< Writes, as in node_status.
   std::array<std::uint64_t, kStatusCount> answered{};  ///< By Status, given to a connection.
   std::uint64_t dropped = 0;
   std::uint64_t held = 0;  ///< By --hold-every; answered at the drain.

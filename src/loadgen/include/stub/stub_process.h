@@ -35,6 +35,8 @@ class StubProcess {
   [[nodiscard]] pid_t pid() const noexcept { return pid_; }
   [[nodiscard]] const net::Endpoint& endpoint() const noexcept { return endpoint_; }
   [[nodiscard]] const std::string& ready_line() const noexcept { return ready_; }
+  /// The value for --nodes: its address, and then those of its --followers.
+  [[nodiscard]] std::string nodes() const;
 
   /// Has the counters and the arrival log written (SIGUSR1) and reads the former.
   nlohmann::json counters();
