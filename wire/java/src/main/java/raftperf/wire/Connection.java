@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 final class Connection {
   static final long LINGER_MS = 300;
   private static final int INPUT_SIZE = 64 << 10;
+  private static final int INPUT_KEPT_MAX = 2 << 20; // a larger buffer serves only one frame
   private static final int OUTPUT_MAX = 1 << 20; // unsent bytes above which a client is not read
 
   private final Socket socket;
@@ -93,10 +94,10 @@ final class Connection {
           input.clear();
           continue;
         }
-        consume(input);
-        if (!input.compact().hasRemaining()) { // a frame larger than the buffer
-          input = ByteBuffer.allocate(2 * input.capacity()).order(input.order()).put(input.flip());
+        if (!consume(input)) {
+          input.position(input.limit());
         }
+        input = withRoom(input);
       }
       awaitReplies(); // maybe it only stopped sending
     } catch (IOException e) {
@@ -107,7 +108,23 @@ final class Connection {
     }
   }
 
-  private void consume(ByteBuffer input) {
+  /** Returns a buffer that begins with the unconsumed input, and has room for more. */
+  private static ByteBuffer withRoom(ByteBuffer input) {
+    int capacity = input.capacity();
+    if (input.remaining() == capacity) { // a frame larger than the buffer
+      int frameSize = Request.HEADER_SIZE + input.getInt(0);
+      int larger = Math.max(frameSize, Math.min(2 * capacity, INPUT_KEPT_MAX));
+      return ByteBuffer.allocate(larger).order(input.order()).put(input);
+    }
+    if (capacity > INPUT_KEPT_MAX && !input.hasRemaining()) {
+      return ByteBuffer.allocate(INPUT_SIZE).order(input.order());
+    }
+    // Compacting would copy the beginning of a large frame onto itself after each read.
+    return input.position() == 0 ? input.position(input.limit()).limit(capacity) : input.compact();
+  }
+
+  /** Returns false if the input is malformed. */
+  private boolean consume(ByteBuffer input) {
     List<Request> requests = new ArrayList<>();
     ProtocolException malformed = null;
     try {
@@ -118,11 +135,14 @@ final class Connection {
     } catch (ProtocolException e) {
       malformed = e;
     }
-    server.handle(this, requests);
+    if (!requests.isEmpty()) {
+      server.handle(this, requests);
+    }
     if (malformed != null) {
       Events.log("malformed", "connection", this, "reason", malformed.getMessage());
       close();
     }
+    return malformed == null;
   }
 
   /** Returns false if the connection is closing. */
@@ -143,7 +163,7 @@ final class Connection {
   private void send() throws InterruptedException {
     try (socket) {
       for (Replies batch = new Replies(); (batch = exchange(batch)).size() > 0; batch.clear()) {
-        socket.getOutputStream().write(batch.array(), 0, batch.size());
+        batch.writeTo(socket.getOutputStream());
       }
       // Closing with unread input resets the connection, which loses replies that are under way.
       socket.shutdownOutput();

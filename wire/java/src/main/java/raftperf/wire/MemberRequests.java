@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package raftperf.wire;
 
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -17,8 +18,7 @@ final class MemberRequests {
 
   static void answer(Connection from, Request request, Raft raft, Options options, int hint) {
     if (!(raft instanceof Reconfigurable library)) {
-      Events.log("malformed", "connection", from, "reason", "unknown kind");
-      from.close();
+      from.reply(withFixedMembers(request));
     } else if (request.kind() == Kind.MEMBERS) {
       Members members = library.members();
       from.reply(replies -> replies.members(request.id(), members));
@@ -27,6 +27,12 @@ final class MemberRequests {
     } else {
       from.reply(replies -> replies.notLeader(request.kind(), request.id(), hint));
     }
+  }
+
+  private static Consumer<Replies> withFixedMembers(Request request) {
+    Members none = new Members(Set.of(), Set.of(), Set.of(), false);
+    return request.kind() == Kind.MEMBERS ? replies -> replies.members(request.id(), none)
+        : replies -> replies.error(request.kind(), request.id(), "this server has fixed members");
   }
 
   private static Consumer<Replies> change(Request request, Reconfigurable raft, Options options) {

@@ -16,9 +16,10 @@ import java.util.stream.LongStream;
  * @param pendingMax requests in flight above which clients are told busy
  * @param founders how many of the nodes are the first members
  * @param joinAs the id of this node as a new member, which founds no cluster; null for a founder
+ * @param applyTime how long each write waits on the thread that applies it
  */
 public record Options(int node, List<Address> nodes, Address listen, Path dir, long runToken,
-    int pendingMax, Duration drainTimeout, int founders, Integer joinAs) {
+    int pendingMax, Duration drainTimeout, int founders, Integer joinAs, Duration applyTime) {
   // As in the other kits.
   private static final int PENDING_MAX = 4096;
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
@@ -61,7 +62,8 @@ public record Options(int node, List<Address> nodes, Address listen, Path dir, l
         flags.get("--dir", "a directory for this node's data", Path::of),
         flags.get("--run-token", "a number of 64 bits", Long::parseUnsignedLong),
         flags.count("--pending-max", 1).orElse(PENDING_MAX),
-        flags.duration("--drain-timeout").orElse(DRAIN_TIMEOUT), founders, joinAs);
+        flags.duration("--drain-timeout").orElse(DRAIN_TIMEOUT), founders, joinAs,
+        flags.duration("--apply-time").orElse(Duration.ZERO));
   }
 
   /** This member's id. */

@@ -38,6 +38,16 @@ public interface Raft {
    */
   Future<Boolean> confirm();
 
+  /** Whether {@link #confirm} also works on a follower, which then serves reads. */
+  default boolean hasFollowerReads() {
+    return false;
+  }
+
+  /** The size of the largest entry that {@link #propose} takes. A larger write is an error. */
+  default int entrySizeMax() {
+    return Integer.MAX_VALUE;
+  }
+
   /** Starts the transfer, and does not wait for its end. */
   void transferLeader(int to);
 }

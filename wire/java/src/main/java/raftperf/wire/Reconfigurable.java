@@ -3,7 +3,7 @@ package raftperf.wire;
 
 import java.util.concurrent.Future;
 
-/** A library whose members can change. With a plain {@link Raft}, a server speaks version 2. */
+/** A library whose members can change. With a plain {@link Raft}, a server lists none. */
 public interface Reconfigurable extends Raft {
   Members members();
 

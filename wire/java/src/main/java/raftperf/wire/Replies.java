@@ -1,33 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 package raftperf.wire;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import raftperf.wire.Request.Kind;
 
 /** Encoded replies that are not sent yet. Not thread-safe. */
 final class Replies {
   private static final int ERROR_TEXT_MAX = 1024;
+  // A longer value is sent from the store's own array, or the waiting reads could fill the heap.
+  private static final int COPIED_VALUE_MAX = 8 << 10;
 
   /** In the protocol's order. */
   enum Outcome { OK, MISMATCH, NOT_LEADER, BUSY, ERROR }
 
-  private ByteBuffer bytes = allocate(4096);
+  /** A value that is sent after the first {@code offset} encoded bytes. */
+  private record Shared(int offset, byte[] value) {}
 
-  /** The first {@link #size} bytes are the replies. */
-  byte[] array() {
-    return bytes.array();
+  private ByteBuffer bytes = allocate(4096);
+  private final List<Shared> shared = new ArrayList<>();
+  private long sharedSize;
+
+  long size() {
+    return bytes.position() + sharedSize;
   }
 
-  int size() {
-    return bytes.position();
+  void writeTo(OutputStream out) throws IOException {
+    int sent = 0;
+    for (Shared each : shared) {
+      out.write(bytes.array(), sent, each.offset - sent);
+      out.write(each.value);
+      sent = each.offset;
+    }
+    out.write(bytes.array(), sent, bytes.position() - sent);
   }
 
   void clear() {
     bytes.clear();
+    shared.clear();
+    sharedSize = 0;
   }
 
   void empty(Kind kind, long id, Outcome outcome) {
@@ -37,6 +55,20 @@ final class Replies {
   /** With a log index or a key's value. */
   void value(Kind kind, long id, Outcome outcome, long value) {
     header(kind, id, outcome, Long.BYTES).putLong(value);
+  }
+
+  /** The reply to get_value. The value is null for an unwritten key, and must never change. */
+  void storedValue(long id, byte[] value) {
+    if (value == null) {
+      empty(Kind.GET_VALUE, id, Outcome.OK);
+    } else if (value.length <= COPIED_VALUE_MAX) {
+      header(Kind.GET_VALUE, id, Outcome.OK, value.length).put(value);
+    } else {
+      int end = header(Kind.GET_VALUE, id, Outcome.OK, 0).position();
+      bytes.putInt(end - Request.HEADER_SIZE, value.length);
+      shared.add(new Shared(end, value));
+      sharedSize += value.length;
+    }
   }
 
   void notLeader(Kind kind, long id, int hint) {
@@ -50,9 +82,9 @@ final class Replies {
     header(kind, id, Outcome.ERROR, encoded.position()).put(encoded.flip());
   }
 
-  void hello(long id, int version, int node, long runToken) {
+  void hello(long id, int version, int node, long runToken, int bodyMax) {
     header(Kind.HELLO, id, Outcome.OK, 20)
-        .putInt(version).putInt(node).putLong(runToken).putInt(Request.BODY_MAX);
+        .putInt(version).putInt(node).putLong(runToken).putInt(bodyMax);
   }
 
   void status(long id, int node, Raft.Status status, State.Totals totals, long runToken) {

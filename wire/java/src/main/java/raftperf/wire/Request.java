@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 /** A client's frame. The body is a little-endian view of what was received. */
 record Request(Kind kind, long id, ByteBuffer body) {
   static final int HEADER_SIZE = 16;
-  static final int BODY_MAX = 1 << 20;
+  static final int BODY_MAX = Long.BYTES + Store.VALUE_MAX;
   static final int KIND_OFFSET = 4;
   static final int ID_OFFSET = 8;
   private static final long MAGIC = 0x4552495754464152L;
@@ -16,7 +16,8 @@ record Request(Kind kind, long id, ByteBuffer body) {
   /** In the protocol's order, from 1. */
   enum Kind {
     HELLO(12, 12), APPEND(1, BODY_MAX), COMPARE_AND_SET(24, 24), GET(8, 8), STATUS(0, 0),
-    TRANSFER_LEADER(4, 4), APPLIED_WRITES(16, 16), MEMBERS(0, 0), CHANGE_MEMBERS(16, 520);
+    TRANSFER_LEADER(4, 4), APPLIED_WRITES(16, 16), MEMBERS(0, 0), CHANGE_MEMBERS(16, 520),
+    PUT(9, BODY_MAX), GET_VALUE(8, 8), DELAY_APPLY(8, 8);
 
     private static final Kind[] ALL = values();
     private final int bodyMin;
@@ -29,6 +30,10 @@ record Request(Kind kind, long id, ByteBuffer body) {
 
     int code() {
       return ordinal() + 1;
+    }
+
+    boolean isRead() {
+      return this == GET || this == GET_VALUE;
     }
   }
 

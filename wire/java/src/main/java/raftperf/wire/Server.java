@@ -1,10 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package raftperf.wire;
 
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,11 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import raftperf.wire.Replies.Outcome;
@@ -32,19 +37,21 @@ import raftperf.wire.Request.Kind;
 public final class Server {
   /** Of entries in flight. Their number alone would let large payloads exhaust the heap. */
   static final long PENDING_BYTES_MAX = 64 << 20;
-  private static final long CONFIRM_TIMEOUT_S = 10;
+  private static final int VERSION = 4;
+  private static final int FILE_BUFFER_SIZE = 256 << 10;
 
   private record Pending(Connection from, Kind kind, long id, int bytes) {}
 
   private record Read(long ticket, long key) {}
 
   private final Options options;
+  private final ApplyDelay delay;
   private final BlockingQueue<Read> reads = new LinkedBlockingQueue<>(); // not yet being confirmed
   private volatile Raft raft;
   private volatile boolean isStopping;
 
   // GUARDED_BY this
-  private final State state = new State();
+  private State state = new State();
   private final Map<Long, Pending> pending = new HashMap<>();
   private final Set<Connection> connections = new HashSet<>();
   private final List<Connection> unflushed = new ArrayList<>();
@@ -54,23 +61,40 @@ public final class Server {
 
   Server(Options options) {
     this.options = options;
+    delay = new ApplyDelay(options.applyTime());
   }
 
   /**
    * Changes the state by a committed entry that {@link Raft#propose} was given on some node, in the
    * log's order. The reply may wait for {@link #flush}, so that a batch is sent in one piece.
+   * It first sleeps for the apply time, if there is one.
    */
-  public synchronized void apply(long index, ByteBuffer data) {
-    ByteBuffer entry = data.slice().order(ByteOrder.LITTLE_ENDIAN);
+  public void apply(long index, ByteBuffer data) {
+    if (delay.nanoseconds() != 0) {
+      flush();
+      delay.await();
+    }
+    applyNow(index, data.slice().order(ByteOrder.LITTLE_ENDIAN));
+  }
+
+  private synchronized void applyNow(long index, ByteBuffer entry) {
     long ticket = entry.getLong(Request.ID_OFFSET);
     entry.position(Request.HEADER_SIZE);
     appliedIndex = index;
-    if (entry.get(Request.KIND_OFFSET) == Kind.APPEND.code()) {
+    int kind = entry.get(Request.KIND_OFFSET);
+    if (kind == Kind.APPEND.code()) {
       state.append(entry);
       answer(ticket, Outcome.OK, index);
       return;
     }
     long key = entry.getLong();
+    if (kind == Kind.PUT.code()) {
+      byte[] value = new byte[entry.remaining()]; // the entry may be part of a larger buffer
+      entry.get(value);
+      state.put(key, value);
+      answer(ticket, Outcome.OK, index);
+      return;
+    }
     long expected = entry.getLong();
     long desired = entry.getLong();
     long before = state.compareAndSet(key, expected, desired);
@@ -89,7 +113,7 @@ public final class Server {
 
   /** Tells the client that this node does not lead. REQUIRES: the entry is in no log. */
   public void refuse(byte[] entry) {
-    refuse(ticket(entry), hint());
+    refuse(ticket(entry), hint(raft.status()));
   }
 
   /** Tells the client that this node is overloaded. REQUIRES: the entry is in no log. */
@@ -109,17 +133,47 @@ public final class Server {
     }
   }
 
-  /** The present state, for {@link #restore}. */
-  public synchronized byte[] snapshot() {
+  /** The present state, without a copy of any value. {@link Durable#write} stores it. */
+  public synchronized Snapshot view() {
     flush();
     Events.log("snapshot", "index", appliedIndex);
-    return state.snapshot();
+    return state.view();
   }
 
-  /** Replaces the state by that of a snapshot, which includes the log up to the index. */
-  public synchronized void restore(long index, byte[] snapshot) throws IOException {
+  /** The present state, for a library that takes a snapshot as one array, of less than 2 GiB. */
+  public byte[] snapshot() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      view().writeTo(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return out.toByteArray();
+  }
+
+  /**
+   * Replaces the state by that of a snapshot, which includes the log up to the index. The stream
+   * should be buffered. If the snapshot is damaged, the state stays as it was.
+   */
+  public void restore(long index, InputStream snapshot) throws IOException {
+    install(index, Snapshot.read(snapshot));
+  }
+
+  /** As {@link #restore(long, InputStream)}. */
+  public void restore(long index, byte[] snapshot) throws IOException {
+    restore(index, new ByteArrayInputStream(snapshot));
+  }
+
+  /** As {@link #restore(long, InputStream)}. */
+  public void restore(long index, Path file) throws IOException {
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      restore(index, new BufferedInputStream(in, FILE_BUFFER_SIZE));
+    }
+  }
+
+  private synchronized void install(long index, State restored) {
     flush();
-    state.restore(snapshot);
+    state = restored;
     appliedIndex = index;
     // Only a snapshot from a leader arrives once the library has started.
     Events.log(raft == null ? "restored" : "snapshot_installed", "index", index);
@@ -167,7 +221,11 @@ public final class Server {
   /** Answers or takes up what one read from a socket brought. */
   void handle(Connection from, List<Request> requests) {
     boolean isLeader = raft.isLeader() && !isStopping;
-    int hint = isLeader ? Raft.NO_NODE : hint();
+    Raft.Status status = isLeader ? Raft.Status.UNAVAILABLE : raft.status();
+    int hint = hint(status);
+    // A leader that is not ready serves no reads: its commit index may still be behind.
+    boolean servesReads = isLeader || (raft.hasFollowerReads() && !isStopping
+        && status.role() == Raft.Role.FOLLOWER && hint != Raft.NO_NODE);
     List<byte[]> entries = new ArrayList<>(requests.size());
     for (Request request : requests) {
       if (request.kind() == Kind.HELLO) {
@@ -180,10 +238,16 @@ public final class Server {
         reportAppliedWrites(from, request);
       } else if (request.kind() == Kind.MEMBERS || request.kind() == Kind.CHANGE_MEMBERS) {
         MemberRequests.answer(from, request, raft, options, hint);
-      } else if (!isLeader) {
+      } else if (request.kind() == Kind.DELAY_APPLY) {
+        long delayed = delay.set(request.body().getLong(0));
+        from.reply(replies -> replies.value(request.kind(), request.id(), Outcome.OK, delayed));
+      } else if (!(request.kind().isRead() ? servesReads : isLeader)) {
         from.reply(replies -> replies.notLeader(request.kind(), request.id(), hint));
       } else if (request.kind() == Kind.TRANSFER_LEADER) {
         transfer(from, request);
+      } else if (request.body().limit() > bodyMax()) {
+        String text = "the library's settings allow a body of at most " + bodyMax() + " bytes";
+        from.reply(replies -> replies.error(request.kind(), request.id(), text));
       } else {
         admit(from, request, entries);
       }
@@ -196,16 +260,20 @@ public final class Server {
 
   private boolean greet(Connection from, Request hello) {
     int lowest = Short.toUnsignedInt(hello.body().getShort(8));
-    int newest = raft instanceof Reconfigurable ? 3 : 2;
-    int version = Math.min(Short.toUnsignedInt(hello.body().getShort(10)), newest);
+    int version = Math.min(Short.toUnsignedInt(hello.body().getShort(10)), VERSION);
     if (version < Math.max(lowest, 1)) {
-      String text = "no common version: this server speaks versions 1 to " + newest;
+      String text = "no common version: this server speaks versions 1 to " + VERSION;
       from.reply(replies -> replies.error(Kind.HELLO, hello.id(), text));
       from.close();
       return false;
     }
-    from.reply(replies -> replies.hello(hello.id(), version, options.node(), options.runToken()));
+    from.reply(replies ->
+        replies.hello(hello.id(), version, options.node(), options.runToken(), bodyMax()));
     return true;
+  }
+
+  private int bodyMax() {
+    return Math.min(Request.BODY_MAX, raft.entrySizeMax() - Request.HEADER_SIZE);
   }
 
   private void reportStatus(Connection from, long id) {
@@ -246,41 +314,33 @@ public final class Server {
     pending.put(++lastTicket, new Pending(from, request.kind(), request.id(), bytes));
     pendingBytes += bytes;
     from.begin();
-    if (request.kind() == Kind.GET) {
+    if (request.kind().isRead()) {
       reads.add(new Read(lastTicket, request.body().getLong(0)));
     } else {
       entries.add(request.toEntry(lastTicket));
     }
   }
 
-  /** Answers gets: one question to the other nodes for all that came since the last. */
+  /** Answers reads: one question to the other nodes for all that came since the last. */
   private void confirmReads() throws InterruptedException {
     for (List<Read> batch = new ArrayList<>(); ; batch.clear()) {
       batch.add(reads.take());
       reads.drainTo(batch);
-      if (isConfirmed()) {
+      if (Confirmation.await(raft)) {
         synchronized (this) {
-          batch.forEach(read -> answer(read.ticket, Outcome.OK, state.get(read.key)));
+          batch.forEach(this::answer);
           flush();
         }
       } else {
-        int hint = hint();
+        int hint = hint(raft.status());
         batch.forEach(read -> refuse(read.ticket, hint));
       }
     }
   }
 
-  private boolean isConfirmed() throws InterruptedException {
-    try {
-      return raft.confirm().get(CONFIRM_TIMEOUT_S, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      return false;
-    }
-  }
-
   /** Sends nobody back here: a leader that refuses is about to lead no longer. */
-  private int hint() {
-    int leader = raft.status().leader();
+  private int hint(Raft.Status status) {
+    int leader = status.leader();
     return leader == options.node() ? Raft.NO_NODE : leader;
   }
 
@@ -303,6 +363,13 @@ public final class Server {
     if (request != null) {
       finish(request, replies -> replies.value(request.kind, request.id, outcome, value));
     }
+  }
+
+  private void answer(Read read) {
+    Pending request = take(read.ticket);
+    finish(request, request.kind == Kind.GET
+        ? replies -> replies.value(request.kind, request.id, Outcome.OK, state.get(read.key))
+        : replies -> replies.storedValue(request.id, state.getValue(read.key)));
   }
 
   private void finish(Pending request, Consumer<Replies> encode) {

@@ -113,27 +113,34 @@ public final class Store {
     return round(ofValue, value.length) + round(ofKey, Long.BYTES + head);
   }
 
-  /** The {@code h} of SPEC.md, section 5, of all of a little-endian buffer up to its limit. */
+  /** The {@code h} of SPEC.md, section 5, of what remains of a little-endian buffer. */
   static long hash(int kind, ByteBuffer bytes) {
-    return round(absorb(BASIS ^ kind, bytes, bytes.limit()), bytes.limit());
+    return round(absorb(BASIS ^ kind, bytes, bytes.remaining()), bytes.remaining());
   }
 
-  static long round(long state, long word) {
+  /** The {@code h} of four u64. */
+  static long hash(int kind, long first, long second, long third, long fourth) {
+    long x = round(round(round(round(BASIS ^ kind, first), second), third), fourth);
+    return round(x, 4 * Long.BYTES);
+  }
+
+  private static long round(long state, long word) {
     long product = (state ^ word) * MULTIPLIER;
     return product ^ (product >>> 32);
   }
 
   private static long absorb(long state, ByteBuffer bytes, int length) {
     long x = state;
-    int at = 0;
-    for (; at + Long.BYTES <= length; at += Long.BYTES) {
+    int at = bytes.position();
+    int end = at + length;
+    for (; at + Long.BYTES <= end; at += Long.BYTES) {
       x = round(x, bytes.getLong(at));
     }
     long last = 0;
-    for (int i = length - 1; i >= at; i--) {
+    for (int i = end - 1; i >= at; i--) {
       last = last << Byte.SIZE | Byte.toUnsignedLong(bytes.get(i));
     }
-    return at < length ? round(x, last) : x;
+    return at < end ? round(x, last) : x;
   }
 
   /** The key's slot, or the free one that it would take. */

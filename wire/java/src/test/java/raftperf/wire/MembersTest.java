@@ -23,8 +23,7 @@ class MembersTest {
       Replies replies = new Replies();
       replies.members(7, new Members(
           ids(v, "voters"), ids(v, "outgoing"), ids(v, "learners"), v.is("uncommitted", "1")));
-      assertArrayEquals(
-          v.bytes("reply"), Arrays.copyOf(replies.array(), replies.size()), v::toString);
+      assertArrayEquals(v.bytes("reply"), VectorsTest.sent(replies), v::toString);
       Request request = Request.parse(Vector.little(v.bytes("request")), false);
       assertEquals(ids(v, "voters_after"),
           Change.read(request.body(), 5).votersAfter(ids(v, "voters")), v::toString);

@@ -14,7 +14,8 @@ class ProgramTest {
 
   @Test
   void readsOptionsOfWhichTheLaterWins() {
-    Options options = read(LINE + " --drain-timeout 1.5ms");
+    Options options = read(LINE + " --drain-timeout 1.5ms --apply-time 100us");
+    assertEquals(Duration.ofNanos(100_000), options.applyTime());
     assertEquals(new Options.Address("[::1]", 2), options.address());
     assertEquals(-1, options.runToken());
     assertEquals(Duration.ofNanos(1_500_000), options.drainTimeout());
@@ -37,7 +38,7 @@ class ProgramTest {
     assertEquals("--drain-timeout 2: expected a duration, such as 500ms",
         mistake("--drain-timeout 2"));
     assertEquals("--x: unknown option; there are --nodes, --node, --founders, --join-as, --listen, "
-        + "--dir, --run-token, --pending-max, --drain-timeout", mistake("--x 1"));
+        + "--dir, --run-token, --pending-max, --drain-timeout, --apply-time", mistake("--x 1"));
     assertEquals("--dir: expected --NAME VALUE; the system's system.toml lists the options",
         mistake("--dir"));
   }

@@ -12,8 +12,10 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -32,13 +34,15 @@ class ServerTest implements Raft {
   private static final Options.Address ADDRESS = new Options.Address("127.0.0.1", 0);
   private static final Options OPTIONS = new Options(
       0, Collections.nCopies(3, ADDRESS), ADDRESS, Path.of(""), 42, PENDING_MAX, Duration.ZERO, 3,
-      null);
+      null, Duration.ZERO);
 
   private final Server server = new Server(OPTIONS);
   private final BlockingQueue<byte[]> proposed = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Boolean>> confirming = new LinkedBlockingQueue<>();
   private final BlockingQueue<Integer> transfers = new LinkedBlockingQueue<>();
   private volatile int leader;
+  private volatile boolean hasFollowerReads;
+  private volatile int entrySizeMax = Integer.MAX_VALUE;
   private ServerSocket listener;
   private Socket client;
 
@@ -83,6 +87,97 @@ class ServerTest implements Raft {
     assertEquals(8, expect(1, Outcome.OK).getLong());
     confirming.take().complete(false);
     assertEquals(NO_NODE, expect(2, Outcome.NOT_LEADER).getInt());
+  }
+
+  @Test
+  void readsBackValuesOfEverySize() throws Exception {
+    Random random = new Random(1);
+    for (int size : new int[] {1, 8 << 10, 100_000, Store.VALUE_MAX, 3 << 20, 64}) {
+      byte[] put = new byte[Long.BYTES + size];
+      random.nextBytes(put);
+      byte[] key = Arrays.copyOf(put, Long.BYTES);
+      send(Kind.PUT, 1, put);
+      commit(size);
+      assertEquals(size, expect(1, Outcome.OK).getLong());
+      send(Kind.GET_VALUE, 2, key);
+      CompletableFuture<Boolean> first = confirming.take();
+      send(Kind.GET_VALUE, 3, key);
+      send(Kind.GET_VALUE, 4, words(0));
+      send(Kind.GET, 5, key);
+      send(Kind.STATUS, 6, words());
+      expect(6, Outcome.OK); // the three reads before it now share a confirmation
+      first.complete(true);
+      confirming.take().complete(true);
+      assertEquals(ByteBuffer.wrap(put, Long.BYTES, size), expect(2, Outcome.OK));
+      assertEquals(ByteBuffer.wrap(put, Long.BYTES, size), expect(3, Outcome.OK));
+      assertEquals(0, expect(4, Outcome.OK).remaining());
+      assertEquals(0, expect(5, Outcome.OK).getLong());
+    }
+  }
+
+  @Test
+  void aFollowerReadsOnlyIfItsLibraryCanAndItHasALeader() throws Exception {
+    leader = 2;
+    send(Kind.GET_VALUE, 1, words(7));
+    assertEquals(2, expect(1, Outcome.NOT_LEADER).getInt());
+    hasFollowerReads = true;
+    send(Kind.PUT, 2, words(7, 8));
+    send(Kind.GET_VALUE, 3, words(7));
+    expect(2, Outcome.NOT_LEADER);
+    confirming.take().complete(true);
+    expect(3, Outcome.OK);
+    send(Kind.GET_VALUE, 4, words(7));
+    confirming.take(); // lost with the leader
+    leader = NO_NODE;
+    expect(4, Outcome.NOT_LEADER);
+    send(Kind.GET_VALUE, 5, words(7));
+    expect(5, Outcome.NOT_LEADER);
+    assertEquals(0, confirming.size());
+  }
+
+  @Test
+  void servesOtherRequestsWhileAWriteIsDelayed() throws Exception {
+    send(Kind.APPEND, 1, words(1));
+    send(Kind.PUT, 2, words(7, 8));
+    server.apply(1, ByteBuffer.wrap(proposed.take()));
+    send(Kind.DELAY_APPLY, 3, words(Long.MAX_VALUE));
+    expect(1, Outcome.OK);
+    assertEquals(0, expect(3, Outcome.OK).getLong());
+    Threads.start("apply", () -> commit(2));
+    do {
+      send(Kind.DELAY_APPLY, 4, words(Long.MAX_VALUE));
+    } while (expect(4, Outcome.OK).getLong() == 0);
+    send(Kind.STATUS, 5, words());
+    assertEquals(1, expect(5, Outcome.OK).getLong(32));
+    Socket writer = client;
+    try (Socket other = greet(4)) {
+      client = other;
+      expect(0, Outcome.OK);
+      send(Kind.DELAY_APPLY, 6, words(0));
+      assertEquals(1, expect(6, Outcome.OK).getLong());
+    }
+    client = writer;
+    assertEquals(2, expect(2, Outcome.OK).getLong());
+  }
+
+  @Test
+  void announcesAndEnforcesTheLibrarysLimit() throws Exception {
+    client.close();
+    entrySizeMax = Request.HEADER_SIZE + 100;
+    greet(4);
+    assertEquals(100, expect(0, Outcome.OK).getInt(16));
+    send(Kind.PUT, 1, new byte[101]);
+    send(Kind.PUT, 2, new byte[100]);
+    expect(1, Outcome.ERROR);
+    assertEquals(entrySizeMax, proposed.take().length);
+  }
+
+  @Test
+  void listsNoMembersIfTheyAreFixed() throws Exception {
+    send(Kind.MEMBERS, 1, words());
+    send(Kind.CHANGE_MEMBERS, 2, words(1, 2));
+    assertEquals(ByteBuffer.wrap(words(0)), expect(1, Outcome.OK));
+    expect(2, Outcome.ERROR);
   }
 
   @Test
@@ -141,7 +236,7 @@ class ServerTest implements Raft {
   @Test
   void closesOnlyAConnectionThatBreaksTheProtocol() throws Exception {
     Socket first = client;
-    try (Socket future = greet(3)) {
+    try (Socket future = greet(5)) {
       client = future;
       expect(0, Outcome.ERROR);
       expectEnd();
@@ -232,6 +327,16 @@ class ServerTest implements Raft {
     CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     confirming.add(confirmed);
     return confirmed;
+  }
+
+  @Override
+  public boolean hasFollowerReads() {
+    return hasFollowerReads;
+  }
+
+  @Override
+  public int entrySizeMax() {
+    return entrySizeMax;
   }
 
   @Override

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -38,12 +38,8 @@ class VectorsTest {
 
   @Test
   void encodesReplies() throws IOException {
-    // Our hello always names the largest body.
-    for (Vector v : select("frames.txt",
-        each -> each.is("type", "reply") && !each.is("body_length_max", "64"))) {
-      Replies replies = encode(v);
-      assertArrayEquals(
-          v.bytes("hex"), Arrays.copyOf(replies.array(), replies.size()), v::toString);
+    for (Vector v : select("frames.txt", each -> each.is("type", "reply"))) {
+      assertArrayEquals(v.bytes("hex"), sent(encode(v)), v::toString);
     }
   }
 
@@ -69,13 +65,37 @@ class VectorsTest {
         long key = v.number("key");
         long after = v.number("value_after");
         long before = after == v.number("desired") ? v.number("expected") : after;
-        if (before != 0) { // A snapshot omits the keys whose value is 0.
-          state.restore(Vector.little(new byte[32]).putLong(16, key).putLong(24, before).array());
-        }
+        ByteBuffer register = Vector.little(new byte[16]).putLong(key).putLong(before).flip();
+        state = new State(state.totals(), register, new Ledger(), List.of(), new Store());
         assertEquals(before, state.compareAndSet(key, v.number("expected"), v.number("desired")));
         assertEquals(after, state.get(key), v::toString);
       }
       assertEquals(new State.Totals(1, v.number("mix")), state.totals(), v::toString);
+    }
+  }
+
+  @Test
+  void storesValuesWithAndWithoutSnapshots() throws IOException {
+    List<Vector> vectors = select("store.txt", each -> true);
+    for (boolean restores : new boolean[] {false, true}) {
+      State state = new State();
+      for (Vector v : vectors) {
+        if (v.fields().containsKey("put")) {
+          ByteBuffer body = Request.parse(Vector.little(v.bytes("put")), false).body();
+          byte[] value = new byte[body.limit() - Long.BYTES];
+          state.put(body.get(Long.BYTES, value).getLong(0), value);
+        }
+        state = restores ? SnapshotTest.restored(state) : state;
+        Request read = Request.parse(Vector.little(v.bytes("get_value")), false);
+        Replies replies = new Replies();
+        replies.storedValue(read.id(), state.getValue(read.body().getLong(0)));
+        assertArrayEquals(v.bytes("reply"), sent(replies), v::toString);
+        assertEquals(new State.Totals(v.number("operation_count"), v.number("checksum")),
+            state.totals(), v::toString);
+        ByteBuffer stream = Vector.little(new byte[16]).putLong(0, 0x3157505200000001L);
+        assertEquals(v.number("chain"),
+            Vector.little(state.appliedWrites(stream)).getLong(Long.BYTES), v::toString);
+      }
     }
   }
 
@@ -92,6 +112,13 @@ class VectorsTest {
     return vectors;
   }
 
+  static byte[] sent(Replies replies) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    replies.writeTo(out);
+    assertEquals(out.size(), replies.size());
+    return out.toByteArray();
+  }
+
   private static Replies encode(Vector v) {
     Kind kind = v.constant("kind", Kind.class);
     Outcome outcome = v.constant("status", Outcome.class);
@@ -104,7 +131,8 @@ class VectorsTest {
     } else if (outcome == Outcome.BUSY || kind == Kind.TRANSFER_LEADER) {
       replies.empty(kind, id, outcome);
     } else if (kind == Kind.HELLO) {
-      replies.hello(id, (int) v.number("version"), (int) v.number("node"), v.number("run_token"));
+      replies.hello(id, (int) v.number("version"), (int) v.number("node"), v.number("run_token"),
+          (int) v.number("body_length_max"));
     } else if (kind == Kind.STATUS) {
       Raft.Status status = new Raft.Status(v.constant("role", Raft.Role.class),
           (int) v.number("leader"), v.number("term"), v.number("commit_index"),
